@@ -1,0 +1,41 @@
+"""The fixtures, in a user's project."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+from support import PATIENCE, PROGRAMS, python
+
+CONFTEST = """
+from libetcd_client.testing import EtcdServer
+
+pytest_plugins = ["libetcd_client.testing"]
+"""
+
+
+@pytest.fixture
+def project(tmp_path: Path) -> Path:
+    (tmp_path / "conftest.py").write_text(CONFTEST)
+    shutil.copy(PROGRAMS / "users_tests.py", tmp_path / "test_users.py")
+    return tmp_path
+
+
+def test_a_users_tests_pass(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("ETCDCTL_CACERT", str(project / "missing.pem"))
+    temporary = project / "temporary"
+    temporary.mkdir()
+    monkeypatch.setenv("TMPDIR", str(temporary))
+    with python("-m", "pytest", "-Werror", str(project)) as program:
+        assert " 11 passed in " in program.finish()
+    assert not any(temporary.iterdir())
+
+
+def test_without_an_etcd_only_the_tests_that_need_it_fail(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PATH", str(project))
+    with python("-m", "pytest", str(project)) as program:
+        assert program.process.wait(PATIENCE) == 1
+        assert " 1 passed, 10 errors in " in program.output
+        assert "apt install etcd-server" in program.output
+        assert "FileNotFoundError" not in program.output
