@@ -58,7 +58,7 @@ static void add_endpoints(etcd_config *config, const char *endpoints)
 
     if (etcd_config_add_endpoint(config, endpoints) == ETCD_OK) return;
     etcd_client_new(config, &none, &error); /* fails for lack of a valid endpoint, and reports why */
-    refuse_usage("endpoints: %s", etcd_error_message(error));
+    refuse_usage("endpoints: %s", message_of(error));
 }
 
 static void add_user(etcd_config *config, const char *user)
@@ -85,6 +85,7 @@ etcd_client *connect_to_cluster(const struct options *options)
     if (options->endpoints) add_endpoints(config, options->endpoints);
     if (options->user) add_user(config, options->user);
     must(etcd_config_set_log(config, log_level(options), print_log, (void *)(uintptr_t)options, NULL), "log");
+    must(etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC), "log");
     etcd_status status = etcd_client_new(config, &client, &error);
     etcd_config_free(config);
     if (status == ETCD_OK) return client;

@@ -40,7 +40,7 @@ static void print_json(const struct options *options, const char *key, etcd_stat
         json_text(stderr, key);
     }
     fputs(",\"message\":", stderr);
-    json_text(stderr, error ? etcd_error_message(error) : etcd_status_text(status));
+    json_text(stderr, error ? message_of(error) : etcd_status_text(status));
     fprintf(stderr, ",\"apiCode\":%ld,\"maybeApplied\":%s,\"exitCode\":%d,\"endpoints\":[", (long)etcd_error_api_code(error),
             etcd_error_outcome(error) == ETCD_NOT_APPLIED ? "false" : "true", exit_code_of(status, error));
     for (size_t i = 0; i < etcd_error_list_len(error); i++) {
@@ -51,7 +51,7 @@ static void print_json(const struct options *options, const char *key, etcd_stat
         fputs(",\"error\":", stderr);
         json_text(stderr, etcd_status_name(etcd_error_status(attempt)));
         fputs(",\"message\":", stderr);
-        json_text(stderr, etcd_error_message(attempt));
+        json_text(stderr, message_of(attempt));
         fputs("}", stderr);
     }
     fputs("]}\n", stderr);
@@ -66,7 +66,7 @@ void print_failure(const struct options *options, const char *key, etcd_status s
     fprintf(stderr, "%setcdc: %s%s", colour(stderr, RED), options->command, key ? " " : "");
     if (key) escaped_text(stderr, key);
     fprintf(stderr, ":%s ", colour(stderr, PLAIN));
-    escaped_text(stderr, error ? etcd_error_message(error) : etcd_status_text(status));
+    escaped_text(stderr, error ? message_of(error) : etcd_status_text(status));
     fputc('\n', stderr);
     if (etcd_error_api_code(error) == ETCD_API_NOT_FILE)
         fputs("  It is a directory: etcdc ls lists it, etcdc rm --dir or --recursive deletes it.\n", stderr);
@@ -77,7 +77,7 @@ void print_failure(const struct options *options, const char *key, etcd_status s
     /* With a single endpoint, the message above already contains its error. */
     for (size_t i = 0; options->verbosity > 0 && has_several_endpoints(options) && i < etcd_error_list_len(error); i++) {
         fprintf(stderr, "  endpoint #%zu: ", i);
-        escaped_text(stderr, etcd_error_message(etcd_error_list_get(error, i)));
+        escaped_text(stderr, message_of(etcd_error_list_get(error, i)));
         fputc('\n', stderr);
     }
 }

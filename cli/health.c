@@ -21,8 +21,8 @@ static const char *reason(const struct probe *probe)
     const etcd_error *attempt = etcd_error_list_get(probe->error, 0);
     if (etcd_strings_len(probe->urls) == 0) return "it was added, and has never started";
     if (probe->leads_elsewhere) return "another cluster listens at the address that it advertises";
-    if (attempt) return etcd_error_message(attempt);
-    if (probe->error) return etcd_error_message(probe->error);
+    if (attempt) return message_of(attempt);
+    if (probe->error) return message_of(probe->error);
     return probe->is_reachable ? "its /health says that it is not: it has no leader, an alarm is on, or it is a learner"
                                : "the addresses that it advertises cannot be used";
 }

@@ -126,6 +126,11 @@ void escaped_text(FILE *stream, const char *text)
     escaped_bytes(stream, text, strlen(text));
 }
 
+const char *message_of(const etcd_error *error)
+{
+    return etcd_error_message_in(error, ETCD_LANGUAGE_ETCDC);
+}
+
 int flush_output(void)
 {
     if (fflush(stdout) == 0 && !ferror(stdout)) return EXIT_OK;

@@ -32,6 +32,9 @@ void json_strings(FILE *stream, const etcd_strings *strings);
 void escaped_bytes(FILE *stream, const char *bytes, size_t length);
 void escaped_text(FILE *stream, const char *text);
 
+/* The error's message, whose advice names flags and commands. NULL if `error` is NULL. */
+const char *message_of(const etcd_error *error);
+
 /* Flushes stdout and returns EXIT_OK. On failure, prints the reason and returns EXIT_OTHER. */
 int flush_output(void);
 

@@ -1,5 +1,7 @@
 #include "quorum.h"
 
+#include "output.h"
+
 #include <string.h>
 
 static const char no_majority[] = "NO MAJORITY, writes and quorum reads fail";
@@ -15,7 +17,7 @@ static const struct {
 static const char *state_of(const etcd_error *error)
 {
     for (size_t i = 0; i < sizeof alarms / sizeof *alarms; i++)
-        if (strstr(etcd_error_message(error), alarms[i].words)) return alarms[i].state;
+        if (strstr(message_of(error), alarms[i].words)) return alarms[i].state;
     return etcd_error_api_code(error) == ETCD_API_UNAUTHORIZED ? "whether writes go on is told to --user with rights alone" : no_majority;
 }
 

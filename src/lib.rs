@@ -46,6 +46,7 @@ pub mod testing {
     pub use crate::common::faults;
     #[cfg(any(test, feature = "test-fuzz"))]
     pub use crate::common::fuzz::FuzzTarget;
+    pub use crate::common::language::Language;
     pub use crate::common::memory::LARGE;
     pub use crate::common::status::Status;
     pub use crate::v3::refusal_code;

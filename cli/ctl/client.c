@@ -68,7 +68,7 @@ static etcd_strings *given_flags(void)
 /* The library's message begins with the flag or the variable. */
 static int exit_code_of(const etcd_error *error)
 {
-    const char *message = etcd_error_message(error);
+    const char *message = message_of(error);
 
     if (!message || strstr(message, "gives no endpoint")) return CTL_BAD_ARGUMENTS;
     for (size_t i = 0; i < LIBRARY_FLAG_COUNT; i++)
@@ -178,6 +178,7 @@ static void make_config(void)
     etcd_config_add_endpoint(config, default_endpoint);
     etcd_config_set_connect_timeout_ms(config, DIAL_TIMEOUT_MS);
     accept_flag(MAX_RECV_BYTES, etcd_config_set_max_response_bytes(config, max_response ? max_response : INT32_MAX));
+    etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC);
     if (is_on(settings, DEBUG_LOG)) accept_flag(DEBUG_LOG, etcd_config_set_log(config, ETCD_LOG_DEBUG, print_log, NULL, NULL));
     if (!settings->flags[DISCOVERY_SRV]) refuse_user_in_endpoint();
     read_flags(with_completed_endpoints(given_flags()));

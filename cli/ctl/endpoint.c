@@ -1,4 +1,5 @@
 /* The endpoint commands. Each asks the endpoints in turn, and goes on after a failure. */
+#include "../output.h"
 #include "alarm.h"
 #include "client.h"
 #include "commands.h"
@@ -58,7 +59,7 @@ static char *find_problem(etcd_client *member)
         error = NULL;
         status = etcd_maintenance_alarms(member, NULL, &alarms, &error);
     }
-    char *problem = text_printf("%s", status == ETCD_OK || is_denied(error) ? "" : etcd_error_message(error));
+    char *problem = text_printf("%s", status == ETCD_OK || is_denied(error) ? "" : message_of(error));
     for (size_t i = 0; i < etcd_alarms_len(alarms); i++) {
         char *longer = text_printf("%s%s ", i ? problem : "Active Alarm(s): ", alarm_name(etcd_alarms_type(alarms, i)));
         free(problem);

@@ -20,7 +20,7 @@ void fail(int code, const char *format, ...)
 void report(const char *label, etcd_error *error)
 {
     fprintf(stderr, "%s: ", label);
-    escaped_text(stderr, error ? etcd_error_message(error) : "there is not enough memory");
+    escaped_text(stderr, error ? message_of(error) : "there is not enough memory");
     fputc('\n', stderr);
     if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) fputs("The change may have happened: check before repeating it.\n", stderr);
     if (etcd_error_outcome(error) == ETCD_APPLIED) fputs("The change has happened.\n", stderr);

@@ -24,6 +24,10 @@ etcdc ctl get a --endpoints ''; expect_code 128
 etcdc ctl get a --endpoints no-port.invalid,bad:port; expect_code 128; expect_err_has bad:port
 etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS"
 
+# Advice names commands and flags, and keeps etcd's text.
+etcdc ctl member remove abc; expect_code 1; expect_err_has "(etcdserver: member not found); etcdc ctl member list shows"
+etcdc ctl user get nobody; expect_code 1; expect_err_has "(etcdserver: user name not found); etcdc ctl user list shows"
+
 # Variables are read as an env file leaves them, and a bad one is named.
 ETCDCTL_ENDPOINTS="\"$endpoints\" # ours"$'\r' ETCDCTL_WRITE_OUT=$'\'json\'\r' etcdc ctl get a; expect_code 0; expect_out_has '"count":1'
 ETCDCTL_ENDPOINTS='' ETCD_ENDPOINTS="[\"${endpoints#http://}\"]" etcdc ctl endpoint health; expect_code 0

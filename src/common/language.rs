@@ -84,7 +84,7 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
     ["etcd_config_set_max_response_bytes", "config::max_response_bytes", "Config.MaxResponseBytes",
         "max_response_bytes=", "max_response_bytes:", "only a program that uses the library"],
     ["etcd_config_set_protocol", "config::protocol", "Config.Protocol", "protocol=", "protocol:", "etcdc ctl"],
-    ["etcd_config_set_v3_root", "config::v3_root", "Config.V3Root", "v3_root=", "v3_root:", "the keys of etcdc ctl"],
+    ["etcd_config_set_v3_root", "config::v3_root", "Config.V3Root", "v3_root=", "v3_root:", "--v3-root"],
     ["etcd_discover_srv_at", "discover_srv_at", "the nameServers of DiscoverSRV",
         "name_servers=", "name_servers:", "/etc/resolv.conf"],
     // Options. The name of a setter begins with that of its options.

@@ -174,6 +174,14 @@ mod tests {
     }
 
     #[test]
+    fn a_name_of_the_library_stays_whole_where_a_secret_resembles_it() {
+        let secrets = Secrets::default();
+        secrets.add_temporary("my-credentials");
+        let redacted = secrets.redact("«my-credentials»; check «etcd_config_set_credentials»");
+        assert_eq!(redacted.as_deref(), Some("«***»; check «etcd_config_set_credentials»"));
+    }
+
+    #[test]
     fn secrets_are_hidden_whole_in_pieces_and_encoded() {
         for (text, expected) in [
             ("bob has no password 'correct-horse'", "bob has no password '***'"),

@@ -67,6 +67,20 @@ fn an_unknown_authority_is_named_as_such() {
 }
 
 #[test]
+fn a_revoked_certificate_is_named_as_a_cause() {
+    let (etcd, files) = demanding_etcd();
+    let (revoked, list) = files.authority().revoked_client();
+    let list_path = files.directory().join("revoked.crl");
+    std::fs::write(&list_path, list).expect("written");
+    etcd.start_again_with(&["--client-crl-file", list_path.to_str().expect("UTF-8")]);
+    etcd.wait_healthy();
+    let both = files.write("revoked.pem", &(revoked.certificate + &revoked.key));
+    let client = trusting(&etcd.endpoint(), &files).client_cert_files(&both, None).build();
+    let message = client.kv().get("a").expect_err("revoked").message;
+    assert!(message.contains("refused the client certificate as revoked"), "{message}");
+}
+
+#[test]
 fn a_wrong_host_name_is_told_with_the_names_that_would_be_right() {
     let authority = Authority::new("names");
     let (server, client) = (authority.server(&["etcd.example.com", "10.1.2.3"]), authority.client("c"));

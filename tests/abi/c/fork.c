@@ -32,6 +32,7 @@ static int child(void)
     FORKED(etcd_mirror_get(mirror, test_key("a"), ETCD_STRLEN, NULL, NULL, NULL));
     MUST(etcd_mirror_revision(mirror) == 0 && etcd_mirror_age_ms(mirror) == -1);
     MUST(etcd_mirror_replacements(mirror) == 0);
+    MUST(etcd_mirror_value(mirror, test_key("a"), ETCD_STRLEN, NULL, 0) == ETCD_MIRROR_FAILED);
     etcd_mirror_free(mirror);
     FORKED(etcd_mirror_new(client, "a", 1, &mirror, NULL));
     FORKED(etcd_kv_watcher_ready(kv_watcher, NULL, NULL));

@@ -67,8 +67,64 @@ static void test_drop(void)
     CHECK(seen.messages == 0, "nothing was logged");
 }
 
+static void keep_last(void *last, etcd_log_level level, const char *message)
+{
+    (void)level;
+    (void)snprintf(last, 200, "%s", message);
+}
+
+static void test_language(void)
+{
+    char last[200] = "";
+    etcd_config *config = etcd_config_new();
+    etcd_client *client = NULL;
+
+    (void)etcd_config_add_endpoint(config, "https://127.0.0.1:1");
+    (void)etcd_config_set_insecure_skip_verify(config, 1);
+    (void)etcd_config_set_log(config, ETCD_LOG_WARN, keep_last, last, NULL);
+    CHECK(etcd_config_set_log_language(config, 99) == ETCD_ERR_INVALID_ARGUMENT, "an unknown language is refused");
+    CHECK(etcd_config_set_log_language(config, ETCD_LANGUAGE_GO) == ETCD_OK, "a language after the callback");
+    CHECK_STATUS(ETCD_OK, etcd_client_new(config, &client, &error), &error, "new");
+    CHECK(strstr(last, "(Config.InsecureSkipVerify)") != NULL, "the warning is in Go's words");
+    etcd_client_free(client);
+    etcd_config_free(config);
+}
+
+static void log_one_line(etcd_client *client)
+{
+    etcd_strings *endpoints = NULL;
+    (void)etcd_client_endpoints(client, &endpoints, NULL);
+    (void)etcd_client_set_endpoints(client, endpoints, NULL);
+    etcd_strings_free(endpoints);
+}
+
+static void test_queue(void)
+{
+    recorder seen;
+    etcd_queue *queue = etcd_queue_new();
+    etcd_config *config = etcd_config_new();
+    etcd_client *client = NULL;
+
+    memset(&seen, 0, sizeof seen);
+    CHECK(etcd_config_set_log_on_queue(config, ETCD_LOG_INFO, queue, record, &seen, count_drop) == ETCD_OK, "a queued log");
+    CHECK_STATUS(ETCD_OK, etcd_client_new(config, &client, &error), &error, "new");
+    etcd_config_free(config);
+    for (int i = 0; i < 1005; i++) log_one_line(client);
+    CHECK(seen.messages == 0, "nothing runs before the poll");
+    CHECK(etcd_queue_poll(queue, 0, 5000) == 1000 && seen.messages == 1000 && seen.warnings == 0, "1000 messages have waited");
+    log_one_line(client);
+    CHECK(etcd_queue_poll(queue, 0, 0) == 1 && seen.messages == 1002 && seen.warnings == 1, "a warning stands for the others");
+    log_one_line(client);
+    etcd_queue_free(queue);
+    log_one_line(client);
+    etcd_client_free(client);
+    CHECK(seen.messages == 1002 && seen.drops == 1, "a freed queue gets nothing, and the user data is dropped once");
+}
+
 int main(void)
 {
+    test_language();
+    test_queue();
     test_messages();
     test_drop();
     return checks_done();

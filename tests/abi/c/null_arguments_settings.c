@@ -29,6 +29,10 @@ static void test_setters(void)
     INVALID(etcd_config_set_receipts(config, NULL, 1));
     REFUSED("receipts", etcd_client_new(config, &client, &error));
     FINE(etcd_config_set_receipts(config, NULL, 0));
+    INVALID(etcd_config_set_log_language(NULL, ETCD_LANGUAGE_C));
+    INVALID(etcd_config_set_log_on_queue(NULL, ETCD_LOG_WARN, NULL, NULL, NULL, NULL));
+    FINE(etcd_config_set_log_on_queue(config, ETCD_LOG_WARN, NULL, NULL, NULL, NULL));
+    HARMLESS(etcd_error_message_in(NULL, ETCD_LANGUAGE_GO) == NULL && etcd_error_detail_in(NULL, ETCD_LANGUAGE_GO) == NULL);
     INVALID(etcd_config_set_hook(NULL, NULL, NULL, NULL, NULL));
     FINE(etcd_config_set_hook(config, NULL, NULL, NULL, NULL));
 

@@ -4,6 +4,7 @@
 // C strings are read as C reads them.
 #![allow(clippy::disallowed_methods)]
 
+mod advice;
 mod compiles;
 mod declarations;
 mod numbers;

@@ -95,6 +95,29 @@ impl Authority {
         self.sign(&params, KeyPair::from_pem(pkcs8).expect("a key in PKCS#8"))
     }
 
+    /// A client's certificate, and a revocation list in DER that has it.
+    pub fn revoked_client(&self) -> (Identity, Vec<u8>) {
+        let serial_number = rcgen::SerialNumber::from(7);
+        let key = KeyPair::generate().expect("a key").serialize_pem();
+        let client = self.client_with("revoked", &key, |params| params.serial_number = Some(serial_number.clone()));
+        let (reason_code, invalidity_date, issuing_distribution_point) = (None, None, None);
+        let revocation_time = year(2020);
+        let list = rcgen::CertificateRevocationListParams {
+            this_update: year(2020),
+            next_update: year(2100),
+            crl_number: 1.into(),
+            issuing_distribution_point,
+            revoked_certs: vec![rcgen::RevokedCertParams {
+                serial_number,
+                revocation_time,
+                reason_code,
+                invalidity_date,
+            }],
+            key_identifier_method: rcgen::KeyIdMethod::Sha256,
+        };
+        (client, list.signed_by(&self.issuer).expect("signed").der().to_vec())
+    }
+
     /// A certificate that a server signed itself, with something changed.
     pub fn self_signed(names: &[&str], change: impl FnOnce(&mut CertificateParams)) -> Identity {
         let names: Vec<String> = names.iter().map(|name| (*name).into()).collect();
