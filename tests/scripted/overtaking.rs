@@ -185,7 +185,7 @@ fn a_set_that_must_not_be_sent_again_is_not_and_says_that_it_may_have_happened(p
     for (configure, resend) in [(never as fn(Config) -> Config, None), (|config| config, Some(false))] {
         let (slow, good) = (protocol.member(IsSilent), protocol.member(Answers));
         let client = protocol.client_with(&[slow.endpoint(), good.endpoint()], configure);
-        let failure = set(&client, 600, resend).expect_err("the first is silent");
+        let failure = set(&client, 1500, resend).expect_err("the first is silent");
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
         assert_eq!((slow.writes(), good.writes()), (1, 0));
         set(&client, 1500, resend).expect("the second is pinned");
