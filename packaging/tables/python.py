@@ -28,6 +28,7 @@ CONSTANTS = '''\
 
 from ctypes import c_size_t
 
+VERSION = {version}
 SIZE_MAX = c_size_t(-1).value
 
 {groups}
@@ -93,7 +94,8 @@ def ctype(c_type: str) -> str:
 
 def constants() -> str:
     groups = ["\n".join([f"# {title}", *lines]) for title, lines in api.assignments().items()]
-    return CONSTANTS.format(notice=api.NOTICE, groups="\n\n".join(groups))
+    (version,) = api.constants(r"ETCD_CLIENT_(VERSION)")
+    return CONSTANTS.format(notice=api.NOTICE, version=version.value, groups="\n\n".join(groups))
 
 
 def codes() -> str:

@@ -7,6 +7,7 @@ the classes below it.
 from ._aio_watcher import AsyncWatcher
 from ._cluster import discover_srv
 from ._config import Settings
+from ._constants import VERSION as _VERSION
 from ._library import lib as _lib
 from ._reachability import Reachability
 from .aio import AsyncClient
@@ -30,6 +31,7 @@ from .errors import (
     EndpointError,
     Error,
     EventIndexCleared,
+    Forked,
     FutureRevision,
     InvalidArgument,
     InvalidResponse,
@@ -52,6 +54,7 @@ from .errors import (
 )
 from .hook import Hook, HookCall
 from .key_values import Batch, Event, KeyValue, KVResponse
+from .keys import AsyncKeys, Keys
 from .kv import KV, AsyncKV
 from .kv_watcher import AsyncKVWatcher, KVWatcher
 from .leases import AsyncLeases, Lease, LeaseInfo, Leases
@@ -66,6 +69,8 @@ from .stm import STM, AsyncSTM
 from .txn import Txn
 from .watcher import Watcher
 
+__version__ = _VERSION
+
 __all__ = [
     "Alarm",
     "AlarmType",
@@ -74,6 +79,7 @@ __all__ = [
     "AsyncClient",
     "AsyncKV",
     "AsyncKVWatcher",
+    "AsyncKeys",
     "AsyncLeases",
     "AsyncLock",
     "AsyncMaintenance",
@@ -102,6 +108,7 @@ __all__ = [
     "Error",
     "Event",
     "EventIndexCleared",
+    "Forked",
     "FutureRevision",
     "Hook",
     "HookCall",
@@ -113,6 +120,7 @@ __all__ = [
     "KVWatcher",
     "KeyNotFound",
     "KeyValue",
+    "Keys",
     "Lease",
     "LeaseInfo",
     "LeaseLost",

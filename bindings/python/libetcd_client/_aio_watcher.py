@@ -9,6 +9,9 @@ from typing import Any, AsyncIterator, ContextManager, Deque, Set, Union
 
 from . import errors, response
 from ._arguments import text
+from ._calls import Core, Owned
+from ._changes import advise, through_outages_async
+from ._handle import Handle
 from ._library import lib
 from ._readiness import add_reader, remove_reader
 from ._signatures import WatchFn
@@ -16,17 +19,20 @@ from ._signatures import WatchFn
 _Event = Union[response.Response, errors.Error]
 
 
-class AsyncWatcher:
-    """`async with client.watch("/dir", recursive=True) as watcher: async for event in watcher:`.
+class AsyncWatcher(Owned):
+    """`async with client.watch("/dir", recursive=True) as watcher: async for event in watcher.changes():`.
 
     An error is raised and does not end the watch: `next`, or a new loop, goes on from where it was. Closed alone is for ever, and
     ends a loop. Events not yet awaited stay in the library, so that a slow reader does not fill the memory.
     """
 
-    def __init__(self, client: c_void_p, key: str, wanted: ContextManager[int]) -> None:
-        handle, error = c_void_p(), c_void_p()
+    _noun = "watcher"
+
+    def __init__(self, core: Core, key: str, wanted: ContextManager[int]) -> None:
+        handle, error = Handle(lib.etcd_watcher_free), c_void_p()
+        super().__init__(core, handle)
         with wanted as options:
-            status = lib.etcd_watcher_new(client, text("key", key), options, byref(handle), byref(error))
+            status = lib.etcd_watcher_new(core.handle, text("key", key), options, byref(handle), byref(error))
         errors.check(status, error)
         self._events: Deque[_Event] = deque()
         self._waiting: Set[asyncio.Future[None]] = set()
@@ -40,6 +46,7 @@ class AsyncWatcher:
         """Waits for the next event, for any number of tasks: each event goes to one. When the task is cancelled no event is lost:
         the next call gets it."""
         while self._free.alive:
+            self._check_process()
             lib.etcd_queue_poll(self._queue, 0, 1)
             if self._events:
                 event = self._events.popleft()
@@ -50,6 +57,10 @@ class AsyncWatcher:
                 return event
             await self._readable()
         raise errors.of_status(errors.Closed.status)
+
+    def changes(self) -> AsyncIterator[response.Response]:
+        """As Watcher.changes."""
+        return through_outages_async(self.next)
 
     async def _readable(self) -> None:
         loop = asyncio.get_running_loop()
@@ -76,6 +87,8 @@ class AsyncWatcher:
 
     def stop(self) -> None:
         """Ends the watch: every `next`, those of tasks that wait too, raises Closed."""
+        if self._is_inherited:
+            return
         for woken in self._waiting:
             self._stop_reading(woken.get_loop())
         self._free()
@@ -93,6 +106,9 @@ class AsyncWatcher:
                 event = await self.next()
             except errors.Closed:
                 return
+            except errors.Error as error:
+                advise(error)
+                raise
             yield event
 
 
@@ -103,7 +119,7 @@ def _collector(events: Deque[_Event]) -> Any:
     return collect
 
 
-def _free(watcher: c_void_p, queue: int, _on_event: Any) -> None:
+def _free(watcher: Handle, queue: int, _on_event: Any) -> None:
     """In this order: no callback can begin when the queue goes. The callback is an argument so that it lives until then."""
-    lib.etcd_watcher_free(watcher)
+    watcher.free()
     lib.etcd_queue_free(queue)

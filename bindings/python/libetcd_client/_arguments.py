@@ -7,12 +7,24 @@ from __future__ import annotations
 import math
 import numbers
 import operator
-from typing import Any, Iterable, Mapping, Optional, Union
+import os
+from datetime import timedelta
+from typing import Any, Iterable, Mapping, Optional, Protocol, Union
 
 from . import _constants
 from .errors import InvalidArgument
 
-Value = Union[str, bytes]
+
+class _HasLease(Protocol):
+    @property
+    def _lease_id(self) -> int: ...
+
+
+Value = Union[str, bytes, bytearray, memoryview]
+Seconds = Union[float, timedelta]
+FilePath = Union[str, os.PathLike[str]]
+#: An ID, a Lease or a session
+AnyLease = Union[int, _HasLease]
 
 _GREATEST_INDEX = 2**64 - 1
 _GREATEST_MILLISECONDS = 2**63 - 1
@@ -29,10 +41,16 @@ def text(name: str, content: str) -> bytes:
     return _utf_8(content)
 
 
-def value(name: str, content: Union[str, bytes]) -> bytes:
+def path(name: str, content: FilePath) -> bytes:
+    return text(name, os.fspath(content) if isinstance(content, os.PathLike) else content)
+
+
+def value(name: str, content: Value) -> bytes:
     """Any bytes; over v2 the library refuses what is not UTF-8."""
     if isinstance(content, bytes):
         return content
+    if isinstance(content, (bytearray, memoryview)):
+        return bytes(content)
     if not isinstance(content, str):
         raise _wrong_type(name, "a str or bytes", content)
     return _utf_8(content)
@@ -75,6 +93,11 @@ def integer(name: str, number: int, bits: int = 64) -> int:
     return whole
 
 
+def lease_id(name: str, lease: AnyLease) -> int:
+    number: Any = getattr(lease, "_lease_id", lease)
+    return integer(name, number)
+
+
 def _utf_8(content: str) -> bytes:
     """With the bytes of a value that was no text (response.py). Other lone surrogates stay what they are: the library refuses them."""
     try:
@@ -108,8 +131,10 @@ def index(name: str, number: int) -> int:
     return whole
 
 
-def milliseconds(name: str, seconds: float) -> int:
+def milliseconds(name: str, seconds: Seconds) -> int:
     """Rounded up: nothing ends sooner than it was asked for."""
+    if isinstance(seconds, timedelta):
+        return -(seconds // timedelta(milliseconds=-1))
     if isinstance(seconds, (bool, complex)) or not isinstance(seconds, numbers.Number):
         raise _wrong_type(name, "a number of seconds", seconds)
     try:

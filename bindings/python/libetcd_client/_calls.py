@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import functools
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable, Coroutine, Optional, TypeVar, Union
+from os import getpid
+from typing import TYPE_CHECKING, Any, Callable, Coroutine, Optional, TypeVar
 
+from ._arguments import Seconds
+from ._core import Call as Call
+from ._core import Core as Core
 from ._handle import Function, Handle
+from ._help import name_methods, spelled_out
 from ._invoke import invoke
-from ._loop_queue import LoopQueue
 from ._request import Request
 from ._threaded import Threaded
 from .context import Context, limited
+from .errors import Forked
 
 if TYPE_CHECKING:
     from typing_extensions import Concatenate, ParamSpec
@@ -20,59 +24,75 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 S = TypeVar("S", bound="ClientPart")
-Call = Union[Request[T], Threaded[T]]
-
-
-@dataclass
-class Core:
-    """What a client shares with the objects that it makes."""
-
-    handle: Handle
-    request_timeout: Optional[float]
-    queue: Optional[LoopQueue] = None  #: only an AsyncClient has one
-    closed: bool = False
-    hook_callbacks: object = None  #: C has only their addresses
-
-    async def result(self, call: Call[T]) -> T:
-        if isinstance(call, Threaded):
-            return await call.result_async()
-        assert self.queue is not None
-        return await self.queue.result(call)
 
 
 class ClientPart:
-    """An object that makes calls. `handle` is their first argument; by default, the client."""
+    """An object that makes calls. `_handle` is their first argument: the client of this process."""
 
-    def __init__(self, core: Core, handle: Optional[Handle] = None) -> None:
+    def __init__(self, core: Core) -> None:
         self._core = core
-        self._handle = core.handle if handle is None else handle
+
+    def __init_subclass__(cls, **options: Any) -> None:
+        super().__init_subclass__(**options)
+        if cls.__module__.rpartition(".")[0] == __package__:
+            name_methods(cls)
+
+    @property
+    def _handle(self) -> Handle:
+        return self._core.handle
 
     def _request(
-        self, begin: Function, take: Callable[[int], T], context: Optional[Context], timeout: Optional[float], *arguments: object
+        self, begin: Function, take: Callable[[int], T], context: Optional[Context], timeout: Optional[Seconds], *arguments: object
     ) -> Call[T]:
+        if context is None and timeout is None:
+            return Request(begin(self._handle, None, *arguments), take)
         with limited(context, timeout) as limit:
             return Request(begin(self._handle, limit, *arguments), take)
 
-    def _threaded(self, function: Callable[[Handle], T], context: Optional[Context], timeout: Optional[float]) -> Call[T]:
+    def _threaded(self, function: Callable[[Handle], T], context: Optional[Context], timeout: Optional[Seconds]) -> Call[T]:
         """Applies the request timeout, which the library does only for calls without a context."""
         return Threaded(function, context, self._core.request_timeout if context is None and timeout is None else timeout)
 
-    def _command(self, function: Function, context: Optional[Context], timeout: Optional[float], *arguments: object) -> Call[None]:
+    def _command(self, function: Function, context: Optional[Context], timeout: Optional[Seconds], *arguments: object) -> Call[None]:
         """A threaded call without a result."""
         return self._threaded(lambda limit: invoke(function, self._handle, limit, *arguments), context, timeout)
+
+
+class Owned(ClientPart):
+    """A part with an object of its own in the library, which belongs to the process that has made it."""
+
+    _noun = "object"
+
+    def __init__(self, core: Core, handle: Handle) -> None:
+        super().__init__(core)
+        self._own = handle
+        self._process = getpid()
+
+    @property
+    def _is_inherited(self) -> bool:
+        return self._process != getpid()
+
+    @property
+    def _handle(self) -> Handle:
+        self._check_process()
+        return self._own
+
+    def _check_process(self) -> None:
+        if self._process != getpid():
+            raise Forked(f"the {self._noun} was made before the fork and stays with the parent; make a new one in this process")
 
 
 def blocking(operation: Callable[Concatenate[S, P], Call[T]]) -> Callable[Concatenate[S, P], T]:
     @functools.wraps(operation)
     def method(self: S, /, *arguments: P.args, **options: P.kwargs) -> T:
-        return operation(self, *arguments, **options).result()
+        return self._core.wait(operation(self, *arguments, **options))
 
-    return method
+    return spelled_out(method)
 
 
 def awaitable(operation: Callable[Concatenate[S, P], Call[T]]) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]:
     @functools.wraps(operation)
     async def method(self: S, /, *arguments: P.args, **options: P.kwargs) -> T:
-        return await self._core.result(operation(self, *arguments, **options))
+        return await self._core.queue().result(operation(self, *arguments, **options))
 
-    return method
+    return spelled_out(method)

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Callable, Optional, TypeVar, Union
 
-from . import _logging, hook
-from ._arguments import Value, milliseconds, optional_text, sized, text
-from ._calls import Call, ClientPart, Core
-from ._config import Endpoints, Settings, new_client
+from . import hook
+from ._arguments import Seconds, milliseconds, optional_text, text
+from ._calls import ClientPart, Core
+from ._config import Endpoints, Settings, new_config
 from ._environment import Environment
+from ._help import spelled_out
 from ._invoke import invoke, new_strings, obtain_strings, obtain_text
 from ._library import lib
-from ._request import take_nothing
-from ._requests import Requests
-from .context import Context
 from .errors import DeadlineExceeded, check
 
 if TYPE_CHECKING:
@@ -22,18 +20,26 @@ if TYPE_CHECKING:
 C = TypeVar("C", bound="ClientBase")
 
 _DEFAULT_RELEASE_MS = 5000
+_OF_KV = "put", "commit", "scan", "compact", "transact"
 
 
 class ClientBase(ClientPart):
     def __init__(self, endpoints: Union[Endpoints, Environment], settings: Settings) -> None:
         callbacks = None if (function := settings.get("hook")) is None else hook.callbacks(function)
-        handle = new_client(endpoints, settings, callbacks)
-        super().__init__(Core(handle, lib.etcd_client_request_timeout_ms(handle) / 1000 or None, hook_callbacks=callbacks))
-        self._requests = Requests(self._handle)
-        if settings.get("logger") is not None or callbacks is not None:
-            _logging.clients[id(self._handle)] = self._handle
+        config = new_config(endpoints, settings, callbacks)
+        super().__init__(Core(config, decode=bool(settings.get("decode")), callbacks=callbacks or settings.get("logger")))
+
+    def __repr__(self) -> str:
+        return f"<{type(self).__name__} {','.join(self.endpoints)}{' (closed)' if self._core.closed else ''}>"
+
+    if not TYPE_CHECKING:  # which would accept any attribute
+
+        def __getattr__(self, name):
+            advice = f"; that is client.kv.{name}" if name in _OF_KV else ""
+            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}{advice}")
 
     @classmethod
+    @spelled_out
     def from_env(cls: type[C], endpoints: Optional[Endpoints] = None, **settings: Unpack[Settings]) -> C:
         """A client from etcdctl's ETCDCTL_* variables and ETCD_ENDPOINTS. An argument wins over its variable.
 
@@ -55,46 +61,44 @@ class ClientBase(ClientPart):
 
     def set_endpoints(self, endpoints: Endpoints) -> None:
         urls = endpoints.split(",") if isinstance(endpoints, str) else endpoints
-        invoke(lib.etcd_client_set_endpoints, self._handle, new_strings("endpoints", urls))
+        listed = list(urls)
+        self._core.change("endpoints", lambda client: invoke(lib.etcd_client_set_endpoints, client, new_strings("endpoints", listed)))
 
     def set_credentials(self, user: str, password: str) -> None:
         """Replaces the user name and password, from any thread. Sessions, locks and watchers go on.
 
         It sends nothing, so it is not awaited, and a wrong password shows in the next call.
         """
-        invoke(lib.etcd_client_set_credentials, self._handle, text("user", user), text("password", password))
+        login = text("user", user), text("password", password)
+        self._core.change("credentials", lambda client: invoke(lib.etcd_client_set_credentials, client, *login))
 
-    def start_auto_sync(self, interval: float) -> None:
+    def start_auto_sync(self, interval: Seconds) -> None:
         """Syncs now and every `interval` seconds, in the background."""
-        invoke(lib.etcd_client_start_auto_sync, self._handle, milliseconds("interval", interval))
+        pause = milliseconds("interval", interval)
+        self._core.change("auto_sync", lambda client: invoke(lib.etcd_client_start_auto_sync, client, pause))
 
     def stop_auto_sync(self) -> None:
-        check(lib.etcd_client_stop_auto_sync(self._handle))
+        self._core.change("auto_sync", lambda client: check(lib.etcd_client_stop_auto_sync(client)))
 
     def metrics(self, prefix: Optional[str] = None) -> str:
         """The client's counters as Prometheus text. Names begin with `prefix`, by default "etcd_client"."""
         return obtain_text(lib.etcd_client_metrics, self._handle, optional_text("prefix", prefix))
 
-    def _closing(self, timeout: Optional[float]) -> Callable[[], None]:
+    def _closing(self, timeout: Optional[Seconds]) -> Callable[[], None]:
         """Marks the client as closed, and returns the part of closing that blocks."""
         limit = _DEFAULT_RELEASE_MS if timeout is None else max(1, milliseconds("timeout", timeout))  # 0 would be no limit
         self._core.closed = True
+        handle = self._core.handle_if_open
 
         def close() -> None:
+            if handle is None:  # a child that has not used it
+                return
             try:
-                invoke(lib.etcd_client_close, self._handle, limit)
+                invoke(lib.etcd_client_close, handle, limit)
             except DeadlineExceeded:
                 if timeout is not None:
                     return  # the client is closed anyway
-                invoke(lib.etcd_client_close, self._handle, 0)
-            _logging.clients.pop(id(self._handle), None)
+                invoke(lib.etcd_client_close, handle, 0)
+            self._core.forget_callbacks()
 
         return close
-
-
-def keep_alive(
-    self: ClientPart, key: str, ttl: float, *, prev_value: Value = "", context: Optional[Context] = None, timeout: Optional[float] = None
-) -> Call[None]:
-    """Refreshes a key of the keys API until the context ends, the key is gone or its value is not `prev_value`. Then it raises why."""
-    arguments = text("key", key), *sized("prev_value", prev_value), milliseconds("ttl", ttl)
-    return self._request(lib.etcd_keys_keep_alive_async, take_nothing, context, timeout, *arguments)

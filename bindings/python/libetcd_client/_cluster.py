@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Iterable, Literal, Optional
 
-from ._arguments import flag, optional_text, text
+from ._arguments import Seconds, flag, optional_text, text
 from ._calls import Call, ClientPart
 from ._handle import Handle
 from ._invoke import Texts, new_strings, obtain, obtain_strings, obtain_text
@@ -16,7 +16,7 @@ from .members import Member, copies_of
 
 
 def add_member(
-    self: ClientPart, peer_url: Texts, *, learner: bool = False, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, peer_url: Texts, *, learner: bool = False, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[Member]:
     """Announces a member, which is started afterwards. A learner does not vote until it is promoted. `peer_url` may be a list."""
     if not isinstance(peer_url, (str, bytes)) and isinstance(peer_url, Iterable):
@@ -33,24 +33,24 @@ def add_member(
     return self._threaded(run, context, timeout)
 
 
-def promote_member(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def promote_member(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Gives a vote to a learner that has caught up."""
     return self._command(lib.etcd_members_promote, context, timeout, text("member_id", member_id))
 
 
 def update_member(
-    self: ClientPart, member_id: str, peer_urls: Texts, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, member_id: str, peer_urls: Texts, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     arguments = text("member_id", member_id), new_strings("peer_urls", peer_urls)
     return self._request(lib.etcd_members_update_async, take_nothing, context, timeout, *arguments)
 
 
-def remove_member(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def remove_member(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     return self._request(lib.etcd_members_remove_async, take_nothing, context, timeout, text("member_id", member_id))
 
 
 def stats(
-    self: ClientPart, kind: Literal["self", "store", "leader"], *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, kind: Literal["self", "store", "leader"], *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[str]:
     """The statistics of the v2 API, as JSON. Raises Unsupported over v3."""
     return self._request(
@@ -64,7 +64,7 @@ def discover_srv(
     *,
     name_servers: Optional[Texts] = None,
     context: Optional[Context] = None,
-    timeout: Optional[float] = 30,
+    timeout: Optional[Seconds] = 30,
 ) -> tuple[str, ...]:
     """The endpoints in a domain's SRV records. It blocks; in asyncio, pass it to `asyncio.to_thread`."""
     names = text("domain", domain), optional_text("service_name", service_name)

@@ -10,6 +10,7 @@ from . import _arguments
 from ._handle import Handle
 from ._invoke import invoke, new_strings
 from ._library import lib
+from ._threaded import beside_greenlets
 
 # The library sets two settings at once from these, so an argument takes the place of its variable.
 _REPLACED = {"cert_file": "cert", "key_file": "key"}
@@ -33,7 +34,7 @@ class Environment:
 
     def read(self, config: Handle, settings: dict[str, Any]) -> None:
         """Applies the variables that no argument overrides, and leaves in `settings` what is still to be applied."""
-        flags = {flag: _arguments.text(name, value) for name, flag in _REPLACED.items() if (value := settings.pop(name, None)) is not None}
+        flags = {flag: _arguments.path(name, value) for name, flag in _REPLACED.items() if (value := settings.pop(name, None)) is not None}
         flags |= {flag: b"" for name, hidden in _HIDDEN.items() if settings.get(name) is not None for flag in hidden}
         if self._endpoints is not None:
             urls = b",".join(_arguments.endpoints(self._endpoints))
@@ -44,7 +45,7 @@ class Environment:
         elif settings.get("username") is not None:
             settings["password"] = _variable("ETCDCTL_PASSWORD")
         texts = [f"--{flag}={value.decode(errors='surrogateescape')}" for flag, value in flags.items()]
-        invoke(lib.etcd_config_read_env, config, new_strings("settings", texts))
+        beside_greenlets(lambda: invoke(lib.etcd_config_read_env, config, new_strings("settings", texts)))  # it may ask DNS
 
 
 def _variable(name: str) -> str:

@@ -6,7 +6,7 @@ from ctypes import addressof, byref, c_size_t, c_void_p, string_at
 from functools import partial
 from itertools import chain
 from operator import attrgetter
-from typing import Any, Callable, Optional
+from typing import Any, Callable, NoReturn, Optional
 
 #: A function of the library
 Function = Callable[..., Any]
@@ -32,6 +32,9 @@ class Handle(c_void_p):
 
     def free(self) -> None:
         self._finalize()
+
+    def __reduce__(self) -> NoReturn:
+        raise TypeError("a client and what it makes cannot be pickled; pass the settings, and make a client in the other process")
 
     def __enter__(self) -> Handle:
         return self

@@ -2,12 +2,20 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext, suppress
-from typing import ContextManager
+from contextlib import contextmanager
+from typing import Iterator
 
 from .errors import Error
 
 
-def unless_failed(exception: object) -> ContextManager[None]:
-    """Lets an error of the cleanup through only if the block has none, so that it never replaces Ctrl-C or a cancellation."""
-    return nullcontext() if exception is None else suppress(Error)
+@contextmanager
+def leaving(exception: object, *losses: type[Error]) -> Iterator[None]:
+    """Lets only a loss through, and only if the block has no exception, so that it never replaces Ctrl-C or a cancellation.
+
+    After a failed request the library finishes the release in the background, and what a child has inherited stays with the parent.
+    """
+    try:
+        yield
+    except Error as error:
+        if exception is None and isinstance(error, losses):
+            raise

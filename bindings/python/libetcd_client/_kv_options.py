@@ -5,10 +5,11 @@ from __future__ import annotations
 from typing import Any, Literal, Mapping, Optional, TypedDict
 
 from . import _constants
-from ._arguments import Value, choice, integer, sized
+from ._arguments import AnyLease, Seconds, Value, choice, integer, sized
 from ._handle import Function, Handle
 from ._library import lib
-from ._setters import Setters, apply, as_flag, as_integer, as_milliseconds
+from ._setters import Setters, apply, as_flag, as_integer, as_lease, as_milliseconds
+from ._warnings import guard
 from .locks import LockBase
 
 FIELDS = {
@@ -47,8 +48,8 @@ class WriteOptions(TypedDict, total=False):
 
 
 class PutOptions(WriteOptions, total=False):
-    lease: Optional[int]
-    ttl: Optional[float]  #: a new lease for this key alone
+    lease: Optional[AnyLease]  #: an ID, a Lease or a session
+    ttl: Optional[Seconds]  #: a new lease for this key alone
     ignore_value: bool
     ignore_lease: bool
 
@@ -64,7 +65,7 @@ class WatchOptions(RangeOptions, total=False):
     prev_kv: bool
     skip_puts: bool
     skip_deletes: bool
-    idle_timeout: Optional[float]
+    idle_timeout: Optional[Seconds]
 
 
 def as_lock(name: str, lock: LockBase) -> tuple[Handle]:
@@ -93,7 +94,7 @@ _GET: Setters = {
     "create_revisions": (lib.etcd_kv_get_options_set_create_revisions, _as_bounds),
 }
 _PUT: Setters = {
-    "lease": (lib.etcd_kv_put_options_set_lease, as_integer),
+    "lease": (lib.etcd_kv_put_options_set_lease, as_lease),
     "ttl": (lib.etcd_kv_put_options_set_ttl_ms, as_milliseconds),
     "prev_kv": (lib.etcd_kv_put_options_set_prev_kv, as_flag),
     "ignore_value": (lib.etcd_kv_put_options_set_ignore_value, as_flag),
@@ -123,7 +124,9 @@ _WATCHER: Setters = {
 }
 
 
-def get_options(options: GetOptions) -> Handle:
+def get_options(options: GetOptions) -> Optional[Handle]:
+    if not options:
+        return None
     others: dict[str, Any] = dict(options)
     sort, descending = others.pop("sort", None), bool(others.pop("descending", False))
     handle = _new(lib.etcd_kv_get_options_new, lib.etcd_kv_get_options_free, _GET, others)
@@ -132,12 +135,12 @@ def get_options(options: GetOptions) -> Handle:
     return handle
 
 
-def put_options(options: PutOptions) -> Handle:
-    return _new(lib.etcd_kv_put_options_new, lib.etcd_kv_put_options_free, _PUT, options)
+def put_options(options: PutOptions) -> Optional[Handle]:
+    return _new(lib.etcd_kv_put_options_new, lib.etcd_kv_put_options_free, _PUT, options) if options else None
 
 
-def delete_options(options: DeleteOptions) -> Handle:
-    return _new(lib.etcd_kv_delete_options_new, lib.etcd_kv_delete_options_free, _DELETE, options)
+def delete_options(options: DeleteOptions) -> Optional[Handle]:
+    return _new(lib.etcd_kv_delete_options_new, lib.etcd_kv_delete_options_free, _DELETE, options) if options else None
 
 
 def watch_options(options: WatchOptions) -> Handle:
@@ -148,5 +151,5 @@ def _new(new: Function, free: Function, setters: Setters, options: Mapping[str, 
     handle = Handle(free, new())
     for name, value in options.items():
         # The object remembers a setter that failed, and the call reports it with the reason.
-        apply(handle, setters, name, value)
+        apply(handle, setters, name, guard(name, value))
     return handle

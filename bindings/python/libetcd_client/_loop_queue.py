@@ -4,32 +4,41 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-from typing import Any, TypeVar
+from contextlib import suppress
+from typing import Any, TypeVar, Union
 
 from . import _interrupts
 from ._library import lib
 from ._readiness import add_reader, remove_reader
 from ._request import Request
 from ._signatures import FutureFn
-from .errors import Closed, Outcome, check, of_status
+from ._threaded import Threaded
+from .errors import Closed, Error, Outcome, check, decode_kv_of, of_status
 
 T = TypeVar("T")
 
 
 class LoopQueue:
-    def __init__(self) -> None:
-        self._loop = asyncio.get_running_loop()
+    def __init__(self, loop: asyncio.AbstractEventLoop, decode: bool) -> None:
+        self.loop = loop
+        self._decode = decode
         self._numbers = itertools.count(1)
         self._waiting: dict[int, asyncio.Future[None]] = {}
         # C has only its address: without this reference Python would free it.
         self._on_ready = FutureFn(self._ready)
         self._queue = lib.etcd_queue_new()
-        add_reader(self._loop, self._queue, self._poll)
+        add_reader(self.loop, self._queue, self._poll)
 
     def close(self) -> None:
+        """From any loop."""
+        if self.loop is not asyncio.get_running_loop():
+            with suppress(RuntimeError):  # it is closed, so none of its tasks can run again
+                self.loop.call_soon_threadsafe(self.close)
+                return
+            self._waiting.clear()
         while self._poll() > 0:
             pass
-        remove_reader(self._loop, self._queue)
+        remove_reader(self.loop, self._queue)
         lib.etcd_queue_free(self._queue)
         self._queue = None
         for waiter in self._waiting.values():
@@ -38,9 +47,16 @@ class LoopQueue:
                 error.outcome = Outcome.MAYBE_APPLIED
                 waiter.set_exception(error)
 
-    async def result(self, request: Request[T]) -> T:
+    async def result(self, call: Union[Request[T], Threaded[T]]) -> T:
+        try:
+            return await (call.result_async() if isinstance(call, Threaded) else self._result(call))
+        except Error as error:
+            decode_kv_of(error, self._decode)
+            raise
+
+    async def _result(self, request: Request[T]) -> T:
         number = next(self._numbers)  # a number, because an object's address in C would not keep it alive
-        waiter = self._waiting[number] = self._loop.create_future()
+        waiter = self._waiting[number] = self.loop.create_future()
         try:
             if _interrupts.pending:
                 _interrupts.raise_pending()
@@ -53,7 +69,7 @@ class LoopQueue:
             # Of use where the task was cancelled; a call that has ended stays as it is.
             lib.etcd_future_cancel(request.handle)
             request.handle.free()
-            del self._waiting[number]
+            self._waiting.pop(number, None)
             if _interrupts.pending:
                 _interrupts.raise_pending()
 

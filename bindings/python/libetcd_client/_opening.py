@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import functools
+from types import GenericAlias
 from typing import TYPE_CHECKING, Any, AsyncContextManager, Callable, Coroutine, Generator, TypeVar
 
 from ._calls import Call, Core, S, T
 from ._handle import Handle
+from ._help import spelled_out
 
 if TYPE_CHECKING:
     from typing_extensions import Concatenate
@@ -46,9 +48,9 @@ class Opening(Coroutine[Any, Any, M]):
 def opens(kind: Callable[[Core, Handle], T], operation: Callable[Concatenate[S, P], Call[Handle]]) -> Callable[Concatenate[S, P], T]:
     @functools.wraps(operation)
     def method(self: S, /, *arguments: P.args, **options: P.kwargs) -> T:
-        return kind(self._core, operation(self, *arguments, **options).result())
+        return kind(self._core, self._core.wait(operation(self, *arguments, **options)))
 
-    return method
+    return spelled_out(method, kind)
 
 
 def opens_async(
@@ -57,8 +59,8 @@ def opens_async(
     @functools.wraps(operation)
     def method(self: S, /, *arguments: P.args, **options: P.kwargs) -> Opening[M]:
         async def result() -> M:
-            return kind(self._core, await self._core.result(operation(self, *arguments, **options)))
+            return kind(self._core, await self._core.queue().result(operation(self, *arguments, **options)))
 
         return Opening(result())
 
-    return method
+    return spelled_out(method, GenericAlias(Opening, kind))

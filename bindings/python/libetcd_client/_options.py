@@ -2,12 +2,26 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import Iterator, Optional, Union
+from typing import Iterator, Optional
 
 from . import _arguments
-from ._arguments import flag
+from ._arguments import Seconds, Value, flag
 from ._library import lib
-from .errors import check
+from ._warnings import guard
+from .errors import InvalidArgument, check
+
+# These setters tell only a status.
+_REASONS = {
+    "prev_value": "is empty, and etcd cannot compare with an empty value; compare with prev_index",
+    "ttl": "has to be above 0 and at most 200 years; leave it out for a key that does not expire",
+    "idle_timeout": "must not be negative; 0 turns the checks off",
+}
+
+
+def _check(status: int, name: str) -> None:
+    if status == InvalidArgument.status:
+        raise InvalidArgument(f"{name}: {_REASONS[name]}")
+    check(status, about=name)
 
 
 @contextmanager
@@ -24,10 +38,10 @@ def get_options(recursive: bool, sort: bool, quorum: bool) -> Iterator[int]:
 
 @contextmanager
 def set_options(
-    prev_value: Union[str, bytes, None],
+    prev_value: Optional[Value],
     prev_index: int,
     prev_exist: Optional[bool],
-    ttl: Optional[float],
+    ttl: Optional[Seconds],
     refresh: bool,
     directory: bool,
     no_value_on_success: bool,
@@ -35,11 +49,11 @@ def set_options(
 ) -> Iterator[int]:
     options = lib.etcd_set_options_new()
     try:
-        if prev_value is not None:
+        if (prev_value := guard("prev_value", prev_value)) is not None:
             value = _arguments.value("prev_value", prev_value)
-            check(lib.etcd_set_options_set_prev_value(options, value, len(value)), about="prev_value")
+            _check(lib.etcd_set_options_set_prev_value(options, value, len(value)), "prev_value")
         if ttl is not None:
-            check(lib.etcd_set_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), about="ttl")
+            _check(lib.etcd_set_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), "ttl")
         check(lib.etcd_set_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
         check(lib.etcd_set_options_set_prev_exist(options, _arguments.prev_exist(prev_exist)))
         check(lib.etcd_set_options_set_refresh(options, flag(refresh)))
@@ -53,12 +67,12 @@ def set_options(
 
 
 @contextmanager
-def delete_options(prev_value: Union[str, bytes, None], prev_index: int, recursive: bool, directory: bool) -> Iterator[int]:
+def delete_options(prev_value: Optional[Value], prev_index: int, recursive: bool, directory: bool) -> Iterator[int]:
     options = lib.etcd_delete_options_new()
     try:
-        if prev_value is not None:
+        if (prev_value := guard("prev_value", prev_value)) is not None:
             value = _arguments.value("prev_value", prev_value)
-            check(lib.etcd_delete_options_set_prev_value(options, value, len(value)), about="prev_value")
+            _check(lib.etcd_delete_options_set_prev_value(options, value, len(value)), "prev_value")
         check(lib.etcd_delete_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
         check(lib.etcd_delete_options_set_recursive(options, flag(recursive)))
         check(lib.etcd_delete_options_set_dir(options, flag(directory)))
@@ -68,18 +82,20 @@ def delete_options(prev_value: Union[str, bytes, None], prev_index: int, recursi
 
 
 @contextmanager
-def create_in_order_options(ttl: Optional[float]) -> Iterator[int]:
+def create_in_order_options(ttl: Optional[Seconds]) -> Iterator[int]:
     options = lib.etcd_create_in_order_options_new()
     try:
         if ttl is not None:
-            check(lib.etcd_create_in_order_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), about="ttl")
+            _check(lib.etcd_create_in_order_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), "ttl")
         yield options
     finally:
         lib.etcd_create_in_order_options_free(options)
 
 
 @contextmanager
-def watcher_options(after_index: int, recursive: bool, resync: bool, stream: Optional[bool], idle_timeout: Optional[float]) -> Iterator[int]:
+def watcher_options(
+    after_index: int, recursive: bool, resync: bool, stream: Optional[bool], idle_timeout: Optional[Seconds]
+) -> Iterator[int]:
     options = lib.etcd_watcher_options_new()
     try:
         check(lib.etcd_watcher_options_set_after_index(options, _arguments.index("after_index", after_index)))
@@ -89,7 +105,7 @@ def watcher_options(after_index: int, recursive: bool, resync: bool, stream: Opt
             check(lib.etcd_watcher_options_set_stream(options, flag(stream)))
         if idle_timeout is not None:
             ms = _arguments.milliseconds("idle_timeout", idle_timeout)
-            check(lib.etcd_watcher_options_set_idle_timeout_ms(options, ms), about="idle_timeout")
+            _check(lib.etcd_watcher_options_set_idle_timeout_ms(options, ms), "idle_timeout")
         yield options
     finally:
         lib.etcd_watcher_options_free(options)

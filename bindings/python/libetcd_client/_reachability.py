@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from contextlib import closing
 from dataclasses import dataclass
 from typing import AsyncIterator, Generator, Iterator, Optional
 
-from ._arguments import milliseconds
+from . import _scheduler
+from ._arguments import Seconds, milliseconds
 from ._calls import ClientPart
+from ._doorbell import SLICE
 from ._handle import Handle, allocated
 from ._invoke import invoke
 from ._library import lib
 from ._signatures import ReachabilityFn
-from .context import SLICE, Context
-from .errors import Error, copy_of
+from .context import Context
+from .errors import Error, Forked, copy_of
 
 
 @dataclass(frozen=True)
@@ -24,17 +25,17 @@ class Reachability:
     reason: Optional[Error]  #: why it is not
 
 
-def reachability(self: ClientPart, interval: float = 1, *, context: Optional[Context] = None) -> Iterator[Reachability]:
+def reachability(self: ClientPart, interval: Seconds = 1, *, context: Optional[Context] = None) -> Iterator[Reachability]:
     """Probes every `interval` seconds and yields each change, until the context ends or the client is closed. The first is an outage."""
     with closing(_poll(self, interval, context)) as changes:
         for change in changes:
             if change is None:
-                time.sleep(SLICE)
+                _scheduler.sleep(SLICE)
             else:
                 yield change
 
 
-async def reachability_async(self: ClientPart, interval: float = 1, *, context: Optional[Context] = None) -> AsyncIterator[Reachability]:
+async def reachability_async(self: ClientPart, interval: Seconds = 1, *, context: Optional[Context] = None) -> AsyncIterator[Reachability]:
     """As Client.reachability."""
     with closing(_poll(self, interval, context)) as changes:
         for change in changes:
@@ -44,7 +45,7 @@ async def reachability_async(self: ClientPart, interval: float = 1, *, context: 
                 yield change
 
 
-def _poll(client: ClientPart, interval: float, parent: Optional[Context]) -> Generator[Optional[Reachability], None, None]:
+def _poll(client: ClientPart, interval: Seconds, parent: Optional[Context]) -> Generator[Optional[Reachability], None, None]:
     """Never blocks: yields None while there is no change."""
     changes: list[Reachability] = []
     collect = ReachabilityFn(lambda _, reachable, reason: changes.append(Reachability(reachable, copy_of(reason) if reason else None)))
@@ -54,3 +55,5 @@ def _poll(client: ClientPart, interval: float, parent: Optional[Context]) -> Gen
         while not client._core.closed and context.error is None:
             lib.etcd_queue_poll(queue, 0, 1)
             yield changes.pop() if changes else None
+        if isinstance(error := context.error, Forked):
+            raise error

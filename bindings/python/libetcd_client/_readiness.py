@@ -17,4 +17,6 @@ else:
 
     def remove_reader(loop: AbstractEventLoop, queue: int) -> None:
         """Call this before the queue is freed. Does nothing if it has no reader."""
-        loop.remove_reader(lib.etcd_queue_fd(queue))
+        descriptor = lib.etcd_queue_fd(queue)
+        if descriptor >= 0:  # a child shares the epoll of an inherited loop with its parent, and must not change it
+            loop.remove_reader(descriptor)

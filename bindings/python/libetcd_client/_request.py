@@ -1,16 +1,15 @@
 """A call that goes on by itself: a future of the library, and how to take what it brings."""
 from __future__ import annotations
 
-import threading
+from contextlib import closing
 from ctypes import byref, c_bool, c_void_p
 from typing import Callable, Generic, Optional, TypeVar
 
-from . import _constants, _interrupts, members, response
+from . import _constants, _interrupts, _scheduler, members, response
+from ._doorbell import SLICE_MS, Doorbell
 from ._handle import Handle
-from ._invoke import obtain
 from ._library import lib
-from .context import SLICE_MS
-from .errors import Outcome, check, of_status
+from .errors import Error, Outcome, check, of_status
 from .key_values import KVResponse, copy_response, responder_of
 
 T = TypeVar("T")
@@ -27,16 +26,14 @@ class Request(Generic[T]):
 
     def result(self) -> T:
         """Waits for the end of the call, with the interpreter's lock released, and frees it."""
-        slice_ms = SLICE_MS if threading.current_thread() is threading.main_thread() else -1
         try:
             if _interrupts.pending:
                 _interrupts.raise_pending()
-            while (status := lib.etcd_future_wait(self.future, slice_ms)) == _constants.ERR_NOT_READY:
-                pass
-            if status == _constants.ERR_WOULD_DEADLOCK:  # inside a hook, and the call has begun
-                error = of_status(status)
+            try:
+                self._wait()
+            except Error as error:  # inside a hook, or in a greenlet that a child has inherited: the call has begun
                 error.outcome = Outcome.MAYBE_APPLIED
-                raise error
+                raise
             return self._take(self.future)
         except BaseException:
             lib.etcd_future_cancel(self.future)  # for a KeyboardInterrupt; what has ended stays as it is
@@ -45,6 +42,19 @@ class Request(Generic[T]):
             self.handle.free()
             if _interrupts.pending:
                 _interrupts.raise_pending()
+
+    def _wait(self) -> None:
+        if _scheduler.current() is not None:
+            with closing(Doorbell()) as doorbell:
+                doorbell.ring_when_ready(self.future)
+                while not lib.etcd_future_is_ready(self.future):
+                    doorbell.wait()
+            return
+        status = lib.etcd_future_wait(self.future, SLICE_MS)
+        while status == _constants.ERR_NOT_READY:
+            status = lib.etcd_future_wait(self.future, -1 if _scheduler.may_block() else SLICE_MS)
+        if status:
+            check(status)
 
     def take(self) -> T:
         """What a call that has ended has brought."""
@@ -60,9 +70,13 @@ def take_response(future: int) -> response.Response:
         lib.etcd_response_free(handle)
 
 
-def take_kv_response(future: int) -> KVResponse:
-    with obtain(lib.etcd_future_take_kv_response, future, free=lib.etcd_kv_response_free) as handle:
-        return copy_response(handle, responder_of(handle))
+def take_kv_response(future: int, decode: bool, is_read: bool = False) -> KVResponse:
+    handle, error = c_void_p(), c_void_p()
+    try:
+        check(lib.etcd_future_take_kv_response(future, byref(handle), byref(error)), error)
+        return copy_response(handle, decode, is_read, responder_of(handle))
+    finally:
+        lib.etcd_kv_response_free(handle)
 
 
 def take_members(future: int) -> list[members.Member]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, Callable, Mapping
 
 from . import _constants
-from ._arguments import integer, milliseconds, text
+from ._arguments import AnyLease, FilePath, Seconds, integer, lease_id, milliseconds, path, text
 from ._handle import Function, Handle
 
 #: For each keyword: the setter, and a function that makes its arguments from the keyword and its value
@@ -28,8 +28,16 @@ def as_integer(name: str, number: int) -> tuple[int]:
     return (integer(name, number),)
 
 
-def as_milliseconds(name: str, seconds: float) -> tuple[int]:
+def as_milliseconds(name: str, seconds: Seconds) -> tuple[int]:
     return (milliseconds(name, seconds),)
+
+
+def as_lease(name: str, lease: AnyLease) -> tuple[int]:
+    return (lease_id(name, lease),)
+
+
+def as_path(name: str, file: FilePath) -> tuple[bytes]:
+    return (path(name, file),)
 
 
 def as_text(name: str, content: str) -> tuple[bytes]:

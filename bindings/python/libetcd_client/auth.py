@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple, Optional
 
 from . import _constants
-from ._arguments import Value, choice, end_of_range, sized, text
+from ._arguments import Seconds, Value, choice, end_of_range, sized, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import Handle, bytes_of
 from ._invoke import Texts, invoke, new_strings, obtain, obtain_strings
@@ -32,20 +32,20 @@ class RolePaths(NamedTuple):
     write: tuple[str, ...]
 
 
-def _enable(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _enable(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Turns authentication on. The user root must exist."""
     return self._request(lib.etcd_auth_enable_async, take_nothing, context, timeout)
 
 
-def _disable(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _disable(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     return self._request(lib.etcd_auth_disable_async, take_nothing, context, timeout)
 
 
-def _is_enabled(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[bool]:
+def _is_enabled(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[bool]:
     return self._request(lib.etcd_auth_status_async, take_bool, context, timeout)
 
 
-def _revision(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[int]:
+def _revision(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[int]:
     """Rises with every change of users and roles. Needs etcd 3.5."""
 
     def run(limit: Handle) -> int:
@@ -57,7 +57,7 @@ def _revision(self: ClientPart, *, context: Optional[Context] = None, timeout: O
 
 
 def _add_user(
-    self: ClientPart, user: str, password: Optional[str], *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, user: str, password: Optional[str], *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     """With None as the password, the user can log in only with a certificate of that name."""
     if password is None:
@@ -66,48 +66,48 @@ def _add_user(
 
 
 def _change_password(
-    self: ClientPart, user: str, password: str, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, user: str, password: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     return self._request(
         lib.etcd_auth_user_change_password_async, take_nothing, context, timeout, text("user", user), text("password", password)
     )
 
 
-def _remove_user(self: ClientPart, user: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _remove_user(self: ClientPart, user: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     return self._request(lib.etcd_auth_user_remove_async, take_nothing, context, timeout, text("user", user))
 
 
-def _users(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[tuple[str, ...]]:
+def _users(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[tuple[str, ...]]:
     return self._request(lib.etcd_auth_user_list_async, _take_strings, context, timeout)
 
 
 def _user_roles(
-    self: ClientPart, user: str, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, user: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[tuple[str, ...]]:
     return self._request(lib.etcd_auth_user_get_async, _take_strings, context, timeout, text("user", user))
 
 
 def _grant_roles(
-    self: ClientPart, user: str, roles: Texts, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, user: str, roles: Texts, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     return self._request(lib.etcd_auth_user_grant_async, take_nothing, context, timeout, text("user", user), new_strings("roles", roles))
 
 
 def _revoke_roles(
-    self: ClientPart, user: str, roles: Texts, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, user: str, roles: Texts, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     return self._request(lib.etcd_auth_user_revoke_async, take_nothing, context, timeout, text("user", user), new_strings("roles", roles))
 
 
-def _add_role(self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _add_role(self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     return self._request(lib.etcd_auth_role_add_async, take_nothing, context, timeout, text("role", role))
 
 
-def _remove_role(self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _remove_role(self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     return self._request(lib.etcd_auth_role_remove_async, take_nothing, context, timeout, text("role", role))
 
 
-def _roles(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[tuple[str, ...]]:
+def _roles(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[tuple[str, ...]]:
     return self._request(lib.etcd_auth_role_list_async, _take_strings, context, timeout)
 
 
@@ -120,7 +120,7 @@ def _grant_range(
     prefix: bool = False,
     range_end: Optional[Value] = None,
     context: Optional[Context] = None,
-    timeout: Optional[float] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Call[None]:
     """Permits a key or a range of the v3 API. The client's namespace does not apply."""
     arguments = text("role", role), *sized("key", key), *end_of_range(prefix, range_end), choice("permission", permission, _PERMISSIONS)
@@ -135,14 +135,14 @@ def _revoke_range(
     prefix: bool = False,
     range_end: Optional[Value] = None,
     context: Optional[Context] = None,
-    timeout: Optional[float] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Call[None]:
     arguments = text("role", role), *sized("key", key), *end_of_range(prefix, range_end)
     return self._command(lib.etcd_auth_role_revoke_range, context, timeout, *arguments)
 
 
 def _role_ranges(
-    self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[list[RangePermission]]:
     def run(limit: Handle) -> list[RangePermission]:
         with obtain(lib.etcd_auth_role_ranges, self._handle, limit, text("role", role), free=lib.etcd_ranges_free) as ranges:
@@ -152,7 +152,13 @@ def _role_ranges(
 
 
 def _grant_paths(
-    self: ClientPart, role: str, paths: Texts, permission: Permission, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart,
+    role: str,
+    paths: Texts,
+    permission: Permission,
+    *,
+    context: Optional[Context] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Call[None]:
     """Permits paths of the keys API: "/a" is one key, and "/a/*" everything below it."""
     arguments = text("role", role), new_strings("paths", paths), choice("permission", permission, _PERMISSIONS)
@@ -160,13 +166,19 @@ def _grant_paths(
 
 
 def _revoke_paths(
-    self: ClientPart, role: str, paths: Texts, permission: Permission, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart,
+    role: str,
+    paths: Texts,
+    permission: Permission,
+    *,
+    context: Optional[Context] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Call[None]:
     arguments = text("role", role), new_strings("paths", paths), choice("permission", permission, _PERMISSIONS)
     return self._request(lib.etcd_auth_role_revoke_kv_async, take_nothing, context, timeout, *arguments)
 
 
-def _role_paths(self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[RolePaths]:
+def _role_paths(self: ClientPart, role: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[RolePaths]:
     return self._request(lib.etcd_auth_role_get_async, _take_paths, context, timeout, text("role", role))
 
 

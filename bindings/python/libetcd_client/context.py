@@ -2,28 +2,21 @@
 from __future__ import annotations
 
 import asyncio
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from typing import Iterator, Optional
 
-from . import _constants, errors
-from ._arguments import milliseconds
+from . import _constants, _scheduler, errors
+from ._arguments import Seconds, milliseconds
+from ._doorbell import IGNORE_CONTEXT, SLICE_MS, Doorbell
 from ._handle import Function, Handle, allocated
 from ._library import lib
 from ._readiness import add_reader, remove_reader
-from ._signatures import ContextFn
-
-# Python handles signals between two calls of C, so long waits are cut into slices: Ctrl-C takes a tenth of a second.
-SLICE_MS = 100
-SLICE = SLICE_MS / 1000
-
-# The pending callback wakes the loop; it has nothing else to do.
-_IGNORE = ContextFn(lambda _user_data, _reason: None)
 
 
 class Context:
     """`with Context(timeout=2) as context:` cancels at the end of the block what still goes on. A child ends with its parent."""
 
-    def __init__(self, parent: Optional[Context] = None, *, timeout: Optional[float] = None) -> None:
+    def __init__(self, parent: Optional[Context] = None, *, timeout: Optional[Seconds] = None) -> None:
         above = None if parent is None else parent._handle
         address = (
             lib.etcd_context_new(above)
@@ -42,21 +35,26 @@ class Context:
         status = lib.etcd_context_status(self._handle)
         return None if status == _constants.OK else errors.of_status(status)
 
-    def wait(self, timeout: Optional[float] = None) -> bool:
+    def wait(self, timeout: Optional[Seconds] = None) -> bool:
         """Returns True once the context has ended, or False after `timeout` seconds."""
         child = Context(self, timeout=timeout)
+        if _scheduler.current() is not None:
+            with closing(Doorbell()) as doorbell:
+                doorbell.ring_at_end(child._handle)
+                while child.error is None:
+                    doorbell.wait()
         while (status := lib.etcd_context_wait(child._handle, SLICE_MS)) == errors.NotReady.status:
             pass
         errors.check(status)
         return self.error is not None
 
-    async def wait_async(self, timeout: Optional[float] = None) -> bool:
+    async def wait_async(self, timeout: Optional[Seconds] = None) -> bool:
         """`wait` for asyncio."""
         loop, ended = asyncio.get_running_loop(), asyncio.Event()
         child = Context(self, timeout=timeout)
         queue = allocated(lib.etcd_queue_new())
         try:
-            errors.check(lib.etcd_context_on_end(child._handle, queue, _IGNORE, None, None))
+            errors.check(lib.etcd_context_on_end(child._handle, queue, IGNORE_CONTEXT, None, None))
             add_reader(loop, queue, ended.set)
             await ended.wait()
         finally:
@@ -79,7 +77,7 @@ def derived(new: Function, owner: Handle, parent: Optional[Context]) -> Context:
 
 
 @contextmanager
-def limited(context: Optional[Context], timeout: Optional[float]) -> Iterator[object]:
+def limited(context: Optional[Context], timeout: Optional[Seconds]) -> Iterator[object]:
     """The context of one call; None where the client's request timeout is to hold. Calls that have begun keep it alive."""
     above = None if context is None else context._handle
     if timeout is None:

@@ -5,10 +5,10 @@ import enum
 from ctypes import c_void_p
 from typing import Optional
 
-from . import _constants
+from . import _constants, _exit
 from ._library import lib
 from .codes import Code
-from .key_values import KeyValue, copy_kv
+from .key_values import KeyValue, copy_kv, decoded_kv
 
 
 class Outcome(enum.IntEnum):
@@ -50,6 +50,12 @@ class Closed(Error):
     status = _constants.ERR_CLOSED
 
 
+class Forked(Error):
+    """A child has used a lock, session, watcher, mirror, registration or context of its parent. Only clients open again."""
+
+    status = _constants.ERR_FORKED
+
+
 class Canceled(Error):
     """The context was cancelled."""
 
@@ -62,11 +68,11 @@ class DeadlineExceeded(Error, TimeoutError):
     status = _constants.ERR_DEADLINE_EXCEEDED
 
 
-class ClusterError(Error):
+class ClusterError(Error, ConnectionError):
     """No endpoint gave a usable answer; `endpoints` says why."""
 
 
-class EndpointError(Error):
+class EndpointError(Error, ConnectionError):
     """What happened at one endpoint: an entry of `endpoints`, or a write that must not be sent twice."""
 
 
@@ -119,7 +125,7 @@ class InvalidResponse(Error):
 
 
 class Busy(Error):
-    """Another call is waiting for this watcher."""
+    """Another call is waiting for this watcher, or another `with` block has this lock."""
 
     status = _constants.ERR_BUSY
 
@@ -201,6 +207,7 @@ _BY_CODE: dict[int, type[Error]] = {
 _BY_STATUS: dict[int, type[Error]] = {
     _constants.ERR_INVALID_ARGUMENT: InvalidArgument,
     _constants.ERR_CLOSED: Closed,
+    _constants.ERR_FORKED: Forked,
     _constants.ERR_BUSY: Busy,
     _constants.ERR_NOT_READY: NotReady,
     _constants.ERR_UNSUPPORTED: Unsupported,
@@ -252,7 +259,7 @@ def copy_of(handle: Optional[int]) -> Error:
         kind = UserNotFound
     elif kind is AuthError and lib.etcd_error_is_role_not_found(handle):
         kind = RoleNotFound
-    error = kind(_text(lib.etcd_error_message(handle)))
+    error = kind(_text(lib.etcd_error_message_in(handle, _constants.LANGUAGE_PYTHON)))
     error.status = status
     error.outcome = Outcome(lib.etcd_error_outcome(handle))
     error.endpoint = _text(lib.etcd_error_endpoint(handle)) or None
@@ -268,6 +275,11 @@ def copy_of(handle: Optional[int]) -> Error:
     return error
 
 
+def decode_kv_of(error: Error, decode: bool) -> None:
+    if decode and error.kv is not None:
+        error.kv = decoded_kv(error.kv)
+
+
 def _text(text: Optional[bytes]) -> str:
     return "" if text is None else text.decode()
 
@@ -276,6 +288,7 @@ def check(status: int, handle: Optional[c_void_p] = None, about: str = "") -> No
     """Raises what a function has told by its status and its error object, which is freed."""
     if status == _constants.OK:
         return
+    _exit.end_daemon_thread()
     if handle is None or not handle.value:
         raise of_status(status, about)
     try:

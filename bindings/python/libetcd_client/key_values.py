@@ -4,14 +4,22 @@ from __future__ import annotations
 
 import struct
 from dataclasses import dataclass
-from typing import Iterator, Literal, NamedTuple, Optional
+from itertools import repeat
+from typing import Any, Iterator, Literal, NamedTuple, Optional, Union, overload
 
-from ._constants import EVENT_PUT
-from ._handle import Function, Handle, bytes_of
-from ._library import lib
+from ._constants import EVENT_DELETE, EVENT_PUT
+from ._handle import bytes_of
+from ._library import quick_lib
+from ._packed import columns, copy_block, decoded, named_tuples
+from ._warnings import warn
+
+_EVENT_TYPES = {EVENT_PUT: "put", EVENT_DELETE: "delete"}
+_KV_ROW, _EVENT_ROW = struct.Struct("=6q"), struct.Struct("=7q")
 
 
 class KeyValue(NamedTuple):
+    """With `decode=True`, key and value are str."""
+
     key: bytes
     value: bytes
     version: int  #: the number of puts since the key was created
@@ -22,7 +30,7 @@ class KeyValue(NamedTuple):
 
 @dataclass(frozen=True)
 class KVResponse:
-    """Iterating gives its key-values."""
+    """A sequence of its key-values. It is always true: ask `succeeded` or `value`."""
 
     revision: int  #: of the store when it answered
     kvs: tuple[KeyValue, ...]  #: those found; for a write with prev_kv, the previous ones
@@ -33,6 +41,7 @@ class KVResponse:
 
     # No field, so that equality, repr and astuple do not depend on who has answered.
     _responder = (0, 0, 0)
+    _is_read = False
 
     @property
     def cluster_id(self) -> str:
@@ -60,7 +69,48 @@ class KVResponse:
         return self.kvs[0].value if self.kvs else None
 
     def __iter__(self) -> Iterator[KeyValue]:
-        return iter(self.kvs)
+        packed = vars(self).get("_packed")
+        return iter(self.kvs) if packed is None else named_tuples(KeyValue, *columns(*packed))
+
+    def __len__(self) -> int:
+        packed = vars(self).get("_packed")
+        return len(self.kvs) if packed is None else int(packed[1])
+
+    @overload
+    def __getitem__(self, index: int) -> KeyValue: ...
+
+    @overload
+    def __getitem__(self, index: slice) -> tuple[KeyValue, ...]: ...
+
+    def __getitem__(self, index: Union[int, slice]) -> Union[KeyValue, tuple[KeyValue, ...]]:
+        return self.kvs[index]
+
+    def __bool__(self) -> bool:
+        if not self.succeeded:
+            warn("the response of a transaction is true although a comparison has failed; test response.succeeded")
+        elif self._is_read and not self.count:
+            warn("the response of a get is true although the key is missing; test response.value is None")
+        return True
+
+    def to_dict(self) -> dict[Any, Any]:
+        """The keys and their values. For a large range this is much faster than a loop."""
+        packed = vars(self).get("_packed")
+        return {kv.key: kv.value for kv in self.kvs} if packed is None else dict(zip(*columns(*packed)[:2]))
+
+
+class _UnpackedOnUse:
+    """Stands in for `kvs` in a response that has only `_packed`, the arguments of `columns`."""
+
+    def __get__(self, response: Optional[KVResponse], _kind: type) -> Any:
+        if response is None:
+            return self
+        kvs = vars(response)["kvs"] = tuple(response)
+        vars(response).pop("_packed", None)
+        return kvs
+
+
+# Not in the class, where it would be the default of the field.
+setattr(KVResponse, "kvs", _UnpackedOnUse())
 
 
 class Event(NamedTuple):
@@ -81,56 +131,74 @@ class Batch:
         return iter(self.events)
 
 
-def copy_kv(kv: Optional[int]) -> Optional[KeyValue]:
+def decoded_kv(kv: Any) -> KeyValue:
+    fields: Any = decoded(kv.key), decoded(kv.value), *kv[2:]
+    return KeyValue(*fields)
+
+
+def copy_kv(kv: Optional[int], decode: bool = False) -> Optional[KeyValue]:
     if not kv:
         return None
-    return KeyValue(
-        bytes_of(lib.etcd_kv_key, kv),
-        bytes_of(lib.etcd_kv_value, kv),
-        lib.etcd_kv_version(kv),
-        lib.etcd_kv_create_revision(kv),
-        lib.etcd_kv_mod_revision(kv),
-        lib.etcd_kv_lease(kv),
+    copy = KeyValue(
+        bytes_of(quick_lib.etcd_kv_key, kv),
+        bytes_of(quick_lib.etcd_kv_value, kv),
+        quick_lib.etcd_kv_version(kv),
+        quick_lib.etcd_kv_create_revision(kv),
+        quick_lib.etcd_kv_mod_revision(kv),
+        quick_lib.etcd_kv_lease(kv),
     )
+    return decoded_kv(copy) if decode else copy
 
 
 def responder_of(response: object) -> tuple[int, int, int]:
-    return lib.etcd_kv_response_cluster_id(response), lib.etcd_kv_response_member_id(response), lib.etcd_kv_response_raft_term(response)
-
-
-def copy_response(response: object, responder: Optional[tuple[int, int, int]] = None) -> KVResponse:
-    parts = (lib.etcd_kv_response_part(response, index) for index in range(lib.etcd_kv_response_part_count(response)))
-    copy = KVResponse(
-        revision=lib.etcd_kv_response_revision(response),
-        kvs=tuple(kv for _, kv in _unpack(lib.etcd_kv_response_packed, response, lib.etcd_kv_response_len(response), "=6q")),
-        count=lib.etcd_kv_response_count(response),
-        more=lib.etcd_kv_response_more(response),
-        succeeded=lib.etcd_kv_response_succeeded(response),
-        parts=tuple(copy_response(part, responder) for part in parts),
+    return (
+        quick_lib.etcd_kv_response_cluster_id(response),
+        quick_lib.etcd_kv_response_member_id(response),
+        quick_lib.etcd_kv_response_raft_term(response),
     )
-    if responder is not None:
-        object.__setattr__(copy, "_responder", responder)
+
+
+def copy_response(response: object, decode: bool, is_read: bool, responder: tuple[int, int, int] = (0, 0, 0)) -> KVResponse:
+    copy = object.__new__(KVResponse)  # its constructor would need the key-values
+    fields = vars(copy)
+    fields.update(
+        revision=quick_lib.etcd_kv_response_revision(response),
+        count=quick_lib.etcd_kv_response_count(response),
+        more=quick_lib.etcd_kv_response_more(response),
+        succeeded=is_read or quick_lib.etcd_kv_response_succeeded(response),
+        parts=(),
+        _responder=responder,
+        _is_read=is_read,
+    )
+    if not is_read and (count := quick_lib.etcd_kv_response_part_count(response)):
+        parts = map(quick_lib.etcd_kv_response_part, repeat(response), range(count))
+        fields["parts"] = tuple(copy_response(part, decode, False, responder) for part in parts)
+    count = quick_lib.etcd_kv_response_len(response)
+    if count == 0:
+        fields["kvs"] = ()
+    elif count == 1:
+        fields["kvs"] = (_single(copy_block(quick_lib.etcd_kv_response_packed, response, 1), _KV_ROW, decode)[1],)
+    else:
+        fields["_packed"] = copy_block(quick_lib.etcd_kv_response_packed, response, count), count, 6, decode
     return copy
 
 
-def copy_batch(batch: Handle, prev_kv: bool) -> Batch:
-    events = tuple(
-        Event("put" if kind == EVENT_PUT else "delete", kv, copy_kv(lib.etcd_kv_events_prev_kv(batch, index)) if prev_kv else None)
-        for index, (kind, kv) in enumerate(_unpack(lib.etcd_kv_events_packed, batch, lib.etcd_kv_events_len(batch), "=7q"))
-    )
-    return Batch(events, lib.etcd_kv_events_revision(batch), lib.etcd_kv_events_is_state(batch))
+def copy_batch(batch: object, prev_kv: bool, decode: bool) -> Batch:
+    count = quick_lib.etcd_kv_events_len(batch)
+    events: tuple[Event, ...] = ()
+    if count == 1 and not prev_kv:
+        kind, kv = _single(copy_block(quick_lib.etcd_kv_events_packed, batch, 1), _EVENT_ROW, decode)
+        events = (tuple.__new__(Event, (_EVENT_TYPES[kind], kv, None)),)
+    elif count:
+        kinds, *fields = columns(copy_block(quick_lib.etcd_kv_events_packed, batch, count), count, 7, decode)
+        previous = (copy_kv(quick_lib.etcd_kv_events_prev_kv(batch, index), decode) for index in range(count)) if prev_kv else repeat(None)
+        events = tuple(named_tuples(Event, map(_EVENT_TYPES.get, kinds), named_tuples(KeyValue, *fields), previous))
+    return Batch(events, quick_lib.etcd_kv_events_revision(batch), quick_lib.etcd_kv_events_is_state(batch))
 
 
-def _unpack(packed: Function, handle: object, count: int, row_format: str) -> Iterator[tuple[int, KeyValue]]:
-    """Yields the first number of each row, and its key-value. The block has a row for each, and then all keys and values."""
-    if count == 0:
-        return
-    block = bytes_of(packed, handle)
-    if not block:
-        raise MemoryError(f"no memory to copy {count} key-values")
-    start = count * struct.calcsize(row_format)
-    for row in struct.iter_unpack(row_format, block[:start]):
-        middle = start + row[-6]
-        end = middle + row[-5]
-        yield row[0], KeyValue(block[start:middle], block[middle:end], *row[-4:])
-        start = end
+def _single(block: bytes, row: struct.Struct, decode: bool) -> tuple[int, KeyValue]:
+    """The first number and the key-value of a block that has only one, for which `columns` takes too long to set up."""
+    numbers = row.unpack_from(block)
+    middle = row.size + numbers[-6]
+    kv = tuple.__new__(KeyValue, (block[row.size : middle], block[middle : middle + numbers[-5]], *numbers[-4:]))
+    return numbers[0], decoded_kv(kv) if decode else kv

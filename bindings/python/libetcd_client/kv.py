@@ -5,12 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, AsyncIterator, Iterator, Optional
 
 from . import stm
-from ._arguments import Value, flag, integer, sized
-from ._calls import Call, ClientPart, awaitable, blocking
+from ._arguments import Seconds, Value, flag, integer, sized
+from ._calls import Call, ClientPart, Owned, awaitable, blocking
+from ._help import spelled_out
 from ._invoke import obtain
 from ._kv_options import DeleteOptions, GetOptions, PutOptions, WatchOptions, delete_options, get_options, put_options
 from ._library import lib
-from ._request import take_kv_response
+from ._warnings import OMITTED, guard
 from .context import Context
 from .key_values import KVResponse
 from .kv_watcher import AsyncKVWatcher, KVWatcher
@@ -22,10 +23,10 @@ if TYPE_CHECKING:
 
 
 def _get(
-    self: ClientPart, key: Value, *, context: Optional[Context] = None, timeout: Optional[float] = None, **options: Unpack[GetOptions]
+    self: ClientPart, key: Value, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None, **options: Unpack[GetOptions]
 ) -> Call[KVResponse]:
     """Reads a key or a range. A missing key is no error: the response's `value` is None."""
-    return self._request(lib.etcd_kv_get_async, take_kv_response, context, timeout, *sized("key", key), get_options(options))
+    return self._request(lib.etcd_kv_get_async, self._core.take_read, context, timeout, *sized("key", key), get_options(options))
 
 
 def _put(
@@ -34,38 +35,41 @@ def _put(
     value: Value,
     *,
     context: Optional[Context] = None,
-    timeout: Optional[float] = None,
+    timeout: Optional[Seconds] = None,
     **options: Unpack[PutOptions],
 ) -> Call[KVResponse]:
     """Writes a key. Raises ConditionFailed if `prev_revision` differs, and LeaseLost if `lock` is no longer held."""
     arguments = *sized("key", key), *sized("value", value), put_options(options)
-    return self._request(lib.etcd_kv_put_async, take_kv_response, context, timeout, *arguments)
+    return self._request(lib.etcd_kv_put_async, self._core.take_response, context, timeout, *arguments)
 
 
 def _delete(
-    self: ClientPart, key: Value, *, context: Optional[Context] = None, timeout: Optional[float] = None, **options: Unpack[DeleteOptions]
+    self: ClientPart, key: Value, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None, **options: Unpack[DeleteOptions]
 ) -> Call[KVResponse]:
     """Deletes a key or a range. The empty prefix is refused; `delete("", from_key=True)` deletes everything."""
-    return self._request(lib.etcd_kv_delete_async, take_kv_response, context, timeout, *sized("key", key), delete_options(options))
+    arguments = *sized("key", key), delete_options(options)
+    return self._request(lib.etcd_kv_delete_async, self._core.take_response, context, timeout, *arguments)
 
 
 def _commit(
-    self: ClientPart, txn: Txn, *, lock: Optional[LockBase] = None, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, txn: Txn, *, lock: Optional[LockBase] = OMITTED, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[KVResponse]:
     """Runs a transaction. If `lock` is no longer held, neither branch runs, and it raises LeaseLost."""
-    return self._request(lib.etcd_kv_commit_async, take_kv_response, context, timeout, build(txn, lock))
+    return self._request(lib.etcd_kv_commit_async, self._core.take_response, context, timeout, build(txn, guard("lock", lock)))
 
 
 def _compact(
-    self: ClientPart, revision: int, *, physical: bool = False, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, revision: int, *, physical: bool = False, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     """Discards the history before a revision. With `physical`, waits until it is removed from the database."""
     return self._command(lib.etcd_kv_compact, context, timeout, integer("revision", revision), flag(physical))
 
 
-class _ScanBase(ClientPart):
+class _ScanBase(Owned):
+    _noun = "scan"
+
     def __init__(
-        self, kv: ClientPart, key: Value, page_size: int, options: GetOptions, context: Optional[Context], timeout: Optional[float]
+        self, kv: ClientPart, key: Value, page_size: int, options: GetOptions, context: Optional[Context], timeout: Optional[Seconds]
     ) -> None:
         arguments = *sized("key", key), get_options(options), integer("page_size", page_size)
         super().__init__(kv._core, obtain(lib.etcd_kv_scan_new, kv._handle, *arguments, free=lib.etcd_kv_scan_free))
@@ -73,27 +77,27 @@ class _ScanBase(ClientPart):
 
     def _page(self) -> Call[KVResponse]:
         """The response is empty after the last page, and only then."""
-        return self._request(lib.etcd_kv_scan_next_async, take_kv_response, *self._limits)
+        return self._request(lib.etcd_kv_scan_next_async, self._core.take_response, *self._limits)
 
 
 class _Scan(_ScanBase, Iterator[KVResponse]):
     def __next__(self) -> KVResponse:
         page = self._page().result()
-        if not page.kvs:
+        if len(page) == 0:
             raise StopIteration
         return page
 
 
 class _AsyncScan(_ScanBase, AsyncIterator[KVResponse]):
     async def __anext__(self) -> KVResponse:
-        page = await self._core.result(self._page())
-        if not page.kvs:
+        page = await self._core.queue().result(self._page())
+        if len(page) == 0:
             raise StopAsyncIteration
         return page
 
 
 class KV(ClientPart):
-    """Keys and values are bytes; a str is taken as UTF-8."""
+    """Keys and values are bytes; a str is taken as UTF-8. With the client's `decode=True`, they come out as str."""
 
     get = blocking(_get)
     put = blocking(_put)
@@ -103,18 +107,20 @@ class KV(ClientPart):
     update = stm.update
     transact = stm.transact
 
+    @spelled_out
     def scan(
         self,
         key: Value,
         *,
         page_size: int = 0,
         context: Optional[Context] = None,
-        timeout: Optional[float] = None,
+        timeout: Optional[Seconds] = None,
         **options: Unpack[GetOptions],
     ) -> Iterator[KVResponse]:
         """Reads a large range in pages of one revision. `timeout` is for each page. After an error the iterator can continue."""
         return _Scan(self, key, page_size, options, context, timeout)
 
+    @spelled_out
     def watch(self, key: Value, **options: Unpack[WatchOptions]) -> KVWatcher:
         """Watches a key or a range."""
         return KVWatcher(self._core, key, options)
@@ -131,18 +137,20 @@ class AsyncKV(ClientPart):
     update = stm.update_async
     transact = stm.transact_async
 
+    @spelled_out
     def scan(
         self,
         key: Value,
         *,
         page_size: int = 0,
         context: Optional[Context] = None,
-        timeout: Optional[float] = None,
+        timeout: Optional[Seconds] = None,
         **options: Unpack[GetOptions],
     ) -> AsyncIterator[KVResponse]:
         """As KV.scan."""
         return _AsyncScan(self, key, page_size, options, context, timeout)
 
+    @spelled_out
     def watch(self, key: Value, **options: Unpack[WatchOptions]) -> AsyncKVWatcher:
         """Watches a key or a range."""
         return AsyncKVWatcher(self._core, key, options)

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from ctypes import byref, c_int64
 from dataclasses import dataclass
-from typing import Optional
+from typing import Any, Optional
 
-from ._arguments import flag, integer, milliseconds
+from ._arguments import AnyLease, Seconds, flag, integer, lease_id, milliseconds
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import Handle, bytes_of
 from ._invoke import invoke, obtain
 from ._library import lib
+from ._packed import decoded
 from ._request import take_nothing
 from .context import Context
 
@@ -20,6 +21,10 @@ class Lease:
     id: int
     ttl: float  #: the seconds that were left when etcd answered
 
+    @property
+    def _lease_id(self) -> int:
+        return self.id
+
 
 @dataclass(frozen=True)
 class LeaseInfo(Lease):
@@ -27,35 +32,39 @@ class LeaseInfo(Lease):
     keys: tuple[bytes, ...]  #: empty unless asked for
 
 
-def _grant(self: ClientPart, ttl: float, *, id: int = 0, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[Lease]:
+def _grant(
+    self: ClientPart, ttl: Seconds, *, id: int = 0, context: Optional[Context] = None, timeout: Optional[Seconds] = None
+) -> Call[Lease]:
     """Creates a lease of at least `ttl` seconds. Without `id`, one is chosen."""
     return self._request(lib.etcd_lease_grant_async, _take_lease, context, timeout, milliseconds("ttl", ttl), integer("id", id))
 
 
-def _revoke(self: ClientPart, lease: int, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _revoke(self: ClientPart, lease: AnyLease, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Ends a lease, and deletes its keys."""
-    return self._request(lib.etcd_lease_revoke_async, take_nothing, context, timeout, integer("lease", lease))
+    return self._request(lib.etcd_lease_revoke_async, take_nothing, context, timeout, lease_id("lease", lease))
 
 
-def _keep_alive(self: ClientPart, lease: int, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[Lease]:
+def _keep_alive(self: ClientPart, lease: AnyLease, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[Lease]:
     """Renews a lease once. A session does so continually."""
-    return self._request(lib.etcd_lease_keep_alive_async, _take_lease, context, timeout, integer("lease", lease))
+    return self._request(lib.etcd_lease_keep_alive_async, _take_lease, context, timeout, lease_id("lease", lease))
 
 
 def _get(
-    self: ClientPart, lease: int, *, keys: bool = False, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, lease: AnyLease, *, keys: bool = False, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[LeaseInfo]:
     """Reads the TTLs of a lease, and with `keys` its keys."""
+    number = lease_id("lease", lease)
 
     def run(limit: Handle) -> LeaseInfo:
-        with obtain(lib.etcd_lease_get, self._handle, limit, integer("lease", lease), flag(keys), free=lib.etcd_lease_info_free) as info:
-            found = tuple(bytes_of(lib.etcd_lease_info_key, info, index) for index in range(lib.etcd_lease_info_key_count(info)))
-            return LeaseInfo(lease, lib.etcd_lease_info_ttl_ms(info) / 1000, lib.etcd_lease_info_granted_ttl_ms(info) / 1000, found)
+        with obtain(lib.etcd_lease_get, self._handle, limit, number, flag(keys), free=lib.etcd_lease_info_free) as info:
+            names = (bytes_of(lib.etcd_lease_info_key, info, index) for index in range(lib.etcd_lease_info_key_count(info)))
+            found: Any = tuple(map(decoded, names) if self._core.decode else names)
+            return LeaseInfo(number, lib.etcd_lease_info_ttl_ms(info) / 1000, lib.etcd_lease_info_granted_ttl_ms(info) / 1000, found)
 
     return self._threaded(run, context, timeout)
 
 
-def _list(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[list[int]]:
+def _list(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[list[int]]:
     """The IDs of the leases that one member knows."""
 
     def run(limit: Handle) -> list[int]:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Callable, Optional, Union
 
 from . import _constants
-from ._arguments import integer, optional_text, text
+from ._arguments import Seconds, integer, optional_text, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import Handle
 from ._invoke import invoke, obtain
@@ -61,7 +61,7 @@ class Alarm:
 
 
 def _status(
-    self: ClientPart, endpoint: Optional[str] = None, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, endpoint: Optional[str] = None, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[MemberStatus]:
     def run(limit: Handle) -> MemberStatus:
         url = optional_text("endpoint", endpoint)
@@ -88,7 +88,7 @@ def _status(
     return self._threaded(run, context, timeout)
 
 
-def _defragment(self: ClientPart, endpoint: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _defragment(self: ClientPart, endpoint: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Returns a member's free space to its file system. By default there is no limit."""
     return Threaded(
         lambda limit: invoke(lib.etcd_maintenance_defragment, self._handle, limit, text("endpoint", endpoint)), context, timeout
@@ -101,7 +101,7 @@ def _hash_kv(
     *,
     revision: int = 0,
     context: Optional[Context] = None,
-    timeout: Optional[float] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Call[KVHash]:
     """Hashes a member's history up to a revision; 0 is the newest."""
     arguments = optional_text("endpoint", endpoint), integer("revision", revision)
@@ -114,7 +114,7 @@ def _hash_kv(
     return self._threaded(run, context, timeout)
 
 
-def _alarms(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[list[Alarm]]:
+def _alarms(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[list[Alarm]]:
     def run(limit: Handle) -> list[Alarm]:
         with obtain(lib.etcd_maintenance_alarms, self._handle, limit, free=lib.etcd_alarms_free) as alarms:
             indexes = range(lib.etcd_alarms_len(alarms))
@@ -129,13 +129,13 @@ def _disarm(
     type: int = _constants.ALARM_NONE,
     *,
     context: Optional[Context] = None,
-    timeout: Optional[float] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Call[None]:
     """Clears an alarm; without arguments, all."""
     return self._command(lib.etcd_maintenance_disarm, context, timeout, optional_text("member_id", member_id), integer("type", type, 32))
 
 
-def _move_leader(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _move_leader(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     return self._command(lib.etcd_maintenance_move_leader, context, timeout, text("member_id", member_id))
 
 
@@ -146,7 +146,7 @@ def _snapshot(
     *,
     progress: Optional[Callable[[int, int], object]] = None,
     context: Optional[Context] = None,
-    timeout: Optional[float] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Call[None]:
     """Saves a member's database. The file is complete or absent. By default there is no limit.
 

@@ -2,24 +2,43 @@
 
 from __future__ import annotations
 
-import threading
 from contextlib import contextmanager, suppress
-from ctypes import byref, c_int64
-from typing import TYPE_CHECKING, Any, AsyncIterator, ItemsView, Iterator, Mapping, Optional, ValuesView
+from ctypes import byref, c_int64, c_size_t, create_string_buffer
+from typing import TYPE_CHECKING, Any, AsyncIterator, ItemsView, Iterator, KeysView, Mapping, Optional, TypeVar, Union, ValuesView, overload
 
-from ._arguments import Value, integer, sized
-from ._calls import Call, ClientPart, Core, awaitable, blocking
+from ._arguments import Seconds, Value, integer, sized
+from ._calls import Call, Core, Owned, awaitable, blocking
+from ._constants import MIRROR_MISSING
 from ._handle import Handle
+from ._help import spelled_out
 from ._invoke import invoke, obtain
 from ._kv_options import GetOptions, get_options
-from ._library import lib
+from ._library import lib, quick_lib
 from ._threaded import Threaded
 from .context import Context
 from .errors import Canceled, Closed, of_status
 from .key_values import KVResponse, copy_response
 
 if TYPE_CHECKING:
+    import typing_extensions
     from typing_extensions import Unpack
+
+    Text = typing_extensions.TypeVar("Text", bytes, str, default=bytes)
+else:
+    Text = TypeVar("Text", bytes, str)
+
+D = TypeVar("D")
+
+# A copy without declared arguments, because converting them would take half the time of a lookup. Sizes are passed ready-made.
+_copy_value = quick_lib[quick_lib.etcd_mirror_value.__name__]
+_copy_value.restype = c_int64
+_KEY_SIZES = [c_size_t.from_param(size) for size in range(256)]
+
+
+def _new_room(size: int) -> tuple[Any, ...]:
+    """A buffer, its size, and both as arguments."""
+    buffer = create_string_buffer(size)
+    return buffer, size, byref(buffer), c_size_t.from_param(size)
 
 
 def _encoded(key: object) -> object:
@@ -57,39 +76,78 @@ class _Snapshot(dict[Any, bytes]):
         return _Snapshot(self)
 
 
-class _MirrorBase(ClientPart, Mapping[bytes, bytes]):
-    def __init__(self, core: Core, prefix: Value) -> None:
-        super().__init__(core, obtain(lib.etcd_mirror_new, core.handle, *sized("prefix", prefix), free=lib.etcd_mirror_free))
-        self._prefix = prefix
-        self._mutex = threading.RLock()  # a signal handler may call close
-        self._calls: list[Optional[Handle]] = []  # the context of each call in progress
-        self._closed = False
+class _MirrorBase(Owned, Mapping[Any, Text]):
+    _noun = "mirror"
 
-    def read(self, key: Value, **options: Unpack[GetOptions]) -> KVResponse:
-        """As KV.get, from memory. Raises NotReady before the first state, and InvalidArgument for a key outside the prefix."""
-        with self._in_use():
-            arguments = *sized("key", key), get_options(options)
-            with obtain(lib.etcd_mirror_get, self._handle, *arguments, free=lib.etcd_kv_response_free) as response:
-                return copy_response(response)
+    def __init__(self, core: Core, prefix: Value, decode: Optional[bool]) -> None:
+        self._prefix, size = sized("prefix", prefix)
+        super().__init__(core, obtain(lib.etcd_mirror_new, core.handle, self._prefix, size, free=lib.etcd_mirror_free))
+        self._decode = core.decode if decode is None else bool(decode)
+        self._waits: list[Handle] = []  # the context of each one in progress
+        self._rooms: list[tuple[Any, ...]] = []  # a lookup takes one out, so no thread or signal handler overwrites its value
 
-    def copy(self) -> dict[Any, bytes]:
-        """All keys and values, at one revision. The keys are bytes, and a lookup also takes a str."""
-        return _Snapshot((kv.key, kv.value) for kv in self.read(self._prefix, prefix=True))
+    @overload
+    def get(self, key: Value, default: None = None) -> Optional[Text]: ...
 
-    def items(self) -> ItemsView[bytes, bytes]:
-        return self.copy().items()
+    @overload
+    def get(self, key: Value, default: D) -> Union[Text, D]: ...
 
-    def values(self) -> ValuesView[bytes]:
-        return self.copy().values()
+    def get(self, key: Any, default: Any = None) -> Any:
+        """The value of a whole key, from memory. Raises as `read` does."""
+        try:
+            name = key if type(key) is bytes else key.encode()
+            name_size = _KEY_SIZES[len(name)]
+            room = self._rooms.pop()
+        except (AttributeError, IndexError, UnicodeEncodeError):  # an unusual key, or no room yet
+            name, length = sized("key", key)
+            name_size, room = c_size_t.from_param(length), _new_room(256)
+        buffer, capacity, address, capacity_size = room
+        size = _copy_value(self._own, name, name_size, address, capacity_size)
+        if 0 <= size <= capacity:
+            value = buffer[:size]
+            self._rooms.append(room)
+            return value.decode("utf-8", "surrogateescape") if self._decode else value
+        if size == MIRROR_MISSING:
+            self._rooms.append(room)
+            return default
+        self._rooms[:] = [room if size < 0 else _new_room(2 * size)]
+        found = self.read(name).value  # which has any size, and gives the reason for a failure
+        return default if found is None else found
 
-    def __getitem__(self, key: Value) -> bytes:
-        value = self.read(key).value
+    def __getitem__(self, key: Value) -> Text:
+        value = self.get(key)
         if value is None:
             raise KeyError(key)
         return value
 
-    def __iter__(self) -> Iterator[bytes]:
-        return (kv.key for kv in self.read(self._prefix, prefix=True, keys_only=True))
+    def __contains__(self, key: Any) -> bool:
+        return self.get(key) is not None
+
+    @spelled_out
+    def read(self, key: Value, **options: Unpack[GetOptions]) -> KVResponse:
+        """As KV.get, from memory. Raises NotReady before the first state, and InvalidArgument for a key outside the prefix."""
+        arguments = *sized("key", key), get_options(options)
+        with obtain(lib.etcd_mirror_get, self._handle, *arguments, free=lib.etcd_kv_response_free) as response:
+            return copy_response(response, self._decode, is_read=True)
+
+    def copy(self) -> dict[Any, Text]:
+        """All keys and values, at one revision. Without `decode` the keys are bytes, and a lookup also takes a str."""
+        state: dict[Any, Any] = self.read(self._prefix, prefix=True).to_dict()
+        if not self._decode:
+            state = _Snapshot(state)
+        return state
+
+    def keys(self) -> KeysView[Text]:
+        return super().keys()
+
+    def items(self) -> ItemsView[Text, Text]:
+        return self.copy().items()
+
+    def values(self) -> ValuesView[Text]:
+        return self.copy().values()
+
+    def __iter__(self) -> Iterator[Text]:
+        return iter(self.read(self._prefix, prefix=True, keys_only=True).to_dict())
 
     def __len__(self) -> int:
         return self.read(self._prefix, prefix=True, count_only=True).count
@@ -97,82 +155,79 @@ class _MirrorBase(ClientPart, Mapping[bytes, bytes]):
     @property
     def revision(self) -> int:
         """0 before the first state."""
-        with self._in_use():
-            return int(lib.etcd_mirror_revision(self._handle))
+        return int(lib.etcd_mirror_revision(self._handle))
 
     @property
     def replacements(self) -> int:
         """Counts the states of a restored or replaced cluster, whose revisions cannot be compared with earlier ones."""
-        with self._in_use():
-            return int(lib.etcd_mirror_replacements(self._handle))
+        return int(lib.etcd_mirror_replacements(self._handle))
 
     @property
     def age(self) -> Optional[float]:
         """The seconds since it was last known to be current; None before the first state."""
-        with self._in_use():
-            age: int = lib.etcd_mirror_age_ms(self._handle)
+        age: int = lib.etcd_mirror_age_ms(self._handle)
         return None if age < 0 else age / 1000
 
     def close(self) -> None:
         """Frees the copy, from any thread: loops over `changes` end, and other calls raise Closed."""
-        with self._mutex:
-            self._closed = True
-            for context in self._calls:
-                lib.etcd_context_cancel(context)
-            if not self._calls:
-                self._handle.free()
+        # Freeing must not race with a call. Each holds a reference to the handle, so the last one frees it.
+        self._own = Handle(lib.etcd_mirror_free)
+        for context in list(self._waits):
+            lib.etcd_context_cancel(context)
+
+    @property
+    def _handle(self) -> Handle:
+        handle = super()._handle
+        if not handle:
+            raise of_status(Closed.status, "mirror")
+        return handle
 
     @contextmanager
-    def _in_use(self, context: Optional[Handle] = None) -> Iterator[None]:
-        """Only freeing ends a mirror, and that must not race with a call. So the last call after `close` frees it."""
-        with self._mutex:
-            self._calls.append(context)
+    def _waiting(self, context: Handle) -> Iterator[Handle]:
+        self._waits.append(context)  # first, so that either `close` sees the wait, or the wait sees the close
         try:
-            if self._closed:
-                raise of_status(Closed.status, "mirror")
-            yield
+            yield self._handle
         except Canceled:
-            if self._closed:
+            if not self._own:
                 raise of_status(Closed.status, "mirror") from None
             raise
         finally:
-            with self._mutex:
-                self._calls.remove(context)
-                if self._closed and not self._calls:
-                    self._handle.free()
+            self._waits.remove(context)
 
 
 def _wait(
-    self: _MirrorBase, revision: Optional[int] = None, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: _MirrorBase[Any], revision: Optional[int] = None, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     """Waits until the mirror has a revision, by default without a limit. None: etcd's current one; 0: any."""
 
     def run(limit: Handle) -> None:
-        with self._in_use(limit):
-            invoke(lib.etcd_mirror_wait, self._handle, limit, -1 if revision is None else integer("revision", revision))
+        with self._waiting(limit) as mirror:
+            invoke(lib.etcd_mirror_wait, mirror, limit, -1 if revision is None else integer("revision", revision))
 
     return Threaded(run, context, timeout)
 
 
-def _changed(self: _MirrorBase, known_revision: int, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[int]:
+def _changed(
+    self: _MirrorBase[Any], known_revision: int, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
+) -> Call[int]:
     """Waits for a change after `known_revision`, by default without a limit. Returns the next call's `known_revision`."""
 
     def run(limit: Handle) -> int:
         revision = c_int64()
-        with self._in_use(limit):
-            invoke(lib.etcd_mirror_changed, self._handle, limit, integer("known_revision", known_revision), byref(revision))
+        with self._waiting(limit) as mirror:
+            invoke(lib.etcd_mirror_changed, mirror, limit, integer("known_revision", known_revision), byref(revision))
         return revision.value
 
     return Threaded(run, context, timeout)
 
 
-class Mirror(_MirrorBase):
+class Mirror(_MirrorBase[Text]):
     """A read-only mapping of whole keys to values. `with` waits for the first state, within the client's request timeout."""
 
     wait = blocking(_wait)
     changed = blocking(_changed)
 
-    def changes(self, *, context: Optional[Context] = None) -> Iterator[dict[Any, bytes]]:
+    def changes(self, *, context: Optional[Context] = None) -> Iterator[dict[Any, Text]]:
         """Yields a copy now and after changes, until the mirror or its client is closed. It waits through outages."""
         revision = 0
         with suppress(Closed):
@@ -180,7 +235,7 @@ class Mirror(_MirrorBase):
                 revision = self.changed(revision, context=context)
                 yield self.copy()
 
-    def __enter__(self) -> Mirror:
+    def __enter__(self) -> Mirror[Text]:
         try:
             self.wait(0, timeout=self._core.request_timeout)
         except BaseException:
@@ -192,13 +247,13 @@ class Mirror(_MirrorBase):
         self.close()
 
 
-class AsyncMirror(_MirrorBase):
+class AsyncMirror(_MirrorBase[Text]):
     """Mirror for asyncio. Reads come from memory, and are not awaited."""
 
     wait = awaitable(_wait)
     changed = awaitable(_changed)
 
-    async def changes(self, *, context: Optional[Context] = None) -> AsyncIterator[dict[Any, bytes]]:
+    async def changes(self, *, context: Optional[Context] = None) -> AsyncIterator[dict[Any, Text]]:
         """As Mirror.changes."""
         revision = 0
         with suppress(Closed):
@@ -206,7 +261,7 @@ class AsyncMirror(_MirrorBase):
                 revision = await self.changed(revision, context=context)
                 yield self.copy()
 
-    async def __aenter__(self) -> AsyncMirror:
+    async def __aenter__(self) -> AsyncMirror[Text]:
         try:
             await self.wait(0, timeout=self._core.request_timeout)
         except BaseException:

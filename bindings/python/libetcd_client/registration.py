@@ -2,35 +2,46 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
+import warnings
 from typing import Optional
 
-from ._arguments import Value, milliseconds, sized
-from ._calls import Call, ClientPart, Core, awaitable, blocking
-from ._held import unless_failed
+from . import _exit
+from ._arguments import Seconds, Value, milliseconds, sized
+from ._calls import Call, Core, Owned, awaitable, blocking
+from ._held import leaving
 from ._invoke import obtain
 from ._library import lib
 from .context import Context
-from .errors import Closed, check
+from .errors import ConditionFailed, check
 
 
-class _RegistrationBase(ClientPart):
-    def __init__(self, core: Core, key: Value, value: Value, ttl: float) -> None:
+class _RegistrationBase(Owned):
+    _noun = "registration"
+    _unclosed_key: Optional[Value] = None
+
+    def __init__(self, core: Core, key: Value, value: Value, ttl: Seconds) -> None:
         arguments = *sized("key", key), *sized("value", value), milliseconds("ttl", ttl)
         super().__init__(core, obtain(lib.etcd_registration_new, core.handle, *arguments, free=lib.etcd_registration_free))
+        self._unclosed_key = key
+
+    def __del__(self) -> None:
+        if self._unclosed_key is not None and not self._core.closed and not self._is_inherited and not _exit.has_begun():
+            advice = "keep the result of register(), and end it with close() or `with`"
+            warnings.warn(f"the registration of {self._unclosed_key!r} was dropped, which deletes its key; {advice}", ResourceWarning)
 
     def set_value(self, value: Value) -> None:
         """Writes another value in the background."""
         check(lib.etcd_registration_set_value(self._handle, *sized("value", value)), about="registration")
 
 
-def _wait(self: _RegistrationBase, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _wait(self: _RegistrationBase, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Waits until etcd has the key with the latest value."""
     return self._command(lib.etcd_registration_wait, context, timeout)
 
 
-def _close(self: _RegistrationBase, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+def _close(self: _RegistrationBase, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Deletes the key."""
+    self._unclosed_key = None
     return self._command(lib.etcd_registration_close, context, timeout)
 
 
@@ -52,7 +63,7 @@ class Registration(_RegistrationBase):
         return self
 
     def __exit__(self, exception: object, *_: object) -> None:
-        with unless_failed(exception), suppress(Closed):
+        with leaving(exception, ConditionFailed):
             self.close()
 
 
@@ -71,5 +82,5 @@ class AsyncRegistration(_RegistrationBase):
         return self
 
     async def __aexit__(self, exception: object, *_: object) -> None:
-        with unless_failed(exception), suppress(Closed):
+        with leaving(exception, ConditionFailed):
             await self.close()

@@ -6,12 +6,14 @@ import inspect
 from collections.abc import Awaitable, Callable
 from typing import TypeVar, cast
 
-from ._arguments import Value, sized
-from ._calls import Call, ClientPart
+from ._arguments import AnyLease, Seconds, Value, sized
+from ._calls import Call, ClientPart, Owned
 from ._invoke import obtain
 from ._kv_options import as_lock, put_options
 from ._library import lib
-from ._request import take_kv_response, take_nothing
+from ._packed import decoded
+from ._request import take_nothing
+from ._warnings import OMITTED, guard
 from .context import Context
 from .errors import ConditionFailed, InvalidArgument
 from .key_values import KeyValue
@@ -20,11 +22,13 @@ from .locks import LockBase
 T = TypeVar("T")
 
 
-class _Loop(ClientPart):
+class _Loop(Owned):
     """All runs of one function, with one deadline."""
 
-    def __init__(self, kv: ClientPart, lock: LockBase | None, context: Context | None, timeout: float | None) -> None:
-        fence = None if lock is None else as_lock("lock", lock)[0]
+    _noun = "transaction"
+
+    def __init__(self, kv: ClientPart, lock: LockBase | None, context: Context | None, timeout: Seconds | None) -> None:
+        fence = None if (lock := guard("lock", lock)) is None else as_lock("lock", lock)[0]
         self.context = context if timeout is None else Context(context, timeout=timeout)
         super().__init__(kv._core, obtain(lib.etcd_kv_stm_new, kv._handle, fence, free=lib.etcd_kv_stm_free))
 
@@ -37,9 +41,10 @@ class _Run:
 
     def __init__(self, loop: _Loop) -> None:
         self._running: _Loop | None = loop
+        self._core = loop._core
         self._conflicts: list[ConditionFailed] = []
 
-    def put(self, key: Value, value: Value, *, lease: int | None = None, ttl: float | None = None) -> None:
+    def put(self, key: Value, value: Value, *, lease: AnyLease | None = OMITTED, ttl: Seconds | None = None) -> None:
         """Sets a key at the commit. It keeps its lease, unless it gets `lease`, or a new one of `ttl` seconds. Sends nothing."""
         arguments = *sized("key", key), *sized("value", value), put_options({"lease": lease, "ttl": ttl})
         # The library remembers a step that failed, and the commit reports it with the reason.
@@ -61,7 +66,7 @@ class _Run:
 
     def _take(self, future: int) -> KeyValue | None:
         try:
-            return take_kv_response(future).kv
+            return self._core.take_response(future).kv
         except ConditionFailed as conflict:
             self._conflicts.append(conflict)
             raise
@@ -105,16 +110,16 @@ class AsyncSTM(_Run):
 
     async def get_kv(self, key: Value) -> KeyValue | None:
         """As STM.get_kv."""
-        return await self._loop()._core.result(self._read(key))
+        return await self._core.queue().result(self._read(key))
 
 
 def transact(
     self: ClientPart,
     function: Callable[[STM], T],
     *,
-    lock: LockBase | None = None,
+    lock: LockBase | None = OMITTED,
     context: Context | None = None,
-    timeout: float | None = None,
+    timeout: Seconds | None = None,
 ) -> T:
     """Calls `function` with an STM, applies its writes together if no key that it has read has changed, and returns its result.
 
@@ -137,21 +142,22 @@ async def transact_async(
     self: ClientPart,
     function: Callable[[AsyncSTM], Awaitable[T] | T],
     *,
-    lock: LockBase | None = None,
+    lock: LockBase | None = OMITTED,
     context: Context | None = None,
-    timeout: float | None = None,
+    timeout: Seconds | None = None,
 ) -> T:
     """As KV.transact, in the calling task. A function that reads has to be a coroutine function.
 
     Cancelling the task writes nothing, unless the commit is under way: then all writes are applied, or none.
     """
+    self._core.queue()  # refuses another loop before the function runs
     loop = _Loop(self, lock, context, timeout)
     while True:
         stm = AsyncSTM(loop)
         with stm:
             result = await _awaited(function(stm))
         try:
-            await self._core.result(loop.commit())
+            await self._core.queue().result(loop.commit())
         except ConditionFailed:
             continue
         return result
@@ -162,9 +168,9 @@ def update(
     key: Value,
     function: Callable[[bytes | None], Value | None],
     *,
-    lock: LockBase | None = None,
+    lock: LockBase | None = OMITTED,
     context: Context | None = None,
-    timeout: float | None = None,
+    timeout: Seconds | None = None,
 ) -> bytes | None:
     """Passes the value of a key, or None, to `function`, and stores the result with the key's lease. None deletes the key.
 
@@ -178,9 +184,9 @@ async def update_async(
     key: Value,
     function: Callable[[bytes | None], Awaitable[Value | None] | Value | None],
     *,
-    lock: LockBase | None = None,
+    lock: LockBase | None = OMITTED,
     context: Context | None = None,
-    timeout: float | None = None,
+    timeout: Seconds | None = None,
 ) -> bytes | None:
     """As KV.update, with a plain function or a coroutine function. Cancellation is as for `transact`."""
 
@@ -201,7 +207,7 @@ def _store(stm: _Run, key: Value, value: Value | None) -> bytes | None:
         return None
     stored, _ = sized("the function's result", value)
     stm.put(key, stored)
-    return stored
+    return cast(bytes, decoded(stored)) if stm._core.decode else stored
 
 
 def _plain(result: T) -> T:

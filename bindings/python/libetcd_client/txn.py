@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Literal, Optional
 from . import _constants
 from ._arguments import Value, choice, end_of_range, integer, sized
 from ._handle import Function, Handle
+from ._help import spelled_out
 from ._kv_options import FIELDS, DeleteOptions, GetOptions, PutOptions, as_lock, delete_options, get_options, put_options
 from ._library import lib
 from .locks import LockBase
@@ -51,13 +52,16 @@ class Txn:
             return self._add(lib.etcd_kv_txn_if_range_value, *sized("key", key), *end_of_range(prefix, range_end), *comparison)
         return self._add(lib.etcd_kv_txn_if_value, *sized("key", key), *comparison)
 
+    @spelled_out
     def get(self, key: Value, **options: Unpack[GetOptions]) -> Txn:
         return self._add(lib.etcd_kv_txn_get, *sized("key", key), get_options(options))
 
+    @spelled_out
     def put(self, key: Value, value: Value, **options: Unpack[PutOptions]) -> Txn:
         """Takes the options of KV.put, except prev_revision and lock."""
         return self._add(lib.etcd_kv_txn_put, *sized("key", key), *sized("value", value), put_options(options))
 
+    @spelled_out
     def delete(self, key: Value, **options: Unpack[DeleteOptions]) -> Txn:
         """Takes the options of KV.delete, except prev_revision and lock."""
         return self._add(lib.etcd_kv_txn_delete, *sized("key", key), delete_options(options))

@@ -1,37 +1,52 @@
 """A watch whose events are waited for."""
 from __future__ import annotations
 
-import threading
 import time
-import weakref
+from collections import deque
 from ctypes import byref, c_void_p
 from typing import ContextManager, Iterator, Optional
 
-from . import response
-from ._arguments import text
+from . import _scheduler, response
+from ._arguments import Seconds, text
+from ._calls import Core, Owned
+from ._changes import advise, through_outages
+from ._doorbell import SLICE
+from ._handle import Handle
+from ._invoke import obtain
 from ._library import lib
-from .context import SLICE, Context, limited
-from .errors import Canceled, Closed, DeadlineExceeded, Error, LeaseLost, check
+from ._threaded import Threaded
+from .context import Context, limited
+from .errors import Busy, Canceled, Closed, DeadlineExceeded, Error, LeaseLost, check
 
 
-class Watcher:
-    """`with client.watch("/dir", recursive=True) as watcher: for event in watcher:`.
+class Watcher(Owned):
+    """`with client.keys.watch("/dir", recursive=True) as watcher: for event in watcher.changes():`.
 
-    An error is raised and does not end the watch: `next`, or a new loop, goes on from where it was. Closed alone is for ever, and
-    ends a loop.
+    `next`, and a loop over the watcher itself, raise the errors of an outage too. No error ends the watch: `next`, or a new loop,
+    goes on from where it was. Closed alone is for ever, and ends a loop.
     """
 
-    def __init__(self, client: c_void_p, key: str, wanted: ContextManager[int]) -> None:
-        self._handle, error = c_void_p(), c_void_p()
-        self._key = key
-        with wanted as options:
-            status = lib.etcd_watcher_new(client, text("key", key), options, byref(self._handle), byref(error))
-        check(status, error)
-        weakref.finalize(self, lib.etcd_watcher_free, self._handle)
+    _noun = "watcher"
 
-    def next(self, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> response.Response:
+    def __init__(self, core: Core, key: str, wanted: ContextManager[int]) -> None:
+        with wanted as options:
+            super().__init__(core, obtain(lib.etcd_watcher_new, core.handle, text("key", key), options, free=lib.etcd_watcher_free))
+        self._key = key
+        self._fetched: deque[response.Response] = deque()  # by a thread whose greenlet was killed meanwhile
+        self._fetching = _scheduler.new_lock()
+
+    def changes(self, *, context: Optional[Context] = None) -> Iterator[response.Response]:
+        """Yields the events until the watcher is stopped or its client closed. It waits through outages, and loses nothing."""
+        return through_outages(lambda: self.next(context=context))
+
+    def next(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> response.Response:
         """Waits for the next event. After DeadlineExceeded or Canceled no event is lost: the next call gets it."""
-        if threading.current_thread() is not threading.main_thread():
+        self._check_process()
+        if self._fetched or _scheduler.current() is not None:
+            while not self._fetched:
+                Threaded(self._fetch, context, timeout).result()
+            return self._fetched.popleft()
+        if _scheduler.may_block():
             return self._next(context, timeout)
         began = time.perf_counter()  # monotonic() has steps of 16 ms on Windows
         whole = Context(context, timeout=timeout)
@@ -45,10 +60,22 @@ class Watcher:
                 if ended is not None:
                     raise self._after(ended, time.perf_counter() - began) from None
 
-    def _next(self, context: Optional[Context], timeout: Optional[float]) -> response.Response:
-        handle, error = c_void_p(), c_void_p()
+    def _fetch(self, limit: Handle) -> None:
+        """One thread at a time, which keeps the events in order."""
+        if not self._fetching.acquire(blocking=False):
+            check(Busy.status, about="watcher")
+        try:
+            self._fetched.append(self._receive(limit))
+        finally:
+            self._fetching.release()
+
+    def _next(self, context: Optional[Context], timeout: Optional[Seconds]) -> response.Response:
         with limited(context, timeout) as limit:
-            check(lib.etcd_watcher_next(self._handle, limit, byref(handle), byref(error)), error)
+            return self._receive(limit)
+
+    def _receive(self, limit: object) -> response.Response:
+        handle, error = c_void_p(), c_void_p()
+        check(lib.etcd_watcher_next(self._handle, limit, byref(handle), byref(error)), error)
         try:
             return response.copy_of(handle)
         finally:
@@ -61,7 +88,9 @@ class Watcher:
 
     def stop(self) -> None:
         """Ends the watch: a `next` that waits in another thread raises Closed, and so does every later one."""
-        check(lib.etcd_watcher_stop(self._handle, 0))
+        if not self._is_inherited:
+            check(lib.etcd_watcher_stop(self._handle, 0))
+            self._fetched.clear()
 
     def __enter__(self) -> Watcher:
         return self
@@ -75,4 +104,7 @@ class Watcher:
                 event = self.next()
             except Closed:
                 return
+            except Error as error:
+                advise(error)
+                raise
             yield event

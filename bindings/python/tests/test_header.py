@@ -10,13 +10,14 @@ from libetcd_client._signatures import SIGNATURES
 # A blocking function whose _async form is used needs no entry.
 NOT_USED = {
     r"error_is_(key_not_found|canceled|deadline|cluster)": "the class of the exception says it",
-    r"error_detail": "Error.endpoints has the list",
+    r"error_detail(_in)?": "Error.endpoints has the list",
+    r"error_message": "its advice names C functions",
     r"response_(action|action_name|more_follow|index|cluster_id|node|prev_node)": "read from etcd_response_json",
     r"node_(key|value|is_dir|created_index|modified_index|ttl|expiration|child_count|child)": "read from etcd_response_json",
     r"kv_response_get|kv_events_(type|kv)": "read from the packed block",
     r"(response|kv_response|kv_events)_clone": "results are immutable copies",
     r"client_auto_sync": "start_auto_sync does it without occupying a thread",
-    r"future_is_ready|queue_wakeup": "asyncio has its own tasks and loop",
+    r"config_set_log_on_queue": "the library's threads can call Python",
     r"kv_(update|transact|change_put|change_delete)": "the loop is in Python, so that Ctrl-C, exceptions and coroutines work",
     r"client_from_env": "from_env also takes settings",
     r"kv_watcher_start": "a watcher is an iterator",

@@ -1,0 +1,116 @@
+"""What a client shares with the objects that it makes. It has a client of the library for each process that uses it."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from os import getpid
+from typing import NoReturn, TypeVar, Union
+
+from . import _exit
+from ._handle import Handle
+from ._invoke import obtain
+from ._library import lib
+from ._loop_queue import LoopQueue
+from ._request import Request, take_kv_response
+from ._threaded import Threaded
+from .errors import Closed, Error, check, decode_kv_of
+from .key_values import KVResponse
+
+T = TypeVar("T")
+Call = Union[Request[T], Threaded[T]]
+Change = Callable[[Handle], None]
+
+# A thread of the library that calls Python during the interpreter's shutdown would crash the process, so these stay until closed.
+_with_callbacks: set[Core] = set()
+
+
+class Core:
+    """Its tables go by the process ID, not by os.register_at_fork, which servers that fork in C do not run.
+
+    They need no lock, which a child could inherit while it is held.
+    """
+
+    def __init__(self, config: Handle, *, decode: bool, callbacks: object) -> None:
+        self.decode = decode
+        self.closed = False
+        self._config = config
+        self._callbacks = callbacks  # C has only their addresses
+        self._changes: dict[str, Change] = {}
+        self._handles: dict[int, Handle] = {}
+        self._queues: dict[int, LoopQueue] = {}
+        self.request_timeout: float | None = lib.etcd_client_request_timeout_ms(self.handle) / 1000 or None
+        _exit.register(self)
+        if callbacks is not None:
+            _with_callbacks.add(self)
+
+    def __reduce__(self) -> NoReturn:
+        self._config.__reduce__()
+
+    @property
+    def handle(self) -> Handle:
+        try:
+            return self._handles[getpid()]
+        except KeyError:
+            pass
+        return self._handles.setdefault(getpid(), self._open())
+
+    @property
+    def handle_if_open(self) -> Handle | None:
+        return self._handles.get(getpid())
+
+    def _open(self) -> Handle:
+        _exit.end_daemon_thread()
+        handle = obtain(lib.etcd_client_new, self._config, free=lib.etcd_client_free)
+        for change in list(self._changes.values()):
+            change(handle)
+        if self.closed:
+            lib.etcd_client_close(handle, 0, None)
+        return handle
+
+    def change(self, setting: str, change: Change) -> None:
+        """Applies a change now, and again in each child. It replaces an earlier one of the same setting."""
+        change(self.handle)
+        self._changes[setting] = change
+
+    def wait(self, call: Call[T]) -> T:
+        try:
+            return call.result()
+        except Error as error:
+            decode_kv_of(error, self.decode)
+            raise
+
+    def take_response(self, future: int) -> KVResponse:
+        return take_kv_response(future, self.decode)
+
+    def take_read(self, future: int) -> KVResponse:
+        return take_kv_response(future, self.decode, is_read=True)
+
+    def queue(self) -> LoopQueue:
+        """That of the running loop. Write `queue().result(begin())`, so that another loop is refused before the call begins."""
+        loop = asyncio.get_running_loop()
+        queue = self._queues.get(getpid())
+        if queue is None:
+            if self.closed:
+                check(Closed.status)
+            new = LoopQueue(loop, self.decode)
+            if (queue := self._queues.setdefault(getpid(), new)) is not new:
+                new.close()
+        if queue.loop is not loop:
+            if self.closed:
+                check(Closed.status)
+            raise RuntimeError("this AsyncClient belongs to the event loop of its first call, so nothing was sent; make one for each loop")
+        return queue
+
+    @property
+    def queue_if_bound(self) -> LoopQueue | None:
+        return self._queues.get(getpid())
+
+    def forget_callbacks(self) -> None:
+        _with_callbacks.discard(self)
+
+    def close_at_exit(self, milliseconds: int) -> None:
+        """A `__del__` that runs later may open it again, unless the library would then call Python."""
+        self.closed |= self._callbacks is not None
+        if (handle := self._handles.pop(getpid(), None)) is not None:
+            lib.etcd_client_close(handle, milliseconds, None)
