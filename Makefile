@@ -13,27 +13,30 @@ DESTDIR ?=
 VERSION := $(shell packaging/version)
 # The number in the SONAME, as in build.rs: the version's first number.
 SOVERSION := $(firstword $(subst ., ,$(VERSION)))
+# `make build`, `install` and `uninstall` also run on macOS, with its make 3.81, bash 3.2 and BSD tools.
+KERNEL := $(shell uname -s)
+# The shared library's file name with the version $1, which is empty or starts with a dot.
+SHARED_NAME = $(if $(filter Darwin,$(KERNEL)),libetcd_client$1.dylib,libetcd_client.so$1)
 
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 BUILT := $(TARGET)/release
-SHARED := $(BUILT)/libetcd_client.so
+SHARED := $(BUILT)/$(call SHARED_NAME,)
 STATIC := $(BUILT)/libetcd_client.a
 STAGE := $(abspath stage)
 INTO = DESTDIR= PREFIX=$1 LIBDIR=$1/lib INCLUDEDIR=$1/include
 # The target system's objcopy.
 OBJCOPY ?= objcopy
 
-# Without arguments, install-missing only checks for cargo.
 # No rlib: only the tests need it, and it turns link-time optimisation off.
-BUILD = scripts/install-missing && cargo rustc --release --locked --lib --crate-type cdylib,staticlib -- $$(packaging/profile-flags)
+BUILD = scripts/require-cargo && cargo rustc --release --locked --lib --crate-type cdylib,staticlib -- $$(packaging/profile-flags)
 # In front of a command whose builds use the call profile. It is written first, unless one fits this source and compiler.
 WITH_PROFILE = scripts/install-missing python3; ETCD_CLIENT_PROFILE=$$(benches/profile); export ETCD_CLIENT_PROFILE;
 
 .PHONY: help
 help: ## use: Show this list
 	@for heading in use develop test test-more release; do \
-		[[ $$heading == test* ]] && printf '\nThe parts of make %s\n' $$heading || printf '\n%s\n' "$${heading^}"; \
-		sed -n "s/^\([a-z0-9-]*\):.*## $$heading: /  \1\t/p" $(MAKEFILE_LIST) | expand -t 28; \
+		[[ $$heading == test* ]] && printf '\nThe parts of make %s\n' $$heading || printf '\nTo %s\n' $$heading; \
+		sed -n "s/^\([a-z0-9-]*\):.*## $$heading: /  \1"$$'\t/p' $(MAKEFILE_LIST) | expand -t 28; \
 	done
 
 .PHONY: quickstart
@@ -214,6 +217,15 @@ bench-locks: ## release: Measure the handover of a lock beside Go's Mutex, on a 
 bench-options: ## release: Measure receipts, updates beside Go's STM, the hook and the nearest member, on a quiet machine (3 minutes)
 	@scripts/install-missing gcc python3 go
 	$(WITH_PROFILE) $(BUILD) && benches/options --write $(TARGET)/release
+
+.PHONY: bench-languages
+bench-languages: ## release: Measure the packages beside other clients, on a quiet machine (4 minutes); INSTALLED=PREFIX skips the build
+	@scripts/install-missing gcc pkg-config python3 python3-venv go ruby
+ifdef INSTALLED
+	benches/languages --write '$(INSTALLED)'
+else
+	$(WITH_PROFILE) $(MAKE) --no-print-directory staged && benches/languages --write '$(STAGE)'
+endif
 
 .PHONY: profile
 profile: ## release: Build into target/release with the call profile, as a release and the benchmarks do

@@ -8,8 +8,19 @@ MAN_DIR := $(PREFIX)/share/man
 BASH_COMPLETIONS_DIR := $(PREFIX)/share/bash-completion/completions
 ZSH_COMPLETIONS_DIR := $(PREFIX)/share/zsh/site-functions
 FISH_COMPLETIONS_DIR := $(PREFIX)/share/fish/vendor_completions.d
+VERSIONED := $(call SHARED_NAME,.$(VERSION))
+SONAME := $(call SHARED_NAME,.$(SOVERSION))
+ifeq ($(KERNEL),Darwin)
+ORIGIN := @loader_path
+# The library's install name starts with @rpath, so a program has to name its folder.
+PC_FOR_SYSTEM := -e 's|^Libs: .*|& -Wl,-rpath,$${libdir}|' -e 's|^Libs.private: .*|Libs.private: -framework Security -framework CoreFoundation -liconv|'
+else
+ORIGIN := $$ORIGIN
+endif
 # Where etcdc finds its library: in a tree that may be moved, or beside itself in a wheel. Empty: only where the loader looks.
-ETCDC_RPATH = $(if $(filter $(PREFIX)/%,$(LIBDIR)),$$ORIGIN/../$(LIBDIR:$(PREFIX)/%=%),$(LIBDIR)):$$ORIGIN
+ETCDC_RPATH = $(if $(filter $(PREFIX)/%,$(LIBDIR)),$(ORIGIN)/../$(LIBDIR:$(PREFIX)/%=%),$(LIBDIR)):$(ORIGIN)
+# One flag for each folder, because macOS does not split at colons.
+RPATH_FLAGS = -Xlinker -rpath -Xlinker '$(subst :,' -Xlinker -rpath -Xlinker ',$(ETCDC_RPATH))'
 # EtcdClientConfig.cmake finds libraries and headers by itself where most have them; other folders are named in it.
 USUAL_LIBDIRS := $(PREFIX)/lib $(PREFIX)/lib64 $(addprefix $(PREFIX)/lib/%-linux-,gnu musl gnueabihf musleabihf)
 ifeq ($(filter $(USUAL_LIBDIRS),$(LIBDIR)),)
@@ -30,23 +41,28 @@ install-built: install-library install-etcdc
 .PHONY: install-library
 install-library:
 	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
+ifeq ($(KERNEL),Darwin)
+	@# Unchanged, because the linker has signed it.
+	install -m 755 '$(SHARED)' '$(DESTDIR)$(LIBDIR)/$(VERSIONED)'
+else
 	@# Function names go into a separate file, where debuggers, profilers and valgrind find them. Not
 	@# beside the library, where ldconfig would take it for one.
 	$(MKDIR) '$(DESTDIR)$(LIBDIR)/.debug'
-	$(OBJCOPY) --only-keep-debug '$(SHARED)' '$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug'
-	chmod 644 '$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug'
-	$(OBJCOPY) --strip-all --add-gnu-debuglink='$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug' \
-		'$(SHARED)' '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(VERSION)'
-	chmod 755 '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(VERSION)'
-	ln -sf libetcd_client.so.$(VERSION) '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(SOVERSION)'
-	ln -sf libetcd_client.so.$(VERSION) '$(DESTDIR)$(LIBDIR)/libetcd_client.so'
+	$(OBJCOPY) --only-keep-debug '$(SHARED)' '$(DESTDIR)$(LIBDIR)/.debug/$(VERSIONED).debug'
+	chmod 644 '$(DESTDIR)$(LIBDIR)/.debug/$(VERSIONED).debug'
+	$(OBJCOPY) --strip-all --add-gnu-debuglink='$(DESTDIR)$(LIBDIR)/.debug/$(VERSIONED).debug' \
+		'$(SHARED)' '$(DESTDIR)$(LIBDIR)/$(VERSIONED)'
+	chmod 755 '$(DESTDIR)$(LIBDIR)/$(VERSIONED)'
+endif
+	ln -sf $(VERSIONED) '$(DESTDIR)$(LIBDIR)/$(SONAME)'
+	ln -sf $(VERSIONED) '$(DESTDIR)$(LIBDIR)/$(call SHARED_NAME,)'
 	install -m 644 '$(STATIC)' '$(DESTDIR)$(LIBDIR)/libetcd_client.a'
 	install -m 644 include/*.h* '$(DESTDIR)$(INCLUDEDIR)/'
 	$(MKDIR) '$(DESTDIR)$(PREFIX)/share/etcd_client'
 	install -m 644 tests/abi/c/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/valgrind.supp'
 	@# Written in terms of the prefix, which `pkg-config --define-prefix` replaces where the tree was moved.
 	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
-		packaging/etcd_client.pc.in | sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|' >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
+		$(PC_FOR_SYSTEM) packaging/etcd_client.pc.in | sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|' >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
 	$(MKDIR) '$(DESTDIR)$(CMAKE_DIR)'
 	sed -e '' $(NAME_FOLDERS) packaging/cmake/EtcdClientConfig.cmake >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfig.cmake'
 	sed 's|@VERSION@|$(VERSION)|' packaging/cmake/EtcdClientConfigVersion.cmake.in >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfigVersion.cmake'
@@ -55,19 +71,20 @@ install-library:
 # Compiled here, because its rpath depends on where it is installed.
 .PHONY: install-etcdc
 install-etcdc:
-	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin'
+	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin' '$(DESTDIR)$(MAN_DIR)/man1' \
+		'$(DESTDIR)$(BASH_COMPLETIONS_DIR)' '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)' '$(DESTDIR)$(FISH_COMPLETIONS_DIR)'
 	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard cli/*.c cli/ctl/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
-		$(if $(ETCDC_RPATH),-Xlinker -rpath -Xlinker '$(ETCDC_RPATH)') -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
+		$(if $(ETCDC_RPATH),$(RPATH_FLAGS)) -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	chmod 755 '$(DESTDIR)$(PREFIX)/bin/etcdc'
-	install -D -m 644 docs/man/etcdc.1 '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'
-	install -D -m 644 cli/completions/etcdc.bash '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc'
-	install -D -m 644 cli/completions/etcdc.zsh '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)/_etcdc'
-	install -D -m 644 cli/completions/etcdc.fish '$(DESTDIR)$(FISH_COMPLETIONS_DIR)/etcdc.fish'
+	install -m 644 docs/man/etcdc.1 '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'
+	install -m 644 cli/completions/etcdc.bash '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc'
+	install -m 644 cli/completions/etcdc.zsh '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)/_etcdc'
+	install -m 644 cli/completions/etcdc.fish '$(DESTDIR)$(FISH_COMPLETIONS_DIR)/etcdc.fish'
 
 .PHONY: uninstall
 uninstall: ## use: Remove what `make install` installed, given the same PREFIX, LIBDIR, INCLUDEDIR and DESTDIR
-	rm -f '$(DESTDIR)$(LIBDIR)'/libetcd_client.so '$(DESTDIR)$(LIBDIR)'/libetcd_client.so.$(SOVERSION) \
-		'$(DESTDIR)$(LIBDIR)'/libetcd_client.so.$(SOVERSION).*.* '$(DESTDIR)$(LIBDIR)'/.debug/libetcd_client.so.$(SOVERSION).*.debug \
+	rm -f '$(DESTDIR)$(LIBDIR)'/$(call SHARED_NAME,) '$(DESTDIR)$(LIBDIR)'/$(SONAME) \
+		'$(DESTDIR)$(LIBDIR)'/$(call SHARED_NAME,.$(SOVERSION).*.*) '$(DESTDIR)$(LIBDIR)'/.debug/$(SONAME).*.debug \
 		'$(DESTDIR)$(LIBDIR)/libetcd_client.a' '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc' \
 		'$(DESTDIR)$(INCLUDEDIR)/etcd_client.h' '$(DESTDIR)$(INCLUDEDIR)/etcd_client.hpp' \
 		'$(DESTDIR)$(PREFIX)/bin/etcdc' '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1' '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc' \
@@ -75,7 +92,7 @@ uninstall: ## use: Remove what `make install` installed, given the same PREFIX, 
 	rm -rf '$(DESTDIR)$(PREFIX)/share/etcd_client' '$(DESTDIR)$(CMAKE_DIR)'
 	@packaging/install-manuals --remove '$(DESTDIR)$(MAN_DIR)'
 	@# These may hold files of other packages.
-	@rmdir --ignore-fail-on-non-empty '$(DESTDIR)$(LIBDIR)/.debug' '$(DESTDIR)$(PREFIX)/share/cmake' 2>/dev/null || true
+	@rmdir '$(DESTDIR)$(LIBDIR)/.debug' '$(DESTDIR)$(PREFIX)/share/cmake' 2>/dev/null || true
 
 .PHONY: check-installed
 check-installed: staged ## test-more: Programs build and run from an installed tree alone: cc, CMake, Meson, C++

@@ -78,6 +78,9 @@ if(NOT ETCD_CLIENT_SHARED)
 elseif(WIN32 AND NOT MINGW)
     # etcd_client.lib is the static library there.
     string(REPLACE "-letcd_client" "-letcd_client.dll" text "${text}")
+elseif(APPLE)
+    # The library's install name starts with @rpath, so a program has to name its folder.
+    string(REPLACE "-letcd_client" [[-letcd_client -Wl,-rpath,${libdir}]] text "${text}")
 endif()
 file(WRITE "${generated}/etcd_client.pc" "${text}")
 install(FILES "${generated}/etcd_client.pc" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" ${development})

@@ -4,7 +4,7 @@ require "tmpdir"
 # Puts the library, etcdc and their documents where EtcdClient::Library looks for them.
 module NativeFiles
   PATTERNS = %w[
-    lib/libetcd_client.so.0
+    lib/libetcd_client.{so.0,0.dylib}
     bin/{etcdc,etcd_client.dll}
     share/man/man1/etcdc.1
     share/{bash-completion,fish,zsh}/*/*etcdc*
