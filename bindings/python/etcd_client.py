@@ -13,7 +13,7 @@ import sys
 from types import ModuleType
 
 import libetcd_client
-from libetcd_client import *  # noqa: F403 (for editors, which do not run this file)
+from libetcd_client import *  # noqa: F403, RUF100 (for editors, which do not run this file)
 
 
 class _Submodules(importlib.abc.MetaPathFinder, importlib.abc.Loader):

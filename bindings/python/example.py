@@ -7,17 +7,17 @@ DIRECTORY = "/example/python"
 
 def main() -> None:
     with Client.from_env() as client:
-        client.set(f"{DIRECTORY}/foo", "bar")
-        got = client.get(f"{DIRECTORY}/foo", timeout=2)
+        client.keys.set(f"{DIRECTORY}/foo", "bar")
+        got = client.keys.get(f"{DIRECTORY}/foo", timeout=2)
         print(f"get: {got.node.key} is {got.node.value!r}")
 
         try:
-            client.get(f"{DIRECTORY}/not-there")
+            client.keys.get(f"{DIRECTORY}/not-there")
         except KeyNotFound as error:
             print("get:", error)
 
-        client.set(f"{DIRECTORY}/bar", "baz", ttl=60)
-        with client.watch(DIRECTORY, after_index=got.index, recursive=True) as watcher:
+        client.keys.set(f"{DIRECTORY}/bar", "baz", ttl=60)
+        with client.keys.watch(DIRECTORY, after_index=got.index, recursive=True) as watcher:
             event = watcher.next(timeout=10)
             print(f"watch: {event.action} of {event.node.key} to {event.node.value!r}")
 

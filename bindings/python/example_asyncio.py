@@ -9,15 +9,15 @@ COUNT = 100
 
 async def set_and_get(client: AsyncClient, number: int) -> None:
     key = f"{DIRECTORY}/{number}"
-    await client.set(key, str(number))
-    got = await client.get(key)
+    await client.keys.set(key, str(number))
+    got = await client.keys.get(key)
     assert got.node.value == str(number), got
 
 
 async def keys_seen(client: AsyncClient, after_index: int) -> set:
     seen = set()
-    async with client.watch(DIRECTORY, after_index=after_index, recursive=True) as watcher:
-        async for event in watcher:
+    async with client.keys.watch(DIRECTORY, after_index=after_index, recursive=True) as watcher:
+        async for event in watcher.changes():
             seen.add(event.node.key)
             if len(seen) == COUNT:
                 return seen
@@ -25,7 +25,7 @@ async def keys_seen(client: AsyncClient, after_index: int) -> set:
 
 async def main() -> None:
     async with AsyncClient.from_env() as client:
-        begin = await client.set(f"{DIRECTORY}/begin")
+        begin = await client.keys.set(f"{DIRECTORY}/begin")
         watching = asyncio.create_task(keys_seen(client, begin.index))
         await asyncio.gather(*(set_and_get(client, number) for number in range(COUNT)))
         print(f"{COUNT} sets and gets, {len(await watching)} events")

@@ -116,7 +116,7 @@ def watches(client: Client) -> None:
     kv.put("w/1", "two")
     last = kv.delete("w/1")
     with kv.watch("w/", prefix=True, after_revision=first.revision) as watcher:
-        for batch in watcher:
+        for batch in watcher.changes():
             print_events(batch)
             if batch.revision >= last.revision:
                 break

@@ -17,7 +17,7 @@ class Readme(V3Test):
         readme = readme.replace('"http://127.0.0.1:2379"', f"{endpoints()!r}, namespace={self.namespace!r}, request_timeout=60")
         readme = readme.replace("from_env(", f"from_env(namespace={self.namespace!r}, request_timeout=60, ")
         programs = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)
-        self.first, self.lock, self.election, self.configuration, self.aio, *self.recipes, self.keys = programs
+        self.first, self.lock, self.election, self.configuration, self.aio, self.service, _needs_pytest, *self.recipes, self.keys = programs
 
     def interrupt(self, child: "subprocess.Popen[str]") -> None:
         """Repeats Ctrl-C, because one that arrives in a finalizer of the standard library is lost."""
@@ -36,6 +36,12 @@ class Readme(V3Test):
     def test_updates_receipts_settings_and_the_hook_print_their_results(self) -> None:
         with program("\n".join(self.recipes)) as child:
             self.assertRegex(child.stdout.read(), r"\Ab'1'\n90\nTrue\nb'hello'\nkv_put ETCD_OK 1 http\S+ [\d.]+ s\n\Z")
+
+    def test_the_service_answers_before_and_after_a_fork(self) -> None:
+        visit = "print(app({'REMOTE_ADDR': 'me'}, lambda *_: None))\n"
+        fork = "import warnings; warnings.simplefilter('ignore'); os.fork() and os.wait()\n"
+        with program(self.service + visit + fork + visit) as child:
+            self.assertEqual("[b'hello']\n" * 3, child.stdout.read())
 
     def test_the_leader_campaigns_again_after_a_loss_and_ends_on_ctrl_c(self) -> None:
         with program(self.election) as child:

@@ -1,0 +1,78 @@
+import asyncio
+from unittest import mock
+
+from libetcd_client import AsyncClient, ClusterError, Context, DeadlineExceeded
+
+from tests.v3.relay import Relay
+from tests.v3.support import WAIT, V3Test, until
+
+
+class Outages(V3Test):
+    def setUp(self):
+        super().setUp()
+        self.relay = Relay()
+        self.addCleanup(self.relay.close)
+        self.far = self.new_client(self.relay.url)
+
+    def mending_after_the_error(self, watcher):
+        """Ends the outage only when `next` has raised it, so the loop cannot miss it."""
+        original = watcher.next
+
+        def next_one(**options):
+            try:
+                return original(**options)
+            except ClusterError:
+                self.relay.mend()
+                mended.append(True)
+                raise
+
+        mended = []
+        self.addCleanup(lambda: self.assertTrue(mended))
+        return mock.patch.object(watcher, "next", next_one)
+
+    def test_the_plain_loop_names_changes_which_waits(self):
+        with self.far.kv.watch("a") as watcher:
+            self.relay.cut()
+            self.kv.put("a", "1")
+            self.assertRaisesRegex(ClusterError, r"watcher\.changes\(\)", list, watcher)
+            with self.mending_after_the_error(watcher):
+                self.assertEqual([b"1"], [event.kv.value for event in next(watcher.changes())])
+            self.assertRaises(DeadlineExceeded, list, watcher.changes(context=Context(timeout=0.01)))
+        self.assertEqual([], list(watcher.changes()))
+
+    def test_a_watcher_of_the_keys_api_waits_too(self):
+        key = "/" + self.namespace + "a"
+        with self.far.keys.watch(key, after_index=self.far.keys.set(key, "0").index) as watcher:
+            self.relay.cut()
+            self.client.keys.set(key, "1")
+            with self.mending_after_the_error(watcher):
+                self.assertEqual("1", next(watcher.changes()).node.value)
+
+    def test_asyncio_waits_too(self):
+        async def next_one(**options):
+            try:
+                return await type(watcher).next(watcher, **options)
+            except ClusterError:
+                self.relay.mend()
+                raise
+
+        async def follow():
+            nonlocal watcher
+            async with AsyncClient(self.relay.url, namespace=self.namespace, request_timeout=WAIT) as client:
+                watcher = client.kv.watch("a")
+                await watcher.ready()
+                self.relay.cut()
+                self.kv.put("a", "1")
+                watcher.next = next_one
+                return await watcher.changes(context=Context(timeout=WAIT)).__anext__()
+
+        watcher = None
+        self.assertEqual(b"1", asyncio.run(follow()).events[0].kv.value)
+
+    def test_a_finished_block_does_not_fail_and_is_released_later(self):
+        with self.far.lock("job", ttl=600), self.far.session(600) as session, self.far.register("r", "1", ttl=600):
+            self.far.kv.put("s", "1", lease=session)
+            self.relay.cut()
+        self.assertEqual(3, self.kv.get("", prefix=True).count)
+        self.relay.mend()
+        until(lambda: self.kv.get("", prefix=True).count == 0)
