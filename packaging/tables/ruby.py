@@ -28,6 +28,9 @@ CONSTANTS = """\
 # frozen_string_literal: true
 
 module EtcdClient
+  # Of this gem. That of the loaded library is EtcdClient.library_version.
+  VERSION = {version}
+
   # The constants of the C API, without ETCD_. etcd's own error codes are in Code.
   module Constants
     SIZE_MAX = [-1].pack("j").unpack1("J")
@@ -106,8 +109,13 @@ def ffi_type(c_type: str) -> str:
 
 def constants() -> str:
     groups = [indented([f"# {title}", *lines]) for title, lines in api.assignments().items()]
+    (version,) = api.constants(r"ETCD_CLIENT_(VERSION)")
     return CONSTANTS.format(
-        notice=api.NOTICE, groups="\n\n".join(groups), outcomes=names_by_value("outcome"), event_types=names_by_value("event_type")
+        notice=api.NOTICE,
+        version=version.value,
+        groups="\n\n".join(groups),
+        outcomes=names_by_value("outcome"),
+        event_types=names_by_value("event_type"),
     )
 
 

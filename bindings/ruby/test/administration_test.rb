@@ -55,6 +55,9 @@ class AdministrationTest < V3Test
     root = connect(username: "root", password: "new").auth
     assert root.enabled?
     assert_operator root.revision, :>, 1 unless v3.server_version.server.start_with?("3.4")
+    refusal = assert_raises(EtcdClient::Error) { connect(username: "bob", password: "wrong").kv["a"] }.message
+    assert_includes refusal, "username: and password:"
+    refute_match C_NAME, refusal
     bob = connect(username: "bob", password: "old")
     assert_raises(EtcdClient::PermissionDenied) { bob.kv["a"] }
     assert_raises(TypeError) { bob.set_credentials(nil, nil) }

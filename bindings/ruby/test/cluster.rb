@@ -56,6 +56,8 @@ end
 # Each test has a namespace of its own.
 class V3Test < ClusterTest
   PATIENCE = 60
+  # What no message may contain.
+  C_NAME = /etcd_[a-z]+_[a-z]|_set_|ETCD_[A-Z]|\u00ab/
 
   def v3 = @v3 || LAZY.synchronize { @v3 ||= client(namespace: key, request_timeout: PATIENCE) }
   def kv = v3.kv

@@ -4,17 +4,18 @@ class HeaderTest < Minitest::Test
   # The functions of which the gem calls neither the blocking nor the asynchronous form.
   REASONS = {
     /\Aetcd_(node_\w+|response_(action|action_name|index|cluster_id|node|prev_node|more_follow))\z/ => "etcd_response_json has it",
-    /\Aetcd_kv_(response_get|events_type|events_kv)\z/ => "the packed block has it",
+    /\Aetcd_kv_(events_type|events_kv)\z/ => "the packed block has it",
     /_clone\z/ => "results are copied into Ruby's objects",
-    /\Aetcd_error_(is_\w+|detail)\z/ => "the error's class, code, http_status and endpoints say it",
-    /\Aetcd_(watcher_start|kv_watcher_start|future_on_ready|context_on_end|queue_(fd|wakeup))\z/ => "a thread waits instead",
+    /\Aetcd_error_(is_\w+|detail(_in)?)\z/ => "the error's class, code, http_status and endpoints say it",
+    /\Aetcd_(watcher_start|kv_watcher_start|context_on_end)\z/ => "a thread waits instead",
     /\Aetcd_future_take_(session|lock|string|strings|prefixes)\z/ => "the gem uses the blocking form of these calls",
     /\Aetcd_future_is_ready\z/ => "etcd_future_wait says it",
     /\Aetcd_client_auto_sync\z/ => "start_auto_sync, or sync in a loop",
     /\Aetcd_kv_(update|transact|change_\w+)\z/ => "the gem runs the loop with an STM, so that no block runs inside C",
     /\Aetcd_call_(set_)?data\z/ => "Call#data keeps a Ruby object",
     /\Aetcd_client_from_env\z/ => "etcd_config_read_env allows other settings too",
-    /\Aetcd_config_set_log\z/ => "threads of the library log, and they cannot call Fiddle"
+    /\Aetcd_error_message\z/ => "etcd_error_message_in has Ruby's words",
+    /\Aetcd_config_set_log\z/ => "threads of the library cannot call Fiddle, so the log goes through a queue"
   }.freeze
 
   def test_every_function_has_a_counterpart_or_a_reason

@@ -38,13 +38,10 @@ class LockTest < V3Test
 
   def test_a_thread_that_is_killed_at_any_moment_leaves_nothing
     30.times do |step|
-      killed = false
-      # With Ruby 3.1 and Fiddle, about one kill in a few thousand is lost, and the thread goes on.
-      thread = quiet_thread { v3.lock("job", ttl: 600) { nil } until killed }
+      thread = quiet_thread { loop { v3.lock("job", ttl: 600) { nil } } }
       sleep step * 0.0003
       thread.kill
-      killed = true
-      thread.join
+      assert thread.join(PATIENCE), "the kill was lost"
     end
     eventually { entries.zero? }
   end

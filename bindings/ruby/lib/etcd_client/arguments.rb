@@ -27,9 +27,14 @@ module EtcdClient
     # A String in UTF-8. What is already, or is called binary, goes as it is: the library refuses what is not UTF-8. Nothing else is
     # made a String of: nil, as a variable of the environment that is not set, would be the empty value, or the root's key.
     def self.bytes(name, value)
+      string(name, value).b
+    end
+
+    # The same without a copy, for a C function that neither waits nor calls back, so that no thread can change it meanwhile.
+    def self.string(name, value)
       string = String.try_convert(value) or raise wrong_type(name, "a String", value)
-      string = string.encode(Encoding::UTF_8) unless [Encoding::UTF_8, Encoding::BINARY].include?(string.encoding)
-      string.b
+      encoding = string.encoding
+      encoding == Encoding::UTF_8 || encoding == Encoding::BINARY ? string : string.encode(Encoding::UTF_8)
     end
 
     # The name of a file: a Pathname too.
@@ -121,7 +126,7 @@ module EtcdClient
     def self.lease(name, lease)
       case lease
       when Lease then lease.id
-      when Session then lease.lease
+      when Session then Native.etcd_session_lease(lease.pointer)
       else integer(name, lease)
       end
     end

@@ -5,11 +5,9 @@ module EtcdClient
   # Users and roles: Client#auth. A refusal is an AuthError. A `permission` is :read, :write or :read_write.
   # An etcd that serves both APIs has separate users for each: the client's protocol: chooses.
   class Auth
-    PERMISSIONS = { read: Constants::READ, write: Constants::WRITE, read_write: Constants::READ_WRITE }.freeze
+    include Part
 
-    def initialize(calls)
-      @calls = calls
-    end
+    PERMISSIONS = { read: Constants::READ, write: Constants::WRITE, read_write: Constants::READ_WRITE }.freeze
 
     def enable(**limits) = @calls.run(:etcd_auth_enable, **limits)
     def disable(**limits) = @calls.run(:etcd_auth_disable, **limits)

@@ -1,41 +1,79 @@
 module EtcdClient
   # Calls the C functions whose first arguments are one object and a context.
   class Calls
-    attr_reader :pointer
+    NO_INTERRUPTS = { Object => :never }.freeze
+    private_constant :NO_INTERRUPTS
 
-    # `default_timeout` limits a `run` that has neither a timeout nor a context.
-    def initialize(pointer, default_timeout, hook = nil)
-      @pointer = pointer
+    # `default_timeout` limits a `run` that has neither a timeout nor a context. The object is the Connection, or else a Handle.
+    def initialize(connection, default_timeout, hook, object = connection)
+      # Kept in any case, because the client's log ends with it.
+      @connection = connection
       @default_timeout = default_timeout
       @hook = hook
+      @object = object
     end
 
-    def on(pointer)
-      Calls.new(pointer, @default_timeout, @hook)
+    def pointer = @object.pointer
+    def inspect = "#<#{self.class}>"
+
+    def on(handle)
+      Calls.new(@connection, @default_timeout, @hook, handle)
     end
 
     def unlimited
-      Calls.new(@pointer, nil, @hook)
+      Calls.new(@connection, nil, @hook, @object)
     end
 
     # Calls an asynchronous function, and returns what Future.new takes.
     def start(function, *arguments, timeout: nil, context: nil)
+      object = pointer
       Context.limit(context, timeout) do |limit|
-        next Native.send(function, @pointer, limit, *arguments) unless @hook
+        next Native.send(function, object, limit, *arguments) unless @hook
 
-        Trace.new(@hook).start { Native.send(function, @pointer, limit, *arguments) }
+        Trace.new(@hook).start { Native.send(function, object, limit, *arguments) }
+      end
+    end
+
+    # Calls an asynchronous function and waits. The block gets the etcd_future, and takes what it has brought. This is Future.finish
+    # without a Future, which costs as much as a short call.
+    def finish(function, arguments, timeout = nil, context = nil, &take)
+      if @hook || Worker.scheduled?
+        return Future.finish { Future.new(start(function, *arguments, timeout: timeout, context: context), &take) }
+      end
+
+      future = nil
+      Thread.handle_interrupt(NO_INTERRUPTS) { future = start_plainly(function, arguments, timeout, context) }
+      nil while Native.etcd_future_wait(future, Future::SLICE_MS) == Future::NOT_READY
+      ready = true
+      yield future
+    ensure
+      Thread.handle_interrupt(NO_INTERRUPTS) do
+        Native.etcd_future_cancel(future) unless ready
+        Native.etcd_future_free(future)
       end
     end
 
     # Calls a blocking function, with a place for an output for each parameter of the block. After a success the block runs, even if
     # the caller is interrupted, and its value is returned.
     def run(function, *arguments, timeout: nil, context: nil, &read)
+      object = pointer
       timeout = @default_timeout if timeout.nil? && context.nil?
       (@hook ? Trace.new(@hook) : Worker).run(context, timeout) do |limit|
         places = Array.new(read ? read.arity : 0) { Native.place }
-        Error.check_call { |error| Native.send(function, @pointer, limit, *arguments, *places, error) }
+        Error.check_call { |error| Native.send(function, object, limit, *arguments, *places, error) }
         read&.call(*places)
       end
+    end
+
+    private
+
+    def start_plainly(function, arguments, timeout, context)
+      future = if timeout.nil? && context.nil?
+                 Native.send(function, @object.pointer, nil, *arguments)
+               else
+                 start(function, *arguments, timeout: timeout, context: context)
+               end
+      future or raise NoMemoryError, "no memory for a call"
     end
   end
 end

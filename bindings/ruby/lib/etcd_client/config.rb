@@ -29,6 +29,13 @@ module EtcdClient
       selection: %i[etcd_config_set_selection_mode choice],
       selection_mode: %i[etcd_config_set_selection_mode choice]
     }.freeze
+    # What the settings accept for which the library gives no reason.
+    RULES = {
+      **%i[request_timeout connect_timeout header_timeout].to_h { |name| [name, "must not be negative; 0 means no timeout"] },
+      max_mirror_age: "has to be from 5 to 3600 seconds",
+      max_response_bytes: "has to be more than 0",
+      max_redirects: "must not be negative"
+    }.freeze
     SELECTIONS = { random: Constants::SELECT_RANDOM, leader: Constants::SELECT_LEADER, nearest: Constants::SELECT_NEAREST }.freeze
     CHOICES = {
       protocol: { :auto => Constants::PROTOCOL_AUTO, 2 => Constants::PROTOCOL_V2, 3 => Constants::PROTOCOL_V3 },
@@ -45,33 +52,35 @@ module EtcdClient
         urls
       end
 
-      # An etcd_client. With `etcdctl_flags`, it begins with etcdctl's variables.
-      def client(endpoints, hook = nil, etcdctl_flags: nil, **settings)
-        config = Native.etcd_config_new
-        Error.check_call { |error| Native.etcd_config_read_env(config, Arguments.strings("flags", etcdctl_flags), error) } if etcdctl_flags
+      # An owned etcd_config. With `etcdctl_flags`, it begins with etcdctl's variables.
+      def build(endpoints, hook = nil, etcdctl_flags: nil, **settings)
+        config = Native.owned(Native.etcd_config_new || raise(NoMemoryError, "no memory for the settings"), :etcd_config_free)
+        read_environment(config, Arguments.strings("flags", etcdctl_flags)) if etcdctl_flags
         Trace.install(config) if hook
         urls = endpoints.map { |url| Arguments.text("endpoint", url) }.join(",")
         check(config, Native.etcd_config_add_endpoint(config, urls), "endpoints") unless endpoints.empty?
         fill(config, **settings)
-        client_of(config)
-      ensure
-        Native.etcd_config_free(config)
+        config
+      end
+
+      # A new etcd_client.
+      def client(config)
+        Output.object { |*places| Native.etcd_client_new(config, *places) }
       end
 
       private
 
-      def client_of(config)
-        place = Native.place
-        Error.check_call { |error| Native.etcd_client_new(config, place, error) }
-        Native.object_in(place)
+      # It may wait for DNS.
+      def read_environment(config, flags)
+        Worker.aside { Error.check_call { |error| Native.etcd_config_read_env(config, flags, error) } }
       end
 
       # Raises what a setter has refused. It tells a status alone, and the library the reason where a client would be made.
       def check(config, status, about)
         return if status.zero?
 
-        Native.etcd_client_free(client_of(config))
-        Error.check(status, about)
+        Native.etcd_client_free(client(config))
+        Error.check(status, about, RULES[about.to_sym])
       end
 
       def fill(config, username: nil, password: "", cert_file: nil, key_file: nil, cert_pem: nil, key_pem: nil, **others)

@@ -2,6 +2,9 @@
 # frozen_string_literal: true
 
 module EtcdClient
+  # Of this gem. That of the loaded library is EtcdClient.library_version.
+  VERSION = "0.3.0"
+
   # The constants of the C API, without ETCD_. etcd's own error codes are in Code.
   module Constants
     SIZE_MAX = [-1].pack("j").unpack1("J")

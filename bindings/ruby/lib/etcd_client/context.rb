@@ -30,8 +30,10 @@ module EtcdClient
 
     # Waits until it has ended, and returns true; or false after `timeout:` seconds.
     def wait(timeout: nil)
-      Context.limit(self, timeout) do |limit|
-        nil while Native.etcd_context_wait(limit, Future::SLICE_MS) == Future::NOT_READY
+      if Worker.scheduled?
+        Worker.run(self, timeout) { |limit| wait_for(limit) }
+      else
+        Context.limit(self, timeout) { |limit| wait_for(limit) }
       end
       ended?
     end
@@ -64,8 +66,12 @@ module EtcdClient
 
     private
 
+    def wait_for(limit)
+      nil while Native.etcd_context_wait(limit, Future::SLICE_MS) == Future::NOT_READY
+    end
+
     def adopt(pointer)
-      raise NoMemoryError, "etcd_context" if pointer.nil?
+      raise NoMemoryError, "no memory for a context" if pointer.nil?
 
       @pointer = Native.owned(pointer, :etcd_context_free)
     end

@@ -53,7 +53,7 @@ module EtcdClient
         # It does not block, but an interrupt before `adopt` would leave the key in etcd.
         Worker.run(nil, nil) do
           place = Native.place
-          Error.check_call { |error| Native.etcd_registration_new(@pointer, *arguments, place, error) }
+          Error.check_call { |error| Native.etcd_registration_new(@calls.pointer, *arguments, place, error) }
           adopt.call(place)
         end
       end

@@ -26,7 +26,7 @@ module EtcdClient
 
     # Of an etcd_error, which is copied; without one, the status alone is known.
     def initialize(message = nil, status: self.class::STATUS, pointer: nil)
-      super(message || Native.etcd_error_message(pointer))
+      super(message || Native.etcd_error_message_in(pointer, Constants::LANGUAGE_RUBY))
       @status = status
       @outcome = OUTCOMES.fetch(Native.etcd_error_outcome(pointer))
       @endpoint = Native.etcd_error_endpoint(pointer)
@@ -56,6 +56,11 @@ module EtcdClient
   # The client, or the object that was called, was closed.
   class Closed < Error
     STATUS = Constants::ERR_CLOSED
+  end
+
+  # The object was made before a fork, and only the parent process can use it.
+  class Forked < Error
+    STATUS = Constants::ERR_FORKED
   end
 
   # The context was cancelled.
@@ -125,6 +130,7 @@ module EtcdClient
     BY_STATUS = {
       Constants::ERR_INVALID_ARGUMENT => InvalidArgument,
       Constants::ERR_CLOSED => Closed,
+      Constants::ERR_FORKED => Forked,
       Constants::ERR_CANCELED => Canceled,
       Constants::ERR_DEADLINE_EXCEEDED => DeadlineExceeded,
       Constants::ERR_CONNECT => ConnectError,
@@ -155,8 +161,9 @@ module EtcdClient
         class_of(status, Native.etcd_error_api_code(pointer)).new(status: status, pointer: pointer)
       end
 
-      # Raises what a function that gives no more than a status has told.
-      def check(status, about = nil)
+      # Raises what a function that gives no more than a status has told. `rule` says which arguments it accepts.
+      def check(status, about = nil, rule = nil)
+        raise InvalidArgument, "#{about}: #{rule}" if rule && status == InvalidArgument::STATUS
         raise of_status(status, about) unless status.zero?
       end
 

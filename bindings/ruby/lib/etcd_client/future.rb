@@ -13,7 +13,7 @@ module EtcdClient
 
     # The block takes what the call brings, once.
     def initialize(pointer, &take)
-      raise NoMemoryError, "etcd_future" if pointer.nil?
+      raise NoMemoryError, "no memory for a call" if pointer.nil?
 
       @pointer = Native.owned(pointer, :etcd_future_free)
       @take = take
@@ -25,8 +25,9 @@ module EtcdClient
       !@take || Native.etcd_future_wait(@pointer, 0) != NOT_READY
     end
 
-    # Waits for the end of the call, and gives what it has brought or raises its Error. Ruby's other threads run meanwhile.
+    # Waits for the end of the call, and gives what it has brought or raises its Error. Other threads and fibers run meanwhile.
     def value
+      wait_as_fiber if Worker.scheduled? && !ready?
       nil while @take && Native.etcd_future_wait(@pointer, SLICE_MS) == NOT_READY
       @lock.synchronize { take }
       raise @error if @error
@@ -59,6 +60,11 @@ module EtcdClient
     end
 
     private
+
+    def wait_as_fiber
+      # An etcd_future has one callback, however many wait.
+      @lock.synchronize { @gate ||= Arrivals.gate_for(@pointer) if @take }&.pop
+    end
 
     def take
       return unless @take
@@ -96,13 +102,7 @@ module EtcdClient
       end
 
       def kv_response(pointer)
-        new(pointer) { |future| KVResponse.take(Output.object { |place, error| Native.etcd_future_take_kv_response(future, place, error) }) }
-      end
-
-      def batch(pointer, prev_kv)
-        new(pointer) do |future|
-          Batch.take(Output.object { |place, error| Native.etcd_future_take_kv_events(future, place, error) }, prev_kv)
-        end
+        new(pointer) { |future| KVResponse.take(Output.kv_response(future)) }
       end
 
       def lease(pointer)

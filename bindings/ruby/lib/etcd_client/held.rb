@@ -2,8 +2,6 @@ module EtcdClient
   # What Lock, Session and Registration share: each holds something in etcd until it is closed, or until the end of a block.
   # Only the garbage collector frees the C object, so no thread can use it after that.
   class Held
-    attr_reader :pointer
-
     # Yields a Method that takes the place with the new C object. Then calls `block` and closes the object, or returns the object
     # if `block` is nil. `owner` is a Hash that keeps it from the garbage collector while it is open.
     def self.open(calls, owner, block)
@@ -27,9 +25,14 @@ module EtcdClient
       @owner = owner
     end
 
-    # Gives it up; if etcd cannot be reached, the library finishes that in the background. Closing twice does nothing.
+    # Raises Forked in a child that has inherited the object.
+    def pointer = @handle.pointer
+    def inspect = "#<#{self.class}>"
+
+    # Gives it up; if etcd cannot be reached, the library finishes that in the background. Closing twice does nothing, and neither
+    # does closing what a forked child has inherited.
     def close(timeout: nil, context: nil)
-      return unless @owner.key?(self)
+      return if !@owner.key?(self) || @handle.inherited?
 
       @calls.run(self.class::CLOSE, timeout: timeout, context: context)
       forget
@@ -41,8 +44,10 @@ module EtcdClient
     private
 
     def adopt(place)
-      @pointer = Native.owned(Native.object_in(place), self.class::FREE)
-      @calls = @calls.on(@pointer)
+      @handle = Handle.new(Native.object_in(place), self.class::FREE, self.class::NAME)
+      # For what a forked child may still ask, such as whether it holds the lock.
+      @pointer = @handle.pointer
+      @calls = @calls.on(@handle)
       @owner[self] = true
       self
     end

@@ -11,13 +11,18 @@ module EtcdClient
 
     # Reads a packed block with `width` numbers for each entry. Maps each key-value, its first number and its index with the block.
     def self.unpack(packed, count, width)
+      return [].freeze if count.zero?
+
       offset = count * width * 8
       raise NoMemoryError, "packed key-values" if packed.bytesize < offset
 
       numbers = packed.unpack("q#{count * width}")
       Array.new(count) do |index|
-        key_size, value_size, *rest = numbers[((index + 1) * width) - 6, 6]
-        kv = new(packed.byteslice(offset, key_size), packed.byteslice(offset + key_size, value_size), *rest).freeze
+        at = ((index + 1) * width) - 6
+        key_size = numbers[at]
+        value_size = numbers[at + 1]
+        kv = new(packed.byteslice(offset, key_size), packed.byteslice(offset + key_size, value_size),
+                 numbers[at + 2], numbers[at + 3], numbers[at + 4], numbers[at + 5]).freeze
         offset += key_size + value_size
         yield kv, numbers[index * width], index
       end.freeze
@@ -38,6 +43,14 @@ module EtcdClient
     # A copy of an etcd_kv_response, which is freed; nil for nil.
     def self.take(pointer)
       new(pointer) if pointer
+    ensure
+      Native.etcd_kv_response_free(pointer)
+    end
+
+    # The same for the value of its first key alone, or nil.
+    def self.take_value(pointer)
+      found = Native.etcd_kv_response_get(pointer, 0)
+      Output.bytes(:etcd_kv_value, found) if found
     ensure
       Native.etcd_kv_response_free(pointer)
     end

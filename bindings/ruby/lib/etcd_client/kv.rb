@@ -1,12 +1,10 @@
 module EtcdClient
   # The v3 API: Client#kv. prefix: true, from_key: true or range_end: make a key the start of a range.
   class KV
+    include Part
+
     NO_LOCK = Object.new.freeze
     private_constant :NO_LOCK
-
-    def initialize(calls)
-      @calls = calls
-    end
 
     # Reads a key or a range; a missing key gives an empty KVResponse. Options: after_key:, limit:, revision:, serializable:,
     # keys_only:, count_only:; sort:, such as :value or [:mod_revision, :desc]; mod_revisions: and create_revisions:, which are Ranges.
@@ -33,13 +31,19 @@ module EtcdClient
       end
     end
 
-    def get(key, **options) = Future.finish { get_async(key, **options) }
-    def put(key, value, **options) = Future.finish { put_async(key, value, **options) }
-    def delete(key, **options) = Future.finish { delete_async(key, **options) }
+    def get(key, **options) = finish(:etcd_kv_get_async, KVOptions::GET, Arguments.sized("key", key), options)
+    def delete(key, **options) = finish(:etcd_kv_delete_async, KVOptions::DELETE, Arguments.sized("key", key), options)
+
+    def put(key, value, **options)
+      finish(:etcd_kv_put_async, KVOptions::PUT, Arguments.sized("key", key) + Arguments.sized("value", value), options)
+    end
+
     def commit(transaction, **options) = Future.finish { commit_async(transaction, **options) }
 
     # The value of a key, or nil.
-    def [](key) = get(key).value
+    def [](key)
+      @calls.finish(:etcd_kv_get_async, Arguments.sized("key", key) << nil) { |future| KVResponse.take_value(Output.kv_response(future)) }
+    end
 
     # Commits the Transaction that the block builds.
     def transaction(**options, &block)
@@ -94,7 +98,7 @@ module EtcdClient
         yield page
       end
     ensure
-      Native.free(scan) if scan
+      scan&.free
     end
 
     # A KVWatcher of a key or a range. A block gets it, and stops it at its end. Options: after_revision:, or start_revision:,
@@ -109,7 +113,7 @@ module EtcdClient
 
     # A Mirror of the keys with a prefix. A block gets it, and closes it at its end.
     def mirror(prefix)
-      mirror = Mirror.new(@calls.pointer, prefix)
+      mirror = Mirror.new(@calls, prefix)
       block_given? ? yield(mirror) : mirror
     ensure
       mirror&.close if block_given?
@@ -123,10 +127,22 @@ module EtcdClient
       end
     end
 
+    def finish(function, kind, arguments, options)
+      return response(function, arguments << nil) if options.empty?
+
+      KVOptions.new(kind, options.except(:timeout, :context)).with do |native|
+        response(function, arguments << native, options[:timeout], options[:context])
+      end
+    end
+
+    def response(function, arguments, timeout = nil, context = nil)
+      @calls.finish(function, arguments, timeout, context) { |future| KVResponse.take(Output.kv_response(future)) }
+    end
+
     def new_scan(key, page_size: 0, **options)
       KVOptions.new(KVOptions::GET, options).with do |native|
         arguments = *Arguments.sized("key", key), native, Arguments.integer("page_size", page_size)
-        Native.owned(Output.object { |*places| Native.etcd_kv_scan_new(@calls.pointer, *arguments, *places) }, :etcd_kv_scan_free)
+        Handle.new(Output.object { |*places| Native.etcd_kv_scan_new(@calls.pointer, *arguments, *places) }, :etcd_kv_scan_free, "scan")
       end
     end
   end

@@ -46,9 +46,12 @@ module EtcdClient
       @prev_kv = options[:prev_kv]
       KVOptions.new(KVOptions::WATCHER, options).with do |native|
         watcher = Output.object { |*places| Native.etcd_kv_watcher_new(calls.pointer, *Arguments.sized("key", key), native, *places) }
-        @calls = calls.on(Native.owned(watcher, :etcd_kv_watcher_free))
+        @handle = Handle.new(watcher, :etcd_kv_watcher_free, "watcher")
+        @calls = calls.on(@handle)
       end
     end
+
+    def inspect = "#<#{self.class}>"
 
     # Waits until etcd has the watch: no later change is missed. Otherwise the watch begins when it is first read.
     def ready(**limits)
@@ -57,8 +60,10 @@ module EtcdClient
     end
 
     # Waits for the next Batch, without a default timeout. None is lost when a timeout passes.
-    def next(**limits)
-      Future.finish { Future.batch(@calls.start(:etcd_kv_watcher_next_async, **limits), @prev_kv) }
+    def next(timeout: nil, context: nil)
+      @calls.finish(:etcd_kv_watcher_next_async, [], timeout, context) do |future|
+        Batch.take(Output.object { |place, error| Native.etcd_future_take_kv_events(future, place, error) }, @prev_kv)
+      end
     end
 
     # Yields each Batch until the watch is stopped or the client closed. It keeps waiting while etcd cannot be reached.
@@ -76,9 +81,9 @@ module EtcdClient
       Native.etcd_kv_watcher_revision(@calls.pointer)
     end
 
-    # Ends the watch, from any thread.
+    # Ends the watch, from any thread. In a forked child it does nothing to an inherited one.
     def stop
-      Error.check(Native.etcd_kv_watcher_stop(@calls.pointer, 0))
+      Worker.aside { Error.check(Native.etcd_kv_watcher_stop(@calls.pointer, 0)) } unless @handle.inherited?
     end
 
     private

@@ -4,9 +4,7 @@ module EtcdClient
 
   # Leases that the program renews itself: Client#leases. A `lease` is a Lease or its id; one that is gone raises LeaseNotFound.
   class Leases
-    def initialize(calls)
-      @calls = calls
-    end
+    include Part
 
     # Without id:, etcd chooses one.
     def grant_async(ttl:, id: 0, **limits)

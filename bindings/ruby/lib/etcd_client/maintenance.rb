@@ -1,6 +1,8 @@
 module EtcdClient
   # Runs a cluster: Client#maintenance. An `endpoint` is a member's URL; where it may be nil, that is the first that answers.
   class Maintenance
+    include Part
+
     ALARMS = { nospace: Constants::ALARM_NOSPACE, corrupt: Constants::ALARM_CORRUPT }.freeze
     STATUS_FIELDS = {
       member_id: :etcd_member_status_member_id,
@@ -28,10 +30,6 @@ module EtcdClient
     # `type` is :nospace or :corrupt, or the number of an alarm that is newer than this gem.
     Alarm = Struct.new(:member_id, :type)
     KVHash = Struct.new(:value, :revision, :compact_revision)
-
-    def initialize(calls)
-      @calls = calls
-    end
 
     def status(endpoint = nil, **limits)
       @calls.run(:etcd_maintenance_status, Arguments.optional_text("endpoint", endpoint), **limits) do |place|

@@ -4,10 +4,17 @@ module EtcdClient
   class Mirror
     include Enumerable
 
-    def initialize(client, prefix)
+    FIRST_CAPACITY = 1024
+    NO_DEFAULT = Object.new.freeze
+    private_constant :FIRST_CAPACITY, :NO_DEFAULT
+
+    def initialize(calls, prefix)
       @prefix = Arguments.bytes("prefix", prefix)
-      mirror = Output.object { |*places| Native.etcd_mirror_new(client, @prefix, @prefix.bytesize, *places) }
-      @pointer = Native.owned(mirror, :etcd_mirror_free)
+      mirror = Output.object { |*places| Native.etcd_mirror_new(calls.pointer, @prefix, @prefix.bytesize, *places) }
+      @handle = Handle.new(mirror, :etcd_mirror_free, "mirror")
+      @calls = calls.on(@handle)
+      @pointer = @handle.pointer
+      @buffer = Native.buffer(@capacity = FIRST_CAPACITY)
       @mutex = Mutex.new
       # The contexts of the threads that wait inside C. The mirror is freed when it is closed and the last one has left.
       @waits = {}.compare_by_identity
@@ -45,11 +52,48 @@ module EtcdClient
     end
 
     # The value of a key, or nil.
-    def [](key) = get(key).value
+    def [](key)
+      key = Arguments.string("key", key)
+      value = @mutex.synchronize { !@closed && copy_of_value(key) }
+      # Only a get tells the reason for a failure.
+      value == false ? get(key).value : value
+    end
+
+    # Like Hash#fetch: for a missing key it gives the block's value or the default, or else raises KeyError.
+    def fetch(key, default = NO_DEFAULT)
+      value = self[key]
+      return value if value
+      return yield key if block_given?
+      raise KeyError.new("key not found: #{key.inspect}", receiver: self, key: key) if default.equal?(NO_DEFAULT)
+
+      default
+    end
+
+    def key?(key) = !self[key].nil?
+    alias has_key? key?
+
+    # Whether it has a key, or a KeyValue.
+    def include?(item)
+      item.is_a?(String) ? Arguments.bytes("key", item).start_with?(@prefix) && key?(item) : super
+    end
+    alias member? include?
+
+    # The number of keys.
+    def size = get(@prefix, prefix: true, count_only: true).count
 
     # Yields each KeyValue, all of one revision.
     def each(&block) = all.each(&block)
     def to_h(&block) = all.to_h(&block)
+
+    # Yields each key with its value, all of one revision.
+    def each_pair(&block)
+      return to_enum(:each_pair) { size } unless block
+
+      to_h.each_pair(&block)
+      self
+    end
+
+    def inspect = "#<#{self.class} #{@prefix.inspect}#{' (closed)' if @closed}>"
 
     def revision
       while_open { Native.etcd_mirror_revision(@pointer) }
@@ -66,14 +110,16 @@ module EtcdClient
       milliseconds / 1000.0 unless milliseconds.negative?
     end
 
-    # Waiting and later calls raise Closed.
+    # Waiting and later calls raise Closed. In a forked child it does nothing to an inherited mirror.
     def close
+      return if @handle.inherited?
+
       @mutex.synchronize do
         next if @closed
 
         @closed = true
         @waits.each_key { |limit| Native.etcd_context_cancel(limit) }
-        Native.free(@pointer) if @waits.empty?
+        @handle.free if @waits.empty?
       end
       nil
     end
@@ -81,6 +127,17 @@ module EtcdClient
     private
 
     def all = get(@prefix, prefix: true)
+
+    # The value, nil for a missing key, or false after a failure. The caller holds the mutex, which also guards the buffer.
+    def copy_of_value(key)
+      while (length = Native.etcd_mirror_value(@pointer, key, key.bytesize, @buffer, @capacity)) > @capacity
+        @buffer = Native.buffer(length * 2)
+        @capacity = length * 2
+      end
+      return Native.read(@buffer, length).force_encoding(Encoding::UTF_8) if length >= 0
+
+      false unless length == Constants::MIRROR_MISSING
+    end
 
     def state_after(revision, context)
       wait_for_change(revision, context: context)
@@ -90,6 +147,7 @@ module EtcdClient
     end
 
     def while_open
+      @calls.pointer # raises Forked
       @mutex.synchronize do
         raise Closed, "the mirror is closed" if @closed
 
@@ -104,7 +162,7 @@ module EtcdClient
       rescue Canceled => e
         while_open { raise e }
       ensure
-        @mutex.synchronize { Native.free(@pointer) if @waits.delete(limit) && @closed && @waits.empty? }
+        @mutex.synchronize { @handle.free if @waits.delete(limit) && @closed && @waits.empty? }
       end
     end
   end

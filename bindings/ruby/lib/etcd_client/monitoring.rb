@@ -4,7 +4,7 @@ module EtcdClient
     # The client's counters as text for Prometheus. Their names begin with `prefix:`.
     def metrics(prefix: "etcd_client")
       text, length = Native.place, Native.place
-      Error.check_call { |error| Native.etcd_client_metrics(@pointer, Arguments.text("prefix", prefix), text, length, error) }
+      Error.check_call { |error| Native.etcd_client_metrics(@calls.pointer, Arguments.text("prefix", prefix), text, length, error) }
       Output.text(text, length)
     end
 
@@ -37,9 +37,10 @@ module EtcdClient
     private
 
     def reachability_queue(limit, interval_ms, callback)
-      queue = Native.etcd_queue_new or raise NoMemoryError, "etcd_queue"
+      queue = Native.etcd_queue_new or raise NoMemoryError, "no memory for a queue"
       queue = Native.owned(queue, :etcd_queue_free)
-      Error.check_call { |error| Native.etcd_client_on_reachability(@pointer, limit.pointer, interval_ms, queue, callback, nil, nil, error) }
+      client = @calls.pointer
+      Error.check_call { |error| Native.etcd_client_on_reachability(client, limit.pointer, interval_ms, queue, callback, nil, nil, error) }
       queue
     end
   end

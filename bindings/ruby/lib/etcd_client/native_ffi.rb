@@ -24,12 +24,20 @@ module EtcdClient
       end
     end
 
-    FUNCTIONS.each do |name, (_, result)|
-      case result
-      when :string then define_singleton_method(name) { |*arguments| C.send(name, *arguments)&.force_encoding(Encoding::UTF_8) }
-      when :pointer then define_singleton_method(name) { |*arguments| present(C.send(name, *arguments)) }
-      else define_singleton_method(name) { |*arguments| C.send(name, *arguments) }
-      end
+    # A function that returns a number or nothing needs no method around it.
+    extend C
+
+    # From text, because a method with a fixed number of parameters costs half as much as a block with a list of them.
+    FUNCTIONS.each do |name, (arguments, result)|
+      next unless %i[string pointer].include?(result)
+
+      list = Array.new(arguments.size) { |index| "value#{index}" }.join(", ")
+      module_eval <<~RUBY, __FILE__, __LINE__ + 1
+        def self.#{name}(#{list})
+          result = C.#{name}(#{list})
+          #{result == :string ? 'result&.force_encoding(Encoding::UTF_8)' : 'result unless result.null?'}
+        end
+      RUBY
     end
 
     # nil for NULL.
@@ -39,11 +47,20 @@ module EtcdClient
 
     # A place of memory, zeroed, where a function puts an object, a number or a bool.
     def self.place
-      FFI::MemoryPointer.new(:int64)
+      FFI::MemoryPointer.new(8)
+    end
+
+    # Memory for a function to copy bytes into.
+    def self.buffer(size)
+      FFI::MemoryPointer.new(size, 1, false)
     end
 
     def self.object_in(place)
       present(place.read_pointer)
+    end
+
+    def self.size_in(place)
+      place.read_pointer.address
     end
 
     def self.bool_in(place)

@@ -3,8 +3,7 @@ require_relative "functions"
 require_relative "library"
 
 module EtcdClient
-  # The C API by Ruby's own Fiddle. What is here, native_ffi.rb has too. Fiddle releases the interpreter's lock during every call;
-  # a thread of the library cannot call it back.
+  # The C API by Ruby's own Fiddle. What is here, native_ffi.rb has too. A thread of the library cannot call it back.
   module Native
     begin
       HANDLE = Fiddle.dlopen(Library.path)
@@ -26,21 +25,39 @@ module EtcdClient
       size_t: Fiddle::TYPE_SIZE_T
     }.freeze
 
+    # Fiddle would convert a pointer by Kernel#Integer, which swallows a Thread#kill, a Timeout or a Ctrl-C that comes at that moment.
+    # So it gets addresses.
+    ADDRESSES = %i[pointer bytes].freeze
+    ARGUMENT_TYPES = TYPES.merge(ADDRESSES.to_h { |type| [type, Fiddle::TYPE_UINTPTR_T] }).freeze
+
     C = FUNCTIONS.to_h do |name, (arguments, result)|
-      [name, Fiddle::Function.new(HANDLE[name.to_s], TYPES.values_at(*arguments), TYPES[result])]
+      keeps_lock = !BLOCKING_FUNCTIONS.include?(name)
+      [name, Fiddle::Function.new(HANDLE[name.to_s], ARGUMENT_TYPES.values_at(*arguments), TYPES[result], need_gvl: keeps_lock)]
     rescue Fiddle::DLError
       raise LoadError, Library.too_old(name)
     end.freeze
 
-    FUNCTIONS.each do |name, (_, result)|
+    FUNCTIONS.each do |name, (types, result)|
       function = C[name]
+      pointers = types.each_index.select { |index| ADDRESSES.include?(types[index]) }
       case result
-      when :string then define_singleton_method(name) { |*arguments| function.call(*arguments)&.force_encoding(Encoding::UTF_8) }
-      when :pointer then define_singleton_method(name) { |*arguments| present(function.call(*arguments)) }
-      when :bool then define_singleton_method(name) { |*arguments| function.call(*arguments) != 0 }
-      else define_singleton_method(name) { |*arguments| function.call(*arguments) }
+      when :string then define_singleton_method(name) { |*values| invoke(function, values, pointers)&.force_encoding(Encoding::UTF_8) }
+      when :pointer then define_singleton_method(name) { |*values| present(invoke(function, values, pointers)) }
+      when :bool then define_singleton_method(name) { |*values| invoke(function, values, pointers) != 0 }
+      else define_singleton_method(name) { |*values| invoke(function, values, pointers) }
       end
     end
+
+    # `pointers` are the indexes of the values that go as addresses. `values` keeps their memory alive and in place during the call.
+    def self.invoke(function, values, pointers)
+      arguments = values.dup
+      pointers.each do |index|
+        values[index] = Fiddle::Pointer[values[index]] if values[index].is_a?(String)
+        arguments[index] = values[index].to_i
+      end
+      function.call(*arguments)
+    end
+    private_class_method :invoke
 
     # nil for NULL.
     def self.present(pointer)
@@ -52,8 +69,17 @@ module EtcdClient
       Fiddle::Pointer.malloc(Fiddle::SIZEOF_LONG_LONG, Fiddle::RUBY_FREE).tap { |place| place[0, place.size] = "\0" * place.size }
     end
 
+    # Memory for a function to copy bytes into.
+    def self.buffer(size)
+      Fiddle::Pointer.malloc(size, Fiddle::RUBY_FREE)
+    end
+
     def self.object_in(place)
       present(place.ptr)
+    end
+
+    def self.size_in(place)
+      place.ptr.to_i
     end
 
     def self.bool_in(place)

@@ -1,6 +1,13 @@
 module EtcdClient
   # The options of calls, which live until the call has begun.
   module Options
+    # The keyword and the rule of each setter that can refuse a value, because the library tells only a status.
+    RULES = {
+      "prev_value" => ["prev_value", "must not be empty, because etcd cannot compare with an empty value; use prev_index: instead"],
+      "ttl_ms" => ["ttl", "has to be more than 0 seconds and at most 200 years; leave it out for a key that does not expire"],
+      "idle_timeout_ms" => ["idle_timeout", "must not be negative; 0 turns the checks off"]
+    }.freeze
+
     class << self
       def get(recursive: false, sort: false, quorum: false, &block)
         with(:etcd_get_options_new, :etcd_get_options_free, block) do |set|
@@ -54,10 +61,14 @@ module EtcdClient
       # Makes an options object, has it filled, gives it to the block, and frees it.
       def with(create, free, block)
         options = Native.send(create)
-        yield ->(setter, *values) { Error.check(Native.send(setter, options, *values), setter[/options_set_(.*)/, 1]) }
+        yield ->(setter, *values) { check(Native.send(setter, options, *values), setter) }
         block.call(options)
       ensure
         Native.send(free, options)
+      end
+
+      def check(status, setter)
+        Error.check(status, *RULES.fetch(setter[/options_set_(.*)/, 1], &:itself)) unless status.zero?
       end
     end
   end

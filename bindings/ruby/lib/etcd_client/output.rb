@@ -9,6 +9,11 @@ module EtcdClient
         Native.object_in(place)
       end
 
+      # Takes the etcd_kv_response of an etcd_future.
+      def kv_response(future)
+        object { |place, error| Native.etcd_future_take_kv_response(future, place, error) }
+      end
+
       # Yields the object in a place, and frees it.
       def take(place, free)
         pointer = Native.object_in(place)
@@ -26,11 +31,11 @@ module EtcdClient
       def bytes(function, *arguments)
         length = Native.place
         pointer = Native.send(function, *arguments, length)
-        (pointer ? Native.read(pointer, number(length, "J")) : +"").force_encoding(Encoding::UTF_8)
+        (pointer ? Native.read(pointer, Native.size_in(length)) : +"").force_encoding(Encoding::UTF_8)
       end
 
       def text(place, length)
-        take(place, :etcd_string_free) { |text| Native.read(text, number(length, "J")).force_encoding(Encoding::UTF_8) }
+        take(place, :etcd_string_free) { |text| Native.read(text, Native.size_in(length)).force_encoding(Encoding::UTF_8) }
       end
 
       def strings(place)

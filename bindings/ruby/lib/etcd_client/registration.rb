@@ -2,6 +2,7 @@ module EtcdClient
   # A key that the library keeps in etcd, and writes again after a loss: Client#register. `close` deletes it. Once another program has
   # overwritten the key, calls raise ConditionFailed.
   class Registration < Held
+    NAME = "registration".freeze
     CLOSE = :etcd_registration_close
     FREE = :etcd_registration_free
 
@@ -13,7 +14,7 @@ module EtcdClient
 
     # Writes another value, in the background.
     def update(value)
-      Error.check(Native.etcd_registration_set_value(@pointer, *Arguments.sized("value", value)), "registration")
+      Error.check(Native.etcd_registration_set_value(pointer, *Arguments.sized("value", value)), "registration")
       self
     end
   end

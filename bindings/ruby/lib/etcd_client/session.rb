@@ -2,6 +2,7 @@ module EtcdClient
   # A lease that the library renews: Client#session. `close` deletes its keys and releases its locks, and raises LeaseLost if it had
   # been lost.
   class Session < Held
+    NAME = "session".freeze
     CLOSE = :etcd_session_close
     FREE = :etcd_session_free
 
@@ -19,7 +20,7 @@ module EtcdClient
 
     # A Context that ends when the session is lost (LeaseLost) or closed (Canceled), or with `parent`.
     def context(parent = nil)
-      Context.take(Native.etcd_session_context(@pointer, Context.pointer_of(parent)))
+      Context.take(Native.etcd_session_context(pointer, Context.pointer_of(parent)))
     end
 
     # Like Client#lock, with this session's lease.
@@ -33,7 +34,7 @@ module EtcdClient
 
     # Stops the renewal and releases nothing. Returns the lease's id, for Client#resume_session in another process.
     def detach
-      Error.check(Native.etcd_session_detach(@pointer))
+      Error.check(Native.etcd_session_detach(pointer))
       forget
       lease
     end

@@ -9,7 +9,7 @@ module EtcdClient
     def self.repeat(calls, lock, context, &block)
       pointer = Output.object { |*places| Native.etcd_kv_stm_new(calls.pointer, lock, *places) }
       # Only the garbage collector frees it, because the block may have left it to another thread.
-      calls = calls.on(Native.owned(pointer, :etcd_kv_stm_free))
+      calls = calls.on(Handle.new(pointer, :etcd_kv_stm_free, "transaction"))
       # Kernel#loop would swallow a StopIteration of the block.
       committed, result = new(calls, context).send(:run, &block) until committed
       result

@@ -7,26 +7,29 @@ module EtcdClient
     # As for calls: see Future.
     SLICE = 0.1
 
-    def initialize(client, key, **options)
+    def initialize(calls, key, **options)
       Options.watcher(**options) do |native|
-        place = Native.place
         @key = Arguments.text("key", key).force_encoding(Encoding::UTF_8)
-        Error.check_call { |error| Native.etcd_watcher_new(client, @key, native, place, error) }
-        @pointer = Native.owned(Native.object_in(place), :etcd_watcher_free)
+        watcher = Output.object { |*places| Native.etcd_watcher_new(calls.pointer, @key, native, *places) }
+        @handle = Handle.new(watcher, :etcd_watcher_free, "watcher")
+        @calls = calls.on(@handle)
       end
+      # What a worker has read for a fiber. It stays here if that fiber is stopped at the same moment.
+      @unread = []
     end
 
-    # Waits for the next event; Ruby's other threads run meanwhile. After DeadlineExceeded or Canceled no event is lost: the next
+    def inspect = "#<#{self.class} #{@key.inspect}>"
+
+    # Waits for the next event; other threads and fibers run meanwhile. After DeadlineExceeded or Canceled no event is lost: the next
     # call gets it.
     def next(timeout: nil, context: nil)
-      began = now
-      Context.limit(context, timeout) do |whole|
-        loop do
-          return Context.limit_pointer(whole, SLICE) { |slice| next_event(slice) }
-        rescue DeadlineExceeded, Canceled
-          refuse_when_over(whole, began)
-        end
+      watcher = @calls.pointer
+      until (event = @unread.shift)
+        return next_in_slices(watcher, timeout, context) unless Worker.scheduled?
+
+        Worker.run(context, timeout) { |limit| @unread << next_event(watcher, limit) }
       end
+      event
     end
 
     # The events until the watch is stopped or the client closed; for ever, if need be.
@@ -43,16 +46,30 @@ module EtcdClient
       end
     end
 
-    # Ends the watch: a `next` that waits in another thread raises Closed, and so does every later one.
+    # Ends the watch: a `next` that waits in another thread raises Closed, and so does every later one. In a forked child it does
+    # nothing to an inherited watch.
     def stop
-      Error.check(Native.etcd_watcher_stop(@pointer, 0))
+      Worker.aside { Error.check(Native.etcd_watcher_stop(@calls.pointer, 0)) } unless @handle.inherited?
+      @unread.clear
+      nil
     end
 
     private
 
-    def next_event(context)
+    def next_in_slices(watcher, timeout, context)
+      began = now
+      Context.limit(context, timeout) do |whole|
+        loop do
+          return Context.limit_pointer(whole, SLICE) { |slice| next_event(watcher, slice) }
+        rescue DeadlineExceeded, Canceled
+          refuse_when_over(whole, began)
+        end
+      end
+    end
+
+    def next_event(watcher, context)
       place = Native.place
-      Error.check_call { |error| Native.etcd_watcher_next(@pointer, context, place, error) }
+      Error.check_call { |error| Native.etcd_watcher_next(watcher, context, place, error) }
       Response.take(Native.object_in(place))
     end
 

@@ -31,6 +31,14 @@ module EtcdClient
         thread&.join
       end
 
+      # Whether a fiber scheduler has other fibers to run while this one waits. It can do so only in a wait of Ruby's own.
+      def scheduled? = Fiber.scheduler && !Fiber.blocking?
+
+      # For a wait in C that nothing can interrupt. Where it would stop other fibers, it runs on a thread of its own.
+      def aside(&wait)
+        scheduled? ? run(nil, nil) { wait.call } : wait.call
+      end
+
       private
 
       def start(&work)

@@ -1,0 +1,4 @@
+workers 2
+threads 1, 2
+preload_app!
+raise_exception_on_sigterm false
