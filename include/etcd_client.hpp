@@ -10,8 +10,8 @@
 //     object.
 //  3. Functions that can fail return a [[nodiscard]] result<T>. if (result) tests for success; value(), * and -> return
 //     the value or throw etcd::exception; error() returns the error. The only other exceptions are std::bad_alloc and
-//     those thrown by callbacks. With -fno-exceptions, value() on an error calls std::terminate. RTTI is not required.
-//     A mirror's [], contains and size call value() for you.
+//     those thrown by callbacks. With -fno-exceptions, value() on an error prints it and calls std::terminate. RTTI is
+//     not required. A mirror's [], contains and size call value() for you.
 //  4. Strings and bytes are std::string_view, and may contain any byte that etcd accepts. A returned view is valid as
 //     long as the object it was read from. It is followed by a NUL, so its data() is a C string. Accessors whose result
 //     would dangle do not compile on temporaries: store the object in a variable first.
@@ -43,6 +43,7 @@
 #include <cstring>
 #include <exception>
 #include <initializer_list>
+#include <iosfwd>
 #include <iterator>
 #include <memory>
 #include <new>
@@ -50,6 +51,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <type_traits>
 #include <utility>
 #include <variant> // unused here; programs written for 0.1.0 may rely on it
@@ -317,6 +319,16 @@ enum class language : etcd_language {
     etcdc = ETCD_LANGUAGE_ETCDC,
 };
 
+} // namespace ETCD_CLIENT_HPP_NAMESPACE
+} // namespace etcd
+
+// It must precede the first conversion of a status.
+template <>
+struct std::is_error_code_enum<etcd::status> : std::true_type {};
+
+namespace etcd {
+inline namespace ETCD_CLIENT_HPP_NAMESPACE {
+
 // --- The order of a sort, the names of statuses, and the library's version. ---
 
 enum class sort_order { ascending, descending };
@@ -349,6 +361,43 @@ inline std::uint32_t library_version_number() noexcept
 inline std::string_view library_build_info() noexcept
 {
     return etcd_build_info();
+}
+
+// --- A status as a std::error_code ---
+
+namespace detail {
+
+class ETCD_CLIENT_HPP_VISIBLE status_category final : public std::error_category {
+public:
+    const char* name() const noexcept override { return "etcd"; }
+    std::string message(int number) const override { return etcd_status_text(number); }
+
+    std::error_condition default_error_condition(int number) const noexcept override
+    {
+        switch (number) {
+        case ETCD_OK: return {};
+        case ETCD_ERR_CANCELED: return std::errc::operation_canceled;
+        case ETCD_ERR_DEADLINE_EXCEEDED:
+        case ETCD_ERR_TIMEOUT: return std::errc::timed_out;
+        case ETCD_ERR_INVALID_ARGUMENT: return std::errc::invalid_argument;
+        case ETCD_ERR_NO_MEMORY: return std::errc::not_enough_memory;
+        default: return {number, *this};
+        }
+    }
+};
+
+} // namespace detail
+
+/// The category of a std::error_code whose value is a status.
+ETCD_CLIENT_HPP_VISIBLE inline const std::error_category& status_category() noexcept
+{
+    static const detail::status_category category;
+    return category;
+}
+
+inline std::error_code make_error_code(status status) noexcept
+{
+    return {static_cast<int>(status), status_category()};
 }
 
 /// Converts any std::chrono duration to milliseconds. Rounds away from 0, so that only 0 becomes 0, and clamps
@@ -454,6 +503,13 @@ private:
     Type* pointer_ = nullptr;
 };
 
+/// Stands for a throw where there are no exceptions, since std::terminate alone gives no reason.
+[[noreturn]] inline void terminate_with(const char* what, const char* why) noexcept
+{
+    std::fprintf(stderr, "etcd: %s: %s\n", what, why);
+    std::terminate();
+}
+
 /// Handles a failed allocation in the C library like any other failed allocation in C++.
 template <class Type>
 Type* allocated(Type* pointer)
@@ -462,7 +518,7 @@ Type* allocated(Type* pointer)
 #if ETCD_CLIENT_HPP_EXCEPTIONS
         throw std::bad_alloc();
 #else
-        std::terminate();
+        terminate_with("an object could not be created", "out of memory");
 #endif
     }
     return pointer;
@@ -684,6 +740,14 @@ public:
     /// The id of the key's lease, or 0.
     std::int64_t lease() const noexcept { return etcd_kv_lease(kv_); }
 
+    /// For auto [key, value]. Only argument-dependent lookup finds it, so it hides no other `get`.
+    template <std::size_t Index>
+    friend std::string_view get(const key_value& pair) noexcept
+    {
+        static_assert(Index < 2, "a key_value has a key and a value");
+        return Index == 0 ? pair.key() : pair.value();
+    }
+
 private:
     const etcd_kv* kv_;
 };
@@ -715,6 +779,8 @@ public:
     {
         return etcd::status(object() != nullptr ? etcd_error_status(object()) : parts().without_object.status);
     }
+    /// The status as a std::error_code.
+    std::error_code code() const noexcept { return status(); }
     /// The HTTP status of the response, or 0 if there was none.
     std::int32_t http_status() const noexcept { return etcd_error_http_status(object()); }
     /// etcd's error code, or api_code::none.
@@ -740,13 +806,13 @@ protected:
 
     std::string_view message_text() const noexcept
     {
-        if (object() != nullptr) return view_of(etcd_error_message(object()));
+        if (object() != nullptr) return view_of(etcd_error_message_in(object(), ETCD_LANGUAGE_CPP));
         const refusal& known = parts().without_object;
         return view_of(known.message != nullptr ? known.message : etcd_status_text(known.status));
     }
     std::string_view detail_text() const noexcept
     {
-        return object() != nullptr ? view_of(etcd_error_detail(object())) : message_text();
+        return object() != nullptr ? view_of(etcd_error_detail_in(object(), ETCD_LANGUAGE_CPP)) : message_text();
     }
     const etcd_error* object() const noexcept { return parts().object; }
     const error_parts& parts() const noexcept { return static_cast<const Self*>(this)->parts_; }
@@ -754,6 +820,14 @@ protected:
 private:
     bool has(etcd_status number) const noexcept { return status() == etcd::status(number); }
 };
+
+/// Prints the message of an error or error_view. It takes the base class, so that a program's own operator is a better match.
+template <class Traits, class Self>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& stream, const error_reader<Self>& error)
+{
+    const std::string_view message = static_cast<const Self&>(error).message();
+    return stream << std::basic_string_view<char, Traits>(message.data(), message.size());
+}
 
 } // namespace detail
 
@@ -871,12 +945,50 @@ namespace detail {
 #if ETCD_CLIENT_HPP_EXCEPTIONS
     throw exception(error);
 #else
-    (void)error;
-    std::terminate();
+    terminate_with("value() of a result that has an error", error.message().data());
 #endif
 }
 
 } // namespace detail
+
+template <class Value>
+class result;
+
+// A namespace of their own, which argument-dependent lookup does not search for a program's call of `transform`.
+namespace detail::chain {
+
+/// Calls the function with the value of a result. That of a temporary is moved.
+template <class Result, class Function>
+auto call_with_value(Result&& from, Function&& function)
+{
+    if constexpr (std::is_void_v<typename std::decay_t<Result>::value_type>) return std::forward<Function>(function)();
+    else if constexpr (std::is_lvalue_reference_v<Result>) return std::forward<Function>(function)(from.value());
+    else return std::forward<Function>(function)(std::move(from.value()));
+}
+
+template <class Result, class Function>
+auto and_then(Result&& from, Function&& function)
+{
+    using next = decltype(call_with_value(std::forward<Result>(from), std::forward<Function>(function)));
+    static_assert(std::is_same_v<next, result<typename next::value_type>>, "the function of and_then returns an etcd::result");
+    if (!from.has_value()) return next(from.error());
+    return call_with_value(std::forward<Result>(from), std::forward<Function>(function));
+}
+
+template <class Result, class Function>
+auto transform(Result&& from, Function&& function)
+{
+    using value = decltype(call_with_value(std::forward<Result>(from), std::forward<Function>(function)));
+    if (!from.has_value()) return result<value>(from.error());
+    if constexpr (std::is_void_v<value>) {
+        call_with_value(std::forward<Result>(from), std::forward<Function>(function));
+        return result<value>();
+    } else {
+        return result<value>(call_with_value(std::forward<Result>(from), std::forward<Function>(function)));
+    }
+}
+
+} // namespace detail::chain
 
 /// Either a value or an error.
 template <class Value>
@@ -927,6 +1039,36 @@ public:
         return has_value() ? value() : static_cast<Value>(std::forward<Other>(otherwise));
     }
 
+    /// The result that `function(value)` returns, or this error.
+    template <class Function>
+    auto and_then(Function&& function) & { return detail::chain::and_then(*this, std::forward<Function>(function)); }
+    template <class Function>
+    auto and_then(Function&& function) const& { return detail::chain::and_then(*this, std::forward<Function>(function)); }
+    template <class Function>
+    auto and_then(Function&& function) && { return detail::chain::and_then(std::move(*this), std::forward<Function>(function)); }
+
+    /// A result with what `function(value)` returns, or this error. Return no view into the value of a temporary.
+    template <class Function>
+    auto transform(Function&& function) & { return detail::chain::transform(*this, std::forward<Function>(function)); }
+    template <class Function>
+    auto transform(Function&& function) const& { return detail::chain::transform(*this, std::forward<Function>(function)); }
+    template <class Function>
+    auto transform(Function&& function) && { return detail::chain::transform(std::move(*this), std::forward<Function>(function)); }
+
+    /// This value, or the result that `function(error)` returns.
+    template <class Function>
+    result or_else(Function&& function) const&
+    {
+        if (has_value()) return *this;
+        return std::forward<Function>(function)(error_);
+    }
+    template <class Function>
+    result or_else(Function&& function) &&
+    {
+        if (has_value()) return std::move(*this);
+        return std::forward<Function>(function)(error());
+    }
+
     /// The error. Its status is ok if the call succeeded.
     const etcd::error& error() const& noexcept { return error_; }
     etcd::error error() && noexcept { return error_; }
@@ -954,6 +1096,18 @@ public:
     void value() const
     {
         if (!has_value()) detail::fail(error_);
+    }
+
+    /// As for a result with a value, but the first two call `function()`.
+    template <class Function>
+    auto and_then(Function&& function) const { return detail::chain::and_then(*this, std::forward<Function>(function)); }
+    template <class Function>
+    auto transform(Function&& function) const { return detail::chain::transform(*this, std::forward<Function>(function)); }
+    template <class Function>
+    result or_else(Function&& function) const
+    {
+        if (has_value()) return *this;
+        return std::forward<Function>(function)(error_);
     }
 
     /// The error. Its status is ok if the call succeeded.
@@ -1286,6 +1440,10 @@ protected:
     {
         if (status != ETCD_OK && refusal_.status == ETCD_OK) refusal_ = {status, message, call};
     }
+    void note_invalid(const char* call, const char* if_invalid, etcd_status status) noexcept
+    {
+        note(call, status, status == ETCD_ERR_INVALID_ARGUMENT ? if_invalid : nullptr);
+    }
 
 private:
     static refusal gone() noexcept { return {ETCD_ERR_INVALID_ARGUMENT, "the options were moved or given away", nullptr}; }
@@ -1297,6 +1455,15 @@ inline int flag(bool on) noexcept
 {
     return on ? 1 : 0;
 }
+
+} // namespace detail
+
+namespace detail {
+
+// The setters of the keys API return a status without a reason.
+inline constexpr const char* empty_prev_value = "prev_value(): is empty, and etcd cannot compare with an empty value";
+inline constexpr const char* bad_ttl = "ttl(): must be positive and at most 200 years; leave it out for a key that stays";
+inline constexpr const char* bad_idle_timeout = "idle_timeout(): must not be negative; 0 turns it off";
 
 } // namespace detail
 
@@ -1340,7 +1507,8 @@ public:
     /// Sets the key only if it has this value (compare-and-swap).
     set_options& prev_value(std::string_view value) &
     {
-        note("etcd_set_options_set_prev_value", etcd_set_options_set_prev_value(made(), value.data(), value.size()));
+        note_invalid("etcd_set_options_set_prev_value", detail::empty_prev_value,
+                     etcd_set_options_set_prev_value(made(), value.data(), value.size()));
         return *this;
     }
     set_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
@@ -1365,7 +1533,8 @@ public:
     /// The key's time to live, rounded up to whole seconds.
     set_options& ttl(duration time) &
     {
-        note("etcd_set_options_set_ttl_ms", etcd_set_options_set_ttl_ms(made(), time.milliseconds()));
+        note_invalid("etcd_set_options_set_ttl_ms", detail::bad_ttl,
+                     etcd_set_options_set_ttl_ms(made(), time.milliseconds()));
         return *this;
     }
     set_options&& ttl(duration time) && { return std::move(ttl(time)); }
@@ -1412,7 +1581,8 @@ public:
     /// Deletes the key only if it has this value (compare-and-delete).
     delete_options& prev_value(std::string_view value) &
     {
-        note("etcd_delete_options_set_prev_value", etcd_delete_options_set_prev_value(made(), value.data(), value.size()));
+        note_invalid("etcd_delete_options_set_prev_value", detail::empty_prev_value,
+                     etcd_delete_options_set_prev_value(made(), value.data(), value.size()));
         return *this;
     }
     delete_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
@@ -1451,8 +1621,8 @@ public:
     /// The key's time to live, rounded up to whole seconds.
     create_in_order_options& ttl(duration time) &
     {
-        note("etcd_create_in_order_options_set_ttl_ms",
-             etcd_create_in_order_options_set_ttl_ms(made(), time.milliseconds()));
+        note_invalid("etcd_create_in_order_options_set_ttl_ms", detail::bad_ttl,
+                     etcd_create_in_order_options_set_ttl_ms(made(), time.milliseconds()));
         return *this;
     }
     create_in_order_options&& ttl(duration time) && { return std::move(ttl(time)); }
@@ -1499,8 +1669,8 @@ public:
     /// The time within which a watch leaves a stopped or partitioned member. 0 = never.
     watcher_options& idle_timeout(duration time) &
     {
-        note("etcd_watcher_options_set_idle_timeout_ms",
-             etcd_watcher_options_set_idle_timeout_ms(made(), time.milliseconds()));
+        note_invalid("etcd_watcher_options_set_idle_timeout_ms", detail::bad_idle_timeout,
+                     etcd_watcher_options_set_idle_timeout_ms(made(), time.milliseconds()));
         return *this;
     }
     watcher_options&& idle_timeout(duration time) && { return std::move(idle_timeout(time)); }
@@ -1748,6 +1918,14 @@ struct hook {
 
 // --- Configuration ---
 
+namespace detail {
+
+/// Selects an overload for a pointer that may be NULL. With a `const char*`, a class that converts to both would be ambiguous.
+template <class Text>
+using if_c_string = std::enable_if_t<std::is_scalar_v<Text> && std::is_convertible_v<Text, const char*>, int>;
+
+} // namespace detail
+
 /// A client configuration. It records the first rejected setting, and client::make returns that error, with the reason
 /// if the C API reports one.
 class config : public detail::options<etcd_config> {
@@ -1775,6 +1953,19 @@ public:
         return *this;
     }
     config&& add_endpoint(std::string_view url) && { return std::move(add_endpoint(url)); }
+    /// The same for a C string. NULL, as from std::getenv, is rejected.
+    template <class Text, detail::if_c_string<Text> = 0>
+    config& add_endpoint(Text url) &
+    {
+        const char* const text = url;
+        if (text != nullptr) return add_endpoint(std::string_view(text));
+        return refuse("etcd_config_add_endpoint", {ETCD_ERR_INVALID_ARGUMENT, endpoint_is_null, nullptr});
+    }
+    template <class Text, detail::if_c_string<Text> = 0>
+    config&& add_endpoint(Text url) &&
+    {
+        return std::move(add_endpoint(url));
+    }
 
     /// Credentials for Basic authentication over v2, or for the login over v3. An empty user name means none.
     config& credentials(std::string_view username, std::string_view password) &
@@ -1913,18 +2104,27 @@ public:
     template <class Receive>
     config& log(log_level level, Receive&& receive) &
     {
-        using function = std::decay_t<Receive>;
-        static_assert(std::is_invocable_v<function&, log_level, std::string_view>,
-                      "a log callback takes an etcd::log_level and a std::string_view");
-        const auto callback = detail::call_of(receive, pass_message<function>);
-        return noted("etcd_config_set_log",
-                     etcd_config_set_log(get(), static_cast<etcd_log_level>(level), callback,
-                                         new function(std::forward<Receive>(receive)), detail::drop<function>));
+        return set_log(nullptr, level, std::forward<Receive>(receive));
     }
     template <class Receive>
     config&& log(log_level level, Receive&& receive) &&
     {
         return std::move(log(level, std::forward<Receive>(receive)));
+    }
+
+    /// As above, but `receive` runs in queue::poll, which rethrows its exception. At most 1000 messages wait there.
+    template <class Receive>
+    config& log(log_level level, const queue& queue, Receive&& receive) &
+    {
+        if (queue.get() == nullptr) {
+            return refuse("etcd_config_set_log", {ETCD_ERR_INVALID_ARGUMENT, "the queue was moved or given away", nullptr});
+        }
+        return set_log(queue.get(), level, std::forward<Receive>(receive));
+    }
+    template <class Receive>
+    config&& log(log_level level, const queue& queue, Receive&& receive) &&
+    {
+        return std::move(log(level, queue, std::forward<Receive>(receive)));
     }
 
     /// Disables logging. This is the default.
@@ -2055,6 +2255,25 @@ private:
         (*static_cast<Function*>(function))(log_level(level), std::string_view(message));
     }
 
+    template <class Function>
+    static void pass_queued_message(void* function, etcd_log_level level, const char* message) noexcept
+    {
+        detail::call_back([&] { (*static_cast<Function*>(function))(log_level(level), std::string_view(message)); });
+    }
+
+    template <class Receive>
+    config& set_log(etcd_queue* queue, log_level level, Receive&& receive)
+    {
+        using function = std::decay_t<Receive>;
+        static_assert(std::is_invocable_v<function&, log_level, std::string_view>,
+                      "a log callback takes an etcd::log_level and a std::string_view");
+        const auto callback = detail::call_of(receive, queue == nullptr ? &pass_message<function> : &pass_queued_message<function>);
+        etcd_config_set_log_language(get(), ETCD_LANGUAGE_CPP);
+        return noted("etcd_config_set_log",
+                     etcd_config_set_log_on_queue(get(), static_cast<etcd_log_level>(level), queue, callback,
+                                                  new function(std::forward<Receive>(receive)), detail::drop<function>));
+    }
+
     config& noted(const char* call, etcd_status status) noexcept
     {
         note(call, status);
@@ -2084,6 +2303,8 @@ private:
     }
 
     static constexpr const char* has_nul = "the text holds a NUL, which cannot be passed on";
+    static constexpr const char* endpoint_is_null =
+        "endpoints: is NULL, as std::getenv returns for an unset variable; give a URL, or use client::from_env";
 
     etcd::error endpoint_error_;
 };
@@ -4305,6 +4526,12 @@ public:
     }
     /// Creates a client with default settings for a comma-separated list of endpoints.
     static result<client> make(std::string_view endpoints) { return make(config().add_endpoint(endpoints)); }
+    /// The same for a C string. NULL, as from std::getenv, is an error.
+    template <class Text, detail::if_c_string<Text> = 0>
+    static result<client> make(Text endpoints)
+    {
+        return make(config().add_endpoint(endpoints));
+    }
     /// Creates a client from etcdctl's variables and ETCD_ENDPOINTS. To add other settings, use config::from_env.
     static result<client> from_env() { return detail::call_c<client>(ETCD_CLIENT_HPP_NAMED(etcd_client_from_env)); }
 
@@ -5141,6 +5368,18 @@ inline result<strings> discover_srv_at(const strings& name_servers, std::string_
 
 } // namespace ETCD_CLIENT_HPP_NAMESPACE
 } // namespace etcd
+
+// For auto [key, value].
+template <>
+struct std::tuple_size<etcd::key_value> : std::integral_constant<std::size_t, 2> {};
+template <std::size_t Index>
+struct std::tuple_element<Index, etcd::key_value> {
+    using type = std::string_view;
+};
+template <>
+struct std::tuple_size<etcd::kv_event> : std::tuple_size<etcd::key_value> {};
+template <std::size_t Index>
+struct std::tuple_element<Index, etcd::kv_event> : std::tuple_element<Index, etcd::key_value> {};
 
 #if defined(__cpp_lib_ranges)
 // Iterators do not refer to their range, so they may outlive it, and a temporary range can start a pipeline:

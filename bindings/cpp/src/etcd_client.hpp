@@ -10,8 +10,8 @@
 //     object.
 //  3. Functions that can fail return a [[nodiscard]] result<T>. if (result) tests for success; value(), * and -> return
 //     the value or throw etcd::exception; error() returns the error. The only other exceptions are std::bad_alloc and
-//     those thrown by callbacks. With -fno-exceptions, value() on an error calls std::terminate. RTTI is not required.
-//     A mirror's [], contains and size call value() for you.
+//     those thrown by callbacks. With -fno-exceptions, value() on an error prints it and calls std::terminate. RTTI is
+//     not required. A mirror's [], contains and size call value() for you.
 //  4. Strings and bytes are std::string_view, and may contain any byte that etcd accepts. A returned view is valid as
 //     long as the object it was read from. It is followed by a NUL, so its data() is a C string. Accessors whose result
 //     would dangle do not compile on temporaries: store the object in a variable first.
@@ -43,6 +43,7 @@
 #include <cstring>
 #include <exception>
 #include <initializer_list>
+#include <iosfwd>
 #include <iterator>
 #include <memory>
 #include <new>
@@ -50,6 +51,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <type_traits>
 #include <utility>
 #include <variant> // unused here; programs written for 0.1.0 may rely on it
@@ -87,7 +89,19 @@ namespace etcd {
 inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 
 #include "core/enumerations.hpp"
+
+} // namespace ETCD_CLIENT_HPP_NAMESPACE
+} // namespace etcd
+
+// It must precede the first conversion of a status.
+template <>
+struct std::is_error_code_enum<etcd::status> : std::true_type {};
+
+namespace etcd {
+inline namespace ETCD_CLIENT_HPP_NAMESPACE {
+
 #include "core/constants.hpp"
+#include "core/error_code.hpp"
 #include "core/duration.hpp"
 #include "core/ownership.hpp"
 #include "core/ranges.hpp"
@@ -128,6 +142,18 @@ inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 
 } // namespace ETCD_CLIENT_HPP_NAMESPACE
 } // namespace etcd
+
+// For auto [key, value].
+template <>
+struct std::tuple_size<etcd::key_value> : std::integral_constant<std::size_t, 2> {};
+template <std::size_t Index>
+struct std::tuple_element<Index, etcd::key_value> {
+    using type = std::string_view;
+};
+template <>
+struct std::tuple_size<etcd::kv_event> : std::tuple_size<etcd::key_value> {};
+template <std::size_t Index>
+struct std::tuple_element<Index, etcd::kv_event> : std::tuple_element<Index, etcd::key_value> {};
 
 #if defined(__cpp_lib_ranges)
 // Iterators do not refer to their range, so they may outlive it, and a temporary range can start a pipeline:

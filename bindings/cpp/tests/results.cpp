@@ -1,6 +1,8 @@
 // Results, errors, durations and settings, without a server.
 #include "check.hpp"
 
+#include <sys/wait.h>
+
 #include <limits>
 #include <vector>
 
@@ -43,6 +45,103 @@ static void a_result_has_a_value_or_an_error()
 
     CHECK(etcd::result<void>().has_value(), "nothing is a value too");
 }
+
+static void results_are_chained()
+{
+    using number = etcd::result<int>;
+    using owned = std::unique_ptr<int>;
+    const etcd::error closed(ETCD_ERR_CLOSED, nullptr);
+    const auto twice = [](int value) { return number(2 * value); };
+    const auto recover = [](const etcd::error& error) { return number(error.status() == etcd::status::closed ? 7 : 0); };
+    const number good(1), bad(closed);
+    CHECK_EQUAL(2, good.and_then(twice).or_else(recover).value(), "and_then passes a value on");
+    CHECK_EQUAL(7, bad.and_then(twice).or_else(recover).value(), "and an error, which or_else gets");
+    CHECK(good.or_else(recover).value() == 1 && bad.or_else(recover).value() == 7, "also of a constant");
+    CHECK_EQUAL("1", good.transform([](int value) { return std::to_string(value); }).value(), "transform changes the type");
+    CHECK_FAILURE(etcd::status::closed, bad.transform([](int) { std::abort(); }), "and skips the function after an error");
+    CHECK(number(1).transform([](int value) { return value == 1; }).value(), "a bool is a value");
+
+    etcd::result<owned> kept(std::make_unique<int>(3));
+    CHECK_SUCCESS(kept.transform([](owned& value) { ++*value; }), "a variable lends its value");
+    CHECK_EQUAL(4, std::move(kept).and_then([](owned value) { return number(*value); }).value(), "and a temporary moves it");
+
+    const etcd::result<void> done, failed(closed);
+    CHECK_EQUAL(5, done.and_then([] { return number(5); }).value(), "a result without a value is chained too");
+    CHECK_FAILURE(etcd::status::closed, failed.transform([] { return 5; }), "with its error");
+    CHECK_SUCCESS(failed.or_else([](const etcd::error&) { return etcd::result<void>(); }), "which or_else may forgive");
+}
+
+// As in a program from before the header had this operator.
+namespace with_own_operator {
+
+template <class Stream>
+static Stream& operator<<(Stream& stream, const etcd::error&)
+{
+    stream.put('!');
+    return stream;
+}
+
+static std::string printed(const etcd::error& error)
+{
+    std::ostringstream text;
+    text << error;
+    return text.str();
+}
+
+} // namespace with_own_operator
+
+static void errors_are_printed_and_have_a_code()
+{
+    const etcd::error error(ETCD_ERR_DEADLINE_EXCEEDED, nullptr, "etcd_kv_get");
+    const std::string message(error.message());
+    std::ostringstream text;
+    text << error << '|' << etcd::error_view(error);
+    CHECK_EQUAL(message + '|' + message, text.str(), "an error and its view print their message");
+    CHECK_EQUAL("!", with_own_operator::printed(error), "a program's own operator comes first");
+
+    const std::error_code code = error.status();
+    CHECK(code == error.code() && code == etcd::status::deadline_exceeded && code != etcd::status::canceled, "a status is a code");
+    CHECK(code == std::errc::timed_out && code != std::errc::operation_canceled, "with the standard's condition");
+    CHECK(code.message() == message && code.category().name() == "etcd"sv, "a message and a category");
+    CHECK(!etcd::error().code(), "no error is no code");
+}
+
+static void a_null_endpoint_is_an_error()
+{
+    char* const unset = std::getenv("A_VARIABLE_THAT_NOBODY_SETS");
+    for (const auto& error : {etcd::client::make(unset).error(), etcd::client::make(etcd::config().add_endpoint(unset)).error()}) {
+        CHECK_EQUAL(etcd::status::invalid_argument, error.status(), "an unset variable makes no client");
+        CHECK_EQUAL("endpoints: is NULL", error.message().substr(0, 18), "and the message says why");
+    }
+    struct both_kinds_of_text {
+        operator const char*() const { return nullptr; }
+        operator std::string_view() const { return "http://127.0.0.1:1"; }
+    };
+    CHECK_SUCCESS(etcd::client::make(both_kinds_of_text()), "a class that also converts to a pointer is still a view");
+}
+
+#if !defined(__cpp_exceptions)
+// It forks, so it runs before the library has threads.
+static void value_says_why_it_terminates()
+{
+    int ends[2];
+    if (pipe(ends) != 0) check::bail_out("no pipe");
+    const pid_t child = fork();
+    if (child == 0) {
+        dup2(ends[1], STDERR_FILENO);
+        std::set_terminate([] { std::_Exit(42); }); // leaves no core file
+        (void)etcd::client::make("ftp://a").value();
+        std::_Exit(EXIT_SUCCESS);
+    }
+    close(ends[1]);
+    std::string printed;
+    for (char next = 0; read(ends[0], &next, 1) == 1;) printed += next;
+    close(ends[0]);
+    int status = 0;
+    CHECK(waitpid(child, &status, 0) == child && WEXITSTATUS(status) == 42, "value() of an error terminates");
+    CHECK(printed.find("'ftp://a': the scheme must be") != std::string::npos, "after it has printed the message");
+}
+#endif
 
 static void errors_are_copied_and_share_what_they_know()
 {
@@ -217,7 +316,13 @@ static void the_library_tells_what_it_is()
 
 int main()
 {
+#if !defined(__cpp_exceptions)
+    value_says_why_it_terminates();
+#endif
     a_result_has_a_value_or_an_error();
+    results_are_chained();
+    errors_are_printed_and_have_a_code();
+    a_null_endpoint_is_an_error();
     errors_are_copied_and_share_what_they_know();
     what_is_refused_is_told_by_the_call_that_uses_it();
     a_nul_in_a_text_is_refused_and_does_not_end_it();

@@ -2,6 +2,9 @@
 #include "check.hpp"
 #include "silent_server.hpp"
 
+#include <sys/wait.h>
+
+#include <csignal>
 #include <cstdio>
 #include <fstream>
 #include <functional>
@@ -16,6 +19,7 @@ static etcd::config config_in(std::string_view name)
     return std::move(config).key_namespace(check::key(name));
 }
 
+#include "v3/advice.hpp"
 #include "v3/cluster.hpp"
 #include "v3/coroutines.hpp"
 #include "v3/hooks.hpp"
@@ -31,6 +35,7 @@ int main()
     int number = 0;
     for (const auto test : {
              values_are_any_bytes,
+             key_values_are_pairs,
              options_select_keys,
              transactions_compare_each_field,
              invalid_arguments_send_nothing,
@@ -57,6 +62,9 @@ int main()
              learners_have_several_urls,
              writes_have_receipts_and_labels,
              calls_wait_for_ready,
+             advice_names_methods,
+             advice_on_connections_names_settings,
+             logs_name_settings,
              hooks_see_each_call,
              hooks_send_a_traceparent,
 #if defined(__cpp_exceptions)

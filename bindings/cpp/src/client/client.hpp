@@ -21,6 +21,12 @@ public:
     }
     /// Creates a client with default settings for a comma-separated list of endpoints.
     static result<client> make(std::string_view endpoints) { return make(config().add_endpoint(endpoints)); }
+    /// The same for a C string. NULL, as from std::getenv, is an error.
+    template <class Text, detail::if_c_string<Text> = 0>
+    static result<client> make(Text endpoints)
+    {
+        return make(config().add_endpoint(endpoints));
+    }
     /// Creates a client from etcdctl's variables and ETCD_ENDPOINTS. To add other settings, use config::from_env.
     static result<client> from_env() { return detail::call_c<client>(ETCD_CLIENT_HPP_NAMED(etcd_client_from_env)); }
 

@@ -1,5 +1,13 @@
 // --- Configuration ---
 
+namespace detail {
+
+/// Selects an overload for a pointer that may be NULL. With a `const char*`, a class that converts to both would be ambiguous.
+template <class Text>
+using if_c_string = std::enable_if_t<std::is_scalar_v<Text> && std::is_convertible_v<Text, const char*>, int>;
+
+} // namespace detail
+
 /// A client configuration. It records the first rejected setting, and client::make returns that error, with the reason
 /// if the C API reports one.
 class config : public detail::options<etcd_config> {
@@ -27,6 +35,19 @@ public:
         return *this;
     }
     config&& add_endpoint(std::string_view url) && { return std::move(add_endpoint(url)); }
+    /// The same for a C string. NULL, as from std::getenv, is rejected.
+    template <class Text, detail::if_c_string<Text> = 0>
+    config& add_endpoint(Text url) &
+    {
+        const char* const text = url;
+        if (text != nullptr) return add_endpoint(std::string_view(text));
+        return refuse("etcd_config_add_endpoint", {ETCD_ERR_INVALID_ARGUMENT, endpoint_is_null, nullptr});
+    }
+    template <class Text, detail::if_c_string<Text> = 0>
+    config&& add_endpoint(Text url) &&
+    {
+        return std::move(add_endpoint(url));
+    }
 
     /// Credentials for Basic authentication over v2, or for the login over v3. An empty user name means none.
     config& credentials(std::string_view username, std::string_view password) &
@@ -165,18 +186,27 @@ public:
     template <class Receive>
     config& log(log_level level, Receive&& receive) &
     {
-        using function = std::decay_t<Receive>;
-        static_assert(std::is_invocable_v<function&, log_level, std::string_view>,
-                      "a log callback takes an etcd::log_level and a std::string_view");
-        const auto callback = detail::call_of(receive, pass_message<function>);
-        return noted("etcd_config_set_log",
-                     etcd_config_set_log(get(), static_cast<etcd_log_level>(level), callback,
-                                         new function(std::forward<Receive>(receive)), detail::drop<function>));
+        return set_log(nullptr, level, std::forward<Receive>(receive));
     }
     template <class Receive>
     config&& log(log_level level, Receive&& receive) &&
     {
         return std::move(log(level, std::forward<Receive>(receive)));
+    }
+
+    /// As above, but `receive` runs in queue::poll, which rethrows its exception. At most 1000 messages wait there.
+    template <class Receive>
+    config& log(log_level level, const queue& queue, Receive&& receive) &
+    {
+        if (queue.get() == nullptr) {
+            return refuse("etcd_config_set_log", {ETCD_ERR_INVALID_ARGUMENT, "the queue was moved or given away", nullptr});
+        }
+        return set_log(queue.get(), level, std::forward<Receive>(receive));
+    }
+    template <class Receive>
+    config&& log(log_level level, const queue& queue, Receive&& receive) &&
+    {
+        return std::move(log(level, queue, std::forward<Receive>(receive)));
     }
 
     /// Disables logging. This is the default.
@@ -307,6 +337,25 @@ private:
         (*static_cast<Function*>(function))(log_level(level), std::string_view(message));
     }
 
+    template <class Function>
+    static void pass_queued_message(void* function, etcd_log_level level, const char* message) noexcept
+    {
+        detail::call_back([&] { (*static_cast<Function*>(function))(log_level(level), std::string_view(message)); });
+    }
+
+    template <class Receive>
+    config& set_log(etcd_queue* queue, log_level level, Receive&& receive)
+    {
+        using function = std::decay_t<Receive>;
+        static_assert(std::is_invocable_v<function&, log_level, std::string_view>,
+                      "a log callback takes an etcd::log_level and a std::string_view");
+        const auto callback = detail::call_of(receive, queue == nullptr ? &pass_message<function> : &pass_queued_message<function>);
+        etcd_config_set_log_language(get(), ETCD_LANGUAGE_CPP);
+        return noted("etcd_config_set_log",
+                     etcd_config_set_log_on_queue(get(), static_cast<etcd_log_level>(level), queue, callback,
+                                                  new function(std::forward<Receive>(receive)), detail::drop<function>));
+    }
+
     config& noted(const char* call, etcd_status status) noexcept
     {
         note(call, status);
@@ -336,6 +385,8 @@ private:
     }
 
     static constexpr const char* has_nul = "the text holds a NUL, which cannot be passed on";
+    static constexpr const char* endpoint_is_null =
+        "endpoints: is NULL, as std::getenv returns for an unset variable; give a URL, or use client::from_env";
 
     etcd::error endpoint_error_;
 };

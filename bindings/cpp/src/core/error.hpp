@@ -25,6 +25,8 @@ public:
     {
         return etcd::status(object() != nullptr ? etcd_error_status(object()) : parts().without_object.status);
     }
+    /// The status as a std::error_code.
+    std::error_code code() const noexcept { return status(); }
     /// The HTTP status of the response, or 0 if there was none.
     std::int32_t http_status() const noexcept { return etcd_error_http_status(object()); }
     /// etcd's error code, or api_code::none.
@@ -50,13 +52,13 @@ protected:
 
     std::string_view message_text() const noexcept
     {
-        if (object() != nullptr) return view_of(etcd_error_message(object()));
+        if (object() != nullptr) return view_of(etcd_error_message_in(object(), ETCD_LANGUAGE_CPP));
         const refusal& known = parts().without_object;
         return view_of(known.message != nullptr ? known.message : etcd_status_text(known.status));
     }
     std::string_view detail_text() const noexcept
     {
-        return object() != nullptr ? view_of(etcd_error_detail(object())) : message_text();
+        return object() != nullptr ? view_of(etcd_error_detail_in(object(), ETCD_LANGUAGE_CPP)) : message_text();
     }
     const etcd_error* object() const noexcept { return parts().object; }
     const error_parts& parts() const noexcept { return static_cast<const Self*>(this)->parts_; }
@@ -64,6 +66,14 @@ protected:
 private:
     bool has(etcd_status number) const noexcept { return status() == etcd::status(number); }
 };
+
+/// Prints the message of an error or error_view. It takes the base class, so that a program's own operator is a better match.
+template <class Traits, class Self>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& stream, const error_reader<Self>& error)
+{
+    const std::string_view message = static_cast<const Self&>(error).message();
+    return stream << std::basic_string_view<char, Traits>(message.data(), message.size());
+}
 
 } // namespace detail
 
@@ -181,8 +191,7 @@ namespace detail {
 #if ETCD_CLIENT_HPP_EXCEPTIONS
     throw exception(error);
 #else
-    (void)error;
-    std::terminate();
+    terminate_with("value() of a result that has an error", error.message().data());
 #endif
 }
 

@@ -53,6 +53,10 @@ protected:
     {
         if (status != ETCD_OK && refusal_.status == ETCD_OK) refusal_ = {status, message, call};
     }
+    void note_invalid(const char* call, const char* if_invalid, etcd_status status) noexcept
+    {
+        note(call, status, status == ETCD_ERR_INVALID_ARGUMENT ? if_invalid : nullptr);
+    }
 
 private:
     static refusal gone() noexcept { return {ETCD_ERR_INVALID_ARGUMENT, "the options were moved or given away", nullptr}; }

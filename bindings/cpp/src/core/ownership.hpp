@@ -74,6 +74,13 @@ private:
     Type* pointer_ = nullptr;
 };
 
+/// Stands for a throw where there are no exceptions, since std::terminate alone gives no reason.
+[[noreturn]] inline void terminate_with(const char* what, const char* why) noexcept
+{
+    std::fprintf(stderr, "etcd: %s: %s\n", what, why);
+    std::terminate();
+}
+
 /// Handles a failed allocation in the C library like any other failed allocation in C++.
 template <class Type>
 Type* allocated(Type* pointer)
@@ -82,7 +89,7 @@ Type* allocated(Type* pointer)
 #if ETCD_CLIENT_HPP_EXCEPTIONS
         throw std::bad_alloc();
 #else
-        std::terminate();
+        terminate_with("an object could not be created", "out of memory");
 #endif
     }
     return pointer;

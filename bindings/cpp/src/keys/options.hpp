@@ -1,3 +1,12 @@
+namespace detail {
+
+// The setters of the keys API return a status without a reason.
+inline constexpr const char* empty_prev_value = "prev_value(): is empty, and etcd cannot compare with an empty value";
+inline constexpr const char* bad_ttl = "ttl(): must be positive and at most 200 years; leave it out for a key that stays";
+inline constexpr const char* bad_idle_timeout = "idle_timeout(): must not be negative; 0 turns it off";
+
+} // namespace detail
+
 /// Options for client::get.
 class get_options : public detail::options<etcd_get_options> {
 public:
@@ -38,7 +47,8 @@ public:
     /// Sets the key only if it has this value (compare-and-swap).
     set_options& prev_value(std::string_view value) &
     {
-        note("etcd_set_options_set_prev_value", etcd_set_options_set_prev_value(made(), value.data(), value.size()));
+        note_invalid("etcd_set_options_set_prev_value", detail::empty_prev_value,
+                     etcd_set_options_set_prev_value(made(), value.data(), value.size()));
         return *this;
     }
     set_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
@@ -63,7 +73,8 @@ public:
     /// The key's time to live, rounded up to whole seconds.
     set_options& ttl(duration time) &
     {
-        note("etcd_set_options_set_ttl_ms", etcd_set_options_set_ttl_ms(made(), time.milliseconds()));
+        note_invalid("etcd_set_options_set_ttl_ms", detail::bad_ttl,
+                     etcd_set_options_set_ttl_ms(made(), time.milliseconds()));
         return *this;
     }
     set_options&& ttl(duration time) && { return std::move(ttl(time)); }
@@ -110,7 +121,8 @@ public:
     /// Deletes the key only if it has this value (compare-and-delete).
     delete_options& prev_value(std::string_view value) &
     {
-        note("etcd_delete_options_set_prev_value", etcd_delete_options_set_prev_value(made(), value.data(), value.size()));
+        note_invalid("etcd_delete_options_set_prev_value", detail::empty_prev_value,
+                     etcd_delete_options_set_prev_value(made(), value.data(), value.size()));
         return *this;
     }
     delete_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
@@ -149,8 +161,8 @@ public:
     /// The key's time to live, rounded up to whole seconds.
     create_in_order_options& ttl(duration time) &
     {
-        note("etcd_create_in_order_options_set_ttl_ms",
-             etcd_create_in_order_options_set_ttl_ms(made(), time.milliseconds()));
+        note_invalid("etcd_create_in_order_options_set_ttl_ms", detail::bad_ttl,
+                     etcd_create_in_order_options_set_ttl_ms(made(), time.milliseconds()));
         return *this;
     }
     create_in_order_options&& ttl(duration time) && { return std::move(ttl(time)); }
@@ -197,8 +209,8 @@ public:
     /// The time within which a watch leaves a stopped or partitioned member. 0 = never.
     watcher_options& idle_timeout(duration time) &
     {
-        note("etcd_watcher_options_set_idle_timeout_ms",
-             etcd_watcher_options_set_idle_timeout_ms(made(), time.milliseconds()));
+        note_invalid("etcd_watcher_options_set_idle_timeout_ms", detail::bad_idle_timeout,
+                     etcd_watcher_options_set_idle_timeout_ms(made(), time.milliseconds()));
         return *this;
     }
     watcher_options&& idle_timeout(duration time) && { return std::move(idle_timeout(time)); }

@@ -25,6 +25,14 @@ public:
     /// The id of the key's lease, or 0.
     std::int64_t lease() const noexcept { return etcd_kv_lease(kv_); }
 
+    /// For auto [key, value]. Only argument-dependent lookup finds it, so it hides no other `get`.
+    template <std::size_t Index>
+    friend std::string_view get(const key_value& pair) noexcept
+    {
+        static_assert(Index < 2, "a key_value has a key and a value");
+        return Index == 0 ? pair.key() : pair.value();
+    }
+
 private:
     const etcd_kv* kv_;
 };

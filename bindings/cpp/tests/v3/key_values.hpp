@@ -90,3 +90,13 @@ static void scans_end_after_an_error(const etcd::client& client)
     CHECK_EQUAL("ETCD_ERR_DEADLINE_EXCEEDEDb", seen, "an error ends one loop, and the next continues");
     CHECK(scan.next().value().empty(), "an empty page is the end");
 }
+
+static void key_values_are_pairs(const etcd::client& client)
+{
+    const std::int64_t revision = client.kv().commit(etcd::txn().put("a", "1").put("b", "2")).value().revision();
+    std::string all;
+    for (auto [key, value] : client.kv().get("", etcd::kv_get_options().prefix()).value()) (all += key) += value;
+    const auto watcher = client.kv().watch("b", etcd::kv_watcher_options().start_revision(revision)).value();
+    for (const auto& [key, value] : watcher.next().value()) (all += key) += value;
+    CHECK_EQUAL("a1b2b2", all, "a key-value and an event bind to a key and a value");
+}
