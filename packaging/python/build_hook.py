@@ -1,4 +1,4 @@
-"""Hatchling's build hook: adds the library, etcdc and their documents to the wheel.
+"""Hatchling's build hook: adds the library, etcdc and their documents to the wheel, and the types of the name etcd_client.
 
 packaging/python/wheel passes their tree in ETCD_CLIENT_WHEEL_TREE and its tag in ETCD_CLIENT_WHEEL_PLATFORM.
 Otherwise packaging/tree makes a tree for this machine.
@@ -21,30 +21,46 @@ ETCDC_DATA = (
     "share/zsh/site-functions/_etcdc",
     "share/fish/vendor_completions.d/etcdc.fish",
 )
+# Python's own tag may name both processors, or an older macOS than packaging/tree builds for.
+MACOS_TAGS = {"aarch64-apple-darwin": "macosx_11_0_arm64", "x86_64-apple-darwin": "macosx_11_0_x86_64"}
 
 
 class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generic in Hatchling 1.12
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
+        # An attribute, so that the folder stays until the wheel is written.
+        self._work = tempfile.TemporaryDirectory(prefix="etcd-wheel.")
+        build_data["force_include"][str(self._write_stubs())] = "etcd_client-stubs"
         # An editable install imports from the source folder, so it would not find a library in site-packages.
         if version == "editable" or os.environ.get("ETCD_CLIENT_SYSTEM") == "1":
             return
         tree = Path(os.environ.get("ETCD_CLIENT_WHEEL_TREE") or self._make_tree())
-        platform = os.environ.get("ETCD_CLIENT_WHEEL_PLATFORM") or sysconfig.get_platform().replace("-", "_")
+        platform = os.environ.get("ETCD_CLIENT_WHEEL_PLATFORM") or self._platform(tree)
         build_data["pure_python"] = False
         build_data["tag"] = f"py3-none-{platform}"
         build_data["force_include"].update({str(source): place for source, place in self._files(tree, platform).items()})
 
+    def _write_stubs(self) -> Path:
+        """Type checkers read no types from an installed module of one file, such as etcd_client.py."""
+        stubs = Path(self._work.name, "stubs")
+        stubs.mkdir()
+        (stubs / "__init__.pyi").write_bytes(b"from libetcd_client import *\n")
+        for module in Path(self.root, "bindings/python/libetcd_client").glob("[!_]*.py"):
+            (stubs / f"{module.stem}.pyi").write_bytes(f"from libetcd_client.{module.stem} import *\n".encode())
+        return stubs
+
     def _make_tree(self) -> Path:
-        if sys.platform != "linux":
-            sys.exit("libetcd_client: pip can build the library only on Linux. Install a wheel, or set ETCD_CLIENT_SYSTEM=1.")
-        # An attribute, so that the folder stays until the wheel is written.
-        self._work = tempfile.TemporaryDirectory(prefix="etcd-wheel.")
+        if sys.platform not in ("linux", "darwin"):
+            sys.exit("libetcd_client: pip can build the library only on Linux and macOS. Install a wheel, or set ETCD_CLIENT_SYSTEM=1.")
         tree = Path(self._work.name, "tree")
         try:
             subprocess.run([Path(self.root, "packaging/tree"), tree], check=True)
         except subprocess.CalledProcessError:
             sys.exit("libetcd_client: there is no library to put into the package, for the reason above.")
         return tree
+
+    def _platform(self, tree: Path) -> str:
+        system = (tree / "share/etcd_client/system").read_text().strip()
+        return MACOS_TAGS.get(system) or sysconfig.get_platform().replace("-", "_")
 
     def _files(self, tree: Path, platform: str) -> dict[Path, str]:
         """Maps each file to its path in the wheel."""
@@ -56,8 +72,9 @@ class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generi
         if platform.startswith("win"):
             return {tree / "bin/etcd_client.dll": "libetcd_client/etcd_client.dll", **files}
         here = Path(self.root, "packaging/python")
+        library = "libetcd_client.0.dylib" if platform.startswith("macosx") else "libetcd_client.so.0"
         return {
-            tree / "lib/libetcd_client.so.0": "libetcd_client/libetcd_client.so.0",
+            tree / "lib" / library: f"libetcd_client/{library}",
             tree / "bin/etcdc": "libetcd_client/etcdc",
             here / "etcdc_launcher.py": "_etcdc_launcher.py",
             **{tree / file: f"{name}.data/data/{file}" for file in ETCDC_DATA},
