@@ -25,7 +25,7 @@ def until(condition: Callable[[], T]) -> T:
     deadline = time.monotonic() + PATIENCE
     while not (result := condition()):
         assert time.monotonic() < deadline, "the condition did not come true"
-        time.sleep(0.01)
+        time.sleep(0.02)
     return result
 
 
