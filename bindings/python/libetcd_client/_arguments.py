@@ -62,6 +62,8 @@ def optional_text(name: str, content: Optional[str]) -> Optional[bytes]:
 
 def sized(name: str, content: Value) -> tuple[bytes, int]:
     """A pointer and a length. A str must have an encoding, because the v3 API would store any bytes."""
+    if type(content) is bytes:
+        return content, len(content)
     try:
         encoded = content.encode("utf-8", "surrogateescape") if isinstance(content, str) else value(name, content)
     except UnicodeEncodeError:

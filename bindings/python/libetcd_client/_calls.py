@@ -34,7 +34,7 @@ class ClientPart:
 
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)
-        if cls.__module__.rpartition(".")[0] == __package__:
+        if cls.__module__.startswith("libetcd_client."):
             name_methods(cls)
 
     @property

@@ -65,10 +65,12 @@ class LoopQueue:
             check(lib.etcd_future_on_ready(request.future, self._queue, self._on_ready, number, None))
             await waiter
             return request.take()
-        finally:
+        except BaseException:
             # Of use where the task was cancelled; a call that has ended stays as it is.
-            lib.etcd_future_cancel(request.handle)
-            request.handle.free()
+            lib.etcd_future_cancel(request.future)
+            raise
+        finally:
+            request.free()
             self._waiting.pop(number, None)
             if _interrupts.pending:
                 _interrupts.raise_pending()

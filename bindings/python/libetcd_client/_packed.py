@@ -6,13 +6,16 @@ Everything is a chain of built-in iterators, because a loop in Python would cost
 from __future__ import annotations
 
 import io
+import sys
 from collections.abc import Iterator
+from ctypes import byref, c_char, c_size_t
 from itertools import repeat
 from typing import Any
 
-from ._handle import Function, bytes_of
+from ._handle import Function
 
 _NUMBER_SIZE = 8
+_Memory: Any = c_char * sys.maxsize  # slicing it is a copy without a foreign call
 
 
 def decoded(content: bytes) -> str:
@@ -21,9 +24,11 @@ def decoded(content: bytes) -> str:
 
 
 def copy_block(packed: Function, handle: object, count: int) -> bytes:
-    block = bytes_of(packed, handle)
-    if not block:
+    size = c_size_t()
+    address = packed(handle, byref(size))
+    if not address:
         raise MemoryError(f"no memory to copy {count} key-values")
+    block: bytes = _Memory.from_address(address)[: size.value]
     return block
 
 

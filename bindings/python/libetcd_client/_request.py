@@ -3,12 +3,13 @@ from __future__ import annotations
 
 from contextlib import closing
 from ctypes import byref, c_bool, c_void_p
+from functools import partial
+from operator import attrgetter
 from typing import Callable, Generic, Optional, TypeVar
 
 from . import _constants, _interrupts, _scheduler, members, response
 from ._doorbell import SLICE_MS, Doorbell
-from ._handle import Handle
-from ._library import lib
+from ._library import lib, quick_lib
 from .errors import Error, Outcome, check, of_status
 from .key_values import KVResponse, copy_response, responder_of
 
@@ -16,13 +17,17 @@ T = TypeVar("T")
 
 
 class Request(Generic[T]):
+    # If Ctrl-C comes before the wait, garbage collection frees the future, and so releases a lock that it brings.
+    # As in Handle, which costs more, this is made of built-ins and runs at most once.
+    free: Callable[[], object] = list
+    __del__ = property(attrgetter("free"))
+
     def __init__(self, future: Optional[int], take: Callable[[int], T]) -> None:
         if future is None:
             raise of_status(_constants.ERR_NO_MEMORY)
         self.future = future
         self._take = take
-        # If Ctrl-C comes before the wait, garbage collection frees the future, and so releases a lock that it brings.
-        self.handle = Handle(lib.etcd_future_free, future)
+        self.free = partial(next, map(lib.etcd_future_free, (future,)), None)
 
     def result(self) -> T:
         """Waits for the end of the call, with the interpreter's lock released, and frees it."""
@@ -39,7 +44,7 @@ class Request(Generic[T]):
             lib.etcd_future_cancel(self.future)  # for a KeyboardInterrupt; what has ended stays as it is
             raise
         finally:
-            self.handle.free()
+            self.free()
             if _interrupts.pending:
                 _interrupts.raise_pending()
 
@@ -73,10 +78,11 @@ def take_response(future: int) -> response.Response:
 def take_kv_response(future: int, decode: bool, is_read: bool = False) -> KVResponse:
     handle, error = c_void_p(), c_void_p()
     try:
-        check(lib.etcd_future_take_kv_response(future, byref(handle), byref(error)), error)
+        if status := lib.etcd_future_take_kv_response(future, byref(handle), byref(error)):
+            check(status, error)
         return copy_response(handle, decode, is_read, responder_of(handle))
     finally:
-        lib.etcd_kv_response_free(handle)
+        quick_lib.etcd_kv_response_free(handle)
 
 
 def take_members(future: int) -> list[members.Member]:

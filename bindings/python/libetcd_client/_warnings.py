@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import sys
 import warnings
 from typing import Any
@@ -27,7 +26,7 @@ _UNGUARDED = {
 def warn(message: str) -> None:
     """Points at the application's line."""
     frame, level = sys._getframe(), 1
-    while frame.f_back is not None and (frame.f_globals.get("__package__") == __package__ or frame.f_globals is vars(contextlib)):
+    while frame.f_back is not None and frame.f_globals.get("__name__", "").partition(".")[0] in ("libetcd_client", "contextlib"):
         frame, level = frame.f_back, level + 1
     warnings.warn(message, RuntimeWarning, stacklevel=level)
 

@@ -21,20 +21,24 @@ from .key_values import Batch, copy_batch
 
 class _WatcherBase(Owned):
     _noun = "watcher"
+    _is_stopped = False
 
     def __init__(self, core: Core, key: Value, options: WatchOptions) -> None:
         arguments = *sized("key", key), watch_options(options)
         super().__init__(core, obtain(lib.etcd_kv_watcher_new, core.handle, *arguments, free=lib.etcd_kv_watcher_free))
         self._prev_kv = bool(options.get("prev_kv"))
+        self._kept: list[tuple[Batch, int]] = []  # a batch whose call was interrupted, and the revision before it
 
     @property
     def revision(self) -> int:
         """All changes up to it were delivered. Save it as the after_revision of a later watch."""
-        return int(lib.etcd_kv_watcher_revision(self._handle))
+        delivered: int = lib.etcd_kv_watcher_revision(self._handle)
+        return next((before for _, before in self._kept), delivered)
 
     def stop(self) -> None:
         """Ends the watch, from any thread: loops end, and `next` raises Closed."""
         if not self._is_inherited:
+            self._is_stopped = True
             check(lib.etcd_kv_watcher_stop(self._handle, 0))
 
     def _take(self, future: int) -> Batch:
@@ -71,6 +75,8 @@ class KVWatcher(_WatcherBase, Iterator[Batch]):
 
     def next(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Batch:
         """Waits for the next batch, by default without a limit. A timeout or a cancellation loses none. A concurrent call raises Busy."""
+        if self._kept and not self._is_stopped and not self._is_inherited:
+            return self._kept.pop()[0]
         if timeout is None and _scheduler.current() is None and (batch := self._next_within_a_slice(context)) is not None:
             return batch
         return _next(self, context=context, timeout=timeout).result()
@@ -78,6 +84,7 @@ class KVWatcher(_WatcherBase, Iterator[Batch]):
     def _next_within_a_slice(self, context: Optional[Context]) -> Optional[Batch]:
         """For a busy watch: a future would wake the library's thread once more for each batch."""
         watcher, batch, error = self._handle, c_void_p(), c_void_p()
+        before = lib.etcd_kv_watcher_revision(watcher)
         limit = lib.etcd_context_with_timeout_ms(None if context is None else context._handle, SLICE_MS)
         try:
             status = lib.etcd_kv_watcher_next(watcher, allocated(limit), byref(batch), byref(error))
@@ -86,6 +93,10 @@ class KVWatcher(_WatcherBase, Iterator[Batch]):
                 return None
             check(status, error)
             return copy_batch(batch, self._prev_kv, self._core.decode)
+        except BaseException:
+            if batch:  # Ctrl-C came during the wait
+                self._kept.append((copy_batch(batch, self._prev_kv, self._core.decode), before))
+            raise
         finally:
             lib.etcd_context_free(limit)
             quick_lib.etcd_kv_events_free(batch)

@@ -97,10 +97,13 @@ class _MirrorBase(Owned, Mapping[Any, Text]):
         try:
             name = key if type(key) is bytes else key.encode()
             name_size = _KEY_SIZES[len(name)]
-            room = self._rooms.pop()
-        except (AttributeError, IndexError, UnicodeEncodeError):  # an unusual key, or no room yet
+        except (AttributeError, IndexError, UnicodeEncodeError):  # an unusual key
             name, length = sized("key", key)
-            name_size, room = c_size_t.from_param(length), _new_room(256)
+            name_size = c_size_t.from_param(length)
+        try:
+            room = self._rooms.pop()
+        except IndexError:
+            room = _new_room(256)
         buffer, capacity, address, capacity_size = room
         size = _copy_value(self._own, name, name_size, address, capacity_size)
         if 0 <= size <= capacity:

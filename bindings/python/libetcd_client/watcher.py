@@ -32,7 +32,7 @@ class Watcher(Owned):
         with wanted as options:
             super().__init__(core, obtain(lib.etcd_watcher_new, core.handle, text("key", key), options, free=lib.etcd_watcher_free))
         self._key = key
-        self._fetched: deque[response.Response] = deque()  # by a thread whose greenlet was killed meanwhile
+        self._fetched: deque[response.Response] = deque()  # for a call that was interrupted meanwhile
         self._fetching = _scheduler.new_lock()
 
     def changes(self, *, context: Optional[Context] = None) -> Iterator[response.Response]:
@@ -75,9 +75,13 @@ class Watcher(Owned):
 
     def _receive(self, limit: object) -> response.Response:
         handle, error = c_void_p(), c_void_p()
-        check(lib.etcd_watcher_next(self._handle, limit, byref(handle), byref(error)), error)
         try:
+            check(lib.etcd_watcher_next(self._handle, limit, byref(handle), byref(error)), error)
             return response.copy_of(handle)
+        except BaseException:
+            if handle:  # Ctrl-C came during the wait
+                self._fetched.append(response.copy_of(handle))
+            raise
         finally:
             lib.etcd_response_free(handle)
 

@@ -11,9 +11,11 @@ import typing
 import warnings
 from datetime import timedelta
 from pathlib import Path
+from unittest import mock
 
 import libetcd_client
 from libetcd_client import AsyncClient, Busy, Client, Closed, ConditionFailed, KVResponse, Lock, Locked, Settings, Txn
+from libetcd_client._library import lib
 
 from tests.cluster import Call, endpoints
 from tests.v3.support import WAIT, V3Test
@@ -47,6 +49,28 @@ class Guards(V3Test):
         with self.client.lock("job") as lock:
             self.assertRaises(Busy, Call(lock.__enter__).result)
             self.assertTrue(lock.is_held)
+
+    def test_ctrl_c_at_the_end_of_a_wait_loses_no_event(self):
+        def interrupted(name):
+            """Python raises a signal that came during a call of C right after that call."""
+            original = getattr(lib, name)
+
+            def call(*arguments):
+                self.assertEqual(0, original(arguments[0], None, *arguments[2:]))
+                raise KeyboardInterrupt
+
+            return mock.patch.object(lib, name, call)
+
+        key = "/" + self.namespace + "a"
+        with self.kv.watch("a") as watcher, self.client.keys.watch(key, after_index=self.client.keys.set(key, "0").index) as keys:
+            revision = self.kv.put("a", "1").revision
+            self.client.keys.set(key, "1")
+            with interrupted("etcd_kv_watcher_next"), interrupted("etcd_watcher_next"):
+                self.assertRaises(KeyboardInterrupt, watcher.next)
+                self.assertRaises(KeyboardInterrupt, keys.next)
+            self.assertLess(watcher.revision, revision)
+            self.assertEqual((b"1", "1"), (watcher.next(timeout=WAIT).events[0].kv.value, keys.next(timeout=WAIT).node.value))
+            self.assertGreaterEqual(watcher.revision, revision)
 
     def test_a_dropped_registration_warns(self):
         with self.assertWarnsRegex(ResourceWarning, "register"):
