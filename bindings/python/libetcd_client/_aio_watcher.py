@@ -20,10 +20,9 @@ _Event = Union[response.Response, errors.Error]
 
 
 class AsyncWatcher(Owned):
-    """`async with client.watch("/dir", recursive=True) as watcher: async for event in watcher.changes():`.
+    """`async with client.keys.watch("/dir", recursive=True) as watcher: async for event in watcher.changes():`.
 
-    An error is raised and does not end the watch: `next`, or a new loop, goes on from where it was. Closed alone is for ever, and
-    ends a loop. Events not yet awaited stay in the library, so that a slow reader does not fill the memory.
+    Errors are as for Watcher. Events not yet awaited stay in the library, so that a slow reader does not fill the memory.
     """
 
     _noun = "watcher"

@@ -33,7 +33,7 @@ class Core:
 
     def __init__(self, config: Handle, *, decode: bool, callbacks: object) -> None:
         self.decode = decode
-        self.closed = False
+        self.closed = self.has_exited = False
         self._config = config
         self._callbacks = callbacks  # C has only their addresses
         self._changes: dict[str, Change] = {}
@@ -111,6 +111,7 @@ class Core:
 
     def close_at_exit(self, milliseconds: int) -> None:
         """A `__del__` that runs later may open it again, unless the library would then call Python."""
+        self.has_exited = True
         self.closed |= self._callbacks is not None
         if (handle := self._handles.pop(getpid(), None)) is not None:
             lib.etcd_client_close(handle, milliseconds, None)

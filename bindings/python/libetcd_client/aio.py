@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import warnings
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, Literal, Optional, overload
 
 from . import _client_base, _cluster, _reachability, locks, sessions
@@ -38,10 +39,13 @@ class AsyncClient(_client_base.ClientBase, AsyncKeys):
     def __init__(self, endpoints: Endpoints = DEFAULT_ENDPOINT, **settings: Unpack[Settings]) -> None:
         super().__init__(endpoints, settings)
         self.kv = AsyncKV(self._core)
-        self.keys = AsyncKeys(self._core)
         self.leases = AsyncLeases(self._core)
         self.auth = AsyncAuth(self._core)
         self.maintenance = AsyncMaintenance(self._core)
+
+    @cached_property  # not set in __init__, where it would hide a method of this name in a subclass
+    def keys(self) -> AsyncKeys:
+        return AsyncKeys(self._core)
 
     session = opens_async(sessions.AsyncSession, sessions.session)
     resume_session = opens_async(sessions.AsyncSession, sessions.resume_session)
@@ -88,7 +92,7 @@ class AsyncClient(_client_base.ClientBase, AsyncKeys):
         await self.close()
 
     def __del__(self) -> None:
-        if hasattr(self, "_core") and not self._core.closed and self._core.handle_if_open is not None:
+        if hasattr(self, "_core") and not (self._core.closed or self._core.has_exited) and self._core.handle_if_open is not None:
             warnings.warn(f"{self!r} was not closed", ResourceWarning, source=self)
 
     async def members(self, *, timeout: Optional[Seconds] = None) -> list[Member]:

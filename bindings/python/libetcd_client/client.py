@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, Literal, Optional, overload
 
 from . import _client_base, _cluster, _reachability, locks, sessions
@@ -43,10 +44,13 @@ class Client(_client_base.ClientBase, Keys):
     def __init__(self, endpoints: Endpoints = DEFAULT_ENDPOINT, **settings: Unpack[Settings]) -> None:
         super().__init__(endpoints, settings)
         self.kv = KV(self._core)
-        self.keys = Keys(self._core)
         self.leases = Leases(self._core)
         self.auth = Auth(self._core)
         self.maintenance = Maintenance(self._core)
+
+    @cached_property  # not set in __init__, where it would hide a method of this name in a subclass
+    def keys(self) -> Keys:
+        return Keys(self._core)
 
     session = opens(sessions.Session, sessions.session)
     resume_session = opens(sessions.Session, sessions.resume_session)

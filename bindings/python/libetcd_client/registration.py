@@ -5,7 +5,6 @@ from __future__ import annotations
 import warnings
 from typing import Optional
 
-from . import _exit
 from ._arguments import Seconds, Value, milliseconds, sized
 from ._calls import Call, Core, Owned, awaitable, blocking
 from ._held import leaving
@@ -25,7 +24,7 @@ class _RegistrationBase(Owned):
         self._unclosed_key = key
 
     def __del__(self) -> None:
-        if self._unclosed_key is not None and not self._core.closed and not self._is_inherited and not _exit.has_begun():
+        if self._unclosed_key is not None and not (self._core.closed or self._core.has_exited or self._is_inherited):
             advice = "keep the result of register(), and end it with close() or `with`"
             warnings.warn(f"the registration of {self._unclosed_key!r} was dropped, which deletes its key; {advice}", ResourceWarning)
 
