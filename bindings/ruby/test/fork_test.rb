@@ -64,11 +64,8 @@ class ForkTest < V3Test
   end
 
   def test_a_child_syncs_if_its_parent_does
-    server = silent_server
-    syncing = client("http://127.0.0.1:#{server.addr[1]}", protocol: 2, request_timeout: PATIENCE)
-    syncing.start_auto_sync(interval: 600)
-    patiently { accept_from(server) }
-    assert_includes in_child { syncing.endpoints && server.accept.gets }, "/members"
+    v3.start_auto_sync(interval: 600)
+    assert_equal(true, in_child { eventually { v3.metrics.match?(/^etcd_client_calls_total [1-9]/) } })
   end
 
   def test_a_closed_client_stays_closed

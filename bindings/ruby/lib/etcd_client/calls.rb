@@ -1,9 +1,6 @@
 module EtcdClient
   # Calls the C functions whose first arguments are one object and a context.
   class Calls
-    NO_INTERRUPTS = { Object => :never }.freeze
-    private_constant :NO_INTERRUPTS
-
     # `default_timeout` limits a `run` that has neither a timeout nor a context. The object is the Connection, or else a Handle.
     def initialize(connection, default_timeout, hook, object = connection)
       # Kept in any case, because the client's log ends with it.
@@ -34,23 +31,14 @@ module EtcdClient
       end
     end
 
-    # Calls an asynchronous function and waits. The block gets the etcd_future, and takes what it has brought. This is Future.finish
-    # without a Future, which costs as much as a short call.
-    def finish(function, arguments, timeout = nil, context = nil, &take)
-      if @hook || Worker.scheduled?
-        return Future.finish { Future.new(start(function, *arguments, timeout: timeout, context: context), &take) }
-      end
+    # Whether a call that is waited for can do without a Future.
+    def bare? = !@hook && !Worker.scheduled?
 
-      future = nil
-      Thread.handle_interrupt(NO_INTERRUPTS) { future = start_plainly(function, arguments, timeout, context) }
-      nil while Native.etcd_future_wait(future, Future::SLICE_MS) == Future::NOT_READY
-      ready = true
-      yield future
-    ensure
-      Thread.handle_interrupt(NO_INTERRUPTS) do
-        Native.etcd_future_cancel(future) unless ready
-        Native.etcd_future_free(future)
-      end
+    # Calls an asynchronous function and waits. The block gets the etcd_future, and takes what it has brought.
+    def finish(function, *arguments, timeout: nil, context: nil, &take)
+      return Future.finish_bare(take) { start(function, *arguments, timeout: timeout, context: context) } if bare?
+
+      Future.finish { Future.new(start(function, *arguments, timeout: timeout, context: context), &take) }
     end
 
     # Calls a blocking function, with a place for an output for each parameter of the block. After a success the block runs, even if
@@ -63,17 +51,6 @@ module EtcdClient
         Error.check_call { |error| Native.send(function, object, limit, *arguments, *places, error) }
         read&.call(*places)
       end
-    end
-
-    private
-
-    def start_plainly(function, arguments, timeout, context)
-      future = if timeout.nil? && context.nil?
-                 Native.send(function, @object.pointer, nil, *arguments)
-               else
-                 start(function, *arguments, timeout: timeout, context: context)
-               end
-      future or raise NoMemoryError, "no memory for a call"
     end
   end
 end

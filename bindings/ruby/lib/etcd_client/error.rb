@@ -171,8 +171,11 @@ module EtcdClient
       def check_call
         place = Native.place
         status = yield place
-        return if status.zero?
+        raise_from(status, place) unless status.zero?
+      end
 
+      # Raises the etcd_error in a place, and frees it.
+      def raise_from(status, place)
         pointer = Native.object_in(place)
         raise pointer ? copy_of(pointer) : of_status(status)
       ensure

@@ -5,6 +5,8 @@ module EtcdClient
     # a second.
     SLICE_MS = 100
     NOT_READY = Constants::ERR_NOT_READY
+    NO_INTERRUPTS = { Object => :never }.freeze
+    private_constant :NO_INTERRUPTS
 
     # A client with a hook starts a call as a Trace, in place of an etcd_future.
     def self.new(pointer, &take)
@@ -49,6 +51,20 @@ module EtcdClient
       Thread.handle_interrupt(Object => :never) do
         future&.cancel # where the wait was interrupted; what has ended stays as it is
         future&.free
+      end
+    end
+
+    # The same for a block that starts an etcd_future, which `take` gets. It saves a Future, which costs as much as a short call.
+    def self.finish_bare(take)
+      future = nil
+      Thread.handle_interrupt(NO_INTERRUPTS) { future = yield or raise NoMemoryError, "no memory for a call" }
+      nil while Native.etcd_future_wait(future, SLICE_MS) == NOT_READY
+      ready = true
+      take.call(future)
+    ensure
+      Thread.handle_interrupt(NO_INTERRUPTS) do
+        Native.etcd_future_cancel(future) unless ready
+        Native.etcd_future_free(future)
       end
     end
 
@@ -102,7 +118,7 @@ module EtcdClient
       end
 
       def kv_response(pointer)
-        new(pointer) { |future| KVResponse.take(Output.kv_response(future)) }
+        new(pointer) { |future| KVResponse.take(KVResponse.of_future(future)) }
       end
 
       def lease(pointer)

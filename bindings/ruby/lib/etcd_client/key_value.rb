@@ -40,6 +40,14 @@ module EtcdClient
     # A KVResponse for each operation of a transaction that ran.
     attr_reader :parts
 
+    # Takes the etcd_kv_response of an etcd_future.
+    def self.of_future(future)
+      place = Native.place
+      error = Native.place
+      status = Native.etcd_future_take_kv_response(future, place, error)
+      status == Constants::OK ? Native.object_in(place) : Error.raise_from(status, error)
+    end
+
     # A copy of an etcd_kv_response, which is freed; nil for nil.
     def self.take(pointer)
       new(pointer) if pointer
@@ -49,8 +57,9 @@ module EtcdClient
 
     # The same for the value of its first key alone, or nil.
     def self.take_value(pointer)
-      found = Native.etcd_kv_response_get(pointer, 0)
-      Output.bytes(:etcd_kv_value, found) if found
+      found = Native.etcd_kv_response_get(pointer, 0) or return
+      length = Native.place
+      Output.copy(Native.etcd_kv_value(found, length), length)
     ensure
       Native.etcd_kv_response_free(pointer)
     end
@@ -59,7 +68,9 @@ module EtcdClient
     def initialize(pointer, responder = nil)
       @responder = responder || [Native.etcd_kv_response_cluster_id(pointer), Native.etcd_kv_response_member_id(pointer),
                                  Native.etcd_kv_response_raft_term(pointer)].freeze
-      @kvs = KeyValue.unpack(Output.bytes(:etcd_kv_response_packed, pointer), Native.etcd_kv_response_len(pointer), 6) { |kv| kv }
+      length = Native.place
+      packed = Output.copy(Native.etcd_kv_response_packed(pointer, length), length)
+      @kvs = KeyValue.unpack(packed, Native.etcd_kv_response_len(pointer), 6) { |kv| kv }
       @revision = Native.etcd_kv_response_revision(pointer)
       @count = Native.etcd_kv_response_count(pointer)
       @more = Native.etcd_kv_response_more(pointer)

@@ -4,7 +4,8 @@ module EtcdClient
     include Part
 
     NO_LOCK = Object.new.freeze
-    private_constant :NO_LOCK
+    RESPONSE = ->(future) { KVResponse.of_future(future) }
+    private_constant :NO_LOCK, :RESPONSE
 
     # Reads a key or a range; a missing key gives an empty KVResponse. Options: after_key:, limit:, revision:, serializable:,
     # keys_only:, count_only:; sort:, such as :value or [:mod_revision, :desc]; mod_revisions: and create_revisions:, which are Ranges.
@@ -31,19 +32,21 @@ module EtcdClient
       end
     end
 
-    def get(key, **options) = finish(:etcd_kv_get_async, KVOptions::GET, Arguments.sized("key", key), options)
-    def delete(key, **options) = finish(:etcd_kv_delete_async, KVOptions::DELETE, Arguments.sized("key", key), options)
+    def get(key, **options)
+      return KVResponse.take(look_up(key)) if options.empty? && @calls.bare?
 
-    def put(key, value, **options)
-      finish(:etcd_kv_put_async, KVOptions::PUT, Arguments.sized("key", key) + Arguments.sized("value", value), options)
+      finish(:etcd_kv_get_async, KVOptions::GET, *Arguments.sized("key", key), **options)
     end
 
+    def put(key, value, **options)
+      finish(:etcd_kv_put_async, KVOptions::PUT, *Arguments.sized("key", key), *Arguments.sized("value", value), **options)
+    end
+
+    def delete(key, **options) = finish(:etcd_kv_delete_async, KVOptions::DELETE, *Arguments.sized("key", key), **options)
     def commit(transaction, **options) = Future.finish { commit_async(transaction, **options) }
 
     # The value of a key, or nil.
-    def [](key)
-      @calls.finish(:etcd_kv_get_async, Arguments.sized("key", key) << nil) { |future| KVResponse.take_value(Output.kv_response(future)) }
-    end
+    def [](key) = @calls.bare? ? KVResponse.take_value(look_up(key)) : get(key).value
 
     # Commits the Transaction that the block builds.
     def transaction(**options, &block)
@@ -127,16 +130,19 @@ module EtcdClient
       end
     end
 
-    def finish(function, kind, arguments, options)
-      return response(function, arguments << nil) if options.empty?
-
-      KVOptions.new(kind, options.except(:timeout, :context)).with do |native|
-        response(function, arguments << native, options[:timeout], options[:context])
+    def finish(function, kind, *arguments, timeout: nil, context: nil, **options)
+      KVOptions.new(kind, options).with do |native|
+        @calls.finish(function, *arguments, native, timeout: timeout, context: context) do |future|
+          KVResponse.take(KVResponse.of_future(future))
+        end
       end
     end
 
-    def response(function, arguments, timeout = nil, context = nil)
-      @calls.finish(function, arguments, timeout, context) { |future| KVResponse.take(Output.kv_response(future)) }
+    # The etcd_kv_response for one key. This is the most frequent call, and the general way would add half to its cost.
+    def look_up(key)
+      key = Arguments.string("key", key)
+      client = @calls.pointer
+      Future.finish_bare(RESPONSE) { Native.etcd_kv_get_async(client, nil, key, key.bytesize, nil) }
     end
 
     def new_scan(key, page_size: 0, **options)

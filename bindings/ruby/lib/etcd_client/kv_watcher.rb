@@ -60,8 +60,8 @@ module EtcdClient
     end
 
     # Waits for the next Batch, without a default timeout. None is lost when a timeout passes.
-    def next(timeout: nil, context: nil)
-      @calls.finish(:etcd_kv_watcher_next_async, [], timeout, context) do |future|
+    def next(**limits)
+      @calls.finish(:etcd_kv_watcher_next_async, **limits) do |future|
         Batch.take(Output.object { |place, error| Native.etcd_future_take_kv_events(future, place, error) }, @prev_kv)
       end
     end

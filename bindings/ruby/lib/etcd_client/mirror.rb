@@ -54,9 +54,13 @@ module EtcdClient
     # The value of a key, or nil.
     def [](key)
       key = Arguments.string("key", key)
-      value = @mutex.synchronize { !@closed && copy_of_value(key) }
-      # Only a get tells the reason for a failure.
-      value == false ? get(key).value : value
+      length = Constants::MIRROR_FAILED
+      # The mutex also guards the buffer.
+      value = @mutex.synchronize do
+        length = Native.etcd_mirror_value(@pointer, key, key.bytesize, @buffer, @capacity) unless @closed
+        Native.read(@buffer, length).force_encoding(Encoding::UTF_8) if length >= 0 && length <= @capacity
+      end
+      value || (second_try(key, length) unless length == Constants::MIRROR_MISSING)
     end
 
     # Like Hash#fetch: for a missing key it gives the block's value or the default, or else raises KeyError.
@@ -128,15 +132,10 @@ module EtcdClient
 
     def all = get(@prefix, prefix: true)
 
-    # The value, nil for a missing key, or false after a failure. The caller holds the mutex, which also guards the buffer.
-    def copy_of_value(key)
-      while (length = Native.etcd_mirror_value(@pointer, key, key.bytesize, @buffer, @capacity)) > @capacity
-        @buffer = Native.buffer(length * 2)
-        @capacity = length * 2
-      end
-      return Native.read(@buffer, length).force_encoding(Encoding::UTF_8) if length >= 0
-
-      false unless length == Constants::MIRROR_MISSING
+    # For a value that did not fit into the buffer, and for a failure, of which only a get tells the reason.
+    def second_try(key, length)
+      @mutex.synchronize { @buffer, @capacity = Native.buffer(length * 2), length * 2 if length > @capacity }
+      get(key).value
     end
 
     def state_after(revision, context)

@@ -9,11 +9,6 @@ module EtcdClient
         Native.object_in(place)
       end
 
-      # Takes the etcd_kv_response of an etcd_future.
-      def kv_response(future)
-        object { |place, error| Native.etcd_future_take_kv_response(future, place, error) }
-      end
-
       # Yields the object in a place, and frees it.
       def take(place, free)
         pointer = Native.object_in(place)
@@ -30,7 +25,11 @@ module EtcdClient
       # Calls a function that returns bytes and writes their length to its last argument.
       def bytes(function, *arguments)
         length = Native.place
-        pointer = Native.send(function, *arguments, length)
+        copy(Native.send(function, *arguments, length), length)
+      end
+
+      # The bytes at a pointer, or none for nil. `length` is the place with their number.
+      def copy(pointer, length)
         (pointer ? Native.read(pointer, Native.size_in(length)) : +"").force_encoding(Encoding::UTF_8)
       end
 
