@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 from pathlib import Path
 
 import pytest
 from support import PATIENCE, PROGRAMS, python
 
+README = Path(__file__).parents[2] / "README.md"
 CONFTEST = """
 from libetcd_client.testing import EtcdServer
 
@@ -18,6 +20,8 @@ pytest_plugins = ["libetcd_client.testing"]
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
     (tmp_path / "conftest.py").write_text(CONFTEST)
+    example = re.search(r"## Testing your code\n.*?```python\n(.*?)```", README.read_text(), re.DOTALL)
+    (tmp_path / "test_readme.py").write_text(example[1])
     shutil.copy(PROGRAMS / "users_tests.py", tmp_path / "test_users.py")
     return tmp_path
 
@@ -28,7 +32,7 @@ def test_a_users_tests_pass(project: Path, monkeypatch: pytest.MonkeyPatch) -> N
     temporary.mkdir()
     monkeypatch.setenv("TMPDIR", str(temporary))
     with python("-m", "pytest", "-Werror", str(project)) as program:
-        assert " 11 passed in " in program.finish()
+        assert " 12 passed in " in program.finish()
     assert not any(temporary.iterdir())
 
 
@@ -36,6 +40,6 @@ def test_without_an_etcd_only_the_tests_that_need_it_fail(project: Path, monkeyp
     monkeypatch.setenv("PATH", str(project))
     with python("-m", "pytest", str(project)) as program:
         assert program.process.wait(PATIENCE) == 1
-        assert " 1 passed, 10 errors in " in program.output
+        assert " 1 passed, 11 errors in " in program.output
         assert "apt install etcd-server" in program.output
         assert "FileNotFoundError" not in program.output

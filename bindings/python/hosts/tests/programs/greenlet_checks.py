@@ -8,7 +8,7 @@ import signal
 import socket
 import tempfile
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from functools import partial
 from types import ModuleType
 from urllib.parse import urlsplit
@@ -240,9 +240,11 @@ class Checks:
         logger = logging.getLogger("greenlets")
         logger.setLevel(logging.DEBUG)
         logger.addFilter(lambda _: hubs.append(getcurrent().parent))
-        with self.new_client(logger=logger) as client, client.mirror("logged/"):
-            while not hubs:
-                self.scheduler.sleep(0.01)
+        with self.new_client(logger=logger) as client:
+            self.client.kv.get("k")  # the first wait starts that greenlet
+            with closing(client.mirror("logged/")):
+                while not hubs:
+                    self.scheduler.sleep(0.01)
         assert all(hub is not None for hub in hubs), hubs
 
     def others_run_while_a_client_closes(self) -> None:

@@ -5,12 +5,13 @@ from __future__ import annotations
 import asyncio
 import os
 from collections.abc import Iterator
+from typing import Any
 
 import pytest
 from libetcd_client import AsyncClient, Client, Closed, ClusterError
 from libetcd_client.testing import EtcdServer, EtcdSettings
 
-left = {}
+left: dict[str, Any] = {}
 
 
 def keys(client: Client) -> list[bytes]:
