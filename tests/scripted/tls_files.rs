@@ -6,7 +6,6 @@ use std::os::unix::fs::symlink;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::*;
 use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::client::tls::*;
 use etcd_test_harness::capi::status::*;

@@ -6,7 +6,6 @@ use std::os::unix::net::UnixListener;
 use std::process::Command;
 use std::sync::Arc;
 
-use etcd_test_harness::capi::client::config::*;
 use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure};
