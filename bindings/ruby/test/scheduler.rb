@@ -11,6 +11,7 @@ class Scheduler
   def fiber(&block) = Fiber.new(blocking: false, &block).tap(&:resume)
   def kernel_sleep(seconds = nil) = block(:sleep, seconds)
   def io_wait(*) = raise(NotImplementedError)
+  def fiber_interrupt(*) = raise(NotImplementedError)
 
   def block(_, seconds = nil)
     @waiting[Fiber.current] = seconds && (now + seconds)
