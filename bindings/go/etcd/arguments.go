@@ -71,6 +71,14 @@ func (a *arguments) refuse(message string) {
 	}
 }
 
+// Like copy, for a pointer that goes straight to a C function with its length. The library keeps no pointer after a call.
+func borrow(text string) *C.char {
+	if text == "" {
+		return nil
+	}
+	return *(**C.char)(unsafe.Pointer(&text)) // unsafe.StringData needs Go 1.20
+}
+
 func size(text string) C.size_t { return C.size_t(len(text)) }
 
 func duration(ms C.int64_t) time.Duration { return time.Duration(ms) * time.Millisecond }

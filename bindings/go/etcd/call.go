@@ -77,7 +77,7 @@ func (c *Client) direct(a *arguments, call func(cError) C.etcd_status) error {
 	return failure(status, cErr)
 }
 
-// Makes a call that has no asynchronous form, and therefore takes a thread.
+// Makes a blocking call, which takes a thread.
 func (c *Client) block(ctx context.Context, a *arguments, call func(cContext, cError) C.etcd_status) error {
 	if a.err != nil {
 		return a.err
@@ -92,26 +92,36 @@ func (c *Client) block(ctx context.Context, a *arguments, call func(cContext, cE
 // Makes a blocking call, and cancels it when ctx ends or stop is closed.
 func blockUntil(ctx context.Context, stop <-chan struct{}, call func(cContext, cError) C.etcd_status) error {
 	carried := carry(ctx)
+	defer carried.free()
 	if ctx.Err() != nil {
 		carried.end(ctx)
+	} else if ctx.Done() != nil {
+		defer afterContext(ctx, func() { carried.end(ctx) })()
 	}
-	returned := make(chan struct{})
-	defer close(returned)
-	go func() {
-		defer carried.free()
-		select {
-		case <-ctx.Done():
-			carried.end(ctx)
-		case <-stop:
-			C.etcd_context_cancel(carried.c)
-		case <-returned:
-		}
-		<-returned
-	}()
+	if stop != nil {
+		defer afterClose(stop, func() { C.etcd_context_cancel(carried.c) })()
+	}
 	var cErr *C.etcd_error
 	status := call(carried.c, &cErr)
 	return explainCancellation(ctx, failure(status, cErr))
 }
+
+// Runs action in a goroutine when the channel is closed. Once forget has returned, action is not running and never will.
+func afterClose(channel <-chan struct{}, action func()) (forget func()) {
+	forgotten := make(chan struct{})
+	go func() {
+		select {
+		case <-channel:
+			action()
+			<-forgotten
+		case <-forgotten:
+		}
+	}()
+	return func() { forgotten <- struct{}{} }
+}
+
+// The same for the end of a context. after_context.go replaces it.
+var afterContext = func(ctx context.Context, action func()) (forget func()) { return afterClose(ctx.Done(), action) }
 
 func (c *Client) wait(ctx context.Context, carried carried, future *C.etcd_future) error {
 	ready := make(chan struct{}, 1)

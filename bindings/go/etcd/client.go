@@ -6,6 +6,7 @@ import "C"
 import (
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -16,6 +17,8 @@ type Client struct {
 	queue *queue
 	ended chan struct{} // closed by the goroutine that polls the queue
 	hook  Hook
+
+	requests atomic.Int32 // the gets, puts, deletes and commits of KV that are in flight
 
 	closeTimeout          time.Duration
 	closeTimeoutIsDefault bool

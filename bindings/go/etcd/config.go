@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Config is how to reach a cluster. What is left empty has the library's default.
+// Config is how to reach a cluster. What is left empty has the library's default. fmt prints it without its secrets, but
+// encoding/json writes them.
 type Config struct {
 	Endpoints      []string      // URLs; none, an empty list too: http://127.0.0.1:2379
 	Username       string        //
@@ -17,7 +18,7 @@ type Config struct {
 	HeaderTimeout  time.Duration // for one attempt, until the answer begins
 	MaxMirrorAge   time.Duration // default 5 s; more costs etcd fewer requests
 	KeysPrefix     string        // default /v2/keys
-	V3Root         string        // what the keys of etcd v3 begin with, such as /team/app: etcd_config_set_v3_root
+	V3Root         string        // what the keys of etcd v3 begin with, such as /team/app; only for Client.Keys
 	QuorumReads    bool          // every Get is a quorum read
 	SelectLeader   bool          // ask the leader alone
 	Proxy          string        // URL; default: from the environment
@@ -42,17 +43,17 @@ type Config struct {
 
 	// Log receives the messages up to LogLevel (default LogWarn), possibly several at once. The library waits for it, so it must
 	// return quickly and must not use the client.
-	Log      func(level LogLevel, message string)
+	Log      func(level LogLevel, message string) `json:"-"`
 	LogLevel LogLevel
 
 	// Receipts is a prefix, inside the namespace, below which the client may keep a few keys. With them, it sends a write of KV
-	// again until it knows the outcome, and the write is applied at most once: etcd_config_set_receipts.
+	// again until it knows the outcome, and the write is applied at most once.
 	Receipts string
 
 	WaitForReady   bool // a call that no endpoint has taken tries again until its context ends
 	SelectNearest  bool // measure the endpoints, and use one that is clearly faster
 	OperationLabel bool // the metrics of calls have the label "operation"
-	Hook           Hook // runs around each call, for tracing
+	Hook           Hook `json:"-"` // runs around each call, for tracing
 }
 
 func (config Config) c() (*C.etcd_config, error) {
@@ -184,7 +185,7 @@ func (set *setter) reason(what string, status C.etcd_status) string {
 	if set.config == nil || refused != status || err == nil {
 		return what + ": " + Status(status).Error()
 	}
-	return C.GoString(C.etcd_error_message(err))
+	return message(err)
 }
 
 func (set *setter) err() error {

@@ -1,12 +1,13 @@
 // Package etcd is libetcd_client for Go. Client.KV is the v3 API; see also Client.WithLock, Client.Mirror and
-// Client.Register. The client's own Get, Set, Delete and Watch are the keys API, which has the directories of etcd v2.
+// Client.Register. Client.Keys is the keys API, which has the directories of etcd v2; the client's own Get, Set, Delete and Watch
+// are the same calls. The package etcdtest starts an etcd for your tests.
 //
 // A call ends with its context.Context: the deadline is the library's too, so that it can ask another endpoint in time, and a
 // cancellation reaches it at once. A context without a deadline sets no limit. Errors are *Error, and work with errors.Is for
 // a Status, for a Code and for context.Canceled and context.DeadlineExceeded.
 //
 // A goroutine that waits takes no thread: calls are futures of the library, which one goroutine resolves, woken by Go's own
-// poller. (On Windows, each client and each watcher takes one thread.) The exceptions take a thread while they wait: Client.Lock
-// (but not Session.Lock), the start of a KV watch, mirrors, registrations, the inspection of leases, and the administration of v3.
-// No thread of the library calls Go, except for Config.Log.
+// poller. (On Windows, each client and each watcher takes one thread.) The exceptions take a thread while they wait: one request
+// of KV for each client, Client.Lock (but not Session.Lock), the start of a KV watch, mirrors, registrations, the inspection of
+// leases, and the administration of v3. No thread of the library calls Go, except for Config.Log.
 package etcd

@@ -68,7 +68,7 @@ func (e *Error) Is(target error) bool {
 func copyError(err *C.etcd_error) *Error {
 	e := &Error{
 		Status:     Status(C.etcd_error_status(err)),
-		Message:    C.GoString(C.etcd_error_message(err)),
+		Message:    message(err),
 		Outcome:    Outcome(C.etcd_error_outcome(err)),
 		Endpoint:   C.GoString(C.etcd_error_endpoint(err)),
 		HTTPStatus: int(C.etcd_error_http_status(err)),
@@ -89,6 +89,11 @@ func copyError(err *C.etcd_error) *Error {
 		e.Endpoints = append(e.Endpoints, copyError(C.etcd_error_list_get(err, i)))
 	}
 	return e
+}
+
+// Its advice names the fields and functions of this package.
+func message(err *C.etcd_error) string {
+	return C.GoString(C.etcd_error_message_in(err, C.ETCD_LANGUAGE_GO))
 }
 
 // An error of which the library has told no more than the status.

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Get reads a key or lists a directory.
+// Get reads a key or lists a directory of the keys API. For the keys that etcdctl and clientv3 use, see KV.
 func (c *Client) Get(ctx context.Context, key string, options *GetOptions) (*Response, error) {
 	var a arguments
 	defer a.free()
@@ -20,7 +20,7 @@ func (c *Client) Get(ctx context.Context, key string, options *GetOptions) (*Res
 	})
 }
 
-// Set sets a key to a value, or makes a directory, under the conditions of the options.
+// Set sets a key to a value, or makes a directory, under the conditions of the options. It belongs to the keys API: see Keys.
 func (c *Client) Set(ctx context.Context, key, value string, options *SetOptions) (*Response, error) {
 	var a arguments
 	defer a.free()

@@ -3,12 +3,15 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "context"
+import (
+	"context"
+	"errors"
+)
 
 // KV is the v3 API. Keys and values may contain any byte.
 type KV struct{ client *Client }
 
-// KV returns the v3 API. The client's own Get, Delete and Watch belong to the keys API, which has directories.
+// KV returns the v3 API. The client's own Get, Delete and Watch are those of Keys, which has directories.
 func (c *Client) KV() KV { return KV{c} }
 
 // Get reads a key or a range. A missing key is no error: Kvs is then empty.
@@ -16,8 +19,10 @@ func (kv KV) Get(ctx context.Context, key string, options ...OpOption) (*KVRespo
 	var a arguments
 	defer a.free()
 	cOptions := a.getOptions(options)
-	return kv.client.keyValues(ctx, &a, func(context cContext) cFuture {
-		return C.etcd_kv_get_async(kv.client.c, context, a.copy(key), size(key), cOptions)
+	return kv.client.request(ctx, &a, func(context cContext, response cResponse, cErr cError) C.etcd_status {
+		return C.etcd_kv_get(kv.client.c, context, borrow(key), size(key), cOptions, response, cErr)
+	}, func(context cContext) cFuture {
+		return C.etcd_kv_get_async(kv.client.c, context, borrow(key), size(key), cOptions)
 	})
 }
 
@@ -26,8 +31,10 @@ func (kv KV) Put(ctx context.Context, key, value string, options ...OpOption) (*
 	var a arguments
 	defer a.free()
 	cOptions := a.putOptions(options)
-	return kv.client.keyValues(ctx, &a, func(context cContext) cFuture {
-		return C.etcd_kv_put_async(kv.client.c, context, a.copy(key), size(key), a.copy(value), size(value), cOptions)
+	return kv.client.request(ctx, &a, func(context cContext, response cResponse, cErr cError) C.etcd_status {
+		return C.etcd_kv_put(kv.client.c, context, borrow(key), size(key), borrow(value), size(value), cOptions, response, cErr)
+	}, func(context cContext) cFuture {
+		return C.etcd_kv_put_async(kv.client.c, context, borrow(key), size(key), borrow(value), size(value), cOptions)
 	})
 }
 
@@ -36,8 +43,10 @@ func (kv KV) Delete(ctx context.Context, key string, options ...OpOption) (*KVRe
 	var a arguments
 	defer a.free()
 	cOptions := a.deleteOptions(options)
-	return kv.client.keyValues(ctx, &a, func(context cContext) cFuture {
-		return C.etcd_kv_delete_async(kv.client.c, context, a.copy(key), size(key), cOptions)
+	return kv.client.request(ctx, &a, func(context cContext, response cResponse, cErr cError) C.etcd_status {
+		return C.etcd_kv_delete(kv.client.c, context, borrow(key), size(key), cOptions, response, cErr)
+	}, func(context cContext) cFuture {
+		return C.etcd_kv_delete_async(kv.client.c, context, borrow(key), size(key), cOptions)
 	})
 }
 
@@ -86,6 +95,28 @@ func (kv KV) Pages(ctx context.Context, key string, pageLen int, options ...OpOp
 		}
 		yield(nil, err)
 	}
+}
+
+type cResponse = **C.etcd_kv_response
+
+// Like keyValues, for a call that has both forms. One that is alone blocks, because a future would wake two more threads. The
+// others are futures, which share their wakeups, so that all requests of a client together take at most one thread.
+func (c *Client) request(ctx context.Context, a *arguments, block func(cContext, cResponse, cError) C.etcd_status,
+	begin func(cContext) cFuture) (*KVResponse, error) {
+	defer c.requests.Add(-1)
+	if c.requests.Add(1) > 1 {
+		return c.keyValues(ctx, a, begin)
+	}
+	var response *C.etcd_kv_response
+	err := c.block(ctx, a, func(context cContext, cErr cError) C.etcd_status { return block(context, &response, cErr) })
+	if errors.Is(err, ErrWouldDeadlock) { // inside a hook; nothing was sent
+		return c.keyValues(ctx, a, begin)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer C.etcd_kv_response_free(response)
+	return copyKVResponse(response), nil
 }
 
 // A call that brings key-values. Both results are nil at the end of a scan.

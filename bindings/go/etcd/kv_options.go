@@ -22,6 +22,9 @@ type (
 )
 
 func (a *arguments) getOptions(options []OpOption) getOptions {
+	if len(options) == 0 {
+		return nil
+	}
 	c := C.etcd_kv_get_options_new()
 	a.frees = append(a.frees, func() { C.etcd_kv_get_options_free(c) })
 	for _, option := range options {
@@ -35,6 +38,9 @@ func (a *arguments) getOptions(options []OpOption) getOptions {
 }
 
 func (a *arguments) putOptions(options []OpOption) putOptions {
+	if len(options) == 0 {
+		return nil
+	}
 	c := C.etcd_kv_put_options_new()
 	a.frees = append(a.frees, func() { C.etcd_kv_put_options_free(c) })
 	for _, option := range options {
@@ -48,6 +54,9 @@ func (a *arguments) putOptions(options []OpOption) putOptions {
 }
 
 func (a *arguments) deleteOptions(options []OpOption) deleteOptions {
+	if len(options) == 0 {
+		return nil
+	}
 	c := C.etcd_kv_delete_options_new()
 	a.frees = append(a.frees, func() { C.etcd_kv_delete_options_free(c) })
 	for _, option := range options {

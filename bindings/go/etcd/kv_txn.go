@@ -90,7 +90,9 @@ func (t *Txn) Commit() (*KVResponse, error) {
 	defer a.free()
 	txn := t.c(&a)
 	defer C.etcd_kv_txn_free(txn)
-	return t.client.keyValues(t.ctx, &a, func(context cContext) cFuture {
+	return t.client.request(t.ctx, &a, func(context cContext, response cResponse, cErr cError) C.etcd_status {
+		return C.etcd_kv_commit(t.client.c, context, txn, response, cErr)
+	}, func(context cContext) cFuture {
 		return C.etcd_kv_commit_async(t.client.c, context, txn)
 	})
 }

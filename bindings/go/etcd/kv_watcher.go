@@ -120,25 +120,3 @@ func (w *KVWatcher) Stop() {
 		w.c = nil
 	})
 }
-
-func copyEvents(c *C.etcd_kv_events, prevKV bool) *WatchResponse {
-	events := make([]*KVEvent, C.etcd_kv_events_len(c))
-	var block *packed
-	if len(events) > 1 {
-		var length C.size_t
-		data := C.etcd_kv_events_packed(c, &length)
-		block = newPacked(data, length, len(events)*(1+numbersPerKeyValue))
-	}
-	for i := range events {
-		index := C.size_t(i)
-		if block != nil {
-			events[i] = &KVEvent{Type: EventType(block.number()), Kv: block.keyValue()}
-		} else {
-			events[i] = &KVEvent{Type: EventType(C.etcd_kv_events_type(c, index)), Kv: copyKeyValue(C.etcd_kv_events_kv(c, index))}
-		}
-		if prevKV {
-			events[i].PrevKv = copyKeyValue(C.etcd_kv_events_prev_kv(c, index))
-		}
-	}
-	return &WatchResponse{Events: events, Revision: int64(C.etcd_kv_events_revision(c)), IsState: bool(C.etcd_kv_events_is_state(c))}
-}

@@ -34,5 +34,6 @@ func setLog(config *C.etcd_config, level LogLevel, log func(LogLevel, string)) C
 	if level == 0 {
 		level = LogWarn
 	}
+	C.etcd_config_set_log_language(config, C.ETCD_LANGUAGE_GO)
 	return C.set_log(config, C.etcd_log_level(level), C.uintptr_t(cgo.NewHandle(log)))
 }

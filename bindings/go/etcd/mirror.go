@@ -7,6 +7,7 @@ import (
 	"context"
 	"runtime"
 	"time"
+	"unsafe"
 )
 
 // Mirror is a copy in memory of all keys below a prefix. It follows etcd through failures and compactions, and is for any number
@@ -52,7 +53,7 @@ func (m *Mirror) Get(key string, options ...OpOption) (*KVResponse, error) {
 	var response *C.etcd_kv_response
 	err := m.use(func() error {
 		return m.client.direct(&a, func(cErr cError) C.etcd_status {
-			return C.etcd_mirror_get(m.c, a.copy(key), size(key), cOptions, &response, cErr)
+			return C.etcd_mirror_get(m.c, borrow(key), size(key), cOptions, &response, cErr)
 		})
 	})
 	if err != nil {
@@ -60,6 +61,31 @@ func (m *Mirror) Get(key string, options ...OpOption) (*KVResponse, error) {
 	}
 	defer C.etcd_kv_response_free(response)
 	return copyKVResponse(response), nil
+}
+
+// Value is a faster Get for the value of one key. It is nil if the key is missing, and not nil if its value is empty.
+func (m *Mirror) Value(key string) ([]byte, error) {
+	m.users.RLock()
+	var value []byte
+	length := C.etcd_mirror_value(m.c, borrow(key), size(key), nil, 0)
+	for length > C.int64_t(len(value)) { // again if the value has grown meanwhile
+		value = make([]byte, length)
+		length = C.etcd_mirror_value(m.c, borrow(key), size(key), (*C.char)(unsafe.Pointer(&value[0])), C.size_t(length))
+	}
+	m.users.RUnlock()
+	switch {
+	case length > 0:
+		return value[:length], nil
+	case length == 0:
+		return []byte{}, nil
+	case length == C.ETCD_MIRROR_MISSING:
+		return nil, nil
+	}
+	item, err := firstKeyValue(m.Get(key)) // for the reason
+	if item == nil {
+		return nil, err
+	}
+	return item.Value, nil
 }
 
 // Map returns a copy of all keys and values at one revision. The keys include the prefix.
