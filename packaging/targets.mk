@@ -16,6 +16,16 @@ targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu
 	@for system in $(SYSTEMS); do scripts/with-etcd scripts/targets/run target/systems/$$system/tree; done
 	@scripts/targets/types
 
+.PHONY: macos
+macos: ## release: Link a debug build for macOS, and check what `make install`, pip and Bundler make of it; nothing is run
+	@scripts/install-missing clang pkg-config python3 python3-venv ruby
+	@scripts/rust-target aarch64-apple-darwin
+	@[ -x "$$(rustc --print target-libdir)/../bin/llvm-ar" ] || rustup component add llvm-tools
+	cc=$$(scripts/targets/macos-compiler); \
+		SDKROOT=$$(dirname "$$cc") CC_aarch64_apple_darwin=$$cc CARGO_TARGET_AARCH64_APPLE_DARWIN_LINKER=$$cc \
+		AR_aarch64_apple_darwin=$$(rustc --print target-libdir)/../bin/llvm-ar cargo build --locked --lib --target aarch64-apple-darwin
+	scripts/targets/macos $(TARGET)/aarch64-apple-darwin/debug
+
 .PHONY: windows-unit-tests
 windows-unit-tests: ## release: Run the Rust unit tests under wine
 	@scripts/install-missing mingw wine
