@@ -3,6 +3,7 @@ module libetcd_client/benches
 go 1.26.0
 
 require (
+	example.org/etcd v0.0.0
 	go.etcd.io/etcd/client/v2 v2.305.9
 	go.etcd.io/etcd/client/v3 v3.7.4
 )
@@ -27,3 +28,5 @@ require (
 	google.golang.org/grpc v1.83.2 // indirect
 	google.golang.org/protobuf v1.36.11 // indirect
 )
+
+replace example.org/etcd => ../../bindings/go
