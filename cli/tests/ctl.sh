@@ -21,7 +21,7 @@ etcdc ctl get a --pasword=secret; expect_code 1; [[ $err != *secret* ]] || fail 
 etcdc ctl get a --dial-timeout 5; expect_code 1; expect_err_has "not a duration"
 etcdc ctl get a --endpoints ''; expect_code 128
 # The first endpoint is valid, so the error is about the second, and nothing is sent.
-etcdc ctl get a --endpoints no-port.invalid,bad:port; expect_code 128; expect_err_has bad:port
+etcdc ctl get a --endpoints no-port.invalid,bad:port; expect_code 128; expect_err_has "'bad:"
 etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS"
 
 # Variables are read as an env file leaves them, and a bad one is named.
