@@ -7,7 +7,7 @@ from collections.abc import Callable
 from os import getpid
 from typing import NoReturn, TypeVar, Union
 
-from . import _exit
+from . import _exit, _logging, _scheduler
 from ._handle import Handle
 from ._invoke import obtain
 from ._library import lib
@@ -61,6 +61,8 @@ class Core:
 
     def _open(self) -> Handle:
         _exit.end_daemon_thread()
+        if (scheduler := _scheduler.expected()) is not None:  # a mirror or a registration logs before the first wait
+            _logging.deliver_with(scheduler)
         handle = obtain(lib.etcd_client_new, self._config, free=lib.etcd_client_free)
         for change in list(self._changes.values()):
             change(handle)

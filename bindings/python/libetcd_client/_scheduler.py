@@ -75,6 +75,17 @@ def current() -> Scheduler | None:
     return None
 
 
+def expected() -> Scheduler | None:
+    """As `current`, but also before there is a hub, if the threading module is patched."""
+    if (scheduler := current()) is not None or sys.is_finalizing():
+        return scheduler
+    if "gevent.monkey" in sys.modules and sys.modules["gevent.monkey"].is_module_patched("threading"):
+        return _Gevent()
+    if "eventlet.patcher" in sys.modules and sys.modules["eventlet.patcher"].is_monkey_patched("thread"):
+        return _Eventlet()
+    return None
+
+
 def may_block() -> bool:
     """Whether this thread may stay in C without a limit: it has no signals to handle and no greenlets to run."""
     if sys.is_finalizing():  # no other thread runs any more

@@ -240,11 +240,9 @@ class Checks:
         logger = logging.getLogger("greenlets")
         logger.setLevel(logging.DEBUG)
         logger.addFilter(lambda _: hubs.append(getcurrent().parent))
-        with self.new_client(logger=logger) as client:
-            self.client.kv.get("k")  # the first wait starts that greenlet
-            with closing(client.mirror("logged/")):
-                while not hubs:
-                    self.scheduler.sleep(0.01)
+        with self.new_client(logger=logger) as client, closing(client.mirror("logged/")):
+            while not hubs:
+                self.scheduler.sleep(0.01)
         assert all(hub is not None for hub in hubs), hubs
 
     def others_run_while_a_client_closes(self) -> None:
