@@ -15,9 +15,10 @@ for _name, (_result, *_arguments) in SIGNATURES.items():
 
 class _Quick(ctypes.PyDLL):
     def __getattr__(self, name: str) -> Any:
-        function = super().__getattr__(name)  # it keeps the function, so this runs once
+        function = self[name]
         function.restype, *arguments = SIGNATURES[name]
         function.argtypes = arguments
+        setattr(self, name, function)  # last, or another thread could call it without its types
         return function
 
 

@@ -66,8 +66,7 @@ class LoopQueue:
             await waiter
             return request.take()
         except BaseException:
-            # Of use where the task was cancelled; a call that has ended stays as it is.
-            lib.etcd_future_cancel(request.future)
+            request.cancel()  # for a task that was cancelled
             raise
         finally:
             request.free()

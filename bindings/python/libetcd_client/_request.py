@@ -4,7 +4,7 @@ from __future__ import annotations
 from contextlib import closing
 from ctypes import byref, c_bool, c_void_p
 from functools import partial
-from operator import attrgetter
+from operator import attrgetter, length_hint
 from typing import Callable, Generic, Optional, TypeVar
 
 from . import _constants, _interrupts, _scheduler, members, response
@@ -27,7 +27,13 @@ class Request(Generic[T]):
             raise of_status(_constants.ERR_NO_MEMORY)
         self.future = future
         self._take = take
-        self.free = partial(next, map(lib.etcd_future_free, (future,)), None)
+        self._unfreed = iter((future,))
+        self.free = partial(next, map(lib.etcd_future_free, self._unfreed), None)
+
+    def cancel(self) -> None:
+        """What has ended stays as it is. Garbage collection may free the request of a dropped task before it closes the coroutine."""
+        if length_hint(self._unfreed):
+            lib.etcd_future_cancel(self.future)
 
     def result(self) -> T:
         """Waits for the end of the call, with the interpreter's lock released, and frees it."""
@@ -41,7 +47,7 @@ class Request(Generic[T]):
                 raise
             return self._take(self.future)
         except BaseException:
-            lib.etcd_future_cancel(self.future)  # for a KeyboardInterrupt; what has ended stays as it is
+            self.cancel()  # for a KeyboardInterrupt
             raise
         finally:
             self.free()
