@@ -11,7 +11,7 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 	test-simulation test-scripted
 MORE := $(call IN_ONE_STEP,staged build-for-more) \
 	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
-		sanitize-short site scenarios-optimised test-examples check-binary test-scarce-memory) \
+		test-hosts sanitize-short site scenarios-optimised test-examples check-binary test-scarce-memory) \
 	check-etcdc check-counts test-other-suites test-old-etcd test-real-etcd test-faults test-proxies-short \
 	$(call IN_ONE_STEP,test-differential test-differential-newest) test-tls-short test-async-short
 
@@ -152,6 +152,11 @@ check-cpp: staged test-tools ## test-more: The C++ header with every compiler an
 .PHONY: scenarios-optimised
 scenarios-optimised: staged test-tools ## test-more: The scenarios in every language, with the optimised library
 	@$(WITH_ETCD) scripts/check-scenarios $(STAGE)
+
+.PHONY: test-hosts
+test-hosts: staged test-tools ## test-more: The Python and Ruby packages in servers that fork, with greenlets and fibers, and their fixtures
+	@scripts/install-missing python3-venv puma ruby-async rspec
+	@. scripts/use-stage.sh; use_stage $(STAGE); bindings/python/hosts/run; bindings/ruby/hosts/run
 
 .PHONY: test-scarce-memory
 test-scarce-memory: staged ## test-more: Calls and mirrors under a limit on memory, with the optimised library
