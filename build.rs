@@ -18,15 +18,23 @@ fn main() -> Result<()> {
     generate_header(Path::new(&root))
 }
 
-/// Without a SONAME the path given at link time would be recorded in every program; its number is the version's first
-/// (docs/abi.md). NODELETE: a library whose threads may be running must not be unmapped by dlclose.
+/// Without a SONAME, or an install name on macOS, the path given at link time would be recorded in every program; its number is
+/// the version's first (docs/abi.md). NODELETE: a library whose threads may be running must not be unmapped by dlclose.
 fn name_the_shared_library() {
-    if env::var("CARGO_CFG_TARGET_OS").as_deref() == Ok("linux") {
-        if !built_by_cargo_c() {
-            let number = env::var("CARGO_PKG_VERSION_MAJOR").unwrap_or_default();
-            println!("cargo:rustc-cdylib-link-arg=-Wl,-soname,libetcd_client.so.{number}");
+    let number = env::var("CARGO_PKG_VERSION_MAJOR").unwrap_or_default();
+    match env::var("CARGO_CFG_TARGET_OS").as_deref() {
+        Ok("linux") => {
+            if !built_by_cargo_c() {
+                println!("cargo:rustc-cdylib-link-arg=-Wl,-soname,libetcd_client.so.{number}");
+            }
+            println!("cargo:rustc-cdylib-link-arg=-Wl,-z,nodelete");
         }
-        println!("cargo:rustc-cdylib-link-arg=-Wl,-z,nodelete");
+        Ok("macos") if !built_by_cargo_c() => {
+            println!("cargo:rustc-cdylib-link-arg=-Wl,-install_name,@rpath/libetcd_client.{number}.dylib");
+            // Room for a longer name, which package managers write into the file.
+            println!("cargo:rustc-cdylib-link-arg=-Wl,-headerpad_max_install_names");
+        }
+        _ => {}
     }
 }
 
