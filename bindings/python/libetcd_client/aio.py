@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import warnings
-from functools import cached_property
 from typing import TYPE_CHECKING, Any, Literal, Optional, overload
 
 from . import _client_base, _cluster, _reachability, locks, sessions
@@ -42,10 +41,8 @@ class AsyncClient(_client_base.ClientBase, AsyncKeys):
         self.leases = AsyncLeases(self._core)
         self.auth = AsyncAuth(self._core)
         self.maintenance = AsyncMaintenance(self._core)
-
-    @cached_property  # not set in __init__, where it would hide a method of this name in a subclass
-    def keys(self) -> AsyncKeys:
-        return AsyncKeys(self._core)
+        if not hasattr(self, "keys"):  # a subclass may have its own
+            self.keys = AsyncKeys(self._core)
 
     session = opens_async(sessions.AsyncSession, sessions.session)
     resume_session = opens_async(sessions.AsyncSession, sessions.resume_session)

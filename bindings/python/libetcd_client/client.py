@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import cached_property
 from typing import TYPE_CHECKING, Any, Literal, Optional, overload
 
 from . import _client_base, _cluster, _reachability, locks, sessions
@@ -47,10 +46,8 @@ class Client(_client_base.ClientBase, Keys):
         self.leases = Leases(self._core)
         self.auth = Auth(self._core)
         self.maintenance = Maintenance(self._core)
-
-    @cached_property  # not set in __init__, where it would hide a method of this name in a subclass
-    def keys(self) -> Keys:
-        return Keys(self._core)
+        if not hasattr(self, "keys"):  # a subclass may have its own
+            self.keys = Keys(self._core)
 
     session = opens(sessions.Session, sessions.session)
     resume_session = opens(sessions.Session, sessions.resume_session)

@@ -171,6 +171,16 @@ class Introspection(V3Test):
             self.assertRaisesRegex(TypeError, "pass the settings", pickle.dumps, one)
         self.assertEqual(libetcd_client.library_version(), libetcd_client.__version__)
 
+    def test_a_subclass_keeps_its_own_keys(self):
+        class Listing(Client):
+            def keys(self):
+                return ["own"]
+
+        with Listing(endpoints()) as listing:
+            self.assertEqual(["own"], listing.keys())
+        # Before Python 3.12 a cached_property takes a lock, which a child could inherit while it is held.
+        self.assertIn("keys", vars(self.client))
+
     def test_the_released_name_is_the_same_package(self):
         import etcd_client.aio
 
