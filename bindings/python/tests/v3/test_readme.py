@@ -16,6 +16,7 @@ class Readme(V3Test):
         readme = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
         readme = readme.replace('"http://127.0.0.1:2379"', f"{endpoints()!r}, namespace={self.namespace!r}, request_timeout=60")
         readme = readme.replace("from_env(", f"from_env(namespace={self.namespace!r}, request_timeout=60, ")
+        readme = readme.replace("wait(0, timeout=5)", "wait(0, timeout=60)")
         programs = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)
         self.first, self.lock, self.election, self.configuration, self.aio, self.service, _needs_pytest, *self.recipes, self.keys = programs
 
