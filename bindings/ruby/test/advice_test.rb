@@ -59,6 +59,11 @@ class AdviceTest < V3Test
     assert_advice("Transaction#if") { kv.transaction { |txn| txn.put("a", "1").if("a", :version, :>, 0) } }
   end
 
+  def test_a_field_that_does_not_fit_lists_those_that_do
+    assert_advice("[:key, :version, :create_revision, :mod_revision, :value]") { kv.get("a", sort: :lease) }
+    assert_advice("[:version, :create_revision, :mod_revision, :value, :lease]") { kv.transaction { |txn| txn.if("a", :key, :==, 1) } }
+  end
+
   def test_a_refused_value_of_the_keys_api_or_a_setting_has_its_reason
     assert_advice("ttl: has to be more than 0") { v3.keys.set(key, "1", ttl: 0) }
     assert_advice("ttl: has to be more than 0") { v3.keys.create_in_order(key, "1", ttl: -1) }

@@ -57,6 +57,15 @@ class FibersTest < V3Test
     eventually { kv.get("job/", prefix: true).count == 1 }
   end
 
+  def test_a_fiber_that_is_stopped_ends_its_hook
+    ended = []
+    hooked = client("http://127.0.0.1:#{silent_server.addr[1]}", request_timeout: 0, after_call: ->(call) { ended << call.operation })
+    future = hooked.kv.put_async("a", "1")
+    scheduled { Fiber.schedule { assert_raises(Stop) { future.value } }.raise(Stop) }
+    future.free
+    assert_equal ["kv_put"], ended
+  end
+
   def test_fibers_take_turns_with_a_lock
     scheduled { 3.times { Fiber.schedule { v3.lock("job") { |lock| kv.put("n", kv["n"].to_i.succ.to_s, lock: lock) } } } }
     assert_equal "3", kv["n"]

@@ -100,6 +100,7 @@ class ForkTest < V3Test
       "call" => [-> { future.value }], "context" => [-> { kv.get("a", context: context) }]
     }
     outcomes, held = in_child { [uses.transform_values { |all| all.map { |use| outcome_of(&use) } }, [lock.held?, session.alive?]] }
+    assert_equal([true, true, EtcdClient::Forked], in_child { [context.ended?, context.wait, context.error.class] })
     outcomes.each { |name, all| all.each { |outcome| assert_match(/\AEtcdClient::Forked: .*#{name}.* before fork/, outcome) } }
     assert_equal [[false, false], true, true], [held, lock.held?, session.alive?]
   end

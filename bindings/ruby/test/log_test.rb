@@ -40,12 +40,31 @@ class LogTest < V3Test
     eventually { GC.start || log_threads.empty? }
   end
 
-  def test_a_program_that_ends_at_once_has_its_log
-    with_program(<<~RUBY) { |output, process| assert_equal [true, true], [output.read.include?("WARN"), process.value.success?] }
+  # A program whose logger starts a thread for good, and hangs in its first `hanging` messages. Further ones wait meanwhile.
+  def with_hanging_logger(hanging, ending)
+    with_program(<<~RUBY) { |output, process| yield output.read, process.value }
       require "logger"
-      client = EtcdClient::Client.new(#{dead_endpoint.dump}, logger: Logger.new($stdout, level: :warn))
+      began = Queue.new
+      count = 0
+      hang = lambda do |level, *|
+        began.push(Thread.new { sleep }) && sleep if (count += 1) <= #{hanging}
+        "\#{level}\\n"
+      end
+      client = EtcdClient::Client.new(#{dead_endpoint.dump}, logger: Logger.new($stdout, level: :debug, formatter: hang))
       GC.compact if GC.respond_to?(:compact)
       client.kv["a"] rescue nil
+      began.pop
+      client.kv["a"] rescue nil
+      #{ending}
     RUBY
+  end
+
+  def test_the_end_of_a_program_interrupts_the_logger_and_delivers_the_rest
+    with_hanging_logger(1, "") { |output, status| assert_equal [true, true], [output.include?("WARN"), status.success?], output }
+  end
+
+  def test_a_program_ends_after_close_has_given_up_a_logger
+    ending = "EtcdClient.const_get(:Log).class_eval { remove_const(:FINISH_SECONDS) && const_set(:FINISH_SECONDS, 0) } && client.close"
+    with_hanging_logger(1000, ending) { |output, status| assert_equal ["", true], [output, status.success?] }
   end
 end

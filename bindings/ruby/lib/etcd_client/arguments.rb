@@ -101,7 +101,7 @@ module EtcdClient
     # A field, or a field and an order.
     def self.sort(name, sort)
       field, order = sort
-      [choice(name, field, FIELDS), choice(name, order || :asc, ORDERS)]
+      [choice(name, field, FIELDS.except(:lease)), choice(name, order || :asc, ORDERS)]
     end
 
     # The first and last revision of a Range, with 0 for an open end.

@@ -18,6 +18,7 @@ module EtcdClient
       super(%i[pointer int32 pointer])
       @logger = logger
       @messages = []
+      @given_up = false
       level = LEVELS.keys.find { |number| logger.public_send(:"#{LEVELS[number]}?") } || Constants::LOG_ERROR
       Error.check(Native.etcd_config_set_log_language(config, Constants::LANGUAGE_RUBY), "logger")
       Error.check(Native.etcd_config_set_log_on_queue(config, level, @queue, @callback, nil, nil), "logger")
@@ -32,7 +33,7 @@ module EtcdClient
     # Waits until the logger has what was logged so far.
     def finish
       stop
-      @thread&.join(FINISH_SECONDS) unless @thread == Thread.current
+      @given_up = !@thread.join(FINISH_SECONDS) unless @thread.nil? || @thread == Thread.current
     end
 
     private
@@ -44,11 +45,18 @@ module EtcdClient
       @messages << [LEVELS.fetch(level, :debug), Native.text(message)]
     end
 
+    # With interrupts, or a Timeout in the logger would never come, and a thread that it starts would keep Ruby from exiting.
     def polled
-      write(*@messages.shift) until @messages.empty?
+      Thread.handle_interrupt(Object => :immediate) do
+        # An interrupt that has waited comes here, where it costs no message.
+        Thread.pass if Thread.pending_interrupt?
+        write(*@messages.shift) until @messages.empty?
+      end
     end
 
-    def ended = poll(0)
+    def ended
+      poll(0) unless @given_up
+    end
 
     def write(level, message)
       @logger.public_send(level, "etcd_client: #{message}")

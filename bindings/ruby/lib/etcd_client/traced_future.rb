@@ -27,6 +27,13 @@ module EtcdClient
 
     private
 
+    # A callback would keep the etcd_future alive beyond `free`, and the hook of an interrupted call would never end.
+    def wait_as_fiber
+      Worker.run(nil, nil) do |limit|
+        nil while @take && Native.etcd_context_status(limit).zero? && Native.etcd_future_wait(@pointer, SLICE_MS) == NOT_READY
+      end
+    end
+
     def take
       return unless @take
 

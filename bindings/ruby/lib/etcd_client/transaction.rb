@@ -19,7 +19,7 @@ module EtcdClient
 
         return add(:etcd_kv_txn_if_range_value, *key, *Arguments.range_end(**range), operator, *value)
       end
-      comparison = Arguments.choice("field", field, Arguments::FIELDS), operator,
+      comparison = Arguments.choice("field", field, Arguments::FIELDS.except(:key)), operator,
                    field == :lease ? Arguments.lease(field, operand) : Arguments.integer(field, operand)
       return add(:etcd_kv_txn_if, *key, *comparison) if range.empty?
 
