@@ -380,6 +380,6 @@ mod tests {
     fn zero_is_no_timeout_and_less_is_refused() {
         assert_eq!(timeout_from_ms("ms", 0).expect("none"), None);
         assert_eq!(timeout_from_ms("ms", 5).expect("five"), Some(Duration::from_millis(5)));
-        assert!(timeout_from_ms("ms", -1).expect_err("negative").message().starts_with("ms: "));
+        assert!(timeout_from_ms("ms", -1).expect_err("negative").message().starts_with("«ms»: "));
     }
 }

@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::key_value::KeyValue;
+use super::language;
 use super::secrets::Secrets;
 use super::status::Status;
 
@@ -69,7 +70,7 @@ impl Error {
 
     /// An invalid argument. The message starts with the argument's name.
     pub fn invalid_argument(argument: &str, why: impl fmt::Display) -> Error {
-        let mut text = format!("{argument}: {why}");
+        let mut text = format!("{}: {why}", language::marked(argument));
         // The caller may have passed a private key as the wrong argument. Keep it out of the message.
         if let Some(pem) = text.find("-----BEGIN") {
             text.truncate(pem);

@@ -49,6 +49,11 @@ impl Language {
     }
 }
 
+/// Marks the name of an argument, if other languages call it something else.
+pub fn marked(argument: &str) -> Cow<'_, str> {
+    Language::C.word_for(argument).map_or(argument.into(), |name| format!("{OPEN}{name}{CLOSE}").into())
+}
+
 /// The bytes of the marked name with which `text` begins, or 0.
 pub fn marked_len(text: &str) -> usize {
     const MAX_NAME_LEN: usize = 64;
@@ -110,6 +115,11 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
     ["_set_start_revision", "start_revision()", "WithStartRev", "start_revision=", "start_revision:", "--rev"],
     ["_set_state", "state()", "WithState", "state=True", "state: true", "a get before the watch"],
     ["_set_idle_timeout_ms", "idle_timeout()", "WithIdleTimeout", "idle_timeout=", "idle_timeout:", "the idle timeout"],
+    // Arguments. The message has the number that C got.
+    ["ms", "the time in ms", "the time in ms", "the time in ms", "the time in ms", "the time in ms"],
+    ["ttl_ms", "ttl in ms", "TTL in ms", "ttl in ms", "ttl in ms", "the TTL in ms"],
+    ["timeout_ms", "timeout in ms", "timeout in ms", "timeout in ms", "timeout in ms", "the timeout in ms"],
+    ["interval_ms", "interval in ms", "interval in ms", "interval in ms", "interval in ms", "the interval in ms"],
     // Keys and transactions.
     ["etcd_kv_get", "kv().get", "KV.Get", "kv.get", "kv.get", "etcdc ctl get"],
     ["etcd_error_kv", "error.kv()", "Error.Kv", "error.kv", "error.kv", "a get"],
@@ -170,6 +180,12 @@ mod tests {
         let message = "«etcd_kv_get_options_set_limit» failed; use «_set_limit»";
         assert_eq!(Language::Go.translate(message), "WithLimit failed; use WithLimit");
         assert_eq!(Language::C.translate(message), "etcd_kv_get_options_set_limit failed; use _set_limit");
+    }
+
+    #[test]
+    fn only_an_argument_with_other_names_is_marked() {
+        assert_eq!([marked("ttl_ms"), marked("key")], ["«ttl_ms»", "key"]);
+        assert_eq!(Language::Ruby.translate("«ttl_ms»: is 0"), "ttl in ms: is 0");
     }
 
     #[test]

@@ -36,7 +36,7 @@ pub struct LockQueue {
 impl LockQueue {
     pub fn new(name: &[u8]) -> Result<LockQueue> {
         match name {
-            [] => Err(Error::invalid_argument("name", "is empty or NULL")),
+            [] => Err(Error::invalid_argument("name", "is empty")),
             [.., b'/'] => {
                 Err(Error::invalid_argument("name", "ends in a slash; omit it, because the library adds one"))
             }

@@ -43,7 +43,7 @@ impl<'a> KeyRange<'a> {
             RangeEnd::Key(end) => end.into(),
         };
         if key.is_empty() && end.is_empty() {
-            return Err(Error::invalid_argument("key", "is empty or NULL, which only the start of a range may be"));
+            return Err(Error::invalid_argument("key", "is empty, which only the start of a range may be"));
         }
         Ok(KeyRange { key: if key.is_empty() { UNBOUNDED } else { key }.into(), end })
     }
