@@ -12,8 +12,9 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 MORE := $(call IN_ONE_STEP,staged build-for-more) \
 	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
 		test-hosts sanitize-short site scenarios-optimised test-examples check-binary test-scarce-memory) \
-	check-etcdc check-counts test-other-suites test-old-etcd test-real-etcd test-faults test-proxies-short \
-	$(call IN_ONE_STEP,test-differential test-differential-newest) test-tls-short test-async-short
+	$(call IN_ONE_STEP,check-etcdc check-counts) test-other-suites test-real-etcd test-faults test-proxies-short \
+	$(call IN_ONE_STEP,test-differential test-differential-newest) $(call IN_ONE_STEP,test-tls-short test-old-etcd) \
+	test-async-short
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
 export ETCD_TEST_PART = $@
