@@ -144,9 +144,9 @@ fn while_the_log_callback_is_prepared() {
     let client = told.config(&server, ETCD_LOG_DEBUG).build();
     panic_once(Site::Log, "/logged-and-panics");
     let failure = client.create("/logged-and-panics", "x").expect_err("a panic");
-    is_panic_at("src/capi/client/config.rs", &failure);
+    is_panic_at("src/capi/client/log.rs", &failure);
     assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
-    is_struck(client, &server, "src/capi/client/config.rs");
+    is_struck(client, &server, "src/capi/client/log.rs");
 }
 
 #[test]
