@@ -10,6 +10,8 @@ SOURCES = ["CMakeLists.txt", "packaging/cmake/*", "packaging/python/*.py", "bind
            "Makefile", "build.rs", "scripts/*", "examples-c/**/*.[ch]", "cli/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
 # Names that are no call: the pkg-config package and the crate.
 NOT_OF_THE_API = {"etcd_client"}
+# Where the packages define their fixtures, such as etcd_server.
+FIXTURES = ["bindings/python/libetcd_client/testing.py", "bindings/ruby/lib/etcd_client/testing.rb"]
 
 
 @cache
@@ -29,10 +31,10 @@ def check(file):
     for name in sorted(set(re.findall(r"(?<![/>.])\b(?:etcd|ETCD)_\w*", text))):
         is_family = name.endswith("_") and any(word.startswith(name) for word in header)
         is_variable = name.startswith("ETCD_") and name in words_of(*SOURCES)
-        if not (name in header or name in NOT_OF_THE_API or is_family or is_variable):
+        if not (name in header or name in NOT_OF_THE_API or name in words_of(*FIXTURES) or is_family or is_variable):
             yield f"{file} names {name}, which is neither in the header nor a variable that is read anywhere."
 
-    for directory, module, test in re.findall(r"`([a-z_0-9]+)::([a-z_0-9]+)::([a-z_0-9]+)`", text):
+    for directory, module, test in re.findall(r"`(?!std::)([a-z_0-9]+)::([a-z_0-9]+)::([a-z_0-9]+)`", text):
         files = [*ROOT.glob(f"tests/**/{directory}/{module}.rs"), *ROOT.glob(f"tests/**/{directory}/{module}/**/*.rs")]
         if not any(re.search(rf"^fn {test}\(", path.read_text(), re.MULTILINE) for path in files):
             yield f"{file} names the test {directory}::{module}::{test}, which does not exist."
