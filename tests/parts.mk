@@ -9,12 +9,12 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 	$(call IN_ONE_STEP,test-unit test-newest-etcd) \
 	$(call IN_ONE_STEP,test-ruby test-cpp test-python test-c scenarios test-go) \
 	test-simulation test-scripted
-MORE := $(call IN_ONE_STEP,staged build-for-more) \
-	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
-		test-hosts sanitize-short site scenarios-optimised test-examples check-binary test-scarce-memory) \
-	$(call IN_ONE_STEP,check-etcdc check-counts) test-other-suites test-real-etcd test-faults test-proxies-short \
-	$(call IN_ONE_STEP,test-differential test-differential-newest) $(call IN_ONE_STEP,test-tls-short test-old-etcd) \
-	test-async-short
+MORE := $(call IN_ONE_STEP,staged build-for-more lint-scripts site) \
+	$(call IN_ONE_STEP,check-released-short check-cpp test-packages-short valgrind-short check-docs check-installed \
+		sanitize-short test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
+	$(call IN_ONE_STEP,check-etcdc check-counts) $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
+	$(call IN_ONE_STEP,test-faults test-tls-short test-old-etcd) test-proxies-short \
+	$(call IN_ONE_STEP,test-differential test-differential-newest) test-async-short
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
 export ETCD_TEST_PART = $@
@@ -121,7 +121,8 @@ scenarios: staged-debug test-tools ## test: The same scenarios print the same in
 
 .PHONY: build-for-more
 build-for-more: test-tools
-	@scripts/install-missing valgrind shellcheck rubocop clang-tidy python3-venv openssl zsh fish cmake file
+	@scripts/install-missing valgrind shellcheck rubocop clang-tidy python3-venv openssl zsh fish cmake file \
+		puma ruby-async rspec
 	@# Optional: what needs a missing one is reported as skipped.
 	@scripts/install-missing mandoc libuv libevent glib libcurl json-c meson debhelper || true
 	cargo test --quiet --workspace --no-run
@@ -215,9 +216,14 @@ MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indire
 	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=tests/abi/c/valgrind.supp
 
 .PHONY: valgrind
-valgrind: ## test-more: The C tests under valgrind: any leak or error fails
+valgrind: ## develop: The C tests under valgrind: any leak or error fails
 	@scripts/install-missing gcc valgrind
 	built=$$(scripts/build-for-tests); $(WITH_ETCD) scripts/c-tests "$$built" $(MEMCHECK)
+
+.PHONY: valgrind-short
+valgrind-short: ## test-more: The short form of `make valgrind`
+	@ETCD_TEST_ONLY=$${ETCD_TEST_ONLY:-ownership ownership_context ownership_kv ownership_stm async fork log kv_watcher locks} \
+		$(MAKE) --no-print-directory valgrind
 
 .PHONY: sanitize-short
 sanitize-short: ## test-more: The C tests under the address sanitizer

@@ -136,7 +136,7 @@ fn a_deadline_ends_next_wherever_it_is(protocol: Protocol) {
             let (name, endpoint, options) = (place.name, place.endpoint.clone(), place.options);
             scope.spawn(move || {
                 let watcher = watch(&protocol.client(&[endpoint]), &options);
-                let (context, started) = (Context::with_timeout_ms(300), Instant::now());
+                let (started, context) = (Instant::now(), Context::with_timeout_ms(300));
                 let failure = loop {
                     match watcher.next_with(Some(&context)) {
                         Ok(_) => {}
