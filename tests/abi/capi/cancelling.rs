@@ -111,8 +111,9 @@ fn cancelling_wakes_a_call_that_waits_for_a_connection_or_for_the_rest_of_a_body
 fn a_deadline_ends_a_call_in_time_and_not_before() {
     let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let client = Config::new(&[server.endpoint()]).request_timeout_ms(300).build();
-    for context in [Some(Context::with_timeout_ms(300)), None] {
+    for has_context in [true, false] {
         let started = Instant::now();
+        let context = has_context.then(|| Context::with_timeout_ms(300));
         let failure = client.get_with(context.as_ref(), "/a", &Get::default()).expect_err("the deadline");
         let took = started.elapsed();
         assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
