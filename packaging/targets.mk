@@ -18,7 +18,7 @@ targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu
 
 .PHONY: macos
 macos: ## release: Link a debug build for macOS, and check what `make install`, pip and Bundler make of it; nothing is run
-	@scripts/install-missing clang pkg-config python3 python3-venv ruby
+	@scripts/install-missing clang pkg-config python3 python3-venv ruby unzip
 	@scripts/rust-target aarch64-apple-darwin
 	@[ -x "$$(rustc --print target-libdir)/../bin/llvm-ar" ] || rustup component add llvm-tools
 	cc=$$(scripts/targets/macos-compiler); \

@@ -9,7 +9,7 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 	$(call IN_ONE_STEP,test-unit test-newest-etcd) \
 	$(call IN_ONE_STEP,test-ruby test-cpp test-python test-c scenarios test-go) \
 	test-simulation test-scripted
-MORE := $(call IN_ONE_STEP,staged build-for-more lint-scripts site) \
+MORE := $(call IN_ONE_STEP,staged build-for-more old-etcds lint-scripts site) \
 	$(call IN_ONE_STEP,check-released-short check-cpp test-packages-short valgrind-short check-docs check-installed \
 		sanitize-short test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
 	$(call IN_ONE_STEP,check-etcdc check-counts) $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
@@ -173,10 +173,13 @@ test-other-suites: test-tools ## test-more: The Rust suites that no other part n
 test-real-etcd: test-tools ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
 	$(RUST_TESTS) real_etcd -- --skip old_versions::
 
-.PHONY: test-old-etcd
-test-old-etcd: test-tools ## test-more: etcd 2.3 and 3.1 to 3.3: the keys API works, and a call that needs more is refused
+.PHONY: old-etcds
+old-etcds: test-tools
 	@# Status 3 says that a version cannot be had here. Its tests are then reported as skipped.
 	@for version in 2.3 3.1 3.2 3.3 3.5.5; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ] || exit; done
+
+.PHONY: test-old-etcd
+test-old-etcd: old-etcds ## test-more: etcd 2.3 and 3.1 to 3.3: the keys API works, and a call that needs more is refused
 	$(RUST_TESTS) real_etcd -- old_versions::
 
 .PHONY: test-faults

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Config is how to reach a cluster. What is left empty has the library's default. fmt prints it without its secrets, but
-// encoding/json writes them.
+// Config is how to reach a cluster. What is left empty has the library's default. fmt and encoding/json leave out its
+// secrets, but fmt cannot where it is an unexported field of another struct.
 type Config struct {
 	Endpoints      []string      // URLs; none, an empty list too: http://127.0.0.1:2379
 	Username       string        //

@@ -3,6 +3,7 @@
 package etcd
 
 import (
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"strings"
@@ -44,8 +45,7 @@ func (n Node) String() string {
 
 const hidden = "***"
 
-// String gives the fields that are set, without passwords and the text of certificates and keys.
-func (config Config) String() string {
+func (config Config) withoutPasswords() Config {
 	if config.Password != "" {
 		config.Password = hidden
 	}
@@ -54,8 +54,20 @@ func (config Config) String() string {
 	for i, endpoint := range config.Endpoints {
 		config.Endpoints[i] = withoutLogin(endpoint)
 	}
+	return config
+}
+
+// MarshalJSON hides what String hides, because structured loggers call it.
+func (config Config) MarshalJSON() ([]byte, error) {
+	type fields Config // without this method
+	config.CAPEM, config.CertPEM, config.KeyPEM = nil, nil, nil
+	return json.Marshal(fields(config.withoutPasswords()))
+}
+
+// String gives the fields that are set, without passwords and the text of certificates and keys.
+func (config Config) String() string {
 	var fields []string
-	all := reflect.ValueOf(config)
+	all := reflect.ValueOf(config.withoutPasswords())
 	for i := 0; i < all.NumField(); i++ {
 		value := all.Field(i).Interface()
 		if _, isPEM := value.([]byte); isPEM || all.Field(i).Kind() == reflect.Func {

@@ -39,9 +39,9 @@ func TestAConfigIsPrintedWithoutSecrets(t *testing.T) {
 	wantEqual(t, config.Endpoints[0], "https://bob:hush@a:1")
 }
 
-func TestAConfigIsStoredAsJSON(t *testing.T) {
-	plain := etcd.Config{Endpoints: []string{"http://a:1"}, Username: "bob", Password: "hush"}
-	config := plain
+func TestAConfigBecomesJSONWithoutSecrets(t *testing.T) {
+	plain := etcd.Config{Endpoints: []string{"http://***@a:1"}, Username: "bob", Password: "***"}
+	config := etcd.Config{Endpoints: []string{"http://bob:hush@a:1"}, Username: "bob", Password: "hush", KeyPEM: []byte("hush")}
 	config.Log = func(etcd.LogLevel, string) {}
 	config.Hook = func(context.Context, *etcd.Call) func() { return nil }
 	var read etcd.Config
