@@ -87,7 +87,7 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
     ["etcd_config_set_insecure_skip_verify", "config::insecure_skip_verify", "Config.InsecureSkipVerify",
         "insecure_skip_verify=", "insecure_skip_verify:", "--insecure-skip-tls-verify"],
     ["etcd_config_set_max_response_bytes", "config::max_response_bytes", "Config.MaxResponseBytes",
-        "max_response_bytes=", "max_response_bytes:", "only a program that uses the library"],
+        "max_response_bytes=", "max_response_bytes:", "--max-recv-bytes of etcdc ctl"],
     ["etcd_config_set_protocol", "config::protocol", "Config.Protocol", "protocol=", "protocol:", "etcdc ctl"],
     ["etcd_config_set_v3_root", "config::v3_root", "Config.V3Root", "v3_root=", "v3_root:", "--v3-root"],
     ["etcd_discover_srv_at", "discover_srv_at", "the nameServers of DiscoverSRV",

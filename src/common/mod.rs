@@ -6,9 +6,9 @@
 //!
 //! Start reading at `error.rs`, which also defines `Effect`: whether a request is safe to send again. `status.rs` lists
 //! every status. `memory.rs` turns a failed allocation into an error. `secrets.rs` and `redacted_url.rs` keep passwords
-//! and tokens out of messages. `language.rs` has each language's words for their advice. `backoff.rs` computes the
-//! pauses between retries. For tests, `faults.rs` injects panics, and
-//! `simulation.rs` has the seams for a simulated clock and network.
+//! and tokens out of messages. `language.rs` words the advice in messages for each language. `backoff.rs` computes the
+//! pauses between retries. For tests, `faults.rs` injects panics, and `simulation.rs` has the seams for a simulated
+//! clock and network.
 #![forbid(unsafe_code)]
 
 pub mod backoff;

@@ -67,7 +67,7 @@ private:
     bool has(etcd_status number) const noexcept { return status() == etcd::status(number); }
 };
 
-/// Prints the message of an error or error_view. It takes the base class, so that a program's own operator is a better match.
+/// Prints the message of an error or error_view. It takes the base class, so that a program's own operator for the same type wins.
 template <class Traits, class Self>
 std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& stream, const error_reader<Self>& error)
 {
