@@ -84,6 +84,38 @@ fn a_servers_own_certificate_can_be_the_authority_that_is_given(protocol: Protoc
 }
 
 #[on_both_protocols]
+fn a_servers_issued_certificate_is_trusted_only_as_it_is(protocol: Protocol) {
+    use etcd_test_support::certificates::year;
+    let authority = Authority::new("tests");
+    let get = |trusted: &str, shown: &etcd_test_support::Identity| {
+        let member = answering(protocol, shown.server_config(None));
+        protocol.config(&[]).endpoints(&[member.endpoint()]).ca_pem(trusted).build().create("/foo", "bar")
+    };
+    let own = authority.server(&LOCAL_NAMES);
+    get(&own.certificate, &own).expect("trusted");
+    assert!(refusal(get(&own.certificate, &authority.server(&LOCAL_NAMES))).contains("unknown authority"));
+
+    let names_another = authority.server(&["other.example.com"]);
+    let expired = authority.server_with(&LOCAL_NAMES, |it| (it.not_before, it.not_after) = (year(2001), year(2002)));
+    let early = authority.server_with(&LOCAL_NAMES, |it| it.not_before = year(2200));
+    let for_clients = authority.server_with(&LOCAL_NAMES, |it| _ = it.extended_key_usages.remove(0));
+    for (identity, why) in [
+        (names_another, "is not for '127.0.0.1'"),
+        (expired, "expired on 2002-01-01"),
+        (early, "is not valid before"),
+        (for_clients, "is not meant for servers"),
+    ] {
+        let message = refusal(get(&identity.certificate, &identity));
+        assert!(message.contains(why), "{message}");
+    }
+
+    let intermediate = authority.intermediate("intermediate");
+    get(intermediate.pem(), &intermediate.server(&LOCAL_NAMES)).expect("an issued authority may sign");
+    let pretender = authority.pretender("a server that signs");
+    assert!(refusal(get(pretender.pem(), &pretender.server(&LOCAL_NAMES))).contains("unknown authority"));
+}
+
+#[on_both_protocols]
 fn a_certificate_that_is_not_for_servers_is_refused(protocol: Protocol) {
     let authority = Authority::new("tests");
     let identity = authority.server_with(&LOCAL_NAMES, |params| {

@@ -8,7 +8,8 @@ use crate::capi::status::etcd_status;
 use crate::cluster::config::{Config, Setting};
 use crate::ffi::strings;
 
-/// Trusts the certificate authorities in a PEM file. A server's self-signed certificate also counts as an authority.
+/// Trusts the certificate authorities in a PEM file. The file may also have a server's own certificate: exactly that one
+/// is then trusted, whoever has signed it, and its names and dates are still checked.
 /// Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
 /// enables them.
 ///

@@ -4,6 +4,7 @@
 
 use rustls::pki_types::{CertificateDer, SubjectPublicKeyInfoDer};
 
+const BOOLEAN: u8 = 0x01;
 pub(super) const INTEGER: u8 = 0x02;
 pub(super) const BIT_STRING: u8 = 0x03;
 pub(super) const OCTET_STRING: u8 = 0x04;
@@ -11,6 +12,9 @@ pub(super) const OBJECT_IDENTIFIER: u8 = 0x06;
 pub(super) const SEQUENCE: u8 = 0x30;
 /// The context-specific tag `[0]`.
 pub(super) const CONTEXT_0: u8 = 0xa0;
+/// `[3]`, which has the extensions of a certificate.
+const CONTEXT_3: u8 = 0xa3;
+const BASIC_CONSTRAINTS: &[u8] = &[0x55, 0x1d, 0x13];
 
 /// A tagged value and the bytes after it.
 pub(super) struct Element<'a> {
@@ -72,6 +76,32 @@ pub(super) fn public_key_of_certificate<'a>(
         fields.take(SEQUENCE)?;
     }
     fields.take_encoded(SEQUENCE).map(SubjectPublicKeyInfoDer::from)
+}
+
+/// Whether another has issued the certificate, and its extensions do not make it an authority.
+pub(super) fn is_issued_to_end_entity(certificate: &CertificateDer<'_>) -> bool {
+    let verdict = || {
+        let signed = Values::new(certificate).take(SEQUENCE)?;
+        let mut fields = Values::new(Values::new(signed).take(SEQUENCE)?);
+        fields.take(CONTEXT_0)?;
+        fields.take(INTEGER)?;
+        let [_signature, issuer, _validity, subject, _key] = [(); 5].map(|()| fields.take(SEQUENCE));
+        let extensions = Values::new(fields.take(CONTEXT_3)?).take(SEQUENCE)?;
+        Some(issuer? != subject? && !says_is_authority(extensions))
+    };
+    verdict().unwrap_or(false)
+}
+
+fn says_is_authority(extensions: &[u8]) -> bool {
+    let mut extensions = Values::new(extensions);
+    std::iter::from_fn(|| extensions.take(SEQUENCE)).any(|extension| {
+        let mut fields = Values::new(extension);
+        let id = fields.take(OBJECT_IDENTIFIER);
+        let _is_critical = fields.take(BOOLEAN);
+        let constraints = fields.take(OCTET_STRING).and_then(|value| Values::new(value).take(SEQUENCE));
+        let is_ca = constraints.and_then(|constraints| Values::new(constraints).take(BOOLEAN));
+        id == Some(BASIC_CONSTRAINTS) && is_ca.is_some_and(|is_ca| is_ca != [0])
+    })
 }
 
 /// Returns the content of the `AlgorithmIdentifier` and the key's bytes.

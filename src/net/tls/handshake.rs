@@ -18,7 +18,7 @@ use tokio_rustls::client::TlsStream;
 use super::pem::Stamp;
 use super::settings::{Authorities, Identity, TlsSettings};
 use super::verify::{ChainVerifier, InsecureVerifier};
-use super::{advice, client_certificate, pem, signatures, verify};
+use super::{advice, client_certificate, der, pem, signatures, verify};
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::mutex::Mutex;
@@ -48,8 +48,6 @@ struct ConfigCache {
 
 /// The certificates and the key, loaded from the configured files and PEM texts.
 struct Material {
-    authorities: RootCertStore,
-    /// The original certificates of `authorities`.
     ca_certificates: Vec<CertificateDer<'static>>,
     identity: Option<Arc<CertifiedKey>>,
 }
@@ -186,7 +184,11 @@ impl Tls {
         let builder = if self.settings.skip_verify {
             builder.dangerous().with_custom_certificate_verifier(Arc::new(InsecureVerifier(provider)))
         } else {
-            let verifier = ChainVerifier::new(self.roots(material)?, material.ca_certificates.clone(), provider)?;
+            let verifier = ChainVerifier {
+                roots: self.roots(material)?,
+                ca_certificates: material.ca_certificates.clone(),
+                algorithms: provider.signature_verification_algorithms,
+            };
             builder.dangerous().with_custom_certificate_verifier(Arc::new(verifier))
         };
         Ok(match &material.identity {
@@ -196,18 +198,22 @@ impl Tls {
     }
 
     fn roots(&self, material: &Material) -> Result<RootCertStore, String> {
-        let mut roots = material.authorities.clone();
+        let mut roots = RootCertStore::empty();
+        // webpki lets any root sign, so the key of one server could otherwise vouch for every name.
+        let authorities = material.ca_certificates.iter().filter(|given| !der::is_issued_to_end_entity(given));
+        roots.add_parsable_certificates(authorities.cloned());
+        let is_empty = |roots: &RootCertStore| roots.is_empty() && material.ca_certificates.is_empty();
         if self.settings.wants_system_roots() {
             let system = verify::load_system_roots();
             roots.add_parsable_certificates(system.certs);
-            if roots.is_empty() {
+            if is_empty(&roots) {
                 let why = system.errors.first().map(|error| format!(" ({error})")).unwrap_or_default();
                 return Err(format!(
                     "this system has no certificate authorities{why}; give the CA with «etcd_config_add_ca_file»"
                 ));
             }
         }
-        if roots.is_empty() {
+        if is_empty(&roots) {
             return Err("no authority is trusted: the system's are switched off, and no CA was given".into());
         }
         Ok(roots)
@@ -238,10 +244,8 @@ fn load_material(settings: &TlsSettings) -> Result<Material, String> {
         };
         ca_certificates.extend(certificates);
     }
-    let mut authorities = RootCertStore::empty();
-    authorities.add_parsable_certificates(ca_certificates.iter().cloned());
     let identity = settings.identity.as_ref().map(load_identity).transpose()?;
-    Ok(Material { authorities, ca_certificates, identity })
+    Ok(Material { ca_certificates, identity })
 }
 
 fn load_identity(identity: &Identity) -> Result<Arc<CertifiedKey>, String> {

@@ -143,7 +143,8 @@ mod tests {
         let verdict = |certificate: &CertificateDer<'static>, authority: &CertificateDer<'static>| {
             let mut roots = RootCertStore::empty();
             roots.add(authority.clone()).expect("an authority");
-            let verifier = ChainVerifier::new(roots, Vec::new(), provider()).expect("a verifier");
+            let algorithms = provider().signature_verification_algorithms;
+            let verifier = ChainVerifier { roots, ca_certificates: Vec::new(), algorithms };
             let name = ServerName::try_from("localhost").expect("a name");
             verifier.verify_server_cert(certificate, &[], &name, &[], UnixTime::now()).map(drop)
         };

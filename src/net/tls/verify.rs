@@ -4,8 +4,11 @@
 use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::client::{WebPkiServerVerifier, verify_server_name};
-use rustls::crypto::{CryptoProvider, verify_tls13_signature_with_raw_key};
+use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
+use rustls::crypto::{
+    CryptoProvider, WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature,
+    verify_tls13_signature_with_raw_key,
+};
 use rustls::pki_types::{CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, DigitallySignedStruct, Error, OtherError, RootCertStore, SignatureScheme};
@@ -14,29 +17,24 @@ use webpki::RawPublicKeyEntity;
 
 use super::der;
 
-/// Standard WebPKI verification with one addition, as in Go: the server may present a configured CA certificate as its
-/// own. `openssl req -x509` creates such certificates, and small clusters use them for their servers.
+/// Standard WebPKI verification with one addition, as in Go: the server may present one of the certificates that were
+/// given as authorities. `openssl req -x509` creates such certificates, and scripts name a server's own in `--cacert`.
 #[derive(Debug)]
 pub(super) struct ChainVerifier {
-    verifier: Arc<WebPkiServerVerifier>,
-    ca_certificates: Vec<CertificateDer<'static>>,
+    pub(super) roots: RootCertStore,
+    pub(super) ca_certificates: Vec<CertificateDer<'static>>,
+    pub(super) algorithms: WebPkiSupportedAlgorithms,
 }
 
-impl ChainVerifier {
-    pub(super) fn new(
-        roots: RootCertStore,
-        ca_certificates: Vec<CertificateDer<'static>>,
-        provider: Arc<CryptoProvider>,
-    ) -> Result<ChainVerifier, String> {
-        let verifier = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build();
-        Ok(ChainVerifier { verifier: verifier.map_err(|error| error.to_string())?, ca_certificates })
+/// webpki reports these only after it has checked the certificate's own dates, and the first also after its purpose.
+fn is_about_trust_alone(error: &Error) -> bool {
+    match error {
+        Error::InvalidCertificate(CertificateError::UnknownIssuer) => true,
+        Error::InvalidCertificate(CertificateError::Other(OtherError(cause))) => {
+            matches!(cause.downcast_ref(), Some(webpki::Error::CaUsedAsEndEntity))
+        }
+        _ => false,
     }
-}
-
-/// webpki reports this error only after it has checked the validity period.
-fn is_ca_used_as_end_entity(error: &Error) -> bool {
-    let Error::InvalidCertificate(CertificateError::Other(OtherError(cause))) = error else { return false };
-    matches!(cause.downcast_ref(), Some(webpki::Error::CaUsedAsEndEntity))
 }
 
 impl ServerCertVerifier for ChainVerifier {
@@ -45,18 +43,22 @@ impl ServerCertVerifier for ChainVerifier {
         end_entity: &CertificateDer<'_>,
         intermediates: &[CertificateDer<'_>],
         server_name: &ServerName<'_>,
-        ocsp_response: &[u8],
+        _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        match self.verifier.verify_server_cert(end_entity, intermediates, server_name, ocsp_response, now) {
-            Err(error)
-                if is_ca_used_as_end_entity(&error) && self.ca_certificates.iter().any(|ca| ca == end_entity) =>
-            {
-                verify_server_name(&ParsedCertificate::try_from(end_entity)?, server_name)?;
-                Ok(ServerCertVerified::assertion())
-            }
-            result => result,
+        let certificate = ParsedCertificate::try_from(end_entity)?;
+        let verify = |roots: &RootCertStore, intermediates: &[CertificateDer<'_>]| {
+            verify_server_cert_signed_by_trust_anchor(&certificate, roots, intermediates, now, self.algorithms.all)
+        };
+        if self.ca_certificates.iter().any(|given| given == end_entity) {
+            // Without roots and intermediates, no other certificate can be the cause of an error.
+            verify(&RootCertStore::empty(), &[])
+                .or_else(|error| if is_about_trust_alone(&error) { Ok(()) } else { Err(error) })?;
+        } else {
+            verify(&self.roots, intermediates)?;
         }
+        verify_server_name(&certificate, server_name)?;
+        Ok(ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(
@@ -65,7 +67,7 @@ impl ServerCertVerifier for ChainVerifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.verifier.verify_tls12_signature(message, certificate, signature)
+        verify_tls12_signature(message, certificate, signature, &self.algorithms)
     }
 
     fn verify_tls13_signature(
@@ -74,11 +76,11 @@ impl ServerCertVerifier for ChainVerifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.verifier.verify_tls13_signature(message, certificate, signature)
+        verify_tls13_signature(message, certificate, signature, &self.algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.verifier.supported_verify_schemes()
+        self.algorithms.supported_schemes()
     }
 }
 

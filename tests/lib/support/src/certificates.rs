@@ -135,9 +135,18 @@ impl Authority {
 
     /// An authority that this one vouches for.
     pub fn intermediate(&self, name: &str) -> Authority {
+        self.issue_signer(name, IsCa::Ca(BasicConstraints::Unconstrained))
+    }
+
+    /// One that signs, although this one has certified that it is no authority.
+    pub fn pretender(&self, name: &str) -> Authority {
+        self.issue_signer(name, IsCa::ExplicitNoCa)
+    }
+
+    fn issue_signer(&self, name: &str, is_ca: IsCa) -> Authority {
         let mut params = CertificateParams::new(Vec::new()).expect("parameters");
         params.distinguished_name.push(DnType::CommonName, name);
-        params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        params.is_ca = is_ca;
         let key = KeyPair::generate().expect("a key");
         let pem = params.signed_by(&key, &self.issuer).expect("signed").pem();
         Authority { issuer: Issuer::new(params, key), pem }
