@@ -902,6 +902,11 @@ typedef void (*etcd_watch_fn)(void *user_data, const struct etcd_response *respo
 typedef int32_t etcd_permission;
 
 /**
+ * A step of a downgrade.
+ */
+typedef int32_t etcd_downgrade_action;
+
+/**
  * Called after each chunk of a snapshot, on the thread that saves it. `received` and `remaining` are bytes, and add up
  * to the size of the file. To stop, cancel the context. Blocking calls return ETCD_ERR_WOULD_DEADLOCK. The callback must
  * not throw or longjmp. If it forks, the child must exec or _exit instead of returning.
@@ -1387,6 +1392,22 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
 #define ETCD_READ_WRITE 2
 
 /**
+ * Only checks that the cluster can be downgraded to the version.
+ */
+#define ETCD_DOWNGRADE_VALIDATE 0
+
+/**
+ * Lowers the cluster's version, so that its members can be replaced by older ones, one at a time.
+ */
+#define ETCD_DOWNGRADE_ENABLE 1
+
+/**
+ * Gives up a downgrade. etcd reports success also if there was none, or if it could not cancel it: check with
+ * etcd_member_status_is_downgrading.
+ */
+#define ETCD_DOWNGRADE_CANCEL 2
+
+/**
  * The key. Only for sorting.
  */
 #define ETCD_KV_KEY 0
@@ -1541,6 +1562,18 @@ ETCD_API
 etcd_status etcd_config_set_credentials(struct etcd_config *config,
                                         const char *username,
                                         const char *password);
+
+/**
+ * Sets a token that is sent with every v3 request in place of a login, such as a JSON web token for an etcd that has
+ * only the public key. It replaces the user name and password, and they replace it. NULL or empty means none. It goes
+ * only where credentials go, and is never logged. The client cannot renew it: once etcd refuses it, calls and
+ * watchers fail with ETCD_API_INVALID_AUTH_TOKEN, and leases expire. The v2 API knows no tokens, and refuses such
+ * requests while its authentication is enabled.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the token has a character other than visible ASCII.
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ */
+ETCD_API etcd_status etcd_config_set_token(struct etcd_config *config, const char *token);
 
 /**
  * Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
@@ -1799,7 +1832,8 @@ etcd_status etcd_config_set_log_on_queue(struct etcd_config *config,
 ETCD_API etcd_status etcd_config_set_log_language(struct etcd_config *config, etcd_language language);
 
 /**
- * Trusts the certificate authorities in a PEM file. A server's self-signed certificate also counts as an authority.
+ * Trusts the certificate authorities in a PEM file. The file may also have a server's own certificate: exactly that one
+ * is then trusted, whoever has signed it, and its names and dates are still checked.
  * Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
  * enables them.
  *
@@ -4137,6 +4171,25 @@ etcd_status etcd_maintenance_move_leader(struct etcd_client *client,
                                          const struct etcd_context *context,
                                          const char *member_id,
                                          struct etcd_error **error);
+
+/**
+ * Checks, starts or cancels a downgrade of the cluster to `version`, which is the previous minor version, such as
+ * "3.6". ETCD_DOWNGRADE_CANCEL ignores `version`. This needs a quorum, etcd 3.5, and the role root while authentication
+ * is enabled. If `cluster_version` is not NULL, it receives the cluster's version, which the caller frees with
+ * etcd_string_free.
+ *
+ * Statuses as for etcd_maintenance_status.
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, action is unknown, or version is NULL where it is needed.
+ * ETCD_ERR_API: also ETCD_API_DOWNGRADE_VERSION_FORMAT, ETCD_API_DOWNGRADE_TARGET_VERSION,
+ * ETCD_API_DOWNGRADE_IN_PROCESS and ETCD_API_CLUSTER_VERSION_UNAVAILABLE.
+ */
+ETCD_API
+etcd_status etcd_maintenance_downgrade(struct etcd_client *client,
+                                       const struct etcd_context *context,
+                                       etcd_downgrade_action action,
+                                       const char *version,
+                                       char **cluster_version,
+                                       struct etcd_error **error);
 
 /**
  * Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory

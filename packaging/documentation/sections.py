@@ -26,7 +26,7 @@ SECTIONS = [
     ),
     Section(
         "etcd_config_new", "Configuration", "endpoints, credentials, time limits and the log of a client",
-        "etcd_config|etcd_config_(new|free|add_endpoint|set_(credentials|.*timeout_ms|selection_mode|max_.*|keys_prefix|v3_root|proxy|log.*"
+        "etcd_config|etcd_config_(new|free|add_endpoint|set_(credentials|token|.*timeout_ms|selection_mode|max_.*|keys_prefix|v3_root|proxy|log.*"
         "|protocol|namespace|wait_for_ready))|etcd_selection_mode|ETCD_SELECT_.*|etcd_log_.*|ETCD_LOG_.*|etcd_protocol|ETCD_PROTOCOL_.*"
         "|etcd_drop_fn",
     ),
@@ -119,8 +119,8 @@ SECTIONS = [
         "etcd_members?|etcd_members?_(?!status|.*_async).*",
     ),
     Section(
-        "etcd_maintenance_status", "Maintenance", "status, alarms, defragmentation, leadership and snapshots",
-        "etcd_maintenance_.*|etcd_member_status.*|etcd_alarm.*|ETCD_ALARM_.*|etcd_snapshot_fn",
+        "etcd_maintenance_status", "Maintenance", "status, alarms, defragmentation, leadership, downgrades and snapshots",
+        "etcd_maintenance_.*|etcd_member_status.*|etcd_alarm.*|ETCD_ALARM_.*|etcd_downgrade_action|ETCD_DOWNGRADE_.*|etcd_snapshot_fn",
     ),
     Section(
         "etcd_lock_acquire", "Locks and leaders", "let one process at a time do something",

@@ -26,6 +26,7 @@ ENUMERATIONS = {
     "compare": r"ETCD_(EQUAL|GREATER|LESS|NOT_EQUAL)",
     "event_type": r"ETCD_EVENT_(\w+)",
     "alarm_type": r"ETCD_ALARM_(\w+)",
+    "downgrade_action": r"ETCD_DOWNGRADE_(\w+)",
     "language": r"ETCD_LANGUAGE_(\w+)",
 }
 # Special values of a length.

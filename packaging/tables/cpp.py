@@ -21,6 +21,7 @@ COMMENTS = {
     "compare": "How a field in the store must relate to the operand of a comparison.",
     "event_type": "A kind of change to a key.",
     "alarm_type": "A kind of alarm that a member can raise.",
+    "downgrade_action": "A step of a downgrade.",
     "language": "In whose words a message gives advice. Errors and logs of this header use language::cpp.",
 }
 

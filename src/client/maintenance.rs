@@ -12,7 +12,7 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::url::Url;
 use crate::rt::context::Context;
-use crate::types::maintenance::{Alarm, KvHash, MemberStatus};
+use crate::types::maintenance::{Alarm, Downgrade, KvHash, MemberStatus};
 use crate::types::member::parse_id;
 use crate::v3::maintenance;
 use crate::v3::maintenance::{MoveLeader, Recipient};
@@ -41,6 +41,10 @@ impl Dispatcher {
 
     pub async fn disarm(self, id: Option<String>, kind: Option<i32>) -> Result<()> {
         maintenance::disarm(&self.recipient(None)?, id.as_deref().map(member_id).transpose()?, kind).await
+    }
+
+    pub async fn downgrade(self, step: Downgrade) -> Result<String> {
+        maintenance::downgrade(&self.recipient(None)?, step).await
     }
 
     pub async fn move_leader(self, id: String) -> Result<()> {

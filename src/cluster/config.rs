@@ -51,7 +51,7 @@ impl Setting {
     fn error_prefix(self) -> &'static str {
         match self {
             Setting::Endpoint | Setting::Environment => "",
-            Setting::Credentials => "user name and password: ",
+            Setting::Credentials => "credentials: ",
             Setting::Authority => "certificate authority: ",
             Setting::ClientCertificate => "client certificate: ",
             Setting::ServerName => "server name: ",
@@ -202,6 +202,16 @@ impl Config {
 
     pub fn set_credentials(&mut self, username: &str, password: &str) -> Result<()> {
         self.credentials = credentials(username, password)?;
+        Ok(())
+    }
+
+    /// An empty token means none.
+    pub fn set_token(&mut self, token: &str) -> Result<()> {
+        if !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+            let why = "has a space, a line break or a character outside ASCII; give the token alone";
+            return Err(Error::invalid_argument("token", why));
+        }
+        self.credentials = (!token.is_empty()).then(|| Credentials::from_token(token));
         Ok(())
     }
 

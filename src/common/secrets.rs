@@ -41,7 +41,7 @@ impl Secrets {
     pub fn add_credentials(&self, credentials: &Credentials) {
         let mut index = self.0.lock();
         index.add(&fragments(credentials.password()));
-        index.add(&fragments(credentials.basic().trim_start_matches("Basic ")));
+        index.add(&fragments(credentials.authorization().split_once(' ').map_or("", |(_, encoded)| encoded)));
     }
 
     /// Registers a secret until `MAX_RECENT` newer ones have been added.
@@ -124,22 +124,34 @@ fn fragments(secret: &str) -> Fragments {
     fragments.filter(|fragment| fragment != COMMON_WORD).collect()
 }
 
-/// The `Debug` output hides the contents.
+/// A user name and a password, or a token that was issued elsewhere. The `Debug` output hides the contents.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Credentials(Arc<Parts>);
 
 #[derive(PartialEq, Eq)]
 struct Parts {
     username: String,
-    password: String,
+    /// The password or the token.
+    secret: String,
+    is_token: bool,
     header: String,
 }
 
 impl Credentials {
     pub fn new(username: &str, password: &str) -> Credentials {
         let encoded = base64::engine::general_purpose::STANDARD.encode(format!("{username}:{password}"));
-        let (username, password) = (username.to_owned(), password.to_owned());
-        Credentials(Arc::new(Parts { username, password, header: format!("Basic {encoded}") }))
+        let (username, secret) = (username.to_owned(), password.to_owned());
+        Credentials(Arc::new(Parts { username, secret, is_token: false, header: format!("Basic {encoded}") }))
+    }
+
+    /// The v2 API knows no tokens. With this header it refuses a request, and does not take it for a guest's.
+    pub fn from_token(token: &str) -> Credentials {
+        let (username, secret) = (String::new(), token.to_owned());
+        Credentials(Arc::new(Parts { username, secret, is_token: true, header: format!("Bearer {token}") }))
+    }
+
+    pub fn token(&self) -> Option<&str> {
+        self.0.is_token.then_some(&self.0.secret)
     }
 
     pub fn username(&self) -> &str {
@@ -147,11 +159,11 @@ impl Credentials {
     }
 
     pub fn password(&self) -> &str {
-        &self.0.password
+        &self.0.secret
     }
 
-    /// The value of an `Authorization` header, for Basic authentication.
-    pub fn basic(&self) -> &str {
+    /// The value of an `Authorization` header.
+    pub fn authorization(&self) -> &str {
         &self.0.header
     }
 }

@@ -308,7 +308,7 @@ fn request(origin: &Origin, via: &Via) -> String {
         concat!("libetcd_client/", env!("CARGO_PKG_VERSION"))
     );
     if let Some(credentials) = &via.credentials {
-        request.push_str(&format!("Proxy-Authorization: {}\r\n", credentials.basic()));
+        request.push_str(&format!("Proxy-Authorization: {}\r\n", credentials.authorization()));
     }
     request.push_str("\r\n");
     request

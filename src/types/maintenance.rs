@@ -39,6 +39,14 @@ pub struct Alarm {
     pub kind: i32,
 }
 
+/// A step of a downgrade, with the target version.
+#[derive(Debug)]
+pub enum Downgrade {
+    Validate(String),
+    Enable(String),
+    Cancel,
+}
+
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ServerVersion {
     pub server: String,

@@ -15,6 +15,8 @@ use crate::net::grpc::status::{Code, Refusal};
 pub struct Login {
     /// None if auth is disabled.
     pub token: Option<HeaderValue>,
+    /// The application gave the token, so no login can replace it.
+    pub is_given: bool,
     /// The entry of the Raft log that the token names. A JSON web token names none.
     pub log_index: Option<u64>,
     /// A cluster that was slow to give the token is busy, so until then its silence says nothing about the token.
@@ -34,6 +36,7 @@ impl Login {
     pub fn is_outdated(&self, refusal: &Refusal) -> bool {
         let contains = |part: &str| refusal.message.contains(part);
         match refusal.code {
+            _ if self.is_given => false,
             Code::UNAUTHENTICATED => true,
             _ if contains("invalid auth token") || is_auth_revision_old(refusal) => true,
             // Auth was enabled after the login. With a client certificate, the request may have run as another user.

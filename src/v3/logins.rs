@@ -107,7 +107,9 @@ impl EndpointAttempt<'_> {
 
     /// Completes if etcd holds back the request that is now sent with `login`. The client then has a new login.
     pub async fn until_held(&self, login: Option<&Arc<Login>>) {
-        let Some(login) = login.filter(|login| login.log_index.is_some()) else { return std::future::pending().await };
+        let Some(login) = login.filter(|login| login.log_index.is_some() && !login.is_given) else {
+            return std::future::pending().await;
+        };
         let sent_at = clock::now();
         // The silence adds up across requests, each of which may have a shorter deadline.
         self.replace_if_silent(login, sent_at);
@@ -248,13 +250,14 @@ impl Logins {
 
 impl User {
     fn new(credentials: &Credentials) -> User {
-        let credentials = credentials.clone();
-        User { credentials, last: None, exchanges: Vec::new(), wrong_password: None, pauses: PAUSES }
+        let given = credentials.token().and_then(|token| Login::with_token(token, Duration::ZERO));
+        let last = given.map(|login| Arc::new(Login { is_given: true, ..login }));
+        User { credentials: credentials.clone(), last, exchanges: Vec::new(), wrong_password: None, pauses: PAUSES }
     }
 
     fn next(&mut self, origin: &Arc<Origin>, outdated: Option<&Arc<Login>>, is_background: bool) -> Next {
         let now = clock::now();
-        if let Some(last) = self.last.as_ref().filter(|last| !is_same(last, outdated)) {
+        if let Some(last) = self.last.as_ref().filter(|last| last.is_given || !is_same(last, outdated)) {
             return Next::Use(last.clone());
         }
         if let Some((refusal, _)) = self.wrong_password.as_ref().filter(|(_, until)| is_background && now < *until) {

@@ -1,5 +1,6 @@
-//! etcd's Maintenance service, at a named endpoint or at any of the client's: status, hash, defragmentation, alarms and
-//! leadership. Only the leader accepts a transfer of the leadership, so that call goes on until it meets the leader.
+//! etcd's Maintenance service, at a named endpoint or at any of the client's: status, hash, defragmentation, alarms,
+//! downgrades and leadership. Only the leader accepts a transfer of the leadership, so that call goes on until it meets
+//! the leader.
 
 use bytes::Bytes;
 
@@ -9,9 +10,10 @@ use super::procedure::{Procedure, ProcedureFuture};
 use super::refusal_code::RefusalCode;
 use super::wire::decode::Decode;
 use super::wire::messages::alarm_request::AlarmAction;
+use super::wire::messages::downgrade_request::DowngradeAction;
 use super::wire::messages::{
-    AlarmRequest, AlarmResponse, DefragmentRequest, HashKvRequest, HashKvResponse, MoveLeaderRequest, StatusRequest,
-    StatusResponse,
+    AlarmRequest, AlarmResponse, DefragmentRequest, DowngradeRequest, DowngradeResponse, HashKvRequest, HashKvResponse,
+    MoveLeaderRequest, StatusRequest, StatusResponse,
 };
 use super::wire::method;
 use super::{Api, refusal};
@@ -24,7 +26,7 @@ use crate::common::memory;
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::types::maintenance::{Alarm, KvHash, MemberStatus};
+use crate::types::maintenance::{Alarm, Downgrade, KvHash, MemberStatus};
 use crate::types::value::Value;
 
 /// The server that a maintenance call is for.
@@ -85,7 +87,7 @@ impl Procedure for Request {
     }
 
     fn needs_quorum(&self) -> bool {
-        self.method == method::ALARM
+        [method::ALARM, method::DOWNGRADE].contains(&self.method)
     }
 
     fn is_lengthy(&self) -> bool {
@@ -161,6 +163,17 @@ pub async fn disarm(cluster: &Recipient, member_id: Option<u64>, kind: Option<i3
         outcome = Outcome::MaybeApplied;
     }
     Ok(())
+}
+
+/// Returns the cluster's version.
+pub async fn downgrade(cluster: &Recipient, step: Downgrade) -> Result<String> {
+    let (action, version, effect) = match step {
+        Downgrade::Validate(version) => (DowngradeAction::Validate, version, Effect::Read),
+        Downgrade::Enable(version) => (DowngradeAction::Enable, version, Effect::OneShotWrite),
+        Downgrade::Cancel => (DowngradeAction::Cancel, String::new(), Effect::OneShotWrite),
+    };
+    let request = encode(&DowngradeRequest { action: action.into(), version })?;
+    Ok(cluster.send::<DowngradeResponse>(method::DOWNGRADE, request, effect).await?.version)
 }
 
 pub struct MoveLeader {

@@ -3,6 +3,7 @@
 use std::thread;
 
 use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
+use etcd_test_harness::capi::refusal_codes::{ETCD_API_INVALID_AUTH_TOKEN, ETCD_API_PERMISSION_DENIED};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Delete, Failure, KvWatch, Watch, Watcher};
 use etcd_test_support::{EtcdServer, wait_until};
@@ -51,6 +52,24 @@ fn an_expired_token_is_renewed() {
     wait_until("the server has forgotten the token", || server.log().contains("deleted a simple token"));
     client.create("/second", "x").expect("another token");
     assert_eq!(logins(&server) - before, 1);
+}
+
+#[test]
+fn a_given_token_that_etcd_refuses_ends_calls_and_watchers_without_a_login() {
+    let server = start(&[]);
+    let (client, before) = (Config::new(&[server.endpoint()]).token("unknown.1").build(), logins(&server));
+    let watcher = client.kv().watch("k", &KvWatch::prefix()).expect("a watcher");
+    let failures = [
+        client.kv().put("a", "1").map(drop).expect_err("a put"),
+        client.lock(None, "job", "", 60_000).map(drop).expect_err("a lock"),
+        watcher.ready_with(None).map(drop).expect_err("a watch"),
+    ];
+    // For a watch, etcd before 3.4.22 and 3.5.6 names the permission instead of the token.
+    for failure in failures {
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API, ETCD_NOT_APPLIED), "{failure:?}");
+        assert!([ETCD_API_INVALID_AUTH_TOKEN, ETCD_API_PERMISSION_DENIED].contains(&failure.api_code), "{failure:?}");
+    }
+    assert_eq!(logins(&server), before);
 }
 
 #[test]

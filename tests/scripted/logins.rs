@@ -67,6 +67,26 @@ fn many_calls_at_once_wait_for_one_login() {
 }
 
 #[test]
+fn a_given_token_is_sent_without_a_login_and_its_refusal_is_final() {
+    const GIVEN: &str = "header.payload.signature";
+    let mut calls = 0;
+    let server = ScriptedGrpc::by(move |_| {
+        calls += 1;
+        match calls {
+            1 => GrpcReply::message(&[]),
+            _ => GrpcReply::refusal(UNAUTHENTICATED, &format!("etcdserver: invalid auth token {GIVEN}")),
+        }
+    });
+    let client = config(&server.endpoint()).credentials("bob", "hush").token(GIVEN).build();
+    client.members_list(None).expect("the token is valid");
+    let failure = client.kv().put("a", "2").expect_err("the token has expired");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API, ETCD_NOT_APPLIED), "{failure:?}");
+    assert!(failure.message.contains("invalid auth token ***"), "{failure:?}");
+    let tokens: Vec<_> = server.calls().iter().map(|call| call.header("token").map(str::to_owned)).collect();
+    assert_eq!((logins(&server), tokens), (0, vec![Some(GIVEN.to_owned()); 2]));
+}
+
+#[test]
 fn a_call_with_an_old_token_goes_out_again_with_a_new_one() {
     let server = strict(1);
     let client = client(&server.endpoint());

@@ -1,4 +1,4 @@
-//! Maintenance of a cluster: status, hash, defragmentation, leadership, snapshots and alarms.
+//! Maintenance of a cluster: status, hash, defragmentation, leadership, downgrades, snapshots and alarms.
 
 use std::ffi::{CString, c_char, c_void};
 use std::ptr;
@@ -19,7 +19,7 @@ use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
 use crate::rt::callback;
-use crate::types::maintenance::Alarm;
+use crate::types::maintenance::{Alarm, Downgrade};
 
 /// Called after each chunk of a snapshot, on the thread that saves it. `received` and `remaining` are bytes, and add up
 /// to the size of the file. To stop, cancel the context. Blocking calls return ETCD_ERR_WOULD_DEADLOCK. The callback must
@@ -134,6 +134,51 @@ pub unsafe extern "C" fn etcd_maintenance_move_leader(
         Ok(Call::write(|dispatcher| dispatcher.move_leader(member_id)))
     };
     call::run(c"maintenance_move_leader", client, context, error, prepare, call::no_value)
+}
+
+/// A step of a downgrade.
+pub type etcd_downgrade_action = i32;
+
+/// Only checks that the cluster can be downgraded to the version.
+pub const ETCD_DOWNGRADE_VALIDATE: etcd_downgrade_action = 0;
+/// Lowers the cluster's version, so that its members can be replaced by older ones, one at a time.
+pub const ETCD_DOWNGRADE_ENABLE: etcd_downgrade_action = 1;
+/// Gives up a downgrade. etcd reports success also if there was none, or if it could not cancel it: check with
+/// etcd_member_status_is_downgrading.
+pub const ETCD_DOWNGRADE_CANCEL: etcd_downgrade_action = 2;
+
+/// Checks, starts or cancels a downgrade of the cluster to `version`, which is the previous minor version, such as
+/// "3.6". ETCD_DOWNGRADE_CANCEL ignores `version`. This needs a quorum, etcd 3.5, and the role root while authentication
+/// is enabled. If `cluster_version` is not NULL, it receives the cluster's version, which the caller frees with
+/// etcd_string_free.
+///
+/// Statuses as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, action is unknown, or version is NULL where it is needed.
+/// ETCD_ERR_API: also ETCD_API_DOWNGRADE_VERSION_FORMAT, ETCD_API_DOWNGRADE_TARGET_VERSION,
+/// ETCD_API_DOWNGRADE_IN_PROCESS and ETCD_API_CLUSTER_VERSION_UNAVAILABLE.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_downgrade(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    action: etcd_downgrade_action,
+    version: *const c_char,
+    cluster_version: *mut *mut c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(cluster_version, ptr::null_mut());
+    let prepare = |_| {
+        let step = match action {
+            ETCD_DOWNGRADE_VALIDATE => Downgrade::Validate(strings::owned_text("version", version)?),
+            ETCD_DOWNGRADE_ENABLE => Downgrade::Enable(strings::owned_text("version", version)?),
+            ETCD_DOWNGRADE_CANCEL => Downgrade::Cancel,
+            _ => return Err(Error::invalid_argument("action", format_args!("{action} is not one of the constants"))),
+        };
+        let run = |dispatcher: Dispatcher| dispatcher.downgrade(step);
+        Ok(if action == ETCD_DOWNGRADE_VALIDATE { Call::read(run) } else { Call::write(run) })
+    };
+    call::run(c"maintenance_downgrade", client, context, error, prepare, |version, _| {
+        out::put_with(cluster_version, || strings::large_c_string(&version, "a version").map(strings::give))
+    })
 }
 
 /// Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory

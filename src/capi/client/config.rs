@@ -115,6 +115,20 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
     change_critical(config, Setting::Credentials, true, body)
 }
 
+/// Sets a token that is sent with every v3 request in place of a login, such as a JSON web token for an etcd that has
+/// only the public key. It replaces the user name and password, and they replace it. NULL or empty means none. It goes
+/// only where credentials go, and is never logged. The client cannot renew it: once etcd refuses it, calls and
+/// watchers fail with ETCD_API_INVALID_AUTH_TOKEN, and leases expire. The v2 API knows no tokens, and refuses such
+/// requests while its authentication is enabled.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the token has a character other than visible ASCII.
+/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_token(config: *mut etcd_config, token: *const c_char) -> etcd_status {
+    let body = |config: &mut Config| config.set_token(strings::optional_text("token", token)?.unwrap_or_default());
+    change_critical(config, Setting::Credentials, true, body)
+}
+
 /// Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.

@@ -320,10 +320,10 @@ fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: O
         push(&["\r\ntraceparent: ", traceparent]);
     }
     if let Some(credentials) = &target.credentials {
-        push(&["\r\nAuthorization: ", credentials.basic()]);
+        push(&["\r\nAuthorization: ", credentials.authorization()]);
     }
     if let Some(credentials) = via.and_then(|via| via.credentials.as_ref()) {
-        push(&["\r\nProxy-Authorization: ", credentials.basic()]);
+        push(&["\r\nProxy-Authorization: ", credentials.authorization()]);
     }
     // Some proxies respond with 411 if the length is missing (RFC 9110, 8.6).
     if !request.body.is_empty() || matches!(request.method, http::Method::PUT | http::Method::POST) {

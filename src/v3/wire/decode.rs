@@ -8,7 +8,7 @@ use prost::Message;
 use super::messages::response_op::Response;
 use super::messages::{
     AlarmResponse, AuthDoneResponse, AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, AuthenticateResponse,
-    DeleteRangeResponse, DowngradeInfo, HashKvResponse, LeaseGrantResponse, LeaseKeepAliveResponse,
+    DeleteRangeResponse, DowngradeInfo, DowngradeResponse, HashKvResponse, LeaseGrantResponse, LeaseKeepAliveResponse,
     LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, Member, MemberAddResponse, MemberListResponse,
     MemberRemoveResponse, MemberUpdateResponse, RangeResponse, ResponseOp, SnapshotResponse, StatusResponse,
     TxnResponse, WatchResponse,
@@ -177,6 +177,7 @@ impl Decode for LeaseKeepAliveResponse {}
 impl Decode for AuthDoneResponse {}
 impl Decode for AuthStatusResponse {}
 impl Decode for HashKvResponse {}
+impl Decode for DowngradeResponse {}
 impl Decode for SnapshotResponse {}
 /// A response whose fields are all ignored.
 impl Decode for () {}

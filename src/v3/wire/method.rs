@@ -21,6 +21,7 @@ pub const ALARM: &str = "/etcdserverpb.Maintenance/Alarm";
 pub const DEFRAGMENT: &str = "/etcdserverpb.Maintenance/Defragment";
 pub const HASH_KV: &str = "/etcdserverpb.Maintenance/HashKV";
 pub const MOVE_LEADER: &str = "/etcdserverpb.Maintenance/MoveLeader";
+pub const DOWNGRADE: &str = "/etcdserverpb.Maintenance/Downgrade";
 pub const SNAPSHOT: &str = "/etcdserverpb.Maintenance/Snapshot";
 pub const AUTHENTICATE: &str = "/etcdserverpb.Auth/Authenticate";
 pub const AUTH_ENABLE: &str = "/etcdserverpb.Auth/AuthEnable";

@@ -49,6 +49,7 @@ static inline int inherited_client(etcd_client *client)
     FORKED(etcd_maintenance_alarms(client, NULL, NULL, NULL));
     FORKED(etcd_maintenance_disarm(client, NULL, "a", ETCD_ALARM_NONE, NULL));
     FORKED(etcd_maintenance_move_leader(client, NULL, "a", NULL));
+    FORKED(etcd_maintenance_downgrade(client, NULL, ETCD_DOWNGRADE_VALIDATE, "3.6", NULL, NULL));
     FORKED(etcd_maintenance_snapshot(client, NULL, "", "", NULL, NULL, NULL));
     FORKED(etcd_keys_get(client, NULL, key, NULL, &response, NULL));
     FORKED(etcd_keys_set(client, NULL, key, "v", 1, NULL, &response, NULL));

@@ -98,6 +98,9 @@ static void test_maintenance(etcd_client *client, const char *endpoint, const ch
     REFUSED("client", etcd_maintenance_move_leader(NULL, NULL, "a", &error));
     REFUSED("member_id", etcd_maintenance_move_leader(client, NULL, NULL, &error));
     REFUSED("member_id", etcd_maintenance_move_leader(client, NULL, "node1", &error));
+    REFUSED("client", etcd_maintenance_downgrade(NULL, NULL, ETCD_DOWNGRADE_CANCEL, NULL, NULL, &error));
+    REFUSED("version", etcd_maintenance_downgrade(client, NULL, ETCD_DOWNGRADE_ENABLE, NULL, NULL, &error));
+    REFUSED("action", etcd_maintenance_downgrade(client, NULL, 3, "3.6", NULL, &error));
     REFUSED("client", etcd_maintenance_snapshot(NULL, NULL, endpoint, path, NULL, NULL, &error));
     REFUSED("endpoint", etcd_maintenance_snapshot(client, NULL, NULL, path, NULL, NULL, &error));
     REFUSED("path", etcd_maintenance_snapshot(client, NULL, endpoint, NULL, NULL, NULL, &error));

@@ -25,6 +25,8 @@ static void test_setters(void)
     etcd_client *client = NULL;
     INVALID(etcd_config_set_wait_for_ready(NULL, 1));
     INVALID(etcd_config_set_operation_label(NULL, 1));
+    INVALID(etcd_config_set_token(NULL, "token"));
+    HARMLESS(etcd_config_set_token(config, NULL) == ETCD_OK);
     INVALID(etcd_config_set_receipts(NULL, "r/", 2));
     INVALID(etcd_config_set_receipts(config, NULL, 1));
     REFUSED("receipts", etcd_client_new(config, &client, &error));

@@ -232,7 +232,7 @@ fn a_client_is_not_made_without_what_was_refused_until_it_is_set() {
             |config| unsafe { etcd_config_set_proxy(config, null()) },
         ),
         (
-            "user name and password: username: has a colon",
+            "credentials: username: has a colon",
             |config| unsafe { etcd_config_set_credentials(config, c"a:b".as_ptr(), null()) },
             |config| unsafe { etcd_config_set_credentials(config, c"a".as_ptr(), null()) },
         ),

@@ -2,6 +2,7 @@
 
 use std::process::Command;
 
+use etcd_test_harness::capi::admin::maintenance::*;
 use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
@@ -30,6 +31,28 @@ fn status_and_hash_describe_the_store() {
     assert_eq!(maintenance.hash_kv(None, 0).expect("a hash").2, second);
     refused(maintenance.hash_kv(None, first), ETCD_ERR_API, ETCD_API_COMPACTED);
     refused(maintenance.hash_kv(None, second + 1), ETCD_ERR_API, ETCD_API_FUTURE_REVISION);
+}
+
+#[test]
+fn a_downgrade_is_checked_started_and_cancelled() {
+    let server = builder().start();
+    let client = config(&server).build();
+    let maintenance = client.maintenance();
+    let minor: u32 =
+        client.version().expect("a version").0.split('.').nth(1).and_then(|n| n.parse().ok()).expect("3.x");
+    let (current, previous) = (format!("3.{minor}"), format!("3.{}", minor - 1));
+    let validate = |version: &str| maintenance.downgrade(ETCD_DOWNGRADE_VALIDATE, Some(version));
+    if minor < 5 {
+        assert_eq!(validate(&previous).expect_err("etcd 3.4 has none").status, ETCD_ERR_API_NOT_SERVED);
+        return;
+    }
+    wait_until("the cluster has a version", || validate(&previous).is_ok_and(|found| found.starts_with(&current)));
+    refused(validate("3.1"), ETCD_ERR_API, ETCD_API_DOWNGRADE_TARGET_VERSION);
+    refused(validate("older"), ETCD_ERR_API, ETCD_API_DOWNGRADE_VERSION_FORMAT);
+    maintenance.downgrade(ETCD_DOWNGRADE_ENABLE, Some(&previous)).expect("started");
+    assert!(minor < 6 || maintenance.status(None).expect("a status").is_downgrading);
+    maintenance.downgrade(ETCD_DOWNGRADE_CANCEL, None).expect("cancelled");
+    assert!(!maintenance.status(None).expect("a status").is_downgrading);
 }
 
 #[test]

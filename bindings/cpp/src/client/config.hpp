@@ -59,6 +59,10 @@ public:
         return std::move(credentials(username, password));
     }
 
+    /// A token for the v3 API, in place of credentials. The client cannot renew it. An empty one means none.
+    config& token(std::string_view text) & { return pass("etcd_config_set_token", etcd_config_set_token, text); }
+    config&& token(std::string_view text) && { return std::move(token(text)); }
+
     /// The timeout for calls without a context; 0 = none. Default: 5 seconds.
     config& request_timeout(duration time) &
     {

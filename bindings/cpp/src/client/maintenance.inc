@@ -29,6 +29,19 @@
                                     detail::text(member_id, id_has_nul));
     }
 
+    /// Checks, starts or cancels a downgrade to a version such as "3.6". Returns the cluster's version.
+    result<std::string> maintenance_downgrade(downgrade_action action, std::string_view version = {},
+                                              const etcd::context& context = {}) const
+    {
+        const detail::text target(version, "version: it holds a NUL, which cannot be passed on");
+        const auto run = [&](char** text, std::size_t* length, etcd_error** error) {
+            const etcd_status status = etcd_maintenance_downgrade(c(), context.get(), detail::to_c(action), target.c_str(), text, error);
+            if (status == ETCD_OK) *length = std::char_traits<char>::length(*text);
+            return status;
+        };
+        return detail::call<std::string>("etcd_maintenance_downgrade", run, target);
+    }
+
     /// Lists the raised alarms.
     result<alarms> maintenance_alarms(const etcd::context& context = {}) const
     {

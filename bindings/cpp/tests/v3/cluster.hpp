@@ -25,6 +25,7 @@ static void members_are_maintained(const etcd::client& client)
     CHECK(status.version().substr(0, 2) == "3." && status.raft_term() > 0 && status.errors().empty(), "a member has a status");
     CHECK_EQUAL(revision, client.maintenance_hash_kv("", revision).value().revision, "a revision is hashed");
     CHECK_SUCCESS(client.maintenance_move_leader(status.leader_id()), "the leader stays");
+    CHECK(!client.maintenance_downgrade(etcd::downgrade_action::validate, "2.3"), "a cluster cannot go back to etcd 2");
     CHECK_SUCCESS(client.maintenance_defragment(endpoint), "it is defragmented");
     CHECK_SUCCESS(client.maintenance_disarm(), "all alarms are disarmed");
     CHECK_FAILURE(etcd::status::invalid_argument, client.maintenance_disarm("\0"sv), "an id with a NUL does not mean all members");

@@ -42,6 +42,7 @@ static void writes_have_receipts_and_labels(const etcd::client&)
     client.kv().remove("a").value();
     client.close().value();
     CHECK_FAILURE(etcd::status::invalid_argument, etcd::client::make(etcd::config().receipts({})), "receipts need a prefix");
+    CHECK_FAILURE(etcd::status::invalid_argument, etcd::client::make(etcd::config().token("a\n")), "a token is one word");
 }
 
 static void calls_wait_for_ready(const etcd::client&)

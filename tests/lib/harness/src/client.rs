@@ -101,6 +101,11 @@ impl Config {
         self.change(|config| unsafe { etcd_config_set_credentials(config, c(username).as_ptr(), c(password).as_ptr()) })
     }
 
+    pub fn token(self, token: &str) -> Config {
+        // SAFETY: the configuration is alive, the string lives for the call.
+        self.change(|config| unsafe { etcd_config_set_token(config, c(token).as_ptr()) })
+    }
+
     /// Uses no credentials, even if the other tests log in.
     pub fn anonymous(self) -> Config {
         self.credentials("", "")

@@ -8,6 +8,7 @@ use ::etcd_client::capi::admin::maintenance::*;
 use ::etcd_client::capi::admin::member_status::*;
 use ::etcd_client::capi::border::context::etcd_context;
 use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::border::strings::etcd_string_free;
 use ::etcd_client::capi::client::etcd_client;
 
 use crate::client::{outcome, raw};
@@ -137,6 +138,20 @@ impl Maintenance<'_> {
         self.call(Some(member_id), |client, context, id, error| unsafe {
             etcd_maintenance_move_leader(client, context, id, error)
         })
+    }
+
+    /// Returns the cluster's version.
+    pub fn downgrade(&self, action: i32, version: Option<&str>) -> Result<String, Failure> {
+        let mut given = null_mut();
+        // SAFETY: everything lives for the call; the string is ours and is freed last.
+        unsafe {
+            self.call(version, |client, context, version, error| {
+                etcd_maintenance_downgrade(client, context, action, version, &mut given, error)
+            })?;
+            let copy = text(given).expect("a version");
+            etcd_string_free(given);
+            Ok(copy)
+        }
     }
 
     pub fn snapshot<F: FnMut(u64, u64)>(&self, endpoint: &str, path: &Path, mut progress: F) -> Result<(), Failure> {
