@@ -1,0 +1,115 @@
+"""Turns the errors of libetcd_client into those of python-etcd3."""
+
+from __future__ import annotations
+
+import enum
+import functools
+import importlib
+from collections.abc import Callable
+from typing import Any
+
+from ... import Closed, ClusterError, DeadlineExceeded, EndpointError, Error, Forked, InvalidArgument, InvalidResponse, Unsupported
+from . import exceptions
+
+# In the order of gRPC's numbers.
+_CODES = (
+    "OK",
+    "CANCELLED",
+    "UNKNOWN",
+    "INVALID_ARGUMENT",
+    "DEADLINE_EXCEEDED",
+    "NOT_FOUND",
+    "ALREADY_EXISTS",
+    "PERMISSION_DENIED",
+    "RESOURCE_EXHAUSTED",
+    "FAILED_PRECONDITION",
+    "ABORTED",
+    "OUT_OF_RANGE",
+    "UNIMPLEMENTED",
+    "INTERNAL",
+    "UNAVAILABLE",
+    "DATA_LOSS",
+    "UNAUTHENTICATED",
+)
+_CODE_BY_STATUS = {"ETCD_ERR_TIMEOUT": "DEADLINE_EXCEEDED", "ETCD_ERR_TOO_LARGE": "RESOURCE_EXHAUSTED"}
+_CODE_BY_CLASS = {
+    DeadlineExceeded: "DEADLINE_EXCEEDED",
+    ClusterError: "UNAVAILABLE",
+    EndpointError: "UNAVAILABLE",
+    InvalidArgument: "INVALID_ARGUMENT",
+    InvalidResponse: "INTERNAL",
+    Unsupported: "UNIMPLEMENTED",
+}
+_CLASS_BY_CODE = {
+    "DEADLINE_EXCEEDED": exceptions.ConnectionTimeoutError,
+    "FAILED_PRECONDITION": exceptions.PreconditionFailedError,
+    "INTERNAL": exceptions.InternalServerError,
+    "UNAVAILABLE": exceptions.ConnectionFailedError,
+}
+
+
+class Translating:
+    """A context manager that raises `translate(error)` in place of an error of libetcd_client. Threads can share one."""
+
+    def __init__(self, translate: Callable[[Error], Exception]) -> None:
+        self._translate = translate
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
+        if isinstance(error, Error):
+            raise self._translate(error) from error
+
+
+def as_etcd3_error(error: Error) -> Exception:
+    """What most calls raise."""
+    kind = _CLASS_BY_CODE.get(_code_of(error))
+    return as_rpc_error(error) if kind is None else kind(str(error))
+
+
+def as_failover_error(error: Error) -> Exception:
+    """With `failover=True`, programs try again after ConnectionFailedError until they get NoServerAvailableError."""
+    return exceptions.NoServerAvailableError(str(error)) if isinstance(error, ClusterError) else as_etcd3_error(error)
+
+
+def as_rpc_error(error: Error) -> Exception:
+    """For where the original passes gRPC's error on as it is."""
+    if isinstance(error, Closed):
+        return ValueError("the etcd client is closed; make a new one")
+    if isinstance(error, Forked):
+        return exceptions.Etcd3Exception(str(error))
+    return _rpc_error(_code_of(error), error.api_message or str(error), str(error))
+
+
+def _code_of(error: Error) -> str:
+    if 0 < error.grpc_code < len(_CODES):
+        return _CODES[error.grpc_code]
+    by_class = next((code for kind, code in _CODE_BY_CLASS.items() if isinstance(error, kind)), "UNKNOWN")
+    return _CODE_BY_STATUS.get(error.status_name, by_class)
+
+
+def _rpc_error(code: str, details: str, message: str) -> exceptions.RpcError:
+    kind, codes = _grpc_types()
+    return kind(codes[code], details, message)
+
+
+@functools.cache
+def _grpc_types() -> tuple[type[exceptions.RpcError], Any]:
+    """Waits for the first error, because importing grpc takes longer than importing this whole package."""
+    codes: Any
+    try:
+        grpc = importlib.import_module("grpc")
+        bases, codes = (exceptions.RpcError, grpc.RpcError), grpc.StatusCode
+    except (ImportError, AttributeError):  # the second for a program's own folder of that name
+        values = {name: (number, name.lower().replace("_", " ")) for number, name in enumerate(_CODES)}
+        new_enumeration: Any = enum.Enum
+        return type("RpcError", (exceptions.RpcError,), _MEMBERS), new_enumeration("StatusCode", values)
+    return type("RpcError", bases, _MEMBERS), codes
+
+
+# pickle cannot find these classes by their names, and a pool of processes pickles its workers' exceptions.
+_MEMBERS = {
+    "__module__": exceptions.__name__,
+    "__reduce__": lambda error: (_rpc_error, (error.code().name, error.details(), str(error))),
+}

@@ -1,0 +1,89 @@
+"""One watch of libetcd_client, with the options, responses and errors of python-etcd3."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+
+from ... import Batch, Client, Compacted, Context, DeadlineExceeded, InvalidArgument
+from ._commit import end_of
+from .etcdrpc import ResponseHeader, WatchCreateRequest, kv_pb2
+from .events import Event, new_event
+from .exceptions import RevisionCompactedError, WatchTimedOut
+from .utils import to_bytes
+
+PROGRESS_SECONDS = 600.0  # etcd's default for its own notifications, which libetcd_client does not pass on
+_EVENT_TYPES = {"put": kv_pb2.Event.PUT, "delete": kv_pb2.Event.DELETE}
+
+
+class WatchResponse:
+    """The events of one or more revisions. All changes up to `header.revision` have been delivered with it."""
+
+    def __init__(self, header: ResponseHeader, events: list[Event]) -> None:
+        self.header = header
+        self.events = events
+
+
+class Subscription:
+    """Exists once etcd has accepted the watch. Errors other than a timeout and a compaction are those of libetcd_client."""
+
+    def __init__(
+        self,
+        client: Client,
+        timeout: float | None,
+        key: str | bytes,
+        range_end: str | bytes | None = None,
+        start_revision: int | None = None,
+        progress_notify: bool = False,
+        filters: Iterable[int] | None = None,
+        prev_kv: bool = False,
+    ) -> None:
+        skipped = {WatchCreateRequest.FilterType.Name(number) for number in filters or ()}
+        self._progress_notify = progress_notify
+        self._watcher = client.kv.watch(
+            to_bytes(key),
+            range_end=end_of(range_end),
+            start_revision=start_revision or None,
+            skip_puts="NOPUT" in skipped,
+            skip_deletes="NODELETE" in skipped,
+            prev_kv=prev_kv,
+        )
+        try:
+            with suppress(Compacted):  # programs expect it in place of the first response, where it comes again
+                self._watcher.ready(timeout=timeout)
+        except BaseException as error:
+            self.cancel()
+            if isinstance(error, DeadlineExceeded):
+                raise WatchTimedOut(f"etcd has not accepted the watch of {key!r}: {error}") from error
+            raise
+
+    def next(self, timeout: float | None = None) -> WatchResponse | None:
+        """Waits through outages. Returns None once it is cancelled or the client closed. Raises WatchTimedOut after `timeout` seconds."""
+        is_progress_due = self._progress_notify and (timeout is None or timeout > PROGRESS_SECONDS)
+        limit = PROGRESS_SECONDS if is_progress_due else timeout
+        try:
+            batch = next(self._watcher.changes(context=None if limit is None else Context(timeout=limit)), None)
+        except Compacted as error:
+            raise RevisionCompactedError(error.api_index + 1) from error
+        except DeadlineExceeded as error:
+            if is_progress_due:
+                return WatchResponse(ResponseHeader(revision=self._watcher.revision), [])
+            raise WatchTimedOut(f"no event has come within {timeout} s") from error
+        return None if batch is None else _response_of(batch)
+
+    def __iter__(self) -> Iterator[WatchResponse]:
+        try:
+            yield from iter(self.next, None)
+        finally:
+            self.cancel()
+
+    def cancel(self) -> None:
+        """From any thread. In a forked child it does nothing."""
+        # A generator's `finally` may call it during the garbage collection that has already freed the watcher.
+        with suppress(InvalidArgument):
+            self._watcher.stop()
+
+
+def _response_of(batch: Batch) -> WatchResponse:
+    messages = (kv_pb2.Event(_EVENT_TYPES[kind], kv_pb2.KeyValue(*kv), kv_pb2.KeyValue(*previous or ())) for kind, kv, previous in batch)
+    return WatchResponse(ResponseHeader(revision=batch.revision), list(map(new_event, messages)))
