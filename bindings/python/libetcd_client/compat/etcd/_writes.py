@@ -1,0 +1,106 @@
+"""Sets and deletes, also when their answer is lost, and the TTL of a directory, which v3 does not have.
+
+With `allow_reconnect`, a write without an answer is sent again. If etcd refuses the second copy, the first may be the reason. A caller
+who hears "compare failed" would then make its change twice, and one who hears "done" may take the write of a rival for its own. So the
+refusal is passed on only if the key's history has no write like this one. Otherwise the outcome is reported as unknown.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import sys
+import warnings
+from collections.abc import Callable
+from types import FrameType
+from typing import Any
+
+from ... import ApiError, CompareFailed, Error, KeyNotFound, NodeExists, Response, Unsupported
+from ._connection import Connection
+from ._errors import EtcdConnectionFailed, raise_translated
+from ._result import REMOVALS
+
+_HISTORY_TIMEOUT = 5  # seconds, for an event that etcd already has
+
+
+def set_key(connection: Connection, key: str, value: str, ttl: int | None, options: dict[str, Any]) -> Response:
+    """`options` are those of the library's `set`."""
+    native = connection.native
+
+    def send() -> Response:
+        try:
+            return native.keys.set(key, value, ttl=ttl, **options)
+        except Unsupported:
+            if ttl is None or native.protocol != 3:
+                raise
+            if options.get("refresh") and options.get("prev_exist") is not False:
+                found = native.keys.get(key)
+                if found.node is None or not found.node.is_dir:
+                    raise
+                _warn_of_directory_ttl()
+                directory = dataclasses.replace(found.node, nodes=())
+                return dataclasses.replace(found, action="update", node=directory, prev_node=directory)
+            if value:
+                raise
+        _warn_of_directory_ttl()
+        return native.keys.set(key, "", **{**options, "refresh": False})
+
+    def is_own_doing(refusal: Error, since: int) -> bool:
+        # It makes no difference who has made a directory.
+        if options.get("directory") or not isinstance(refusal, (CompareFailed, NodeExists)):
+            return False
+        return bool(options.get("refresh")) or _may_be_in_history(connection, key, since, value)
+
+    return _write(connection, key, send, is_own_doing, options.get("prev_index", 0))
+
+
+def delete_key(connection: Connection, key: str, options: dict[str, Any]) -> Response:
+    """`options` are those of the library's `delete`."""
+
+    def is_own_doing(refusal: Error, since: int) -> bool:
+        return isinstance(refusal, KeyNotFound) or _may_be_in_history(connection, key, since, None)
+
+    return _write(connection, key, lambda: connection.native.keys.delete(key, **options), is_own_doing, options.get("prev_index", 0))
+
+
+def _write(
+    connection: Connection, key: str, send: Callable[[], Response], is_own_doing: Callable[[Error, int], bool], prev_index: int
+) -> Response:
+    since = max(connection.seen_index, prev_index)
+    unanswered: list[Error] = []
+    try:
+        return connection.accept(connection.persist(send, unanswered))
+    except Error as error:
+        if not unanswered or error is unanswered[-1] or (isinstance(error, ApiError) and not is_own_doing(error, since)):
+            raise_translated(error)
+        text = f"the write of {key} may have happened, so read the key before you repeat it. It got no answer: {unanswered[0]}"
+        raise EtcdConnectionFailed(f"{text}. When it was sent again: {error}", cause=unanswered[0]) from error
+
+
+def _may_be_in_history(connection: Connection, key: str, since: int, value: str | None) -> bool:
+    """False only if it is certain that the key was not set to `value` after that index, or for None, not deleted."""
+    keys = connection.native.keys
+    try:
+        now = connection.persist(lambda: keys.get(key, quorum=True)).node
+        if now is None:
+            return True
+        reached = max(since, 1)  # 0 would skip the history
+        with keys.watch(key, after_index=reached) as watcher:
+            while reached < now.modified_index:
+                event = watcher.next(timeout=_HISTORY_TIMEOUT)
+                if event.node is None or value == (None if event.action in REMOVALS else event.node.value):
+                    return True
+                reached = event.node.modified_index
+    except Error:
+        return True
+    return False
+
+
+@functools.cache  # once in a process
+def _warn_of_directory_ttl() -> None:
+    frame: FrameType | None = sys._getframe()
+    level = 1
+    while frame is not None and frame.f_globals.get("__package__") == __package__:
+        frame, level = frame.f_back, level + 1
+    text = "a directory has no TTL on etcd v3, so it stays with its keys; give the keys a TTL, or delete the directory when it has served"
+    warnings.warn(text, RuntimeWarning, stacklevel=level)
