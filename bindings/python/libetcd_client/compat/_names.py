@@ -28,7 +28,12 @@ class _OldNames(importlib.abc.MetaPathFinder, importlib.abc.Loader):
         return importlib.machinery.ModuleSpec(name, self, is_package=found.submodule_search_locations is not None)
 
     def exec_module(self, module: ModuleType) -> None:
-        sys.modules[module.__name__] = importlib.import_module(f"{_PACKAGE}.{module.__name__}")
+        layer = importlib.import_module(f"{_PACKAGE}.{module.__name__}")
+        sys.modules[module.__name__] = layer
+        # Importing a submodule anew would put it in place of an attribute with its name, such as the function etcd3.client.
+        for name, loaded in list(sys.modules.items()):
+            if name.startswith(f"{layer.__name__}."):
+                sys.modules[name.removeprefix(f"{_PACKAGE}.")] = loaded
 
 
 _old_names = _OldNames()
