@@ -17,14 +17,32 @@ static void *wait_for_signal(void *argument)
     return NULL;
 }
 
-void catch_interruption(struct interruption *interruption, int64_t timeout_ms)
-{
-    struct sigaction interrupt;
+/* The first two are those of catch_interruption. */
+static const int ending_signals[] = {SIGTERM, SIGINT, SIGHUP, SIGQUIT};
+enum { ENDING_SIGNALS = sizeof ending_signals / sizeof ending_signals[0] };
 
+/* A shell's background command ignores SIGINT so that ^C ends only the foreground command, and nohup ignores SIGHUP. Keep them ignored. */
+static bool is_heeded(int number)
+{
+    struct sigaction action;
+    return number == SIGTERM || (sigaction(number, NULL, &action) == 0 && action.sa_handler != SIG_IGN);
+}
+
+bool is_ending_signal_pending(void)
+{
+    sigset_t pending;
+
+    sigpending(&pending);
+    for (int i = 0; i < ENDING_SIGNALS; i++)
+        if (sigismember(&pending, ending_signals[i]) == 1 && is_heeded(ending_signals[i])) return true;
+    return false;
+}
+
+static void catch_signals(struct interruption *interruption, int count, int64_t timeout_ms)
+{
     sigemptyset(&interruption->signals);
-    sigaddset(&interruption->signals, SIGTERM);
-    /* A shell's background command ignores SIGINT so that ^C ends only the foreground command. Keep it ignored. */
-    if (sigaction(SIGINT, NULL, &interrupt) == 0 && interrupt.sa_handler != SIG_IGN) sigaddset(&interruption->signals, SIGINT);
+    for (int i = 0; i < count; i++)
+        if (is_heeded(ending_signals[i])) sigaddset(&interruption->signals, ending_signals[i]);
     interruption->context = timeout_ms > 0 ? etcd_context_with_timeout_ms(NULL, timeout_ms) : etcd_context_new(NULL);
     /* Block the signals before creating threads, which inherit the mask. */
     if (pthread_sigmask(SIG_BLOCK, &interruption->signals, NULL) != 0 ||
@@ -32,6 +50,16 @@ void catch_interruption(struct interruption *interruption, int64_t timeout_ms)
         fputs("etcdc: cannot start a thread\n", stderr);
         exit(EXIT_OTHER);
     }
+}
+
+void catch_interruption(struct interruption *interruption, int64_t timeout_ms)
+{
+    catch_signals(interruption, 2, timeout_ms);
+}
+
+void catch_ending_signals(struct interruption *interruption, int64_t timeout_ms)
+{
+    catch_signals(interruption, ENDING_SIGNALS, timeout_ms);
 }
 
 void free_interruption(struct interruption *interruption)

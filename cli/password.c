@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,17 +36,32 @@ static void give_signals_back(const struct sigaction *before)
     if (received) raise(received);
 }
 
-/* Reads a line and drops the newline. Avoids stdio, whose buffers would keep the password. */
-static void read_line(int terminal, char *line)
+/* Reads a line and drops the newline. Returns false if the input has ended before it. Avoids stdio, whose buffers would keep the
+ * password. */
+static bool read_line(int input, char *line)
 {
     size_t length = 0;
+    ssize_t count = 0;
     while (length < LONGEST - 1 && !received) {
-        ssize_t count = read(terminal, line + length, 1);
+        count = read(input, line + length, 1);
         if (count < 0 && errno == EINTR) continue;
         if (count <= 0 || line[length] == '\n') break;
         length++;
     }
     line[length] = '\0';
+    return length > 0 || count > 0;
+}
+
+char *password_from_stdin(void)
+{
+    char *password = calloc(1, LONGEST);
+
+    if (!password || !read_line(STDIN_FILENO, password)) {
+        free(password);
+        return NULL;
+    }
+    password[strcspn(password, "\r")] = '\0';
+    return password;
 }
 
 char *ask_password(const char *user)

@@ -4,7 +4,7 @@
 #include "commands.h"
 #include "errors.h"
 #include "format.h"
-#include "json.h"
+#include "message.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,8 +16,11 @@ const char *alarm_name(etcd_alarm_type type)
 
 static void print_alarm(uint64_t member, etcd_alarm_type type)
 {
-    if (output.format == JSON) {
-        json_literal(NULL, "{\"memberID\":%" PRIu64 ",\"alarm\":%" PRId32 "}", member, type);
+    if (prints_messages()) {
+        open_message(NULL, 2);
+        message_unsigned("memberID", 1, member);
+        message_number("alarm", 2, type);
+        close_message();
     } else if (output.format == FIELDS) {
         field_id("MemberID", member);
         field("AlarmType", "%s\n", alarm_name(type));
@@ -38,9 +41,9 @@ static int list_alarms(bool disarms)
         check(etcd_maintenance_disarm(client(), NULL, etcd_alarms_member_id(alarms, i), etcd_alarms_type(alarms, i), &error), &error);
 
     if (output.format != SIMPLE) begin_response(NULL, current_header());
-    if (output.format == JSON && count > 0) json_open("alarms", '[');
+    if (count > 0) open_list("alarms");
     for (size_t i = 0; i < count; i++) print_alarm(id_number(etcd_alarms_member_id(alarms, i)), etcd_alarms_type(alarms, i));
-    if (output.format == JSON && count > 0) json_close(']');
+    if (count > 0) close_list();
     end_response();
     etcd_alarms_free(alarms);
     return CTL_OK;

@@ -4,7 +4,7 @@
 #include "commands.h"
 #include "errors.h"
 #include "format.h"
-#include "json.h"
+#include "message.h"
 #include "quoting.h"
 #include "text.h"
 
@@ -24,8 +24,8 @@ void check_repeatable(etcd_status status, etcd_error **error)
 int print_names(const char *json_field, const char *field_name, etcd_strings *names)
 {
     if (output.format != SIMPLE) begin_response(NULL, current_header());
-    if (output.format == JSON) {
-        json_names(json_field, names);
+    if (prints_messages()) {
+        message_texts(json_field, 2, names);
     } else if (output.format == FIELDS) {
         printf("\"%s\" :", field_name);
         for (size_t i = 0; i < etcd_strings_len(names); i++) {
@@ -75,10 +75,10 @@ int ctl_auth_status(const struct command_line *line)
     if (status == ETCD_ERR_UNSUPPORTED) etcd_error_free(error);
     else check(status, &error);
 
-    if (output.format == JSON) {
+    if (prints_messages()) {
         begin_response(NULL, current_header());
-        json_flag("enabled", is_enabled);
-        json_unsigned("authRevision", revision);
+        message_flag("enabled", 2, is_enabled);
+        message_unsigned("authRevision", 3, revision);
         end_response();
     } else {
         printf("Authentication Status: %s\n", bool_text(is_enabled));

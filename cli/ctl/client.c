@@ -3,8 +3,8 @@
 #include "client.h"
 
 #include "../output.h"
-#include "../password.h"
 #include "errors.h"
+#include "login.h"
 #include "text.h"
 
 #include <stdlib.h>
@@ -36,15 +36,10 @@ void configure_client(const struct command_line *line)
     settings = line;
 }
 
-static void accept_flag(enum flag flag, etcd_status status)
-{
-    if (status != ETCD_OK) fail(CTL_BAD_ARGUMENTS, "%s: %s", flag_source(settings, flag), etcd_status_text(status));
-}
-
 static void add_flag(etcd_strings *flags, enum flag flag, const char *value)
 {
     char *word = text_printf("--%s=%s", flag_descriptions[flag].name, value);
-    accept_flag(flag, etcd_strings_add(flags, word));
+    accept_flag(settings, flag, etcd_strings_add(flags, word));
     free(word);
 }
 
@@ -60,7 +55,7 @@ static etcd_strings *given_flags(void)
         if (*value == '\0' && flag != DISCOVERY_SRV_NAME) fail(library_flags[i].code, "%s needs a value", flag_source(settings, flag));
         add_flag(flags, flag, value);
     }
-    /* Hides the variable, because set_user reads it. */
+    /* Hides the variable, because set_login reads it. */
     add_flag(flags, USER, "");
     return flags;
 }
@@ -110,14 +105,23 @@ static void refuse_user_in_endpoint(void)
     etcd_strings_free(endpoints);
 }
 
-/* The library refuses a host without a scheme or a port, for which etcdctl takes the port of the scheme. */
-static char *with_scheme_if_no_port(const char *endpoint)
+char *completed_endpoint(const char *endpoint, bool has_tls)
 {
-    const char *host_end = strrchr(endpoint, ']');
-    if (strchr(host_end ? host_end : endpoint, ':') || strstr(endpoint, "://")) return allocated(strdup(endpoint));
+    const char *host_end = strrchr(endpoint, ']'), *colon = strchr(host_end ? host_end : endpoint, ':');
 
-    bool has_tls = settings->flags[CACERT] || settings->flags[CERT] || is_off(settings, INSECURE_TRANSPORT) || is_on(settings, SKIP_VERIFY);
-    return text_printf("%s://%s", has_tls ? "https" : "http", endpoint);
+    if (strstr(endpoint, "://")) return allocated(strdup(endpoint));
+    if (starts_with(endpoint, "unix:") || starts_with(endpoint, "unixs:")) {
+        const char *path = strchr(endpoint, ':') + 1;
+        /* With only digits it is a port, on a host of that name. */
+        if (path[strspn(path, "0123456789")] != '\0') return text_printf("%.*s//%s", (int)(path - endpoint), endpoint, path);
+    }
+    /* The library refuses a host without a scheme or a port, for which etcdctl takes the port of the scheme. */
+    return colon ? allocated(strdup(endpoint)) : text_printf("%s://%s", has_tls ? "https" : "http", endpoint);
+}
+
+static bool has_tls_flags(void)
+{
+    return settings->flags[CACERT] || settings->flags[CERT] || is_off(settings, INSECURE_TRANSPORT) || is_on(settings, SKIP_VERIFY);
 }
 
 /* Adds the flag only if it changes the list, so that an error otherwise names the variable. */
@@ -127,7 +131,7 @@ static etcd_strings *with_completed_endpoints(etcd_strings *flags)
     bool has_changed = false;
 
     for (size_t i = 0; i < etcd_strings_len(written); i++) {
-        char *url = with_scheme_if_no_port(etcd_strings_get(written, i));
+        char *url = completed_endpoint(etcd_strings_get(written, i), has_tls_flags());
         has_changed |= strcmp(url, etcd_strings_get(written, i)) != 0;
         add_string(urls, url);
         free(url);
@@ -140,25 +144,6 @@ static etcd_strings *with_completed_endpoints(etcd_strings *flags)
     return flags;
 }
 
-/* The library would not ask for a missing password, and would remove the quotes from one in a variable. */
-static void set_user(void)
-{
-    char *user = allocated(strdup(settings->flags[USER])), *colon = strchr(user, ':');
-    const char *password = settings->flags[PASSWORD];
-
-    if (!password && colon) {
-        *colon = '\0';
-        password = colon + 1;
-    }
-    char *typed = password ? NULL : ask_password(user);
-    if (!password && !typed) fail(CTL_ERROR, "there is no terminal to ask for the password: set ETCDCTL_PASSWORD");
-    /* The name alone comes first, so that a failure is blamed on the right one. */
-    accept_flag(USER, etcd_config_set_credentials(config, user, ""));
-    accept_flag(settings->flags[PASSWORD] ? PASSWORD : USER, etcd_config_set_credentials(config, user, password ? password : typed));
-    if (typed) forget_password(typed);
-    free(user);
-}
-
 static void print_log(void *user_data, etcd_log_level level, const char *message)
 {
     (void)user_data;
@@ -169,20 +154,29 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
     funlockfile(stderr);
 }
 
-static void make_config(void)
+etcd_config *new_config(void)
 {
     int64_t max_response = flag_number(settings, MAX_RECV_BYTES, 0);
+    etcd_config *created = allocated(etcd_config_new());
 
-    config = allocated(etcd_config_new());
-    etcd_config_set_protocol(config, ETCD_PROTOCOL_V3);
+    etcd_config_set_protocol(created, ETCD_PROTOCOL_V3);
+    accept_flag(settings, MAX_RECV_BYTES, etcd_config_set_max_response_bytes(created, max_response ? max_response : INT32_MAX));
+    etcd_config_set_log_language(created, ETCD_LANGUAGE_ETCDC);
+    if (is_on(settings, DEBUG_LOG)) accept_flag(settings, DEBUG_LOG, etcd_config_set_log(created, ETCD_LOG_DEBUG, print_log, NULL, NULL));
+    return created;
+}
+
+static void make_config(void)
+{
+    const char *token = settings->flags[TOKEN];
+
+    config = new_config();
     etcd_config_add_endpoint(config, default_endpoint);
     etcd_config_set_connect_timeout_ms(config, DIAL_TIMEOUT_MS);
-    accept_flag(MAX_RECV_BYTES, etcd_config_set_max_response_bytes(config, max_response ? max_response : INT32_MAX));
-    etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC);
-    if (is_on(settings, DEBUG_LOG)) accept_flag(DEBUG_LOG, etcd_config_set_log(config, ETCD_LOG_DEBUG, print_log, NULL, NULL));
     if (!settings->flags[DISCOVERY_SRV]) refuse_user_in_endpoint();
     read_flags(with_completed_endpoints(given_flags()));
-    if (settings->flags[USER] && *settings->flags[USER]) set_user();
+    if (token && *token) accept_flag(settings, TOKEN, etcd_config_set_token(config, token));
+    else set_login(config, settings, USER, PASSWORD);
 }
 
 static etcd_client *new_client(void)
@@ -210,11 +204,22 @@ etcd_client *client_of_endpoint(const char *endpoint)
     etcd_strings *flags = given_flags();
     add_flag(flags, DISCOVERY_SRV, "");
     add_flag(flags, CACERT, "");
-    char *url = with_scheme_if_no_port(endpoint);
+    char *url = completed_endpoint(endpoint, has_tls_flags());
     add_flag(flags, ENDPOINTS, url);
     free(url);
     read_flags(flags);
     return new_client();
+}
+
+etcd_status reach_quorum(etcd_client *cluster, etcd_error **error)
+{
+    etcd_status status = etcd_kv_get(cluster, NULL, "health", ETCD_STRLEN, NULL, NULL, error);
+
+    /* etcd reaches its quorum before it denies a read. */
+    if (etcd_error_api_code(*error) != ETCD_API_PERMISSION_DENIED) return status;
+    etcd_error_free(*error);
+    *error = NULL;
+    return ETCD_OK;
 }
 
 void close_client(void)

@@ -13,6 +13,15 @@ void configure_client(const struct command_line *line);
 etcd_client *client(void);
 void close_client(void);
 
+/* Returns a configuration with what all clients share, and without endpoints. The caller frees it. */
+etcd_config *new_config(void);
+
+/* Returns an endpoint of etcdctl in a form that the library takes. The caller frees it. */
+char *completed_endpoint(const char *endpoint, bool has_tls);
+
+/* Makes a read that needs the quorum, but no permission. */
+etcd_status reach_quorum(etcd_client *cluster, etcd_error **error);
+
 /* Returns another client, for one endpoint. The caller frees it. */
 etcd_client *client_of_endpoint(const char *endpoint);
 

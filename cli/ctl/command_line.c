@@ -34,6 +34,8 @@ struct command_line split_command_line(int count, struct word *words)
             continue;
         }
         enum flag flag = find_flag(word, &value);
+        /* The one name that is a switch for some commands and takes a value for another. */
+        if (flag == PREFIX && line.count > 0 && words[0].length > 1 && starts_with("make-mirror", words[0].text)) flag = MIRROR_PREFIX;
         /* What follows the name may be a password. */
         int name_length = word[1] == '-' ? (int)strcspn(word, "=") : 2;
         if (flag == NO_FLAG) fail(CTL_ERROR, "unknown flag: %.*s; put -- before an argument that begins with '-'", name_length, word);
@@ -85,6 +87,13 @@ void free_command_line(struct command_line *line)
     for (enum flag flag = ENDPOINTS; flag < FIRST_COMMAND_FLAG; flag++) free(line->variables[flag]);
 }
 
+bool has_global_flags(const struct command_line *line)
+{
+    for (enum flag flag = ENDPOINTS; flag < FIRST_COMMAND_FLAG; flag++)
+        if (line->flags[flag]) return true;
+    return false;
+}
+
 bool is_from_variable(const struct command_line *line, enum flag flag)
 {
     return flag < FIRST_COMMAND_FLAG && line->variables[flag];
@@ -97,6 +106,11 @@ const char *flag_source(const struct command_line *line, enum flag flag)
     if (is_from_variable(line, flag)) return variable_name(flag);
     snprintf(name, sizeof name, "--%s", flag_descriptions[flag].name);
     return name;
+}
+
+void accept_flag(const struct command_line *line, enum flag flag, etcd_status status)
+{
+    if (status != ETCD_OK) fail(CTL_BAD_ARGUMENTS, "%s: %s", flag_source(line, flag), etcd_status_text(status));
 }
 
 int leading_flags(int count, char **words)

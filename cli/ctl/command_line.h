@@ -4,6 +4,7 @@
 
 #include "flags.h"
 
+#include <etcd_client.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -33,9 +34,13 @@ void free_command_line(struct command_line *line);
 /* Returns a variable without what an env file adds, or NULL. The caller frees it. */
 char *read_variable(const char *name);
 
+bool has_global_flags(const struct command_line *line);
 bool is_from_variable(const struct command_line *line, enum flag flag);
 /* Returns "--NAME", or the variable that gave the value. It is valid until the next call. */
 const char *flag_source(const struct command_line *line, enum flag flag);
+
+/* Exits with the flag's name unless the setter that got its value has returned ETCD_OK. */
+void accept_flag(const struct command_line *line, enum flag flag, etcd_status status);
 
 /* Returns how many of the first words are known flags and their values. */
 int leading_flags(int count, char **words);

@@ -29,6 +29,7 @@ command_function ctl_lease_grant, ctl_lease_revoke, ctl_lease_timetolive, ctl_le
 command_function ctl_member_list, ctl_member_add, ctl_member_remove, ctl_member_update, ctl_member_promote, ctl_move_leader;
 command_function ctl_endpoint_health, ctl_endpoint_status, ctl_endpoint_hashkv;
 command_function ctl_alarm_list, ctl_alarm_disarm, ctl_defrag, ctl_snapshot_save;
+command_function ctl_downgrade_validate, ctl_downgrade_enable, ctl_downgrade_cancel, ctl_make_mirror, ctl_completion;
 command_function ctl_auth_enable, ctl_auth_disable, ctl_auth_status;
 command_function ctl_user_add, ctl_user_delete, ctl_user_get, ctl_user_list, ctl_user_passwd, ctl_user_grant, ctl_user_revoke;
 command_function ctl_role_add, ctl_role_delete, ctl_role_get, ctl_role_list, ctl_role_grant, ctl_role_revoke;

@@ -4,6 +4,7 @@
 #include "commands.h"
 #include "errors.h"
 #include "format.h"
+#include "not_offered.h"
 #include "usage.h"
 
 #include <stdlib.h>
@@ -39,6 +40,8 @@ static int run_command(const struct command *command, struct command_line *line)
     /* Refused before the command, so that nothing is changed without being reported. */
     if (output.format == TABLE && command->run != ctl_member_list && strcmp(command->name, "endpoint") != 0)
         fail(CTL_BAD_FEATURE, "only 'member list' and the endpoint commands have -w table");
+    if (output.format == PROTOBUF && strcmp(command->name, "endpoint") == 0)
+        fail(CTL_BAD_FEATURE, "the endpoint commands have no -w protobuf");
     configure_client(line);
     int code = command->run(line);
     close_client();
@@ -74,6 +77,7 @@ int ctl_main(int count, char **words, int position)
     for (int i = 1; i < count; i++)
         if (i != position) own[own_count++] = (struct word){words[i], strlen(words[i])};
 
+    refuse_if_not_offered(own_count, own);
     struct command_line line = split_command_line(own_count, own);
     int code = run_line(&line);
     free_command_line(&line);

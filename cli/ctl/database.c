@@ -105,7 +105,7 @@ int ctl_snapshot_save(const struct command_line *line)
     /* Unlike the snapshot, this request has a timeout, which a silent member needs. */
     check_as(CTL_INTERRUPTED, etcd_maintenance_status(client(), NULL, url, &member, &error), &error);
     /* A signal must not leave the temporary file behind. */
-    catch_interruption(&interruption, given_timeout_ms(line));
+    catch_ending_signals(&interruption, given_timeout_ms(line));
     etcd_status status =
         etcd_maintenance_snapshot(client(), interruption.context, url, path, isatty(STDERR_FILENO) ? show_snapshot : NULL, &shown_at, &error);
     free_interruption(&interruption);

@@ -1,5 +1,4 @@
 /* The endpoint commands. Each asks the endpoints in turn, and goes on after a failure. */
-#include "../output.h"
 #include "alarm.h"
 #include "client.h"
 #include "commands.h"
@@ -47,19 +46,15 @@ static bool is_denied(const etcd_error *error)
     return etcd_error_api_code(error) == ETCD_API_PERMISSION_DENIED;
 }
 
-/* Returns why the member is unhealthy, or "". The caller frees it. etcd reaches its quorum before it denies a read. */
+/* Returns why the member is unhealthy, or "". The caller frees it. */
 static char *find_problem(etcd_client *member)
 {
     etcd_alarms *alarms = NULL;
     etcd_error *error = NULL;
-    etcd_status status = etcd_kv_get(member, NULL, "health", ETCD_STRLEN, NULL, NULL, &error);
+    etcd_status status = reach_quorum(member, &error);
 
-    if (status == ETCD_OK || is_denied(error)) {
-        etcd_error_free(error);
-        error = NULL;
-        status = etcd_maintenance_alarms(member, NULL, &alarms, &error);
-    }
-    char *problem = text_printf("%s", status == ETCD_OK || is_denied(error) ? "" : message_of(error));
+    if (status == ETCD_OK) status = etcd_maintenance_alarms(member, NULL, &alarms, &error);
+    char *problem = status == ETCD_OK || is_denied(error) ? text_printf("%s", "") : error_text(error);
     for (size_t i = 0; i < etcd_alarms_len(alarms); i++) {
         char *longer = text_printf("%s%s ", i ? problem : "Active Alarm(s): ", alarm_name(etcd_alarms_type(alarms, i)));
         free(problem);

@@ -1,15 +1,39 @@
+#define _POSIX_C_SOURCE 200809L
+
 #include "errors.h"
 
 #include "../output.h"
+#include "text.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
+#include <string.h>
+
+static _Thread_local size_t line_number;
+static _Thread_local const char *line_input;
+
+/* The refusals that the library finds by a read of its own, so that etcd has not worded them. */
+static const struct {
+    int32_t code;
+    const char *words;
+} foreseen_refusals[] = {
+    {ETCD_API_ROLE_NOT_FOUND, "etcdserver: role name not found"},
+    {ETCD_API_ROLE_NOT_GRANTED, "etcdserver: role is not granted to the user"},
+    {ETCD_API_INVALID_AUTH_MANAGEMENT, "etcdserver: invalid auth management"},
+};
+
+void set_input_line(size_t number, const char *input)
+{
+    line_number = number;
+    line_input = input;
+}
 
 void fail(int code, const char *format, ...)
 {
     va_list arguments;
 
     fputs("Error: ", stderr);
+    if (line_input) fprintf(stderr, "line %zu of %s: ", line_number, line_input);
     va_start(arguments, format);
     vfprintf(stderr, format, arguments);
     va_end(arguments);
@@ -17,11 +41,74 @@ void fail(int code, const char *format, ...)
     exit(code);
 }
 
+/* A call that fails without an error had no memory for one. */
+static const char *library_message(const etcd_error *error)
+{
+    return error ? message_of(error) : "there is not enough memory";
+}
+
+char *etcd_words(const etcd_error *error)
+{
+    const char *said = etcd_error_api_message(error), *quoted = error ? strstr(message_of(error), "(etcdserver: ") : NULL;
+
+    if (etcd_error_is_deadline(error)) return text_printf("context deadline exceeded");
+    if (etcd_error_is_canceled(error)) return text_printf("context canceled");
+    if (said && starts_with(said, "etcdserver: ")) return text_printf("%s", said);
+    if (etcd_error_status(error) == ETCD_ERR_INVALID_ARGUMENT && starts_with(message_of(error), "key: is empty"))
+        return text_printf("etcdserver: key is not provided");
+    if (said && quoted) return text_printf("%.*s", (int)strcspn(quoted + 1, ")"), quoted + 1);
+    for (size_t i = 0; i < sizeof foreseen_refusals / sizeof foreseen_refusals[0]; i++)
+        if (etcd_error_api_code(error) == foreseen_refusals[i].code) return text_printf("%s", foreseen_refusals[i].words);
+    return NULL;
+}
+
+/* Whether no endpoint let the client in: none was there, or TLS failed. */
+static bool had_no_connection(const etcd_error *error)
+{
+    for (size_t i = 0; i < etcd_error_list_len(error); i++) {
+        etcd_status status = etcd_error_status(etcd_error_list_get(error, i));
+        if (status != ETCD_ERR_CONNECT && status != ETCD_ERR_DNS && status != ETCD_ERR_TLS && status != ETCD_ERR_IO) return false;
+    }
+    return etcd_error_status(error) == ETCD_ERR_CLUSTER && etcd_error_outcome(error) == ETCD_NOT_APPLIED;
+}
+
+char *error_text(const etcd_error *error)
+{
+    const char *message = library_message(error);
+    char *words = etcd_words(error), *in_brackets = text_printf(" (%s)", words ? words : ""), *text = NULL;
+    const char *repeated = strstr(message, in_brackets);
+
+    /* Scripts know an unreachable cluster by those words, although there was no need to wait here. */
+    if (had_no_connection(error)) text = text_printf("%s (etcdctl would wait, and then say: context deadline exceeded)", message);
+    else if (!words || starts_with(message, words)) text = text_printf("%s", message);
+    else if (!repeated) text = text_printf("%s: %s", words, message);
+    else text = text_printf("%s: %.*s%s", words, (int)(repeated - message), message, repeated + strlen(in_brackets));
+    free(in_brackets);
+    free(words);
+    return text;
+}
+
+static void print_line(const char *label, const char *text)
+{
+    flockfile(stderr);
+    fprintf(stderr, "%s: ", label);
+    escaped_text(stderr, text);
+    fputc('\n', stderr);
+    funlockfile(stderr);
+}
+
+void warn(etcd_error *error)
+{
+    print_line("Warning", library_message(error));
+    etcd_error_free(error);
+}
+
 void report(const char *label, etcd_error *error)
 {
-    fprintf(stderr, "%s: ", label);
-    escaped_text(stderr, error ? message_of(error) : "there is not enough memory");
-    fputc('\n', stderr);
+    char *text = error_text(error);
+
+    print_line(label, text);
+    free(text);
     if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) fputs("The change may have happened: check before repeating it.\n", stderr);
     if (etcd_error_outcome(error) == ETCD_APPLIED) fputs("The change has happened.\n", stderr);
     etcd_error_free(error);

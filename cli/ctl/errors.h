@@ -18,8 +18,20 @@ enum {
 /* Prints an error and exits with `code`. */
 _Noreturn void fail(int code, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/* Makes `fail` on this thread name that line of `input`, such as "stdin". NULL ends it. */
+void set_input_line(size_t number, const char *input);
+
+/* Returns what etcdctl prints for this error, which scripts search for, or NULL if it has no fixed text. The caller frees it. */
+char *etcd_words(const etcd_error *error);
+
+/* Returns the library's message, with etcdctl's words in it. The caller frees it. */
+char *error_text(const etcd_error *error);
+
 /* Prints a library error after `label`, with what is known of the write, and frees it. */
 void report(const char *label, etcd_error *error);
+
+/* Prints and frees the error of a command that goes on. */
+void warn(etcd_error *error);
 
 /* Unless `status` is ETCD_OK, reports `*error` and exits with `code`. */
 void check_as(int code, etcd_status status, etcd_error **error);

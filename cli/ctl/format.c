@@ -2,7 +2,7 @@
 
 #include "client.h"
 #include "errors.h"
-#include "json.h"
+#include "message.h"
 #include "quoting.h"
 
 #include <inttypes.h>
@@ -15,7 +15,7 @@ struct output output;
 
 void choose_format(const struct command_line *line)
 {
-    static const char *const names[] = {"simple", "json", "fields", "table", NULL};
+    static const char *const names[] = {"simple", "json", "fields", "table", "protobuf", NULL};
     output = (struct output){(enum format)flag_choice(line, WRITE_OUT, names), is_on(line, HEX), is_on(line, VALUE_ONLY)};
 }
 
@@ -39,6 +39,19 @@ struct header header_of_kv(const etcd_kv_response *response)
 {
     return (struct header){etcd_kv_response_cluster_id(response), etcd_kv_response_member_id(response),
                            etcd_kv_response_raft_term(response), etcd_kv_response_revision(response)};
+}
+
+etcd_status read_header(etcd_client *cluster, const char *key, size_t length, struct header *header, etcd_error **error)
+{
+    etcd_kv_get_options *options = etcd_kv_get_options_new();
+    etcd_kv_response *response = NULL;
+
+    etcd_kv_get_options_set_count_only(options, 1);
+    etcd_status status = etcd_kv_get(cluster, NULL, length ? key : "", length ? length : 1, options, &response, error);
+    *header = header_of_kv(response);
+    etcd_kv_response_free(response);
+    etcd_kv_get_options_free(options);
+    return status;
 }
 
 struct header current_header(void)
@@ -72,23 +85,24 @@ void print_header(const char *name, struct header header)
         field("RaftTerm", "%" PRIu64, header.raft_term);
         return;
     }
-    if (name) json_open(name, '{');
-    json_unsigned("cluster_id", header.cluster_id);
-    json_unsigned("member_id", header.member_id);
-    json_number("revision", header.revision);
-    json_unsigned("raft_term", header.raft_term);
-    if (name) json_close('}');
+    bool is_nested = name || output.format == PROTOBUF;
+    if (is_nested) open_message(name, 1);
+    message_unsigned("cluster_id", 1, header.cluster_id);
+    message_unsigned("member_id", 2, header.member_id);
+    message_number("revision", 3, header.revision);
+    message_unsigned("raft_term", 4, header.raft_term);
+    if (is_nested) close_message();
 }
 
 void begin_response(const char *name, struct header header)
 {
-    if (output.format == JSON) json_open(name, '{');
+    open_message(name, 0);
     print_header("header", header);
 }
 
 void end_response(void)
 {
-    if (output.format == JSON) json_close('}');
+    close_message();
 }
 
 int print_done(const char *format, ...)

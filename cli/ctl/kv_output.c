@@ -1,7 +1,7 @@
 #include "kv_output.h"
 
 #include "format.h"
-#include "json.h"
+#include "message.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -13,21 +13,21 @@ static void print_line(const char *bytes, size_t length)
     putchar('\n');
 }
 
-void print_kv(const char *name, const etcd_kv *kv, bool is_previous)
+void print_kv(const char *name, int tag, const etcd_kv *kv, bool is_previous)
 {
     size_t key_length = 0, value_length = 0;
     const char *key = etcd_kv_key(kv, &key_length), *value = etcd_kv_value(kv, &value_length);
 
     if (!kv) return;
-    if (output.format == JSON) {
-        json_open(name, '{');
-        json_base64("key", key, key_length);
-        json_number("create_revision", etcd_kv_create_revision(kv));
-        json_number("mod_revision", etcd_kv_mod_revision(kv));
-        json_number("version", etcd_kv_version(kv));
-        json_base64("value", value, value_length);
-        json_number("lease", etcd_kv_lease(kv));
-        json_close('}');
+    if (prints_messages()) {
+        open_message(name, tag);
+        message_bytes("key", 1, key, key_length);
+        message_number("create_revision", 2, etcd_kv_create_revision(kv));
+        message_number("mod_revision", 3, etcd_kv_mod_revision(kv));
+        message_number("version", 4, etcd_kv_version(kv));
+        message_bytes("value", 5, value, value_length);
+        message_number("lease", 6, etcd_kv_lease(kv));
+        close_message();
     } else if (output.format == FIELDS) {
         field_bytes(is_previous ? "PrevKey" : "Key", key, key_length);
         field_number(is_previous ? "PrevCreateRevision" : "CreateRevision", etcd_kv_create_revision(kv));
@@ -41,21 +41,20 @@ void print_kv(const char *name, const etcd_kv *kv, bool is_previous)
     }
 }
 
-static void print_kvs(const char *name, const etcd_kv_response *response, bool are_previous)
+static void print_kvs(const char *name, int tag, const etcd_kv_response *response, bool are_previous)
 {
-    bool is_array = output.format == JSON && etcd_kv_response_len(response) > 0;
-
-    if (is_array) json_open(name, '[');
-    for (size_t i = 0; i < etcd_kv_response_len(response); i++) print_kv(NULL, etcd_kv_response_get(response, i), are_previous);
-    if (is_array) json_close(']');
+    if (etcd_kv_response_len(response) == 0) return;
+    open_list(name);
+    for (size_t i = 0; i < etcd_kv_response_len(response); i++) print_kv(NULL, tag, etcd_kv_response_get(response, i), are_previous);
+    close_list();
 }
 
 static void print_get(const etcd_kv_response *response)
 {
-    print_kvs("kvs", response, false);
-    if (output.format == JSON) {
-        json_flag("more", etcd_kv_response_more(response));
-        json_number("count", etcd_kv_response_count(response));
+    print_kvs("kvs", 2, response, false);
+    if (prints_messages()) {
+        message_flag("more", 3, etcd_kv_response_more(response));
+        message_number("count", 4, etcd_kv_response_count(response));
     } else if (output.format == FIELDS) {
         field("More", "%s", bool_text(etcd_kv_response_more(response)));
         field_number("Count", etcd_kv_response_count(response));
@@ -65,28 +64,31 @@ static void print_get(const etcd_kv_response *response)
 static void print_put(const etcd_kv_response *response)
 {
     if (output.format == SIMPLE) puts("OK");
-    print_kv("prev_kv", etcd_kv_response_get(response, 0), true);
+    print_kv("prev_kv", 2, etcd_kv_response_get(response, 0), true);
 }
 
 static void print_del(const etcd_kv_response *response)
 {
     int64_t count = etcd_kv_response_count(response);
 
-    if (output.format == JSON) json_number("deleted", count);
+    if (prints_messages()) message_number("deleted", 2, count);
     else if (output.format == FIELDS) field_number("Deleted", count);
     else printf("%" PRId64 "\n", count);
-    print_kvs("prev_kvs", response, true);
+    print_kvs("prev_kvs", 3, response, true);
 }
 
 void print_kv_response(enum operation_kind kind, const etcd_kv_response *response, bool is_part)
 {
-    static const char *const part_names[] = {[GET] = "response_range", [PUT] = "response_put", [DEL] = "response_delete_range"};
-    int64_t revision = etcd_kv_response_revision(response);
+    static const struct {
+        const char *name;
+        int tag;
+    } parts[] = {[GET] = {"response_range", 1}, [PUT] = {"response_put", 2}, [DEL] = {"response_delete_range", 3}};
+    struct header header = is_part ? (struct header){.revision = etcd_kv_response_revision(response)} : header_of_kv(response);
 
-    if (output.format != SIMPLE)
-        begin_response(is_part ? part_names[kind] : NULL, is_part ? (struct header){.revision = revision} : header_of_kv(response));
+    open_message(is_part ? parts[kind].name : NULL, parts[kind].tag);
+    if (output.format != SIMPLE) print_header("header", header);
     if (kind == GET) print_get(response);
     if (kind == PUT) print_put(response);
     if (kind == DEL) print_del(response);
-    end_response();
+    close_message();
 }

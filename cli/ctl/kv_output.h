@@ -6,8 +6,8 @@
 
 enum operation_kind { GET, PUT, DEL };
 
-/* `name` is its name in JSON, or NULL in an array. Prints nothing if `kv` is NULL. */
-void print_kv(const char *name, const etcd_kv *kv, bool is_previous);
+/* `name` and `tag` are those of message.h. Prints nothing if `kv` is NULL. */
+void print_kv(const char *name, int tag, const etcd_kv *kv, bool is_previous);
 
 /* `is_part`: the response belongs to a transaction. */
 void print_kv_response(enum operation_kind kind, const etcd_kv_response *response, bool is_part);

@@ -6,6 +6,7 @@
 #include "errors.h"
 #include "format.h"
 #include "json.h"
+#include "message.h"
 #include "timing.h"
 
 #include <inttypes.h>
@@ -20,7 +21,7 @@ static int64_t lease_of(const struct command_line *line)
 
 static void begin_lease_response(void)
 {
-    if (output.format == JSON) json_open(NULL, '{');
+    open_message(NULL, 0);
     print_header(NULL, current_header());
 }
 
@@ -33,10 +34,10 @@ static void print_ttl(int64_t lease, int64_t ttl_ms, bool is_grant)
         return;
     }
     begin_lease_response();
-    if (output.format == JSON) {
-        json_number("ID", lease);
-        json_number("TTL", seconds);
-        if (is_grant) json_literal("Error", "\"\"");
+    if (prints_messages()) {
+        message_number("ID", 2, lease);
+        message_number("TTL", 3, seconds);
+        if (is_grant && output.format == JSON) json_literal("Error", "\"\"");
     } else {
         field_lease("ID", lease);
         field_number("TTL", seconds);
@@ -69,7 +70,7 @@ static void print_keys(const etcd_lease_info *info)
         size_t length = 0;
         const char *key = etcd_lease_info_key(info, i, &length);
         if (output.format == SIMPLE && i > 0) putchar(' ');
-        if (output.format == JSON) json_base64(NULL, key, length);
+        if (prints_messages()) message_bytes(NULL, 5, key, length);
         else if (output.format == FIELDS) field_bytes("Key", key, length);
         else fwrite(key, 1, length, stdout);
     }
@@ -90,6 +91,11 @@ static void print_info(int64_t lease, const etcd_lease_info *info, bool with_key
             print_keys(info);
             json_close(']');
         }
+    } else if (output.format == PROTOBUF) {
+        message_number(NULL, 2, lease);
+        message_number(NULL, 3, left);
+        message_number(NULL, 4, granted);
+        print_keys(info);
     } else if (output.format == FIELDS) {
         field_lease("ID", lease);
         field_number("TTL", left);
@@ -129,14 +135,16 @@ int ctl_lease_list(const struct command_line *line)
     check_as(CTL_BAD_CONNECTION, etcd_lease_list(client(), NULL, &leases, &error), &error);
     if (output.format == SIMPLE) printf("found %zu leases\n", etcd_leases_len(leases));
     else begin_lease_response();
-    if (output.format == JSON) json_open("leases", '[');
+    open_list("leases");
     for (size_t i = 0; i < etcd_leases_len(leases); i++) {
         int64_t lease = etcd_leases_get(leases, i);
-        if (output.format == JSON) json_literal(NULL, "{\"id\":%" PRId64 "}", lease);
+        open_message(NULL, 2);
+        if (prints_messages()) message_number("id", 1, lease);
         else if (output.format == FIELDS) field_lease("ID", lease);
         else printf("%016" PRIx64 "\n", (uint64_t)lease);
+        close_message();
     }
-    if (output.format == JSON) json_close(']');
+    close_list();
     end_response();
     etcd_leases_free(leases);
     return CTL_OK;
@@ -162,7 +170,7 @@ static int keep_renewing(int64_t lease)
             return CTL_OK;
         }
         if (interval_ms > 0 && is_outage(status)) {
-            report("Warning", error);
+            warn(error);
             pause_ms(RETRY_PAUSE_MS);
             continue;
         }

@@ -6,58 +6,57 @@
 #include "commands.h"
 #include "errors.h"
 #include "kv_output.h"
-#include "program.h"
-#include "text.h"
+#include "locked_program.h"
+#include "login.h"
 #include "timing.h"
 
-#include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 
 enum { LOCK_TTL_SECONDS = 10, ELECTION_TTL_SECONDS = 60 };
 
-static int print_and_wait(const etcd_lock *lock, const etcd_context *held)
+static int print_and_wait(const etcd_lock *lock, const etcd_context *interruption)
 {
+    etcd_context *held = allocated(etcd_lock_context(lock, interruption));
     etcd_kv_response *response = NULL;
     etcd_error *error = NULL;
+    int code = CTL_ERROR;
 
-    if (etcd_kv_get(client(), held, etcd_lock_key(lock, NULL), ETCD_STRLEN, NULL, &response, &error) != ETCD_OK) {
+    if (etcd_kv_get(client(), held, etcd_lock_key(lock, NULL), ETCD_STRLEN, NULL, &response, &error) == ETCD_OK) {
+        print_kv_response(GET, response, false);
+        code = fflush(stdout) == 0 ? CTL_OK : CTL_IO;
+    } else {
         report("Error", error);
-        return CTL_ERROR;
     }
-    print_kv_response(GET, response, false);
+    if (code == CTL_OK) etcd_context_wait(held, -1);
     etcd_kv_response_free(response);
-    if (fflush(stdout) != 0) return CTL_IO;
-    etcd_context_wait(held, -1);
-    return CTL_OK;
+    etcd_context_free(held);
+    return code;
 }
 
-static int run_locked(const struct command_line *line, const etcd_lock *lock, const etcd_context *held)
-{
-    char *variables[] = {text_printf("ETCD_LOCK_KEY=%s", etcd_lock_key(lock, NULL)),
-                         text_printf("ETCD_LOCK_REV=%" PRId64, etcd_lock_revision(lock)), NULL};
-    return run_program(line->count - 1, line->arguments + 1, variables, held);
-}
-
-/* `value` is NULL for a plain lock, whose further arguments are a program. */
-static int hold(const struct command_line *line, const char *value, int64_t ttl_seconds)
+/* `value` is NULL for a plain lock, and `guard` is NULL without a program. */
+static int hold(const char *name, const char *value, int64_t ttl_seconds, const struct guard *guard)
 {
     struct interruption interruption;
     etcd_client *connected = client(); /* a password prompt needs the signals */
+    etcd_session *session = NULL;
     etcd_lock *lock = NULL;
     etcd_error *error = NULL;
     int code = CTL_ERROR;
 
-    catch_interruption(&interruption, 0);
-    etcd_status status = etcd_client_lock(connected, interruption.context, line->arguments[0].text, ETCD_STRLEN, value,
-                                          value ? ETCD_STRLEN : 0, ttl_ms_of(ttl_seconds), &lock, &error);
+    catch_ending_signals(&interruption, 0);
+    /* A reader that has gone away must not leave the lock behind for its TTL. */
+    signal(SIGPIPE, SIG_IGN);
+    etcd_status status = etcd_session_new(connected, interruption.context, ttl_ms_of(ttl_seconds), &session, &error);
+    if (status == ETCD_OK)
+        status = etcd_lock_acquire(session, interruption.context, name, ETCD_STRLEN, value, value ? ETCD_STRLEN : 0, &lock, &error);
     if (status == ETCD_OK) {
-        etcd_context *held = allocated(etcd_lock_context(lock, interruption.context));
-        code = !value && line->count > 1 ? run_locked(line, lock, held) : print_and_wait(lock, held);
-        etcd_context_free(held);
+        code = guard ? run_locked(*guard, session, lock, interruption.context) : print_and_wait(lock, interruption.context);
         status = etcd_lock_release(lock, NULL, &error);
     }
     if (status != ETCD_OK) report("Error", error);
     etcd_lock_free(lock);
+    etcd_session_free(session);
     free_interruption(&interruption);
     return status == ETCD_OK ? code : CTL_ERROR;
 }
@@ -77,7 +76,7 @@ static int print_leaders(const char *name)
         if (status == ETCD_ERR_CANCELED) {
             etcd_error_free(error);
         } else if (is_outage(status)) {
-            report("Warning", error);
+            warn(error);
             etcd_context_wait(interruption.context, 1000);
         } else {
             check(status, &error);
@@ -93,11 +92,20 @@ static int print_leaders(const char *name)
 
 int ctl_lock(const struct command_line *line)
 {
-    return hold(line, NULL, flag_number(line, TTL, LOCK_TTL_SECONDS));
+    const char *name = line->arguments[0].text;
+    int64_t ttl_seconds = flag_number(line, TTL, LOCK_TTL_SECONDS);
+    if (line->count == 1) return hold(name, NULL, ttl_seconds, NULL);
+
+    struct guard guard = start_guard(line->count - 1, line->arguments + 1);
+    prefer_terminal_for_passwords();
+    int code = hold(name, NULL, ttl_seconds, &guard);
+    finish_guard(guard);
+    return code;
 }
 
 int ctl_elect(const struct command_line *line)
 {
     if (is_on(line, LISTEN) != (line->count == 1)) fail(CTL_BAD_ARGUMENTS, "elect takes NAME VALUE, or --listen NAME");
-    return line->count == 1 ? print_leaders(line->arguments[0].text) : hold(line, line->arguments[1].text, ELECTION_TTL_SECONDS);
+    const char *name = line->arguments[0].text;
+    return line->count == 1 ? print_leaders(name) : hold(name, line->arguments[1].text, ELECTION_TTL_SECONDS, NULL);
 }

@@ -4,6 +4,7 @@
 #include "errors.h"
 #include "format.h"
 #include "json.h"
+#include "message.h"
 #include "quoting.h"
 #include "table.h"
 #include "text.h"
@@ -36,42 +37,44 @@ static etcd_members *list_members(void)
     return members;
 }
 
-static void json_id(const char *name, uint64_t id)
+static void message_id(const char *name, int tag, uint64_t id)
 {
-    json_literal(name, output.is_hex ? "\"%" PRIx64 "\"" : "%" PRIu64, id);
+    if (output.format == JSON) json_literal(name, output.is_hex ? "\"%" PRIx64 "\"" : "%" PRIu64, id);
+    else message_unsigned(name, tag, id);
 }
 
-static void json_member(const char *name, const etcd_member *member)
+static void message_member(const char *name, int tag, const etcd_member *member)
 {
-    json_open(name, '{');
-    json_id("ID", id_number(etcd_member_id(member)));
-    json_name("name", etcd_member_name(member));
-    json_names("peerURLs", etcd_member_peer_urls(member));
-    json_names("clientURLs", etcd_member_client_urls(member));
-    json_flag("isLearner", etcd_member_is_learner(member));
-    json_close('}');
+    open_message(name, tag);
+    message_id("ID", 1, id_number(etcd_member_id(member)));
+    message_text("name", 2, etcd_member_name(member));
+    message_texts("peerURLs", 3, etcd_member_peer_urls(member));
+    message_texts("clientURLs", 4, etcd_member_client_urls(member));
+    message_flag("isLearner", 5, etcd_member_is_learner(member));
+    close_message();
 }
 
 /* Prints `members` with `added`, which may be NULL, and without the ID `removed`, which may be 0. */
-static void print_json(const etcd_members *members, const etcd_member *added, uint64_t removed)
+static void print_message(const etcd_members *members, const etcd_member *added, uint64_t removed)
 {
     struct header header = current_header();
+    int list_tag = added ? 3 : 2;
 
-    json_open(NULL, '{');
-    json_open("header", '{');
-    json_id("cluster_id", header.cluster_id);
-    json_id("member_id", header.member_id);
-    json_unsigned("raft_term", header.raft_term);
-    json_close('}');
-    if (added) json_member("member", added);
-    json_open("members", '[');
+    open_message(NULL, 0);
+    open_message("header", 1);
+    message_id("cluster_id", 1, header.cluster_id);
+    message_id("member_id", 2, header.member_id);
+    message_unsigned("raft_term", 4, header.raft_term);
+    close_message();
+    if (added) message_member("member", 2, added);
+    open_list("members");
     for (size_t i = 0; i < etcd_members_len(members); i++) {
         const etcd_member *member = etcd_members_get(members, i);
-        if (id_number(etcd_member_id(member)) != removed) json_member(NULL, member);
+        if (id_number(etcd_member_id(member)) != removed) message_member(NULL, list_tag, member);
     }
-    if (added) json_member(NULL, added);
-    json_close(']');
-    json_close('}');
+    if (added) message_member(NULL, list_tag, added);
+    close_list();
+    close_message();
 }
 
 static void print_fields(const etcd_member *member)
@@ -98,15 +101,17 @@ static void add_row(struct table *table, const etcd_member *member)
 int ctl_member_list(const struct command_line *line)
 {
     struct table table = {.titles = {"ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"}};
+    static const char *const consistencies[] = {"s", "l", NULL};
+    etcd_error *error = NULL;
 
-    if (line->flags[CONSISTENCY] && strcmp(line->flags[CONSISTENCY], "s") != 0)
-        fail(CTL_BAD_FEATURE, "the list always comes from one member alone: omit --consistency, or give s");
+    /* Otherwise the library takes one member's list if there is no quorum. */
+    if (flag_choice(line, CONSISTENCY, consistencies) == 1) check(reach_quorum(client(), &error), &error);
     etcd_members *members = list_members();
-    if (output.format == JSON) print_json(members, NULL, 0);
+    if (prints_messages()) print_message(members, NULL, 0);
     if (output.format == FIELDS) print_header(NULL, header_at(0));
     for (size_t i = 0; i < etcd_members_len(members); i++) {
         if (output.format == FIELDS) print_fields(etcd_members_get(members, i));
-        else add_row(&table, etcd_members_get(members, i));
+        else if (!prints_messages()) add_row(&table, etcd_members_get(members, i));
     }
     finish_table(&table);
     etcd_members_free(members);
@@ -167,8 +172,8 @@ int ctl_member_add(const struct command_line *line)
     etcd_error *error = NULL;
 
     check(etcd_members_add_with_urls(client(), NULL, urls, is_learner, &added, &error), &error);
-    if (output.format == JSON) {
-        print_json(others, etcd_members_get(added, 0), 0);
+    if (prints_messages()) {
+        print_message(others, etcd_members_get(added, 0), 0);
     } else {
         print_change(etcd_member_id(etcd_members_get(added, 0)), is_learner ? "added as learner to" : "added to");
         print_settings(others, line->arguments[0].text, urls);
@@ -186,7 +191,7 @@ int ctl_member_remove(const struct command_line *line)
     etcd_error *error = NULL;
 
     check(etcd_members_remove(client(), NULL, id, &error), &error);
-    if (output.format == JSON) print_json(members, NULL, id_number(id));
+    if (prints_messages()) print_message(members, NULL, id_number(id));
     else print_change(id, "removed from");
     etcd_members_free(members);
     return CTL_OK;
@@ -200,7 +205,7 @@ int ctl_member_update(const struct command_line *line)
 
     check(etcd_members_update(client(), NULL, id, urls, &error), &error);
     etcd_strings_free(urls);
-    if (output.format == JSON) return ctl_member_list(line);
+    if (prints_messages()) return ctl_member_list(line);
     print_change(id, "updated in");
     return CTL_OK;
 }
@@ -211,7 +216,7 @@ int ctl_member_promote(const struct command_line *line)
     etcd_error *error = NULL;
 
     check(etcd_members_promote(client(), NULL, id, &error), &error);
-    if (output.format == JSON) return ctl_member_list(line);
+    if (prints_messages()) return ctl_member_list(line);
     print_change(id, "promoted in");
     return CTL_OK;
 }

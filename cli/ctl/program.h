@@ -1,13 +1,11 @@
-/* Runs the program of a lock or a watch. */
+/* Runs the program of a watch. */
 #ifndef ETCDC_CTL_PROGRAM_H
 #define ETCDC_CTL_PROGRAM_H
 
 #include "command_line.h"
 
-#include <etcd_client.h>
-
 /* Waits for the program, and returns its exit code, or 128 plus its signal. `variables` are NAME=VALUE up to NULL, and are
- * freed. The program gets SIGTERM when `context` ends; it may be NULL. */
-int run_program(int count, const struct word *words, char **variables, const etcd_context *context);
+ * freed. */
+int run_program(int count, const struct word *words, char **variables);
 
 #endif

@@ -83,3 +83,21 @@ bool read_quoted(char **rest, struct word *word)
     *rest = in + 1;
     return true;
 }
+
+int split_words(char *line, struct word words[MAX_WORDS])
+{
+    static const char spaces[] = " \t\r\n";
+    int count = 0;
+
+    for (; *(line += strspn(line, spaces)) != '\0'; count++) {
+        if (count == MAX_WORDS) return MAX_WORDS + 1;
+        if (*line == '"' || *line == '\'') {
+            if (!read_quoted(&line, &words[count])) return -1;
+            continue;
+        }
+        words[count] = (struct word){line, strcspn(line, spaces)};
+        line += words[count].length;
+        if (*line != '\0') *line++ = '\0';
+    }
+    return count;
+}

@@ -11,4 +11,10 @@ char *quoted(const char *bytes, size_t length);
  * if there is no valid string. */
 bool read_quoted(char **rest, struct word *word);
 
+enum { MAX_WORDS = 64 };
+
+/* Splits a line in place at its spaces, into words that may be quoted. Returns their number, which is above MAX_WORDS if there
+ * are too many, or -1 if a quoted string is not valid. */
+int split_words(char *line, struct word words[MAX_WORDS]);
+
 #endif

@@ -6,8 +6,8 @@
 #include "commands.h"
 #include "errors.h"
 #include "format.h"
-#include "json.h"
 #include "kv_options.h"
+#include "message.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -77,12 +77,12 @@ static void print_permission(struct range range, etcd_permission permission)
     int type = 0;
 
     while (type < PERMISSIONS - 1 && permissions[type].permission != permission) type++;
-    if (output.format == JSON) {
-        json_open(NULL, '{');
-        json_number("permType", type);
-        json_base64("key", range.key, range.key_length);
-        json_base64("range_end", range.end, range.end_length);
-        json_close('}');
+    if (prints_messages()) {
+        open_message(NULL, 2);
+        message_number("permType", 1, type);
+        message_bytes("key", 2, range.key, range.key_length);
+        message_bytes("range_end", 3, range.end, range.end_length);
+        close_message();
     } else {
         field("PermType", " %s", permissions[type].name);
         field_bytes("Key", range.key, range.key_length);
@@ -103,11 +103,11 @@ void print_role(const char *role)
         print_ranges("KV Read:", ranges, ETCD_WRITE);
         print_ranges("KV Write:", ranges, ETCD_READ);
     } else {
-        bool is_array = output.format == JSON && etcd_ranges_len(ranges) > 0;
+        bool is_array = etcd_ranges_len(ranges) > 0;
         begin_response(NULL, current_header());
-        if (is_array) json_open("perm", '[');
+        if (is_array) open_list("perm");
         for (size_t i = 0; i < etcd_ranges_len(ranges); i++) print_permission(range_at(ranges, i), etcd_ranges_permission(ranges, i));
-        if (is_array) json_close(']');
+        if (is_array) close_list();
         end_response();
     }
     etcd_ranges_free(ranges);
@@ -121,14 +121,16 @@ int ctl_role_get(const struct command_line *line)
 
 int ctl_role_add(const struct command_line *line)
 {
+    const char *role = line->arguments[0].text;
     etcd_strings *roles = NULL;
     etcd_error *error = NULL;
 
+    if (*role == '\0') fail(CTL_ERROR, "etcdserver: role name is empty");
     /* For root, only the connection and the user's rights are checked. */
-    if (is_root(line->arguments[0].text)) check(etcd_auth_role_list(client(), NULL, &roles, &error), &error);
-    else check(etcd_auth_role_add(client(), NULL, line->arguments[0].text, &error), &error);
+    if (is_root(role)) check(etcd_auth_role_list(client(), NULL, &roles, &error), &error);
+    else check(etcd_auth_role_add(client(), NULL, role, &error), &error);
     etcd_strings_free(roles);
-    return print_done("Role %s created", line->arguments[0].text);
+    return print_done("Role %s created", role);
 }
 
 int ctl_role_delete(const struct command_line *line)

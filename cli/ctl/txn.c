@@ -8,6 +8,8 @@
 #include "json.h"
 #include "kv_options.h"
 #include "kv_output.h"
+#include "login.h"
+#include "message.h"
 #include "quoting.h"
 #include "text.h"
 
@@ -16,8 +18,6 @@
 #include <string.h>
 
 #define SPACE " \t\r\n"
-
-enum { MAX_WORDS = 64 };
 
 struct input {
     char *buffer, *rest;
@@ -31,9 +31,9 @@ struct branch {
 };
 
 /* Does not quote the line, because a value may be a secret. */
-static _Noreturn void refuse_line(const struct input *input, const char *expected)
+static _Noreturn void refuse_line(const char *expected)
 {
-    fail(CTL_INVALID_INPUT, "line %zu of the transaction: expected %s; nothing was sent", input->line_number, expected);
+    fail(CTL_INVALID_INPUT, "expected %s; nothing was sent", expected);
 }
 
 /* Returns whether the line has more. */
@@ -55,9 +55,9 @@ static bool read_line(struct input *input)
 {
     ssize_t length = getline(&input->buffer, &input->size, stdin);
 
-    input->line_number++;
-    if (length <= 0 || input->buffer[length - 1] != '\n') refuse_line(input, "an empty line after each of the three lists");
-    if (strlen(input->buffer) != (size_t)length) refuse_line(input, "text, with \"\\x00\" for a zero byte");
+    set_input_line(++input->line_number, "the transaction");
+    if (length <= 0 || input->buffer[length - 1] != '\n') refuse_line("an empty line after each of the three lists");
+    if (strlen(input->buffer) != (size_t)length) refuse_line("text, with \"\\x00\" for a zero byte");
     input->rest = input->buffer;
     if (input->line_number == 1) skip(input, "\xef\xbb\xbf");
     return skip_space(input);
@@ -70,7 +70,7 @@ static etcd_kv_field read_field(struct input *input)
     if (skip(input, "mod(") || skip(input, "m(")) return ETCD_KV_MOD_REVISION;
     if (skip(input, "value(") || skip(input, "val(")) return ETCD_KV_VALUE;
     if (skip(input, "lease(")) return ETCD_KV_LEASE;
-    refuse_line(input, "a comparison of version, create, mod, value or lease, as in mod(\"key\") > \"0\"");
+    refuse_line("a comparison of version, create, mod, value or lease, as in mod(\"key\") > \"0\"");
 }
 
 static etcd_compare read_operator(struct input *input)
@@ -79,24 +79,13 @@ static etcd_compare read_operator(struct input *input)
     if (skip(input, "!=")) return ETCD_NOT_EQUAL;
     if (skip(input, "<")) return ETCD_LESS;
     if (skip(input, ">")) return ETCD_GREATER;
-    refuse_line(input, "=, !=, < or >");
+    refuse_line("=, !=, < or >");
 }
 
 static struct word read_string(struct input *input)
 {
     struct word word;
-    if (!skip_space(input) || !read_quoted(&input->rest, &word)) refuse_line(input, "a string in quotes, with valid escapes");
-    return word;
-}
-
-static struct word read_word(struct input *input)
-{
-    if (*input->rest == '"' || *input->rest == '\'') return read_string(input);
-
-    struct word word = {input->rest, strcspn(input->rest, SPACE)};
-    /* There is at least the newline behind it. */
-    word.text[word.length] = '\0';
-    input->rest += word.length + 1;
+    if (!skip_space(input) || !read_quoted(&input->rest, &word)) refuse_line("a string in quotes, with valid escapes");
     return word;
 }
 
@@ -104,10 +93,10 @@ static void add_comparison(etcd_kv_txn *txn, struct input *input)
 {
     etcd_kv_field target = read_field(input);
     struct word key = read_string(input);
-    if (!skip(input, ")")) refuse_line(input, "')' after the key");
+    if (!skip(input, ")")) refuse_line("')' after the key");
     etcd_compare compare = read_operator(input);
     struct word value = read_string(input);
-    if (skip_space(input)) refuse_line(input, "one comparison on a line");
+    if (skip_space(input)) refuse_line("one comparison on a line");
 
     if (target == ETCD_KV_VALUE) {
         etcd_kv_txn_if_value(txn, key.text, key.length, compare, value.text, value.length);
@@ -120,17 +109,14 @@ static void add_comparison(etcd_kv_txn *txn, struct input *input)
 static enum operation_kind add_operation(etcd_kv_txn *txn, struct input *input)
 {
     struct word words[MAX_WORDS];
-    int count = 0;
+    int count = split_words(input->rest, words);
 
-    while (skip_space(input)) {
-        if (count == MAX_WORDS) refuse_line(input, "quotes around a value with spaces");
-        words[count++] = read_word(input);
-    }
+    if (count < 0) refuse_line("a string in quotes, with valid escapes");
+    if (count > MAX_WORDS) refuse_line("quotes around a value with spaces");
     struct command_line line = split_command_line(count, words);
     const struct command *command = find_command(&line);
-    if (!command || (command->run != ctl_get && command->run != ctl_put && command->run != ctl_del)) refuse_line(input, "get, put or del");
-    for (enum flag flag = ENDPOINTS; flag < FIRST_COMMAND_FLAG; flag++)
-        if (line.flags[flag]) refuse_line(input, "only the flags of get, put or del");
+    if (!command || (command->run != ctl_get && command->run != ctl_put && command->run != ctl_del)) refuse_line("get, put or del");
+    if (has_global_flags(&line)) refuse_line("only the flags of get, put or del");
     accept_command(command, &line);
 
     struct word key = line.arguments[0], value = line.count > 1 ? line.arguments[1] : (struct word){NULL, 0};
@@ -146,7 +132,7 @@ static enum operation_kind add_operation(etcd_kv_txn *txn, struct input *input)
         etcd_kv_delete_options_free(options);
         return DEL;
     }
-    if (!value.text && !is_on(&line, IGNORE_VALUE)) refuse_line(input, "put KEY VALUE");
+    if (!value.text && !is_on(&line, IGNORE_VALUE)) refuse_line("put KEY VALUE");
     etcd_kv_put_options *options = put_options(&line);
     etcd_kv_txn_put(txn, key.text, key.length, value.text, value.length, options);
     etcd_kv_put_options_free(options);
@@ -163,17 +149,17 @@ static struct branch read_branch(etcd_kv_txn *txn, struct input *input)
     return branch;
 }
 
-static void print_json_parts(const etcd_kv_response *response, struct branch branch)
+static void print_part_messages(const etcd_kv_response *response, struct branch branch)
 {
-    json_open("responses", '[');
+    open_list("responses");
     for (size_t i = 0; i < branch.count; i++) {
-        json_open(NULL, '{');
-        json_open("Response", '{');
+        open_message(NULL, 3);
+        if (output.format == JSON) json_open("Response", '{');
         print_kv_response(branch.kinds[i], etcd_kv_response_part(response, i), true);
-        json_close('}');
-        json_close('}');
+        if (output.format == JSON) json_close('}');
+        close_message();
     }
-    json_close(']');
+    close_list();
 }
 
 static void print_txn(const etcd_kv_response *response, struct branch branch)
@@ -182,9 +168,9 @@ static void print_txn(const etcd_kv_response *response, struct branch branch)
 
     if (output.format == SIMPLE) puts(succeeded ? "SUCCESS" : "FAILURE");
     else begin_response(NULL, header_of_kv(response));
-    if (output.format == JSON) {
-        json_flag("succeeded", succeeded);
-        if (branch.count > 0) print_json_parts(response, branch);
+    if (prints_messages()) {
+        message_flag("succeeded", 2, succeeded);
+        if (branch.count > 0) print_part_messages(response, branch);
         end_response();
         return;
     }
@@ -208,6 +194,8 @@ int ctl_txn(const struct command_line *line)
     etcd_kv_response *response = NULL;
     etcd_error *error = NULL;
 
+    prefer_terminal_for_passwords();
+    client(); /* a password comes before the transaction */
     prompt(line, "compares:");
     while (read_line(&input)) add_comparison(txn, &input);
     prompt(line, "success requests (get, put, del):");
@@ -215,6 +203,7 @@ int ctl_txn(const struct command_line *line)
     etcd_kv_txn_else(txn);
     prompt(line, "failure requests (get, put, del):");
     struct branch failure = read_branch(txn, &input);
+    set_input_line(0, NULL);
 
     check(etcd_kv_commit(client(), NULL, txn, &response, &error), &error);
     print_txn(response, etcd_kv_response_succeeded(response) ? success : failure);

@@ -7,30 +7,41 @@
 #include "commands.h"
 #include "errors.h"
 #include "format.h"
+#include "login.h"
 #include "text.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Reads a line of stdin, or asks twice on the terminal. Free the result with forget_password. */
+/* Reads it once with --interactive=false, and otherwise twice. Free the result with forget_password. */
 static char *read_new_password(const struct command_line *line, const char *user)
 {
-    char *password = NULL;
-
     if (is_off(line, INTERACTIVE)) {
-        size_t size = 0;
-        if (getline(&password, &size, stdin) < 0) fail(CTL_BAD_ARGUMENTS, "stdin has no password");
-        password[strcspn(password, "\r\n")] = '\0';
-    } else {
-        password = ask_password(user);
-        char *again = text_printf("%s, again", user), *repeated = password ? ask_password(again) : NULL;
-        if (!repeated) fail(CTL_BAD_ARGUMENTS, "there is no terminal to ask for the password; --interactive=false reads it from stdin");
-        if (strcmp(password, repeated) != 0) fail(CTL_BAD_ARGUMENTS, "the passwords differ");
-        forget_password(repeated);
-        free(again);
+        char *password = password_from_stdin();
+        return password ? password : allocated(strdup(""));
     }
-    if (*password == '\0') fail(CTL_BAD_ARGUMENTS, "the password is empty");
+    char *password = read_password(user), *again = text_printf("%s, again", user);
+    if (password && *password == '\0') fail(CTL_BAD_ARGUMENTS, "empty password");
+    char *repeated = password ? read_password(again) : NULL;
+    if (!repeated) fail(CTL_BAD_ARGUMENTS, "the password is needed twice, from a terminal or stdin; --interactive=false reads it once");
+    if (strcmp(password, repeated) != 0) fail(CTL_BAD_ARGUMENTS, "given passwords are different");
+    forget_password(repeated);
+    free(again);
+    return password;
+}
+
+/* Scripts give an empty password to a user who has a certificate, but etcd would let anybody log in with it. Unlike
+ * --no-password, a random one can be changed later. Free the result with forget_password. */
+static char *unknown_password(void)
+{
+    enum { LENGTH = 48 };
+    char *password = allocated(calloc(LENGTH + 1, 1));
+    FILE *source = fopen("/dev/urandom", "rb");
+
+    if (!source || fread(password, 1, LENGTH, source) != LENGTH) fail(CTL_IO, "cannot read /dev/urandom; use --no-password");
+    fclose(source);
+    for (size_t i = 0; i < LENGTH; i++) password[i] = (char)('0' + (password[i] & 0x3F));
     return password;
 }
 
@@ -40,17 +51,23 @@ int ctl_user_add(const struct command_line *line)
     const char *password = line->flags[NEW_USER_PASSWORD];
     etcd_error *error = NULL;
 
+    if (*user == '\0') fail(CTL_ERROR, "etcdserver: user name is empty");
     if (is_on(line, NO_PASSWORD)) {
         if (password) fail(CTL_BAD_ARGUMENTS, "--no-password and --new-user-password exclude each other");
         check(etcd_auth_user_add_without_password(client(), NULL, user, &error), &error);
         return print_done("User %s created", user);
     }
-    if (!password && colon) {
+    if (colon && (!password || *password == '\0')) {
         *colon = '\0';
         password = colon + 1;
     }
     if (!password) password = typed = read_new_password(line, user);
-    check(etcd_auth_user_add(client(), NULL, user, password, &error), &error);
+    char *unknown = *password == '\0' ? unknown_password() : NULL;
+    check(etcd_auth_user_add(client(), NULL, user, unknown ? unknown : password, &error), &error);
+    if (unknown) {
+        fputs("Warning: the password is empty, so this user needs a certificate, or a password from 'user passwd'.\n", stderr);
+        forget_password(unknown);
+    }
     if (typed) forget_password(typed);
     return print_done("User %s created", user);
 }
@@ -60,6 +77,8 @@ int ctl_user_passwd(const struct command_line *line)
     char *password = read_new_password(line, line->arguments[0].text);
     etcd_error *error = NULL;
 
+    /* An unset variable in a script must not lock a user out. */
+    if (*password == '\0') fail(CTL_BAD_ARGUMENTS, "empty password; the old one stays");
     check(etcd_auth_user_change_password(client(), NULL, line->arguments[0].text, password, &error), &error);
     forget_password(password);
     return print_done("Password updated");

@@ -58,6 +58,15 @@ END
 }
 
 cases >"$SCRATCH/expected"
+# The scripts that `etcdc ctl completion` prints are for a link named etcdctl.
+cat >"$SCRATCH/expected-etcdctl" <<'END'
+etcdctl l|lease lock
+etcdctl --endpoints=http://a:1 downgrade |cancel enable validate
+etcdctl make-mirror --dest-p|--dest-password --dest-prefix
+etcdctl --cacert ce|cert.pem
+END
+mkdir "$SCRATCH/bin"
+ln -s "$ETCDC" "$SCRATCH/bin/etcdctl"
 mkdir "$SCRATCH/files"
 cd "$SCRATCH/files"
 touch 'my ca.pem' cert.pem
@@ -69,6 +78,11 @@ for shell in bash zsh fish; do
         PATH=${ETCDC%/*}:$PATH HOME=$SCRATCH timeout 60 python3 "$here/complete.py" $shell "$source/completions/etcdc.$shell" |
         diff -U 0 --label expected --label $shell "$SCRATCH/expected" - >&2; then
         echo "${0##*/}: $shell does not complete what etcdc accepts: update cli/completions/etcdc.$shell" >&2
+        failed=1
+    elif ! "$ETCDC" ctl completion $shell >"$SCRATCH/script" || ! cut -d '|' -f 1 "$SCRATCH/expected-etcdctl" |
+        PATH=$SCRATCH/bin:$PATH HOME=$SCRATCH/bin timeout 60 python3 "$here/complete.py" $shell "$SCRATCH/script" |
+        diff -U 0 --label expected --label $shell "$SCRATCH/expected-etcdctl" - >&2; then
+        echo "${0##*/}: $shell does not complete etcdctl: update cli/ctl/completion.c" >&2
         failed=1
     fi
 done

@@ -25,8 +25,15 @@ etcdc ctl get a --endpoints no-port.invalid,bad:port; expect_code 128; expect_er
 etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS"
 
 # Advice names commands and flags, and keeps etcd's text.
-etcdc ctl member remove abc; expect_code 1; expect_err_has "(etcdserver: member not found); etcdc ctl member list shows"
-etcdc ctl user get nobody; expect_code 1; expect_err_has "(etcdserver: user name not found); etcdc ctl user list shows"
+etcdc ctl member remove abc; expect_code 1; expect_err_has "Error: etcdserver: member not found"; expect_err_has "; etcdc ctl member list shows"
+etcdc ctl user get nobody; expect_code 1; expect_err_has "Error: etcdserver: user name not found"; expect_err_has "; etcdc ctl user list shows"
+
+# What another program has to do names that program, whatever the flags.
+etcdc ctl snapshot restore backup --name m1 --data-dir=d; expect_code 1; expect_err_has "etcdutl snapshot restore"
+etcdc ctl -w table snapshot --skip-hash-check status backup; expect_code 1; expect_err_has "etcdutl snapshot status"
+etcdc ctl --data-dir d snapshot restore backup; expect_code 1; expect_err_has "etcdutl snapshot restore"
+etcdc ctl put snapshot restore; expect_code 0
+etcdc ctl txn <<<$'\nput a 2\nput a b c\n\n'; expect_code 128; expect_err_has "line 3 of the transaction: put takes KEY [VALUE]"
 
 # Variables are read as an env file leaves them, and a bad one is named.
 ETCDCTL_ENDPOINTS="\"$endpoints\" # ours"$'\r' ETCDCTL_WRITE_OUT=$'\'json\'\r' etcdc ctl get a; expect_code 0; expect_out_has '"count":1'
@@ -71,7 +78,7 @@ etcdc ctl snapshot save "$SCRATCH/backup"; expect_code 0; expect_err ""
 
 # A timeout that is given also limits defrag.
 freeze_etcd 0
-ETCDCTL_COMMAND_TIMEOUT=100ms etcdc ctl defrag; expect_code 1; expect_err_has "deadline"
+ETCDCTL_COMMAND_TIMEOUT=100ms etcdc ctl defrag; expect_code 1; expect_err_has "context deadline exceeded"
 thaw_etcd 0
 
 etcdc ctl endpoint status --endpoints "127.0.0.1:1,$endpoints"; expect_code 1; expect_out_has "$endpoints, "; expect_err_has "127.0.0.1:1"

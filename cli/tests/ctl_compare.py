@@ -29,12 +29,15 @@ DIFFERENCES = {
     "name": Difference(r"etcdc(tl)? version: .*", "each program names itself"),
 }
 
-# `until_line N COMMAND` ends a command that runs until a signal, after N lines of output.
+# `until_line N COMMAND` ends a command that runs until a signal, after N lines of output. `bytes COMMAND` shows its
+# protobuf, and `words_of COMMAND` the fixed text of its error.
 PRELUDE = r"""
 set -e -o pipefail
 setup() { "$REAL_ETCDCTL" "$@" >/dev/null; }
 lease() { "$REAL_ETCDCTL" lease grant 600 | cut -d ' ' -f 2; }
 member() { setup get settled; "$REAL_ETCDCTL" member list | grep ", $1" | cut -d , -f 1; }
+bytes() { "$@" -w protobuf | od -An -tx1; }
+words_of() { { "$@" 2>&1 || true; } | grep -oP '^Error: \K(etcdserver: [^:]*?|context deadline exceeded)(?=:| at |$)'; }
 until_line() { mkfifo "fifo$$"; "${@:2}" >"fifo$$" & exec 3<"fifo$$"; head -n "$1" <&3; kill $!; wait $!; }
 """
 

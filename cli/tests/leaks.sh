@@ -21,5 +21,6 @@ check 0 members
 check 0 health
 check 4 health --endpoints http://127.0.0.1:1,http://127.0.0.1:2 -v
 check 0 ctl put a b --prev-kv -w json
+check 0 ctl get a -w protobuf
 check 0 ctl lock a true
 check 0 ctl endpoint status --cluster -w table

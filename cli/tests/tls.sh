@@ -15,8 +15,13 @@ for authority in ca other; do
 done
 make_certificate server
 make_certificate client
+make_certificate revoked
+touch index
+printf '%s\n' '[ca]' default_ca=own '[own]' database=index certificate=ca.pem private_key=ca.key default_md=sha256 >ca.conf
+openssl ca -config ca.conf -revoke revoked.pem 2>/dev/null
+openssl ca -config ca.conf -gencrl -crldays 2 2>/dev/null | openssl crl -outform DER -out revoked.crl
 
-SCHEME=https start_cluster 1 --cert-file server.pem --key-file server.key --client-cert-auth --trusted-ca-file ca.pem
+SCHEME=https start_cluster 1 --cert-file server.pem --key-file server.key --client-cert-auth --trusted-ca-file ca.pem --client-crl-file revoked.crl
 export ETCD_ENDPOINTS=$endpoints
 mine=(--cacert ca.pem --cert client.pem --key client.key)
 wait_until is_healthy "${mine[@]}"
@@ -33,3 +38,14 @@ etcdc --cacert ca.pem --cert client.pem --key other.key get /k; expect_code 2
 export ETCDCTL_ENDPOINTS=${endpoints#https://} ETCDCTL_CACERT=ca.pem
 etcdc ctl put k v; expect_code 1; expect_err_has "certificate"
 ETCDCTL_CERT=client.pem ETCDCTL_KEY=client.key etcdc ctl put k v; expect_code 0
+etcdc ctl --cacert server.pem --cert both.pem get k; expect_code 0
+etcdc ctl --cert revoked.pem --key revoked.key put k v; expect_code 1; expect_err_has "certificate"; expect_err_has "context deadline exceeded"
+
+# The destination of a mirror has its own certificates. This one copies within the cluster.
+export ETCDCTL_CERT=both.pem
+etcdc ctl make-mirror "$ETCDCTL_ENDPOINTS" --dest-cacert ca.pem; expect_code 2; expect_err_has "certificate"
+"$ETCDC" ctl make-mirror "$ETCDCTL_ENDPOINTS" --prefix k --dest-prefix copy --dest-cacert ca.pem --dest-cert client.pem --dest-key client.key &
+pids[1]=$!
+has_copy() { [ "$("$ETCDC" ctl get copy --print-value-only)" = v ]; }
+wait_until has_copy
+kill_etcd 1

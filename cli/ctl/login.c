@@ -1,0 +1,51 @@
+#define _POSIX_C_SOURCE 200809L
+
+#include "login.h"
+
+#include "../password.h"
+#include "errors.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static bool prefers_terminal;
+
+void prefer_terminal_for_passwords(void)
+{
+    prefers_terminal = true;
+}
+
+char *read_password(const char *user)
+{
+    char *password = prefers_terminal || isatty(STDIN_FILENO) ? NULL : password_from_stdin();
+
+    if (!password) password = ask_password(user);
+    if (!password) password = password_from_stdin();
+    return password;
+}
+
+/* The library would not ask for a missing password, and would remove the quotes from one in a variable. */
+void set_login(etcd_config *config, const struct command_line *line, enum flag user_flag, enum flag password_flag)
+{
+    if (!line->flags[user_flag] || *line->flags[user_flag] == '\0') return;
+
+    char *user = allocated(strdup(line->flags[user_flag])), *colon = strchr(user, ':');
+    const char *password = line->flags[password_flag];
+    enum flag source = password ? password_flag : user_flag;
+
+    if (colon && (!password || *password == '\0')) {
+        *colon = '\0';
+        password = colon + 1;
+        source = user_flag;
+    }
+    char *typed = password ? NULL : read_password(user);
+    if (!password && !typed)
+        fail(CTL_ERROR, "stdin has no password, and there is no terminal to ask for it: %s",
+             password_flag == PASSWORD ? "set ETCDCTL_PASSWORD" : "give --dest-password");
+    /* The name alone comes first, so that a failure is blamed on the right one. */
+    accept_flag(line, user_flag, etcd_config_set_credentials(config, user, ""));
+    accept_flag(line, source, etcd_config_set_credentials(config, user, password ? password : typed));
+    if (typed) forget_password(typed);
+    free(user);
+}

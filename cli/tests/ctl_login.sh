@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# `etcdc ctl`: passwords from stdin, empty passwords, tokens, and an endpoint that is a socket.
+set -euo pipefail
+. "$(dirname "$0")/expect.sh"
+. "$(dirname "$0")/etcds.sh"
+cd "$SCRATCH"
+
+client_ports[0]=$(free_port) peer_ports[0]=$(free_port)
+url=http://127.0.0.1:${client_ports[0]}
+start_etcd 0 --bcrypt-cost 4 --listen-client-urls "$url,unix://socket:0"
+export ETCDCTL_ENDPOINTS=$url ETCDCTL_COMMAND_TIMEOUT=30s
+wait_until is_healthy --endpoints "$url"
+
+# token_of USER PASSWORD: fails if etcd refuses the login.
+token_of() {
+    python3 -c 'import json, sys, urllib.request
+request = json.dumps({"name": sys.argv[2], "password": sys.argv[3]}).encode()
+print(json.load(urllib.request.urlopen(sys.argv[1] + "/v3/auth/authenticate", request))["token"])' "$url" "$@" 2>/dev/null
+}
+
+for socket in socket:0 "$PWD/socket:0"; do
+    etcdc ctl --endpoints "unix:$socket" endpoint health; expect_code 0; expect_out_has "unix:$socket is healthy"
+done
+
+etcdc ctl user add root <<<$'one\ntwo'; expect_code 128; expect_err_has "different"
+etcdc ctl user add root <<<$'a b\r\na b\r'; expect_code 0
+etcdc ctl user add certified --interactive=false <<<''; expect_code 0; expect_err_has "needs a certificate"
+etcdc ctl user add unset:; expect_code 0
+etcdc ctl auth enable; expect_code 0
+
+etcdc ctl --user root put k v <<<'a b'; expect_code 0; expect_out OK
+etcdc ctl --user root get k <<<'a'; expect_code 2; expect_err_has "Error: etcdserver: authentication failed, invalid user ID or password"
+etcdc ctl --user 'root:a b' --password '' get k; expect_code 0
+
+# Without a terminal, the password is the first line, and the command gets the rest.
+ran="etcdc ctl, without a terminal"
+out=$(setsid -w "$ETCDC" ctl --user root lock job cat <<<$'a b\nrest'); expect_out rest
+out=$(setsid -w "$ETCDC" ctl --user root txn <<<$'a b\n\nget k\n\n' | xargs); expect_out "SUCCESS k v"
+err=$(setsid -w "$ETCDC" ctl --user root get k 2>&1 </dev/null) || true; expect_err_has "stdin has no password"
+
+# Nobody logs in with an empty password, and such a user can get a real one.
+for user in certified unset; do
+    ! token_of $user '' || fail "the empty password of $user is accepted"
+done
+export ETCDCTL_USER='root:a b'
+etcdc ctl user passwd certified --interactive=false <<<'new'; expect_code 0
+etcdc ctl user passwd certified --interactive=false <<<''; expect_code 128
+token=$(token_of certified new)
+
+# A token wins over a user, and appears in no message.
+etcdc ctl --auth-jwt-token "$token" get k; expect_code 1; expect_err_has "Error: etcdserver: permission denied"
+ETCDCTL_USER='' ETCDCTL_AUTH_JWT_TOKEN=$(token_of root 'a b') etcdc ctl get k --print-value-only; expect_out v
+etcdc ctl --auth-jwt-token secret.1 --debug get k; expect_code 1; expect_err_has "etcdserver: invalid auth token"
+[[ $err != *secret.1* ]] || fail "the message has the token"
