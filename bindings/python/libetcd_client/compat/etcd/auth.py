@@ -51,7 +51,8 @@ class EtcdAuthBase:
         try:
             stored: Self | None
             try:
-                stored = self.new(self.client, self._call(self._fetch))
+                stored = type(self)(self.client, self.name)
+                stored.read()
             except EtcdKeyNotFound:
                 stored = None
             self._store(stored)

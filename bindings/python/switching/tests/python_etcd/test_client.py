@@ -1,0 +1,148 @@
+"""The public names, the settings, and what a client tells about its cluster."""
+
+import inspect
+import ssl
+import subprocess
+from types import SimpleNamespace
+
+import dns.name
+import dns.resolver
+import etcd as original
+import etcd.auth
+import pytest
+from libetcd_client.compat import etcd as layer
+from libetcd_client.compat.etcd import _hosts
+
+
+def classes_of(module):
+    return {name: one for name, one in vars(module).items() if inspect.isclass(one) and one.__module__.partition(".")[0] == "etcd"}
+
+
+def parameters(function):
+    return [(one.name, one.kind, one.default) for one in inspect.signature(function).parameters.values()]
+
+
+@pytest.mark.parametrize("path", ["", "client", "lock", "auth"])
+def test_the_layer_has_every_public_name_with_its_bases_and_parameters(path):
+    old_module, new_module = (getattr(package, path) if path else package for package in (etcd, layer))
+    assert classes_of(old_module)
+    for name, old in classes_of(old_module).items():
+        new = getattr(new_module, name)
+        assert [base.__name__ for base in new.__mro__] == [base.__name__ for base in old.__mro__]
+        for member, value in vars(old).items():
+            if member == "__init__" or not member.startswith("_"):
+                assert hasattr(new, member), member
+                assert not inspect.isfunction(value) or parameters(getattr(new, member)) == parameters(value)
+
+
+def test_the_codes_have_the_same_exceptions():
+    old, new = ({code: kind.__name__ for code, kind in one.EtcdError.error_exceptions.items()} for one in (original, layer))
+    assert old == new
+
+
+@pytest.mark.parametrize("package", [original, layer])
+def test_the_defaults(package):
+    client = package.Client()  # it sends nothing
+    assert (client.base_uri, client.host, client.port, client.protocol) == ("http://127.0.0.1:4001", "127.0.0.1", 4001, "http")
+    assert (client.read_timeout, client.allow_redirect, client.lock_prefix, client.key_endpoint) == (60, True, "/_locks", "/v2/keys")
+    assert package.Client(username="alone").username is None
+    with pytest.raises(NotImplementedError):
+        client.get_lock()
+
+
+def test_the_members_and_versions(side):
+    client = side.client
+    assert client.machines == [side.server.url]
+    assert client.members == {client.leader["id"]: client.leader}
+    assert sorted(client.leader) == ["clientURLs", "id", "name", "peerURLs"]
+    assert (client.leader["name"], client.leader["clientURLs"]) == ("test", [side.server.url])
+    assert client.version.count(".") == 2
+    assert client.cluster_version[0] in "23n"  # "not_decided" just after the start
+
+
+def test_statistics_need_v2(side):
+    for name, field in ("stats", "leaderInfo"), ("leader_stats", "followers"), ("store_stats", "getsSuccess"):
+        if side.is_v3:
+            with pytest.raises(side.etcd.EtcdException, match="v2"):
+                getattr(side.client, name)
+        else:
+            assert field in getattr(side.client, name)
+
+
+def test_only_the_original_makes_http_requests_for_its_caller(side):
+    if side.is_original:
+        assert side.client.api_execute("/version", "GET").status == 200
+    else:
+        with pytest.raises(NotImplementedError, match="no HTTP requests"):
+            side.client.api_execute("/version", "GET")
+
+
+@pytest.mark.parametrize("call", ["read", "watch"])
+def test_another_cluster_is_reported_once(side, call):
+    side.client.write(side.key, "a")
+    client = side.connect(expected_cluster_id="abc")
+    with pytest.raises(side.etcd.EtcdClusterIdChanged):
+        getattr(client, call)(side.key)
+    assert client.read(side.key).value == "a"
+    assert client.expected_cluster_id == side.client.expected_cluster_id != "abc"
+
+
+def test_the_proxy_of_the_environment_is_not_used(side, relay_to, monkeypatch):
+    proxy = relay_to(side)
+    for name in "http_proxy", "HTTP_PROXY":
+        monkeypatch.setenv(name, f"http://127.0.0.1:{proxy.port}")
+    side.connect().write(side.key, "a")
+    assert not proxy.requests
+
+
+def test_the_hosts_come_from_the_srv_record(side, monkeypatch):
+    def look_up(name, kind, **_):
+        assert (name, kind) == ("_etcd._tcp.cluster.test", "SRV")
+        return [SimpleNamespace(target=dns.name.from_text("127.0.0.1."), port=side.address[1])]
+
+    for name in "query", "resolve":
+        monkeypatch.setattr(dns.resolver, name, look_up)
+    monkeypatch.setattr(_hosts, "discover_srv", None)
+    assert side.connect("127.0.0.1", srv_domain="cluster.test", allow_reconnect=True, use_proxies=True).write(side.key, "a").value == "a"
+    with pytest.raises(side.etcd.EtcdException, match=r"reconnect"):
+        side.connect(srv_domain="cluster.test")
+
+
+def test_the_layer_also_knows_the_srv_records_of_etcd(monkeypatch):
+    def find_nothing(*_, **__):
+        raise dns.resolver.NXDOMAIN
+
+    monkeypatch.setattr(dns.resolver, "resolve", find_nothing)
+    monkeypatch.setattr(_hosts, "discover_srv", lambda domain: (f"https://a.{domain}:1", f"http://b.{domain}:1"))
+    assert _hosts.discover("https", "cluster.test") == ["https://a.cluster.test:1"]
+
+
+@pytest.fixture(scope="module")
+def certificates(tmp_path_factory):
+    """An authority, and a certificate of it for both ends."""
+    folder = tmp_path_factory.mktemp("certificates")
+    new = "openssl req -x509 -nodes -days 2 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1"
+    extensions = "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE"
+    for options in (
+        "-subj /CN=authority -keyout ca.key -out ca.pem -addext keyUsage=keyCertSign",
+        f"-subj /CN=end -keyout end.key -out end.pem -CA ca.pem -CAkey ca.key {extensions}",
+    ):
+        subprocess.run(f"{new} {options}".split(), cwd=folder, check=True, capture_output=True)
+    (folder / "both.pem").write_text((folder / "end.key").read_text() + (folder / "end.pem").read_text())
+    return {name: str(folder / name) for name in ("ca.pem", "end.pem", "end.key", "both.pem")}
+
+
+def test_both_ends_of_tls_are_verified(side, relay_to, certificates):
+    authority, pair = certificates["ca.pem"], (certificates["end.pem"], certificates["end.key"])
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(*pair)
+    context.load_verify_locations(authority)
+    context.verify_mode = ssl.CERT_REQUIRED
+    context.set_alpn_protocols(["http/1.1", "h2"])
+    port = relay_to(side, context).port
+    for cert in pair, certificates["both.pem"]:
+        assert side.connect(port=port, protocol="https", ca_cert=authority, cert=cert).write(side.key, "a").value == "a"
+    # The original leaves the first to urllib3, which has verified by default since 1.25.
+    for settings in {"cert": pair}, {"ca_cert": authority}:
+        with pytest.raises(side.etcd.EtcdConnectionFailed):
+            side.connect(port=port, protocol="https", **settings).read(side.key)

@@ -1,0 +1,119 @@
+"""A host that fails, and writes whose answer is lost."""
+
+import pytest
+from libetcd_client import Outcome
+from libetcd_client.compat.etcd import _hosts
+
+from .support import PATIENCE, in_background, wait_until
+
+
+@pytest.fixture
+def relay(side, relay_to):
+    return relay_to(side)
+
+
+@pytest.fixture
+def client(side, relay):
+    """It names the relay, and learns the address of the member itself."""
+    client = side.connect(port=relay.port, allow_reconnect=True)
+    client.write(side.key, "old")
+    return client
+
+
+def lose_answer(side, relay, marker, is_applied):
+    relay.break_at(marker, delivers=True, meanwhile=lambda: wait_until(is_applied))
+
+
+def test_a_client_stays_with_its_host_until_that_fails(side, relay):
+    for number in range(8):
+        client = side.connect(port=relay.port, allow_reconnect=True)
+        index = client.write(side.key, f"number{number}").modifiedIndex
+        assert f"number{number}".encode() in relay.requests
+    waiting = in_background(side.connect(port=relay.port, allow_reconnect=True).watch, side.key, index=index + 1)
+    relay.close()
+    assert client.write(side.key, "new").value == waiting.result(PATIENCE).value == "new"
+    assert client.port == (side.address[1] if side.is_original else relay.port)
+
+
+@pytest.mark.parametrize("settings", [{}, {"allow_reconnect": True, "use_proxies": True}])
+def test_other_members_are_used_only_on_request(side, relay, settings):
+    client = side.connect(port=relay.port, **settings)
+    client.write(side.key, "a")
+    relay.close()
+    for call in client.read, client.watch, client.delete:
+        with pytest.raises(side.etcd.EtcdConnectionFailed) as caught:
+            call(side.key)
+        assert caught.type is side.etcd.EtcdConnectionFailed and caught.value.cause is not None
+
+
+def test_several_hosts_need_allow_reconnect_and_one_that_answers(side, relay):
+    relay.close()
+    hosts = ("127.0.0.1", relay.port), side.address
+    assert side.connect(hosts, allow_reconnect=True).write(side.key, "a").value == "a"
+    with pytest.raises(side.etcd.EtcdException):
+        side.connect(hosts)
+    with pytest.raises(side.etcd.EtcdException):
+        side.connect(port=relay.port, allow_reconnect=True)
+
+
+def test_advertised_urls_must_keep_tls_and_name_the_right_machine():
+    advertised = ["http://a:1", "https://a:1", "https://localhost:1", "https://[::1]:1", "http://0.0.0.0:1", "unix://a:1"]
+    assert _hosts.usable(advertised, "https://b:1") == ["https://a:1"]
+    assert _hosts.usable(advertised, "http://127.0.0.1:1") == advertised[:5]
+
+
+def test_a_write_that_has_not_arrived_is_sent_again(side, relay, client):
+    relay.break_at("fresh", delivers=False, meanwhile=lambda: None)
+    assert client.test_and_set(side.key, "fresh", "old").value == "fresh"
+
+
+def test_a_refresh_without_an_answer_is_sent_again(side, relay, client):
+    relay.break_at(side.key, delivers=False, meanwhile=lambda: None)
+    assert client.refresh(side.key, 600).ttl > 500
+
+
+def test_losing_to_a_rival_meanwhile_is_a_failed_comparison(side, relay, client):
+    relay.break_at("fresh", delivers=False, meanwhile=lambda: side.client.write(side.key, "rival"))
+    with pytest.raises(side.etcd.EtcdCompareFailed):
+        client.test_and_set(side.key, "fresh", "old")
+
+
+@pytest.mark.parametrize("is_overwritten", [False, True])
+def test_only_the_original_calls_its_own_swap_a_failed_comparison(side, relay, client, is_overwritten):
+    def is_applied():
+        return side.client.read(side.key).value == "fresh" and (not is_overwritten or side.client.write(side.key, "rival"))
+
+    lose_answer(side, relay, "fresh", is_applied)
+    with pytest.raises(side.etcd.EtcdException) as caught:
+        client.test_and_set(side.key, "fresh", "old")
+    assert caught.type is (side.etcd.EtcdCompareFailed if side.is_original else side.etcd.EtcdConnectionFailed)
+    assert side.is_original or caught.value.cause.outcome is Outcome.MAYBE_APPLIED
+
+
+def test_only_the_original_refuses_its_own_create_or_delete(side, relay, client):
+    key = f"{side.root}/fresh"
+    lose_answer(side, relay, key, lambda: key in side.client)
+    with pytest.raises(side.etcd.EtcdAlreadyExist if side.is_original else side.etcd.EtcdConnectionFailed):
+        client.write(key, "a", prevExist=False)
+    client = side.connect(port=relay.port, allow_reconnect=True)
+    lose_answer(side, relay, key, lambda: key not in side.client)
+    with pytest.raises(side.etcd.EtcdKeyNotFound if side.is_original else side.etcd.EtcdConnectionFailed):
+        client.delete(key)
+
+
+def test_a_directory_exists_whoever_has_made_it(side, relay, client):
+    key = f"{side.root}/fresh"
+    lose_answer(side, relay, key, lambda: key in side.client)
+    with pytest.raises(side.etcd.EtcdAlreadyExist):
+        client.write(key, None, dir=True, prevExist=False)
+
+
+def test_only_the_original_appends_twice(side, relay, client):
+    directory = f"{side.root}/queue"
+    lose_answer(side, relay, "fresh", lambda: directory in side.client)
+    if side.is_original:
+        client.write(directory, "fresh", append=True)
+    else:
+        with pytest.raises(side.etcd.EtcdConnectionFailed):
+            client.write(directory, "fresh", append=True)
+    assert len(list(side.client.read(directory).leaves)) == (2 if side.is_original else 1)
