@@ -1,0 +1,125 @@
+// Keeps a lease alive, for a KeepAlive or a lock.
+#pragma once
+
+#include "leases.hpp"
+#include "worker.hpp"
+
+#include <exception>
+#include <functional>
+#include <stdexcept>
+
+namespace etcdv3 {
+namespace detail {
+
+class Renewal final : public Job {
+public:
+    using Handler = std::function<void(std::exception_ptr)>;
+
+    /// What happens when an outage lasts as long as the lease. etcd may still have the lease afterwards.
+    enum class LongOutage { fails, is_endured };
+
+    /// Grants a lease if `id` is 0.
+    Renewal(const Call& call, int ttl_seconds, int64_t id, Handler handler, LongOutage long_outage)
+        : connection_(call.connection()), handler_(std::move(handler)), long_outage_(long_outage), is_new_(id == 0)
+    {
+        lease_.id = id;
+        lease_.ttl_ms = int64_t{1000} * (std::max)(ttl_seconds, 1);
+        if (is_new_) not_granted_ = grant_lease(call, ttl_seconds, lease_);
+        // With 0, the program's next put would make a key that never expires. etcd grants no negative id, so it refuses that put.
+        if (not_granted_) lease_.id = -1;
+    }
+
+    int64_t lease() const { return lease_.id; }
+    const Failure& not_granted() const { return not_granted_; }
+
+    /// Renews the lease now, unless the renewal has ended. Returns the failure that has ended it, if there is one.
+    std::exception_ptr check(Milliseconds limit)
+    {
+        if (is_inherited()) return exception_of(failure_of(ETCD_ERR_FORKED, nullptr));
+        int64_t ttl_ms = 0;
+        if (const Failure failure = not_granted_ ? not_granted_ : renew(limit, ttl_ms)) fail(failure);
+        const std::lock_guard<std::mutex> lock(failure_mutex_);
+        return failure_;
+    }
+
+private:
+    void run() override
+    {
+        const Clock::time_point began = Clock::now();
+        const Failure failure = not_granted_ ? not_granted_ : keep_renewing();
+        // A handler often makes the next KeepAlive. It must not do that in a tight loop, or before this one has been stored.
+        sleep_until(began + std::chrono::seconds(1));
+        fail(failure);
+    }
+
+    Failure keep_renewing()
+    {
+        // etcd's shortest TTL by default, and the least time that a request gets.
+        const Milliseconds shortest(2000);
+        Clock::time_point expiry = Clock::now() + (std::max)(Milliseconds(lease_.ttl_ms), shortest);
+        // Nobody knows how much is left of a lease that the program has brought.
+        Clock::time_point next = Clock::now() + Milliseconds(is_new_ ? lease_.ttl_ms / 3 : 0);
+        for (;;) {
+            sleep_until(next);
+            const Clock::time_point sent = Clock::now();
+            int64_t ttl_ms = 0;
+            Failure failure = renew((std::max)(std::chrono::duration_cast<Milliseconds>(expiry - sent), shortest), ttl_ms);
+            if (!failure) {
+                expiry = sent + Milliseconds(ttl_ms);
+                next = sent + Milliseconds((std::min)(ttl_ms, lease_.ttl_ms) / 3);
+                continue;
+            }
+            const bool may_pass = failure.is_outage || failure.code == ERROR_GRPC_DEADLINE_EXCEEDED;
+            if (!may_pass || is_stopped() || (long_outage_ == LongOutage::fails && Clock::now() >= expiry)) return failure;
+            next = Clock::now() + Milliseconds(200);
+        }
+    }
+
+    Failure renew(Milliseconds limit, int64_t& ttl_ms) const
+    {
+        const Call call(connection_, limit, stop_context());
+        return call.attempt(
+            [&](etcd_error** error) { return etcd_lease_keep_alive(call.client(), call.context(), lease_.id, &ttl_ms, error); });
+    }
+
+    /// Returns early after stop().
+    void sleep_until(Clock::time_point time) const
+    {
+        const Milliseconds left = std::chrono::duration_cast<Milliseconds>(time - Clock::now());
+        if (left.count() > 0) etcd_context_wait(stop_context(), left.count());
+    }
+
+    /// Ends the renewal and tells the handler, unless it has ended already.
+    void fail(const Failure& failure)
+    {
+        const std::exception_ptr exception = exception_of(failure);
+        {
+            const std::lock_guard<std::mutex> lock(failure_mutex_);
+            if (is_stopped()) return;
+            failure_ = exception;
+            stop();
+        }
+        if (handler_) handler_(exception);
+    }
+
+    /// Programs tell the two cases apart by the type.
+    static std::exception_ptr exception_of(const Failure& failure)
+    {
+        if (failure.api_code == ETCD_API_LEASE_NOT_FOUND)
+            return std::make_exception_ptr(std::out_of_range("Failed to refresh lease: it has expired or was revoked; grant a new one"));
+        return std::make_exception_ptr(
+            std::runtime_error("Failed to refresh lease: error code: " + std::to_string(failure.code) + ", message: " + failure.message));
+    }
+
+    const std::shared_ptr<const Connection> connection_;
+    const Handler handler_;
+    const LongOutage long_outage_;
+    const bool is_new_;
+    Lease lease_;
+    Failure not_granted_;
+    std::mutex failure_mutex_;
+    std::exception_ptr failure_;
+};
+
+} // namespace detail
+} // namespace etcdv3

@@ -1,0 +1,148 @@
+// Reads the changes of a range, and the call that waits for the first of them.
+#pragma once
+
+#include "key_values.hpp"
+
+#include <atomic>
+
+namespace etcdv3 {
+namespace detail {
+
+/// The changes of one or more whole revisions.
+struct Batch {
+    etcd::Events events;
+    int64_t revision = 0;
+};
+
+/// A watcher of the C API. One thread at a time uses it.
+class Watch {
+public:
+    /// Sends nothing. `from` is the first revision; one that is not positive means now.
+    Watch(const Call& call, const Range& range, int64_t from) : id_(next_id())
+    {
+        const Owned<etcd_kv_watcher_options> options(etcd_kv_watcher_options_new());
+        etcd_kv_watcher_options_set_prev_kv(options.get(), 1);
+        if (!range.is_one_key()) etcd_kv_watcher_options_set_range_end(options.get(), range.end.data(), range.end.size());
+        if (from > 0) etcd_kv_watcher_options_set_start_revision(options.get(), from);
+        // In a watch, etcd takes an empty key for the smallest one.
+        const std::string key = range.key.empty() ? std::string(1, '\0') : range.key;
+        refused_ = call.attempt([&](etcd_error** error) {
+            return etcd_kv_watcher_new(call.client(), key.data(), key.size(), options.get(), Into<etcd_kv_watcher>(watcher_), error);
+        });
+    }
+
+    /// Waits until etcd has the watch, so that no later change is missed.
+    Failure establish(const Call& call)
+    {
+        if (refused_) return refused_;
+        return call.attempt([&](etcd_error** error) { return etcd_kv_watcher_ready(watcher_.get(), call.context(), error); });
+    }
+
+    /// Waits for changes, through any outage. The library pauses between its attempts.
+    Failure next(const Call& call, Batch& batch)
+    {
+        if (refused_) return refused_;
+        Owned<etcd_kv_events> events;
+        const auto take = [&](etcd_error** error) {
+            return etcd_kv_watcher_next(watcher_.get(), call.context(), Into<etcd_kv_events>(events), error);
+        };
+        Failure failure = call.attempt(take);
+        while (failure.is_outage) failure = call.attempt(take);
+        batch = batch_of(events.get());
+        return failure;
+    }
+
+    etcd::Response respond(const Call& call, const Failure& failure, Batch batch = Batch()) const
+    {
+        ResponseFields fields;
+        fields.watch_id = id_;
+        fields.index = batch.revision;
+        fields.events = std::move(batch.events);
+        if (failure.api_code == ETCD_API_COMPACTED) {
+            fields.compact_revision = static_cast<int64_t>(failure.api_index) + 1;
+            return call.respond(WATCH_ACTION, Failure(ERROR_GRPC_OUT_OF_RANGE, "required revision has been compacted"), std::move(fields));
+        }
+        if (fields.events.empty()) return call.respond(WATCH_ACTION, failure, std::move(fields));
+
+        const etcd::Event& first = fields.events.front();
+        fields.value = first.kv();
+        fields.prev_value = first.prev_kv();
+        const bool is_delete = first.event_type() == etcd::Event::EventType::DELETE_;
+        const char* const action = is_delete ? DELETE_ACTION : first.kv().version() == 1 ? CREATE_ACTION : SET_ACTION;
+        return call.respond(action, failure, std::move(fields));
+    }
+
+private:
+    static int64_t next_id()
+    {
+        static std::atomic<int64_t> last{0};
+        return ++last;
+    }
+
+    static Batch batch_of(const etcd_kv_events* events)
+    {
+        using Type = etcd::Event::EventType;
+        Batch batch;
+        batch.revision = etcd_kv_events_revision(events);
+        for (size_t index = 0; index < etcd_kv_events_len(events); ++index) {
+            const Type type = etcd_kv_events_type(events, index) == ETCD_EVENT_DELETE ? Type::DELETE_ : Type::PUT;
+            batch.events.emplace_back(type, value_of(etcd_kv_events_kv(events, index), -1),
+                                      value_of(etcd_kv_events_prev_kv(events, index), -1));
+        }
+        return batch;
+    }
+
+    int64_t id_;
+    Owned<etcd_kv_watcher> watcher_;
+    Failure refused_;
+};
+
+/// One batch for each revision.
+inline std::vector<Batch> split_by_revision(Batch whole)
+{
+    std::vector<Batch> parts;
+    for (etcd::Event& event : whole.events) {
+        if (parts.empty() || parts.back().revision != event.kv().modified_index()) {
+            parts.emplace_back();
+            parts.back().revision = event.kv().modified_index();
+        }
+        parts.back().events.push_back(std::move(event));
+    }
+    return parts;
+}
+
+/// The call watch(). It is made in two steps, so that Client can return its task in between.
+class OneShotWatch {
+public:
+    /// The time limit of `call` applies to this step alone.
+    OneShotWatch(const Call& call, const Range& range, int64_t from) : waiting_(call.connection(), Milliseconds(0)), watch_(call, range, from)
+    {
+        if (from > 0) {
+            Owned<etcd_kv_response> head;
+            failure_ = send_operation(call, head_call(range.key.empty() ? std::string(1, '\0') : range.key).operation, head);
+            revision_ = etcd_kv_response_revision(head.get());
+            is_in_future_ = revision_ < from;
+        }
+        if (!failure_ && !is_in_future_) failure_ = watch_.establish(call);
+    }
+
+    etcd::Response finish()
+    {
+        Batch batch;
+        if (failure_) return watch_.respond(waiting_, failure_);
+        // Programs rely on this to ask for news without waiting.
+        if (is_in_future_) batch.revision = revision_;
+        else failure_ = watch_.next(waiting_, batch);
+        return watch_.respond(waiting_, failure_, std::move(batch));
+    }
+
+private:
+    Call waiting_;
+    Watch watch_;
+    Failure failure_;
+    int64_t revision_ = 0;
+    bool is_in_future_ = false;
+};
+
+} // namespace detail
+} // namespace etcdv3
