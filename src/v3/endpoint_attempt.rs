@@ -174,7 +174,8 @@ impl EndpointAttempt<'_> {
                 login.iter().for_each(|login| login.silence.end());
             }
             match (response, &login) {
-                (Err(AttemptError::Refused(refusal)), Some(_))
+                // Also without a login, for a user whom a certificate names.
+                (Err(AttemptError::Refused(refusal)), _)
                     if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>
                 {
                     races += 1;

@@ -87,6 +87,20 @@ fn a_given_token_is_sent_without_a_login_and_its_refusal_is_final() {
 }
 
 #[test]
+fn a_client_without_a_login_also_repeats_a_write_that_met_a_change_of_users() {
+    let mut calls = 0;
+    let server = ScriptedGrpc::by(move |_| {
+        calls += 1;
+        match calls {
+            1 => GrpcReply::refusal(INVALID_ARGUMENT, "etcdserver: revision of auth store is old"),
+            _ => GrpcReply::message(&[]),
+        }
+    });
+    config(&server.endpoint()).build().members_update(None, "1", &["http://127.0.0.1:1"]).expect("the second try");
+    assert_eq!(server.calls().len(), 2);
+}
+
+#[test]
 fn a_call_with_an_old_token_goes_out_again_with_a_new_one() {
     let server = strict(1);
     let client = client(&server.endpoint());
