@@ -309,6 +309,13 @@ enum class alarm_type : etcd_alarm_type {
     corrupt = ETCD_ALARM_CORRUPT,
 };
 
+/// A step of a downgrade.
+enum class downgrade_action : etcd_downgrade_action {
+    validate = ETCD_DOWNGRADE_VALIDATE,
+    enable = ETCD_DOWNGRADE_ENABLE,
+    cancel = ETCD_DOWNGRADE_CANCEL,
+};
+
 /// In whose words a message gives advice. Errors and logs of this header use language::cpp.
 enum class language : etcd_language {
     c = ETCD_LANGUAGE_C,
@@ -1976,6 +1983,10 @@ public:
     {
         return std::move(credentials(username, password));
     }
+
+    /// A token for the v3 API, in place of credentials. The client cannot renew it. An empty one means none.
+    config& token(std::string_view text) & { return pass("etcd_config_set_token", etcd_config_set_token, text); }
+    config&& token(std::string_view text) && { return std::move(token(text)); }
 
     /// The timeout for calls without a context; 0 = none. Default: 5 seconds.
     config& request_timeout(duration time) &
@@ -5213,6 +5224,19 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_move_leader), c(), context,
                                     detail::text(member_id, id_has_nul));
+    }
+
+    /// Checks, starts or cancels a downgrade to a version such as "3.6". Returns the cluster's version.
+    result<std::string> maintenance_downgrade(downgrade_action action, std::string_view version = {},
+                                              const etcd::context& context = {}) const
+    {
+        const detail::text target(version, "version: it holds a NUL, which cannot be passed on");
+        const auto run = [&](char** text, std::size_t* length, etcd_error** error) {
+            const etcd_status status = etcd_maintenance_downgrade(c(), context.get(), detail::to_c(action), target.c_str(), text, error);
+            if (status == ETCD_OK) *length = std::char_traits<char>::length(*text);
+            return status;
+        };
+        return detail::call<std::string>("etcd_maintenance_downgrade", run, target);
     }
 
     /// Lists the raised alarms.

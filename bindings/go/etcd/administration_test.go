@@ -65,6 +65,18 @@ func TestV3ALearnerIsAddedAndRemoved(t *testing.T) {
 	try(client.MemberAdd(ctx, "no URL")).fails(t, etcd.ErrInvalidArgument)
 }
 
+func TestV3ADowngradeIsValidated(t *testing.T) {
+	client, ctx := v3Client(t), testContext(t)
+	var minor int
+	try(fmt.Sscanf(try(client.Status(ctx, "")).ok(t).Version, "3.%d", &minor)).ok(t)
+	version, err := client.Downgrade(ctx, etcd.DowngradeValidate, fmt.Sprintf("3.%d", minor-1))
+	if minor < 5 {
+		wantError(t, err, etcd.ErrAPINotServed)
+		return
+	}
+	wantEqual(t, try(version, err).ok(t)[:3], fmt.Sprintf("3.%d", minor))
+}
+
 func TestV3Maintenance(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
 	endpoint, revision := v3Config(t).Endpoints[0], putKeys(t, client, "a")

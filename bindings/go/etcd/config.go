@@ -54,6 +54,8 @@ type Config struct {
 	SelectNearest  bool // measure the endpoints, and use one that is clearly faster
 	OperationLabel bool // the metrics of calls have the label "operation"
 	Hook           Hook `json:"-"` // runs around each call, for tracing
+
+	Token string // one that was issued elsewhere, in place of Username and Password; the client cannot renew it
 }
 
 func (config Config) c() (*C.etcd_config, error) {
@@ -77,6 +79,9 @@ func (config Config) fill(c *C.etcd_config) error {
 	}
 	if config.Username != "" {
 		set.by("user name", C.etcd_config_set_credentials(c, a.text("user name", config.Username), a.text("password", config.Password)))
+	}
+	if config.Token != "" {
+		set.by("token", C.etcd_config_set_token(c, a.text("token", config.Token)))
 	}
 	if config.ConnectTimeout != 0 {
 		set.by("connect timeout", C.etcd_config_set_connect_timeout_ms(c, milliseconds(config.ConnectTimeout)))

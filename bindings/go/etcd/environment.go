@@ -48,7 +48,9 @@ func (config Config) flags() (flags []string) {
 		// Not empty, because ETCD_ENDPOINTS would apply then.
 		flags = append(flags, "--endpoints="+strings.Join(config.Endpoints, ","), "--discovery-srv=")
 	}
-	if config.Username != "" {
+	if config.Token != "" {
+		flags = append(flags, "--user=")
+	} else if config.Username != "" {
 		flags = append(flags, "--user="+config.Username)
 	}
 	if config.Password != "" {

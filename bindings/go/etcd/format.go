@@ -49,6 +49,9 @@ func (config Config) withoutPasswords() Config {
 	if config.Password != "" {
 		config.Password = hidden
 	}
+	if config.Token != "" {
+		config.Token = hidden
+	}
 	config.Proxy = withoutLogin(config.Proxy)
 	config.Endpoints = append([]string(nil), config.Endpoints...)
 	for i, endpoint := range config.Endpoints {

@@ -32,9 +32,9 @@ func TestV3ResponsesArePrintedAsText(t *testing.T) {
 func TestAConfigIsPrintedWithoutSecrets(t *testing.T) {
 	config := etcd.Config{
 		Endpoints: []string{"https://bob:hush@a:1", "bob:hu://s@h@b:1", "c:1"}, Username: "bob", Password: "hush",
-		Proxy: "http://bob:hush@proxy:1", KeyPEM: []byte("hush"),
+		Proxy: "http://bob:hush@proxy:1", KeyPEM: []byte("hush"), Token: "hush",
 	}
-	want := "{Endpoints:[https://***@a:1 ***@b:1 c:1] Username:bob Password:*** Proxy:http://***@proxy:1 KeyPEM:***}"
+	want := "{Endpoints:[https://***@a:1 ***@b:1 c:1] Username:bob Password:*** Proxy:http://***@proxy:1 KeyPEM:*** Token:***}"
 	wantEqual(t, fmt.Sprintf("%v|%+v|%#v", config, &config, config), want+"|"+want+"|etcd.Config"+want)
 	wantEqual(t, config.Endpoints[0], "https://bob:hush@a:1")
 }

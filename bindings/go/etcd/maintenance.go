@@ -78,6 +78,28 @@ func (c *Client) MoveLeader(ctx context.Context, id string) error {
 	})
 }
 
+// DowngradeAction is a step of a downgrade.
+type DowngradeAction int32
+
+const (
+	DowngradeValidate DowngradeAction = C.ETCD_DOWNGRADE_VALIDATE
+	DowngradeEnable   DowngradeAction = C.ETCD_DOWNGRADE_ENABLE
+	DowngradeCancel   DowngradeAction = C.ETCD_DOWNGRADE_CANCEL
+)
+
+// Downgrade checks, starts or cancels a downgrade to a version such as "3.6". It returns the cluster's version.
+func (c *Client) Downgrade(ctx context.Context, action DowngradeAction, version string) (string, error) {
+	var a arguments
+	defer a.free()
+	cVersion := a.optional("version", version)
+	var clusterVersion *C.char
+	err := c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+		return C.etcd_maintenance_downgrade(c.c, context, C.etcd_downgrade_action(action), cVersion, &clusterVersion, cErr)
+	})
+	defer C.etcd_string_free(clusterVersion)
+	return C.GoString(clusterVersion), err
+}
+
 // KVHash is a hash of keys and their history. Members that differ only in Hash have different data.
 type KVHash struct {
 	Hash            uint32

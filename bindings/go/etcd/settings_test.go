@@ -36,6 +36,10 @@ func TestSetCredentialsChangesTheLogin(t *testing.T) {
 	wantEqual(t, loginOf(t, client, requests), "bob:new")
 }
 
+func TestATokenIsOneWord(t *testing.T) {
+	try(etcd.New(etcd.Config{Token: "Bearer a.b.c"})).fails(t, etcd.ErrInvalidArgument)
+}
+
 func TestFromEnvTakesWhatTheConfigLeavesEmpty(t *testing.T) {
 	url, requests := recordingServer(t)
 	t.Setenv("ETCDCTL_ENDPOINTS", `"`+strings.TrimPrefix(url, "http://")+`" # as in an env file`)

@@ -27,6 +27,7 @@ class Settings(TypedDict, total=False):
     """The keyword arguments of a client. Times are seconds or a timedelta. None keeps the default, which is in brackets.
 
     username, password    the login
+    token                 a token that was issued elsewhere, in place of the login
     namespace             a prefix for all keys of the v3 API
     decode                keys and values of the v3 API come out as str, not as bytes
     request_timeout       the limit of a call without a timeout or a context; 0: none (5)
@@ -58,6 +59,7 @@ class Settings(TypedDict, total=False):
 
     username: Optional[str]
     password: Optional[str]
+    token: Optional[str]
     namespace: Optional[Value]
     decode: bool
     request_timeout: Optional[Seconds]
@@ -91,6 +93,7 @@ class Settings(TypedDict, total=False):
 
 
 _SETTERS: Setters = {
+    "token": (lib.etcd_config_set_token, as_text),
     "namespace": (lib.etcd_config_set_namespace, sized),
     "request_timeout": (lib.etcd_config_set_request_timeout_ms, as_milliseconds),
     "connect_timeout": (lib.etcd_config_set_connect_timeout_ms, as_milliseconds),

@@ -17,6 +17,7 @@ _REPLACED = {"cert_file": "cert", "key_file": "key"}
 # These are applied afterwards. Their variables are hidden, because they may be invalid, and a CA would be added.
 _HIDDEN = {
     "username": ("user",),
+    "token": ("user",),
     "ca_file": ("cacert",),
     "ca_pem": ("cacert",),
     "cert_pem": ("cert", "key"),

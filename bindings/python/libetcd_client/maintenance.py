@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import enum
 import os
-from ctypes import byref, c_int64, c_uint32
+from ctypes import byref, c_int64, c_uint32, string_at
 from dataclasses import dataclass
-from typing import Callable, Optional, Union
+from typing import Callable, Literal, Optional, Union
 
 from . import _constants
-from ._arguments import Seconds, integer, optional_text, text
+from ._arguments import Seconds, choice, integer, optional_text, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import Handle
 from ._invoke import invoke, obtain
@@ -18,6 +18,8 @@ from ._signatures import SnapshotFn
 from ._threaded import Threaded
 from .context import Context
 from .members import strings
+
+_DOWNGRADES = {"validate": _constants.DOWNGRADE_VALIDATE, "enable": _constants.DOWNGRADE_ENABLE, "cancel": _constants.DOWNGRADE_CANCEL}
 
 
 @dataclass(frozen=True)
@@ -139,6 +141,24 @@ def _move_leader(self: ClientPart, member_id: str, *, context: Optional[Context]
     return self._command(lib.etcd_maintenance_move_leader, context, timeout, text("member_id", member_id))
 
 
+def _downgrade(
+    self: ClientPart,
+    action: Literal["validate", "enable", "cancel"],
+    version: Optional[str] = None,
+    *,
+    context: Optional[Context] = None,
+    timeout: Optional[Seconds] = None,
+) -> Call[str]:
+    """Checks, starts or cancels a downgrade to a version such as "3.6". Returns the cluster's version."""
+    arguments = choice("action", action, _DOWNGRADES), optional_text("version", version)
+
+    def run(limit: Handle) -> str:
+        with obtain(lib.etcd_maintenance_downgrade, self._handle, limit, *arguments, free=lib.etcd_string_free) as cluster_version:
+            return string_at(cluster_version).decode()
+
+    return self._threaded(run, context, timeout)
+
+
 def _snapshot(
     self: ClientPart,
     endpoint: str,
@@ -183,6 +203,7 @@ class Maintenance(ClientPart):
     alarms = blocking(_alarms)
     disarm = blocking(_disarm)
     move_leader = blocking(_move_leader)
+    downgrade = blocking(_downgrade)
     snapshot = blocking(_snapshot)
 
 
@@ -195,4 +216,5 @@ class AsyncMaintenance(ClientPart):
     alarms = awaitable(_alarms)
     disarm = awaitable(_disarm)
     move_leader = awaitable(_move_leader)
+    downgrade = awaitable(_downgrade)
     snapshot = awaitable(_snapshot)

@@ -96,6 +96,8 @@ class AdministrationTest < V3Test
     status = maintenance.status(endpoint)
     assert_equal [v3.leader.id, revision + 1, false, []], [status.member_id, status.revision, status.learner?, status.errors]
     maintenance.move_leader(status.member_id)
+    minor = status.version.split(".")[1].to_i
+    assert_match(/\A3\.#{minor}/, maintenance.downgrade(:validate, "3.#{minor - 1}")) if minor > 4
   end
 
   def test_a_transact_runs_again_if_its_revision_was_compacted

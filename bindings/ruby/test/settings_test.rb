@@ -39,6 +39,10 @@ class SettingsTest < V3Test
     end
   end
 
+  def test_a_token_is_one_word
+    assert_match "give the token alone", assert_raises(EtcdClient::InvalidArgument) { client(token: "Bearer a.b.c") }.message
+  end
+
   def test_the_command_timeout_limits_every_kind_of_call
     silent = from_env({ "ETCDCTL_COMMAND_TIMEOUT" => "0m0.03s20ms" }, silent_url)
     [-> { silent.kv["a"] }, -> { silent.leases.list }].each do |call|

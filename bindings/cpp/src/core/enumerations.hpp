@@ -219,6 +219,13 @@ enum class alarm_type : etcd_alarm_type {
     corrupt = ETCD_ALARM_CORRUPT,
 };
 
+/// A step of a downgrade.
+enum class downgrade_action : etcd_downgrade_action {
+    validate = ETCD_DOWNGRADE_VALIDATE,
+    enable = ETCD_DOWNGRADE_ENABLE,
+    cancel = ETCD_DOWNGRADE_CANCEL,
+};
+
 /// In whose words a message gives advice. Errors and logs of this header use language::cpp.
 enum class language : etcd_language {
     c = ETCD_LANGUAGE_C,

@@ -31,6 +31,9 @@ class Administration(V3Test):
         maintenance.move_leader(status.member_id)
         self.assertEqual((self.client.leader().id, third, ()), (status.leader_id, status.revision, status.errors))
         self.assertEqual(second, maintenance.hash_kv().compact_revision)
+        if not status.version.startswith("3.4."):
+            minor = int(status.version.split(".")[1])
+            self.assertRegex(maintenance.downgrade("validate", f"3.{minor - 1}"), rf"^3\.{minor}")
 
     def test_a_compaction_between_two_reads_runs_the_function_again(self) -> None:
         kv, runs = self.client.kv, []

@@ -32,6 +32,7 @@ class Settings(V3Test):
             ("ETCDCTL_ENDPOINTS", "ftp://127.0.0.1:1", {"endpoints": endpoints()}),
             ("ETCDCTL_COMMAND_TIMEOUT", "soon", {"request_timeout": 60}),
             ("ETCDCTL_USER", "no-password", {"username": ""}),
+            ("ETCDCTL_USER", "no-password", {"token": "a.b.c"}),
         ):
             self.assertRaisesRegex(InvalidArgument, name, self.from_env, {name: value}, **dict.fromkeys(settings))
             self.assertEqual(self.client.endpoints, self.from_env({name: value}, **settings).endpoints)
@@ -43,6 +44,9 @@ class Settings(V3Test):
                 with Context(timeout=4) as early:
                     self.assertRaises(DeadlineExceeded, call)
                     self.assertIsNone(early.error)
+
+    def test_a_token_is_one_word(self):
+        self.assertRaisesRegex(InvalidArgument, "give the token alone", self.new_client, token="Bearer a.b.c")
 
     def test_wait_for_ready_waits_until_the_deadline(self):
         with socket.socket() as unready:

@@ -113,6 +113,11 @@ module EtcdClient
     ALARM_NOSPACE = 1
     ALARM_CORRUPT = 2
 
+    # etcd_downgrade_action
+    DOWNGRADE_VALIDATE = 0
+    DOWNGRADE_ENABLE = 1
+    DOWNGRADE_CANCEL = 2
+
     # etcd_language
     LANGUAGE_C = 0
     LANGUAGE_CPP = 1

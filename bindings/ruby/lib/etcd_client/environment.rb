@@ -4,7 +4,7 @@ module EtcdClient
     # The flags of etcdctl that each setting replaces. An empty flag hides its variable, which then cannot fail or add a CA.
     REPLACED = {
       username: %w[user], ca_file: %w[cacert], ca_pem: %w[cacert], cert_pem: %w[cert key], request_timeout: %w[command-timeout],
-      connect_timeout: %w[dial-timeout], insecure_skip_verify: %w[insecure-skip-tls-verify]
+      connect_timeout: %w[dial-timeout], insecure_skip_verify: %w[insecure-skip-tls-verify], token: %w[user]
     }.freeze
 
     class << self

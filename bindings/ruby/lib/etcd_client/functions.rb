@@ -13,6 +13,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_config_free: [[:pointer], :void],
     etcd_config_add_endpoint: [%i[pointer string], :int32],
     etcd_config_set_credentials: [%i[pointer string string], :int32],
+    etcd_config_set_token: [%i[pointer string], :int32],
     etcd_config_set_request_timeout_ms: [%i[pointer int64], :int32],
     etcd_config_set_header_timeout_ms: [%i[pointer int64], :int32],
     etcd_config_set_connect_timeout_ms: [%i[pointer int64], :int32],
@@ -254,6 +255,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_maintenance_defragment: [%i[pointer pointer string pointer], :int32],
     etcd_maintenance_hash_kv: [%i[pointer pointer string int64 pointer pointer pointer pointer], :int32],
     etcd_maintenance_move_leader: [%i[pointer pointer string pointer], :int32],
+    etcd_maintenance_downgrade: [%i[pointer pointer int32 string pointer pointer], :int32],
     etcd_maintenance_snapshot: [%i[pointer pointer string string pointer pointer pointer], :int32],
     etcd_maintenance_alarms: [%i[pointer pointer pointer pointer], :int32],
     etcd_maintenance_disarm: [%i[pointer pointer string int32 pointer], :int32],
@@ -491,11 +493,11 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_auth_user_list etcd_auth_user_grant etcd_auth_user_revoke etcd_auth_role_add etcd_auth_role_remove etcd_auth_role_get
     etcd_auth_role_list etcd_auth_role_grant_kv etcd_auth_role_revoke_kv etcd_auth_role_grant_range etcd_auth_role_revoke_range
     etcd_auth_role_ranges etcd_maintenance_status etcd_maintenance_defragment etcd_maintenance_hash_kv etcd_maintenance_move_leader
-    etcd_maintenance_snapshot etcd_maintenance_alarms etcd_maintenance_disarm etcd_future_wait etcd_queue_poll etcd_kv_get etcd_kv_put
-    etcd_kv_delete etcd_kv_commit etcd_kv_compact etcd_kv_scan_next etcd_lease_grant etcd_lease_revoke etcd_lease_keep_alive
-    etcd_lease_get etcd_lease_list etcd_kv_watcher_ready etcd_kv_watcher_next etcd_kv_watcher_stop etcd_session_new
-    etcd_session_resume etcd_session_close etcd_registration_wait etcd_registration_close etcd_lock_acquire etcd_lock_try
-    etcd_client_lock etcd_client_try_lock etcd_lock_release etcd_lock_set_value etcd_lock_holder etcd_lock_observe etcd_mirror_wait
-    etcd_mirror_changed etcd_kv_update etcd_kv_transact etcd_kv_stm_get etcd_kv_stm_commit
+    etcd_maintenance_downgrade etcd_maintenance_snapshot etcd_maintenance_alarms etcd_maintenance_disarm etcd_future_wait
+    etcd_queue_poll etcd_kv_get etcd_kv_put etcd_kv_delete etcd_kv_commit etcd_kv_compact etcd_kv_scan_next etcd_lease_grant
+    etcd_lease_revoke etcd_lease_keep_alive etcd_lease_get etcd_lease_list etcd_kv_watcher_ready etcd_kv_watcher_next
+    etcd_kv_watcher_stop etcd_session_new etcd_session_resume etcd_session_close etcd_registration_wait etcd_registration_close
+    etcd_lock_acquire etcd_lock_try etcd_client_lock etcd_client_try_lock etcd_lock_release etcd_lock_set_value etcd_lock_holder
+    etcd_lock_observe etcd_mirror_wait etcd_mirror_changed etcd_kv_update etcd_kv_transact etcd_kv_stm_get etcd_kv_stm_commit
   ].freeze
 end

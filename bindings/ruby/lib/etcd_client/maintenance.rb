@@ -4,6 +4,9 @@ module EtcdClient
     include Part
 
     ALARMS = { nospace: Constants::ALARM_NOSPACE, corrupt: Constants::ALARM_CORRUPT }.freeze
+    DOWNGRADES = {
+      validate: Constants::DOWNGRADE_VALIDATE, enable: Constants::DOWNGRADE_ENABLE, cancel: Constants::DOWNGRADE_CANCEL
+    }.freeze
     STATUS_FIELDS = {
       member_id: :etcd_member_status_member_id,
       cluster_id: :etcd_member_status_cluster_id,
@@ -67,6 +70,14 @@ module EtcdClient
 
     def move_leader(member_id, **limits)
       @calls.run(:etcd_maintenance_move_leader, Arguments.text("member_id", member_id), **limits)
+    end
+
+    # Checks (:validate), starts (:enable) or cancels (:cancel) a downgrade to a version such as "3.6". Returns the cluster's version.
+    def downgrade(action, version = nil, **limits)
+      arguments = Arguments.choice("action", action, DOWNGRADES), Arguments.optional_text("version", version)
+      @calls.run(:etcd_maintenance_downgrade, *arguments, **limits) do |place|
+        Output.take(place, :etcd_string_free) { |text| Native.text(text) }
+      end
     end
 
     # Shrinks a member's database file. It has no default timeout.
