@@ -22,6 +22,15 @@ static const struct {
     {ETCD_API_INVALID_AUTH_MANAGEMENT, "etcdserver: invalid auth management"},
 };
 
+/* The same for arguments that it refuses before any request. */
+static const struct {
+    const char *message, *words;
+} empty_arguments[] = {
+    {"key: is empty", "etcdserver: key is not provided"},
+    {"user: is empty", "etcdserver: user name is empty"},
+    {"role: is empty", "etcdserver: role name is empty"},
+};
+
 void set_input_line(size_t number, const char *input)
 {
     line_number = number;
@@ -54,11 +63,11 @@ char *etcd_words(const etcd_error *error)
     if (etcd_error_is_deadline(error)) return text_printf("context deadline exceeded");
     if (etcd_error_is_canceled(error)) return text_printf("context canceled");
     if (said && starts_with(said, "etcdserver: ")) return text_printf("%s", said);
-    if (etcd_error_status(error) == ETCD_ERR_INVALID_ARGUMENT && starts_with(message_of(error), "key: is empty"))
-        return text_printf("etcdserver: key is not provided");
     if (said && quoted) return text_printf("%.*s", (int)strcspn(quoted + 1, ")"), quoted + 1);
     for (size_t i = 0; i < sizeof foreseen_refusals / sizeof foreseen_refusals[0]; i++)
         if (etcd_error_api_code(error) == foreseen_refusals[i].code) return text_printf("%s", foreseen_refusals[i].words);
+    for (size_t i = 0; error && i < sizeof empty_arguments / sizeof empty_arguments[0]; i++)
+        if (starts_with(message_of(error), empty_arguments[i].message)) return text_printf("%s", empty_arguments[i].words);
     return NULL;
 }
 

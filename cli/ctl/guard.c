@@ -59,7 +59,8 @@ static bool wait_for_order(int pipe_end, long timeout_ms)
     sigset_t blocked;
 
     FD_ZERO(&readable);
-    if (pipe_end >= 0) FD_SET(pipe_end, &readable);
+    /* With an int, the macro of musl makes a warning. */
+    if (pipe_end >= 0) FD_SET((unsigned short)pipe_end, &readable);
     sigfillset(&blocked);
     sigdelset(&blocked, SIGCHLD);
     return pselect(pipe_end + 1, &readable, NULL, NULL, &timeout, &blocked) > 0;

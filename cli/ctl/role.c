@@ -125,7 +125,6 @@ int ctl_role_add(const struct command_line *line)
     etcd_strings *roles = NULL;
     etcd_error *error = NULL;
 
-    if (*role == '\0') fail(CTL_ERROR, "etcdserver: role name is empty");
     /* For root, only the connection and the user's rights are checked. */
     if (is_root(role)) check(etcd_auth_role_list(client(), NULL, &roles, &error), &error);
     else check(etcd_auth_role_add(client(), NULL, role, &error), &error);

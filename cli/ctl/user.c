@@ -51,7 +51,6 @@ int ctl_user_add(const struct command_line *line)
     const char *password = line->flags[NEW_USER_PASSWORD];
     etcd_error *error = NULL;
 
-    if (*user == '\0') fail(CTL_ERROR, "etcdserver: user name is empty");
     if (is_on(line, NO_PASSWORD)) {
         if (password) fail(CTL_BAD_ARGUMENTS, "--no-password and --new-user-password exclude each other");
         check(etcd_auth_user_add_without_password(client(), NULL, user, &error), &error);

@@ -53,9 +53,9 @@ for signal in TERM INT HUP QUIT; do
     finish "$signal"; expect_code 143
     expect_none_left "$signal"
 
-    env --default-signal "$ETCDC" ctl elect "leader-$signal" me >"leader-$signal" &
+    env --default-signal "$ETCDC" ctl elect "leader-$signal" me >"$signal.out" &
     holders[elect]=$!
-    wait_until test -s "leader-$signal"
+    wait_until test -s "$signal.out"
     kill "-$signal" $!
     : >elect.err
     finish elect; expect_code 0
