@@ -101,7 +101,7 @@ async def aetcd() -> None:
         await serve_asynchronously(Asynchronous(get, client.put, read, follow))
 
 
-def python_etcd3() -> None:
+def python_etcd3(package: str) -> None:
     def read(prefix: bytes) -> Sized:
         return {kv.key: kv.value for kv in client.get_prefix_response(prefix).kvs}
 
@@ -116,7 +116,7 @@ def python_etcd3() -> None:
                 break
         cancel()
 
-    with import_module("etcd3").client(HOST, PORT) as client:
+    with import_module(package).client(HOST, PORT) as client:
         serve(Blocking(lambda key: client.get_response(key).kvs[0].value, client.put, read, follow))
 
 
@@ -133,7 +133,8 @@ CLIENTS: dict[str, Callable[[], None]] = {
     "asyncio": lambda: asyncio.run(ours_asyncio()),
     "etcd-client-py": lambda: asyncio.run(etcd_client_py()),
     "aetcd": lambda: asyncio.run(aetcd()),
-    "python-etcd3": python_etcd3,
+    "python-etcd3": lambda: python_etcd3("etcd3"),
+    "etcd3-layer": lambda: python_etcd3("libetcd_client.compat.etcd3"),
     "etcd3gw": etcd3gw,
 }
 CLIENTS[NAME]()
