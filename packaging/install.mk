@@ -2,6 +2,9 @@
 
 # Where find_package looks, whatever the architecture: the files are the same for all, and the same from `cargo cinstall`.
 CMAKE_DIR := $(PREFIX)/share/cmake/EtcdClient
+# On no search path, because it answers to the name of etcd-cpp-apiv3.
+OLD_NAME_DIR := $(PREFIX)/share/etcd_client/etcd-cpp-api
+APIV3_HEADERS := bindings/etcd-cpp-api/include
 # Not `install -d`, which resets the mode of an existing folder.
 MKDIR := umask 022 && mkdir -p
 MAN_DIR := $(PREFIX)/share/man
@@ -30,6 +33,12 @@ ifneq ($(INCLUDEDIR),$(PREFIX)/include)
 NAME_FOLDERS += -e 's|^set(_EtcdClient_include .*|set(_EtcdClient_include "$(INCLUDEDIR)")|'
 endif
 
+# Written in terms of the prefix, which `pkg-config --define-prefix` replaces where the tree was moved.
+IN_PREFIX = sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|'
+FILL_PC = sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|'
+# The linker knows the folders below /usr/lib, and a file in /usr/share must be the same for every architecture.
+OLD_NAME_LIBDIR = $(if $(filter /usr/lib/%-linux-gnu /usr/lib/%-linux-gnueabihf,$(LIBDIR)),/usr/lib,$(LIBDIR))
+
 .PHONY: install
 install: $(SHARED) ## use: Install the library, etcdc and the manual pages to PREFIX (default /usr/local), under DESTDIR if that is set
 	@$(MAKE) --no-print-directory install-built
@@ -39,7 +48,7 @@ install-built: install-library install-etcdc
 	@packaging/install-manuals '$(DESTDIR)$(MAN_DIR)'
 
 .PHONY: install-library
-install-library:
+install-library: install-apiv3
 	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
 ifeq ($(KERNEL),Darwin)
 	@# Unchanged, because the linker has signed it.
@@ -60,13 +69,25 @@ endif
 	install -m 644 include/*.h* '$(DESTDIR)$(INCLUDEDIR)/'
 	$(MKDIR) '$(DESTDIR)$(PREFIX)/share/etcd_client'
 	install -m 644 tests/abi/c/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/valgrind.supp'
-	@# Written in terms of the prefix, which `pkg-config --define-prefix` replaces where the tree was moved.
-	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
-		$(PC_FOR_SYSTEM) packaging/etcd_client.pc.in | sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|' >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
+	$(FILL_PC) $(PC_FOR_SYSTEM) packaging/etcd_client.pc.in | $(IN_PREFIX) >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
 	$(MKDIR) '$(DESTDIR)$(CMAKE_DIR)'
 	sed -e '' $(NAME_FOLDERS) packaging/cmake/EtcdClientConfig.cmake >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfig.cmake'
 	sed 's|@VERSION@|$(VERSION)|' packaging/cmake/EtcdClientConfigVersion.cmake.in >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfigVersion.cmake'
 	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc' '$(DESTDIR)$(CMAKE_DIR)'/EtcdClientConfig*.cmake
+
+# The headers with the API of etcd-cpp-apiv3, and the files by which builds find them.
+.PHONY: install-apiv3
+install-apiv3:
+	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(OLD_NAME_DIR)'
+	folders=$$(cd $(APIV3_HEADERS) && find * -type d); for folder in $$folders; do \
+		($(MKDIR) '$(DESTDIR)$(INCLUDEDIR)/etcd-cpp-api/'$$folder); \
+		install -m 644 $(APIV3_HEADERS)/$$folder/*.h* '$(DESTDIR)$(INCLUDEDIR)/etcd-cpp-api/'$$folder/; \
+	done
+	$(FILL_PC) packaging/etcd_client_apiv3.pc.in | $(IN_PREFIX) >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client_apiv3.pc'
+	sed -e 's|^libdir=.*|libdir=$(OLD_NAME_LIBDIR)|' -e 's|^includedir=.*|includedir=$(INCLUDEDIR)|' $(PC_FOR_SYSTEM) \
+		packaging/etcd-cpp-api/etcd-cpp-api.pc | $(IN_PREFIX) >'$(DESTDIR)$(OLD_NAME_DIR)/etcd-cpp-api.pc'
+	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client_apiv3.pc' '$(DESTDIR)$(OLD_NAME_DIR)/etcd-cpp-api.pc'
+	install -m 644 packaging/etcd-cpp-api/etcd-cpp-api-config.cmake '$(DESTDIR)$(OLD_NAME_DIR)/'
 
 # Compiled here, because its rpath depends on where it is installed.
 .PHONY: install-etcdc
@@ -85,11 +106,11 @@ install-etcdc:
 uninstall: ## use: Remove what `make install` installed, given the same PREFIX, LIBDIR, INCLUDEDIR and DESTDIR
 	rm -f '$(DESTDIR)$(LIBDIR)'/$(call SHARED_NAME,) '$(DESTDIR)$(LIBDIR)'/$(SONAME) \
 		'$(DESTDIR)$(LIBDIR)'/$(call SHARED_NAME,.$(SOVERSION).*.*) '$(DESTDIR)$(LIBDIR)'/.debug/$(SONAME).*.debug \
-		'$(DESTDIR)$(LIBDIR)/libetcd_client.a' '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc' \
+		'$(DESTDIR)$(LIBDIR)/libetcd_client.a' '$(DESTDIR)$(LIBDIR)/pkgconfig/'etcd_client{,_apiv3}.pc \
 		'$(DESTDIR)$(INCLUDEDIR)/etcd_client.h' '$(DESTDIR)$(INCLUDEDIR)/etcd_client.hpp' \
 		'$(DESTDIR)$(PREFIX)/bin/etcdc' '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1' '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc' \
 		'$(DESTDIR)$(ZSH_COMPLETIONS_DIR)/_etcdc' '$(DESTDIR)$(FISH_COMPLETIONS_DIR)/etcdc.fish'
-	rm -rf '$(DESTDIR)$(PREFIX)/share/etcd_client' '$(DESTDIR)$(CMAKE_DIR)'
+	rm -rf '$(DESTDIR)$(PREFIX)/share/etcd_client' '$(DESTDIR)$(CMAKE_DIR)' '$(DESTDIR)$(INCLUDEDIR)/etcd-cpp-api'
 	@packaging/install-manuals --remove '$(DESTDIR)$(MAN_DIR)'
 	@# These may hold files of other packages.
 	@rmdir '$(DESTDIR)$(LIBDIR)/.debug' '$(DESTDIR)$(PREFIX)/share/cmake' 2>/dev/null || true

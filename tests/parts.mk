@@ -11,7 +11,7 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 	test-simulation test-scripted
 MORE := $(call IN_ONE_STEP,staged build-for-more old-etcds lint-scripts site) \
 	$(call IN_ONE_STEP,check-released-short check-cpp test-packages-short valgrind-short check-docs check-installed \
-		sanitize-short test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
+		sanitize-short test-switching test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
 	$(call IN_ONE_STEP,check-etcdc check-counts) $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
 	$(call IN_ONE_STEP,test-faults test-tls-short test-old-etcd) test-proxies-short \
 	$(call IN_ONE_STEP,test-differential test-differential-newest) test-async-short
@@ -159,6 +159,12 @@ scenarios-optimised: staged test-tools ## test-more: The scenarios in every lang
 test-hosts: staged test-tools ## test-more: The Python and Ruby packages in servers that fork, with greenlets and fibers, and their fixtures
 	@scripts/install-missing python3-venv puma ruby-async rspec
 	@. scripts/use-stage.sh; use_stage $(STAGE); bindings/python/hosts/run; bindings/ruby/hosts/run
+
+.PHONY: test-switching
+test-switching: staged test-tools ## test-more: The layers for etcd-cpp-apiv3, python-etcd3 and python-etcd; the last two beside their originals
+	@scripts/install-missing python3-venv
+	scripts/check-etcd-cpp-api $(STAGE)
+	@. scripts/use-stage.sh; use_stage $(STAGE); bindings/python/switching/run
 
 .PHONY: test-scarce-memory
 test-scarce-memory: staged ## test-more: Calls and mirrors under a limit on memory, with the optimised library

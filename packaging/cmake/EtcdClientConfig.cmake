@@ -1,7 +1,7 @@
-# find_package(EtcdClient 0.1 REQUIRED [COMPONENTS shared static])
+# find_package(EtcdClient 0.1 REQUIRED [COMPONENTS shared static apiv3])
 #
 # The targets EtcdClient::shared and EtcdClient::static, each where its library is installed. REQUIRED without COMPONENTS means
-# at least one of them.
+# at least one of them. EtcdClient::apiv3 has the headers of etcd-cpp-apiv3, with the shared library or else the static one.
 #
 # The file is the same on every system. Paths are relative to its folder, PREFIX/share/cmake/EtcdClient, so a tree may be
 # moved. It serves every architecture of a PREFIX whose libraries lie in folders of their own.
@@ -46,6 +46,16 @@ function(_EtcdClient_import kind library bin include)
     endif()
 endfunction()
 
+# Defines EtcdClient::apiv3 on the library of this KIND. Further arguments go to add_library.
+function(_EtcdClient_import_apiv3 kind headers include)
+    add_library(EtcdClient::apiv3 INTERFACE IMPORTED ${ARGN})
+    set_property(TARGET EtcdClient::apiv3 PROPERTY INTERFACE_INCLUDE_DIRECTORIES "${headers}" "${include}")
+    set_property(TARGET EtcdClient::apiv3 PROPERTY INTERFACE_LINK_LIBRARIES EtcdClient::${kind})
+    if(UNIX)
+        set_property(TARGET EtcdClient::apiv3 APPEND PROPERTY INTERFACE_LINK_LIBRARIES pthread)
+    endif()
+endfunction()
+
 # The library's own CMakeLists.txt uses the above for files that are yet to be built.
 if(_EtcdClient_definitions_only)
     cmake_policy(POP)
@@ -81,6 +91,12 @@ foreach(_EtcdClient_folder IN LISTS _EtcdClient_folders)
     endif()
 endforeach()
 
+foreach(_EtcdClient_kind shared static)
+    if(TARGET EtcdClient::${_EtcdClient_kind} AND NOT TARGET EtcdClient::apiv3 AND EXISTS "${_EtcdClient_include}/etcd-cpp-api")
+        _EtcdClient_import_apiv3(${_EtcdClient_kind} "${_EtcdClient_include}/etcd-cpp-api" "${_EtcdClient_include}")
+    endif()
+endforeach()
+
 set(_EtcdClient_missing)
 foreach(_EtcdClient_kind IN LISTS EtcdClient_FIND_COMPONENTS)
     if(TARGET EtcdClient::${_EtcdClient_kind})
@@ -99,7 +115,7 @@ if(_EtcdClient_missing)
     set(EtcdClient_FOUND FALSE)
     string(REPLACE ";" ", " EtcdClient_NOT_FOUND_MESSAGE
         "Not there: ${_EtcdClient_missing}. The components are shared (${_EtcdClient_shared_name}) "
-        "and static (${_EtcdClient_static_name}), and were looked for in ${_EtcdClient_folders}.")
+        "and static (${_EtcdClient_static_name}), and were looked for in ${_EtcdClient_folders}. apiv3 needs one of them.")
 endif()
 
 foreach(_EtcdClient_name shared_name static_name needs prefix include bin folders folder file kind missing)

@@ -22,6 +22,7 @@ if(ETCD_CLIENT_STATIC)
     install(FILES "${tree}/lib/${static_file}" TYPE LIB ${development})
 endif()
 install(FILES "${headers}/etcd_client.h" "${headers}/etcd_client.hpp" TYPE INCLUDE ${development})
+install(DIRECTORY "${apiv3_headers}/" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/etcd-cpp-api" ${development})
 install(FILES tests/abi/c/valgrind.supp DESTINATION "${CMAKE_INSTALL_DATADIR}/etcd_client" ${development})
 
 # A release also has the licences of the crates. CMAKE_INSTALL_DOCDIR would be the outer project's folder.
@@ -41,7 +42,7 @@ endfunction()
 set(VERSION ${PROJECT_VERSION})
 # Not the top of the build folder, where find_package could take them for an installation.
 set(generated "${PROJECT_BINARY_DIR}/to-install")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS packaging/etcd_client.pc.in)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS packaging/etcd_client.pc.in packaging/etcd_client_apiv3.pc.in)
 
 _EtcdClient_folders_below([[${_EtcdClient_prefix}]])
 file(READ "${CMAKE_CURRENT_LIST_DIR}/EtcdClientConfig.cmake" text)
@@ -64,23 +65,38 @@ endif()
 foreach(name PREFIX LIBDIR INCLUDEDIR)
     string(REPLACE " " "\\ " ${name} "${${name}}")
 endforeach()
+
+# Writes a file for pkg-config into `generated`, with the flags of this system and of the installed libraries.
+function(_EtcdClient_write_pc name text)
+    list(TRANSFORM _EtcdClient_needs PREPEND -l REGEX "^[^-]" OUTPUT_VARIABLE needs)
+    list(JOIN needs " " needs)
+    string(REGEX REPLACE "Libs.private:[^\n]*" "Libs.private: ${needs}" text "${text}")
+    if(WIN32)
+        string(APPEND text "Cflags.private: -DETCD_CLIENT_STATIC\n")
+    endif()
+    if(NOT ETCD_CLIENT_SHARED)
+        # Every link is static then, with or without --static.
+        string(REGEX REPLACE "\n(Libs|Cflags).private:" "" text "${text}")
+    elseif(WIN32 AND NOT MINGW)
+        # etcd_client.lib is the static library there.
+        string(REPLACE "-letcd_client" "-letcd_client.dll" text "${text}")
+    elseif(APPLE)
+        # The library's install name starts with @rpath, so a program has to name its folder.
+        string(REPLACE "-letcd_client" [[-letcd_client -Wl,-rpath,${libdir}]] text "${text}")
+    endif()
+    file(WRITE "${generated}/${name}.pc" "${text}")
+endfunction()
+
 file(READ "${PROJECT_SOURCE_DIR}/packaging/etcd_client.pc.in" text)
 string(CONFIGURE "${text}" text @ONLY)
-list(TRANSFORM _EtcdClient_needs PREPEND -l REGEX "^[^-]" OUTPUT_VARIABLE needs)
-list(JOIN needs " " needs)
-string(REGEX REPLACE "Libs.private:[^\n]*" "Libs.private: ${needs}" text "${text}")
-if(WIN32)
-    string(APPEND text "Cflags.private: -DETCD_CLIENT_STATIC\n")
-endif()
-if(NOT ETCD_CLIENT_SHARED)
-    # Every link is static then, with or without --static.
-    string(REGEX REPLACE "\n(Libs|Cflags).private:" "" text "${text}")
-elseif(WIN32 AND NOT MINGW)
-    # etcd_client.lib is the static library there.
-    string(REPLACE "-letcd_client" "-letcd_client.dll" text "${text}")
-elseif(APPLE)
-    # The library's install name starts with @rpath, so a program has to name its folder.
-    string(REPLACE "-letcd_client" [[-letcd_client -Wl,-rpath,${libdir}]] text "${text}")
-endif()
-file(WRITE "${generated}/etcd_client.pc" "${text}")
-install(FILES "${generated}/etcd_client.pc" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" ${development})
+_EtcdClient_write_pc(etcd_client "${text}")
+configure_file(packaging/etcd_client_apiv3.pc.in "${generated}/etcd_client_apiv3.pc" @ONLY)
+install(FILES "${generated}/etcd_client.pc" "${generated}/etcd_client_apiv3.pc"
+    DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" ${development})
+
+file(READ "${PROJECT_SOURCE_DIR}/packaging/etcd-cpp-api/etcd-cpp-api.pc" text)
+string(REPLACE [[libdir=${prefix}/lib]] "libdir=${LIBDIR}" text "${text}")
+string(REPLACE [[includedir=${prefix}/include]] "includedir=${INCLUDEDIR}" text "${text}")
+_EtcdClient_write_pc(etcd-cpp-api "${text}")
+install(FILES "${generated}/etcd-cpp-api.pc" packaging/etcd-cpp-api/etcd-cpp-api-config.cmake
+    DESTINATION share/etcd_client/etcd-cpp-api ${development})

@@ -1,4 +1,4 @@
-# Defines the two targets. Their files are in `tree`: an unpacked release, or a folder of the same layout that the build fills.
+# Defines the targets. Their files are in `tree`: an unpacked release, or a folder of the same layout that the build fills.
 
 set(_EtcdClient_definitions_only TRUE)
 include("${CMAKE_CURRENT_LIST_DIR}/EtcdClientConfig.cmake")
@@ -31,6 +31,12 @@ foreach(kind shared static)
         add_dependencies(EtcdClient::${kind} etcd_client_cargo)
     endif()
 endforeach()
+set(apiv3_headers "${PROJECT_SOURCE_DIR}/bindings/etcd-cpp-api/include")
+set(apiv3_kind static)
+if(ETCD_CLIENT_SHARED)
+    set(apiv3_kind shared)
+endif()
+_EtcdClient_import_apiv3(${apiv3_kind} "${apiv3_headers}" "${headers}" GLOBAL)
 if(APPLE)
     set_property(TARGET EtcdClient::shared PROPERTY IMPORTED_SONAME @rpath/${soname})
 elseif(soname)

@@ -1,9 +1,13 @@
-"""Sets, gets and watches a key and creates one with a TTL, with both clients. Prints "ok"."""
+"""Sets, gets and watches a key and creates one with a TTL, with both clients, and uses the layers. Prints "ok"."""
 
 import asyncio
 import os
+import subprocess
+import sys
 import uuid
 from importlib.metadata import version
+from importlib.util import find_spec
+from urllib.parse import urlsplit
 
 from libetcd_client import AsyncClient, Client, library_version
 
@@ -30,6 +34,26 @@ async def use_async_client() -> None:
             assert event.node.value == "three"
 
 
+def use_layers() -> None:
+    """This file runs again under the launcher, where the old names exist."""
+    if sys.argv[1:] != ["switched"]:
+        assert not find_spec("etcd3") and not find_spec("etcd")
+        subprocess.run([sys.executable, "-m", "libetcd_client.compat", __file__, "switched"], check=True)
+        return
+    import etcd
+    import etcd3
+
+    url = urlsplit(ENDPOINTS.split(",")[0])
+    with etcd3.client(url.hostname, url.port) as client:
+        client.put(f"{KEY}-3", "v3")
+        assert client.get(f"{KEY}-3")[0] == b"v3"
+    keys = etcd.Client(url.hostname, url.port)
+    keys.write(KEY, "v2")
+    assert keys.read(KEY).value == "v2"
+    sys.exit()
+
+
+use_layers()
 assert library_version() == version("libetcd-client")
 use_client()
 asyncio.run(asyncio.wait_for(use_async_client(), 30))

@@ -1,0 +1,6 @@
+cmake_minimum_required(VERSION 3.10)
+project(switched LANGUAGES CXX)
+
+find_package(etcd-cpp-api REQUIRED)
+add_executable(switched switched.cpp)
+target_link_libraries(switched PRIVATE ${ETCD_CPP_LIBRARIES})
