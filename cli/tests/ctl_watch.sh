@@ -35,9 +35,22 @@ expect_code 3
 expect_out "PUT a 1 PUT b c 2 ran progress notify: $last progress notify: $last"
 expect_err_has "Invalid command in line 3"; expect_err_has "Invalid command in line 4"
 
+# A report waits for the events before it. The answer to "frob" shows that "progress" has been read.
+timeout 120 "$ETCDC" ctl watch -i <commands >lagging 2>mistakes &
+exec 3>commands
+echo "watch slow --rev $(put slow first) -- sh -c 'until [ -e gate ]; do sleep 0.05; done'" >&3
+wait_until grep -q first lagging
+newest=$(put slow second)
+printf '%s\n' progress frob >&3
+wait_until grep -q 'line 3' mistakes
+touch gate
+wait_until grep -q progress lagging
+out=$(xargs <lagging); expect_out "PUT slow first PUT slow second progress notify: $newest"
+
 wait_until grep -q progress notified
 ran="etcdc ctl watch --progress-notify" out=$(head -n 4 notified | xargs)
-expect_out "PUT a 1 progress notify: $last"
+expect_out_has "PUT a 1 progress notify: "
+[ "${out##* }" -ge "$last" ] || fail "expected the revision $last or a later one"
 
 etcdc ctl compaction "$last"
 etcdc ctl watch a --rev "$first"; expect_code 5
