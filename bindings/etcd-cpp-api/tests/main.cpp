@@ -1,5 +1,11 @@
-// Lists the tests, or runs the one that is named.
-#include "harness.hpp"
+// Lists the tests, or runs the one that is named. They are compiled as one file, because reading the headers is what takes the time.
+#include "clusters.hpp"
+#include "connections.hpp"
+#include "keys.hpp"
+#include "leases.hpp"
+#include "locks.hpp"
+#include "tasks.hpp"
+#include "watches.hpp"
 
 int main(int count, char** arguments)
 {

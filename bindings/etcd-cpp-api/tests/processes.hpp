@@ -68,7 +68,8 @@ private:
 
 inline Words etcdctl(const std::string& addresses, Words words)
 {
-    words.insert(words.begin(), {"env", "ETCDCTL_API=3", "etcdctl", "--command-timeout=60s", "--dial-timeout=60s", "--endpoints", addresses});
+    words.insert(words.begin(), {"env", "ETCDCTL_API=3", "etcdctl", "--endpoints", addresses});
+    words.insert(words.end(), {"--command-timeout=60s", "--dial-timeout=60s"});
     return words;
 }
 

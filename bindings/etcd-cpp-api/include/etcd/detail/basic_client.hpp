@@ -108,11 +108,14 @@ public:
     /// Changes a key that exists, or gives ERROR_KEY_NOT_FOUND.
     Result modify(Text key, Text value, int64_t lease = 0)
     {
-        return on_keys(guarded_call(UPDATE_ACTION, if_number(key, ETCD_KV_VERSION, ETCD_GREATER, 0), Operation::put(key, value, lease, true),
-                                    key_not_found()));
+        Txn if_exists = if_number(key, ETCD_KV_VERSION, ETCD_GREATER, 0);
+        return on_keys(guarded_call(UPDATE_ACTION, std::move(if_exists), Operation::put(key, value, lease, true), key_not_found()));
     }
     /// Changes a key that has this value, or gives ERROR_COMPARE_FAILED.
-    Result modify_if(Text key, Text value, Text old_value, int64_t lease = 0) { return swap_if(if_value(key, old_value), key, value, lease); }
+    Result modify_if(Text key, Text value, Text old_value, int64_t lease = 0)
+    {
+        return swap_if(if_value(key, old_value), key, value, lease);
+    }
     /// Changes a key that has this modified index, or gives ERROR_COMPARE_FAILED.
     Result modify_if(Text key, Text value, int64_t old_index, int64_t lease = 0)
     {

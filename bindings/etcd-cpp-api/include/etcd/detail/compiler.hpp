@@ -12,11 +12,11 @@
 
 // Declares what the compiler would, in order to hide it.
 // NOLINTBEGIN(bugprone-macro-parentheses): the parameter is a type
-#define ETCD_APIV3_COPYABLE(Class)                           \
-    ETCD_APIV3_LOCAL Class(const Class&) = default;          \
-    ETCD_APIV3_LOCAL Class(Class&&) = default;               \
+#define ETCD_APIV3_COPYABLE(Class)                             \
+    ETCD_APIV3_LOCAL Class(const Class&) = default;            \
+    ETCD_APIV3_LOCAL Class(Class&&) = default;                 \
     ETCD_APIV3_LOCAL Class& operator=(const Class&) = default; \
-    ETCD_APIV3_LOCAL Class& operator=(Class&&) = default;    \
+    ETCD_APIV3_LOCAL Class& operator=(Class&&) = default;      \
     ETCD_APIV3_LOCAL ~Class() = default
 // NOLINTEND(bugprone-macro-parentheses)
 

@@ -46,11 +46,21 @@ public:
         const auto bits = static_cast<uint64_t>(lease_);
         key_ = name_ + "/" + (lease_ < 0 ? "-" + hexadecimal(0 - bits) : hexadecimal(bits));
 
-        bool is_first = false;
-        Failure failure = call.repeat_if_unanswered([&] { return join(call, value, is_first); });
+        // An entry from before may hold the lock, so a join without an answer must not remove it.
+        if (Failure failure = send_operation(call, Operation::get(Range(key_)), answer_)) return failure;
+        const bool is_new = etcd_kv_response_len(answer_.get()) == 0;
+
+        bool is_first = false, may_have_joined = false;
+        Failure failure = call.repeat_if_unanswered([&]() -> Failure {
+            Failure attempt = join(call, value, is_first);
+            may_have_joined = may_have_joined || attempt.maybe_applied;
+            return attempt;
+        });
+        if (failure && is_new && may_have_joined) leave(cleanup_after(call), Operation::remove(Range(key_), false));
         if (failure || is_first) return failure;
+
         failure = wait_for_turn(call);
-        if (failure) leave(cleanup_after(call));
+        if (failure) leave(cleanup_after(call), remove_entry(key_, create_revision_));
         return failure;
     }
 
@@ -102,9 +112,9 @@ private:
     }
 
     /// If this fails, the entry stays until its lease ends, or the lease asks again.
-    void leave(const Call& call)
+    void leave(const Call& call, const Operation& removal)
     {
-        call.repeat_if_unanswered([&] { return send_operation(call, remove_entry(key_, create_revision_), answer_); });
+        call.repeat_if_unanswered([&] { return send_operation(call, removal, answer_); });
     }
 
     const etcd_kv* found_by(size_t part) const { return etcd_kv_response_get(etcd_kv_response_part(answer_.get(), part), 0); }

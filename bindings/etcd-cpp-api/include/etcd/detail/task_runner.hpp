@@ -22,7 +22,8 @@ public:
         if (!future) return finished(call.respond(asked.action, failure_of(ETCD_ERR_NO_MEMORY, nullptr)));
 
         const pplx::task_completion_event<etcd::Response> done;
-        std::unique_ptr<Pending> pending(new Pending{call, std::move(asked), done});
+        std::unique_ptr<Pending> pending(new Pending{call, std::move(asked), done, {false}});
+        pending->is_handed_over.store(true);
         if (etcd_future_on_ready(future.get(), nullptr, on_ready, pending.get(), nullptr) == ETCD_OK) {
             static_cast<void>(pending.release());
         } else {
@@ -62,11 +63,14 @@ private:
         Call call;
         KvCall asked;
         pplx::task_completion_event<etcd::Response> done;
+        // The library orders the two threads, but a program's thread sanitizer cannot see into it.
+        std::atomic<bool> is_handed_over;
     };
 
     static void on_ready(void* user_data, etcd_future* future) noexcept
     {
         const std::unique_ptr<Pending> pending(static_cast<Pending*>(user_data));
+        static_cast<void>(pending->is_handed_over.load());
         complete(pending->done, [&]() -> etcd::Response {
             Owned<etcd_kv_response> answer;
             const Failure failure = pending->call.attempt(

@@ -115,7 +115,8 @@ inline std::vector<Batch> split_by_revision(Batch whole)
 class OneShotWatch {
 public:
     /// The time limit of `call` applies to this step alone.
-    OneShotWatch(const Call& call, const Range& range, int64_t from) : waiting_(call.connection(), Milliseconds(0)), watch_(call, range, from)
+    OneShotWatch(const Call& call, const Range& range, int64_t from)
+        : waiting_(call.connection(), Milliseconds(0)), watch_(call, range, from)
     {
         if (from > 0) {
             Owned<etcd_kv_response> head;

@@ -1,4 +1,6 @@
 // What needs a cluster of its own: the whole store, members, and outages.
+#pragma once
+
 #include "processes.hpp"
 
 TEST(the_empty_key_means_the_whole_store_only_with_recursive)

@@ -1,4 +1,6 @@
 // Leases and KeepAlive.
+#pragma once
+
 #include "harness.hpp"
 
 #include <algorithm>

@@ -1,4 +1,6 @@
 // Watcher and watch().
+#pragma once
+
 #include "harness.hpp"
 
 TEST(a_watcher_describes_each_change)

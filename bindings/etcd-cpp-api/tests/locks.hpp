@@ -1,4 +1,6 @@
 // Locks and elections, also beside etcdctl, which has the same queue as the services that etcd-cpp-apiv3 calls.
+#pragma once
+
 #include "processes.hpp"
 
 TEST(a_lock_and_that_of_etcdctl_exclude_each_other)
@@ -122,6 +124,7 @@ TEST(an_observer_skips_no_leader_and_no_value)
         OK(client.proclaim(name, lease, won.key(), won.created_index(), "said " + round));
         OK(client.resign(name, lease, won.key(), won.created_index()));
     }
-    for (const char* value : {"won 1", "said 1", "won 2", "said 2", "successor"}) CHECK(OK(observer->WaitOnce()).value().as_string() == value);
+    for (const char* value : {"won 1", "said 1", "won 2", "said 2", "successor"})
+        CHECK(OK(observer->WaitOnce()).value().as_string() == value);
     CHECK(OK(client.observe(name)->WaitOnce()).value().as_string() == "successor");
 }

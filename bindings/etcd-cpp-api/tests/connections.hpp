@@ -1,4 +1,6 @@
 // Addresses, TLS and users.
+#pragma once
+
 #include "processes.hpp"
 
 TEST(addresses_have_many_forms)

@@ -1,4 +1,6 @@
 // pplx::task, Client, and fork.
+#pragma once
+
 #include "harness.hpp"
 
 #include <sys/wait.h>

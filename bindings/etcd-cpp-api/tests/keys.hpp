@@ -1,4 +1,6 @@
 // Reads, writes and transactions.
+#pragma once
+
 #include "harness.hpp"
 
 #include <etcd/v3/Transaction.hpp>
@@ -8,7 +10,7 @@ TEST(a_missing_key_has_code_100_and_the_revision)
     etcd::SyncClient client(endpoints());
     const int64_t revision = OK(client.put(key("other"), "")).index();
     const std::string missing = key("missing");
-    for (const etcd::Response& response : {client.get(missing), client.rm(missing), client.rmdir(missing, true), client.modify(missing, "")}) {
+    for (const auto& response : {client.get(missing), client.rm(missing), client.rmdir(missing, true), client.modify(missing, "")}) {
         CHECK(CODE(etcd::ERROR_KEY_NOT_FOUND, response).index() >= revision);
         CHECK(response.error_message() == "etcd-cpp-apiv3: key not found");
     }
