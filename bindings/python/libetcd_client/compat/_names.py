@@ -27,13 +27,20 @@ class _OldNames(importlib.abc.MetaPathFinder, importlib.abc.Loader):
             return None
         return importlib.machinery.ModuleSpec(name, self, is_package=found.submodule_search_locations is not None)
 
-    def exec_module(self, module: ModuleType) -> None:
-        layer = importlib.import_module(f"{_PACKAGE}.{module.__name__}")
-        sys.modules[module.__name__] = layer
+    def create_module(self, spec: importlib.machinery.ModuleSpec) -> ModuleType:
+        """The layer itself: another thread that imports it meanwhile would keep a stand-in, even one that is replaced later."""
+        layer = importlib.import_module(f"{_PACKAGE}.{spec.name}")
+        spec.loader_state = layer.__spec__
         # Importing a submodule anew would put it in place of an attribute with its name, such as the function etcd3.client.
         for name, loaded in list(sys.modules.items()):
             if name.startswith(f"{layer.__name__}."):
                 sys.modules[name.removeprefix(f"{_PACKAGE}.")] = loaded
+        return layer
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Gives the layer its own spec back, which Python has replaced with that of the old name."""
+        if module.__spec__ is not None and module.__spec__.loader is self:
+            module.__spec__ = module.__spec__.loader_state
 
 
 _old_names = _OldNames()
@@ -42,8 +49,8 @@ _old_names = _OldNames()
 def install(*names: str) -> None:
     """Makes `import etcd3` and `import etcd` find the layers, also where the originals are installed. With `names`, only those.
 
-    It holds for this process and its forks, and calling it again does no harm. Raises ValueError for a name that has no layer, and
-    RuntimeError if the original is already imported. Then nothing has changed.
+    It holds for this process and its forks, but not for processes that are spawned. Calling it again does no harm.
+    Raises ValueError for a name that has no layer, and RuntimeError if the original is already imported. Then nothing has changed.
     """
     for name in names or LAYERS:
         if name not in LAYERS:

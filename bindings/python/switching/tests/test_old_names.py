@@ -41,6 +41,20 @@ except ModuleNotFoundError:
     assert output_of("-c", program) == LAYERS
 
 
+def test_another_thread_that_imports_meanwhile_gets_the_layer():
+    """It takes what is in sys.modules at that moment, and keeps it."""
+    program = """
+import sys, libetcd_client.compat as compat
+compat.install()
+seen = set()
+sys.setprofile(lambda *_: seen.add(sys.modules.get("etcd3")))
+import etcd3
+sys.setprofile(None)
+print(seen == {None, etcd3}, etcd3.__spec__.name)
+"""
+    assert output_of("-c", program) == "True libetcd_client.compat.etcd3\n"
+
+
 def test_install_changes_nothing_if_an_original_is_imported_or_a_name_unknown():
     program = """
 import etcd, pytest, libetcd_client.compat as compat
