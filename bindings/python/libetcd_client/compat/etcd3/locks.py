@@ -7,13 +7,16 @@ import uuid
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from ... import Error, LeaseNotFound
 from .etcdrpc import LeaseKeepAliveResponse, WatchCreateRequest
-from .exceptions import Etcd3Exception, RevisionCompactedError, RpcError, WatchTimedOut
+from .exceptions import RevisionCompactedError, WatchTimedOut
 from .leases import Lease
 from .transactions import Create, Delete, Get, Put, Value
 
 if TYPE_CHECKING:
     from typing_extensions import Self
+
+_REVOKE_SECONDS = 5  # for a client without a timeout, in which a frozen member would hold up Ctrl-C
 
 
 class Lock:
@@ -33,6 +36,7 @@ class Lock:
         self.uuid = uuid.uuid4().bytes
         self.lease: Lease | None = None
         self.revision = 0  #: at which the holder that `acquire` has last seen took the lock
+        self._spare_leases: set[int] = set()  # of failed attempts, until they are revoked
 
     def acquire(self, timeout: float | None = 10) -> bool:
         """Returns False if the lock is still taken after `timeout` seconds. 0 tries once, and None waits without a limit."""
@@ -50,7 +54,7 @@ class Lock:
         return bool(was_held)
 
     def refresh(self) -> list[LeaseKeepAliveResponse]:
-        """As `Lease.refresh`. Raises ValueError if the lock was never acquired."""
+        """As `Lease.refresh`. Raises ValueError if the lock was never acquired, or `acquire` has last found another holder."""
         if self.lease is None:
             raise ValueError(f"the lock {self.name!r} has no lease to refresh; acquire it first")
         return self.lease.refresh()
@@ -68,17 +72,20 @@ class Lock:
 
     def _try_once(self) -> int | None:
         """Returns None with the lock, and otherwise the store's revision at which it was found taken."""
+        self._revoke_spare_leases()
         lease = self.etcd_client.lease(self.ttl)
         try:
             is_mine, (result,) = self.etcd_client.transaction([Create(self.key) == 0], [Put(self.key, self.uuid, lease)], [Get(self.key)])
-        except Exception:
-            _discard(lease)  # the key may have been written, and would keep everybody out for its TTL
+        except BaseException:
+            self._revoke_spare_leases(lease.id)  # the key may have been written, and would keep everybody out for its TTL
             raise
         if is_mine:
             self.lease, self.revision = lease, result.response_put.header.revision
             return None
-        _discard(lease)
-        ((_, holder),) = result
+        self._revoke_spare_leases(lease.id)
+        ((value, holder),) = result
+        if value != self.uuid:
+            self.lease = None  # or `refresh` would succeed with that of an earlier turn
         self.revision = holder.mod_revision
         return int(holder.response_header.revision)
 
@@ -87,7 +94,11 @@ class Lock:
         with suppress(WatchTimedOut, RevisionCompactedError):
             self.etcd_client.watch_once(self.key, timeout, start_revision=held_at + 1, filters=[WatchCreateRequest.NOPUT])
 
-
-def _discard(lease: Lease) -> None:
-    with suppress(Etcd3Exception, RpcError):  # then it expires
-        lease.revoke()
+    def _revoke_spare_leases(self, *more: int) -> None:
+        """What an outage leaves over goes before the next attempt, or expires."""
+        self._spare_leases.update(more)
+        with suppress(Error):
+            for lease_id in list(self._spare_leases):
+                with suppress(LeaseNotFound):
+                    self.etcd_client.native.leases.revoke(lease_id, timeout=self.etcd_client.timeout or _REVOKE_SECONDS)
+                self._spare_leases.discard(lease_id)

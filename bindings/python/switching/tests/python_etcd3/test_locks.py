@@ -2,8 +2,10 @@
 
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from unittest.mock import Mock
 
 import pytest
+from libetcd_client import ClusterError
 
 from .outcomes import outcome
 from .packages import layer, original
@@ -108,14 +110,34 @@ def test_failed_attempts_leave_no_lease(layer_client, etcd):
     assert etcd.leases.list() == [lock.lease.id]
 
 
-def test_an_attempt_whose_answer_is_lost_leaves_the_lock_free(layer_client, monkeypatch):
-    transaction = layer_client.transaction
+def test_a_lock_that_another_has_taken_cannot_be_refreshed(client):
+    lock = client.lock("job", 600)
+    assert [lock.acquire(0), lock.release(), client.lock("job", 600).acquire(0), lock.acquire(0)] == [True, True, True, False]
+    with pytest.raises(ValueError, match="acquire"):
+        lock.refresh()
 
-    def lose_the_answer(*arguments):
-        transaction(*arguments)
-        raise layer.exceptions.ConnectionFailedError
 
-    monkeypatch.setattr(layer_client, "transaction", lose_the_answer)
-    with pytest.raises(layer.exceptions.ConnectionFailedError), layer_client.lock("job", 600):
+def fail_after(call, error):
+    def failing(*arguments, **options):
+        call(*arguments, **options)
+        raise error
+
+    return failing
+
+
+@pytest.mark.parametrize("error", [layer.exceptions.ConnectionFailedError, KeyboardInterrupt])
+def test_an_attempt_whose_answer_is_lost_leaves_the_lock_free(layer_client, monkeypatch, error):
+    monkeypatch.setattr(layer_client, "transaction", fail_after(layer_client.transaction, error))
+    with pytest.raises(error), layer_client.lock("job", 600):
         pytest.fail("entered")
     assert layer_client.get("/locks/job") == (None, None)
+
+
+def test_after_an_outage_a_lock_does_not_wait_for_its_own_lost_attempt(layer_client, monkeypatch):
+    lock, error = layer_client.lock("job", 600), layer.exceptions.ConnectionFailedError
+    with monkeypatch.context() as outage, pytest.raises(error):
+        outage.setattr(layer_client, "transaction", fail_after(layer_client.transaction, error))
+        outage.setattr(type(layer_client.native.leases), "revoke", Mock(side_effect=ClusterError))
+        lock.acquire(0)
+    assert layer_client.get(lock.key)[0] == lock.uuid
+    assert lock.acquire(0)
