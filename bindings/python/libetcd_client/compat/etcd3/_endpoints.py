@@ -7,7 +7,7 @@ import os
 import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Optional, Union
 
@@ -19,12 +19,12 @@ _GRPC_RESOLVER = re.compile(r"^(dns:///|(dns|ipv4|ipv6):(?!\d+(,|$)))")
 _ADDRESS = re.compile(r"(?:(?P<scheme>https?)://)?(?P<host>\[[^\]]+\]|[^:/@\s]+)(?::(?P<port>\d+))?/?")
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, repr=False)  # one file may have both the certificate and its key
 class Credentials:
     """The contents of PEM files. Without `ca`, the system's authorities are trusted."""
 
     ca: bytes | None = None
-    key: bytes | None = field(default=None, repr=False)
+    key: bytes | None = None
     certificate: bytes | None = None
 
 
@@ -72,7 +72,8 @@ class Endpoint:
 
 def parse_endpoints(hosts: str | Iterable[str], port: int | str, credentials: Credentials, options: GrpcOptions) -> list[Endpoint]:
     """The endpoints for the arguments of Etcd3Client."""
-    names = _GRPC_RESOLVER.sub("", hosts).split(",") if isinstance(hosts, str) else hosts
+    is_list = isinstance(hosts, Iterable) and not isinstance(hosts, str)
+    names = map(str, hosts) if is_list else _GRPC_RESOLVER.sub("", str(hosts)).split(",")  # an IPv4Address, for example
     grpc_options = dict(options or ())
     endpoints = []
     for name in names:

@@ -77,7 +77,7 @@ class KeyCalls(Calls):
     def get_prefix_response(self, key_prefix: str | bytes, **kwargs: Any) -> RangeResponse:
         """Reads the keys that begin with a prefix."""
         if "key" in kwargs or "range_end" in kwargs:
-            # Programs match the first two words.
+            # It begins as the original's does, for code that looks for those words.
             raise TypeError("Don't use 'key' or 'range_end' here: the prefix decides both; for other ranges, call get_range")
         return self.get_range_response(key_prefix, prefix_range_end(to_bytes(key_prefix)), **kwargs)
 

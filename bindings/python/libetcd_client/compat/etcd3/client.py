@@ -34,6 +34,11 @@ __all__ = [
 _OF_GRPC = "channel", "metadata", "call_credentials", "auth_stub", "authstub", "kvstub", "clusterstub", "leasestub", "maintenancestub"
 
 
+def _as_text(login: str | bytes | None) -> str | None:
+    """A decoding error would carry the password with it."""
+    return login.decode(errors="surrogateescape") if isinstance(login, bytes) else login
+
+
 class MultiEndpointEtcd3Client(KeyCalls, WatchCalls, LeaseCalls, ClusterCalls):
     """A client for several members. Threads and forked children can share it. `timeout` is the limit of each call in seconds.
 
@@ -49,8 +54,8 @@ class MultiEndpointEtcd3Client(KeyCalls, WatchCalls, LeaseCalls, ClusterCalls):
         self,
         endpoints: Iterable[Endpoint] | None = None,
         timeout: float | None = None,
-        user: str | None = None,
-        password: str | None = None,
+        user: str | bytes | None = None,
+        password: str | bytes | None = None,
         failover: bool = False,
     ) -> None:
         if (user is None) != (password is None):
@@ -63,7 +68,7 @@ class MultiEndpointEtcd3Client(KeyCalls, WatchCalls, LeaseCalls, ClusterCalls):
         self.failover = failover
         self.transactions = Transactions()
         urls = [endpoint.url for endpoint in self.endpoints.values()]
-        self.native = Client(urls, protocol=3, request_timeout=0, username=user, password=password, **settings)
+        self.native = Client(urls, protocol=3, request_timeout=0, username=_as_text(user), password=_as_text(password), **settings)
         self._errors = Translating(as_failover_error if failover else as_etcd3_error)
         self.watcher = Watcher(self.native, self._errors, timeout)
         if user is not None:
@@ -110,8 +115,8 @@ class Etcd3Client(MultiEndpointEtcd3Client):
         cert_key: File | None = None,
         cert_cert: File | None = None,
         timeout: float | None = None,
-        user: str | None = None,
-        password: str | None = None,
+        user: str | bytes | None = None,
+        password: str | bytes | None = None,
         grpc_options: GrpcOptions = None,
     ) -> None:
         super().__init__(parse_endpoints(host, port, read_credentials(ca_cert, cert_key, cert_cert), grpc_options), timeout, user, password)
@@ -124,8 +129,8 @@ def client(
     cert_key: File | None = None,
     cert_cert: File | None = None,
     timeout: float | None = None,
-    user: str | None = None,
-    password: str | None = None,
+    user: str | bytes | None = None,
+    password: str | bytes | None = None,
     grpc_options: GrpcOptions = None,
 ) -> Etcd3Client:
     """Makes an Etcd3Client."""

@@ -35,7 +35,10 @@ class Watch:
 
 
 class Watcher:
-    """What `client.watcher` is. Each callback has a daemon thread, but only one runs at a time, so they need no locks among them."""
+    """What `client.watcher` is. Each callback has a daemon thread, but only one runs at a time, so they need no locks among them.
+
+    Each watch has its events in order. There is no order between watches.
+    """
 
     def __init__(self, client: Client, errors: Translating, timeout: float | None = None) -> None:
         self.timeout = timeout  #: the seconds within which etcd has to accept a watch

@@ -1,6 +1,7 @@
 """Several members, which only the layer can name."""
 
 import queue
+from ipaddress import ip_address
 from urllib.parse import urlsplit
 
 import pytest
@@ -50,6 +51,8 @@ def test_a_call_fails_only_when_every_endpoint_has(etcd_server, etcd_url, failov
     ("host", "urls"),
     [
         ("a", ["http://a:7"]),
+        (ip_address("127.0.0.1"), ["http://127.0.0.1:7"]),
+        ([ip_address("::1")], ["http://[::1]:7"]),
         ("a, b:8", ["http://a:7", "http://b:8"]),
         (("https://a:8/", "https://b"), ["https://a:8", "https://b:7"]),
         ("::1,[::2],[::3]:8", ["http://[::1]:7", "http://[::2]:7", "http://[::3]:8"]),

@@ -84,7 +84,6 @@ def test_difference_a_certificate_never_goes_with_plain_text(connect, pem, eithe
 
 def test_endpoints_with_tls(tls_url, pem, etcd_url):
     creds = layer.MultiEndpointEtcd3Client.get_secure_creds(pem / "ca.crt", pem / "client.key", pem / "client.crt")
-    assert "PRIVATE" not in repr(creds)
     host, port = tls_url.removeprefix("https://").split(":")
     endpoint = layer.Endpoint(host, port, creds=creds, opts=NAME)
     with layer.MultiEndpointEtcd3Client([endpoint]) as client:
@@ -95,6 +94,21 @@ def test_endpoints_with_tls(tls_url, pem, etcd_url):
         layer.Endpoint(host, port, creds=grpc.ssl_channel_credentials())
     with pytest.raises(ValueError, match="without TLS"):
         layer.client(etcd_url, ca_cert=pem / "ca.crt")
+
+
+def test_a_key_in_one_file_with_its_certificate_is_not_shown(pem, tmp_path):
+    both = tmp_path / "both.pem"
+    both.write_bytes((pem / "client.crt").read_bytes() + (pem / "client.key").read_bytes())
+    assert "PRIVATE" not in repr(layer.MultiEndpointEtcd3Client.get_secure_creds(both, both, both))
+
+
+def test_a_login_may_be_bytes(log_in):
+    assert log_in(b"root", b"secret of root").get("missing") == (None, None)
+
+
+def test_difference_a_login_is_not_needed(connect, either):
+    result = outcome(lambda: connect(user="root", password="unused").get("a"))
+    assert result == either(original="RpcError", layer=(None, None))
 
 
 def test_a_wrong_password_shows_when_the_client_is_made(log_in):
