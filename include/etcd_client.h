@@ -1402,8 +1402,8 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
 #define ETCD_DOWNGRADE_ENABLE 1
 
 /**
- * Gives up a downgrade. etcd reports success also if there was none, or if it could not cancel it: check with
- * etcd_member_status_is_downgrading.
+ * Gives up a downgrade. Since 3.6, etcd reports success also if there was none, or if it could not cancel it: check
+ * with etcd_member_status_is_downgrading.
  */
 #define ETCD_DOWNGRADE_CANCEL 2
 
@@ -1564,11 +1564,14 @@ etcd_status etcd_config_set_credentials(struct etcd_config *config,
                                         const char *password);
 
 /**
- * Sets a token that is sent with every v3 request in place of a login, such as a JSON web token for an etcd that has
- * only the public key. It replaces the user name and password, and they replace it. NULL or empty means none. It goes
- * only where credentials go, and is never logged. The client cannot renew it: once etcd refuses it, calls and
- * watchers fail with ETCD_API_INVALID_AUTH_TOKEN, and leases expire. The v2 API knows no tokens, and refuses such
- * requests while its authentication is enabled.
+ * Sets a token that the client uses over v3 in place of a login, such as a JSON web token for an etcd that has only
+ * the public key. It replaces the user name and password, and they replace it. NULL or empty means no credentials.
+ * It goes only where credentials go, and is never logged. It is not sent over v2, which refuses such a client while
+ * its authentication is enabled.
+ *
+ * The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change
+ * of users or roles (ETCD_API_AUTH_OLD_REVISION); the keys API reports ETCD_API_UNAUTHORIZED. Calls and new or
+ * reconnecting watchers then fail, and sessions can be lost.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the token has a character other than visible ASCII.
  * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -1833,7 +1836,8 @@ ETCD_API etcd_status etcd_config_set_log_language(struct etcd_config *config, et
 
 /**
  * Trusts the certificate authorities in a PEM file. The file may also have a server's own certificate: exactly that one
- * is then trusted, whoever has signed it, and its names and dates are still checked.
+ * is then trusted, and its names and dates are still checked. One that names itself as its issuer also counts as an
+ * authority.
  * Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
  * enables them.
  *
@@ -4181,7 +4185,7 @@ etcd_status etcd_maintenance_move_leader(struct etcd_client *client,
  * Statuses as for etcd_maintenance_status.
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, action is unknown, or version is NULL where it is needed.
  * ETCD_ERR_API: also ETCD_API_DOWNGRADE_VERSION_FORMAT, ETCD_API_DOWNGRADE_TARGET_VERSION,
- * ETCD_API_DOWNGRADE_IN_PROCESS and ETCD_API_CLUSTER_VERSION_UNAVAILABLE.
+ * ETCD_API_DOWNGRADE_IN_PROCESS, ETCD_API_NO_INFLIGHT_DOWNGRADE and ETCD_API_CLUSTER_VERSION_UNAVAILABLE.
  */
 ETCD_API
 etcd_status etcd_maintenance_downgrade(struct etcd_client *client,

@@ -41,7 +41,7 @@ impl Secrets {
     pub fn add_credentials(&self, credentials: &Credentials) {
         let mut index = self.0.lock();
         index.add(&fragments(credentials.password()));
-        index.add(&fragments(credentials.authorization().split_once(' ').map_or("", |(_, encoded)| encoded)));
+        index.add(&fragments(credentials.authorization().trim_start_matches("Basic ")));
     }
 
     /// Registers a secret until `MAX_RECENT` newer ones have been added.
@@ -144,10 +144,10 @@ impl Credentials {
         Credentials(Arc::new(Parts { username, secret, is_token: false, header: format!("Basic {encoded}") }))
     }
 
-    /// The v2 API knows no tokens. With this header it refuses a request, and does not take it for a guest's.
+    /// The v2 API knows no tokens. With any other header than Basic it refuses a request, which is then no guest's.
     pub fn from_token(token: &str) -> Credentials {
         let (username, secret) = (String::new(), token.to_owned());
-        Credentials(Arc::new(Parts { username, secret, is_token: true, header: format!("Bearer {token}") }))
+        Credentials(Arc::new(Parts { username, secret, is_token: true, header: "Bearer".to_owned() }))
     }
 
     pub fn token(&self) -> Option<&str> {

@@ -211,7 +211,7 @@ refusals! {
     AuthOldRevision = 1016: "etcdserver: revision of auth store is old", [3; 4], Refused
         // The text before 3.4.19 and 3.5.2.
         | "auth: revision in header is old", [2, 2, 0, 0], Refused
-        => "users or roles are being changed: try again";
+        => "users or roles have changed: try again, with a new token if you gave the client one";
 }
 
 impl RefusalCode {

@@ -132,6 +132,8 @@ _RULES = {
 def new_config(endpoints: Union[Endpoints, Environment], settings: Settings, hook_callbacks: object) -> Handle:
     remaining: dict[str, Any] = {**settings, "hook": hook_callbacks}
     remaining.pop("decode", None)
+    if remaining.get("token") == "":  # as from an unset variable; the library would also drop the login
+        del remaining["token"]
     config = Handle(lib.etcd_config_free, lib.etcd_config_new())
     check(lib.etcd_config_set_log_language(config, _constants.LANGUAGE_PYTHON))
     if isinstance(endpoints, Environment):

@@ -143,8 +143,8 @@ pub type etcd_downgrade_action = i32;
 pub const ETCD_DOWNGRADE_VALIDATE: etcd_downgrade_action = 0;
 /// Lowers the cluster's version, so that its members can be replaced by older ones, one at a time.
 pub const ETCD_DOWNGRADE_ENABLE: etcd_downgrade_action = 1;
-/// Gives up a downgrade. etcd reports success also if there was none, or if it could not cancel it: check with
-/// etcd_member_status_is_downgrading.
+/// Gives up a downgrade. Since 3.6, etcd reports success also if there was none, or if it could not cancel it: check
+/// with etcd_member_status_is_downgrading.
 pub const ETCD_DOWNGRADE_CANCEL: etcd_downgrade_action = 2;
 
 /// Checks, starts or cancels a downgrade of the cluster to `version`, which is the previous minor version, such as
@@ -155,7 +155,7 @@ pub const ETCD_DOWNGRADE_CANCEL: etcd_downgrade_action = 2;
 /// Statuses as for etcd_maintenance_status.
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, action is unknown, or version is NULL where it is needed.
 /// ETCD_ERR_API: also ETCD_API_DOWNGRADE_VERSION_FORMAT, ETCD_API_DOWNGRADE_TARGET_VERSION,
-/// ETCD_API_DOWNGRADE_IN_PROCESS and ETCD_API_CLUSTER_VERSION_UNAVAILABLE.
+/// ETCD_API_DOWNGRADE_IN_PROCESS, ETCD_API_NO_INFLIGHT_DOWNGRADE and ETCD_API_CLUSTER_VERSION_UNAVAILABLE.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_maintenance_downgrade(
     client: *mut etcd_client,

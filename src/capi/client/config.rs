@@ -115,11 +115,14 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
     change_critical(config, Setting::Credentials, true, body)
 }
 
-/// Sets a token that is sent with every v3 request in place of a login, such as a JSON web token for an etcd that has
-/// only the public key. It replaces the user name and password, and they replace it. NULL or empty means none. It goes
-/// only where credentials go, and is never logged. The client cannot renew it: once etcd refuses it, calls and
-/// watchers fail with ETCD_API_INVALID_AUTH_TOKEN, and leases expire. The v2 API knows no tokens, and refuses such
-/// requests while its authentication is enabled.
+/// Sets a token that the client uses over v3 in place of a login, such as a JSON web token for an etcd that has only
+/// the public key. It replaces the user name and password, and they replace it. NULL or empty means no credentials.
+/// It goes only where credentials go, and is never logged. It is not sent over v2, which refuses such a client while
+/// its authentication is enabled.
+///
+/// The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change
+/// of users or roles (ETCD_API_AUTH_OLD_REVISION); the keys API reports ETCD_API_UNAUTHORIZED. Calls and new or
+/// reconnecting watchers then fail, and sessions can be lost.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the token has a character other than visible ASCII.
 /// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.

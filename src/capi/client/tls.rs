@@ -9,7 +9,8 @@ use crate::cluster::config::{Config, Setting};
 use crate::ffi::strings;
 
 /// Trusts the certificate authorities in a PEM file. The file may also have a server's own certificate: exactly that one
-/// is then trusted, whoever has signed it, and its names and dates are still checked.
+/// is then trusted, and its names and dates are still checked. One that names itself as its issuer also counts as an
+/// authority.
 /// Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
 /// enables them.
 ///

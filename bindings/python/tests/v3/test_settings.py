@@ -48,6 +48,9 @@ class Settings(V3Test):
     def test_a_token_is_one_word(self):
         self.assertRaisesRegex(InvalidArgument, "give the token alone", self.new_client, token="Bearer a.b.c")
 
+    def test_an_empty_token_replaces_no_login(self):
+        self.assertRaisesRegex(InvalidArgument, "ETCDCTL_USER", self.from_env, {"ETCDCTL_USER": "no-password"}, token="")
+
     def test_wait_for_ready_waits_until_the_deadline(self):
         with socket.socket() as unready:
             unready.bind(("127.0.0.1", 0))

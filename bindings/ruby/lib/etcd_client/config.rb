@@ -88,6 +88,8 @@ module EtcdClient
         credentials(config, username, password) unless username.nil?
         client_certificate(config, cert_file, key_file) unless cert_file.nil? && key_file.nil?
         client_certificate_pem(config, cert_pem, key_pem) unless cert_pem.nil? && key_pem.nil?
+        # An empty token, as from an unset variable, would also drop the login.
+        others.delete(:token) if others[:token] == ""
         others.compact.each do |name, value|
           setter, type = SETTERS.fetch(name) { raise ArgumentError, "unknown keyword: #{name.inspect}" }
           check(config, Native.send(setter, config, *convert(type, name, value)), name.to_s)
