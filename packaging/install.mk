@@ -79,7 +79,7 @@ endif
 .PHONY: install-apiv3
 install-apiv3:
 	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(OLD_NAME_DIR)'
-	folders=$$(cd $(APIV3_HEADERS) && find * -type d); for folder in $$folders; do \
+	set -e; folders=$$(cd $(APIV3_HEADERS) && find * -type d); for folder in $$folders; do \
 		($(MKDIR) '$(DESTDIR)$(INCLUDEDIR)/etcd-cpp-api/'$$folder); \
 		install -m 644 $(APIV3_HEADERS)/$$folder/*.h* '$(DESTDIR)$(INCLUDEDIR)/etcd-cpp-api/'$$folder/; \
 	done
@@ -87,7 +87,7 @@ install-apiv3:
 	sed -e 's|^libdir=.*|libdir=$(OLD_NAME_LIBDIR)|' -e 's|^includedir=.*|includedir=$(INCLUDEDIR)|' $(PC_FOR_SYSTEM) \
 		packaging/etcd-cpp-api/etcd-cpp-api.pc | $(IN_PREFIX) >'$(DESTDIR)$(OLD_NAME_DIR)/etcd-cpp-api.pc'
 	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client_apiv3.pc' '$(DESTDIR)$(OLD_NAME_DIR)/etcd-cpp-api.pc'
-	install -m 644 packaging/etcd-cpp-api/etcd-cpp-api-config.cmake '$(DESTDIR)$(OLD_NAME_DIR)/'
+	install -m 644 packaging/etcd-cpp-api/*.cmake '$(DESTDIR)$(OLD_NAME_DIR)/'
 
 # Compiled here, because its rpath depends on where it is installed.
 .PHONY: install-etcdc

@@ -99,4 +99,4 @@ string(REPLACE [[libdir=${prefix}/lib]] "libdir=${LIBDIR}" text "${text}")
 string(REPLACE [[includedir=${prefix}/include]] "includedir=${INCLUDEDIR}" text "${text}")
 _EtcdClient_write_pc(etcd-cpp-api "${text}")
 install(FILES "${generated}/etcd-cpp-api.pc" packaging/etcd-cpp-api/etcd-cpp-api-config.cmake
-    DESTINATION share/etcd_client/etcd-cpp-api ${development})
+    packaging/etcd-cpp-api/etcd-cpp-api-config-version.cmake DESTINATION share/etcd_client/etcd-cpp-api ${development})
