@@ -49,13 +49,7 @@ class EtcdAuthBase:
     def write(self) -> None:
         """Creates it, or grants and revokes the difference. That may take several requests, of which the first stay after an error."""
         try:
-            stored: Self | None
-            try:
-                stored = type(self)(self.client, self.name)
-                stored.read()
-            except EtcdKeyNotFound:
-                stored = None
-            self._store(stored)
+            self._store(self._as_stored())
         except EtcdInsufficientPermissions:
             raise
         except (EtcdException, TypeError) as error:
@@ -64,6 +58,12 @@ class EtcdAuthBase:
     def delete(self) -> None:
         """Raises EtcdKeyNotFound if there is none of this name."""
         self._call(self._remove)
+
+    def _as_stored(self) -> Self | None:
+        try:
+            return self.new(self.client, self._call(self._fetch))
+        except EtcdKeyNotFound:
+            return None
 
     def _list(self) -> Iterable[str]:
         raise NotImplementedError(_ABSTRACT)

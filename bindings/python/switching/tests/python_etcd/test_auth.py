@@ -1,8 +1,28 @@
 """Users and roles."""
 
+from contextlib import suppress
+
 import etcd.auth
 import pytest
 from libetcd_client.compat import etcd as layer
+
+from .support import wait_until
+
+
+def wait_for_auth(side):
+    """etcd 2.3 refuses these calls for a moment after its start."""
+
+    def answers():
+        with suppress(side.etcd.EtcdException):
+            return side.etcd.auth.Auth(side.client).active is False
+
+    wait_until(answers)
+    return side
+
+
+@pytest.fixture
+def side(side):
+    return wait_for_auth(side)
 
 
 def test_a_role_is_written_as_a_difference(side):
@@ -57,7 +77,7 @@ def test_a_new_user_needs_a_password(side):
 
 
 def test_with_authentication_a_client_needs_its_login(private_side):
-    side, auth = private_side, private_side.etcd.auth
+    side, auth = wait_for_auth(private_side), private_side.etcd.auth
     root = auth.EtcdUser(side.client, "root")
     root.password = "secret"
     root.write()

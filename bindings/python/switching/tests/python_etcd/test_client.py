@@ -87,11 +87,27 @@ def test_another_cluster_is_reported_once(side, call):
     assert client.expected_cluster_id == side.client.expected_cluster_id != "abc"
 
 
+def test_only_the_original_sees_the_cluster_in_a_refusal(side):
+    with pytest.raises(side.etcd.EtcdClusterIdChanged if side.is_original else side.etcd.EtcdKeyNotFound):
+        side.connect(expected_cluster_id="abc").read(side.key)
+
+
+def test_only_the_original_applies_the_version_prefix_to_members(side):
+    client = side.connect(version_prefix="/other")
+    if side.is_original:
+        with pytest.raises(side.etcd.EtcdException):
+            client.members  # noqa: B018
+    else:
+        assert client.members == side.client.members
+
+
 def test_the_proxy_of_the_environment_is_not_used(side, relay_to, monkeypatch):
     proxy = relay_to(side)
     for name in "http_proxy", "HTTP_PROXY":
         monkeypatch.setenv(name, f"http://127.0.0.1:{proxy.port}")
-    side.connect().write(side.key, "a")
+    for name in "no_proxy", "NO_PROXY":
+        monkeypatch.delenv(name, raising=False)
+    side.connect("0.0.0.0").write(side.key, "a")  # this machine, by an address that is not exempt as 127.0.0.1 is
     assert not proxy.requests
 
 

@@ -1,7 +1,9 @@
 """A host that fails, and writes whose answer is lost."""
 
+from contextlib import nullcontext
+
 import pytest
-from libetcd_client import Outcome
+from libetcd_client import ClusterError, Code, EndpointError, Outcome
 from libetcd_client.compat.etcd import _hosts
 
 from .support import PATIENCE, in_background, wait_until
@@ -60,6 +62,23 @@ def test_advertised_urls_must_keep_tls_and_name_the_right_machine():
     advertised = ["http://a:1", "https://a:1", "https://localhost:1", "https://[::1]:1", "http://0.0.0.0:1", "unix://a:1"]
     assert _hosts.usable(advertised, "https://b:1") == ["https://a:1"]
     assert _hosts.usable(advertised, "http://127.0.0.1:1") == advertised[:5]
+
+
+@pytest.mark.parametrize("allow_reconnect", [False, True])
+def test_a_call_waits_through_an_election_if_it_may_reconnect(v3_side, monkeypatch, allow_reconnect):
+    v3_side.client.write(v3_side.key, "a")
+    client = v3_side.connect(allow_reconnect=allow_reconnect)
+
+    def fail_once(*_, **__):
+        monkeypatch.undo()
+        error = ClusterError("no endpoint has answered")
+        error.endpoints = (EndpointError("no leader"),)
+        error.endpoints[0].code = Code.LEADER_ELECT
+        raise error
+
+    monkeypatch.setattr(client._native.keys, "get", fail_once)
+    with nullcontext() if allow_reconnect else pytest.raises(v3_side.etcd.EtcdConnectionFailed):
+        assert client.read(v3_side.key).value == "a"
 
 
 def test_a_write_that_has_not_arrived_is_sent_again(side, relay, client):

@@ -4,7 +4,7 @@ import os
 from itertools import islice
 
 import pytest
-from libetcd_client import Client, Txn
+from libetcd_client import Client, ClusterError, Txn
 from libetcd_client.compat.etcd import _watches
 
 from .support import PATIENCE, in_background
@@ -94,6 +94,17 @@ def test_a_loop_needs_one_watcher(layer_side, watchers):
     assert len(watchers) == 1
 
 
+def test_an_outage_that_a_kept_watcher_has_seen_is_not_reported_later(layer_side, watchers):
+    def report_outage(**_):
+        raise ClusterError("no endpoint has answered")
+
+    first, second = (layer_side.client.write(layer_side.key, value).modifiedIndex for value in "ab")
+    layer_side.client.watch(layer_side.key, index=first)
+    watchers[0].next = report_outage
+    assert layer_side.client.watch(layer_side.key, index=second).value == "b"
+    assert watchers[0].is_stopped
+
+
 def test_the_kept_watchers_are_few_and_recent(layer_side, watchers, monkeypatch):
     def watch_another():
         with pytest.raises(layer_side.etcd.EtcdWatchTimedOut):
@@ -131,12 +142,13 @@ def test_a_forked_child_and_its_parent_both_go_on(layer_side):
     client, key = layer_side.client, layer_side.key
     first, second = (client.write(key, value).modifiedIndex for value in "ab")
     client.watch(key, index=first)
-    child = os.fork()
-    if child == 0:
-        status = 1
-        try:
-            status = int(client.watch(key, index=second).value != "b")
-        finally:
-            os._exit(status)
+    with client._watches._shelves[os.getpid()]._mutex:  # as another thread may hold it at that moment
+        child = os.fork()
+        if child == 0:
+            status = 1
+            try:
+                status = int(in_background(client.watch, key, index=second).result(PATIENCE).value != "b")
+            finally:
+                os._exit(status)
     assert os.waitpid(child, 0)[1] == 0
     assert client.watch(key, index=second).value == "b"
