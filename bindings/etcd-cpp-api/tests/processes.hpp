@@ -81,7 +81,7 @@ inline std::string own_address(int port)
            std::to_string(port);
 }
 
-/// Has its data in the working directory. RUN_ETCD is the command that starts a server.
+/// Has its data in the working directory. RUN_ETCD can name the command that starts a server.
 class Cluster {
 public:
     explicit Cluster(int size, std::string scheme = "http", Words flags = {})
@@ -104,9 +104,8 @@ public:
         std::string peers;
         for (int other = 0; other < size_; ++other) peers += (other == 0 ? "" : ",") + std::to_string(other) + "=" + peer_url(other);
         const char* const command = std::getenv("RUN_ETCD");
-        CHECK(command != nullptr);
         const std::string name = std::to_string(member), folder = std::to_string(getpid()) + "-" + name;
-        Words words{command, "--name", name, "--data-dir", folder, "--initial-cluster", peers};
+        Words words{command != nullptr ? command : "etcd", "--name", name, "--data-dir", folder, "--initial-cluster", peers};
         words.insert(words.end(), {"--listen-client-urls", url(member), "--advertise-client-urls", url(member)});
         words.insert(words.end(), {"--listen-peer-urls", peer_url(member), "--initial-advertise-peer-urls", peer_url(member)});
         words.insert(words.end(), flags_.begin(), flags_.end());

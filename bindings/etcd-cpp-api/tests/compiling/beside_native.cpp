@@ -1,12 +1,8 @@
-// One file may use both C++ APIs, whichever it includes first.
-#ifdef NATIVE_FIRST
+// One file may use both C++ APIs. library.cpp includes them in the other order.
 #include <etcd_client.hpp>
-#endif
 
 #include <etcd/Client.hpp>
 #include <etcd/Watcher.hpp>
-
-#include <etcd_client.hpp>
 
 bool both_find(etcd::SyncClient& old_client, const etcd::client& new_client)
 {

@@ -17,6 +17,8 @@ struct Declared {
 #include <etcd/KeepAlive.hpp>
 #include <etcd/Watcher.hpp>
 
+#include <etcd_client.hpp>
+
 struct Complete {
     etcd::Client client{"host:2379"};
     etcd::Response last;
