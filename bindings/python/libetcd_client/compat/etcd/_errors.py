@@ -20,7 +20,7 @@ class EtcdValueError(EtcdException, ValueError):
 
 
 class EtcdCompareFailed(EtcdValueError):
-    """The key has another value than `prevValue`, or another index than `prevIndex`. Nothing was written."""
+    """The key has another value than `prevValue`, or another index than `prevIndex`."""
 
 
 class EtcdDirNotEmpty(EtcdValueError):
@@ -87,6 +87,18 @@ class EtcdLockExpired(EtcdException):
     """The key of a lock has disappeared while it waited for its turn."""
 
 
+class DoubtfulCompareFailed(EtcdCompareFailed, EtcdConnectionFailed):
+    """The first copy of the write got no answer, and may itself have changed the key."""
+
+
+class DoubtfulAlreadyExist(EtcdAlreadyExist, EtcdConnectionFailed):
+    """The first copy of the write got no answer, and may itself have created the key."""
+
+
+class DoubtfulKeyNotFound(EtcdKeyNotFound, EtcdConnectionFailed):
+    """The first copy of the delete got no answer, and may itself have deleted the key."""
+
+
 _CODE_OF_STATUS: dict[object, int] = {401: Code.UNAUTHORIZED, 404: Code.KEY_NOT_FOUND}
 
 
@@ -121,6 +133,11 @@ def may_have_happened(error: BaseException | None) -> bool:
     return isinstance(error, Error) and error.outcome is not Outcome.NOT_APPLIED
 
 
+def payload_of(error: Error) -> dict[str, Any]:
+    cause = {"cause": error.api_cause} if error.api_cause else {}
+    return {"errorCode": error.code, "message": error.api_message, **cause, "index": error.api_index, "status": error.http_status}
+
+
 def raise_translated(error: Error) -> NoReturn:
     """Call it in the `except` block, so that the traceback also shows the library's message with its advice."""
     if isinstance(error, (ConnectionError, TimeoutError)):
@@ -128,9 +145,7 @@ def raise_translated(error: Error) -> NoReturn:
     if isinstance(error, InvalidArgument):
         raise EtcdValueError(str(error)) from error
     if isinstance(error, ApiError) and 0 < error.code < Code.EMPTY_KEY:
-        cause = {"cause": error.api_cause} if error.api_cause else {}
-        payload = {"errorCode": error.code, "message": error.api_message, **cause, "index": error.api_index}
-        EtcdError.handle({**payload, "status": error.http_status})
+        EtcdError.handle(payload_of(error))
     if isinstance(error, (AuthError, MembersError)) and error.http_status:
         EtcdError.handle({"message": error.api_message or str(error), "status": error.http_status})
     raise EtcdException(str(error)) from error

@@ -1,14 +1,16 @@
 """Sets and deletes, also when their answer is lost, and the TTL of a directory, which v3 does not have.
 
-With `allow_reconnect`, a write without an answer is sent again. If etcd refuses the second copy, the first may be the reason. A caller
-who hears "compare failed" would then make its change twice, and one who hears "done" may take the write of a rival for its own. So the
-refusal is passed on only if the key's history has no write like this one. Otherwise the outcome is reported as unknown.
+With `allow_reconnect`, a write without an answer is sent again. If etcd refuses the second copy, the first may be the reason, unless the
+key's history has no write like this one. If it has one, that may be a rival's, so the caller cannot be told "done". Nor can it be told
+only "connection failed": rivals often write the same value, and programs such as PyTorch end at anything but a refusal. So the
+exception is both the refusal, as in python-etcd, and an EtcdConnectionFailed, for callers that must not make a change twice.
 """
 
 from __future__ import annotations
 
 import dataclasses
 import functools
+import logging
 import sys
 import warnings
 from collections.abc import Callable
@@ -17,10 +19,17 @@ from typing import Any
 
 from ... import ApiError, CompareFailed, Error, KeyNotFound, NodeExists, Response, Unsupported
 from ._connection import Connection
-from ._errors import EtcdConnectionFailed, raise_translated
+from ._errors import DoubtfulAlreadyExist, DoubtfulCompareFailed, DoubtfulKeyNotFound, EtcdConnectionFailed, payload_of, raise_translated
 from ._result import REMOVALS
 
+_log = logging.getLogger("etcd.client")
+
 _HISTORY_TIMEOUT = 5  # seconds, for an event that etcd already has
+_DOUBTFUL: dict[type[Error], type[EtcdConnectionFailed]] = {
+    CompareFailed: DoubtfulCompareFailed,
+    NodeExists: DoubtfulAlreadyExist,
+    KeyNotFound: DoubtfulKeyNotFound,
+}
 
 
 def set_key(connection: Connection, key: str, value: str, ttl: int | None, options: dict[str, Any]) -> Response:
@@ -74,7 +83,9 @@ def _write(
         if not unanswered or error is unanswered[-1] or (isinstance(error, ApiError) and not is_own_doing(error, since)):
             raise_translated(error)
         text = f"the write of {key} may have happened, so read the key before you repeat it. It got no answer: {unanswered[0]}"
-        raise EtcdConnectionFailed(f"{text}. When it was sent again: {error}", cause=unanswered[0]) from error
+        _log.warning("%s", text)  # the caller may take the exception for an ordinary refusal
+        kind, payload = _DOUBTFUL.get(type(error), EtcdConnectionFailed), payload_of(error) if isinstance(error, ApiError) else None
+        raise kind(f"{text}. When it was sent again: {error}", payload, unanswered[0]) from error
 
 
 def _may_be_in_history(connection: Connection, key: str, since: int, value: str | None) -> bool:

@@ -26,6 +26,10 @@ def lose_answer(side, relay, marker, is_applied):
     relay.break_at(marker, delivers=True, meanwhile=lambda: wait_until(is_applied))
 
 
+def is_in_doubt(side, error):
+    return isinstance(error, side.etcd.EtcdConnectionFailed) and error.cause.outcome is Outcome.MAYBE_APPLIED
+
+
 def test_a_client_stays_with_its_host_until_that_fails(side, relay):
     for number in range(8):
         client = side.connect(port=relay.port, allow_reconnect=True)
@@ -93,38 +97,40 @@ def test_a_refresh_without_an_answer_is_sent_again(side, relay, client):
 
 def test_losing_to_a_rival_meanwhile_is_a_failed_comparison(side, relay, client):
     relay.break_at("fresh", delivers=False, meanwhile=lambda: side.client.write(side.key, "rival"))
-    with pytest.raises(side.etcd.EtcdCompareFailed):
+    with pytest.raises(side.etcd.EtcdCompareFailed) as caught:
         client.test_and_set(side.key, "fresh", "old")
+    assert not is_in_doubt(side, caught.value)
 
 
 @pytest.mark.parametrize("is_overwritten", [False, True])
-def test_only_the_original_calls_its_own_swap_a_failed_comparison(side, relay, client, is_overwritten):
+def test_only_the_layer_tells_that_its_own_swap_may_be_what_has_changed_the_key(side, relay, client, is_overwritten):
     def is_applied():
         return side.client.read(side.key).value == "fresh" and (not is_overwritten or side.client.write(side.key, "rival"))
 
     lose_answer(side, relay, "fresh", is_applied)
-    with pytest.raises(side.etcd.EtcdException) as caught:
+    with pytest.raises(side.etcd.EtcdCompareFailed) as caught:
         client.test_and_set(side.key, "fresh", "old")
-    assert caught.type is (side.etcd.EtcdCompareFailed if side.is_original else side.etcd.EtcdConnectionFailed)
-    assert side.is_original or caught.value.cause.outcome is Outcome.MAYBE_APPLIED
+    assert (is_in_doubt(side, caught.value), caught.value.payload["errorCode"]) == (not side.is_original, 101)
 
 
-def test_only_the_original_refuses_its_own_create_or_delete(side, relay, client):
+def test_only_the_layer_tells_that_its_own_create_or_delete_may_have_happened(side, relay, client):
     key = f"{side.root}/fresh"
     lose_answer(side, relay, key, lambda: key in side.client)
-    with pytest.raises(side.etcd.EtcdAlreadyExist if side.is_original else side.etcd.EtcdConnectionFailed):
+    with pytest.raises(side.etcd.EtcdAlreadyExist) as created:
         client.write(key, "a", prevExist=False)
     client = side.connect(port=relay.port, allow_reconnect=True)
     lose_answer(side, relay, key, lambda: key not in side.client)
-    with pytest.raises(side.etcd.EtcdKeyNotFound if side.is_original else side.etcd.EtcdConnectionFailed):
+    with pytest.raises(side.etcd.EtcdKeyNotFound) as deleted:
         client.delete(key)
+    assert [is_in_doubt(side, caught.value) for caught in (created, deleted)] == [not side.is_original] * 2
 
 
 def test_a_directory_exists_whoever_has_made_it(side, relay, client):
     key = f"{side.root}/fresh"
     lose_answer(side, relay, key, lambda: key in side.client)
-    with pytest.raises(side.etcd.EtcdAlreadyExist):
+    with pytest.raises(side.etcd.EtcdAlreadyExist) as caught:
         client.write(key, None, dir=True, prevExist=False)
+    assert not is_in_doubt(side, caught.value)
 
 
 def test_only_the_original_appends_twice(side, relay, client):
