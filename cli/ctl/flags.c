@@ -12,7 +12,7 @@ const struct flag_description flag_descriptions[FLAG_COUNT] = {
     [KEY] = {"key", 0, "FILE", "the private key of that certificate"},
     [INSECURE_TRANSPORT] = {"insecure-transport", 0, NULL, "=false uses TLS for HOST:PORT"},
     [SKIP_VERIFY] = {"insecure-skip-tls-verify", 0, NULL, "accept any server certificate"},
-    [USER] = {"user", 0, "NAME[:PASSWORD]", "log in; a missing password is asked for, or read from stdin"},
+    [USER] = {"user", 0, "NAME[:PASSWORD]", "log in; a missing password is asked for, or without a terminal read from stdin"},
     [PASSWORD] = {"password", 0, "PASSWORD", "the user's password"},
     [TOKEN] = {"auth-jwt-token", 0, "TOKEN", "send this token, and do not log in"},
     [DIAL_TIMEOUT] = {"dial-timeout", 0, "DURATION", "the limit for connecting; default 2s"},

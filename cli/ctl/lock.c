@@ -7,7 +7,6 @@
 #include "errors.h"
 #include "kv_output.h"
 #include "locked_program.h"
-#include "login.h"
 #include "timing.h"
 
 #include <signal.h>
@@ -97,7 +96,6 @@ int ctl_lock(const struct command_line *line)
     if (line->count == 1) return hold(name, NULL, ttl_seconds, NULL);
 
     struct guard guard = start_guard(line->count - 1, line->arguments + 1);
-    prefer_terminal_for_passwords();
     int code = hold(name, NULL, ttl_seconds, &guard);
     finish_guard(guard);
     return code;

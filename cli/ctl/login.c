@@ -4,25 +4,15 @@
 
 #include "../password.h"
 #include "errors.h"
+#include "text.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-
-static bool prefers_terminal;
-
-void prefer_terminal_for_passwords(void)
-{
-    prefers_terminal = true;
-}
 
 char *read_password(const char *user)
 {
-    char *password = prefers_terminal || isatty(STDIN_FILENO) ? NULL : password_from_stdin();
-
-    if (!password) password = ask_password(user);
-    if (!password) password = password_from_stdin();
-    return password;
+    char *password = ask_password(user);
+    return password ? password : password_from_stdin();
 }
 
 /* The library would not ask for a missing password, and would remove the quotes from one in a variable. */
@@ -39,7 +29,10 @@ void set_login(etcd_config *config, const struct command_line *line, enum flag u
         password = colon + 1;
         source = user_flag;
     }
-    char *typed = password ? NULL : read_password(user);
+    /* With the same prompt for both clusters, the source's password would be typed for the destination. */
+    char *owner = text_printf("%s%s", user, user_flag == DEST_USER ? " at the destination" : "");
+    char *typed = password ? NULL : read_password(owner);
+    free(owner);
     if (!password && !typed)
         fail(CTL_ERROR, "stdin has no password, and there is no terminal to ask for it: %s",
              password_flag == PASSWORD ? "set ETCDCTL_PASSWORD" : "give --dest-password");

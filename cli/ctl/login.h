@@ -6,11 +6,8 @@
 
 #include <etcd_client.h>
 
-/* For a command that has its own use for stdin: a password is then read from there only if there is no terminal. */
-void prefer_terminal_for_passwords(void);
-
-/* Reads a line of stdin, or asks on the terminal if stdin is one or has ended. Returns NULL if neither gives a password.
- * Free the result with forget_password. */
+/* Asks on the terminal, because stdin may be the input of a script. Without a terminal, reads a line of stdin. Returns NULL if
+ * there is none. Free the result with forget_password. */
 char *read_password(const char *user);
 
 /* Sets the user that the flag names, if any. A password that neither flag has is read. */

@@ -8,7 +8,6 @@
 #include "json.h"
 #include "kv_options.h"
 #include "kv_output.h"
-#include "login.h"
 #include "message.h"
 #include "quoting.h"
 #include "text.h"
@@ -194,7 +193,6 @@ int ctl_txn(const struct command_line *line)
     etcd_kv_response *response = NULL;
     etcd_error *error = NULL;
 
-    prefer_terminal_for_passwords();
     client(); /* a password comes before the transaction */
     prompt(line, "compares:");
     while (read_line(&input)) add_comparison(txn, &input);

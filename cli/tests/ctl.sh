@@ -22,6 +22,9 @@ etcdc ctl get a --dial-timeout 5; expect_code 1; expect_err_has "not a duration"
 etcdc ctl get a --endpoints ''; expect_code 128
 # The first endpoint is valid, so the error is about the second, and nothing is sent.
 etcdc ctl get a --endpoints no-port.invalid,bad:port; expect_code 128; expect_err_has "'bad:"
+# An abbreviation that a release has accepted keeps its meaning.
+for short in c comp; do etcdc ctl $short --help; expect_code 0; expect_out_has "compaction REVISION"; done
+etcdc ctl compl bash; expect_code 0; expect_out_has "complete "
 etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS"
 
 # Advice names commands and flags, and keeps etcd's text.

@@ -46,8 +46,9 @@ def run(line: str, program: Path, real: Path) -> subprocess.CompletedProcess[str
     environment = dict(os.environ, PATH=f"{program.parent}:{os.environ['PATH']}", REAL_ETCDCTL=str(real), RUN="1" if program == real else "2")
     environment["ETCDCTL_ENDPOINTS"] = environment.pop("ETCD_ENDPOINTS").removeprefix("http://")
     environment["ETCDCTL_COMMAND_TIMEOUT"] = environment["ETCDCTL_DIAL_TIMEOUT"] = "30s"
+    # A new session has no terminal, on which a password would be asked for.
     return subprocess.run(["bash", "-c", PRELUDE + line], env=environment, cwd=program.parent, stdin=subprocess.DEVNULL, check=False,
-                          capture_output=True, encoding="utf-8", errors="backslashreplace", timeout=120)
+                          capture_output=True, encoding="utf-8", errors="backslashreplace", timeout=120, start_new_session=True)
 
 
 def without(names: list[str], output: str) -> str:

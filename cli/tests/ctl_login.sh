@@ -18,19 +18,51 @@ request = json.dumps({"name": sys.argv[2], "password": sys.argv[3]}).encode()
 print(json.load(urllib.request.urlopen(sys.argv[1] + "/v3/auth/authenticate", request))["token"])' "$url" "$@" 2>/dev/null
 }
 
+without_terminal() {
+    local program=$ETCDC
+    ETCDC=setsid etcdc -w "$program" "$@"
+}
+
+# on_terminal SCRIPT [PROMPT ANSWER]...: fills $out with what the terminal has shown.
+on_terminal() {
+    ran=$1
+    out=$(timeout 60 python3 -c 'import os, pty, sys
+child, terminal = pty.fork()
+if child == 0:
+    os.execvp("sh", ["sh", "-c", sys.argv[1] + "; echo finished"])
+for prompt, answer in zip(sys.argv[2::2] + ["finished"], sys.argv[3::2] + [""]):
+    shown = b""
+    while not shown.endswith(prompt.encode()):
+        shown += os.read(terminal, 1)
+    print(shown.decode())
+    if answer:
+        os.write(terminal, answer.encode() + b"\n")
+os.waitpid(child, 0)' "$@") || fail "a prompt is missing"
+}
+
 for socket in socket:0 "$PWD/socket:0"; do
     etcdc ctl --endpoints "unix:$socket" endpoint health; expect_code 0; expect_out_has "unix:$socket is healthy"
 done
 
-etcdc ctl user add root <<<$'one\ntwo'; expect_code 128; expect_err_has "different"
-etcdc ctl user add root <<<$'a b\r\na b\r'; expect_code 0
+without_terminal ctl user add root <<<$'one\ntwo'; expect_code 128; expect_err_has "different"
+without_terminal ctl user add root <<<$'a b\r\na b\r'; expect_code 0
 etcdc ctl user add certified --interactive=false <<<''; expect_code 0; expect_err_has "needs a certificate"
 etcdc ctl user add unset:; expect_code 0
 etcdc ctl auth enable; expect_code 0
 
-etcdc ctl --user root put k v <<<'a b'; expect_code 0; expect_out OK
-etcdc ctl --user root get k <<<'a'; expect_code 2; expect_err_has "Error: etcdserver: authentication failed, invalid user ID or password"
+without_terminal ctl --user root put k v <<<'a b'; expect_code 0; expect_out OK
+without_terminal ctl --user root get k <<<'a'; expect_code 2
+expect_err_has "Error: etcdserver: authentication failed, invalid user ID or password"
 etcdc ctl --user 'root:a b' --password '' get k; expect_code 0
+
+# With a terminal, stdin is left to the script. A mirror says whose password it wants, so that none goes to the wrong cluster.
+# shellcheck disable=SC2016 # the terminal's shell expands it
+{
+    on_terminal 'echo next-line | { "$ETCDC" ctl --user root get k; cat; }' 'Password of root: ' 'a b'; expect_out_has next-line
+    on_terminal '"$ETCDC" ctl --user root make-mirror "$ETCDCTL_ENDPOINTS" --dest-user root' \
+        'Password of root at the destination: ' 'a b' 'Password of root: ' wrong
+    expect_out_has "Error: etcdserver: authentication failed"
+}
 
 # Without a terminal, the password is the first line, and the command gets the rest.
 ran="etcdc ctl, without a terminal"
