@@ -168,7 +168,9 @@ etcd_config *new_config(void)
 
 static void make_config(void)
 {
-    const char *token = settings->flags[TOKEN];
+    /* As everywhere, a flag wins over a variable. */
+    bool user_wins = is_from_variable(settings, TOKEN) && settings->flags[USER] && !is_from_variable(settings, USER);
+    const char *token = user_wins ? NULL : settings->flags[TOKEN];
 
     config = new_config();
     etcd_config_add_endpoint(config, default_endpoint);

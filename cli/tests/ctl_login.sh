@@ -79,8 +79,9 @@ etcdc ctl user passwd certified --interactive=false <<<'new'; expect_code 0
 etcdc ctl user passwd certified --interactive=false <<<''; expect_code 128
 token=$(token_of certified new)
 
-# A token wins over a user, and appears in no message.
+# A token wins over a user, unless only the user is a flag. It appears in no message.
 etcdc ctl --auth-jwt-token "$token" get k; expect_code 1; expect_err_has "Error: etcdserver: permission denied"
 ETCDCTL_USER='' ETCDCTL_AUTH_JWT_TOKEN=$(token_of root 'a b') etcdc ctl get k --print-value-only; expect_out v
+ETCDCTL_AUTH_JWT_TOKEN=stale.1 etcdc ctl --user 'root:a b' get k --print-value-only; expect_out v
 etcdc ctl --auth-jwt-token secret.1 --debug get k; expect_code 1; expect_err_has "etcdserver: invalid auth token"
 [[ $err != *secret.1* ]] || fail "the message has the token"
