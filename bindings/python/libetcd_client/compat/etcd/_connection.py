@@ -8,7 +8,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import TypeVar
 
-from ... import ApiError, Client, ClusterError, Code, EndpointError, Error, Response, Settings
+from ... import ApiError, Client, ClusterError, Code, DeadlineExceeded, EndpointError, Error, Response, Settings
 from . import _hosts
 from ._errors import EtcdClusterIdChanged, may_have_happened, raise_translated
 
@@ -43,15 +43,15 @@ class Connection:
         self._is_cluster_confirmed = False
         self._learn_at = float("inf")
 
-    def call(self, operation: Callable[[], T]) -> T:
+    def call(self, operation: Callable[[], T], timeout: float | None = None) -> T:
         """Makes a call of the library, and raises python-etcd's exceptions. A write that may have happened is not sent again."""
         try:
-            return self.persist(operation)
+            return self.persist(operation, timeout=timeout)
         except Error as error:
             raise_translated(error)
 
-    def persist(self, operation: Callable[[], T], unanswered: list[Error] | None = None) -> T:
-        """Raises the library's errors. If the client may reconnect, it tries again while the cluster has no leader.
+    def persist(self, operation: Callable[[], T], unanswered: list[Error] | None = None, *, timeout: float | None = None) -> T:
+        """Raises the library's errors. If the client may reconnect, it tries again while the cluster has no leader, for `timeout` at most.
 
         With `unanswered`, it also repeats a write whose outcome is unknown, and appends the error of each such copy.
         """
@@ -65,11 +65,11 @@ class Connection:
                 self.seen_index = error.api_index or self.seen_index
                 if isinstance(error, ConnectionError):
                     self._is_cluster_confirmed = False
-                may_repeat = _is_election(error) and not may_have_happened(error)
+                may_repeat = _is_election(error) and not may_have_happened(error) and not isinstance(error, DeadlineExceeded)
                 if unanswered is not None and may_have_happened(error):
                     unanswered.append(error)
                     may_repeat = (isinstance(error, (EndpointError, ClusterError)) or _is_election(error)) and len(unanswered) < _MAX_COPIES
-                deadline = deadline or time.monotonic() + self._patience
+                deadline = deadline or time.monotonic() + (timeout or self._patience)
                 if not (self._reconnects and may_repeat and time.monotonic() < deadline):
                     raise
             time.sleep(_PAUSE)
@@ -91,7 +91,7 @@ class Connection:
         """Asks which cluster answers, if that may have changed. A watch would tell only with an event, which may never come."""
         if self.cluster_id and (always or not self._is_cluster_confirmed):
             with suppress(ApiError):  # the user may not read the root
-                self.accept(self.persist(lambda: self.native.keys.get("/", timeout=timeout)))
+                self.accept(self.persist(lambda: self.native.keys.get("/", timeout=timeout), timeout=timeout))
             self._is_cluster_confirmed = True
 
     def client_urls(self, timeout: float | None = None) -> list[str]:

@@ -96,7 +96,7 @@ class DoubtfulAlreadyExist(EtcdAlreadyExist, EtcdConnectionFailed):
 
 
 class DoubtfulKeyNotFound(EtcdKeyNotFound, EtcdConnectionFailed):
-    """The first copy of the delete got no answer, and may itself have deleted the key."""
+    """The first copy of the write or delete got no answer, and may have happened while the key was there."""
 
 
 _CODE_OF_STATUS: dict[object, int] = {401: Code.UNAUTHORIZED, 404: Code.KEY_NOT_FOUND}

@@ -69,8 +69,8 @@ class _Shelf:
         cursor.kept_at = now = time.monotonic()
         with self._mutex:
             self.cursors.append(cursor)
-            # Those with events that only they can deliver are the last to go.
-            finished = [one for one in self.cursors if one.unfinished_for is None]
+            # Those with events that only they can deliver are the last of the older ones to go.
+            finished = [one for one in self.cursors[:-1] if one.unfinished_for is None]
             dropped = [one for one in finished if now - one.kept_at > _MAX_IDLE_SECONDS]
             if not dropped and len(self.cursors) > MAX_KEPT:
                 dropped = (finished or self.cursors)[:1]
@@ -90,11 +90,10 @@ class Watches:
     def one(self, key: str, recursive: bool, index: int, timeout: float | None, *, keep: bool = True) -> Response:
         """Waits for an event. Without `keep`, no further call for this key is expected."""
         deadline = None if timeout is None else time.monotonic() + timeout
-        # Such a call misses what has happened since the last one, so its caller is not following the history.
-        shelf = self._shelves.setdefault(os.getpid(), _Shelf()) if keep and index else None
+        shelf = self._shelves.setdefault(os.getpid(), _Shelf()) if keep else None
         try:
             self._connection.confirm_cluster(timeout)
-            if shelf is not None and (kept := shelf.take(key, recursive, index)) is not None:
+            if shelf is not None and index and (kept := shelf.take(key, recursive, index)) is not None:
                 try:
                     return self._next(kept, index, deadline, shelf)
                 except DeadlineExceeded:
@@ -128,7 +127,8 @@ class Watches:
             is_intact = True
             raise
         finally:
-            if is_intact and shelf is not None:
+            # A caller without an index may never ask for the next one, so only the rest of a transaction is kept for it.
+            if is_intact and shelf is not None and (index or cursor.unfinished_for is not None):
                 shelf.put(cursor)
             else:
                 cursor.watcher.stop()

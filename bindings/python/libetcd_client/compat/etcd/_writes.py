@@ -1,6 +1,6 @@
 """Sets and deletes, also when their answer is lost, and the TTL of a directory, which v3 does not have.
 
-With `allow_reconnect`, a write without an answer is sent again. If etcd refuses the second copy, the first may be the reason, unless the
+With `allow_reconnect`, a write without an answer is sent again. If etcd refuses the second copy, the first may have happened, unless the
 key's history has no write like this one. If it has one, that may be a rival's, so the caller cannot be told "done". Nor can it be told
 only "connection failed": rivals often write the same value, and programs such as PyTorch end at anything but a refusal. So the
 exception is both the refusal, as in python-etcd, and an EtcdConnectionFailed, for callers that must not make a change twice.
@@ -54,33 +54,25 @@ def set_key(connection: Connection, key: str, value: str, ttl: int | None, optio
         _warn_of_directory_ttl()
         return native.keys.set(key, "", **{**options, "refresh": False})
 
-    def is_own_doing(refusal: Error, since: int) -> bool:
-        # It makes no difference who has made a directory.
-        if options.get("directory") or not isinstance(refusal, (CompareFailed, NodeExists)):
-            return False
-        return bool(options.get("refresh")) or _may_be_in_history(connection, key, since, value)
-
-    return _write(connection, key, send, is_own_doing, options.get("prev_index", 0))
+    return _write(connection, key, value, options, send)
 
 
 def delete_key(connection: Connection, key: str, options: dict[str, Any]) -> Response:
     """`options` are those of the library's `delete`."""
-
-    def is_own_doing(refusal: Error, since: int) -> bool:
-        return isinstance(refusal, KeyNotFound) or _may_be_in_history(connection, key, since, None)
-
-    return _write(connection, key, lambda: connection.native.keys.delete(key, **options), is_own_doing, options.get("prev_index", 0))
+    return _write(connection, key, None, options, lambda: connection.native.keys.delete(key, **options))
 
 
-def _write(
-    connection: Connection, key: str, send: Callable[[], Response], is_own_doing: Callable[[Error, int], bool], prev_index: int
-) -> Response:
-    since = max(connection.seen_index, prev_index)
+def _write(connection: Connection, key: str, value: str | None, options: dict[str, Any], send: Callable[[], Response]) -> Response:
+    """`value` is None for a delete."""
+    since = max(connection.seen_index, options.get("prev_index", 0))
     unanswered: list[Error] = []
     try:
         return connection.accept(connection.persist(send, unanswered))
     except Error as error:
-        if not unanswered or error is unanswered[-1] or (isinstance(error, ApiError) and not is_own_doing(error, since)):
+        if not unanswered or error is unanswered[-1]:
+            raise_translated(error)
+        is_traceable = not (options.get("refresh") or options.get("directory"))
+        if isinstance(error, ApiError) and is_traceable and not _may_be_in_history(connection, key, since, value):
             raise_translated(error)
         text = f"the write of {key} may have happened, so read the key before you repeat it. It got no answer: {unanswered[0]}"
         _log.warning("%s", text)  # the caller may take the exception for an ordinary refusal
@@ -93,7 +85,7 @@ def _may_be_in_history(connection: Connection, key: str, since: int, value: str 
     keys = connection.native.keys
     try:
         now = connection.persist(lambda: keys.get(key, quorum=True)).node
-        if now is None:
+        if now is None or now.is_dir:  # a directory's index does not tell where its history ends
             return True
         reached = max(since, 1)  # 0 would skip the history
         with keys.watch(key, after_index=reached) as watcher:

@@ -108,7 +108,7 @@ class Client:
         def get() -> Response:
             return self._native.keys.get(key, recursive=recursive, sort=sort, quorum=quorum, context=unlimited, timeout=timeout or None)
 
-        return result_of(self._connection.accept(self._connection.call(get)))
+        return result_of(self._connection.accept(self._connection.call(get, timeout)))
 
     def get(self, key: str) -> EtcdResult:
         """`read` without options."""

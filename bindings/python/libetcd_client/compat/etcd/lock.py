@@ -68,7 +68,7 @@ class Lock:
         return self.is_taken
 
     def acquire(self, blocking: bool = True, lock_ttl: int | None = 3600, timeout: float | None = 0) -> bool:
-        """Takes the lock or renews it, for `lock_ttl` seconds from now (None: until it is released).
+        """Takes the lock or renews it, for `lock_ttl` seconds from now. With None, a new key has no TTL, and an old one keeps its own.
 
         Without `blocking`, it returns False if others are ahead, and keeps its place in the queue until `release`.
         Otherwise it returns True or raises: EtcdWatchTimedOut after `timeout` seconds (0: never), or EtcdLockExpired if the TTL

@@ -1,10 +1,11 @@
 """A host that fails, and writes whose answer is lost."""
 
 from contextlib import nullcontext
+from types import SimpleNamespace
 
 import pytest
-from libetcd_client import ClusterError, Code, EndpointError, Outcome
-from libetcd_client.compat.etcd import _hosts
+from libetcd_client import ClusterError, Code, DeadlineExceeded, EndpointError, Outcome
+from libetcd_client.compat.etcd import _connection, _hosts
 
 from .support import PATIENCE, in_background, wait_until
 
@@ -20,6 +21,21 @@ def client(side, relay):
     client = side.connect(port=relay.port, allow_reconnect=True)
     client.write(side.key, "old")
     return client
+
+
+@pytest.fixture
+def clock(monkeypatch):
+    """The time in which a client pauses and asks for the members. Only a pause or the test advances it."""
+    clock = SimpleNamespace(now=1, monotonic=lambda: clock.now, sleep=lambda seconds: setattr(clock, "now", clock.now + seconds))
+    monkeypatch.setattr(_connection, "time", clock)
+    return clock
+
+
+def without_leader(kind):
+    error = kind("no endpoint has answered")
+    error.endpoints = (EndpointError("no leader"),)
+    error.endpoints[0].code = Code.LEADER_ELECT
+    return error
 
 
 def lose_answer(side, relay, marker, is_applied):
@@ -75,14 +91,39 @@ def test_a_call_waits_through_an_election_if_it_may_reconnect(v3_side, monkeypat
 
     def fail_once(*_, **__):
         monkeypatch.undo()
-        error = ClusterError("no endpoint has answered")
-        error.endpoints = (EndpointError("no leader"),)
-        error.endpoints[0].code = Code.LEADER_ELECT
-        raise error
+        raise without_leader(ClusterError)
 
     monkeypatch.setattr(client._native.keys, "get", fail_once)
     with nullcontext() if allow_reconnect else pytest.raises(v3_side.etcd.EtcdConnectionFailed):
         assert client.read(v3_side.key).value == "a"
+
+
+@pytest.mark.parametrize("call", ["read", "watch"])
+@pytest.mark.parametrize(("kind", "seconds"), [(ClusterError, 2), (DeadlineExceeded, 0)])
+def test_the_wait_for_a_leader_ends_with_the_timeout_of_the_call(v3_side, monkeypatch, clock, call, kind, seconds):
+    def fail(*_, **__):
+        raise without_leader(kind)
+
+    client = v3_side.connect(allow_reconnect=True, expected_cluster_id="abc")  # for which a watch also begins with a get
+    monkeypatch.setattr(client._native.keys, "get", fail)
+    began = clock.now
+    with pytest.raises(v3_side.etcd.EtcdConnectionFailed):
+        getattr(client, call)(v3_side.key, timeout=2)
+    assert clock.now - began == pytest.approx(seconds, abs=0.15)
+
+
+def test_a_new_member_is_learned_after_a_minute(layer_side, relay_to, monkeypatch, clock):
+    relay = relay_to(layer_side)
+    with monkeypatch.context() as before_it_joins:
+        before_it_joins.setattr(_connection.Connection, "client_urls", lambda *_: [])
+        client = layer_side.connect(port=relay.port, allow_reconnect=True)
+    for seconds, known in (59, [client.base_uri]), (2, [client.base_uri, layer_side.server.url]):
+        clock.now += seconds
+        client.read("/")
+        assert list(client._native.endpoints) == known
+    relay.close()
+    clock.now += 61
+    assert client.write(layer_side.key, "a").value == "a"
 
 
 def test_a_write_that_has_not_arrived_is_sent_again(side, relay, client):
@@ -125,12 +166,24 @@ def test_only_the_layer_tells_that_its_own_create_or_delete_may_have_happened(si
     assert [is_in_doubt(side, caught.value) for caught in (created, deleted)] == [not side.is_original] * 2
 
 
-def test_a_directory_exists_whoever_has_made_it(side, relay, client):
+def test_only_the_layer_tells_that_it_may_have_made_the_directory_itself(side, relay, client):
     key = f"{side.root}/fresh"
     lose_answer(side, relay, key, lambda: key in side.client)
     with pytest.raises(side.etcd.EtcdAlreadyExist) as caught:
         client.write(key, None, dir=True, prevExist=False)
-    assert not is_in_doubt(side, caught.value)
+    assert is_in_doubt(side, caught.value) is not side.is_original
+
+
+def test_only_the_layer_tells_that_a_swap_may_have_happened_before_the_key_went(side, relay, client):
+    lose_answer(side, relay, "fresh", lambda: side.client.read(side.key).value == "fresh" and side.client.delete(side.key))
+    with pytest.raises(side.etcd.EtcdKeyNotFound) as caught:
+        client.test_and_set(side.key, "fresh", "old")
+    assert is_in_doubt(side, caught.value) is not side.is_original
+
+
+def test_a_swap_happens_twice_if_a_rival_restores_the_value_meanwhile(side, relay, client):
+    lose_answer(side, relay, "fresh", lambda: side.client.read(side.key).value == "fresh" and side.client.write(side.key, "old"))
+    assert client.test_and_set(side.key, "fresh", "old").value == "fresh"
 
 
 def test_only_the_original_appends_twice(side, relay, client):

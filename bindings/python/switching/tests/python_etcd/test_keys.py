@@ -6,7 +6,7 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 from libetcd_client import Client
-from libetcd_client.compat.etcd import _writes
+from libetcd_client.compat.etcd import _parameters, _writes
 
 from .support import wait_until
 
@@ -150,8 +150,9 @@ def test_a_ttl_is_reported_and_refreshed(side):
 
 
 def test_a_ttl_of_0_is_a_second_in_the_layer(side):
-    ttl = side.client.write(side.key, "a", ttl=0).ttl
-    assert not ttl if side.is_original else ttl in (1, 2)
+    ttl = side.client.write(side.key, "a", ttl=0).ttl or 0  # what is left of it
+    assert ttl <= (0 if side.is_original else 2)
+    assert _parameters.ttl(0) == 1
     wait_until(lambda: side.key not in side.client)
 
 

@@ -125,3 +125,19 @@ def test_a_lock_finds_its_key_when_the_answer_is_lost(layer_side, relay_to):
     with lock:
         assert queue(layer_side) == [lock.uuid]
     assert queue(layer_side) == []
+
+
+@pytest.mark.parametrize("step", ["append", "wait"])
+def test_ctrl_c_leaves_no_key_in_the_queue(layer_side, monkeypatch, step):
+    def interrupt(*arguments, **options):
+        if step == "append":
+            write(*arguments, **options)
+        raise KeyboardInterrupt
+
+    lock = lock_of(layer_side)
+    write = lock.client.write
+    monkeypatch.setattr(*((lock.client, "write") if step == "append" else (lock.client._watches, "one")), interrupt)
+    with lock_of(layer_side) as holder:
+        with pytest.raises(KeyboardInterrupt):
+            lock.acquire()
+        assert queue(layer_side) == [holder.uuid]

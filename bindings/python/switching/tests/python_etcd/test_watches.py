@@ -1,6 +1,7 @@
 """Watches that return one event, loops of them, and the watchers that the layer keeps for those."""
 
 import os
+from concurrent.futures import wait
 from itertools import islice
 
 import pytest
@@ -65,9 +66,9 @@ def test_a_timeout_loses_nothing_and_0_is_no_limit(side):
 def test_a_watch_waits_for_a_future_index(side):
     index = side.client.write(side.key, 0).modifiedIndex
     waiting = in_background(side.client.watch, side.key, index=index + 3)
-    while side.client.write(side.key, "later").modifiedIndex < index + 3:
+    while (last := side.client.write(side.key, "later").modifiedIndex) < index + 3:
         pass
-    assert waiting.result(PATIENCE).modifiedIndex == index + 3
+    assert waiting.result(PATIENCE).modifiedIndex == last  # a new v2 store uses an index for its version
 
 
 def test_over_v3_an_event_does_not_name_the_condition(side):
@@ -126,6 +127,31 @@ def test_a_loop_gets_all_events_of_a_transaction(v3_side):
     assert follow(client, root, index, 1) == ["a"]
     assert in_background(follow, client, root, index + 1, 1).result(PATIENCE) == ["d"]
     assert follow(client, root, index + 1, 3) == ["b", "c", "d"]
+
+
+def test_a_loop_that_begins_without_an_index_gets_the_rest_of_its_first_transaction(v3_side):
+    client, root = v3_side.client, v3_side.root
+
+    def loop():
+        first = client.watch(root, recursive=True)
+        return [first.value, *follow(client, root, first.modifiedIndex + 1, 2)]
+
+    following = in_background(loop)
+    with Client(v3_side.server.url) as native:
+        while not wait([following], timeout=0.01).done:
+            native.kv.commit(Txn().put(f"{root}/a", "a").put(f"{root}/b", "b"))
+    assert following.result() == ["a", "b", "a"]
+
+
+def test_abandoned_transactions_leave_room_for_a_loop(v3_side, watchers, monkeypatch):
+    monkeypatch.setattr(_watches, "MAX_KEPT", 1)
+    client, root = v3_side.client, v3_side.root
+    with Client(v3_side.server.url) as native:
+        index = native.kv.commit(Txn().put(f"{root}/a", "a").put(f"{root}/b", "b")).revision
+    follow(client, root, index, 1)
+    indexes = [client.write(v3_side.key, value).modifiedIndex for value in "cd"]
+    assert follow(client, v3_side.key, indexes[0], 2) == ["c", "d"]
+    assert len(watchers) == 2
 
 
 def test_index_1_is_the_beginning_until_the_history_is_lost(v3_side):
