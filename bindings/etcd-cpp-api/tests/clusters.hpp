@@ -52,9 +52,10 @@ TEST(members_are_listed_added_and_removed)
     const Words urls{"http://" + own_address(9401), "http://" + own_address(9402)};
     const etcdv3::Member added = OK(client.add_member(urls[0] + "," + urls[1], true)).members().at(0);
     CHECK(added.get_learner() && added.get_peerURLs() == urls && OK(client.list_member()).members().size() == 2);
+    CHECK(client.add_member(urls[0], true).error_message() == "etcdserver: Peer URLs already exists");
     OK(client.remove_member(added.get_id()));
     CHECK(OK(client.list_member()).members().size() == 1);
-    CODE(etcdv3::ERROR_GRPC_NOT_FOUND, client.remove_member(added.get_id()));
+    CHECK(CODE(etcdv3::ERROR_GRPC_NOT_FOUND, client.remove_member(added.get_id())).error_message() == "etcdserver: member not found");
 }
 
 TEST(everything_goes_on_after_the_clients_member_is_killed)
@@ -98,8 +99,12 @@ TEST(watchers_and_locks_go_on_after_a_restart)
     wait_for_entries(blocking, "lock", 2);
     const etcd::KeepAlive short_lease(client, short_failures, 2);
     const int64_t long_id = OK(blocking.leasegrant(600)).value().lease();
+    etcd::KeepAlive checked(client, long_failures, 600);
 
     cluster.kill(0);
+    checked.Check();
+    // Nothing shows how long this lease still lasts.
+    CHECK(throws<std::runtime_error>([&] { etcd::KeepAlive(client, 600, long_id).Check(); }));
     etcd::KeepAlive long_lease(client, long_failures, 600, long_id);
     const etcd::Watcher late(client, "a", held.index(), seen_late);
     CHECK(seen_late.take().is_network_unavailable());
@@ -110,6 +115,7 @@ TEST(watchers_and_locks_go_on_after_a_restart)
     OK(blocking.put("a", "1"));
     CHECK(OK(seen.take()).value().as_string() == "1" && OK(seen_late.take()).value().as_string() == "1");
     long_lease.Check();
+    checked.Check();
     CHECK(long_failures.is_empty() && !waiting.is_done());
     OK(blocking.unlock(held.lock_key()));
     OK(waiting.get());

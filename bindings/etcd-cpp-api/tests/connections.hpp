@@ -9,6 +9,7 @@ TEST(addresses_have_many_forms)
     CHECK(endpoint_of("http://::1:2379", false) == "http://[::1]:2379" && endpoint_of("fe80::a:2379", false) == "[fe80::a]:2379");
     CHECK(endpoint_of("[::1]:2379", false) == "[::1]:2379" && endpoint_of("etcd://host:1", false) == "http://host:1");
     CHECK(endpoint_of("https://host:1", false) == "https://host:1" && endpoint_of("http://host:1", true) == "https://host:1");
+    CHECK(endpoint_of("HTTPS://Host:1", false) == "https://Host:1");
 
     const std::string list = endpoints(), bare = list.substr(list.find("://") + 3);
     OK(etcd::SyncClient(own_address(9300) + "; nonsense;" + bare + ",", "pick_first").head());
@@ -71,6 +72,15 @@ TEST(a_user_logs_in)
 
     CODE(etcdv3::ERROR_GRPC_INVALID_ARGUMENT, anonymous.get("a"));
     const std::string message = etcd::SyncClient(cluster.urls(), "root", "mistaken").get("a").error_message();
-    CHECK(contains(message, "authentication failed") && !contains(message, "mistaken"));
+    CHECK(message == "etcdserver: authentication failed, invalid user ID or password");
     CHECK(!etcd::Watcher(anonymous, "a", refused).Wait() && !refused.take().is_ok());
+
+    // A lock's renewal outlasts a refused login, and ends only when it learns that the lease is gone.
+    using namespace etcdv3::detail;
+    const Exceptions failures;
+    const Call call = Source(Settings::with_user(cluster.urls(), "late", "secret")).new_call();
+    const Worker<Renewal> renewer(std::make_shared<Renewal>(call, 600, 12345, failures, Renewal::Persistence::until_lease_is_gone));
+    CHECK(run_leases(call).error_message() == message);
+    CHECK(Process(etcdctl(cluster.urls(), {"--user=root:secret", "user", "add", "late:secret"})).end(0));
+    CHECK(holds<std::out_of_range>(failures.take()));
 }

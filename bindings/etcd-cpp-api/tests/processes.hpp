@@ -54,6 +54,8 @@ public:
     /// The signal 0 only waits. Returns whether the program has succeeded.
     bool end(int signal_number)
     {
+        // The id -1 would mean all processes.
+        CHECK(id_ > 0);
         int status = -1;
         kill(id_, signal_number);
         waitpid(id_, &status, 0);

@@ -61,7 +61,7 @@ public:
     ETCD_APIV3_LOCAL int error_code() const { return fields_.error_code; }
     /// etcd's own text if etcd has refused the request.
     ETCD_APIV3_LOCAL const std::string& error_message() const { return fields_.error_message; }
-    /// No member has answered. The message says whether a write may have been applied.
+    /// No member has answered. A write may have been applied.
     ETCD_APIV3_LOCAL bool is_network_unavailable() const { return error_code() == etcdv3::ERROR_GRPC_UNAVAILABLE; }
     /// The time of set_grpc_timeout has passed. A write may have been applied.
     ETCD_APIV3_LOCAL bool is_grpc_timeout() const { return error_code() == etcdv3::ERROR_GRPC_DEADLINE_EXCEEDED; }

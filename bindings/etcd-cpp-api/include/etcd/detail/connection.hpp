@@ -36,7 +36,11 @@ inline std::vector<std::string> addresses_in(const std::string& text)
 inline std::string endpoint_of(const std::string& address, bool tls)
 {
     const size_t mark = address.find("://");
-    const std::string scheme = mark == std::string::npos ? "" : address.substr(0, mark);
+    std::string scheme = mark == std::string::npos ? "" : address.substr(0, mark);
+    // Not tolower, which depends on the locale.
+    for (char& letter : scheme) {
+        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+    }
     std::string place = mark == std::string::npos ? address : address.substr(mark + 3);
     if (scheme == "unix" || scheme == "unixs") return (tls ? "unixs" : scheme) + "://" + place;
 

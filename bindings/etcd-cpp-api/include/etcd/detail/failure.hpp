@@ -39,6 +39,17 @@ inline int code_of_refusal(const etcd_error* error)
     }
 }
 
+/// Null if there is none. The library words the refusals of members as etcd v2 does.
+inline const char* text_of_refusal(const etcd_error* error)
+{
+    switch (etcd_error_api_code(error)) {
+    case ETCD_API_MEMBER_NOT_FOUND: return "etcdserver: member not found";
+    case ETCD_API_MEMBER_EXISTS: return "etcdserver: member ID already exist";
+    case ETCD_API_PEER_URL_EXISTS: return "etcdserver: Peer URLs already exists";
+    default: return etcd_error_api_message(error);
+    }
+}
+
 inline int code_of_status(etcd_status status)
 {
     switch (status) {
@@ -61,7 +72,7 @@ inline Failure failure_of(etcd_status status, const etcd_error* error)
 {
     if (status == ETCD_OK) return {};
     const bool refused = status == ETCD_ERR_API || status == ETCD_ERR_AUTH || status == ETCD_ERR_MEMBERS;
-    const char* message = refused ? etcd_error_api_message(error) : nullptr;
+    const char* message = refused ? text_of_refusal(error) : nullptr;
     if (message == nullptr) message = error != nullptr ? etcd_error_message(error) : etcd_status_text(status);
 
     Failure failure(refused ? code_of_refusal(error) : code_of_status(status), message);

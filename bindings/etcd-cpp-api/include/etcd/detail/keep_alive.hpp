@@ -26,7 +26,7 @@ public:
 
     KeepAlive(const Source& source, int ttl, int64_t lease_id = 0) : KeepAlive(source, Handler(), ttl, lease_id) {}
     KeepAlive(const Source& source, const Handler& handler, int ttl, int64_t lease_id = 0)
-        : limit_(source.limit), worker_(std::make_shared<Renewal>(source.new_call(), ttl, lease_id, handler, Renewal::LongOutage::fails))
+        : limit_(source.limit), worker_(std::make_shared<Renewal>(source.new_call(), ttl, lease_id, handler, Renewal::Persistence::limited))
     {
     }
     KeepAlive(const Addresses& addresses, Text user, Text password, int ttl, int64_t lease_id = 0, int /*auth_token_ttl*/ = 300)
@@ -60,6 +60,7 @@ public:
     }
 
     /// Renews the lease now, and throws if that or an earlier renewal has failed. After Cancel it sends nothing.
+    /// An outage is no failure as long as the grant or the last renewal shows that the lease cannot have expired.
     /// In a program without exceptions, only the handler learns of a failure.
     ETCD_APIV3_LOCAL void Check()
     {

@@ -25,7 +25,7 @@ public:
     etcd::Response lock(const Call& call, const std::string& name, int ttl_seconds)
     {
         // The holder cannot be told of a failure, so its lease is renewed for as long as etcd has it.
-        const auto renewal = std::make_shared<Renewal>(call, ttl_seconds, 0, nullptr, Renewal::LongOutage::is_endured);
+        const auto renewal = std::make_shared<Renewal>(call, ttl_seconds, 0, nullptr, Renewal::Persistence::until_lease_is_gone);
         if (renewal->not_granted()) return call.respond(LOCK_ACTION, renewal->not_granted());
         Renewer renewer(new Worker<Renewal>(renewal));
 

@@ -15,18 +15,21 @@ class Renewal final : public Job {
 public:
     using Handler = std::function<void(std::exception_ptr)>;
 
-    /// What happens when an outage lasts as long as the lease. etcd may still have the lease afterwards.
-    enum class LongOutage { fails, is_endured };
+    /// A limited renewal also ends with a refusal, or an outage as long as the TTL. etcd may still have the lease afterwards.
+    enum class Persistence { limited, until_lease_is_gone };
 
     /// Grants a lease if `id` is 0.
-    Renewal(const Call& call, int ttl_seconds, int64_t id, Handler handler, LongOutage long_outage)
-        : connection_(call.connection()), handler_(std::move(handler)), long_outage_(long_outage), is_new_(id == 0)
+    Renewal(const Call& call, int ttl_seconds, int64_t id, Handler handler, Persistence persistence)
+        : connection_(call.connection()), handler_(std::move(handler)), persistence_(persistence), is_new_(id == 0)
     {
         lease_.id = id;
         lease_.ttl_ms = int64_t{1000} * (std::max)(ttl_seconds, 1);
-        if (is_new_) not_granted_ = grant_lease(call, ttl_seconds, lease_);
+        if (!is_new_) return;
+        const Clock::time_point sent = Clock::now();
+        not_granted_ = grant_lease(call, ttl_seconds, lease_);
         // With 0, the program's next put would make a key that never expires. etcd grants no negative id, so it refuses that put.
         if (not_granted_) lease_.id = -1;
+        else confirmed_until_ = sent + Milliseconds(lease_.ttl_ms);
     }
 
     int64_t lease() const { return lease_.id; }
@@ -37,8 +40,11 @@ public:
     {
         if (is_inherited()) return exception_of(failure_of(ETCD_ERR_FORKED, nullptr));
         int64_t ttl_ms = 0;
-        if (const Failure failure = not_granted_ ? not_granted_ : renew(limit, ttl_ms)) fail(failure);
-        const std::lock_guard<std::mutex> lock(failure_mutex_);
+        const Failure failure = not_granted_ ? not_granted_ : renew(limit, ttl_ms);
+        // Otherwise a program that checks often would lose its lease at each restart of etcd.
+        const bool lease_survives = may_pass(failure) && is_confirmed();
+        if (failure && !lease_survives) fail(failure);
+        const std::lock_guard<std::mutex> lock(state_mutex_);
         return failure_;
     }
 
@@ -69,18 +75,31 @@ private:
                 next = sent + Milliseconds((std::min)(ttl_ms, lease_.ttl_ms) / 3);
                 continue;
             }
-            const bool may_pass = failure.is_outage || failure.code == ERROR_GRPC_DEADLINE_EXCEEDED;
-            if (!may_pass || is_stopped() || (long_outage_ == LongOutage::fails && Clock::now() >= expiry)) return failure;
-            next = Clock::now() + Milliseconds(200);
+            if (is_stopped() || failure.api_code == ETCD_API_LEASE_NOT_FOUND) return failure;
+            if (persistence_ == Persistence::limited && (!may_pass(failure) || Clock::now() >= expiry)) return failure;
+            // A refused login costs etcd much time.
+            next = Clock::now() + Milliseconds(may_pass(failure) ? 200 : 1000);
         }
     }
 
-    Failure renew(Milliseconds limit, int64_t& ttl_ms) const
+    Failure renew(Milliseconds limit, int64_t& ttl_ms)
     {
+        const Clock::time_point sent = Clock::now();
         const Call call(connection_, limit, stop_context());
-        return call.attempt(
+        Failure failure = call.attempt(
             [&](etcd_error** error) { return etcd_lease_keep_alive(call.client(), call.context(), lease_.id, &ttl_ms, error); });
+        const std::lock_guard<std::mutex> lock(state_mutex_);
+        if (!failure) confirmed_until_ = (std::max)(confirmed_until_, sent + Milliseconds(ttl_ms));
+        return failure;
     }
+
+    bool is_confirmed()
+    {
+        const std::lock_guard<std::mutex> lock(state_mutex_);
+        return Clock::now() < confirmed_until_;
+    }
+
+    static bool may_pass(const Failure& failure) { return failure.is_outage || failure.code == ERROR_GRPC_DEADLINE_EXCEEDED; }
 
     /// Returns early after stop().
     void sleep_until(Clock::time_point time) const
@@ -94,7 +113,7 @@ private:
     {
         const std::exception_ptr exception = exception_of(failure);
         {
-            const std::lock_guard<std::mutex> lock(failure_mutex_);
+            const std::lock_guard<std::mutex> lock(state_mutex_);
             if (is_stopped()) return;
             failure_ = exception;
             stop();
@@ -113,11 +132,13 @@ private:
 
     const std::shared_ptr<const Connection> connection_;
     const Handler handler_;
-    const LongOutage long_outage_;
+    const Persistence persistence_;
     const bool is_new_;
     Lease lease_;
     Failure not_granted_;
-    std::mutex failure_mutex_;
+    std::mutex state_mutex_;
+    /// The lease cannot expire before this time.
+    Clock::time_point confirmed_until_;
     std::exception_ptr failure_;
 };
 
