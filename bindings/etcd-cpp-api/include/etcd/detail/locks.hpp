@@ -43,8 +43,12 @@ public:
     etcd::Response unlock(const Call& call, const std::string& key)
     {
         Owned<etcd_kv_response> answer;
-        const Failure failure =
-            call.repeat_if_unanswered([&] { return send_operation(call, Operation::remove(Range(key), false), answer); });
+        Failure failure = send_operation(call, Operation::get(Range(key)), answer);
+        if (!failure) {
+            // A copy of this request that arrives late must not remove the next entry of the same lease.
+            const Operation removal = remove_entry(key, etcd_kv_create_revision(etcd_kv_response_get(answer.get(), 0)));
+            failure = call.repeat_if_unanswered([&] { return send_operation(call, removal, answer); });
+        }
         if (Renewer renewer = take(key)) end_lease(call, std::move(renewer));
         return call.respond(UNLOCK_ACTION, failure, header_of(answer.get()));
     }
