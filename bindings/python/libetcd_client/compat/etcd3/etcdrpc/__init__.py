@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 from . import kv_pb2, rpc_pb2  # noqa: F401
-from .rpc_pb2 import *
+from .rpc_pb2 import *  # noqa: F403, RUF100 (the default rules do not ask for this)
 
 if not TYPE_CHECKING:  # which would accept any attribute
 
