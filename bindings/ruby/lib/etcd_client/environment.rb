@@ -10,7 +10,7 @@ module EtcdClient
     class << self
       # The keywords for Client.new.
       def settings(endpoints, given)
-        given = given.compact.reject { |name, value| name == :token && value == "" }
+        given = present(given)
         flags = given.keys.flat_map { |name| REPLACED.fetch(name, []) }.map { |flag| "--#{flag}=" }
         settings = given.except(:cert_file, :key_file).merge(etcdctl_flags: flags + endpoint_flags(endpoints) + pair_flags(given))
         settings[:password] ||= variable("ETCDCTL_PASSWORD") || "" if given.key?(:username)
@@ -18,6 +18,11 @@ module EtcdClient
       end
 
       private
+
+      # An empty token, as from an unset variable, replaces no login.
+      def present(given)
+        given.compact.reject { |name, value| name == :token && value == "" }
+      end
 
       def endpoint_flags(endpoints)
         urls = Config.urls(endpoints)
