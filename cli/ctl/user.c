@@ -19,7 +19,8 @@ static char *read_new_password(const struct command_line *line, const char *user
 {
     if (is_off(line, INTERACTIVE)) {
         char *password = password_from_stdin();
-        return password ? password : allocated(strdup(""));
+        if (!password) fail(CTL_BAD_ARGUMENTS, "stdin has no password; give it a line, or use --no-password with 'user add'");
+        return password;
     }
     char *password = read_password(user), *again = text_printf("%s, again", user);
     if (password && *password == '\0') fail(CTL_BAD_ARGUMENTS, "empty password");

@@ -46,6 +46,7 @@ done
 
 without_terminal ctl user add root <<<$'one\ntwo'; expect_code 128; expect_err_has "different"
 without_terminal ctl user add root <<<$'a b\r\na b\r'; expect_code 0
+etcdc ctl user add certified --interactive=false </dev/null; expect_code 128; expect_err_has "stdin has no password"
 etcdc ctl user add certified --interactive=false <<<''; expect_code 0; expect_err_has "needs a certificate"
 etcdc ctl user add unset:; expect_code 0
 etcdc ctl auth enable; expect_code 0
