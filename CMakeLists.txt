@@ -1,4 +1,4 @@
-# Provides EtcdClient::shared, ::static and ::apiv3 to FetchContent, add_subdirectory and package managers: docs/guide/cmake.md.
+# Provides EtcdClient::shared, ::static and ::apiv3 to FetchContent, add_subdirectory and package managers: docs/guide/installing.md.
 cmake_minimum_required(VERSION 3.16...4.0)
 
 if(CMAKE_CURRENT_SOURCE_DIR STREQUAL CMAKE_CURRENT_BINARY_DIR)

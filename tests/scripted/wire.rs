@@ -1,4 +1,4 @@
-//! What is sent: the Go client's requests, byte for byte but for what docs/guide/from-go-client.md lists.
+//! What is sent: the Go client's requests, byte for byte but for what docs/guide/from-v2-clients.md lists.
 
 use std::ptr::{null, null_mut};
 

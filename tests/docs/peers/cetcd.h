@@ -1,4 +1,4 @@
-/* What docs/guide/from-cetcd.md calls of cetcd 0.0.5 (https://github.com/shafreeck/cetcd). */
+/* What docs/guide/from-v2-clients.md calls of cetcd 0.0.5 (https://github.com/shafreeck/cetcd). */
 #ifndef TESTS_DOCS_PEERS_CETCD_H
 #define TESTS_DOCS_PEERS_CETCD_H
 

@@ -1,4 +1,4 @@
-//! Debian's nginx and HAProxy in front of etcd members, configured as docs/guide/proxies.md shows.
+//! Debian's nginx and HAProxy in front of etcd members, configured as docs/guide/production.md shows.
 
 use std::fs::{self, File};
 use std::net::{Ipv4Addr, TcpStream};
