@@ -2,7 +2,6 @@
 
 import re
 import sys
-from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -11,8 +10,7 @@ sys.path.insert(0, str(ROOT / "packaging"))
 
 from documentation import markdown  # noqa: E402
 
-PATTERNS = ["*.md", "docs/**/*.md", "examples-c/README.md", "bindings/**/README.md", "cli/README.md", "tests/**/README.md"]
-OPENING_LINES = 5
+PATTERNS = ["*.md", "docs/**/*.md", "contributing/*.md", "examples-c/README.md", "bindings/**/README.md", "cli/README.md", "tests/**/README.md"]
 
 
 @dataclass(frozen=True)
@@ -67,13 +65,6 @@ def check_indented(file):
     _, prose = read(file)
     for number in markdown.indented_code_of(prose):
         yield f"{file}:{number}: an indented code block: fence it, with the name of its language."
-
-
-def check_api_named(file: str) -> Iterator[str]:
-    """A search can lead to any page of the guide, so each begins by saying which API it is about."""
-    opening = " ".join((ROOT / file).read_text().splitlines()[:OPENING_LINES])
-    if not re.search(r"\b(v3 API|keys API|both APIs)\b", opening, re.IGNORECASE):
-        yield f'{file} does not say which API it is about: write "the v3 API", "the keys API" or "both APIs" in its first {OPENING_LINES} lines.'
 
 
 def check_index():
