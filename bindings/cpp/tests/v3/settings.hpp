@@ -22,14 +22,21 @@ static void clients_come_from_the_environment()
     for (const auto& error : {etcd::client::from_env().error(), etcd::client::make(etcd::config::from_env()).error()}) {
         CHECK(error.message().find("ETCDCTL_COMMAND_TIMEOUT") != std::string_view::npos, "an error names the variable");
     }
-    setenv("ETCDCTL_COMMAND_TIMEOUT", "1us", 1);
-    const auto hasty = etcd::client::make(etcd::config::from_env()).value();
-    const auto patient = etcd::client::make(etcd::config::from_env().request_timeout(60s)).value();
+    // At a silent server, because etcd can answer within the shortest timeout. `early` ends before the default timeout.
+    const auto times_out_early = [](const etcd::result<etcd::client>& client) {
+        const auto early = etcd::context::with_timeout(4s);
+        const auto got = client->kv().get("a");
+        client->close().value();
+        return !got && got.error().code() == etcd::status::deadline_exceeded && early.status() == etcd::status::ok;
+    };
+    const std::string at_silent = "--endpoints=" + server.endpoint();
+    setenv("ETCDCTL_COMMAND_TIMEOUT", "20ms", 1);
+    const auto following = etcd::client::make(etcd::config::from_env({at_silent}));
+    setenv("ETCDCTL_COMMAND_TIMEOUT", "10s", 1);
+    const auto overriding = etcd::client::make(etcd::config::from_env({at_silent}).request_timeout(20ms));
     unsetenv("ETCDCTL_COMMAND_TIMEOUT");
-    CHECK_FAILURE(etcd::status::deadline_exceeded, hasty.kv().get("a"), "the request timeout follows its variable");
-    CHECK_SUCCESS(patient.kv().get("a"), "unless it is set");
-    hasty.close().value();
-    patient.close().value();
+    CHECK(times_out_early(following), "the request timeout follows its variable");
+    CHECK(times_out_early(overriding), "unless it is set");
 }
 
 static void writes_have_receipts_and_labels(const etcd::client&)
