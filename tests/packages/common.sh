@@ -31,17 +31,18 @@ unpack_release() {
     echo "$work/$name"
 }
 
-# Prints the rows of the README's table: the tool, a tab, the command.
+# Prints the rows of the tables of commands in the README and in the page on installing: the tool, a tab, the command.
 readme_rows() {
-    sed -n '/^| your tool/,/^$/p' "$repository/README.md" | awk -F ' *[|] *' 'NR > 2 && NF { print $2 "\t" $3 }'
+    sed -n '/^| your tool/,/^$/p' "$repository"/{README.md,docs/guide/installing.md} |
+        awk -F ' *[|] *' 'NF && $2 != "your tool" && $2 != "---" { print $2 "\t" $3 }'
 }
 
-# readme_command TOOL: prints the command in that row of the README's table, with file:///clone as the URL.
+# readme_command TOOL: prints the command in that row, with file:///clone as the URL.
 # The row is noted in the file $README_ROWS_RUN, by which `run` finds rows without a test.
 readme_command() {
     local cell
     cell=$(readme_rows | awk -F '\t' -v tool="$1" '$1 == tool { print $2 }')
-    [ -n "$cell" ] || fail "the README's table has no row for $1"
+    [ -n "$cell" ] || fail "no table of commands has a row for $1"
     echo "$1" >>"${README_ROWS_RUN:-/dev/null}"
     awk -F '`' '{ for (span = 2; span < NF; span += 2) print $span }' <<<"$cell" | sed 's|\bURL\b|file:///clone|'
 }
