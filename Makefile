@@ -169,62 +169,73 @@ simulate: ## develop: Search for faults in simulated time: SEEDS=FIRST..LAST or 
 	cargo run --profile simulation --package etcd-test-simulation -- $(or $(SCHEDULE),$(SEED),$(SEEDS),10m)
 
 .PHONY: lock-contest
-lock-contest: ## develop: Let 20 processes compete for a lock under faults, also beside Go's, and write docs/faults.md (11 minutes, as root)
+lock-contest: ## develop: Let 20 processes compete for a lock under faults, also against Go's (11 minutes, as root)
 	@scripts/install-missing etcd gcc go ip nft
 	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-600} cargo test --workspace --test histories locks::twenty -- --ignored --nocapture
 
 .PHONY: faults
-faults: ## develop: Break real clusters under load, check the histories, and write docs/faults.md (20 minutes, as root)
+faults: ## develop: Break real clusters under load, check the histories, and time the recovery (20 minutes, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
 	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored --skip locks::twenty --skip kv_watch:: --skip proxies:: --skip counter::
 	cargo test --workspace --test scripted shared_connections::idle -- --ignored
+	@$(MAKE) --no-print-directory bench-recovery
+
+FIGURES := bench-v3 bench bench-watch bench-scan bench-locks bench-options bench-languages bench-recovery lock-contest
+
+.PHONY: figures
+figures: export ETCD_WRITE_FIGURES = 1
+figures: ## release: Run every benchmark on a clean commit, and write docs/performance.md (an hour, on a quiet machine, as root)
+	@scripts/install-missing python3 go
+	benches/page.py
+	@$(MAKE) --no-print-directory --jobs=1 $(FIGURES)
+
+.PHONY: bench-recovery
+bench-recovery: ## release: Measure how soon calls, watchers and mirrors recover from faults, and Go's (9 minutes, as root)
+	@scripts/install-missing etcd gcc
+	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
 	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery
-	cargo test --workspace --test histories kv_watch::table -- --ignored
+	cargo test --workspace --test histories kv_watch::table -- --ignored --nocapture
 
 .PHONY: bench
-bench: ## release: Measure the library, a bare socket, libcurl and Go on a quiet machine, then run bench-v3 (40 minutes): docs/performance.md
+bench: ## release: Measure the keys API, a raw socket, libcurl and Go, on a quiet machine (5 minutes)
 	@scripts/install-missing etcd gcc pkg-config python3 openssl
 	@# Optional: peers that need a missing one are reported as skipped.
 	@scripts/install-missing libcurl json-c go || true
 	benches/run
-	@$(if $(NARROWED),,$(MAKE) --no-print-directory bench-v3)
-
-# These variables choose a part of benches/run.
-NARROWED = $(BENCH_SUBJECTS)$(BENCH_CELLS)$(BENCH_SERVERS)$(BENCH_VIEWS)$(BENCH_PROGRAMS)$(BENCH_SECONDS)
 
 .PHONY: bench-v3
-bench-v3: ## release: Measure etcd_kv_*, Go's clientv3 and gRPC C++ on etcd 3.7, on a quiet machine (20 minutes): docs/performance.md
+bench-v3: ## release: Measure etcd_kv_*, Go's clientv3 and gRPC C++ on etcd 3.7, on a quiet machine (15 minutes)
 	@scripts/install-missing gcc g++ pkg-config python3 go grpc++
 	benches/v3
 
 .PHONY: bench-watch
-bench-watch: ## release: Measure v3 watchers and mirrors beside Go's clientv3 and std::map, on a quiet machine (3 minutes): docs/performance.md
+bench-watch: ## release: Measure v3 watchers and mirrors, Go's clientv3 and std::map, on a quiet machine (3 minutes)
 	@scripts/install-missing gcc g++ python3 go
-	benches/watch --write
+	benches/watch
 
 .PHONY: bench-scan
 bench-scan: ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
-	@scripts/install-missing etcd etcdctl gcc
+	@scripts/install-missing etcdctl gcc python3
 	$(WITH_PROFILE) $(BUILD) && benches/scan $(TARGET)/release
 
 .PHONY: bench-locks
-bench-locks: ## release: Measure the handover of a lock beside Go's Mutex, on a quiet machine (2 minutes)
+bench-locks: ## release: Measure the handover of a lock, and of Go's Mutex, on a quiet machine (2 minutes)
 	@scripts/install-missing gcc python3 go
-	$(WITH_PROFILE) $(BUILD) && benches/locks --write $(TARGET)/release
+	$(WITH_PROFILE) $(BUILD) && benches/locks $(TARGET)/release
 
 .PHONY: bench-options
-bench-options: ## release: Measure receipts, updates beside Go's STM, the hook and the nearest member, on a quiet machine (3 minutes)
+bench-options: ## release: Measure receipts, updates, Go's STM, the hook and the nearest member, on a quiet machine (3 minutes)
 	@scripts/install-missing gcc python3 go
-	$(WITH_PROFILE) $(BUILD) && benches/options --write $(TARGET)/release
+	$(WITH_PROFILE) $(BUILD) && benches/options $(TARGET)/release
 
 .PHONY: bench-languages
-bench-languages: ## release: Measure the packages beside other clients, on a quiet machine (4 minutes); INSTALLED=PREFIX skips the build
+bench-languages: ## release: Measure the packages and other clients, on a quiet machine (4 minutes); INSTALLED=PREFIX skips the build
 	@scripts/install-missing gcc pkg-config python3 python3-venv go ruby
 ifdef INSTALLED
-	benches/languages --write '$(INSTALLED)'
+	benches/languages '$(INSTALLED)'
 else
-	$(WITH_PROFILE) $(MAKE) --no-print-directory staged && benches/languages --write '$(STAGE)'
+	$(WITH_PROFILE) $(MAKE) --no-print-directory staged && benches/languages '$(STAGE)'
 endif
 
 .PHONY: profile

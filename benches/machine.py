@@ -8,6 +8,9 @@ import subprocess
 
 from building import BENCHES, REPOSITORY, go_command, has_package, output_of, profile_flags
 
+# The versions that all benchmarks share.
+OF_EVERY_RUN = ("rustc", "profile of the calls", "libc", "go", "libetcd_client", "commit")
+
 
 def first_line(*command, **settings):
     try:
@@ -37,7 +40,7 @@ def libc_version():
 
 def versions(etcd="etcd", api="v2", packages=("libcurl", "json-c")):
     """Of what is measured where the server is the program `etcd`, and clients speak `api`."""
-    found = {"etcd": first_line(etcd, "--version").removeprefix("etcd Version: "), "rustc": first_line("rustc", "--version")}
+    found = {"etcd": first_line(etcd, "--version").removeprefix("etcd Version: "), "rustc": first_line("rustc", "--version").split()[1]}
     found["profile of the calls"] = "used" if profile_flags() else "unknown"
     found["libc"] = libc_version()
     for package in packages:
@@ -45,12 +48,14 @@ def versions(etcd="etcd", api="v2", packages=("libcurl", "json-c")):
             found[package] = output_of("pkg-config", "--modversion", package)
     go = go_command()
     if go is not None:
-        found["go"] = first_line(go, "env", "GOVERSION")
-        found["Go client"] = first_line(go, "list", "-m", f"go.etcd.io/etcd/client/{api}", cwd=BENCHES / "go")
+        found["go"] = first_line(go, "env", "GOVERSION").removeprefix("go")
+        module = first_line(go, "list", "-m", f"go.etcd.io/etcd/client/{api}", cwd=BENCHES / "go")
+        found[f"Go's {api} client"] = module.rpartition(" v")[2]
     manifest = (REPOSITORY / "Cargo.toml").read_text(encoding="utf-8")
     found["libetcd_client"] = re.search(r'^version = "(.*)"', manifest, re.M).group(1)
-    commit = first_line("git", "describe", "--always", "--dirty", cwd=REPOSITORY)
-    return found | {"commit": commit}
+    # The benchmarks themselves change the page and its data.
+    changed = subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ":!docs/performance*"], cwd=REPOSITORY, check=False).returncode
+    return found | {"commit": first_line("git", "rev-parse", "--short=8", "HEAD", cwd=REPOSITORY) + ("-dirty" if changed else "")}
 
 
 def describe():

@@ -1,33 +1,32 @@
 #!/usr/bin/env python3
-"""Writes docs/performance-results.md, its plots, and the summary in docs/performance.md from docs/performance-data/*.json.
+"""The tables that the benchmarks print, and the parts of docs/performance.md that they write in `make figures`.
 
-    benches/page.py              writes them
-    benches/page.py DIRECTORY    prints the tables of the data there, and puts the plots there
+Run as a program, it writes the part that names the machine and the commit.
 """
 import json
+import os
 import re
 import statistics
 import sys
-from pathlib import Path
 from typing import Any
 
 sys.dont_write_bytecode = True
 
-import plots  # noqa: E402
+import building  # noqa: E402
+import machine  # noqa: E402
 from running import FOREIGN_LIMIT  # noqa: E402
 
-REPOSITORY = Path(__file__).resolve().parent.parent
-PAGE = REPOSITORY / "docs" / "performance-results.md"
-PAGE_V3 = REPOSITORY / "docs" / "performance-v3.md"
-SUMMARY = REPOSITORY / "docs" / "performance.md"
-DATA = REPOSITORY / "docs" / "performance-data"
-BEGIN, END = "<!-- Written by benches/page.py: -->", "<!-- The end of what it writes. -->"
+PAGE = building.REPOSITORY / "docs" / "performance.md"
+# Only `make figures` sets this, so that the whole page is from one commit.
+WRITES = "ETCD_WRITE_FIGURES" in os.environ
+DATA = PAGE.with_name("performance-data") if WRITES else building.PROGRAMS / "data"
+END = "<!-- end of figures -->"
 NAMES = {
     "raw_socket": "raw socket",
     "libcurl": "libcurl + json-c",
     "cetcd": "cetcd",
     "go": "Go",
-    "go_wide": "Go, wide",
+    "go_wide": "Go, tuned",
     "etcd_client": "libetcd_client",
     "etcd_client_polling": "its polling watch",
     "etcd_client_async": "its futures",
@@ -42,8 +41,8 @@ def place_of(name):
 class Data:
     """The cells of one subject."""
 
-    def __init__(self, directory, subject):
-        content = json.loads((directory / f"{subject}.json").read_text(encoding="utf-8"))
+    def __init__(self, subject):
+        content = json.loads((DATA / f"{subject}.json").read_text(encoding="utf-8"))
         self.cells = content.pop("cells")
         self.head = content
 
@@ -58,11 +57,11 @@ class Data:
         return sorted({cell["program"] for cell in self.find(**wanted)}, key=place_of)
 
 
-def save(directory: Path, subject: str, head: dict[str, Any], cells: list[dict[str, Any]]) -> None:
+def save(subject: str, head: dict[str, Any], cells: list[dict[str, Any]]) -> None:
     """One line for each cell, so that a difference can be read."""
-    directory.mkdir(parents=True, exist_ok=True)
+    DATA.mkdir(parents=True, exist_ok=True)
     lines = ",\n".join(json.dumps(cell) for cell in cells)
-    (directory / f"{subject}.json").write_text(f'{json.dumps(head)[:-1]}, "cells": [\n{lines}\n]}}\n', encoding="utf-8")
+    (DATA / f"{subject}.json").write_text(f'{json.dumps(head)[:-1]}, "cells": [\n{lines}\n]}}\n', encoding="utf-8")
 
 
 def median(cell, column):
@@ -121,10 +120,6 @@ def calls_per_second(data):
     return lines
 
 
-def folded(summary, lines):
-    return [f"<details><summary>{summary}</summary>", "", *lines, "</details>", ""]
-
-
 def details(data):
     shapes = [
         ("Processor time per call, microseconds", lambda cell, _: short(median(cell, "cpu_us"))),
@@ -138,7 +133,7 @@ def details(data):
         for server, view in data.groups("server", "view"):
             inner += [f"{server.capitalize()}, {view}:", ""]
             inner += by_program(data, words_of, workload_and_threads, server=server, view=view)
-        lines += folded(title, inner)
+        lines += [f"#### {title}", "", *inner]
     return lines
 
 
@@ -238,18 +233,14 @@ def start(data):
 
 def size(data):
     cell = data.cells[0]
-    rows = [
-        ["the shared library, stripped", f"{median(cell, 'stripped_bytes') / 1e6:.2f} MB"],
-        ["`dlopen`", f"{median(cell, 'load_us'):.0f} us"],
-        ["`etcd_client_new`, the first one of the process", f"{median(cell, 'client_us'):.1f} us"],
-        ["`etcd_client_new`, the second one", f"{median(cell, 'second_client_us'):.1f} us"],
-        ["the first answer, connecting included", f"{median(cell, 'first_answer_us'):.0f} us"],
-    ]
-    for name, words in (("loaded", "the library loaded"), ("client", "and a client made"), ("answered", "and the first answer")):
-        resident, own = (median(cell, f"{name}_{kind}_kb") - median(cell, f"empty_{kind}_kb") for kind in ("resident", "own"))
-        rows.append([f"the process above an empty one: {words}",
-                     f"{own:.0f} KB that it has written to, {resident:.0f} KB with pages of the library's file"])
-    return table(["", ""], rows)
+    resident, own = (median(cell, f"answered_{kind}_kb") - median(cell, f"empty_{kind}_kb") for kind in ("resident", "own"))
+    return table(["", "size or time"], [
+        ["the shared library, stripped, with TLS", f"{median(cell, 'stripped_bytes') / 1e6:.1f} MB"],
+        ["memory of a client after its first call: private, and with the pages of the library's file", f"{own:.0f} KB, {resident:.0f} KB"],
+        ["`dlopen`", f"{median(cell, 'load_us'):.0f} µs"],
+        ["`etcd_client_new`: the first of a process, and the second", f"{median(cell, 'client_us'):.0f} µs, {median(cell, 'second_client_us'):.0f} µs"],
+        ["the first call, connecting included", f"{median(cell, 'first_answer_us'):.0f} µs"],
+    ])
 
 
 def listing(data):
@@ -267,114 +258,47 @@ WRITERS = {
 }
 
 
-# What lasts as long as it was told to; the others count.
-TIMED = ("calls", "v3", "kv", "asynchronous", "tls")
+def tables(subject: str) -> list[str]:
+    """All that benches/run has measured of a subject, for the terminal."""
+    data = Data(subject)
+    return [f"### {TITLES[subject]}", "", *WRITERS[subject](data), *conditions(data.head)]
 
 
-def where_and_when(subject, head):
-    measured = head["measured"]
-    versions = ", ".join(f"{name} {version.removeprefix(name + ' ')}" for name, version in measured["versions"].items())
-    disturbed = f"; {head['disturbed']} of {head['runs']} runs were kept although others used more than " \
-                f"{FOREIGN_LIMIT * 100:.0f} % of a processor meanwhile" if head.get("disturbed") else ""
-    length = f" of {head['seconds']} s" if subject in TIMED else ""
-    return (f"{measured['date']}: {measured['processors']} x {measured['processor']}, Linux {measured['kernel']}, "
-            f"virtualisation: {measured['virtualisation']}; {versions}. Medians of {head['repeats']} repeats{length}{disturbed}.")
+def ratio_text(figures: tuple[float, float, float]) -> str:
+    return "{:.2f} ({:.2f}-{:.2f})".format(*figures)
 
 
-def there(directory, subjects):
-    return [subject for subject in subjects if (directory / f"{subject}.json").exists()]
+def conditions(head: dict[str, Any]) -> list[str]:
+    """What the part about the machine does not say."""
+    versions = head["measured"]["versions"]
+    named = ", ".join(f"{name} {version}" for name, version in versions.items() if name not in machine.OF_EVERY_RUN)
+    disturbed = (f" Other processes used more than {FOREIGN_LIMIT * 100:.0f} % of a processor in {head['disturbed']} of {head['runs']} runs."
+                 if head.get("disturbed") else "")
+    return [f"{named}. Medians of {head['repeats']} rounds.{disturbed}", ""]
 
 
-def tables(directory, subjects, image=None):
-    lines = []
-    for subject in there(directory, subjects):
-        data = Data(directory, subject)
-        lines += [f"### {TITLES[subject]}", "", where_and_when(subject, data.head), ""]
-        if image is not None and subject == "calls":
-            for server, view in data.groups("server", "view"):
-                lines += [f"![{server}, {view}]({image}/{server}-{view}.svg)", ""]
-            lines += [f"![processor time]({image}/processor-time.svg)", ""]
-        lines += WRITERS[subject](data)
-    return lines
-
-
-def ratio_cells(data, row_of, column_of, **wanted):
-    cells = {}
-    for cell in data.find(**wanted):
-        base = data.find(program=BASE, **{name: cell[name] for name in ("view", "server", "workload", "at_once")})
-        if base and cell["program"] != BASE:
-            cells[(row_of(cell), column_of(cell), cell["program"])] = ratio(cell, base[0], "calls_per_second")
-    return cells
-
-
-def draw(directory):
-    data = Data(directory, "calls")
-    workloads = [workload for (workload,) in data.groups("workload")]
-
-    def threads_of(cell):
-        return f"{cell['at_once']} thread{'s' if cell['at_once'] > 1 else ''}"
-
-    for server, view in data.groups("server", "view"):
-        cells = ratio_cells(data, lambda cell: cell["workload"], threads_of, server=server, view=view)
-        if cells:
-            in_order = sorted(data.find(server=server, view=view), key=lambda cell: cell["at_once"])
-            columns = list(dict.fromkeys(threads_of(cell) for cell in in_order))
-            title = f"Calls per second beside Go: {'null server' if server == 'null' else server}, {view}"
-            drawn = plots.ratios(title, workloads, columns, NAMES, cells, "the Go client")
-            (directory / f"{server}-{view}.svg").write_text(drawn, encoding="utf-8")
-    alone = data.find(view="pinned", server="null", at_once=1)
-    if alone:
-        cells = {(cell["workload"], cell["program"]): spread(cell, "cpu_us") for cell in alone}
-        drawn = plots.amounts("Processor time of a call (null server, one thread, pinned)", workloads, NAMES, cells, "us")
-        (directory / "processor-time.svg").write_text(drawn, encoding="utf-8")
-    cells = ratio_cells(data, lambda cell: cell["workload"], lambda cell: cell["view"], server="etcd", at_once=16)
-    cells = {key: value for key, value in cells.items() if key[2] not in ("go_wide", "etcd_client_polling")}
-    if cells:
-        columns = [view for view in ("unpinned", "pinned") if any(column == view for _, column, _ in cells)]
-        drawn = plots.ratios("Calls per second beside Go: etcd, 16 threads", workloads, columns, NAMES, cells, "the Go client")
-        (directory / "summary.svg").write_text(drawn, encoding="utf-8")
-
-
-def summary():
-    """The table and the plot of docs/performance.md."""
-    data = Data(DATA, "calls")
-    programs = [name for name in data.programs() if name not in (BASE, "etcd_client_polling")]
-    rows = []
-    for (workload,) in data.groups("workload"):
-        row = [workload]
-        for view in ("unpinned", "pinned"):
-            found = {cell["program"]: cell for cell in data.find(server="etcd", view=view, workload=workload, at_once=16)}
-            row += [f"{ratio(found[name], found[BASE], 'calls_per_second')[0]:.2f}" if name in found and BASE in found else ""
-                    for name in programs]
-        rows.append(row)
-    heads = ["", *(f"{NAMES[name]}, {view}" for view in ("unpinned", "pinned") for name in programs)]
-    return [*table(heads, rows), "![Calls per second beside Go](performance-data/summary.svg)", ""]
-
-
-def replace_part(file: Path, lines: list[str], begin: str = BEGIN) -> None:
-    content = file.read_text(encoding="utf-8")
-    if begin not in content:
+def publish(name: str, lines: list[str]) -> None:
+    """Prints a part of the page. In `make figures`, also puts it between its two comments."""
+    print("\n".join(lines), flush=True)
+    if not WRITES:
         return
+    begin = f"<!-- figures: {name} -->"
     part = "\n".join([begin, "", *lines, END])
-    file.write_text(re.sub(re.escape(begin) + ".*?" + re.escape(END), lambda _: part, content, flags=re.S), encoding="utf-8")
+    content, count = re.subn(f"{begin}.*?{END}", lambda _: part, PAGE.read_text(encoding="utf-8"), flags=re.S)
+    if count != 1:
+        raise SystemExit(f"{PAGE} needs the comment {begin} once, and {END} after it.")
+    PAGE.write_text(content, encoding="utf-8")
 
 
-def write():
-    if not (DATA / "calls.json").exists():
-        raise SystemExit("docs/performance-data has no calls.json: run make bench")
-    draw(DATA)
-    replace_part(PAGE, tables(DATA, TITLES, "performance-data"))
-    replace_part(SUMMARY, summary())
-
-
-def main():
-    if len(sys.argv) == 1:
-        write()
-        return
-    directory = Path(sys.argv[1])
-    print("\n".join(tables(directory, TITLES)))
-    if (directory / "calls.json").exists():
-        draw(directory)
+def main() -> None:
+    measured = machine.describe()
+    versions = measured["versions"]
+    if versions["commit"].endswith("-dirty"):
+        raise SystemExit("The source has changes that are not committed. Commit them, so that others can repeat the measurement.")
+    publish("machine", [
+        f"All figures are from commit {versions['commit']} (version {versions['libetcd_client']}), measured on {measured['date']}.",
+        f"The machine has {measured['processors']} processors ({measured['processor']}; virtualisation: {measured['virtualisation']}), "
+        f"Linux {measured['kernel']}, glibc {versions['libc']}, Rust {versions['rustc']} and Go {versions['go']}.", ""])
 
 
 if __name__ == "__main__":

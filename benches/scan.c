@@ -1,5 +1,5 @@
 /* scan URL fill=KEYS: writes that many keys of 500 bytes below /scan/.
- * scan URL keys=KEYS page_len=N: scans them, and prints the time and the memory that this took. */
+ * scan URL keys=KEYS page_len=N: scans them, and prints the time and the memory that this took, as JSON. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "connect.h"
@@ -63,8 +63,8 @@ static size_t measure(etcd_client *client, long page_len)
         etcd_kv_response_free(page);
     }
     long added_kb = peak_kb() - before_kb;
-    printf("page_len %-11ld %6.2f s, %zu pages of up to %zu KiB; peak memory grew by %ld KiB, or %.1f pages\n", page_len,
-           (double)(now_ns() - started) / 1e9, pages, largest / 1024, added_kb, (double)added_kb * 1024 / (double)largest);
+    printf("{\"seconds\": %.3f, \"pages\": %zu, \"page_kb\": %zu, \"added_kb\": %ld}\n", (double)(now_ns() - started) / 1e9, pages,
+           largest / 1024, added_kb);
     etcd_kv_scan_free(scan);
     etcd_kv_get_options_free(options);
     return keys;

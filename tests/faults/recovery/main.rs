@@ -1,7 +1,7 @@
 //! Fault by fault: the calls and events that our client loses, and the time that it takes to recover.
 //!
 //! By itself it runs a short form with our client alone. With `ETCD_FAULT_TABLE=1` each fault lasts 15 seconds, the real
-//! Go client runs beside ours, and docs/faults.md is written: `make faults`. `ETCD_FAULT_ONLY` is a part of the names of
+//! Go client runs beside ours, and the tables are printed: `make bench-recovery`. `ETCD_FAULT_ONLY` is a part of the names of
 //! the faults that are wanted.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
@@ -26,7 +26,7 @@ use go_client::GoProgram;
 use judgement::Judgement;
 use scenarios::{SCENARIOS, Scenario};
 use subject::Subject;
-use table::{Row, Versions, document, table};
+use table::{Row, tables};
 
 /// In the table; some watches need 10 seconds.
 const LENGTH: Duration = Duration::from_secs(15);
@@ -48,14 +48,11 @@ fn nothing_is_lost_and_everything_recovers_in_time() {
         SCENARIOS.iter().enumerate().filter(|(_, scenario)| scenario.is_short || writes_table || !only.is_empty());
     let wanted = wanted.filter(|(_, scenario)| scenario.name.contains(&only));
     let rows: Vec<_> = wanted.map(|(number, scenario)| row(&stage, number, scenario, &subjects, lasts)).collect();
-    println!("{}", table(&rows));
+    let etcd = stage.laboratory().member(0).oracle().get("/version").json()["etcdserver"].to_string().replace('"', "");
+    let go = go.unwrap_or_else(|why| format!("not run: {why}"));
+    fault_page::publish("recovery of calls", &format!("{}\netcd {etcd}; Go: {go}.\n", tables(&rows)));
     if writes_table {
-        say(&table(&rows));
-    }
-    if writes_table && only.is_empty() {
-        let etcd = stage.laboratory().member(0).oracle().get("/version").json()["etcdserver"].to_string();
-        let versions = Versions { etcd: etcd.replace('"', ""), ours: subjects[0].version(), go };
-        fault_page::write_head(&document(&rows, &versions, LENGTH));
+        say(&tables(&rows));
     }
     let complaints: Vec<_> = rows.iter().flat_map(complaints).collect();
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));

@@ -1,10 +1,10 @@
-//! The table of docs/faults.md: our watcher and mirror beside Go's clientv3.
+//! A table of docs/performance.md: our watcher and mirror compared with Go's clientv3.
 
 use std::thread;
 use std::time::Duration;
 
 use etcd_test_checker::watches::Guarantee;
-use etcd_test_support::fault_page::{date, machine, write_section};
+use etcd_test_support::fault_page::publish;
 
 use super::go_client::{GO_SETTINGS, GoProgram};
 use super::readers::MEASURED;
@@ -35,26 +35,10 @@ const ROWS: &[(&str, Scenario)] = &[
     ("the member is stopped behind a balancer's one address", FrozenBehindBalancer),
 ];
 
-const HEAD: &str = "\
-| fault (the member: the watched one) | lost / doubled / out of order: watcher | mirror | Go | Go, tuned | recovery: watcher | mirror | Go | Go, tuned |
-|---|---|---|---|---|---|---|---|---|
-";
-
-const METHOD: &str = "\
-Each row is one run, in which an `etcd_kv_watcher`, an `etcd_mirror` and two Go watches follow one prefix, each with its own client.
-A writer on each member's machine commits up to 20 transactions a second. Ours and *Go* have default settings. *Go, tuned* has
-`WithRequireLeader`, and keep-alive pings every 10 s (gRPC's minimum) with a timeout of 1 s. Both Go programs watch again when their channel closes.
-
-- **lost / doubled / out of order**: events, compared with etcd's history. Lost ones have not come 30 s after the fault.
-  A mirror is read after each change: a read that differs from the store at its revision counts as lost, and a falling revision as out of order.
-- **recovery**: the longest time from the acknowledgement of a write until the reader has it. When the leader fails, the writers also wait,
-  for up to 6 s, so those rows show only the delay that remains afterwards.
-
-`make test-watches` checks these and the other guarantees of etcd's robustness tests under all faults of the laboratory, on etcd 3.4 to 3.7.
-";
+const HEAD: &str = "| fault | watcher | mirror | clientv3 | clientv3, tuned |\n|---|---|---|---|---|\n";
 
 #[test]
-#[ignore = "measures for minutes: make faults"]
+#[ignore = "measures for minutes: make bench-recovery"]
 fn watchers_and_mirrors_recover_within_10_seconds() {
     let go = GoProgram::build();
     let rows: String = thread::scope(|scope| {
@@ -68,16 +52,12 @@ fn watchers_and_mirrors_recover_within_10_seconds() {
     });
     let etcd = builder().start().oracle().get("/version").json();
     let text = format!(
-        "Written by `make faults` on {}: {}, etcd {} (three members), a debug build of libetcd_client {}; Go: {}.\n\
-         A fault lasts at least {} seconds, and {CLUSTERS} clusters run at the same time.\n\n{HEAD}{rows}\n{METHOD}",
-        date(),
-        machine(),
+        "{HEAD}{rows}\netcd {}; Go: {}. A fault lasts at least {} s, and {CLUSTERS} clusters run at the same time.\n",
         etcd["etcdserver"].as_str().expect("a version"),
-        env!("CARGO_PKG_VERSION"),
         go.as_ref().map_or_else(|why| format!("not run: {why}"), GoProgram::version),
         LENGTH.as_secs(),
     );
-    write_section("Watchers and mirrors", &text);
+    publish("recovery of watchers", &text);
 }
 
 fn row(go: Option<&GoProgram>, name: &str, scenario: Scenario) -> String {
@@ -90,11 +70,11 @@ fn row(go: Option<&GoProgram>, name: &str, scenario: Scenario) -> String {
     for ours in verdicts.iter().filter(|verdict| MEASURED.contains(&verdict.name)) {
         assert!(ours.delay.is_some_and(|delay| delay < RECOVERY), "{name}: the {} took {:?}", ours.name, ours.delay);
     }
-    let cells = |cell: fn(&Verdict) -> String| {
-        let of = |name: &&str| verdicts.iter().find(|verdict| verdict.name == *name).map_or("-".into(), cell);
-        MEASURED.iter().chain(&GO_SETTINGS).map(of).collect::<Vec<_>>().join(" | ")
+    let cell = |name: &&str| {
+        let verdict = verdicts.iter().find(|verdict| verdict.name == *name);
+        verdict.map_or("-".into(), |verdict| recovery(verdict) + &violations(verdict))
     };
-    format!("| {name} | {} | {} |\n", cells(counts), cells(recovery))
+    format!("| {name} | {} |\n", MEASURED.iter().chain(&GO_SETTINGS).map(cell).collect::<Vec<_>>().join(" | "))
 }
 
 /// A reader at another member would not meet the fault.
@@ -103,15 +83,16 @@ fn assert_all_at_watched(run: &Run<'_>) {
     assert!(is_unwatched(1) && is_unwatched(2), "another member has a watch");
 }
 
-fn counts(verdict: &Verdict) -> String {
+fn violations(verdict: &Verdict) -> String {
     let count = |guarantee| verdict.violations.iter().filter(|violation| violation.of == guarantee).count();
     let lost = count(Guarantee::Reliable) + count(Guarantee::TrueState);
-    format!("{lost} / {} / {}", count(Guarantee::Unique), count(Guarantee::Ordered))
+    let counts = [(lost, "lost"), (count(Guarantee::Unique), "doubled"), (count(Guarantee::Ordered), "out of order")];
+    counts.iter().filter(|(count, _)| *count > 0).map(|(count, kind)| format!(", **{count} {kind}**")).collect()
 }
 
 fn recovery(verdict: &Verdict) -> String {
     match verdict.delay.map(|delay| delay.as_secs_f64()) {
-        None => "none".into(),
+        None => "never".into(),
         Some(..0.1) => "< 0.1 s".into(),
         Some(seconds) => format!("{seconds:.1} s"),
     }

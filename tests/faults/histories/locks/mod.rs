@@ -12,7 +12,7 @@ mod table;
 use std::iter::once;
 use std::path::Path;
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use etcd_test_support::{Laboratory, fault_page, go_program, stage};
 
@@ -25,9 +25,6 @@ use crate::settings::{Seed, length};
 const CONTENDER: &str = "tests/faults/histories/locks/contender.c";
 const PROCESSES: usize = 20;
 const TTL_SECONDS: u64 = 5;
-
-/// A shorter run does not replace the table.
-const FULL_LENGTH: Duration = Duration::from_secs(600);
 
 /// Checks a contest of four processes that have these endpoints. The cluster's store must be new.
 pub(crate) fn check_at(laboratory: &Laboratory, endpoints: &[String], steps: impl Iterator<Item = Step>) {
@@ -67,13 +64,9 @@ fn twenty_processes_compete_alone_and_beside_go() {
         (long_contest(&ours, seed), mixed.join().expect("the mixed contest"))
     });
     let scores = [alone.score(0..PROCESSES), mixed.score(0..half), mixed.score(half..PROCESSES)];
-    let text = format!("{}\n\n{}\n{}", introduction(&alone, &mixed), table::table(&scores), table::METHOD);
-    println!("{text}");
+    fault_page::publish("lock contest", &format!("{}\n{}\n", table::table(&scores), conditions(&alone, &mixed)));
     scores[0].assert_correct();
     scores[1].assert_correct();
-    if length() >= FULL_LENGTH {
-        fault_page::write_section("Locks", &text);
-    }
 }
 
 /// Alternates between faults of processes and of members. A member has one or two at a time.
@@ -90,14 +83,11 @@ fn long_contest(programs: &[&Path], seed: Seed) -> Record {
     contest::run(programs, TTL_SECONDS, seed, in_time)
 }
 
-fn introduction(alone: &Record, mixed: &Record) -> String {
+fn conditions(alone: &Record, mixed: &Record) -> String {
     let go = include_str!("go/go.mod").lines().find(|line| line.contains("etcd/client/v3")).expect("a version").trim();
     format!(
-        "Written by `make lock-contest` on {}: {}, etcd {} (three members), a debug build; Go: {go}.\n\n\
-         {PROCESSES} processes compete for one lock for {} s, with a TTL of {TTL_SECONDS} s: ours alone ({} faults), and \
-         mixed, half of them Go's ({} faults).",
-        fault_page::date(),
-        fault_page::machine(),
+        "etcd {}; Go: {go}. {PROCESSES} processes for {} s, with a TTL of {TTL_SECONDS} s: ours alone had {} faults, \
+         and the mixed contest {}.",
         alone.etcd_version,
         length().as_secs(),
         alone.faults,

@@ -1,0 +1,63 @@
+"""What benches/run has measured: the parts of docs/performance.md about the keys API and the size."""
+from typing import Any
+
+import page
+import plots
+from page import NAMES, Data, median, table
+from page_v3 import WORKLOADS, threads
+
+OURS = "etcd_client"
+CALLS = WORKLOADS | {"directory": "directory of 1000 keys"}
+PEERS = ["go_wide", "libcurl", "cetcd", "go"]
+
+Cell = dict[str, Any]
+
+
+def programs_in(data: Data, **wanted: object) -> dict[str, Cell]:
+    return {cell["program"]: cell for cell in data.find(**wanted)}
+
+
+def speed_ratio(found: dict[str, Cell], peer: str) -> tuple[float, float, float]:
+    middle, low, high = page.ratio(found[OURS], found[peer], "calls_per_second")
+    return middle, low, high
+
+
+def calls_row(over_v2: Data, over_v3: Data, workload: str, at_once: int) -> list[str]:
+    found, on_v3 = (programs_in(data, workload=workload, at_once=at_once) for data in (over_v2, over_v3))
+    closest = min((peer for peer in PEERS if peer in found), key=lambda peer: speed_ratio(found, peer))
+    return [f"{CALLS[workload]}, {threads(at_once)}", f"{median(found[OURS], 'calls_per_second'):,.0f}",
+            f"{page.ratio_text(speed_ratio(found, closest))}, {NAMES[closest]}",
+            *(f"{speed_ratio(found, peer)[0]:.2f}" for peer in ("go", "raw_socket")), f"{speed_ratio(on_v3, 'go')[0]:.2f}"]
+
+
+def chart(data: Data) -> str:
+    clients = [name for name in [OURS, *PEERS] if name in data.programs()]
+    groups = {(CALLS[workload], threads(16)):
+              [page.spread(programs_in(data, workload=workload, at_once=16)[name], "calls_per_second") for name in clients]
+              for workload in ("get", "put", "large")}
+    return plots.bars("The keys API over v2, on etcd 3.4", "calls per second", [NAMES[name] for name in clients], groups)
+
+
+def watches(data: Data) -> list[str]:
+    measures = [
+        ("one watcher follows bursts: events per second", "follow", "events_per_second", 1),
+        ("one event reaches 1000 watchers: ms", "fan-out", "p50_us", 1000),
+        ("10,000 idle watchers: MiB", "idle", "resident_kb", 1024),
+    ]
+    rows = [[title, *(f"{median(programs_in(data, workload=workload)[name], column) / unit:,.0f}" for name in (OURS, "go"))]
+            for title, workload, column, unit in measures]
+    return table(["over v2", NAMES[OURS], "Go"], rows)
+
+
+def start(data: Data) -> list[str]:
+    times = ", ".join(f"{NAMES[cell['program']]} {median(cell, 'us') / 1000:.1f} ms" for cell in data.cells)
+    return [f"From the start of a process to its first response: {times}.", ""]
+
+
+def write() -> None:
+    over_v2, over_v3 = Data("calls"), Data("v3")
+    (page.DATA / "keys-api.svg").write_text(chart(over_v2), encoding="utf-8")
+    heads = ["call", "per second", "ratio to the closest peer", "to Go's default", "to a raw socket", "over v3, to clientv3"]
+    rows = [calls_row(over_v2, over_v3, *cell) for cell in over_v2.groups("workload", "at_once")]
+    page.publish("keys API", [*table(heads, rows), *watches(Data("watches")), *page.conditions(over_v2.head)])
+    page.publish("size", [*page.size(Data("size")), *start(Data("start"))])
