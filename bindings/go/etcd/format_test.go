@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,15 +50,15 @@ func TestAConfigBecomesJSONWithoutSecrets(t *testing.T) {
 	wantEqual(t, read, plain)
 }
 
-func TestTheReadmeHasEverySetting(t *testing.T) {
+func TestTheGuideHasEverySetting(t *testing.T) {
 	if _, err := os.Stat("client.go"); err != nil {
 		t.Skip("the tests run outside the source tree")
 	}
-	_, table, _ := strings.Cut(string(try(os.ReadFile("../README.md")).ok(t)), "| field of `etcd.Config` |")
-	table, _, _ = strings.Cut(table, "\n\n")
+	page := string(try(os.ReadFile("../../../docs/guide/settings.md")).ok(t))
+	names := strings.Join(regexp.MustCompile("Go: `[^<|]*").FindAllString(page, -1), "")
 	for _, field := range reflect.VisibleFields(reflect.TypeOf(etcd.Config{})) {
-		if !strings.Contains(table, "`"+field.Name+"`") {
-			t.Errorf("the table of settings in README.md lacks %s", field.Name)
+		if !strings.Contains(names, "`"+field.Name+"`") {
+			t.Errorf("docs/guide/settings.md lacks %s: add it to packaging/settings/rows.py", field.Name)
 		}
 	}
 }

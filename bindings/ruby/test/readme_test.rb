@@ -6,20 +6,22 @@ class ReadmeTest < V3Test
     "Keys and values" => "changed", "A lock around a job" => "run 1", "A leader election with a job" => "leading",
     "A configuration that reloads itself" => "level: debug", "Watching" => "delete demo/jobs/1", "The keys API" => "bar",
     "Read, change, write" => "moved 30", "Writes that happen exactly once" => "order 1", "Tracing" => "kv_put: ETCD_OK after 1 attempt",
-    "Settings from the environment" => "healthy: true", "Servers that fork" => "worker 1 has level info",
-    "The log" => "level: info", "Testing your own code" => "1 runs, 2 assertions, 0 failures, 0 errors, 0 skips"
+    "Settings" => "healthy: true", "Servers that fork" => "worker 1 has level info",
+    "The log" => "level: info", "Ruby" => "1 runs, 2 assertions, 0 failures, 0 errors, 0 skips"
   }.freeze
 
-  README = File.read(File.expand_path("../README.md", __dir__), encoding: Encoding::UTF_8)
+  README, SETTINGS, TESTING = %w[bindings/ruby/README.md docs/guide/settings.md docs/guide/testing.md].map do |path|
+    File.read(File.expand_path("../../../#{path}", __dir__), encoding: Encoding::UTF_8)
+  end
 
   def test_the_table_has_all_settings
     keywords = [EtcdClient::Client.instance_method(:initialize), EtcdClient::Config.method(:fill)].flat_map(&:parameters)
     settings = keywords.filter_map { |kind, name| name if kind == :key } + EtcdClient::Config::SETTERS.keys
-    listed = README[/^## Settings\n.*?^## /m].scan(/^\| (.*?) \|/).join.scan(/`(\w+):`/).flatten
+    listed = SETTINGS.scan(/Ruby(?:, \w+)*: (`[^<|]*)/).join.scan(/\w+/) - ["endpoints"]
     assert_equal settings.map(&:to_s).sort, listed.sort
   end
 
-  README.split(/^## /).each do |section|
+  (README + TESTING).split(/^## /).each do |section|
     title = section.lines.first.chomp
     program = section[/^```ruby\n(.*?)^```/m, 1] or next
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from support import PATIENCE, PROGRAMS, python
 
-README = Path(__file__).parents[2] / "README.md"
+GUIDE = Path(__file__).parents[4] / "docs/guide/testing.md"
 CONFTEST = """
 from libetcd_client.testing import EtcdServer
 
@@ -20,7 +20,7 @@ pytest_plugins = ["libetcd_client.testing"]
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
     (tmp_path / "conftest.py").write_text(CONFTEST)
-    example = re.search(r"## Testing your code\n.*?```python\n(.*?)```", README.read_text(), re.DOTALL)
+    example = re.search(r"## Python\n.*?```python\n(.*?)```", GUIDE.read_text(), re.DOTALL)
     (tmp_path / "test_readme.py").write_text(example[1])
     shutil.copy(PROGRAMS / "users_tests.py", tmp_path / "test_users.py")
     return tmp_path

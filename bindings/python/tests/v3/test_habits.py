@@ -5,6 +5,7 @@ import copy
 import dataclasses
 import inspect
 import pickle
+import pydoc
 import re
 import socket
 import typing
@@ -155,11 +156,11 @@ class Introspection(V3Test):
             self.assertIs(result, typing.get_type_hints(method)["return"])
 
     def test_every_setting_is_explained(self):
-        readme = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
-        cells = re.findall(r"^\| (`.*?) \|", readme.partition("## Settings\n")[2].partition("\n## ")[0], re.MULTILINE)
-        lines = re.findall(r"^ *(\w+(?:, \w+)?)  ", Settings.__doc__, re.MULTILINE)
-        for names in cells, lines:
-            self.assertEqual(list(Settings.__annotations__), re.findall(r"\w+", " ".join(names)))
+        page = (Path(__file__).parents[4] / "docs/guide/settings.md").read_text(encoding="utf-8")
+        cells = re.findall(r"Python(?:, \w+)*: (`[^<|]*)", page)
+        self.assertCountEqual(["endpoints", *Settings.__annotations__], re.findall(r"\w+", " ".join(cells)))
+        lines = re.findall(r"^[ |]*(\w+(?:, \w+)?)  ", pydoc.plain(pydoc.render_doc(Settings)), re.MULTILINE)
+        self.assertEqual(list(Settings.__annotations__), re.findall(r"\w+", " ".join(lines)))
 
     def test_a_client_describes_itself(self):
         self.assertEqual("<Client http://127.0.0.1:1>", repr(self.new_client("http://me:secret@127.0.0.1:1")))

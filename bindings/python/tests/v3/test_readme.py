@@ -1,4 +1,4 @@
-"""Runs the programs of README.md, with this test's endpoints and namespace."""
+"""Runs the programs of README.md and the guide's service for gunicorn, with this test's endpoints and namespace."""
 
 import re
 import signal
@@ -14,11 +14,14 @@ class Readme(V3Test):
     def setUp(self) -> None:
         super().setUp()
         readme = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
+        guide = (Path(__file__).parents[4] / "docs/guide/threads-and-fork.md").read_text(encoding="utf-8")
+        readme = guide + readme
         readme = readme.replace('"http://127.0.0.1:2379"', f"{endpoints()!r}, namespace={self.namespace!r}, request_timeout=60")
         readme = readme.replace("from_env(", f"from_env(namespace={self.namespace!r}, request_timeout=60, ")
         readme = readme.replace("wait(0, timeout=5)", "wait(0, timeout=60)")
         programs = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)
-        self.first, self.lock, self.election, self.configuration, self.aio, self.service, _needs_pytest, *self.recipes, self.keys = programs
+        self.service, self.first, update, self.lock, self.election, self.configuration, self.aio, *recipes, self.keys = programs
+        self.recipes = [update, *recipes]
 
     def interrupt(self, child: "subprocess.Popen[str]") -> None:
         """Repeats Ctrl-C, because one that arrives in a finalizer of the standard library is lost."""
