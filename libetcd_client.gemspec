@@ -10,7 +10,8 @@ Gem::Specification.new do |spec|
   spec.required_ruby_version = ">= 3.0"
   spec.require_paths = ["bindings/ruby/lib"]
   spec.rdoc_options = ["--exclude", "etcd_client/native/"]
-  spec.files = Dir.glob(["bindings/ruby/{lib/**/*.rb,README.md}", "LICENSE-*"], base: __dir__)
+  # Without the README, whose links need the source tree. packaging/ruby/gem adds a version that has none.
+  spec.files = Dir.glob(["bindings/ruby/lib/**/*.rb", "LICENSE-*"], base: __dir__)
 
   # Older Rubies load Fiddle without this, and with it Bundler would compile a newer one for them.
   spec.add_dependency "fiddle", "~> 1.1" if Gem::Version.new(RUBY_VERSION) >= Gem::Version.new("3.5")
