@@ -7,7 +7,7 @@ import sys
 from itertools import groupby
 from pathlib import Path
 
-from . import reference
+from . import reference, tabs
 from .header import ROOT
 from .markdown import HEADING, LINK, blocks_of
 
@@ -47,7 +47,7 @@ def page_of(path: str, places: dict[str, str], directory: Path) -> str:
             return link["text"]
         return f"[{link['text']}]({posixpath.relpath(places[other], posixpath.dirname(path) or '.')}{mark}{anchor})"
 
-    text = (ROOT / path).read_text()
+    text = tabs.with_tabs((ROOT / path).read_text(), path)
     lines = text.split("\n")
     prose = {number for number, _ in blocks_of(text)[1]}
     parts = []

@@ -5,6 +5,7 @@ import hashlib
 import os
 import re
 import shlex
+import threading
 from functools import cache
 
 from documents import ROOT
@@ -20,6 +21,8 @@ COMPILERS = {
     "c": (os.environ.get("CC", "gcc"), "-std=c99", "-D_GNU_SOURCE"),
     "cpp": (os.environ.get("CXX", "g++"), "-std=c++17"),
 }
+# Programs of different pages may use the same keys.
+ONE_AT_A_TIME = threading.Lock()
 
 
 @cache
@@ -58,7 +61,8 @@ def check_program(block, directory):
     program = path.with_suffix("")
     complaints = list(compile_block(block, path, "-pthread", "-o", str(program)))
     if not complaints and "peer" not in block.marks:
-        status, output = outcome_of([str(program)])
+        with ONE_AT_A_TIME:
+            status, output = outcome_of([str(program)])
         if status != 0:
             complaints.append(f"{block.place}: ended with {status}:\n{output}")
         elif block.output is not None and without_chance(output.strip()) != without_chance(block.output.strip()):

@@ -6,7 +6,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import documents
+import examples
 import languages
+import length
 import links
 import names
 
@@ -14,13 +16,18 @@ import names
 def main():
     directory = Path(sys.argv[1])
     files = sys.argv[2:] or documents.all_of_them()
-    checks = [(languages.check, (block, directory)) for file in files for block in documents.blocks_of(file)]
-    checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented)]
-    checks += [(documents.check_index, ())]
+    # The longest job comes first, so that the others run beside it.
+    checks = [(examples.check_programs, (examples.shown_by(files), directory))]
+    checks += [(languages.check, (block, directory)) for file in files for block in documents.blocks_of(file)]
+    checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented, examples.check_links)]
+    checks += [(documents.check_index, ()), (examples.check_complete, ())]
+    if not sys.argv[2:]:
+        checks += [(length.check, ())]
 
     # Compilers and programs are what takes the time, each on a processor of its own.
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = [pool.submit(check, *arguments) for check, arguments in checks]
+        # Most checks are generators, which do their work only when they are read.
+        results = [pool.submit(list, check(*arguments)) for check, arguments in checks]
         complaints = [complaint for result in results for complaint in result.result()]
     for skipped in sorted(languages.skipped):
         print(f"SKIPPED: {skipped}", file=sys.stderr)

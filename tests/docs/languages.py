@@ -3,11 +3,14 @@
 import json
 import re
 import shutil
+import textwrap
 from collections import Counter
 
 import c_blocks
 from documents import ROOT
 from processes import outcome_of
+
+from documentation import tabs
 
 # What could not be checked here, and why; how many blocks of each language there were.
 skipped = set()
@@ -27,11 +30,11 @@ def check(block, directory):
 
 
 def check_excerpt(block):
-    """The block is word for word in a file that other tests compile and run."""
+    """The block is word for word in a file that other tests compile and run. The body of a function may lack its indentation."""
     source = ROOT / block.marks["from"]
     if not source.is_file():
         yield f"{block.place}: there is no {block.marks['from']}."
-    elif block.text.strip("\n") not in source.read_text():
+    elif not any(textwrap.indent(block.text.strip("\n"), indent) in source.read_text() for indent in ("", "    ")):
         yield f"{block.place}: this is not what {block.marks['from']} says."
 
 
@@ -79,6 +82,9 @@ def check_c(block, directory):
         if status != 0:
             skipped.add(f"{block.place}: pkg-config does not find {package}.")
             return
+    # examples.py runs these, at a time when no other program uses their keys.
+    if block.marks.get("from", "").startswith(tabs.FOLDER):
+        return
     # An excerpt of a program stands in the midst of things that only the program has.
     if "from" in block.marks and not re.search(r"^int main\(", block.text, re.MULTILINE):
         return
