@@ -86,7 +86,7 @@ def short(number):
     return f"{number:.0f}" if number >= 100 else f"{number:.3g}"
 
 
-def table(heads, rows):
+def table(heads: list[str], rows: list[list[str]]) -> list[str]:
     return ["| " + " | ".join(heads) + " |", "|" + "---|" * len(heads), *("| " + " | ".join(row) + " |" for row in rows), ""]
 
 

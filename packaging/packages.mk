@@ -1,4 +1,4 @@
-# The packages of a release: docs/packaging.md.
+# The packages of a release: contributing/releasing.md.
 
 .PHONY: release
 release: ## release: Write every package into target/dist; settings: SIGNING_KEY, RELEASE_URL, GO_MODULE
@@ -27,6 +27,7 @@ test-packages-short: staged ## test-more: The short form of `make test-packages`
 	@scripts/install-missing etcd gcc g++ pkg-config cmake git file ruby python3 python3-venv
 	@scripts/install-missing debhelper || true
 	scripts/with-etcd tests/packages/short $(BUILT)
+	scripts/check-package-readmes
 
 .PHONY: reproduce
 reproduce: $(if $(RELEASE),,release) ## release: Make the release again from its source tarball, offline and elsewhere, and compare

@@ -1,4 +1,4 @@
-# The binaries of a release, and the C tests on each of their systems: docs/targets.md.
+# The binaries of a release, and the C tests on each of their systems: contributing/releasing.md.
 
 ALL_SYSTEMS = $(shell . packaging/release/systems.sh && echo "$${systems[*]}")
 SYSTEMS ?= $(ALL_SYSTEMS)

@@ -139,7 +139,7 @@ lint-scripts: ## test-more: shellcheck, ruff and mypy; for new files also go vet
 check-docs: staged ## test-more: The code blocks of the documentation run, and its links and names exist
 	@scripts/install-missing gcc g++ python3
 	@# Optional: code blocks that need a missing one are reported as skipped.
-	@scripts/install-missing libuv libevent glib libcurl json-c go ruby || true
+	@scripts/install-missing libuv libevent glib go ruby || true
 	@$(WITH_ETCD) scripts/check-docs $(STAGE)
 
 .PHONY: site

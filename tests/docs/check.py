@@ -7,6 +7,7 @@ from pathlib import Path
 
 import documents
 import examples
+import figures
 import languages
 import length
 import links
@@ -22,7 +23,7 @@ def main():
     checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented, examples.check_links)]
     checks += [(documents.check_index, ()), (examples.check_complete, ())]
     if not sys.argv[2:]:
-        checks += [(length.check, ())]
+        checks += [(length.check, ()), (figures.check, ())]
 
     # Compilers and programs are what takes the time, each on a processor of its own.
     with ThreadPoolExecutor(os.cpu_count()) as pool:
