@@ -188,13 +188,13 @@ figures: export ETCD_WRITE_FIGURES = 1
 figures: ## release: Run every benchmark on a clean commit, and write docs/performance.md (an hour, on a quiet machine, as root)
 	@scripts/install-missing python3 go
 	benches/page.py
-	@$(MAKE) --no-print-directory --jobs=1 $(FIGURES)
+	@$(MAKE) --no-print-directory --jobs=1 --keep-going $(FIGURES)
 
 .PHONY: bench-recovery
 bench-recovery: ## release: Measure how soon calls, watchers and mirrors recover from faults, and Go's (9 minutes, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
-	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery
+	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery -- --nocapture
 	cargo test --workspace --test histories kv_watch::table -- --ignored --nocapture
 
 .PHONY: bench

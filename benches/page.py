@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """The tables that the benchmarks print, and the parts of docs/performance.md that they write in `make figures`.
 
-Run as a program, it writes the part that names the machine and the commit.
+Run as a program, it begins a measurement: it empties all parts, and writes the one that names the machine and the commit.
 """
 import json
 import os
 import re
+import shutil
 import statistics
 import sys
 from typing import Any
@@ -142,7 +143,7 @@ def calls(data):
 
 
 def v3(data):
-    return ["Calls of the keys API to an etcd 3.7, which has no v2 API, beside the Go client of etcd v3. That client reads and writes flat keys; ours "
+    return ["Calls of the keys API to an etcd 3.7, which has no v2 API, compared with the Go client of etcd v3. That client reads and writes flat keys; ours "
             "keeps the tree of v2 with its directories, conditions and codes, for which a put asks etcd for a comparison besides.", "",
             *calls(data)]
 
@@ -235,7 +236,7 @@ def size(data):
     cell = data.cells[0]
     resident, own = (median(cell, f"answered_{kind}_kb") - median(cell, f"empty_{kind}_kb") for kind in ("resident", "own"))
     return table(["", "size or time"], [
-        ["the shared library, stripped, with TLS", f"{median(cell, 'stripped_bytes') / 1e6:.1f} MB"],
+        ["the shared library, stripped, with TLS", f"**{median(cell, 'stripped_bytes') / 1e6:.1f} MB**"],
         ["memory of a client after its first call: private, and with the pages of the library's file", f"{own:.0f} KB, {resident:.0f} KB"],
         ["`dlopen`", f"{median(cell, 'load_us'):.0f} µs"],
         ["`etcd_client_new`: the first of a process, and the second", f"{median(cell, 'client_us'):.0f} µs, {median(cell, 'second_client_us'):.0f} µs"],
@@ -274,7 +275,7 @@ def conditions(head: dict[str, Any]) -> list[str]:
     named = ", ".join(f"{name} {version}" for name, version in versions.items() if name not in machine.OF_EVERY_RUN)
     disturbed = (f" Other processes used more than {FOREIGN_LIMIT * 100:.0f} % of a processor in {head['disturbed']} of {head['runs']} runs."
                  if head.get("disturbed") else "")
-    return [f"{named}. Medians of {head['repeats']} rounds.{disturbed}", ""]
+    return [f"{named}. {head['repeats']} rounds.{disturbed}", ""]
 
 
 def publish(name: str, lines: list[str]) -> None:
@@ -295,6 +296,10 @@ def main() -> None:
     versions = measured["versions"]
     if versions["commit"].endswith("-dirty"):
         raise SystemExit("The source has changes that are not committed. Commit them, so that others can repeat the measurement.")
+    if WRITES:
+        # A benchmark that fails must not leave its former figures under the new commit's name.
+        shutil.rmtree(DATA, ignore_errors=True)
+        PAGE.write_text(re.sub(f"(<!-- figures: .*? -->).*?{END}", f"\\1\n{END}", PAGE.read_text(encoding="utf-8"), flags=re.S), encoding="utf-8")
     publish("machine", [
         f"All figures are from commit {versions['commit']} (version {versions['libetcd_client']}), measured on {measured['date']}.",
         f"The machine has {measured['processors']} processors ({measured['processor']}; virtualisation: {measured['virtualisation']}), "

@@ -59,5 +59,7 @@ def write() -> None:
     (page.DATA / "keys-api.svg").write_text(chart(over_v2), encoding="utf-8")
     heads = ["call", "per second", "ratio to the closest peer", "to Go's default", "to a raw socket", "over v3, to clientv3"]
     rows = [calls_row(over_v2, over_v3, *cell) for cell in over_v2.groups("workload", "at_once")]
-    page.publish("keys API", [*table(heads, rows), *watches(Data("watches")), *page.conditions(over_v2.head)])
+    parts = [over_v2, over_v3, Data("watches")]
+    head = over_v2.head | {name: sum(data.head[name] for data in parts) for name in ("runs", "disturbed")}
+    page.publish("keys API", [*table(heads, rows), *watches(parts[2]), *page.conditions(head)])
     page.publish("size", [*page.size(Data("size")), *start(Data("start"))])

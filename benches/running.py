@@ -10,8 +10,6 @@ from collections.abc import Callable
 from contextlib import ExitStack
 from typing import Any, TypeVar
 
-from building import say
-
 FOREIGN_LIMIT = 0.12  # of one processor
 ATTEMPTS = 5
 MAX_SECONDS = 180  # of one run or turn
@@ -114,7 +112,7 @@ class Runner:
             raise SystemExit(f"{' '.join(command)}: exit status {status}\n{output}{errors}")
         answer = json.loads(output.strip().splitlines()[-1])
         if answer.get("errors"):
-            say(f"{' '.join(command)}: {answer['errors']} wrong answers {errors}")
+            raise SystemExit(f"{' '.join(command)}: {answer['errors']} wrong answers {errors}")
         return answer
 
     def remark(self):

@@ -124,7 +124,7 @@ build-for-more: test-tools
 	@scripts/install-missing valgrind shellcheck rubocop clang-tidy python3-venv openssl zsh fish cmake file \
 		puma ruby-async rspec
 	@# Optional: what needs a missing one is reported as skipped.
-	@scripts/install-missing mandoc libuv libevent glib libcurl json-c meson debhelper || true
+	@scripts/install-missing mandoc libuv libevent glib meson debhelper || true
 	cargo test --quiet --workspace --no-run
 	@scripts/sanitize address build
 

@@ -1,4 +1,4 @@
-"""The README's headline figures are those that were measured last."""
+"""The README's headline figures are those that were measured last. Both documents write them in bold."""
 
 from __future__ import annotations
 
@@ -7,16 +7,17 @@ from collections.abc import Iterator
 
 from documents import ROOT
 
-# The README writes each figure in bold, which tells it from a version or a parameter.
-HEADLINE = re.compile(r"\*\*(\d[\d.,]*)")
-MEASURED = re.compile(r"<!-- figures: .*?<!-- end of figures -->", re.DOTALL)
+HEADLINE = re.compile(r"\*\*(\d[^*]*)\*\*")
+MEASURED = re.compile(r"<!-- figures: (.*?) -->(.*?)<!-- end of figures -->", re.DOTALL)
 
 
 def check() -> Iterator[str]:
-    measured = set(re.findall(r"\d+(?:[.,]\d+)*", "".join(MEASURED.findall((ROOT / "docs/performance.md").read_text()))))
+    parts = dict(MEASURED.findall((ROOT / "docs/performance.md").read_text()))
+    for name, text in parts.items():
+        if not text.strip():
+            yield f"docs/performance.md has no figures for '{name}': `make figures` has not finished."
     headlines = HEADLINE.findall((ROOT / "README.md").read_text())
     if not headlines:
         yield "README.md has no figure in bold."
-    for figure in headlines:
-        if figure not in measured:
-            yield f"README.md has the figure {figure}, which docs/performance.md lacks: copy the current one from there."
+    for figure in set(headlines) - set(HEADLINE.findall("".join(parts.values()))):
+        yield f"README.md says '{figure}', which is no headline of docs/performance.md: copy the current one from there."

@@ -86,7 +86,7 @@ def check_c(block, directory):
         if status != 0:
             skipped.add(f"{block.place}: pkg-config does not find {package}.")
             return
-    # examples.py runs these, at a time when no other program uses their keys.
+    # examples.py runs these, in every language.
     if block.marks.get("from", "").startswith(tabs.FOLDER):
         return
     # An excerpt of a program stands in the midst of things that only the program has.

@@ -39,20 +39,21 @@ const WATCHES_RECOVER: Duration = Duration::from_secs(11);
 
 #[test]
 fn nothing_is_lost_and_everything_recovers_in_time() {
-    let writes_table = env::var_os("ETCD_FAULT_TABLE").is_some();
-    let lasts = if writes_table { Lasts::For(LENGTH) } else { Lasts::UntilRecovered(LONGEST_SHORT) };
-    let (subjects, go) = subjects(writes_table);
+    let is_long = env::var_os("ETCD_FAULT_TABLE").is_some();
+    let lasts = if is_long { Lasts::For(LENGTH) } else { Lasts::UntilRecovered(LONGEST_SHORT) };
+    let (subjects, go) = subjects(is_long);
     let stage = Stage::new(Laboratory::start_with(3, EtcdServer::builder().plain()));
     let only = env::var("ETCD_FAULT_ONLY").unwrap_or_default();
-    let wanted =
-        SCENARIOS.iter().enumerate().filter(|(_, scenario)| scenario.is_short || writes_table || !only.is_empty());
+    let wanted = SCENARIOS.iter().enumerate().filter(|(_, scenario)| scenario.is_short || is_long || !only.is_empty());
     let wanted = wanted.filter(|(_, scenario)| scenario.name.contains(&only));
     let rows: Vec<_> = wanted.map(|(number, scenario)| row(&stage, number, scenario, &subjects, lasts)).collect();
     let etcd = stage.laboratory().member(0).oracle().get("/version").json()["etcdserver"].to_string().replace('"', "");
     let go = go.unwrap_or_else(|why| format!("not run: {why}"));
-    fault_page::publish("recovery of calls", &format!("{}\netcd {etcd}; Go: {go}.\n", tables(&rows)));
-    if writes_table {
-        say(&tables(&rows));
+    let text = format!("{}\netcd {etcd}; Go: {go}.\n", tables(&rows));
+    if only.is_empty() {
+        fault_page::publish("recovery of calls", &text);
+    } else {
+        println!("{text}");
     }
     let complaints: Vec<_> = rows.iter().flat_map(complaints).collect();
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));

@@ -37,6 +37,7 @@ pub(crate) fn tables(rows: &[Row]) -> String {
         format!("| {name} | {} | {} | {} |\n", of(0), of(1), of(2))
     };
     let totals = [
+        total("faults", |_| 1),
         total("calls", |judged| judged.calls),
         total("calls lost", |judged| judged.lost.len()),
         total("writes undecided", |judged| judged.undecided.len()),

@@ -41,18 +41,21 @@ const HEAD: &str = "| fault | watcher | mirror | clientv3 | clientv3, tuned |\n|
 #[ignore = "measures for minutes: make bench-recovery"]
 fn watchers_and_mirrors_recover_within_10_seconds() {
     let go = GoProgram::build();
-    let rows: String = thread::scope(|scope| {
+    let rows: Vec<_> = thread::scope(|scope| {
         let go = go.as_ref().ok();
         let measure = move |rows: &[(&str, Scenario)]| {
-            rows.iter().map(|&(name, scenario)| row(go, name, scenario)).collect::<String>()
+            rows.iter().map(|&(name, scenario)| row(go, name, scenario)).collect::<Vec<_>>()
         };
         let parts = ROWS.chunks(ROWS.len().div_ceil(CLUSTERS));
         let parts: Vec<_> = parts.map(|rows| scope.spawn(move || measure(rows))).collect();
-        parts.into_iter().map(|part| part.join().expect("no panic")).collect()
+        parts.into_iter().flat_map(|part| part.join().expect("no panic")).collect()
     });
+    let longest = rows.iter().map(|(_, delay)| delay.as_secs_f64()).fold(0.0, f64::max);
+    let rows: String = rows.into_iter().map(|(row, _)| row).collect();
     let etcd = builder().start().oracle().get("/version").json();
     let text = format!(
-        "{HEAD}{rows}\netcd {}; Go: {}. A fault lasts at least {} s, and {CLUSTERS} clusters run at the same time.\n",
+        "Watchers and mirrors had every write within **{longest:.1} s**.\n\n\
+         {HEAD}{rows}\netcd {}; Go: {}. A fault lasts at least {} s, and {CLUSTERS} clusters run at the same time.\n",
         etcd["etcdserver"].as_str().expect("a version"),
         go.as_ref().map_or_else(|why| format!("not run: {why}"), GoProgram::version),
         LENGTH.as_secs(),
@@ -60,21 +63,25 @@ fn watchers_and_mirrors_recover_within_10_seconds() {
     publish("recovery of watchers", &text);
 }
 
-fn row(go: Option<&GoProgram>, name: &str, scenario: Scenario) -> String {
+/// Also returns the longer delay of our two readers.
+fn row(go: Option<&GoProgram>, name: &str, scenario: Scenario) -> (String, Duration) {
     let laboratory = start(builder());
     let setup = Setup { length: LENGTH, go, ..Setup::new(&laboratory) };
     let verdicts = setup.check_with(scenario, |run| {
         assert_all_at_watched(run);
         scenario.strike(run)
     });
+    let mut longest = Duration::ZERO;
     for ours in verdicts.iter().filter(|verdict| MEASURED.contains(&verdict.name)) {
         assert!(ours.delay.is_some_and(|delay| delay < RECOVERY), "{name}: the {} took {:?}", ours.name, ours.delay);
+        longest = longest.max(ours.delay.unwrap_or_default());
     }
     let cell = |name: &&str| {
         let verdict = verdicts.iter().find(|verdict| verdict.name == *name);
         verdict.map_or("-".into(), |verdict| recovery(verdict) + &violations(verdict))
     };
-    format!("| {name} | {} |\n", MEASURED.iter().chain(&GO_SETTINGS).map(cell).collect::<Vec<_>>().join(" | "))
+    let cells: Vec<_> = MEASURED.iter().chain(&GO_SETTINGS).map(cell).collect();
+    (format!("| {name} | {} |\n", cells.join(" | ")), longest)
 }
 
 /// A reader at another member would not meet the fault.
