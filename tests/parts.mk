@@ -167,7 +167,7 @@ test-switching: staged test-tools ## test-more: The layers for etcd-cpp-apiv3, p
 	@. scripts/use-stage.sh; use_stage $(STAGE); bindings/python/switching/run
 
 .PHONY: test-scarce-memory
-test-scarce-memory: staged ## test-more: Calls and mirrors under a limit on memory, with the optimised library
+test-scarce-memory: staged ## test-more: Calls and mirrors under a limit on memory, and their stack, with the optimised library
 	@$(WITH_ETCD) env ETCD_TEST_FOLDER=tests/abi/c-memory scripts/c-tests $(STAGE)/lib
 
 .PHONY: test-other-suites
