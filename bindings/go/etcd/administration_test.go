@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -88,7 +87,7 @@ func TestV3Maintenance(t *testing.T) {
 
 func TestV3ASnapshotReportsItsProgress(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
-	path := filepath.Join(t.TempDir(), "snapshot.db")
+	path := tempPath(t, "snapshot.db")
 	var last [2]int64
 	wantError(t, client.SaveSnapshot(ctx, v3Config(t).Endpoints[0], path, func(received, total int64) {
 		last = [2]int64{received, total}

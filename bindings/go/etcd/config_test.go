@@ -2,6 +2,7 @@ package etcd_test
 
 import (
 	"errors"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -23,8 +24,8 @@ func TestEverySettingIsTaken(t *testing.T) {
 
 func TestASettingThatIsWrongIsNamed(t *testing.T) {
 	for name, config := range map[string]etcd.Config{
-		"/not/there.pem":                        {CAFile: "/not/there.pem"},
-		"/no/cert.pem":                          {CertFile: "/no/cert.pem", KeyFile: "/no/key.pem"},
+		filepath.FromSlash("/not/there.pem"):    {CAFile: "/not/there.pem"},
+		filepath.FromSlash("/no/cert.pem"):      {CertFile: "/no/cert.pem", KeyFile: "/no/key.pem"},
 		"commas between":                        {Endpoints: []string{"http://a:1", "http://a:1;http://b:1"}},
 		"connect timeout":                       {ConnectTimeout: -time.Second},
 		"v3 root: root: '/../above' climbs out": {V3Root: "/../above"},

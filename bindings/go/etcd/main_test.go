@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -19,6 +20,17 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	os.Exit(m.Run())
+}
+
+// tempPath returns a path in a new folder. It avoids t.TempDir, whose cleanup needs a system call that wine 8 lacks.
+func tempPath(t *testing.T, name string) string {
+	folder := try(os.MkdirTemp("", "etcd-go-test")).ok(t)
+	path := filepath.Join(folder, name)
+	t.Cleanup(func() {
+		os.Remove(path)
+		os.Remove(folder)
+	})
+	return path
 }
 
 // No call of a test that goes well comes near it.

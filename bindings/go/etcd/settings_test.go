@@ -3,7 +3,6 @@ package etcd_test
 import (
 	"context"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -69,7 +68,7 @@ func TestAnEndpointWithoutASchemeIsEncryptedExceptInFromEnv(t *testing.T) {
 }
 
 func TestFromEnvNamesABadVariableUnlessTheConfigReplacesIt(t *testing.T) {
-	given := filepath.Join(t.TempDir(), "given.pem")
+	given := tempPath(t, "given.pem")
 	for name, config := range map[string]etcd.Config{
 		"ETCD_ENDPOINTS":                   {Endpoints: v3Config(t).Endpoints},
 		"ETCDCTL_DIAL_TIMEOUT":             {ConnectTimeout: time.Second},
