@@ -264,7 +264,9 @@ static void test_settings(void)
     etcd_client *client = NULL;
     CHECK(etcd_config_add_ca_file(config, "/nonexistent/ca.pem") == ETCD_OK, "a CA file is read when the client is made");
     CHECK_STATUS(ETCD_ERR_TLS, etcd_client_new(config, &client, &error), NULL, "a CA file that is not there");
-    CHECK(strstr(etcd_error_message(error), "/nonexistent/ca.pem") != NULL, "the message names the file");
+    /* On Windows the path has backslashes. */
+    const char *folder = strstr(etcd_error_message(error), "nonexistent");
+    CHECK(folder != NULL && strncmp(folder + strlen("nonexistent/"), "ca.pem", strlen("ca.pem")) == 0, "the message names the file");
     drop_error();
     etcd_config_free(config);
     config = etcd_config_new();
