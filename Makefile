@@ -185,20 +185,20 @@ FIGURES := bench-v3 bench bench-watch bench-scan bench-locks bench-options bench
 
 .PHONY: figures
 figures: export ETCD_WRITE_FIGURES = 1
-figures: ## release: Run every benchmark on a clean commit, and write docs/performance.md (an hour, on a quiet machine, as root)
+figures: ## release: Run every benchmark on a clean commit, and write docs/performance.md (50 minutes, on a quiet machine, as root)
 	@scripts/install-missing python3 go
 	benches/page.py
 	@$(MAKE) --no-print-directory --jobs=1 --keep-going $(FIGURES)
 
 .PHONY: bench-recovery
-bench-recovery: ## release: Measure how soon calls, watchers and mirrors recover from faults, and Go's (9 minutes, as root)
+bench-recovery: ## release: Measure how soon calls, watchers and mirrors recover from faults, and Go's (5 minutes, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
 	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery -- --nocapture
 	cargo test --workspace --test histories kv_watch::table -- --ignored --nocapture
 
 .PHONY: bench
-bench: ## release: Measure the keys API, a raw socket, libcurl and Go, on a quiet machine (5 minutes)
+bench: ## release: Measure the keys API, a raw socket, libcurl and Go, on a quiet machine (7 minutes)
 	@scripts/install-missing etcd gcc pkg-config python3 openssl
 	@# Optional: peers that need a missing one are reported as skipped.
 	@scripts/install-missing libcurl json-c go || true
