@@ -110,7 +110,7 @@ fn unfold(bytes: &mut [u8]) -> bool {
         match bytes.get(end + 1) {
             Some(b' ' | b'\t') if !is_status_line => {
                 let line_end = bytes.get_mut(end.saturating_sub(1)..=end).unwrap_or_default();
-                line_end.iter_mut().filter(|byte| byte.is_ascii_whitespace()).for_each(|byte| *byte = b' ');
+                line_end.iter_mut().filter(|byte| matches!(byte, b'\r' | b'\n')).for_each(|byte| *byte = b' ');
                 found = true;
             }
             // The empty line at the end of the head.
@@ -342,6 +342,7 @@ mod tests {
         assert!(matches!(head.framing, Framing::Length(3)));
         assert_eq!(&incoming[..], b"a\n b", "a body is left as it is");
         assert!(taken("HTTP/1.1 200 OK\r\nContent-Length: 1\r\n 2\r\n\r\n").is_err(), "that is no number");
+        assert!(taken("HTTP/1.1 200 OK\nA: b\x0c\n c\n\n").is_err(), "a form feed is no part of a line end");
     }
 
     #[test]
