@@ -78,5 +78,5 @@ def write() -> None:
     cells = [*data.find(view="unpinned", program="kv"), *data.find(view="unpinned", program="futures")]
     heads = ["call", "per second", "ratio", "ratio, pinned", "p99 in ms (best peer)", "processor time in µs (best peer)"]
     page.publish("v3 calls", [
-        f"Blocking calls are **{mean_ratio(data, 'kv'):.2f} times** as fast as the faster peer's: the geometric mean of both ratios in all their rows.",
+        f"Blocking calls are **{mean_ratio(data, 'kv'):.2f} times** as fast as the faster peer's: the geometric mean of both ratio columns, without the futures.",
         "", *table(heads, [row(data, cell) for cell in cells]), *page.conditions(data.head)])
