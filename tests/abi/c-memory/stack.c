@@ -43,8 +43,8 @@ static etcd_status set(etcd_client *client)
 
 struct call {
     etcd_status (*run)(etcd_client *client);
-    etcd_protocol protocol;
     const char *name;
+    etcd_protocol protocol;
     etcd_status status;
 };
 
@@ -84,11 +84,11 @@ static size_t stack_of(struct call *call)
 int main(void)
 {
     struct call calls[] = {
-        {put, ETCD_PROTOCOL_AUTO, "a put", ETCD_OK},
-        {update, ETCD_PROTOCOL_AUTO, "an update", ETCD_OK},
-        {lock, ETCD_PROTOCOL_AUTO, "a lock", ETCD_OK},
-        {set, ETCD_PROTOCOL_AUTO, "a set that detects the protocol", ETCD_OK},
-        {set, ETCD_PROTOCOL_V3, "a set over v3", ETCD_OK},
+        {put, "a put", ETCD_PROTOCOL_AUTO, ETCD_OK},
+        {update, "an update", ETCD_PROTOCOL_AUTO, ETCD_OK},
+        {lock, "a lock", ETCD_PROTOCOL_AUTO, ETCD_OK},
+        {set, "a set that detects the protocol", ETCD_PROTOCOL_AUTO, ETCD_OK},
+        {set, "a set over v3", ETCD_PROTOCOL_V3, ETCD_OK},
     };
     for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
         size_t used = stack_of(&calls[i]);
