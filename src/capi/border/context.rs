@@ -65,8 +65,9 @@ unsafe fn make(parent: *const etcd_context, body: impl FnOnce(Option<&Context>) 
 /// parent's calls continue.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_cancel(context: *mut etcd_context) {
-    let context = handle::borrow(context.cast_const());
-    guard::infallible((), || context.into_iter().for_each(Context::cancel));
+    // A reference of our own, because a thread that this call wakes may free the handle before the call has returned.
+    let context = handle::borrow(context.cast_const()).cloned();
+    guard::infallible((), || context.into_iter().for_each(|context| context.cancel()));
 }
 
 /// Returns ETCD_OK while the context is active. After it has ended, returns ETCD_ERR_CANCELED or
