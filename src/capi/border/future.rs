@@ -221,7 +221,9 @@ pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> boo
 pub unsafe extern "C" fn etcd_future_cancel(future: *mut etcd_future) {
     let future = handle::borrow(future.cast_const());
     guard::infallible((), || {
-        future.filter(|future| !future.is_inherited()).into_iter().for_each(|future| future.call.context.cancel());
+        // A reference of our own, as in etcd_context_cancel: whoever waits for the future may free it at once.
+        let context = future.filter(|future| !future.is_inherited()).map(|future| future.call.context.clone());
+        context.iter().for_each(|context| context.cancel());
     });
 }
 
