@@ -153,7 +153,8 @@ pub(crate) fn poll_timeout(timeout_ms: i64) -> PollTimeout {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_wakeup(queue: *mut etcd_queue) {
     guard::infallible((), || {
-        let queue = handle::borrow(queue.cast_const()).and_then(|handle| handle.unless_inherited().ok());
+        // A reference of our own, as in etcd_context_cancel: the thread that polls may free the queue at once.
+        let queue = handle::borrow(queue.cast_const()).and_then(|handle| handle.unless_inherited().ok()).cloned();
         queue.into_iter().for_each(|queue| queue.wakeup());
     });
 }
