@@ -242,11 +242,18 @@ impl EtcdServer {
         self.restart();
     }
 
-    /// Whether `/health` says that the server has a leader and can commit.
+    /// Whether the server serves clients, and `/health` says that it has a leader and can commit.
     pub fn is_healthy(&self) -> bool {
         let answer = self.inside(|| plain_http::get_json(&self.health_endpoint(), "/health"));
         let health = answer.map(|answer| answer["health"].clone());
-        health.is_some_and(|health| health == "true" || health == true)
+        health.is_some_and(|health| health == "true" || health == true) && (self.tls.is_none() || self.serves_clients())
+    }
+
+    /// Whether the client port reads its connections, which it does only once the member has published its URLs.
+    ///
+    /// An election can lose that proposal. The member repeats it after six seconds, and its metrics port says "healthy" meanwhile.
+    pub fn serves_clients(&self) -> bool {
+        self.inside(|| plain_http::reacts(&self.client_port.endpoint()))
     }
 
     /// How many calls of that method of gRPC it has received since its start, as it counts them itself.

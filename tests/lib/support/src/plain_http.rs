@@ -1,6 +1,6 @@
 //! The smallest possible HTTP, for questions that are asked many times a second, and for bodies that are no text.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
@@ -31,13 +31,21 @@ pub(crate) fn post(endpoint: &str, target: &str, headers: &str, body: &[u8]) -> 
     status_of(&line)
 }
 
+/// Whether the server answers a request or ends its connection, as one with TLS does whatever certificates it has.
+pub(crate) fn reacts(endpoint: &str) -> bool {
+    let Some(mut stream) = send(endpoint, "GET /version", "", &[]) else { return false };
+    stream.read(&mut [0]).map_or_else(|error| error.kind() == ErrorKind::ConnectionReset, |_| true)
+}
+
 fn send(endpoint: &str, request: &str, headers: &str, body: &[u8]) -> Option<TcpStream> {
     let address: SocketAddr = endpoint.strip_prefix("http://")?.parse().ok()?;
     let mut stream = TcpStream::connect_timeout(&address, PATIENCE).ok()?;
     stream.set_read_timeout(Some(PATIENCE)).ok()?;
     stream.set_write_timeout(Some(PATIENCE)).ok()?;
     // HTTP/1.0: no chunks, and the answer ends where the connection does.
-    write!(stream, "{request} HTTP/1.0\r\nHost: {address}\r\n{headers}\r\n").ok()?;
+    let head = format!("{request} HTTP/1.0\r\nHost: {address}\r\n{headers}\r\n");
+    // In one piece: a server with TLS closes after the first bytes, and a second write would fail.
+    stream.write_all(head.as_bytes()).ok()?;
     stream.write_all(body).ok()?;
     Some(stream)
 }

@@ -1,6 +1,8 @@
 //! A real cluster: elected, and elected again without its leader.
 
-use etcd_test_support::{EtcdCluster, EtcdServer, Oracle, wait_until};
+use std::net::TcpStream;
+
+use etcd_test_support::{EtcdCluster, EtcdServer, Oracle, TlsFiles, wait_until};
 
 #[test]
 fn three_members_elect_a_leader_and_share_their_data() {
@@ -63,6 +65,18 @@ fn all_members_can_be_killed_and_started_again() {
     cluster.members().iter().for_each(EtcdServer::start_again);
     cluster.wait_healthy();
     assert_eq!(Oracle::new(cluster[2].endpoint()).value_by_quorum("/foo").as_deref(), Some("kept"));
+}
+
+#[test]
+fn a_member_that_has_not_published_itself_takes_connections_and_serves_none() {
+    let cluster = EtcdCluster::start_with(2, EtcdServer::builder().client_cert_auth(&TlsFiles::new()));
+    cluster.members().iter().for_each(EtcdServer::kill);
+    cluster[0].start_again();
+    wait_until("it listens", || TcpStream::connect(("127.0.0.1", cluster[0].port())).is_ok());
+    assert!(!cluster[0].serves_clients());
+    cluster[1].start_again();
+    cluster.wait_healthy();
+    assert!(cluster.members().iter().all(EtcdServer::serves_clients));
 }
 
 #[test]
