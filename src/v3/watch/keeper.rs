@@ -25,6 +25,7 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
 use crate::common::error::{Effect, Error};
 use crate::common::log::Level;
+use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
@@ -165,7 +166,7 @@ impl Keeper {
             StreamEnd::Unneeded => return Ok(true),
             StreamEnd::OutdatedLogin => {
                 reach(Branch::WatchLoginIsOutdated);
-                self.setbacks.outdated = stream.open.grpc.login.clone();
+                *self.setbacks.outdated.lock() = stream.open.grpc.login.clone();
                 self.setbacks.renewals += 1;
                 Ok(())
             }
@@ -194,11 +195,10 @@ impl Keeper {
     async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>), Error> {
         let config = self.api.config();
         let idle_timeout = shortest_idle_timeout(self.waiting.iter());
-        let outdated = self.setbacks.outdated.clone();
         let mut keys = self.waiting.iter().map(|waiting| &waiting.keys.start);
         let key = keys.find(|key| key.len() <= MAX_PROBE_KEY_LEN).cloned().unwrap_or(ABSENT_KEY.into());
         let (api, login_refusal) = (&self.api, &self.login_refusal);
-        let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: outdated.as_ref(), login_refusal };
+        let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: &self.setbacks.outdated, login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
         let limits =
             Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false, waits_for_ready: false };
@@ -206,7 +206,7 @@ impl Keeper {
         let mut call_log = CallLog::new(Effect::Read);
         let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
         // Only now, because a login that has failed has replaced nothing.
-        self.setbacks.outdated = None;
+        *self.setbacks.outdated.lock() = None;
         call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.setbacks.failures.record(error));
         Ok(opened)
     }
@@ -253,8 +253,9 @@ struct StreamAttempt<'a> {
     idle_timeout: Option<Duration>,
     /// The key of one of the waiting watchers.
     key: &'a Bytes,
-    /// A login that a member has just rejected.
-    outdated: Option<&'a Arc<Login>>,
+    /// The last login that a member has rejected. Trying it again would cost each attempt the same few connections, and a
+    /// balancer that takes its members in turn could then give every new login to the same isolated one.
+    outdated: &'a Mutex<Option<Arc<Login>>>,
     /// Set if etcd refuses the login.
     login_refusal: &'a OnceLock<Refusal>,
 }
@@ -287,8 +288,9 @@ impl StreamAttempt<'_> {
         let max_response = response_limit(self.api.config());
         let purpose =
             Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
-        let (mut outdated, mut renewals, mut undelivered) = (self.outdated.cloned(), 0, 0);
+        let (mut renewals, mut undelivered) = (0, 0);
         loop {
+            let outdated = self.outdated.lock().clone();
             let opened = GrpcStream::open(&attempt, purpose, outdated.as_ref()).await;
             let stream = opened.map_err(|attempt_error| self.not_opened(attempt_error, endpoint))?;
             let login = stream.login.clone();
@@ -300,7 +302,10 @@ impl StreamAttempt<'_> {
             });
             match opened.await? {
                 Start::Open(open) => return Ok(*open),
-                Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => (outdated, renewals) = (login, renewals + 1),
+                Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => {
+                    *self.outdated.lock() = login;
+                    renewals += 1;
+                }
                 Start::OutdatedLogin(refused) if budget.has_next_endpoint => {
                     return Err(Failed::NotSent(refusal::failure(refused, endpoint)));
                 }

@@ -99,7 +99,7 @@ pub struct Setbacks {
     pub failures: Failures,
     pub pauses: Backoff,
     /// The login that a member rejected. `renewals` counts such rejections in a row.
-    pub outdated: Option<Arc<Login>>,
+    pub outdated: Mutex<Option<Arc<Login>>>,
     pub renewals: u32,
     /// See `Checks`.
     pub silent_streams: u32,
@@ -110,8 +110,8 @@ pub struct Setbacks {
 
 impl Default for Setbacks {
     fn default() -> Setbacks {
-        let (failures, pauses) = (Failures::default(), PAUSES);
-        Setbacks { failures, pauses, outdated: None, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
+        let (failures, pauses, outdated) = (Failures::default(), PAUSES, Mutex::default());
+        Setbacks { failures, pauses, outdated, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
     }
 }
 

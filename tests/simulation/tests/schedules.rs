@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_rejected_token_keeps_a_watcher_in_step_with_a_balancer,
     a_write_with_little_time_gives_up_a_distant_member,
     logins_that_fail_use_up_those_of_a_watch_stream,
     a_restored_cluster_confirms_a_mirror_with_as_many_keys,
