@@ -152,6 +152,8 @@ pub const ETCD_DOWNGRADE_CANCEL: etcd_downgrade_action = 2;
 /// is enabled. If `cluster_version` is not NULL, it receives the cluster's version, which the caller frees with
 /// etcd_string_free.
 ///
+/// etcd 3.5 starts or cancels a downgrade but never confirms it: the call then fails with ETCD_MAYBE_APPLIED.
+///
 /// Statuses as for etcd_maintenance_status.
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, action is unknown, or version is NULL where it is needed.
 /// ETCD_ERR_API: also ETCD_API_DOWNGRADE_VERSION_FORMAT, ETCD_API_DOWNGRADE_TARGET_VERSION,

@@ -49,8 +49,15 @@ fn a_downgrade_is_checked_started_and_cancelled() {
     wait_until("the cluster has a version", || validate(&previous).is_ok_and(|found| found.starts_with(&current)));
     refused(validate("3.1"), ETCD_ERR_API, ETCD_API_DOWNGRADE_TARGET_VERSION);
     refused(validate("older"), ETCD_ERR_API, ETCD_API_DOWNGRADE_VERSION_FORMAT);
-    maintenance.downgrade(ETCD_DOWNGRADE_ENABLE, Some(&previous)).expect("started");
-    assert!(minor < 6 || maintenance.status(None).expect("a status").is_downgrading);
+    let started = maintenance.downgrade(ETCD_DOWNGRADE_ENABLE, Some(&previous));
+    if minor == 5 {
+        // Its `Apply` gives the waiting request no result.
+        assert_eq!(started.expect_err("etcd 3.5 confirms none").outcome, ETCD_MAYBE_APPLIED);
+        refused(validate(&previous), ETCD_ERR_API, ETCD_API_DOWNGRADE_IN_PROCESS);
+        return;
+    }
+    started.expect("started");
+    assert!(maintenance.status(None).expect("a status").is_downgrading);
     maintenance.downgrade(ETCD_DOWNGRADE_CANCEL, None).expect("cancelled");
     assert!(!maintenance.status(None).expect("a status").is_downgrading);
 }
