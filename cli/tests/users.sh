@@ -33,9 +33,10 @@ ETCD_PASSWORD=s3cret etcdc --user root set /u v; expect_code 0
 ETCD_USER=root ETCD_PASSWORD=s3cret etcdc get /u; expect_code 0; expect_out v
 # Without v2, the members are told to users alone.
 etcdc health; expect_code "$(by_api 0 7)"
-ETCD_PASSWORD=wrong etcdc --user root get /u; expect_code 6; expect_out ""; expect_err_has "etcdc: get /u: 110"
-ETCD_PASSWORD=wrong etcdc --json --user root get /u; expect_code 6; expect_json "$SCRATCH/err"
-[[ $err != *wrong* ]] || fail "the password shows"
+ETCD_PASSWORD=geheim etcdc --user root get /u; expect_code 6; expect_out ""
+expect_err_has "etcdc: get /u: $(by_api 110 "wrong user name or password for 'root'")"
+ETCD_PASSWORD=geheim etcdc --json --user root get /u; expect_code 6; expect_json "$SCRATCH/err"; expect_err_has 110
+[[ $err != *geheim* ]] || fail "the password shows"
 ETCD_PASSWORD=s3cret etcdc -vv --user root get /u; expect_code 0; [[ $err != *s3cret* ]] || fail "the password shows"
 ETCD_PASSWORD=x etcdc --user a:geheim get /u; expect_code 2; expect_err_has "without a colon"; [[ $err != *geheim* ]] || fail "the password shows"
 # Without a terminal: a session of its own has none.
