@@ -12,8 +12,12 @@ use crate::common::random;
 use crate::common::status::Status;
 use crate::rt::clock;
 
-/// For this long, a round without a connection stands for those of the other calls that wait for the cluster.
+/// For this long, a round that found the cluster down stands for those of the other calls that wait for it.
 const SHARED_ROUND: Duration = Duration::from_millis(200);
+
+/// A proxy accepts connections while its members are down. But it also fails a call for one dead member, so only this
+/// many failed rounds in a row show that the cluster is down.
+const MIN_ROUNDS_AT_PROXY: usize = 8;
 
 /// A list of endpoints and its pin. A call keeps the list it started with, even if the list is replaced meanwhile.
 ///
@@ -26,7 +30,9 @@ pub struct Endpoints {
     preferred: usize,
     pin: AtomicUsize,
     standings: Mutex<Standings>,
-    /// The end of the last round in which no endpoint accepted a connection.
+    /// The rounds of all calls that have failed since the last response.
+    failed_rounds: AtomicUsize,
+    /// The end of the last of them that found the cluster down.
     down_at: Mutex<Option<Instant>>,
 }
 
@@ -44,11 +50,11 @@ impl Endpoints {
         let count = preferred.len();
         let mut list = preferred;
         list.extend(last_resort);
-        let (pin, standings, down_at) = Default::default();
-        Endpoints { list, preferred: count, pin, standings, down_at }
+        let (pin, standings, failed_rounds, down_at) = Default::default();
+        Endpoints { list, preferred: count, pin, standings, failed_rounds, down_at }
     }
 
-    /// Whether a call has just got no connection at any endpoint, so that one that pauses need not try too.
+    /// Whether a call has just found the cluster down, so that one that pauses need not try too.
     pub fn are_known_down(&self) -> bool {
         self.down_at.lock().is_some_and(|at| clock::since(at) < SHARED_ROUND)
     }
@@ -161,6 +167,10 @@ impl<'a> Round<'a> {
 
     /// Makes later calls start at this endpoint, which has responded.
     pub fn pin(&self, endpoint: &Arc<Endpoint>) {
+        if self.endpoints.failed_rounds.load(Ordering::Relaxed) > 0 {
+            self.endpoints.failed_rounds.store(0, Ordering::Relaxed);
+            *self.endpoints.down_at.lock() = None;
+        }
         if self.endpoints.list.get(self.start).is_some_and(|pinned| Arc::ptr_eq(pinned, endpoint)) {
             return;
         }
@@ -180,7 +190,13 @@ impl<'a> Round<'a> {
     /// Ends a round in which all endpoints have failed. The pin advances, so that later calls do not all start at the
     /// same one.
     pub fn fail(&self, errors: &[Error]) {
-        if errors.iter().all(|error| matches!(error.status(), Status::Connect | Status::Dns)) {
+        let failed_rounds = self.endpoints.failed_rounds.fetch_add(1, Ordering::Relaxed).saturating_add(1);
+        let is_down = |error: &Error| match error.status() {
+            Status::Connect | Status::Dns => true,
+            Status::Io | Status::HttpStatus => failed_rounds >= MIN_ROUNDS_AT_PROXY,
+            _ => false,
+        };
+        if errors.iter().all(is_down) {
             *self.endpoints.down_at.lock() = Some(clock::now());
         }
         if let Some(next) = self.endpoints.position(self.start, 1) {
@@ -288,6 +304,19 @@ mod tests {
         let rounds: Vec<_> = (0..10).map(|_| endpoints.round()).collect();
         rounds.iter().for_each(|round| round.fail(&[]));
         assert_eq!(round_order(&endpoints)[0], order[1]);
+    }
+
+    #[test]
+    fn only_many_failures_in_a_row_show_that_the_cluster_behind_a_proxy_is_down() {
+        let endpoints = ring(1).current();
+        let fail = || endpoints.round().fail(&[Error::new(Status::HttpStatus, "502")]);
+        for _ in 0..2 {
+            (1..MIN_ROUNDS_AT_PROXY).for_each(|_| fail());
+            assert!(endpoints.down_at.lock().is_none());
+            fail();
+            assert!(endpoints.down_at.lock().is_some());
+            endpoints.round().pin(&endpoints.list()[0]);
+        }
     }
 
     #[test]

@@ -28,6 +28,8 @@ macro_rules! schedules {
 }
 
 schedules! {
+    each_waiting_call_connects_to_a_balancer,
+    each_waiting_call_asks_a_proxy,
     a_rejected_token_keeps_a_watcher_in_step_with_a_balancer,
     a_write_with_little_time_gives_up_a_distant_member,
     logins_that_fail_use_up_those_of_a_watch_stream,
