@@ -6,7 +6,7 @@ use crate::etcd::Etcd;
 use crate::front::Front;
 use crate::machine;
 use crate::network::{self, Host};
-use crate::schedule::Schedule;
+use crate::schedule::{Fault, Kind, Schedule, Work};
 
 /// docs/guide/limits.md: to each of three endpoints, four silent connections, four that are being opened, and one that
 /// looks for the client's cluster; one for watches, and four for renewals.
@@ -36,6 +36,8 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     // Up to four connections for calls, four for renewals and one for watches are opened at once, each at every address.
     let racing = if schedule.setup.front == Front::Name { 9 * (schedule.setup.members as u64 - 1) } else { 0 };
     let most_sockets = traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0);
+    // A request that a proxy refuses never reaches etcd. Calls that wait for it share five of those in a second.
+    let refused = effort.failed_calls + if schedule.settings.wait_for_ready { 5 * clients * trouble } else { 0 };
     let costs = [
         (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing),
         (
@@ -49,13 +51,13 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
             4 * effort.calls + (clients + effort.long_lived) * (4 * seconds + 10 * trouble),
         ),
         (Check::Logins, logins, 2 * effort.failed_calls + clients * (4 + 2 * trouble)),
-        // A request that a proxy refuses never reaches etcd.
         (
             Check::Bytes,
             bytes,
             3 * effort.bytes
-                + 400 * (requests.len() as u64 + effort.failed_calls)
-                + stored * effort.long_lived * faults,
+                + 400 * (requests.len() as u64 + refused)
+                + stored * effort.long_lived * faults
+                + resent_bytes(schedule),
         ),
     ];
     for (check, cost, limit) in costs {
@@ -68,4 +70,16 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     }
     judge.count("requests", requests.len());
     judge.count("bytes", bytes as usize);
+}
+
+/// A write with a receipt is sent until etcd answers. So a link that cuts it costs a copy for each endpoint in each
+/// round, of which there are five in a second.
+fn resent_bytes(schedule: &Schedule) -> u64 {
+    let is_cut = |fault: &&Fault| matches!(fault.kind, Kind::Cuts { .. });
+    let cut_ms: u64 = schedule.faults.iter().filter(is_cut).filter_map(|fault| fault.for_ms).sum();
+    let sizes = schedule.loads.iter().map(|load| match load.work {
+        Work::Calls { large_bytes, .. } if schedule.settings.has_receipts(load.client) => large_bytes as u64,
+        _ => 0,
+    });
+    sizes.sum::<u64>() * schedule.setup.members as u64 * 5 * cut_ms.div_ceil(1000)
 }
