@@ -409,6 +409,9 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         let outcome = self.call_log.outcome();
         let error = cluster_unavailable(self.take_errors()).with_outcome(outcome);
         self.round.fail(error.list());
+        if self.waiting_since.is_some() {
+            self.round.endpoints().record_failed_retry(&error);
+        }
         if !self.limits.waits_for_ready || !may_be_starting(&error) || self.attempt.has_fallback(&error) {
             return Err(error);
         }

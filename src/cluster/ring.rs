@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::endpoint::Endpoint;
 use super::standings::Standings;
+use super::unavailable::has_reached_no_member;
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::common::random;
@@ -16,8 +17,8 @@ use crate::rt::clock;
 const SHARED_ROUND: Duration = Duration::from_millis(200);
 
 /// A proxy accepts connections while its members are down. But it also fails a call for one dead member, so only this
-/// many failed rounds in a row show that the cluster is down.
-const MIN_ROUNDS_AT_PROXY: usize = 8;
+/// many failed retries in a row show that the cluster is down.
+const MIN_FAILED_RETRIES: usize = 8;
 
 /// A list of endpoints and its pin. A call keeps the list it started with, even if the list is replaced meanwhile.
 ///
@@ -30,9 +31,9 @@ pub struct Endpoints {
     preferred: usize,
     pin: AtomicUsize,
     standings: Mutex<Standings>,
-    /// The rounds of all calls that have failed since the last response.
-    failed_rounds: AtomicUsize,
-    /// The end of the last of them that found the cluster down.
+    /// Of all calls, since the last response.
+    failed_retries: AtomicUsize,
+    /// The end of the last round that found the cluster down.
     down_at: Mutex<Option<Instant>>,
 }
 
@@ -50,13 +51,29 @@ impl Endpoints {
         let count = preferred.len();
         let mut list = preferred;
         list.extend(last_resort);
-        let (pin, standings, failed_rounds, down_at) = Default::default();
-        Endpoints { list, preferred: count, pin, standings, failed_rounds, down_at }
+        let (pin, standings, failed_retries, down_at) = Default::default();
+        Endpoints { list, preferred: count, pin, standings, failed_retries, down_at }
     }
 
     /// Whether a call has just found the cluster down, so that one that pauses need not try too.
     pub fn are_known_down(&self) -> bool {
         self.down_at.lock().is_some_and(|at| clock::since(at) < SHARED_ROUND)
+    }
+
+    /// Records the failure of a call that had paused. A first round does not count: it never waits for its turn, so
+    /// requests that always fail could keep the paused calls from theirs.
+    pub fn record_failed_retry(&self, error: &Error) {
+        if has_reached_no_member(error) && self.failed_retries.fetch_add(1, Ordering::Relaxed) >= MIN_FAILED_RETRIES - 1
+        {
+            *self.down_at.lock() = Some(clock::now());
+        }
+    }
+
+    fn record_response(&self) {
+        if self.failed_retries.load(Ordering::Relaxed) > 0 {
+            self.failed_retries.store(0, Ordering::Relaxed);
+            *self.down_at.lock() = None;
+        }
     }
 
     pub(super) fn standings(&self) -> &Mutex<Standings> {
@@ -167,10 +184,7 @@ impl<'a> Round<'a> {
 
     /// Makes later calls start at this endpoint, which has responded.
     pub fn pin(&self, endpoint: &Arc<Endpoint>) {
-        if self.endpoints.failed_rounds.load(Ordering::Relaxed) > 0 {
-            self.endpoints.failed_rounds.store(0, Ordering::Relaxed);
-            *self.endpoints.down_at.lock() = None;
-        }
+        self.endpoints.record_response();
         if self.endpoints.list.get(self.start).is_some_and(|pinned| Arc::ptr_eq(pinned, endpoint)) {
             return;
         }
@@ -190,13 +204,7 @@ impl<'a> Round<'a> {
     /// Ends a round in which all endpoints have failed. The pin advances, so that later calls do not all start at the
     /// same one.
     pub fn fail(&self, errors: &[Error]) {
-        let failed_rounds = self.endpoints.failed_rounds.fetch_add(1, Ordering::Relaxed).saturating_add(1);
-        let is_down = |error: &Error| match error.status() {
-            Status::Connect | Status::Dns => true,
-            Status::Io | Status::HttpStatus => failed_rounds >= MIN_ROUNDS_AT_PROXY,
-            _ => false,
-        };
-        if errors.iter().all(is_down) {
+        if errors.iter().all(|error| matches!(error.status(), Status::Connect | Status::Dns)) {
             *self.endpoints.down_at.lock() = Some(clock::now());
         }
         if let Some(next) = self.endpoints.position(self.start, 1) {
@@ -307,13 +315,15 @@ mod tests {
     }
 
     #[test]
-    fn only_many_failures_in_a_row_show_that_the_cluster_behind_a_proxy_is_down() {
-        let endpoints = ring(1).current();
-        let fail = || endpoints.round().fail(&[Error::new(Status::HttpStatus, "502")]);
+    fn only_many_failed_retries_in_a_row_show_that_the_cluster_behind_a_proxy_is_down() {
+        let (endpoints, of_proxy) = (ring(1).current(), Error::new(Status::HttpStatus, "502"));
+        let retry = |error: &Error| endpoints.record_failed_retry(&error.clone().with_list(vec![error.clone()]));
         for _ in 0..2 {
-            (1..MIN_ROUNDS_AT_PROXY).for_each(|_| fail());
+            (1..MIN_FAILED_RETRIES).for_each(|_| retry(&of_proxy));
+            retry(&of_proxy.clone().with_grpc_code(14));
+            endpoints.round().fail(std::slice::from_ref(&of_proxy));
             assert!(endpoints.down_at.lock().is_none());
-            fail();
+            retry(&of_proxy);
             assert!(endpoints.down_at.lock().is_some());
             endpoints.round().pin(&endpoints.list()[0]);
         }

@@ -39,8 +39,19 @@ pub fn cluster_unavailable(list: Vec<Error>) -> Error {
 /// certificate or a server that is not etcd stays as it is.
 pub fn may_be_starting(error: &Error) -> bool {
     use Status::{Connect, Dns, HttpStatus, Io, NoLeader, Timeout};
-    let may_pass = |error: &Error| matches!(error.status(), Connect | Dns | Io | Timeout | HttpStatus | NoLeader);
+    let may_pass = |error: &Error| {
+        error.is_hangup() || matches!(error.status(), Connect | Dns | Io | Timeout | HttpStatus | NoLeader)
+    };
     error.status() == Status::Cluster && error.outcome() == Outcome::NotApplied && error.list().iter().any(may_pass)
+}
+
+/// Whether every endpoint has failed as a proxy does that reaches no member. An error with a gRPC code is etcd's own.
+pub fn has_reached_no_member(error: &Error) -> bool {
+    use Status::{Connect, Dns, HttpStatus, Io};
+    let is_down = |error: &Error| {
+        error.is_hangup() || (matches!(error.status(), Connect | Dns | Io | HttpStatus) && error.grpc_code() == 0)
+    };
+    !error.list().is_empty() && error.list().iter().all(is_down)
 }
 
 /// Converts the timeout of a watcher's own read, which the reader would take for the end of its context.

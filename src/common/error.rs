@@ -41,6 +41,7 @@ struct Parts {
     endpoint: Option<String>,
     http_status: u16,
     grpc_code: u32,
+    is_hangup: bool,
     /// Shared between clones, because a server's message can be large.
     server: Option<Arc<ServerError>>,
     outcome: Outcome,
@@ -61,6 +62,7 @@ impl Error {
             endpoint: None,
             http_status: 0,
             grpc_code: 0,
+            is_hangup: false,
             server: None,
             outcome: Outcome::NotApplied,
             list: Vec::new(),
@@ -119,6 +121,11 @@ impl Error {
         self
     }
 
+    pub fn with_hangup(mut self, is_hangup: bool) -> Error {
+        self.0.is_hangup = is_hangup;
+        self
+    }
+
     /// Sets the code among the server's fields, and keeps the others.
     pub fn with_api_code(mut self, code: i32) -> Error {
         Arc::make_mut(self.0.server.get_or_insert_default()).code = code;
@@ -171,6 +178,11 @@ impl Error {
 
     pub fn grpc_code(&self) -> u32 {
         self.0.grpc_code
+    }
+
+    /// Whether a TLS handshake broke off without a reason, as it does at a balancer that has no member.
+    pub fn is_hangup(&self) -> bool {
+        self.0.is_hangup
     }
 
     pub fn server(&self) -> Option<&ServerError> {

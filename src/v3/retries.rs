@@ -29,11 +29,18 @@ pub struct Retries {
     started: Instant,
     /// Until then, a cluster that accepts no connection fails the call at once, as it fails any other.
     has_met_cluster: bool,
+    has_paused: bool,
 }
 
 impl Retries {
     pub fn new() -> Retries {
-        Retries { pauses: PAUSES, timeout: FIRST_TIMEOUT, started: clock::now(), has_met_cluster: false }
+        Retries {
+            pauses: PAUSES,
+            timeout: FIRST_TIMEOUT,
+            started: clock::now(),
+            has_met_cluster: false,
+            has_paused: false,
+        }
     }
 
     /// Runs `send` until etcd answers. It must be safe to repeat. Also returns whether a write may have been applied by
@@ -69,6 +76,9 @@ impl Retries {
 
     /// Waits before the next try. Fails with `error` if there is none.
     pub async fn pause(&mut self, api: &Api, error: Error) -> Result<()> {
+        if std::mem::replace(&mut self.has_paused, true) {
+            api.cluster().ring.current().record_failed_retry(&error);
+        }
         let has_deadline = api.caller.context.as_ref().and_then(Context::deadline).is_some();
         let waits_for_ready = api.caller.waits_for_ready() && may_be_starting(&error);
         while has_deadline || waits_for_ready || clock::since(self.started) < MAX_WAIT {

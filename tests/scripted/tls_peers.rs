@@ -244,6 +244,21 @@ fn https_to_a_server_of_plain_text_is_told_so_and_sends_nothing_in_plain_text() 
     }
 }
 
+// A TCP balancer without a member hangs up.
+#[test]
+fn a_call_that_waits_for_etcd_outlasts_hangups_but_not_an_answer_in_plain_text() {
+    let server = RawServer::start(|number, mut stream| {
+        let _ = stream.read(&mut [0; 4096]);
+        if number == 3 {
+            let _ = stream.write_all(b"HTTP/1.1 400 Bad Request\r\n\r\n");
+        }
+        let _ = stream.shutdown(Shutdown::Write);
+    });
+    let config = Config::new(&[]).endpoints(&[server.https()]).ca_pem(Authority::new("a").pem());
+    let message = refusal(config.wait_for_ready().build().kv().put("a", "1"));
+    assert_eq!(server.connections(), 4, "{message}");
+}
+
 /// A server of TLS over a Unix socket, for one connection after another.
 fn unix_server(path: &str, config: ServerConfig) {
     let listener = UnixListener::bind(path).expect("listen");

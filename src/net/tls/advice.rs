@@ -101,9 +101,10 @@ pub(super) fn handshake_failure(origin: &Origin, error: &io::Error, received: u6
     }
     let plain = plain_scheme(origin);
     match (error.kind(), received > 0) {
-        (io::ErrorKind::UnexpectedEof, false) => {
-            format!("the server closed the connection at the first TLS message; it does not speak TLS: use {plain}")
-        }
+        (io::ErrorKind::UnexpectedEof, false) => format!(
+            "the server closed the connection at the first TLS message; unless it is a proxy whose etcd is down, it does \
+             not speak TLS: use {plain}"
+        ),
         (io::ErrorKind::UnexpectedEof, true) => {
             "the server closed the connection in the middle of the TLS handshake".into()
         }

@@ -113,7 +113,8 @@ impl Tls {
             }
             Err((error, transport)) => {
                 let received = transport.received().saturating_sub(before);
-                Err(failed(advice::handshake_failure(origin, &error, received, &self.settings)))
+                let why = advice::handshake_failure(origin, &error, received, &self.settings);
+                Err(failed(why).with_hangup(advice::from_io_error(&error).is_none()))
             }
         }
     }
