@@ -34,30 +34,31 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
         // The first state of each cluster is as old as its download has taken.
         let (mut cluster, mut replaced_at) = (program.etcd().current(), Duration::ZERO);
         let (mut has_caught_up, mut catching_up) = (false, (machine::now(), None));
-        let (started_at, mut had_state_at) = (machine::now(), None);
+        let mut first_state = None;
         while program.pause(pause_ms) && renews_at.is_none_or(|at| machine::now() < at) {
             mirrored.check_age();
-            had_state_at = had_state_at.or((mirrored.mirror.age_ms() >= 0).then(machine::now));
+            let age_ms = mirrored.mirror.age_ms();
+            first_state = first_state.or((age_ms >= 0).then(|| (machine::now(), age_ms)));
             if cluster != program.etcd().current() {
                 (cluster, replaced_at) = (program.etcd().current(), machine::now());
                 (has_caught_up, catching_up.1) = (false, None);
             }
-            if mirrored.mirror.age_ms() < 0 || !program.trouble().has_stayed(catching_up.1) {
+            if age_ms < 0 || !program.trouble().has_stayed(catching_up.1) {
                 catching_up = (machine::now(), program.trouble().calm());
             }
             let cluster_age_ms = (machine::now() - replaced_at).as_millis() as i64;
-            has_caught_up |= (0..cluster_age_ms.min(MAX_AGE_MS / 2)).contains(&mirrored.mirror.age_ms())
+            has_caught_up |= (0..cluster_age_ms.min(MAX_AGE_MS / 2)).contains(&age_ms)
                 || machine::now() > catching_up.0 + MAX_CATCHING_UP;
             // A stream that has lost only its requests is left when its events pause, however late that is.
             let max_age_ms = if program.trouble().has_silent_connections() { 2 * MAX_AGE_MS } else { MAX_AGE_MS };
             // The reads that were planned for a faster link come late once: docs/guide/mirror.md.
             let round_trip = program.trouble().new_round_trip(Duration::from_millis(MAX_AGE_MS as u64));
             // The time that the first state took comes on top, until a later read has confirmed it.
-            let is_unconfirmed = |at: &Duration| mirrored.mirror.age_ms() > (machine::now() - *at).as_millis() as i64;
-            let download = had_state_at.filter(is_unconfirmed).map_or(Duration::ZERO, |at| at - started_at);
-            let max_age_ms = max_age_ms + (3 * round_trip + download).as_millis() as i64;
-            if has_caught_up && program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= max_age_ms {
-                let why = format!("that of {keys:?} is {} ms old while nothing is wrong", mirrored.mirror.age_ms());
+            let unconfirmed =
+                first_state.filter(|(seen_at, _)| age_ms > (machine::now() - *seen_at).as_millis() as i64);
+            let max_age_ms = max_age_ms + 3 * round_trip.as_millis() as i64 + unconfirmed.map_or(0, |(_, ms)| ms);
+            if has_caught_up && program.trouble().calm().is_some() && age_ms >= max_age_ms {
+                let why = format!("that of {keys:?} is {age_ms} ms old while nothing is wrong");
                 program.report_late(Check::MirrorBehind, &why);
             }
             mirrored.wait_now_and_then();
