@@ -28,6 +28,10 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_new_leader_ends_a_short_session_on_a_slow_link,
+    blocking_and_asynchronous_calls_connect_at_once,
+    a_write_that_a_restore_took_back_is_refused,
+    a_restored_cluster_has_the_revision_of_a_silent_mirror,
     each_waiting_call_connects_to_a_balancer,
     each_waiting_call_asks_a_proxy,
     a_rejected_token_keeps_a_watcher_in_step_with_a_balancer,

@@ -24,6 +24,8 @@ pub struct Cluster {
     /// The members that vote.
     pub(super) size: usize,
     pub(super) term: u64,
+    /// When this term began.
+    pub elected_at: Duration,
     /// The winner of this term. It may have lost its majority since.
     pub(super) leader: usize,
     /// What the leader has accepted and not yet committed.
@@ -67,7 +69,8 @@ impl Cluster {
 
     fn without_log(id: u64, size: usize) -> Cluster {
         let (log, state, proposals) = Default::default();
-        Cluster { id, began_at: machine::now(), is_stray: false, log, state, size, term: 2, leader: 0, proposals }
+        let (began_at, elected_at) = (machine::now(), machine::now());
+        Cluster { id, began_at, is_stray: false, log, state, size, term: 2, elected_at, leader: 0, proposals }
     }
 
     /// What a copy of the data directories from that time would start as.

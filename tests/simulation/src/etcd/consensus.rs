@@ -169,7 +169,7 @@ impl Consensus {
             cluster.proposals.clear();
         }
         cluster.proposals.push(Proposal { command: Command::Nothing, committed: Rc::default() });
-        (cluster.leader, cluster.term) = (winner, cluster.term + 1);
+        (cluster.leader, cluster.term, cluster.elected_at) = (winner, cluster.term + 1, machine::now());
         for member in 0..self.members.len() {
             if self.hears(member, winner) {
                 self.follow(member, Some(winner));

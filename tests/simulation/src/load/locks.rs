@@ -12,8 +12,11 @@ use crate::etcd::messages::KeyValue;
 use crate::machine;
 use crate::properties::holders::{self, Asked, FENCED_KEY, LOCK_NAME};
 use crate::properties::watches::{is_same, told_summary};
-use crate::properties::{Check, fits_any_history};
+use crate::properties::{Check, Exception, fits_any_history};
 use crate::schedule::Limits;
+
+/// docs/guide/production.md asks for more, which includes TLS and a login.
+const MIN_ROUND_TRIPS_IN_TTL: u64 = 10;
 
 struct Contender<'a> {
     program: &'a Program,
@@ -104,8 +107,18 @@ impl Contender<'_> {
             }
             self.write(lock);
             if lock.status() != ETCD_OK && program.trouble().has_stayed(calm) {
-                program.report(Check::NeedlessLoss, format_args!("the lock of revision {}", lock.revision()));
+                self.report_loss(lock);
             }
+        }
+    }
+
+    /// A new leader, as after a transfer, is no fault, but a session may have to connect again for it.
+    fn report_loss(&self, lock: &Lock) {
+        let (program, ttl_ms) = (self.program, self.ttl_ms.unsigned_abs());
+        let has_new_leader = machine::now() < program.etcd().cluster().elected_at + Duration::from_millis(2 * ttl_ms);
+        match has_new_leader && ttl_ms < MIN_ROUND_TRIPS_IN_TTL * program.lasting_round_trip_ms() {
+            true => program.judge().except(Exception::TtlIsTooShortForLink),
+            false => program.report(Check::NeedlessLoss, format_args!("the lock of revision {}", lock.revision())),
         }
     }
 

@@ -9,7 +9,7 @@ use crate::etcd::KeyRange;
 use crate::machine;
 use crate::properties::mirrors::Sample;
 use crate::properties::watches::told_summary;
-use crate::properties::{Check, was_replaced};
+use crate::properties::{Check, Exception, was_replaced};
 use crate::schedule::{Keys, LOAD_ENDS_AT};
 
 /// The header promises an age below this while a mirror is connected.
@@ -132,6 +132,11 @@ impl Mirrored<'_> {
     }
 
     fn report(&self, check: Check, sample: &Sample<'_>, claim: &str, at: Duration) {
+        if self.program.trouble().has_silent_connections()
+            && sample.is_of_former_cluster(self.program.etcd(), Duration::from_millis(MAX_AGE_MS as u64))
+        {
+            return self.program.judge().except(Exception::RevisionsLookAlike);
+        }
         let (revision, due) = (sample.response.revision, self.program.etcd().cluster().revision_at(at));
         let detail = format_args!(
             "after {claim}, {} is at {revision}; etcd had {due} at {:.3}",

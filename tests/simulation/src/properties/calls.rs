@@ -22,8 +22,8 @@ const MAX_NAME_LEN: usize = 40;
 pub struct Calls {
     pub kv: RefCell<Vec<Call>>,
     pub keys: RefCell<Vec<(String, Operation)>>,
-    /// The other writes, each by the name that it writes, with its outcome if it has failed.
-    named: RefCell<Vec<(String, Option<i32>)>>,
+    /// The other writes, each by the name that it writes, with its outcome if it has failed, and when it ended.
+    named: RefCell<Vec<(String, Option<i32>, u64)>>,
 }
 
 /// The time of the checker.
@@ -38,15 +38,15 @@ fn nanoseconds(time: Duration) -> u64 {
 impl Calls {
     /// `name` is the value, user, role, peer URL or lease id of this write, and of no other.
     pub fn add_write<T>(&self, name: &str, result: &Result<T, Failure>) {
-        self.named.borrow_mut().push((name.to_owned(), result.as_ref().err().map(|failure| failure.outcome)));
+        self.named.borrow_mut().push((name.to_owned(), result.as_ref().err().map(|failure| failure.outcome), now()));
     }
 
     /// For a name that a run of an update has prepared, before it met a conflict.
     pub fn add_unwritten(&self, name: &str) {
-        self.named.borrow_mut().push((name.to_owned(), Some(ETCD_NOT_APPLIED)));
+        self.named.borrow_mut().push((name.to_owned(), Some(ETCD_NOT_APPLIED), now()));
     }
 
-    pub fn check(&self, etcd: &Etcd, judge: &Judge) {
+    pub fn check(&self, etcd: &Etcd, judge: &Judge, has_receipts: bool) {
         let clusters = etcd.clusters();
         let clusters: Vec<_> = histories(&clusters).collect();
         for number in 0..clusters.len() {
@@ -61,7 +61,7 @@ impl Calls {
         if let Err(violation) = linearizability::check(&self.keys_history(end_of(&clusters, 0), judge)) {
             judge.report(Check::KeysHistory, violation);
         }
-        self.check_named_writes(&clusters, judge);
+        self.check_named_writes(&clusters, judge, has_receipts);
     }
 
     /// The calls that one cluster must explain: its own, and the earlier ones whose revisions it has inherited.
@@ -91,10 +91,18 @@ impl Calls {
         history
     }
 
-    fn check_named_writes(&self, clusters: &[&Cluster], judge: &Judge) {
+    /// A write with a receipt is sent again to a restored cluster, and then has the outcome of that copy.
+    fn check_named_writes(&self, clusters: &[&Cluster], judge: &Judge, has_receipts: bool) {
         let written: Vec<_> = clusters.iter().map(|cluster| written_names(cluster)).collect();
-        for (name, outcome) in self.named.borrow().iter() {
-            let times = written.iter().filter_map(|names| names.get(name)).max().copied().unwrap_or(0);
+        for (name, outcome, end) in self.named.borrow().iter() {
+            let times_since =
+                |first: usize| written[first..].iter().filter_map(|names| names.get(name)).max().copied().unwrap_or(0);
+            let times = times_since(0);
+            let replaced = (0..clusters.len()).filter(|number| end_of(clusters, *number) <= *end).count();
+            if *outcome == Some(ETCD_NOT_APPLIED) && times == 1 && times_since(replaced) == 0 && has_receipts {
+                judge.except(Exception::CallOfReplacedCluster);
+                continue;
+            }
             let (possible, told) = match *outcome {
                 Some(ETCD_NOT_APPLIED) => (0..=0, "not applied"),
                 Some(ETCD_MAYBE_APPLIED) => (0..=1, "maybe applied"),

@@ -75,6 +75,8 @@ pub enum Exception {
     WatcherOfReplacedCluster,
     /// A mirror takes a history with the same id, equally many keys and the same last put for its own.
     HistoriesLookAlike,
+    /// Until its stream has noticed the break, a mirror takes a new cluster at the same revision for its own.
+    RevisionsLookAlike,
     /// A saved revision does not say which cluster it belongs to, so the program starts over.
     RevisionOfReplacedCluster,
     /// The pages of a scan can come from two clusters.
@@ -91,7 +93,7 @@ pub enum Exception {
     SetWasResent,
     /// One request gets two new tokens at most.
     TokenHasExpiredThrice,
-    /// A key is kept alive only if its TTL leaves time for refreshes on new connections.
+    /// A key or a session is kept alive only if its TTL leaves time for renewals on new connections.
     TtlIsTooShortForLink,
     /// A receipt has expired or was revoked, or the cluster was replaced.
     ReceiptWasGone,

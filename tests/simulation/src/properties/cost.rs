@@ -35,11 +35,14 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     let stored = etcd.clusters().iter().map(|cluster| cluster.state.store.history_bytes()).max().unwrap_or(0);
     // Up to four connections for calls, four for renewals and one for watches are opened at once, each at every address.
     let racing = if schedule.setup.front == Front::Name { 9 * (schedule.setup.members as u64 - 1) } else { 0 };
+    // A contender also makes asynchronous calls, for which the background thread opens its own connections.
+    let has_contender = schedule.loads.iter().any(|load| matches!(load.work, Work::Lock { .. }));
+    let background = if has_contender { 3 * 4 } else { 0 };
     let most_sockets = traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0);
     // A request that a proxy refuses never reaches etcd. Calls that wait for it share five of those in a second.
     let refused = effort.failed_calls + if schedule.settings.wait_for_ready { 5 * clients * trouble } else { 0 };
     let costs = [
-        (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing),
+        (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing + background),
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),

@@ -7,6 +7,7 @@ use etcd_test_harness::KvResponse;
 use super::watches::{is_state, stored_summary, told_summary};
 use super::{Check, Exception, Judge, histories};
 use crate::etcd::{Cluster, Etcd, KeyRange};
+use crate::machine;
 
 /// All that a mirror had at one moment.
 pub struct Sample<'a> {
@@ -52,6 +53,15 @@ impl Sample<'_> {
         histories(&clusters)
             .zip(histories(&clusters).skip(1))
             .any(|(old, new)| old.id == new.id && look_alike(old, new))
+    }
+
+    /// Whether it is a state of the cluster that was replaced within this time, at a revision that the new one has reached.
+    pub fn is_of_former_cluster(&self, etcd: &Etcd, within: Duration) -> bool {
+        let (clusters, revision) = (etcd.clusters(), self.response.revision);
+        let [.., old, new] = histories(&clusters).collect::<Vec<_>>()[..] else { return false };
+        machine::now() < new.began_at + within
+            && revision <= old.state.store.revision.min(new.state.store.revision)
+            && self.is_state_of(old, revision)
     }
 
     /// Whether it has all that was committed at that time, by the cluster of that time or a later one.
