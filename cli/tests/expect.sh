@@ -4,6 +4,9 @@
 # That bash writes what it is told as \u202e, and a decimal point.
 export LC_ALL=C.UTF-8
 
+# A wait can fail before the first etcdc.
+ran='' out='' err=''
+
 # etcdc ARGUMENT...: fills $code (124 after a minute), $out and $err. The output loses its last newlines: where they count, compare $SCRATCH/out.
 etcdc() {
     code=0

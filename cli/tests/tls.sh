@@ -17,7 +17,9 @@ make_certificate server
 make_certificate client
 make_certificate revoked
 touch index
-printf '%s\n' '[ca]' default_ca=own '[own]' database=index certificate=ca.pem private_key=ca.key default_md=sha256 >ca.conf
+# With a number the list has version 2, without which etcd 3.6 refuses every client.
+echo 01 >number
+printf '%s\n' '[ca]' default_ca=own '[own]' database=index crlnumber=number certificate=ca.pem private_key=ca.key default_md=sha256 >ca.conf
 openssl ca -config ca.conf -revoke revoked.pem 2>/dev/null
 openssl ca -config ca.conf -gencrl -crldays 2 2>/dev/null | openssl crl -outform DER -out revoked.crl
 
