@@ -35,7 +35,8 @@ pub(super) fn leases(program: &Program) {
                 KvPut { lease: Some(id), ..KvPut::default() }
             }
         };
-        write(program, "put with a lease", &value, &|context| client.kv_with(context).put_with(&key, &value, &options));
+        let put = any(program, "put with a lease", &|context| client.kv_with(context).put_with(&key, &value, &options));
+        program.shared.calls.add_kv_write(&value, &put, program.has_receipts());
         match program.below(4) {
             0 => _ = any(program, "keep_alive", &|context| client.lease_keep_alive(context, id)),
             1 => _ = any(program, "lease get", &|context| client.lease_get(context, id, true)),

@@ -125,7 +125,8 @@ impl Contender<'_> {
     fn write(&self, lock: &Lock) {
         let (program, limit) = (self.program, self.program.limit(self.limits));
         let (value, client) = (format!("{} {}", lock.revision(), program.new_name()), &program.client);
-        let result = match program.below(8) {
+        let choice = program.below(8);
+        let result = match choice {
             0 => program.call("set_value", limit, |context| lock.set_value(context, &value)),
             1 => {
                 let txn = Txn::new().set_lock(lock).put(FENCED_KEY, &value);
@@ -142,7 +143,7 @@ impl Contender<'_> {
                 client.kv_with(context).put_fenced(FENCED_KEY, &value, &KvPut::default(), lock).map(drop)
             }),
         };
-        program.shared.calls.add_write(&value, &result);
+        program.shared.calls.add_kv_write(&value, &result, choice != 0 && program.has_receipts());
     }
 
     fn is_in_store(&self, lock: &Lock) -> bool {

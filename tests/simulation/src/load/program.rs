@@ -94,6 +94,10 @@ impl Program {
         self.random.borrow_mut().u64(..limit)
     }
 
+    pub(super) fn has_receipts(&self) -> bool {
+        self.shared.schedule.settings.has_receipts(self.load.client)
+    }
+
     /// A name that no other write has.
     pub(super) fn new_name(&self) -> String {
         format!("name-{}-{}", self.load.seed, self.names.replace(self.names.get() + 1))

@@ -37,9 +37,9 @@ pub(super) fn run(program: &Program, pause_ms: u64, limits: Limits) {
         // Each run reads and commits.
         program.shared.effort.borrow_mut().calls += 3 * values.len() as u64;
         if let Some(last) = values.pop() {
-            program.shared.calls.add_write(&last, &result);
+            program.shared.calls.add_kv_write(&last, &result, program.has_receipts());
         }
-        values.iter().for_each(|value| program.shared.calls.add_unwritten(value));
+        values.iter().for_each(|value| program.shared.calls.add_unwritten(value, program.has_receipts()));
         if is_torn && !was_replaced(program.etcd()) {
             program.report(Check::Content, "the reads of one run have seen two revisions");
         }

@@ -22,8 +22,16 @@ const MAX_NAME_LEN: usize = 40;
 pub struct Calls {
     pub kv: RefCell<Vec<Call>>,
     pub keys: RefCell<Vec<(String, Operation)>>,
-    /// The other writes, each by the name that it writes, with its outcome if it has failed, and when it ended.
-    named: RefCell<Vec<(String, Option<i32>, u64)>>,
+    named: RefCell<Vec<NamedWrite>>,
+}
+
+/// One of the other writes.
+struct NamedWrite {
+    name: String,
+    /// None if it has succeeded.
+    outcome: Option<i32>,
+    end: u64,
+    has_receipt: bool,
 }
 
 /// The time of the checker.
@@ -38,15 +46,24 @@ fn nanoseconds(time: Duration) -> u64 {
 impl Calls {
     /// `name` is the value, user, role, peer URL or lease id of this write, and of no other.
     pub fn add_write<T>(&self, name: &str, result: &Result<T, Failure>) {
-        self.named.borrow_mut().push((name.to_owned(), result.as_ref().err().map(|failure| failure.outcome), now()));
+        self.add_kv_write(name, result, false);
+    }
+
+    /// The same for a write of `etcd_kv_*`, the only kind that can have a receipt.
+    pub fn add_kv_write<T>(&self, name: &str, result: &Result<T, Failure>, has_receipt: bool) {
+        self.add_named(name, result.as_ref().err().map(|failure| failure.outcome), has_receipt);
     }
 
     /// For a name that a run of an update has prepared, before it met a conflict.
-    pub fn add_unwritten(&self, name: &str) {
-        self.named.borrow_mut().push((name.to_owned(), Some(ETCD_NOT_APPLIED), now()));
+    pub fn add_unwritten(&self, name: &str, has_receipt: bool) {
+        self.add_named(name, Some(ETCD_NOT_APPLIED), has_receipt);
     }
 
-    pub fn check(&self, etcd: &Etcd, judge: &Judge, has_receipts: bool) {
+    fn add_named(&self, name: &str, outcome: Option<i32>, has_receipt: bool) {
+        self.named.borrow_mut().push(NamedWrite { name: name.to_owned(), outcome, end: now(), has_receipt });
+    }
+
+    pub fn check(&self, etcd: &Etcd, judge: &Judge) {
         let clusters = etcd.clusters();
         let clusters: Vec<_> = histories(&clusters).collect();
         for number in 0..clusters.len() {
@@ -61,7 +78,7 @@ impl Calls {
         if let Err(violation) = linearizability::check(&self.keys_history(end_of(&clusters, 0), judge)) {
             judge.report(Check::KeysHistory, violation);
         }
-        self.check_named_writes(&clusters, judge, has_receipts);
+        self.check_named_writes(&clusters, judge);
     }
 
     /// The calls that one cluster must explain: its own, and the earlier ones whose revisions it has inherited.
@@ -92,14 +109,14 @@ impl Calls {
     }
 
     /// A write with a receipt is sent again to a restored cluster, and then has the outcome of that copy.
-    fn check_named_writes(&self, clusters: &[&Cluster], judge: &Judge, has_receipts: bool) {
+    fn check_named_writes(&self, clusters: &[&Cluster], judge: &Judge) {
         let written: Vec<_> = clusters.iter().map(|cluster| written_names(cluster)).collect();
-        for (name, outcome, end) in self.named.borrow().iter() {
+        for NamedWrite { name, outcome, end, has_receipt } in self.named.borrow().iter() {
             let times_since =
                 |first: usize| written[first..].iter().filter_map(|names| names.get(name)).max().copied().unwrap_or(0);
             let times = times_since(0);
             let replaced = (0..clusters.len()).filter(|number| end_of(clusters, *number) <= *end).count();
-            if *outcome == Some(ETCD_NOT_APPLIED) && times == 1 && times_since(replaced) == 0 && has_receipts {
+            if *outcome == Some(ETCD_NOT_APPLIED) && times == 1 && times_since(replaced) == 0 && *has_receipt {
                 judge.except(Exception::CallOfReplacedCluster);
                 continue;
             }

@@ -55,12 +55,14 @@ impl Sample<'_> {
             .any(|(old, new)| old.id == new.id && look_alike(old, new))
     }
 
-    /// Whether it is a state of the cluster that was replaced within this time, at a revision that the new one has reached.
+    /// Whether it is a state of the cluster that was replaced within this time, at a revision that the new one has had.
     pub fn is_of_former_cluster(&self, etcd: &Etcd, within: Duration) -> bool {
         let (clusters, revision) = (etcd.clusters(), self.response.revision);
         let [.., old, new] = histories(&clusters).collect::<Vec<_>>()[..] else { return false };
         machine::now() < new.began_at + within
-            && revision <= old.state.store.revision.min(new.state.store.revision)
+            && old.id == new.id
+            && (new.revision_at(new.began_at)..=old.state.store.revision.min(new.state.store.revision))
+                .contains(&revision)
             && self.is_state_of(old, revision)
     }
 
