@@ -312,6 +312,7 @@ pub unsafe extern "C" fn etcd_config_set_receipts(
 /// call waits until it is cancelled. It keeps the endpoints with which it began.
 ///
 /// A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
+/// A server that closes the connection without an answer counts as down. So can etcd without TLS at an https endpoint.
 /// Default: 0, with which it fails with ETCD_ERR_CLUSTER when each endpoint has failed once.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
