@@ -63,14 +63,16 @@ impl Drop for StopWhenDropped<'_> {
 }
 
 fn run(cluster: &EtcdCluster) -> Report {
-    let (client, stop, progress) = (Client::of_all(&cluster.endpoints()), AtomicBool::new(false), AtomicUsize::new(0));
+    let (client, stop) = (Client::of_all(&cluster.endpoints()), AtomicBool::new(false));
+    let progress: [AtomicUsize; WRITERS] = Default::default();
     let (client, stop, progress) = (&client, &stop, &progress);
     for name in ["/load-counter"].into_iter().map(String::from).chain((0..WRITERS).map(key)) {
         client.set(&name, "0").expect("before the faults");
     }
     let mut report = thread::scope(|scope| {
-        let writers: Vec<_> =
-            (0..WRITERS).map(|number| scope.spawn(move || write(client, &key(number), stop, progress))).collect();
+        let writers: Vec<_> = (0..WRITERS)
+            .map(|number| scope.spawn(move || write(client, &key(number), stop, &progress[number])))
+            .collect();
         let creators: Vec<_> = (0..CREATORS).map(|number| scope.spawn(move || create(client, number, stop))).collect();
         let swapper = scope.spawn(|| swap(client, stop));
         let reader = scope.spawn(|| read(client, stop));
@@ -107,10 +109,16 @@ fn run(cluster: &EtcdCluster) -> Report {
 }
 
 /// Each member once, and the leader in any case; the others can always decide.
-pub(crate) fn kill_members_one_by_one(cluster: &EtcdCluster, progress: &AtomicUsize) {
+///
+/// Each counter of `progress` must advance between two changes. The kills follow within a second, so a call that the
+/// first has delayed could otherwise find every member dead in turn.
+pub(crate) fn kill_members_one_by_one(cluster: &EtcdCluster, progress: &[AtomicUsize]) {
     let go_on = |when: &str| {
-        let wanted = progress.load(Ordering::Relaxed) + ENOUGH;
-        wait_until(&format!("acknowledged sets {when}"), || progress.load(Ordering::Relaxed) >= wanted);
+        let step = ENOUGH.div_ceil(progress.len());
+        let wanted: Vec<_> = progress.iter().map(|count| count.load(Ordering::Relaxed) + step).collect();
+        wait_until(&format!("acknowledged sets {when}"), || {
+            progress.iter().zip(&wanted).all(|(count, wanted)| count.load(Ordering::Relaxed) >= *wanted)
+        });
     };
     go_on("before the faults");
     for victim in [None, Some(0), Some(1), Some(2), None] {

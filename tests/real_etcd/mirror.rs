@@ -92,7 +92,7 @@ fn under_load(cluster: &EtcdCluster, client: &Client, prefix: &str, before_each:
                 scope.spawn(move || write(client, &format!("{prefix}/{number}"), stop, before_each, progress))
             })
             .collect();
-        kill_members_one_by_one(cluster, progress);
+        kill_members_one_by_one(cluster, std::slice::from_ref(progress));
         drop(stopping);
         writers.into_iter().flat_map(|writer| writer.join().expect("a writer")).collect()
     })
