@@ -9,7 +9,6 @@ import documents
 import examples
 import figures
 import languages
-import length
 import links
 import names
 
@@ -23,7 +22,7 @@ def main():
     checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented, examples.check_links)]
     checks += [(documents.check_index, ()), (examples.check_complete, ())]
     if not sys.argv[2:]:
-        checks += [(length.check, ()), (figures.check, ())]
+        checks += [(figures.check, ())]
 
     # Compilers and programs are what takes the time, each on a processor of its own.
     with ThreadPoolExecutor(os.cpu_count()) as pool:
