@@ -8,7 +8,7 @@ IN_PARALLEL := xargs --max-args=1 --max-procs=$$(nproc)
 .PHONY: binaries
 binaries: ## release: Build for SYSTEMS (all five) into target/systems/SYSTEM/tree
 	@packaging/release/tools $(SYSTEMS) >/dev/null
-	$(WITH_PROFILE) $(IN_PARALLEL) packaging/release/build <<<'$(SYSTEMS)'
+	$(IN_PARALLEL) packaging/release/build <<<'$(SYSTEMS)'
 
 .PHONY: targets
 targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu, wine); type-check for macOS, FreeBSD and MSVC
