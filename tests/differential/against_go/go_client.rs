@@ -42,13 +42,13 @@ impl GoClient {
     /// Starts it; None where there is no Go, or no network to fetch the client with, which is said on the terminal.
     pub(crate) fn start() -> Option<GoClient> {
         static DRIVER: OnceLock<Option<PathBuf>> = OnceLock::new();
-        GoClient::start_driver(&DRIVER, "tests/differential/against_go/go", "go-client-driver")
+        GoClient::start_driver(&DRIVER, "tests/lib/go/v2/driver", "go-client-driver")
     }
 
     /// Like `start`, for `clientv3`.
     pub(crate) fn start_v3() -> Option<GoClient> {
         static DRIVER: OnceLock<Option<PathBuf>> = OnceLock::new();
-        GoClient::start_driver(&DRIVER, "tests/differential/against_go/kv/go", "go-clientv3-driver")
+        GoClient::start_driver(&DRIVER, "tests/lib/go/v3/driver", "go-clientv3-driver")
     }
 
     fn start_driver(built: &OnceLock<Option<PathBuf>>, directory: &str, name: &str) -> Option<GoClient> {

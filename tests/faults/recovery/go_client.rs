@@ -23,7 +23,7 @@ pub(crate) struct GoProgram {
 impl GoProgram {
     /// Builds it; the error says why there can be none here.
     pub(crate) fn build() -> Result<GoProgram, String> {
-        let path = go_program::build("tests/faults/recovery/go", "go-fault-load")?;
+        let path = go_program::build("tests/lib/go/v2/load", "go-fault-load")?;
         let asked = Command::new(&path).arg("version").output().expect("run the program in Go");
         let version = String::from_utf8(asked.stdout).expect("a version that is text").trim().to_owned();
         Ok(GoProgram { path, version })

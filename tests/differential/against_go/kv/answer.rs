@@ -1,4 +1,4 @@
-//! The results of both clients in one form. `go/answer.go` writes it as JSON.
+//! The results of both clients in one form. `tests/lib/go/v3/driver/answer.go` writes it as JSON.
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{KeyValue, KvResponse, KvResult};

@@ -1,4 +1,4 @@
-//! The calls that both clients make. `go/operation.go` reads them as JSON.
+//! The calls that both clients make. `tests/lib/go/v3/driver/operation.go` reads them as JSON.
 
 use std::fmt;
 

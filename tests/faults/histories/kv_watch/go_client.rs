@@ -26,7 +26,7 @@ pub(super) struct GoWatch {
 
 impl GoProgram {
     pub(super) fn build() -> Result<GoProgram, String> {
-        go_program::build("tests/faults/histories/kv_watch/go", "go-fault-watch").map(GoProgram)
+        go_program::build("tests/lib/go/v3/watcher", "go-fault-watch").map(GoProgram)
     }
 
     pub(super) fn version(&self) -> String {

@@ -1,4 +1,4 @@
-/* One process of the lock contest. go/main.go does the same with Go's client.
+/* One process of the lock contest. tests/lib/go/v3/contender does the same with Go's client.
  *
  * contender NUMBER ENDPOINTS TTL_SECONDS SEED KEEP_FILE
  *

@@ -1,7 +1,7 @@
 //! Processes compete for one lock while they and the members fail: no two hold it at once, no write of a former holder
 //! is stored, and no entry is orphaned.
 //!
-//! `contender.c` and `go/` are the processes, `contest.rs` injects the faults, and `record.rs` counts.
+//! `contender.c` and `tests/lib/go/v3/contender` are the processes, `contest.rs` injects the faults, and `record.rs` counts.
 
 mod contenders;
 mod contest;
@@ -54,7 +54,7 @@ fn a_holder_that_reaches_only_a_deposed_leader_learns_of_the_loss_in_time() {
 #[ignore = "long: make lock-contest"]
 fn twenty_processes_compete_alone_and_beside_go() {
     let program = stage::compile_c(CONTENDER, &[]);
-    let go = go_program::build("tests/faults/histories/locks/go", "go-contender").expect("Go");
+    let go = go_program::build("tests/lib/go/v3/contender", "go-contender").expect("Go");
     let (seed, half) = (Seed::choose("locks"), PROCESSES / 2);
     let ours: [&Path; PROCESSES] = [program.as_ref(); PROCESSES];
     let mut both = ours;

@@ -8,7 +8,7 @@ import (
 	"go.etcd.io/etcd/client/v2"
 )
 
-// The order in which a thread makes its calls, the same as in ours.rs.
+// The order in which a thread makes its calls, the same as in tests/faults/recovery/ours.rs.
 var order = []string{"set", "quorum_get", "create", "get", "delete", "swap"}
 
 type call struct {

@@ -1,4 +1,5 @@
-// One process of the lock contest, with concurrency.Mutex. ../contender.c explains the arguments and the steps.
+// One process of the lock contest, with concurrency.Mutex.
+// tests/faults/histories/locks/contender.c explains the arguments and the steps.
 package main
 
 import (

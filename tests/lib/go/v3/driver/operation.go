@@ -6,7 +6,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// operation has one of its fields set, as in ../operation.rs.
+// operation has one of its fields set, as in tests/differential/against_go/kv/operation.rs.
 type operation struct {
 	Get     *get
 	Put     *put

@@ -13,7 +13,7 @@ import (
 
 type object = map[string]any
 
-// response and entry are those of ../answer.rs.
+// response and entry are those of tests/differential/against_go/kv/answer.rs.
 type response struct {
 	Revision, Count int64
 	Succeeded, More bool

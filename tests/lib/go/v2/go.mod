@@ -1,4 +1,4 @@
-module libetcd_client/differential
+module libetcd_client/tests/clientv2
 
 go 1.19
 
