@@ -1,34 +1,20 @@
 """The header as the tables of all languages need it: functions with their types, and constants by enumeration."""
 
+import os
 import re
 from dataclasses import dataclass
 from functools import cache
 
 from documentation import header
+from documentation.origins import origin_of
 
 NOTICE = "Generated from include/etcd_client.h by `make generate`. Do not edit."
 
 # The header declares these inside `#if defined(_WIN32)`.
 WINDOWS_ONLY = {"etcd_queue_handle"}
 
-# A #define has no type, so its name has to tell the enumeration. The pattern's group is the name without its prefix.
-ENUMERATIONS = {
-    "status": r"ETCD_(?:ERR_|(?=OK$))(\w+)",
-    "api_code": r"ETCD_API_(\w+)",
-    "outcome": r"ETCD_(\w*APPLIED)",
-    "action": r"ETCD_ACTION_(\w+)",
-    "prev_exist": r"ETCD_PREV_(\w+)",
-    "permission": r"ETCD_(READ|WRITE|READ_WRITE)",
-    "selection_mode": r"ETCD_SELECT_(\w+)",
-    "log_level": r"ETCD_LOG_(\w+)",
-    "protocol": r"ETCD_PROTOCOL_(\w+)",
-    "kv_field": r"ETCD_KV_(\w+)",
-    "compare": r"ETCD_(EQUAL|GREATER|LESS|NOT_EQUAL)",
-    "event_type": r"ETCD_EVENT_(\w+)",
-    "alarm_type": r"ETCD_ALARM_(\w+)",
-    "downgrade_action": r"ETCD_DOWNGRADE_(\w+)",
-    "language": r"ETCD_LANGUAGE_(\w+)",
-}
+# These constants have no enumeration as their Rust type. The pattern's group is the name without its prefix.
+API_CODES = r"ETCD_API_(\w+)"
 # Special values of a length.
 LENGTHS = r"ETCD_(STRLEN|PREFIX|MIRROR_\w+)"
 # Left out, because the packages ask the loaded library for its version.
@@ -101,11 +87,23 @@ def constants(pattern: str) -> list[Constant]:
 
 @cache
 def enumerations() -> dict[str, list[Constant]]:
-    """The constants of each enumeration. One that fits none, or several, is an error and not silently missing."""
+    """The constants of each enumeration, by their type in src/capi. One that fits nowhere is an error and not silently missing."""
+    members: dict[str, list[header.Declaration]] = {}
     for constant in declared("constant"):
-        if sum(bool(re.fullmatch(pattern, constant.name)) for pattern in (*ENUMERATIONS.values(), LENGTHS, VERSIONS)) != 1:
-            raise SystemExit(f"{constant.name} has to match exactly one pattern. Change ENUMERATIONS in packaging/tables/api.py.")
-    return {name: constants(pattern) for name, pattern in ENUMERATIONS.items()}
+        if enumeration := origin_of(constant.name).enumeration:
+            members.setdefault(enumeration.removeprefix("etcd_"), []).append(constant)
+        elif re.fullmatch(API_CODES, constant.name):
+            members.setdefault("api_code", []).append(constant)
+        elif not re.fullmatch(f"{LENGTHS}|{VERSIONS}", constant.name):
+            raise SystemExit(f"{constant.name} belongs to no enumeration. Give it a type such as etcd_status in src/capi.")
+    return {name: with_short_names(declarations) for name, declarations in members.items()}
+
+
+def with_short_names(members: list[header.Declaration]) -> list[Constant]:
+    """A short name lacks the words with which all members begin. ETCD_OK is the one status without ERR_."""
+    shared = os.path.commonprefix([member.name for member in members if member.name != "ETCD_OK"])
+    prefix = shared[: shared.rindex("_") + 1]
+    return [Constant(member.name, member.name.removeprefix(prefix).removeprefix("ETCD_"), member.value) for member in members]
 
 
 def assignments() -> dict[str, list[str]]:

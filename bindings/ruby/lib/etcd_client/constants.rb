@@ -52,6 +52,35 @@ module EtcdClient
     MAYBE_APPLIED = 1
     APPLIED = 2
 
+    # etcd_selection_mode
+    SELECT_RANDOM = 0
+    SELECT_LEADER = 1
+    SELECT_NEAREST = 2
+
+    # etcd_protocol
+    PROTOCOL_AUTO = 0
+    PROTOCOL_V2 = 2
+    PROTOCOL_V3 = 3
+
+    # etcd_log_level
+    LOG_ERROR = 1
+    LOG_WARN = 2
+    LOG_INFO = 3
+    LOG_DEBUG = 4
+
+    # etcd_language
+    LANGUAGE_C = 0
+    LANGUAGE_CPP = 1
+    LANGUAGE_GO = 2
+    LANGUAGE_PYTHON = 3
+    LANGUAGE_RUBY = 4
+    LANGUAGE_ETCDC = 5
+
+    # etcd_prev_exist
+    PREV_IGNORE = 0
+    PREV_EXIST = 1
+    PREV_NO_EXIST = 2
+
     # etcd_action
     ACTION_UNKNOWN = 0
     ACTION_GET = 1
@@ -64,31 +93,15 @@ module EtcdClient
     ACTION_EXPIRE = 8
     ACTION_RESYNC = 9
 
-    # etcd_prev_exist
-    PREV_IGNORE = 0
-    PREV_EXIST = 1
-    PREV_NO_EXIST = 2
-
     # etcd_permission
     READ = 0
     WRITE = 1
     READ_WRITE = 2
 
-    # etcd_selection_mode
-    SELECT_RANDOM = 0
-    SELECT_LEADER = 1
-    SELECT_NEAREST = 2
-
-    # etcd_log_level
-    LOG_ERROR = 1
-    LOG_WARN = 2
-    LOG_INFO = 3
-    LOG_DEBUG = 4
-
-    # etcd_protocol
-    PROTOCOL_AUTO = 0
-    PROTOCOL_V2 = 2
-    PROTOCOL_V3 = 3
+    # etcd_downgrade_action
+    DOWNGRADE_VALIDATE = 0
+    DOWNGRADE_ENABLE = 1
+    DOWNGRADE_CANCEL = 2
 
     # etcd_kv_field
     KV_KEY = 0
@@ -112,19 +125,6 @@ module EtcdClient
     ALARM_NONE = 0
     ALARM_NOSPACE = 1
     ALARM_CORRUPT = 2
-
-    # etcd_downgrade_action
-    DOWNGRADE_VALIDATE = 0
-    DOWNGRADE_ENABLE = 1
-    DOWNGRADE_CANCEL = 2
-
-    # etcd_language
-    LANGUAGE_C = 0
-    LANGUAGE_CPP = 1
-    LANGUAGE_GO = 2
-    LANGUAGE_PYTHON = 3
-    LANGUAGE_RUBY = 4
-    LANGUAGE_ETCDC = 5
 
     # Special lengths
     STRLEN = SIZE_MAX
