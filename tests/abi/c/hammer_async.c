@@ -98,7 +98,10 @@ static void one_call(hammer *self, etcd_queue *place)
 static void one_watch(hammer *self, etcd_queue *place)
 {
     etcd_watcher *watcher = NULL;
-    if (etcd_watcher_new(shared, "/c-test-hammer-async", NULL, &watcher, NULL) != ETCD_OK) return;
+    if (etcd_watcher_new(shared, "/c-test-hammer-async", NULL, &watcher, NULL) != ETCD_OK) {
+        add(&wrong);
+        return;
+    }
     if (etcd_watcher_start(watcher, place, count_event, new_seen(1), count_drop, NULL) != ETCD_OK) add(&wrong);
     one_call(self, place);
     if (rand_r(&self->seed) % 2 == 0 && etcd_watcher_stop(watcher, 10000) != ETCD_OK) add(&wrong);
