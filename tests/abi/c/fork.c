@@ -11,48 +11,28 @@ static etcd_kv_scan *scan;
 static etcd_kv_stm *stm;
 static etcd_context *context;
 static etcd_mirror *mirror;
+static etcd_future *future;
+static etcd_queue *queue;
 static etcd_response *response;
 static etcd_error *error;
-
-static void ignore_events(void *user_data, const etcd_kv_events *events, const etcd_error *failure)
-{
-    (void)user_data, (void)events, (void)failure;
-}
 
 /* In the child: the line of the first thing that is wrong, or 0. */
 static int child(void)
 {
-    MUST(etcd_keys_get(client, NULL, test_key("a"), NULL, NULL, &error) == ETCD_ERR_FORKED);
-    MUST(etcd_error_status(error) == ETCD_ERR_FORKED && etcd_error_outcome(error) == ETCD_NOT_APPLIED);
-    etcd_error_free(error);
     MUST(strcmp(etcd_node_value(etcd_response_node(response), NULL), "parent") == 0);
     etcd_response_free(response);
-    FORKED(etcd_mirror_wait(mirror, NULL, 0, NULL));
-    FORKED(etcd_mirror_changed(mirror, NULL, 0, NULL, NULL));
-    FORKED(etcd_mirror_get(mirror, test_key("a"), ETCD_STRLEN, NULL, NULL, NULL));
-    MUST(etcd_mirror_revision(mirror) == 0 && etcd_mirror_age_ms(mirror) == -1);
-    MUST(etcd_mirror_replacements(mirror) == 0);
-    MUST(etcd_mirror_value(mirror, test_key("a"), ETCD_STRLEN, NULL, 0) == ETCD_MIRROR_FAILED);
+    MUST(refuses_inherited_mirror(mirror));
     etcd_mirror_free(mirror);
-    FORKED(etcd_mirror_new(client, "a", 1, &mirror, NULL));
-    FORKED(etcd_kv_watcher_ready(kv_watcher, NULL, NULL));
-    FORKED(etcd_kv_watcher_next(kv_watcher, NULL, NULL, NULL));
-    FORKED_ASYNC(etcd_kv_watcher_next_async(kv_watcher, NULL));
-    FORKED(etcd_kv_watcher_start(kv_watcher, NULL, ignore_events, NULL, NULL, NULL));
-    FORKED(etcd_kv_watcher_stop(kv_watcher, 0));
-    MUST(etcd_kv_watcher_revision(kv_watcher) == 0);
+    MUST(refuses_inherited_kv_watcher(kv_watcher));
     etcd_kv_watcher_free(kv_watcher);
-    FORKED(etcd_kv_watcher_new(client, "a", 1, NULL, &kv_watcher, NULL));
-    FORKED(etcd_kv_scan_next(scan, NULL, NULL, NULL));
-    FORKED_ASYNC(etcd_kv_scan_next_async(scan, NULL));
+    MUST(refuses_inherited_kv_scan(scan));
     etcd_kv_scan_free(scan);
-    FORKED(etcd_kv_stm_get(stm, NULL, "a", 1, NULL, NULL));
-    FORKED_ASYNC(etcd_kv_stm_get_async(stm, NULL, "a", 1));
-    FORKED(etcd_kv_stm_put(stm, "a", 1, "v", 1, NULL));
-    FORKED(etcd_kv_stm_delete(stm, "a", 1));
-    FORKED(etcd_kv_stm_commit(stm, NULL, NULL, NULL));
-    FORKED_ASYNC(etcd_kv_stm_commit_async(stm, NULL));
+    MUST(refuses_inherited_kv_stm(stm));
     etcd_kv_stm_free(stm);
+    MUST(refuses_inherited_future(future));
+    etcd_future_free(future);
+    MUST(refuses_inherited_queue(queue));
+    etcd_queue_free(queue);
     return inherited(client, watcher, context);
 }
 
@@ -67,12 +47,14 @@ static void start_scan(void)
     etcd_kv_get_options_free(prefix);
 }
 
-/* Closes the mirror's client, so that no other thread runs at the fork. */
-static void load_mirror(void)
+/* Closes the client of the mirror and the future, so that no other thread runs at the fork. */
+static void load_mirror_and_future(void)
 {
     etcd_client *owner = test_client();
     CHECK_STATUS(ETCD_OK, etcd_mirror_new(owner, test_key(""), ETCD_STRLEN, &mirror, &error), &error, "mirror in the parent");
     CHECK_STATUS(ETCD_OK, etcd_mirror_wait(mirror, context, 0, &error), &error, "its first state");
+    future = etcd_client_version_async(owner, context);
+    CHECK_STATUS(ETCD_OK, etcd_future_wait(future, -1), NULL, "a future in the parent");
     CHECK_STATUS(ETCD_OK, etcd_client_close(owner, 60000, &error), &error, "close of its client");
     etcd_client_free(owner);
 }
@@ -141,7 +123,8 @@ int main(void)
     context = etcd_context_with_timeout_ms(NULL, 60000);
     CHECK_STATUS(ETCD_OK, etcd_watcher_new(client, test_key("child"), NULL, &watcher, &error), &error, "watcher in the parent");
     CHECK_STATUS(ETCD_OK, etcd_keys_set(client, context, test_key("a"), "parent", ETCD_STRLEN, NULL, &response, &error), &error, "set in the parent");
-    load_mirror();
+    load_mirror_and_future();
+    queue = etcd_queue_new();
     CHECK_STATUS(ETCD_OK, etcd_kv_watcher_new(client, "a", 1, NULL, &kv_watcher, &error), &error, "a native watcher in the parent");
     start_scan();
     CHECK_STATUS(ETCD_OK, etcd_kv_stm_new(client, NULL, &stm, &error), &error, "an STM in the parent");
@@ -166,6 +149,9 @@ int main(void)
     etcd_response_free(response);
     etcd_mirror_free(mirror);
     etcd_kv_watcher_free(kv_watcher);
+    CHECK_STATUS(ETCD_OK, etcd_future_take(future, &error), &error, "the parent takes the future that the child freed");
+    etcd_future_free(future);
+    etcd_queue_free(queue);
     finish_scan();
     CHECK_STATUS(ETCD_OK, etcd_kv_stm_commit(stm, context, NULL, &error), &error, "the parent commits the STM that the child freed");
     etcd_kv_stm_free(stm);

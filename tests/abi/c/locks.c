@@ -1,8 +1,17 @@
 /* A lock stays held whatever a forked child does with it. */
-#include "inherited_lock.h"
+#include "inherited.h"
 #include "refused.h"
 
 #include <sys/wait.h>
+
+static int inherited_lock(etcd_client *client, etcd_session *session, etcd_lock *lock)
+{
+    MUST(refuses_inherited_lock(lock));
+    MUST(refuses_inherited_session(session));
+    MUST(refuses_inherited_client(client));
+    etcd_lock_free(lock);
+    return 0;
+}
 
 int main(void)
 {

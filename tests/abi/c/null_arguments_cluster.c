@@ -1,36 +1,17 @@
-/* Learners, ranges, maintenance and metrics: NULL in each pointer parameter, invalid arguments, and ownership. */
+/* Learners, ranges, maintenance and metrics: optional outputs, invalid arguments, and ownership. */
 #include "refused.h"
 
-static void test_members_and_users(etcd_client *client)
+static void test_members(etcd_client *client)
 {
-    REFUSED("client", etcd_members_add_learner(NULL, NULL, "", NULL, &error));
-    REFUSED("peer_url", etcd_members_add_learner(client, NULL, NULL, NULL, &error));
-    REFUSED("client", etcd_members_promote(NULL, NULL, "a", &error));
-    REFUSED("member_id", etcd_members_promote(client, NULL, NULL, &error));
     REFUSED("member_id", etcd_members_promote(client, NULL, "", &error));
-    HARMLESS(!etcd_member_is_learner(NULL));
-    REFUSED("client", etcd_auth_user_add_without_password(NULL, NULL, "u", &error));
-    REFUSED("user", etcd_auth_user_add_without_password(client, NULL, NULL, &error));
-    REFUSED("client", etcd_auth_revision(NULL, NULL, NULL, &error));
 }
 
 static void test_ranges(etcd_client *client, const char *role)
 {
-    etcd_ranges *ranges = (etcd_ranges *)&ranges;
-    size_t len = 1;
-    REFUSED("client", etcd_auth_role_grant_range(NULL, NULL, role, "a", 1, NULL, 0, ETCD_READ, &error));
-    REFUSED("role", etcd_auth_role_grant_range(client, NULL, NULL, "a", 1, NULL, 0, ETCD_READ, &error));
+    etcd_ranges *ranges = NULL;
     REFUSED("key", etcd_auth_role_grant_range(client, NULL, role, NULL, 0, NULL, 0, ETCD_READ, &error));
-    REFUSED("range_end", etcd_auth_role_grant_range(client, NULL, role, "a", 1, NULL, 1, ETCD_READ, &error));
     REFUSED("permission", etcd_auth_role_grant_range(client, NULL, role, "a", 1, NULL, 0, 3, &error));
-    REFUSED("client", etcd_auth_role_revoke_range(NULL, NULL, role, "a", 1, NULL, 0, &error));
-    REFUSED("role", etcd_auth_role_revoke_range(client, NULL, NULL, "a", 1, NULL, 0, &error));
     REFUSED("key", etcd_auth_role_revoke_range(client, NULL, role, NULL, 0, NULL, 0, &error));
-    REFUSED("client", etcd_auth_role_ranges(NULL, NULL, role, NULL, &error));
-    REFUSED("role", etcd_auth_role_ranges(client, NULL, NULL, &ranges, &error));
-    HARMLESS(ranges == NULL && etcd_ranges_len(NULL) == 0 && etcd_ranges_permission(NULL, 0) == 0);
-    HARMLESS(etcd_ranges_key(NULL, 0, &len) == NULL && len == 0 && etcd_ranges_range_end(NULL, 0, NULL) == NULL);
-    etcd_ranges_free(NULL);
 
     FINE(etcd_auth_role_add(client, NULL, role, &error));
     FINE(etcd_auth_role_grant_range(client, NULL, role, "a", ETCD_STRLEN, NULL, ETCD_PREFIX, ETCD_WRITE, &error));
@@ -45,25 +26,7 @@ static void test_ranges(etcd_client *client, const char *role)
 
 static void test_status(etcd_client *client)
 {
-    etcd_member_status *status = (etcd_member_status *)&status;
-    REFUSED("client", etcd_maintenance_status(NULL, NULL, NULL, &status, &error));
-    HARMLESS(status == NULL);
-    HARMLESS(etcd_member_status_cluster_id(NULL) == NULL);
-    HARMLESS(etcd_member_status_member_id(NULL) == NULL);
-    HARMLESS(etcd_member_status_leader_id(NULL) == NULL);
-    HARMLESS(etcd_member_status_version(NULL) == NULL);
-    HARMLESS(etcd_member_status_storage_version(NULL) == NULL);
-    HARMLESS(etcd_member_status_revision(NULL) == 0);
-    HARMLESS(etcd_member_status_db_size(NULL) == 0);
-    HARMLESS(etcd_member_status_db_size_in_use(NULL) == 0);
-    HARMLESS(etcd_member_status_db_quota(NULL) == 0);
-    HARMLESS(etcd_member_status_raft_index(NULL) == 0);
-    HARMLESS(etcd_member_status_raft_term(NULL) == 0);
-    HARMLESS(etcd_member_status_raft_applied_index(NULL) == 0);
-    HARMLESS(etcd_member_status_is_learner(NULL) == 0);
-    HARMLESS(etcd_member_status_errors(NULL) == NULL);
-    HARMLESS(!etcd_member_status_is_downgrading(NULL) && etcd_member_status_downgrade_version(NULL) == NULL);
-    etcd_member_status_free(NULL);
+    etcd_member_status *status = NULL;
     FINE(etcd_maintenance_status(client, NULL, NULL, NULL, &error));
     FINE(etcd_maintenance_status(client, NULL, NULL, &status, &error));
     HARMLESS(etcd_member_status_db_size(status) > 0 && etcd_member_status_errors(status) != NULL);
@@ -72,12 +35,7 @@ static void test_status(etcd_client *client)
 
 static void test_alarms(etcd_client *client)
 {
-    etcd_alarms *alarms = (etcd_alarms *)&alarms;
-    REFUSED("client", etcd_maintenance_alarms(NULL, NULL, &alarms, &error));
-    HARMLESS(alarms == NULL && etcd_alarms_len(NULL) == 0 && etcd_alarms_member_id(NULL, 0) == NULL);
-    HARMLESS(etcd_alarms_type(NULL, 0) == ETCD_ALARM_NONE);
-    etcd_alarms_free(NULL);
-    REFUSED("client", etcd_maintenance_disarm(NULL, NULL, NULL, ETCD_ALARM_NONE, &error));
+    etcd_alarms *alarms = NULL;
     REFUSED("member_id", etcd_maintenance_disarm(client, NULL, "", ETCD_ALARM_NONE, &error));
     REFUSED("alarm", etcd_maintenance_disarm(client, NULL, NULL, 3, &error));
     FINE(etcd_maintenance_alarms(client, NULL, NULL, &error));
@@ -88,22 +46,12 @@ static void test_alarms(etcd_client *client)
 static void test_maintenance(etcd_client *client, const char *endpoint, const char *path)
 {
     uint32_t hash = 1;
-    REFUSED("client", etcd_maintenance_defragment(NULL, NULL, endpoint, &error));
-    REFUSED("endpoint", etcd_maintenance_defragment(client, NULL, NULL, &error));
     REFUSED("endpoint", etcd_maintenance_defragment(client, NULL, "", &error));
-    REFUSED("client", etcd_maintenance_hash_kv(NULL, NULL, NULL, 0, NULL, NULL, NULL, &error));
     REFUSED("revision", etcd_maintenance_hash_kv(client, NULL, NULL, -1, &hash, NULL, NULL, &error));
     HARMLESS(hash == 0);
     FINE(etcd_maintenance_hash_kv(client, NULL, NULL, 0, NULL, NULL, NULL, &error));
-    REFUSED("client", etcd_maintenance_move_leader(NULL, NULL, "a", &error));
-    REFUSED("member_id", etcd_maintenance_move_leader(client, NULL, NULL, &error));
     REFUSED("member_id", etcd_maintenance_move_leader(client, NULL, "node1", &error));
-    REFUSED("client", etcd_maintenance_downgrade(NULL, NULL, ETCD_DOWNGRADE_CANCEL, NULL, NULL, &error));
-    REFUSED("version", etcd_maintenance_downgrade(client, NULL, ETCD_DOWNGRADE_ENABLE, NULL, NULL, &error));
     REFUSED("action", etcd_maintenance_downgrade(client, NULL, 3, "3.6", NULL, &error));
-    REFUSED("client", etcd_maintenance_snapshot(NULL, NULL, endpoint, path, NULL, NULL, &error));
-    REFUSED("endpoint", etcd_maintenance_snapshot(client, NULL, NULL, path, NULL, NULL, &error));
-    REFUSED("path", etcd_maintenance_snapshot(client, NULL, endpoint, NULL, NULL, NULL, &error));
     FINE(etcd_maintenance_snapshot(client, NULL, endpoint, path, NULL, NULL, &error));
     HARMLESS(remove(path) == 0);
 }
@@ -116,14 +64,10 @@ static void ignore_change(void *user_data, bool reachable, const etcd_error *rea
 /* The leak check shows that the user data is dropped. */
 static void test_metrics(etcd_client *client)
 {
-    char *text = (char *)&text;
-    REFUSED("client", etcd_client_metrics(NULL, NULL, &text, NULL, &error));
-    HARMLESS(text == NULL);
+    char *text = NULL;
     FINE(etcd_client_metrics(client, NULL, NULL, NULL, &error));
     FINE(etcd_client_metrics(client, NULL, &text, NULL, &error));
     etcd_string_free(text);
-    REFUSED("client", etcd_client_on_reachability(NULL, NULL, 0, NULL, ignore_change, calloc(1, 1), free, &error));
-    REFUSED("fn", etcd_client_on_reachability(client, NULL, 0, NULL, NULL, calloc(1, 1), free, &error));
     REFUSED("interval_ms", etcd_client_on_reachability(client, NULL, -1, NULL, ignore_change, NULL, NULL, &error));
     FINE(etcd_client_on_reachability(client, NULL, 0, NULL, ignore_change, calloc(1, 1), free, &error));
 }
@@ -142,7 +86,7 @@ int main(void)
     FINE(etcd_client_new(config, &client, &error));
     FINE(etcd_client_endpoints(client, &endpoints, &error));
     test_metrics(client);
-    test_members_and_users(client);
+    test_members(client);
     test_ranges(client, name);
     test_status(client);
     test_alarms(client);

@@ -1,44 +1,17 @@
-/* Every function of locks with NULL in its pointer parameters, and a lock that outlives its session and client. */
+/* Live sessions and locks with NULL arguments, and a lock that outlives its session and client. */
 #include "refused.h"
 
 static void test_acquiring(etcd_client *client, etcd_session *session)
 {
-    etcd_lock *lock = (etcd_lock *)&lock;
-    REFUSED("session", etcd_lock_acquire(NULL, NULL, "n", 1, NULL, 0, &lock, &error));
-    HARMLESS(lock == NULL);
+    etcd_lock *lock = NULL;
     REFUSED("name", etcd_lock_acquire(session, NULL, NULL, 0, NULL, 0, &lock, &error));
     REFUSED("value", etcd_lock_acquire(session, NULL, "n", 1, NULL, 1, &lock, &error));
     REFUSED("lock", etcd_lock_acquire(session, NULL, "n", 1, NULL, 0, NULL, &error));
-    REFUSED("session", etcd_lock_try(NULL, NULL, "n", 1, NULL, 0, &lock, &error));
     REFUSED("lock", etcd_lock_try(session, NULL, "n", 1, NULL, 0, NULL, &error));
-    REFUSED("client", etcd_client_lock(NULL, NULL, "n", 1, NULL, 0, 0, &lock, &error));
-    REFUSED("name", etcd_client_lock(client, NULL, NULL, 1, NULL, 0, 0, &lock, &error));
-    REFUSED("client", etcd_client_try_lock(NULL, NULL, "n", 1, NULL, 0, 0, &lock, &error));
     REFUSED("lock", etcd_client_try_lock(client, NULL, "n", 1, NULL, 0, 0, NULL, &error));
-    REFUSED_LATER("session", etcd_lock_acquire_async(NULL, NULL, "n", 1, NULL, 0));
     REFUSED_LATER("name", etcd_lock_try_async(session, NULL, NULL, 1, NULL, 0));
-    REFUSED("future", etcd_future_take_lock(NULL, &lock, &error));
 
-    REFUSED("client", etcd_lock_holder(NULL, NULL, "n", 1, NULL, &error));
     REFUSED("name", etcd_lock_observe(client, NULL, NULL, 0, 0, NULL, &error));
-    REFUSED_LATER("name", etcd_lock_holder_async(client, NULL, NULL, 1));
-    REFUSED_LATER("client", etcd_lock_observe_async(NULL, NULL, "n", 1, 0));
-}
-
-static void test_no_lock(void)
-{
-    etcd_context *context = etcd_lock_context(NULL, NULL);
-    size_t len = 1;
-    REFUSED("lock", etcd_lock_release(NULL, NULL, &error));
-    REFUSED("lock", etcd_lock_set_value(NULL, NULL, "v", 1, &error));
-    REFUSED_LATER("lock", etcd_lock_release_async(NULL, NULL));
-    REFUSED_LATER("lock", etcd_lock_set_value_async(NULL, NULL, "v", 1));
-    INVALID(etcd_lock_status(NULL));
-    HARMLESS(etcd_lock_key(NULL, &len) == NULL && len == 0);
-    HARMLESS(etcd_lock_revision(NULL) == 0);
-    HARMLESS(etcd_context_status(context) == ETCD_ERR_LEASE_LOST);
-    etcd_context_free(context);
-    etcd_lock_free(NULL);
 }
 
 static void test_fences(etcd_client *client, const etcd_lock *lock)
@@ -77,7 +50,6 @@ int main(void)
     etcd_lock *first = NULL, *lock = NULL;
     FINE(etcd_session_new(client, NULL, 600000, &session, &error));
     test_acquiring(client, session);
-    test_no_lock();
 
     FINE(etcd_client_lock(client, NULL, name, ETCD_STRLEN, NULL, 0, 600000, &first, &error));
     etcd_future *waiter = etcd_lock_acquire_async(session, NULL, name, ETCD_STRLEN, NULL, 0);

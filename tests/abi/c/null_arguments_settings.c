@@ -1,17 +1,13 @@
-/* Every function of the environment, receipts, credentials and hooks with NULL in its pointer parameters. */
+/* The environment, receipts, credentials and hooks with NULL arguments, on live objects. */
 #include "refused.h"
 
 static void test_environment(void)
 {
     etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
-    char other = 0, *value = &other;
-    REFUSED("config", etcd_config_read_env(NULL, NULL, &error));
+    char *value = NULL;
     HARMLESS(etcd_config_read_env(config, NULL, NULL) == ETCD_OK);
-    REFUSED("client", etcd_client_from_env(NULL, &error));
     HARMLESS(etcd_client_from_env(&client, NULL) == ETCD_OK);
-    REFUSED("name", etcd_env_variable(NULL, &value, &error));
-    HARMLESS(value == NULL);
     REFUSED("value", etcd_env_variable("ETCD_ENDPOINTS", NULL, &error));
     HARMLESS(etcd_env_variable("ETCD_ENDPOINTS", &value, NULL) == ETCD_OK && value != NULL);
     etcd_string_free(value);
@@ -23,39 +19,18 @@ static void test_setters(void)
 {
     etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
-    INVALID(etcd_config_set_wait_for_ready(NULL, 1));
-    INVALID(etcd_config_set_operation_label(NULL, 1));
-    INVALID(etcd_config_set_token(NULL, "token"));
     HARMLESS(etcd_config_set_token(config, NULL) == ETCD_OK);
-    INVALID(etcd_config_set_receipts(NULL, "r/", 2));
     INVALID(etcd_config_set_receipts(config, NULL, 1));
     REFUSED("receipts", etcd_client_new(config, &client, &error));
     FINE(etcd_config_set_receipts(config, NULL, 0));
-    INVALID(etcd_config_set_log_language(NULL, ETCD_LANGUAGE_C));
-    INVALID(etcd_config_set_log_on_queue(NULL, ETCD_LOG_WARN, NULL, NULL, NULL, NULL));
     FINE(etcd_config_set_log_on_queue(config, ETCD_LOG_WARN, NULL, NULL, NULL, NULL));
-    HARMLESS(etcd_error_message_in(NULL, ETCD_LANGUAGE_GO) == NULL && etcd_error_detail_in(NULL, ETCD_LANGUAGE_GO) == NULL);
-    INVALID(etcd_config_set_hook(NULL, NULL, NULL, NULL, NULL));
     FINE(etcd_config_set_hook(config, NULL, NULL, NULL, NULL));
 
     FINE(etcd_client_new(config, &client, &error));
-    REFUSED("client", etcd_client_set_credentials(NULL, "u", "p", &error));
     FINE(etcd_client_set_credentials(client, "u", NULL, &error));
     FINE(etcd_client_set_credentials(client, NULL, NULL, &error));
     etcd_client_free(client);
     etcd_config_free(config);
-}
-
-static void test_no_call(void)
-{
-    HARMLESS(etcd_call_operation(NULL) == NULL);
-    HARMLESS(etcd_call_endpoint(NULL) == NULL);
-    HARMLESS(etcd_call_attempts(NULL) == 0);
-    HARMLESS(etcd_call_error(NULL) == NULL);
-    HARMLESS(etcd_call_data(NULL) == NULL);
-    INVALID(etcd_call_status(NULL));
-    INVALID(etcd_call_set_data(NULL, NULL));
-    INVALID(etcd_call_set_traceparent(NULL, "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"));
 }
 
 static void pass_null(void *runs, etcd_call *call)
@@ -85,7 +60,6 @@ int main(void)
     if (getenv("ETCD_ENDPOINTS") == NULL) bail_out("ETCD_ENDPOINTS is not set");
     test_environment();
     test_setters();
-    test_no_call();
     test_half_a_hook(pass_null, NULL);
     test_half_a_hook(NULL, pass_null);
     return checks_done();

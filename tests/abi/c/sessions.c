@@ -1,8 +1,21 @@
 /* A session and a registration survive what a forked child does with them, and their results outlive the client. */
-#include "inherited_lease.h"
+#include "inherited.h"
 #include "refused.h"
 
 #include <sys/wait.h>
+
+static int inherited_leases(etcd_client *client, etcd_session *session, etcd_registration *registration)
+{
+    int64_t lease = etcd_session_lease(session);
+    MUST(refuses_inherited_session(session));
+    MUST(refuses_inherited_registration(registration));
+    etcd_session_free(session);
+    etcd_registration_free(registration);
+    FORKED(etcd_lease_revoke(client, NULL, lease, NULL));
+    MUST(brings_refusal(etcd_lease_revoke_async(client, NULL, lease), ETCD_ERR_FORKED, "fork()"));
+    MUST(refuses_inherited_client(client));
+    return 0;
+}
 
 static void run_child(etcd_client *client, etcd_session *session, etcd_registration *registration)
 {
