@@ -12,6 +12,7 @@ mod leases;
 mod limits;
 mod mirror;
 mod namespaces;
+mod receipt_format;
 mod receipts;
 mod registrations;
 mod responses;
