@@ -61,6 +61,27 @@ fn it_compiles_for_windows() {
     }
 }
 
+/// The macros of `<windows.h>` that look like ordinary names. `scripts/targets/windows-macros` checks all, but needs mingw.
+const WINDOWS_MACROS: &str = "min(...) max(...) near far pascal cdecl small hyper interface exception_code exception_info \
+    ABSOLUTE CALLBACK CONST DELETE DIFFERENCE ERROR FAILED(...) FALSE IGNORE IN INFINITE NO_DATA NO_ERROR OPTIONAL OUT \
+    RELATIVE STRICT SUCCEEDED(...) TEXT(...) TRUE TRY_AGAIN VOID WAIT_TIMEOUT \
+    ERROR_ALREADY_EXISTS ERROR_CANCELLED ERROR_LOCKED ERROR_NOT_FOUND ERROR_TIMEOUT \
+    CreateEvent CreateMutex GetCurrentTime(...) GetMessage GetObject GetUserName SendMessage Yield(...)";
+
+#[test]
+fn no_header_uses_a_macro_of_windows_as_a_name() {
+    // The standard library comes first, because it avoids these names only on Windows.
+    let mut source = String::from("#include <bits/stdc++.h>\n#define _WIN32 1\n");
+    for name in WINDOWS_MACROS.split_whitespace() {
+        source += &format!("#define {name} _Pragma(\"GCC error \\\"{name} is a macro of <windows.h>\\\"\")\n");
+    }
+    for header in ["etcd_client.h", "etcd_client.hpp", "etcd/Client.hpp", "etcd/KeepAlive.hpp", "etcd/Watcher.hpp"] {
+        source += &format!("#include <{header}>\n");
+    }
+    let layer = include_dir().join("../bindings/etcd-cpp-api/include");
+    compile("g++", "c++20", &source, &["-E", "-I", &layer.to_string_lossy()]);
+}
+
 #[test]
 fn its_example_is_the_quickstart_program() {
     let header = fs::read_to_string(include_dir().join("etcd_client.h")).expect("the header");

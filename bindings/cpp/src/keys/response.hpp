@@ -63,9 +63,10 @@ public:
         std::int64_t seconds = 0;
         std::int32_t nanoseconds = 0;
         if (!etcd_node_expiration(node_, &seconds, &nanoseconds)) return std::nullopt;
-        constexpr auto latest = std::chrono::duration_cast<std::chrono::seconds>(clock::duration::max()).count() - 1;
-        if (seconds > latest) return clock::time_point::max();
-        if (seconds < -latest) return clock::time_point::min();
+        // The parentheses keep the macros min and max of <windows.h> from expanding.
+        constexpr auto latest = std::chrono::duration_cast<std::chrono::seconds>((clock::duration::max)()).count() - 1;
+        if (seconds > latest) return (clock::time_point::max)();
+        if (seconds < -latest) return (clock::time_point::min)();
         return clock::time_point(std::chrono::seconds(seconds)) +
                std::chrono::duration_cast<clock::duration>(std::chrono::nanoseconds(nanoseconds));
     }
