@@ -1,21 +1,18 @@
 """The servers that are asked: the null server, and etcds with their data in memory. All end with this process."""
-import atexit
 import base64
 import http.client
 import json
 import os
 import random
-import shutil
 import signal
 import ssl
 import subprocess
-import tempfile
 import time
 import urllib.parse
 from pathlib import Path
 from typing import Any
 
-from building import say
+from building import REPOSITORY, say
 
 VALUE, LARGE, DIRECTORY_CHILDREN = "v" * 100, "v" * 10240, 1000
 HISTORY_EVENTS = 900  # etcd keeps 1000
@@ -43,13 +40,14 @@ def die_with_parent():
 class Server:
     def __init__(self, process, url, authority=None, is_null=False):
         self.process, self.url, self.authority, self.is_null = process, url, authority, is_null
+        self.pid = process.pid
 
     def processor_seconds(self):
-        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
+        fields = Path(f"/proc/{self.pid}/stat").read_text().rsplit(")", 1)[1].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
     def pin(self, processors):
-        for task in os.listdir(f"/proc/{self.process.pid}/task"):
+        for task in os.listdir(f"/proc/{self.pid}/task"):
             os.sched_setaffinity(int(task), processors)
 
     def connection(self):
@@ -103,54 +101,32 @@ def is_up(server, path):
     return False
 
 
-class Etcds:
-    """A maker of etcds with a directory in memory, so that no disk is waited for."""
+class Etcd(Server):
+    """A private etcd with its data in memory, so that no disk is waited for. 3.4 serves the v2 API too."""
 
-    def __init__(self):
-        memory = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None
-        if memory is None:
+    def __init__(self, version: str, tls: bool = False) -> None:
+        environment = os.environ | {"ETCD_TEST_SERVER": version}
+        if os.access("/dev/shm", os.W_OK):
+            environment["TMPDIR"] = "/dev/shm"
+        else:
             say("There is no /dev/shm: etcd's data is on a disk, and so are the figures of put.")
-        self.directory = Path(tempfile.mkdtemp(prefix="etcd-bench.", dir=memory))
-        atexit.register(self.remove)
-        self.count = 0
+        # Without logs, snapshots and compaction in the middle of a measurement.
+        flags = ["--logger=zap", "--log-level=error", "--snapshot-count=100000000"]
+        if version != "3.4":
+            flags.append("--compaction-batch-limit=100000")
+        options = [word for flag in flags for word in ("--flag", flag)] + (["--tls"] if tls else [])
+        # cat keeps the server until its input is closed, at the latest by the end of this process.
+        script = r'printf "%s\n" "$ETCD_PIDS" "$ETCD_ENDPOINTS" "$ETCDCTL_CACERT"; cat'
+        command = [REPOSITORY / "scripts/with-etcd", *options, "sh", "-c", script]
+        process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment)
+        pid, url, authority = (process.stdout.readline().strip() for _ in range(3))
+        if not pid:
+            raise SystemExit(f"etcd {version} did not start")
+        super().__init__(process, url, authority or None)
+        self.pid = int(pid)
 
-    def start(self, tls=False, newest=None):
-        """As scripts/with-etcd starts one; or the program of a version that has no v2 API any more. "etcd" is the installed one
-        without that API."""
-        flags = {None: ["--enable-v2=true"], "etcd": []}.get(newest, ["--compaction-batch-limit=100000"])
-        scheme, authority = "http", None
-        if tls:
-            scheme, authority = "https", self.certificate()
-            flags += ["--cert-file", authority, "--key-file", str(self.directory / "key.pem")]
-        # etcd takes every ETCD_* variable for a flag.
-        environment = {name: value for name, value in os.environ.items() if not name.startswith("ETCD_")}
-        for _ in range(5):
-            self.count += 1
-            client, peer = (f"{kind}://127.0.0.1:{free_port()}" for kind in (scheme, "http"))
-            command = [newest or "etcd", "--name", "bench", "--data-dir", str(self.directory / str(self.count))]
-            command += ["--log-level", "error", "--logger", "zap", "--listen-client-urls", client, "--advertise-client-urls", client]
-            command += ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", f"bench={peer}"]
-            # Without snapshots and compaction in the middle of a measurement.
-            command += ["--snapshot-count", "100000000", *flags]
-            with open(self.directory / f"{self.count}.log", "w", encoding="utf-8") as log:
-                process = subprocess.Popen(command, stdout=log, stderr=log, env=environment, preexec_fn=die_with_parent)
-            server = Server(process, client, authority)
-            if is_up(server, "/health"):
-                return server
-        raise SystemExit(f"etcd did not start:\n{(self.directory / f'{self.count}.log').read_text()}")
-
-    def certificate(self):
-        """One that signs itself is its own authority."""
-        certificate, key = self.directory / "certificate.pem", self.directory / "key.pem"
-        command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "30"]
-        command += ["-keyout", str(key), "-out", str(certificate), "-subj", "/CN=bench", "-addext", "subjectAltName=IP:127.0.0.1"]
-        # Without this rustls takes it for an authority only, and refuses it as the certificate of a server.
-        command += ["-addext", "basicConstraints=critical,CA:FALSE"]
-        subprocess.run(command, check=True, capture_output=True)
-        return str(certificate)
-
-    def remove(self):
-        shutil.rmtree(self.directory, ignore_errors=True)
+    def stop(self) -> None:
+        self.process.communicate()
 
 
 def put(connection, key, value):

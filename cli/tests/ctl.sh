@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
 # What `etcdc ctl` does beyond etcdctl, or what needs a server of its own: lost locks, outages, alarms, progress.
-# shellcheck disable=SC1091,SC2154,SC2016 # the two files below define the variables; the programs expand their own
+# shellcheck disable=SC1091,SC2154,SC2016 # the file below defines the variables; the programs expand their own
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
-. "$(dirname "$0")/etcds.sh"
 
-start_cluster 1 --quota-backend-bytes 1000000
+start_cluster "$SCRATCH" --quota-backend-bytes 1000000
 export ETCDCTL_ENDPOINTS=$endpoints ETCDCTL_COMMAND_TIMEOUT=30s
 wait_until is_healthy --endpoints "$endpoints"
 has_entries() { [ "$("$ETCDC" ctl get job/ --prefix --keys-only | grep -c .)" = "$1" ]; }
@@ -66,7 +65,7 @@ revision=$("$ETCDC" ctl get a -w fields | sed -n 's/^"Revision" : //p')
 watch=$!
 etcdc ctl put w early; etcdc ctl put w first
 wait_until grep -q first "$SCRATCH/watched"
-kill_etcd 0; start_etcd 0 --quota-backend-bytes 1000000
+kill_etcd 0; start_etcd 0
 wait_until is_healthy --endpoints "$endpoints"
 etcdc ctl put w second
 wait_until grep -q second "$SCRATCH/watched"

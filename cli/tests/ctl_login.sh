@@ -2,12 +2,13 @@
 # `etcdc ctl`: passwords from stdin, empty passwords, tokens, and an endpoint that is a socket.
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
-. "$(dirname "$0")/etcds.sh"
 cd "$SCRATCH"
 
-client_ports[0]=$(free_port) peer_ports[0]=$(free_port)
-url=http://127.0.0.1:${client_ports[0]}
-start_etcd 0 --bcrypt-cost 4 --listen-client-urls "$url,unix://socket:0"
+start_cluster "$SCRATCH" --bcrypt-cost 4
+url=$endpoints
+# The flag for the socket must repeat the URL, which is known only now.
+kill_etcd 0
+start_etcd 0 --listen-client-urls "$url,unix://socket:0"
 export ETCDCTL_ENDPOINTS=$url ETCDCTL_COMMAND_TIMEOUT=30s
 wait_until is_healthy --endpoints "$url"
 

@@ -2,11 +2,9 @@
 # `etcdc ctl make-mirror`, from the etcd of ETCD_ENDPOINTS to one that this test starts.
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
-. "$(dirname "$0")/etcds.sh"
 
 export ETCDCTL_COMMAND_TIMEOUT=30s
-flags=(--max-txn-ops 3 --bcrypt-cost 4)
-start_cluster 1 "${flags[@]}"
+start_cluster "$SCRATCH" --max-txn-ops 3 --bcrypt-cost 4
 # shellcheck disable=SC2154 # start_cluster sets it
 destination=${endpoints#http://}
 wait_until is_healthy --endpoints "$endpoints"
@@ -35,7 +33,7 @@ wait_until has '' "a/new v"
 kill_etcd 0
 etcdc ctl put a/later v
 wait_until grep -qE 'Warning|To continue' "$SCRATCH/mirror"
-start_etcd 0 "${flags[@]}"
+start_etcd 0
 wait_until is_healthy --endpoints "$endpoints"
 # If the mirror had not yet seen its connection end, the outcome is unknown, and it says where to go on.
 if grep -q 'To continue' "$SCRATCH/mirror"; then mirror --prefix=a/ --rev "$(grep -oP -- '--rev \K\d+' "$SCRATCH/mirror")"; fi

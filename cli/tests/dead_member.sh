@@ -2,9 +2,8 @@
 # Three members, one of which is dead, then two: what health, get and members say.
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
-. "$(dirname "$0")/etcds.sh"
 
-start_cluster 3
+start_cluster "$SCRATCH" --members 3
 export ETCD_ENDPOINTS=$endpoints
 wait_until is_healthy
 
@@ -26,7 +25,7 @@ etcdc health --timeout 1; expect_code 8; expect_out_has "m1  UNREACHABLE"
 thaw_etcd 1
 
 kill_etcd 1
-dead="http://127.0.0.1:${client_ports[1]}"
+dead=${client_urls[1]}
 # The survivors need a moment to elect, if it was the leader.
 has_two() { etcdc health; [[ $out == *"2 of 3 members are healthy"* ]]; }
 wait_until has_two

@@ -48,3 +48,19 @@ wait_until() {
         sleep 0.05
     done
 }
+
+# is_healthy [OPTION...]: whether all members are, as etcdc says; silent.
+is_healthy() { "$ETCDC" "$@" health >/dev/null 2>&1; }
+
+# For the tests that kill, freeze or restart an etcd of their own.
+# shellcheck source=scripts/etcd-cluster.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../../scripts/etcd-cluster.sh"
+trap stop_cluster EXIT
+
+# freeze_etcd MEMBER: each of its threads has stopped when this returns, which the signal alone does not promise.
+freeze_etcd() {
+    kill -STOP "${pids[$1]}"
+    wait_until has_stopped "${pids[$1]}"
+}
+has_stopped() { ! grep -qv 'T (stopped)' <<<"$(grep -hE '^State:' /proc/"$1"/task/*/status)"; }
+thaw_etcd() { kill -CONT "${pids[$1]}"; }

@@ -2,7 +2,6 @@
 # Members that are not healthy for reasons which stop no write, or writes alone: what health says of the cluster.
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
-. "$(dirname "$0")/etcds.sh"
 
 # ask PATH BODY: of the gateway to v3.
 ask() {
@@ -12,7 +11,7 @@ ask() {
 says() { etcdc health; [[ $out == *"$1"* ]]; }
 
 stranger=$ETCD_ENDPOINTS
-start_cluster 1
+start_cluster "$SCRATCH"
 export ETCD_ENDPOINTS=$endpoints
 wait_until is_healthy
 ask cluster/member/add '{"peerURLs": ["http://127.0.0.1:1"], "isLearner": true}'

@@ -2,7 +2,6 @@
 # --cacert, --cert and --key, on an etcd that wants a client's certificate.
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
-. "$(dirname "$0")/etcds.sh"
 cd "$SCRATCH"
 
 make_certificate() { # NAME
@@ -23,7 +22,7 @@ printf '%s\n' '[ca]' default_ca=own '[own]' database=index crlnumber=number cert
 openssl ca -config ca.conf -revoke revoked.pem 2>/dev/null
 openssl ca -config ca.conf -gencrl -crldays 2 2>/dev/null | openssl crl -outform DER -out revoked.crl
 
-SCHEME=https start_cluster 1 --cert-file server.pem --key-file server.key --client-cert-auth --trusted-ca-file ca.pem --client-crl-file revoked.crl
+start_cluster "$SCRATCH" --tls --client-cert-auth --trusted-ca-file ca.pem --client-crl-file revoked.crl
 export ETCD_ENDPOINTS=$endpoints
 mine=(--cacert ca.pem --cert client.pem --key client.key)
 wait_until is_healthy "${mine[@]}"

@@ -2,9 +2,8 @@
 # watch: its lines, its ends, and an etcd that dies and comes back.
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
-. "$(dirname "$0")/etcds.sh"
 
-start_cluster 1
+start_cluster "$SCRATCH"
 export ETCD_ENDPOINTS=$endpoints
 wait_until is_healthy
 
@@ -31,7 +30,7 @@ begin_watch() {
     env "--$interrupt-signal=INT" "$ETCDC" watch "$@" >"$SCRATCH/watch.out" 2>"$SCRATCH/watch.err" &
     watch=$!
 }
-trap '[ -z "$watch" ] || kill -KILL "$watch" 2>/dev/null || true; stop_all' EXIT
+trap '[ -z "$watch" ] || kill -KILL "$watch" 2>/dev/null || true; stop_cluster' EXIT
 has_seen() { grep -q "$1" "$SCRATCH/watch.out"; }
 has_ended() { ! kill -0 "$watch" 2>/dev/null; }
 end_watch() { # SIGNAL

@@ -5,16 +5,11 @@ require_relative "cluster"
 class AdministrationTest < V3Test
   def self.endpoint
     @endpoint ||= begin
-      environment = { "ETCD_ENDPOINTS" => nil, "ETCD_BCRYPT_COST" => "4", "ETCD_STRICT_RECONFIG_CHECK" => "false" }
       script = File.expand_path("../../../scripts/with-etcd", __dir__)
-      server = IO.popen(environment, [script, "sh", "-c", 'echo "$ETCD_ENDPOINTS"; cat'], "r+")
+      server = IO.popen([script, "--flag", "--bcrypt-cost=4", "sh", "-c", 'echo "$ETCD_ENDPOINTS"; cat'], "r+")
       Minitest.after_run { server.close }
       server.readline(chomp: true)
     end
-  end
-
-  def setup
-    skip "no etcd to start here" unless ENV["ETCD_TEST_SERVER"] || system("etcd", "--version", out: File::NULL)
   end
 
   def endpoint = self.class.endpoint

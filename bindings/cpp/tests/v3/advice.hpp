@@ -18,44 +18,6 @@ static void check_advice(const etcd::error& error, std::string_view word)
     for (const auto attempt : error.attempts()) check_advice(attempt.message(), word);
 }
 
-// An etcd on a socket in a folder of its own, with a certificate that nobody has signed.
-class untrusted_etcd {
-public:
-    untrusted_etcd()
-    {
-        if (mkdtemp(folder_.data()) == nullptr) check::bail_out("no temporary folder");
-        const std::string command = "cd " + folder_ + " && exec env -i PATH=\"$PATH\" etcd --data-dir data --auto-tls" +
-                                    " --listen-client-urls unixs://localhost:1 --advertise-client-urls unixs://localhost:1" +
-                                    " --listen-peer-urls unix://localhost:2 --initial-advertise-peer-urls unix://localhost:2" +
-                                    " --initial-cluster default=unix://localhost:2 --heartbeat-interval 10 --election-timeout 100" +
-                                    " >log 2>&1";
-        process_ = start(command);
-    }
-    untrusted_etcd(const untrusted_etcd&) = delete;
-    untrusted_etcd& operator=(const untrusted_etcd&) = delete;
-    ~untrusted_etcd()
-    {
-        kill(process_, SIGKILL);
-        waitpid(process_, nullptr, 0);
-        waitpid(start("rm -r " + folder_), nullptr, 0);
-    }
-
-    etcd::config config() const { return etcd::config().add_endpoint("unixs://" + folder_ + "/localhost:1").request_timeout(60s); }
-
-private:
-    static pid_t start(const std::string& command)
-    {
-        const pid_t child = fork();
-        if (child < 0) check::bail_out("fork failed");
-        if (child > 0) return child;
-        execl("/bin/sh", "sh", "-c", command.c_str(), nullptr);
-        std::_Exit(EXIT_FAILURE);
-    }
-
-    std::string folder_ = "/tmp/etcd-cpp-tls.XXXXXX"; // not TMPDIR: the path of a socket must be short
-    pid_t process_ = 0;
-};
-
 static void advice_names_methods(const etcd::client& client)
 {
     const auto kv = client.kv();
@@ -73,17 +35,42 @@ static void advice_names_methods(const etcd::client& client)
     waiting.close().value();
 }
 
+// Calls `use` with the URL of a private etcd whose authority nobody trusts. The tests run at the top of the source tree.
+static void with_tls_etcd(const std::function<void(const std::string&)>& use)
+{
+    int ends[2];
+    if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) check::bail_out("socketpair failed");
+    const pid_t child = fork();
+    if (child < 0) check::bail_out("fork failed");
+    if (child == 0) {
+        close(ends[0]);
+        dup2(ends[1], STDIN_FILENO);
+        dup2(ends[1], STDOUT_FILENO);
+        // cat keeps the server until our end is closed, which a crash does too.
+        execl("scripts/with-etcd", "with-etcd", "--tls", "sh", "-c", "echo $ETCD_ENDPOINTS; cat", nullptr);
+        std::_Exit(EXIT_FAILURE);
+    }
+    close(ends[1]);
+    std::string url;
+    for (char next = 0; read(ends[0], &next, 1) == 1 && next != '\n';) url += next;
+    if (CHECK(!url.empty(), "scripts/with-etcd has started an etcd")) use(url);
+    close(ends[0]);
+    waitpid(child, nullptr, 0);
+}
+
 static void advice_on_connections_names_settings(const etcd::client&)
 {
-    const untrusted_etcd server;
-    const auto root = etcd::client::make(server.config().insecure_skip_verify().wait_for_ready()).value();
-    if (!CHECK_SUCCESS(root.kv().get("a"), "the private etcd has started")) return;
-    const auto careful = etcd::client::make(server.config()).value();
-    check_advice(careful.kv().get("a").error(), "config::add_ca_file");
+    with_tls_etcd([](const std::string& url) {
+        const auto config = [&] { return etcd::config().add_endpoint(url).protocol(etcd::protocol::v3).request_timeout(60s); };
+        const auto root = etcd::client::make(config().insecure_skip_verify().wait_for_ready()).value();
+        if (!CHECK_SUCCESS(root.kv().get("a"), "the private etcd answers")) return;
+        const auto careful = etcd::client::make(config()).value();
+        check_advice(careful.kv().get("a").error(), "config::add_ca_file");
 
-    CHECK(root.auth_user_add("root", "secret") && root.auth_enable(), "it wants a password");
-    const auto wrong = etcd::client::make(server.config().insecure_skip_verify().credentials("root", "wrong")).value();
-    check_advice(wrong.kv().get("a").error(), "config::credentials");
+        CHECK(root.auth_user_add("root", "secret") && root.auth_enable(), "it wants a password");
+        const auto wrong = etcd::client::make(config().insecure_skip_verify().credentials("root", "wrong")).value();
+        check_advice(wrong.kv().get("a").error(), "config::credentials");
+    });
 }
 
 static void logs_name_settings(const etcd::client&)

@@ -1,7 +1,6 @@
 """A client with a namespace of its own, and a private etcd for tests that change a whole cluster."""
 
 import os
-import shutil
 import subprocess
 import sys
 import time
@@ -43,8 +42,8 @@ class V3Test(unittest.TestCase):
 
 @contextmanager
 def private_etcd() -> Iterator[str]:
-    if sys.platform == "win32" or not (shutil.which("etcd") or os.environ.get("ETCD_TEST_SERVER")):
-        raise unittest.SkipTest("no etcd can be started here")
+    if sys.platform == "win32":
+        raise unittest.SkipTest("scripts/with-etcd does not run on Windows")
     command = [Path(__file__).resolve().parents[4] / "scripts/with-etcd", "sh", "-c", 'echo "$ETCD_ENDPOINTS"; cat']
     environment = {**os.environ, "ETCD_ENDPOINTS": ""}
     with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:

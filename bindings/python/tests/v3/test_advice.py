@@ -2,7 +2,6 @@
 
 import logging
 import os
-import shutil
 import socket
 import ssl
 import subprocess
@@ -75,7 +74,7 @@ print(client.kv.get("a").count) if os.fork() == 0 else os.wait()
         Client(url, ca_file=certificate, cert_file=certificate, key_file=certificate).close()
 
     def tls_server(self):
-        if not shutil.which("openssl") or os.name != "posix":
+        if os.name != "posix":
             self.skipTest("there is no openssl here")
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
