@@ -1,16 +1,19 @@
 import asyncio
 from unittest import mock
+from urllib.parse import urlsplit
 
 from libetcd_client import AsyncClient, ClusterError, Context, DeadlineExceeded
 
-from tests.v3.relay import Relay
+from tests.cluster import endpoints
+from tests.relay import Relay
 from tests.v3.support import WAIT, V3Test, until
 
 
 class Outages(V3Test):
     def setUp(self):
         super().setUp()
-        self.relay = Relay()
+        etcd = urlsplit(endpoints().split(",")[0])
+        self.relay = Relay((etcd.hostname, etcd.port))
         self.addCleanup(self.relay.close)
         self.far = self.new_client(self.relay.url)
 

@@ -7,8 +7,7 @@ import etcd as original
 import pytest
 from libetcd_client.compat import etcd as layer
 from libetcd_client.testing import EtcdServer
-
-from .relay import Relay
+from relay import Relay
 
 
 class Side:

@@ -1,11 +1,9 @@
-"""A way to the test's etcd that can fail."""
+"""A way to the test's etcd that can fail. The tests in ../switching use it too."""
 
 import select
 import socket
 import threading
 from contextlib import suppress
-
-from .support import in_background
 
 
 class Relay:
@@ -14,8 +12,9 @@ class Relay:
     def __init__(self, target, tls=None):
         self._target, self._tls = target, tls
         self._listener = socket.create_server(("127.0.0.1", 0))
-        self._sockets, self._trap = [], None
+        self._mutex, self._sockets, self._is_cut, self._trap = threading.Lock(), [], False, None
         self.port = self._listener.getsockname()[1]
+        self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
         self.requests = bytearray()
         threading.Thread(target=self._accept, daemon=True).start()
 
@@ -23,17 +22,30 @@ class Relay:
         """The next request that contains `marker` gets no answer: its connection ends after a call of `meanwhile`."""
         self._trap = marker.encode(), delivers, meanwhile
 
+    def cut(self):
+        """Hangs up on every connection, also on new ones, until `mend`."""
+        with self._mutex:
+            self._is_cut = True
+            for one in self._sockets:
+                _hang_up(one)
+
+    def mend(self):
+        self._is_cut = False
+
     def close(self):
-        for one in [self._listener, *self._sockets]:
-            with suppress(OSError):
-                one.shutdown(socket.SHUT_RDWR)
+        _hang_up(self._listener)
         self._listener.close()
+        self.cut()
 
     def _accept(self):
         with suppress(OSError):
             while True:
                 near = self._listener.accept()[0]
-                self._sockets.append(near)
+                with self._mutex:
+                    if self._is_cut:
+                        near.close()
+                        continue
+                    self._sockets.append(near)
                 threading.Thread(target=self._serve, args=(near,), daemon=True).start()
 
     def _serve(self, plain):
@@ -48,7 +60,7 @@ class Relay:
             source = select.select([near, far], [], [])[0][0]
             data = source.recv(65536)
             if not data:
-                return None
+                return
             if source is far:
                 near.sendall(data)
                 continue
@@ -57,9 +69,15 @@ class Relay:
                 (_, delivers, meanwhile), self._trap = self._trap, None
                 if delivers:
                     far.sendall(data)
-                running = in_background(meanwhile)
-                while not running.done():
+                running = threading.Thread(target=meanwhile, daemon=True)
+                running.start()
+                while running.is_alive():
                     if select.select([near], [], [], 0.01)[0] and (rest := near.recv(65536)) and delivers:
                         far.sendall(rest)  # the body may come after the head
-                return running.result()
+                return
             far.sendall(data)
+
+
+def _hang_up(one):
+    with suppress(OSError):
+        one.shutdown(socket.SHUT_RDWR)
