@@ -22,8 +22,8 @@ all: $(PROGRAMS) skipped
 skipped:
 	@$(foreach program,$(SKIPPED),echo "SKIPPED $(program): pkg-config does not find $(PACKAGE_$(notdir $(program)))" >&2;)
 
-$(PROGRAMS): %: %.c $(wildcard *.h loops/*.h)
-	$(CC) $(CFLAGS) $< $$(pkg-config --cflags --libs etcd_client $(PACKAGE_$(notdir $@))) $(LDLIBS) -o $@
+$(PROGRAMS): %: %.c
+	$(CC) $(CFLAGS) $< $(shell pkg-config --cflags --libs etcd_client $(PACKAGE_$(notdir $@))) $(LDLIBS) -o $@
 
 callbacks cancel config_agent lock_queue mirror semaphore signals: LDLIBS += -pthread
 

@@ -2,10 +2,50 @@
  * call and each watch event. Protect data that you share with a callback by a lock. */
 #define _POSIX_C_SOURCE 200809L
 
-#include "callbacks_counted.h"
+#include <etcd_client.h>
+
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
 
 #define DIRECTORY "/example/callbacks"
 #define SETS 20
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
+
+/* The callback thread and the main thread share the counters, so a mutex protects them. */
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
+static unsigned done, events, freed;
+
+static void count(unsigned *what)
+{
+    pthread_mutex_lock(&lock);
+    ++*what;
+    pthread_cond_signal(&changed);
+    pthread_mutex_unlock(&lock);
+}
+
+/* Waits until all counters reach `count`. Returns 0 if that takes more than 30 seconds. */
+static int wait_for_all(unsigned count)
+{
+    struct timespec limit;
+    int late = 0;
+
+    clock_gettime(CLOCK_REALTIME, &limit);
+    limit.tv_sec += 30;
+    pthread_mutex_lock(&lock);
+    while (!late && (done < count || events < count || freed < count)) late = pthread_cond_timedwait(&changed, &lock, &limit);
+    pthread_mutex_unlock(&lock);
+    return !late;
+}
 
 static void on_set(void *key, etcd_future *future)
 {
@@ -40,12 +80,13 @@ static void begin_set(etcd_client *client, unsigned number)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_watcher_options *options = etcd_watcher_options_new();
     etcd_watcher *watcher = NULL;
     etcd_response *response = NULL;
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     must(etcd_keys_set(client, NULL, DIRECTORY "/begin", "", 0, NULL, &response, &error), "set", &error);
     must(etcd_watcher_options_set_after_index(options, etcd_response_index(response)), "options", NULL);
     must(etcd_watcher_options_set_recursive(options, 1), "options", NULL);

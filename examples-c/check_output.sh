@@ -8,6 +8,8 @@ cd "$(dirname "$0")"
 
 echo "== $1"
 expected=$(<"expected/$1.txt")
+# This turns a hang into a failure. macOS lacks the command.
+! command -v timeout >/dev/null || WRAPPER="timeout --foreground 300 ${WRAPPER:-}"
 # WRAPPER is unquoted so that it splits into arguments.
 # shellcheck disable=SC2086
 output=$(${WRAPPER:-} "./$1") || { code=$?; printf '%s\n' "$output"; echo "$1: exit code $code" >&2; exit 1; }

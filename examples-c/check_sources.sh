@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # check_sources.sh
 #
-# Fails when a file of the examples is longer than 80 lines, or a program has no expected output or no line in README.md.
+# Fails when a program needs another file of this tree, or has no expected output or no line in README.md.
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -10,11 +10,9 @@ complain() {
     echo "$1" >&2
     failed=1
 }
-for file in *.c *.h loops/*.c loops/*.h; do
-    lines=$(wc -l <"$file")
-    [ "$lines" -le 80 ] || complain "$file has $lines lines: more than 80 are more than one idea"
-done
 for file in *.c loops/*.c; do
+    # The Makefile compiles each file by itself and names no folder of headers, so only this form could reach another file.
+    ! grep -E '^ *# *include *"' "$file" >&2 || complain "$file cannot be copied alone: it includes a file of this tree"
     [ -s "expected/${file%.c}.txt" ] || complain "$file has no expected/${file%.c}.txt, which says what it prints"
     grep -qF "| \`$file\` |" README.md || complain "README.md does not say what $file is for"
 done

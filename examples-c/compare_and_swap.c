@@ -1,5 +1,16 @@
 /* A counter that many programs can increment at once: read it, then write only if it has not changed. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 /* Retries until no other program writes between the get and the set. */
 static long increase(etcd_client *client, const char *key)
@@ -36,9 +47,10 @@ static long increase(etcd_client *client, const char *key)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     /* The first program creates the counter; the others find that it exists. */
     etcd_status status = etcd_keys_create(client, NULL, "/example/counter", "0", ETCD_STRLEN, NULL, &error);
     if (etcd_error_api_code(error) != ETCD_API_NODE_EXIST) must(status, "create", &error);

@@ -1,5 +1,16 @@
 /* Setting a key creates its directories. A recursive get reads the whole tree, and a recursive delete removes it. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 static void print_tree(const etcd_node *node, int depth)
 {
@@ -19,12 +30,13 @@ int main(void)
         {"/example/directory/web/host", "example.org"},
         {"/example/directory/name", "a directory"},
     };
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_get_options *whole = etcd_get_options_new();
     etcd_delete_options *recursive = etcd_delete_options_new();
     etcd_response *response = NULL;
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     for (size_t i = 0; i < sizeof entries / sizeof entries[0]; i++)
         must(etcd_keys_set(client, NULL, entries[i].key, entries[i].value, ETCD_STRLEN, NULL, NULL, &error), "set", &error);
 

@@ -1,5 +1,16 @@
 /* How to distinguish context, cluster and server errors, and how to learn whether a write was applied. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 static void explain(const char *what, const etcd_error *error)
 {
@@ -39,12 +50,13 @@ static void try_to_set(const char *what, etcd_client *client, const etcd_context
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster(), *nowhere = NULL;
+    etcd_client *client = NULL, *nowhere = NULL;
     etcd_config *config = etcd_config_new();
     etcd_context *context = etcd_context_with_timeout_ms(NULL, 0);
     etcd_set_options *options = etcd_set_options_new();
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     try_to_set("A context whose time is over", client, context, NULL);
 
     /* No etcd listens on these ports. */

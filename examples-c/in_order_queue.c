@@ -1,17 +1,29 @@
 /* A job queue: etcd names the entries in creation order, and only one program takes each entry. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 int main(void)
 {
     static const char queue[] = "/example/queue";
     static const char *const jobs[] = {"first", "second", "third"};
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_get_options *in_order = etcd_get_options_new();
     etcd_delete_options *ours = etcd_delete_options_new();
     etcd_response *response = NULL;
     etcd_error *error = NULL;
     const etcd_node *directory;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     for (size_t i = 0; i < sizeof jobs / sizeof jobs[0]; i++) {
         must(etcd_keys_create_in_order(client, NULL, queue, jobs[i], ETCD_STRLEN, NULL, &response, &error), "create", &error);
         printf("put  %s: %s\n", etcd_node_key(etcd_response_node(response), NULL), jobs[i]);

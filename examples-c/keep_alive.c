@@ -1,15 +1,27 @@
 /* Keeps a key alive while the program works, on etcd v2 and v3. If the program dies, the key expires. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
 
 #define TTL_MS 30000
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 int main(void)
 {
     static const char key[] = "/example/worker", value[] = "10.0.0.7";
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_set_options *expiring = etcd_set_options_new();
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     must(etcd_set_options_set_ttl_ms(expiring, TTL_MS), "options", NULL);
     must(etcd_keys_set(client, NULL, key, value, ETCD_STRLEN, expiring, NULL, &error), "set", &error);
     etcd_set_options_free(expiring);

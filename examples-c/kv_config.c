@@ -1,7 +1,18 @@
 /* A configuration that reloads itself. Settings that were written together are always loaded together. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
 
 #define CONFIG "/example/settings/"
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 /* Stands for an operator, who would run elsewhere. */
 static void deploy(etcd_client *client, const char *host, const char *port)
@@ -37,11 +48,12 @@ static int64_t load(etcd_mirror *mirror)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_mirror *mirror = NULL;
     etcd_error *error = NULL;
     int64_t loaded = 0;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     deploy(client, "db1", "5432");
     must(etcd_mirror_new(client, CONFIG, ETCD_STRLEN, &mirror, &error), "mirror", &error);
     /* A server would run this loop in a thread, and end it by cancelling a context. */

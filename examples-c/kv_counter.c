@@ -1,5 +1,16 @@
 /* A counter that many programs can increment at once. With receipts, an increment counts exactly once, even if a member dies. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 /* Runs again after a conflict, so it has no other effect than to note the count. */
 static etcd_status add_one(void *user_data, const etcd_kv *current, etcd_kv_change *change)

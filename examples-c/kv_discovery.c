@@ -1,7 +1,18 @@
 /* Service discovery with a local table: each request finds an instance without asking etcd, also during an outage. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
 
 #define SERVICES "/example/instances/"
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 /* Stands for an instance that starts elsewhere. If it crashed, its key would expire after a minute. */
 static etcd_registration *start_instance(etcd_client *client, const char *key, const char *address)
@@ -37,11 +48,13 @@ static void route(etcd_mirror *table, const char *service, size_t request)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
+    etcd_error *error = NULL;
+
+    must(etcd_client_from_env(&client, &error), "client", &error);
     etcd_registration *first = start_instance(client, SERVICES "web/1", "web1:80");
     etcd_registration *second = start_instance(client, SERVICES "web/2", "web2:80");
     etcd_mirror *table = NULL;
-    etcd_error *error = NULL;
 
     must(etcd_mirror_new(client, SERVICES, ETCD_STRLEN, &table, &error), "mirror", &error);
     must(etcd_mirror_wait(table, NULL, 0, &error), "first state", &error);

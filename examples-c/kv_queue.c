@@ -1,7 +1,18 @@
 /* A queue for many workers. The create revision gives the order, and the worker whose delete succeeds owns the job. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
 
 #define QUEUE "/example/kv-queue/"
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 /* Fails if a job with this id is waiting. */
 static void push(etcd_client *client, const char *id, const char *job)
@@ -54,7 +65,10 @@ static void work_until_empty(etcd_client *client)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
+    etcd_error *error = NULL;
+
+    must(etcd_client_from_env(&client, &error), "client", &error);
     push(client, "f3", "build");
     push(client, "07", "test");
     push(client, "a9", "deploy");

@@ -1,12 +1,25 @@
 /* The v3 API: put two keys, get them by their prefix, and delete them. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_kv_response *response = NULL;
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     must(etcd_kv_put(client, NULL, "/example/db/host", ETCD_STRLEN, "example.org", ETCD_STRLEN, NULL, NULL, &error), "put", &error);
     must(etcd_kv_put(client, NULL, "/example/db/port", ETCD_STRLEN, "5432", ETCD_STRLEN, NULL, NULL, &error), "put", &error);
 

@@ -1,7 +1,18 @@
 /* Reads a range page by page. All pages show one revision, even though the keys are deleted after the first page. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
 
 #define ITEMS "/example/items/"
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 static void put_items(etcd_client *client, int count)
 {
@@ -24,12 +35,13 @@ static void delete_items(etcd_client *client)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_kv_get_options *prefix = etcd_kv_get_options_new();
     etcd_kv_scan *scan = NULL;
     etcd_error *error = NULL;
     size_t total = 0;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     put_items(client, 25);
     etcd_kv_get_options_set_prefix(prefix, 1);
     /* At most 10 keys on a page; 0 would let the library choose. */

@@ -1,5 +1,16 @@
 /* A transaction: write two keys together if a name is free, and otherwise read who has it. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 static void reserve(etcd_client *client, const char *owner, const char *address)
 {
@@ -27,10 +38,11 @@ static void reserve(etcd_client *client, const char *owner, const char *address)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_kv_delete_options *all = etcd_kv_delete_options_new();
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     reserve(client, "alice", "192.0.2.1");
     reserve(client, "bob", "192.0.2.2");
 

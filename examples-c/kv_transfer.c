@@ -1,5 +1,16 @@
 /* Moves money between two accounts: both change, or neither does, whatever other programs do meanwhile. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 struct transfer {
     const char *from, *to;
@@ -43,9 +54,10 @@ static etcd_status move_money(void *user_data, etcd_kv_stm *stm, const etcd_cont
 int main(void)
 {
     struct transfer transfer = {"/example/alice", "/example/bob", 60, false};
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     must(etcd_kv_put(client, NULL, transfer.from, ETCD_STRLEN, "100", ETCD_STRLEN, NULL, NULL, &error), "put", &error);
     for (int i = 0; i < 2; i++) {
         must(etcd_kv_transact(client, NULL, NULL, move_money, &transfer, NULL, &error), "transfer", &error);

@@ -1,7 +1,18 @@
 /* Of all programs that run this, one at a time is the leader and does the job. If it dies, the next takes over after the TTL. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
 
 #define TTL_MS 30000
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 /* One round of the job. Calls that get `term` as their context end when the leadership ends. */
 static void do_round(etcd_client *client, const etcd_context *term, int round)
@@ -18,11 +29,12 @@ static void do_round(etcd_client *client, const etcd_context *term, int round)
 int main(int count, char **arguments)
 {
     const char *me = count > 1 ? arguments[1] : "node-1";
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_context *stop = etcd_context_new(NULL); /* a service cancels it at SIGTERM: see signals.c */
     etcd_error *error = NULL;
     int rounds = 0;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     while (etcd_context_status(stop) == ETCD_OK) {
         etcd_lock *lock = NULL;
         if (etcd_client_lock(client, stop, "/example/leader", ETCD_STRLEN, me, ETCD_STRLEN, TTL_MS, &lock, &error) != ETCD_OK) {

@@ -1,5 +1,16 @@
 /* Runs a job unless another machine is running it. The result is stored only if the lock is still held. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 static etcd_status run_job(etcd_client *client, const etcd_lock *lock, etcd_error **error)
 {
@@ -16,10 +27,11 @@ static etcd_status run_job(etcd_client *client, const etcd_lock *lock, etcd_erro
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_lock *lock = NULL;
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     etcd_status status = etcd_client_try_lock(client, NULL, "/example/nightly", ETCD_STRLEN, NULL, 0, 30000, &lock, &error);
     if (status == ETCD_OK) status = run_job(client, lock, &error);
     etcd_lock_free(lock);

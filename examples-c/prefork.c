@@ -2,14 +2,24 @@
  * two processes cannot share a connection. */
 #define _POSIX_C_SOURCE 200809L
 
-#include "example.h"
+#include <etcd_client.h>
 
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #define DIRECTORY "/example/prefork"
 #define WORKERS 3
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 static const char *key_of(int worker)
 {
@@ -39,7 +49,8 @@ static int work(int worker, etcd_client *of_the_parent, const char *greeting)
     error = NULL;
     /* Leave the parent's client alone: freeing it in a worker releases nothing. */
 
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
+    must(etcd_client_from_env(&client, &error), "client", &error);
     must(etcd_keys_set(client, NULL, key_of(worker), greeting, ETCD_STRLEN, NULL, NULL, &error), "set", &error);
     etcd_client_free(client);
     return EXIT_SUCCESS;
@@ -47,11 +58,12 @@ static int work(int worker, etcd_client *of_the_parent, const char *greeting)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_response *configuration = NULL;
     etcd_error *error = NULL;
     int failed = 0;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     must(etcd_keys_set(client, NULL, DIRECTORY "/greeting", "hello", ETCD_STRLEN, NULL, NULL, &error), "set", &error);
     must(etcd_keys_get(client, NULL, DIRECTORY "/greeting", NULL, &configuration, &error), "get", &error);
     /* A response is plain memory, so the workers can read it too. */

@@ -1,5 +1,16 @@
 /* A service publishes its address for as long as it runs. The library renews the key, and writes it again if it is lost. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 /* What a user of the service does. */
 static void list_instances(etcd_client *client)
@@ -19,10 +30,11 @@ static void list_instances(etcd_client *client)
 int main(void)
 {
     static const char key[] = "/example/web/node-1", address[] = "10.0.0.7:8080";
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_registration *registration = NULL;
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     must(etcd_registration_new(client, key, ETCD_STRLEN, address, ETCD_STRLEN, 30000, &registration, &error), "register", &error);
     /* Optional: without the wait, a service also starts while etcd is down. */
     must(etcd_registration_wait(registration, NULL, &error), "wait", &error);

@@ -3,11 +3,32 @@
  * queue. For an event loop, see loops/signalfd.c. */
 #define _POSIX_C_SOURCE 200809L
 
-#include "signals_operator.h"
+#include <etcd_client.h>
 
 #include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 #define KEY "/example/signals"
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
+
+/* Sends SIGTERM to this process after the tenth set. */
+static void on_set(void *user_data, etcd_future *future)
+{
+    unsigned *sets = user_data;
+    etcd_error *error = NULL;
+    must(etcd_future_take(future, &error), "set", &error);
+    if (++*sets == 10) kill(getpid(), SIGTERM);
+}
 
 static etcd_client *client;
 static etcd_context *running; /* cancelled at shutdown */
@@ -50,7 +71,7 @@ int main(void)
     /* Block the signals before creating threads, which inherit the mask. */
     if (pthread_sigmask(SIG_BLOCK, &ends, NULL) != 0) return EXIT_FAILURE;
 
-    client = connect_to_cluster();
+    must(etcd_client_from_env(&client, &error), "client", &error);
     running = etcd_context_new(NULL);
     queue = etcd_queue_new();
     must(etcd_watcher_new(client, KEY, NULL, &watcher, &error), "watcher", &error);

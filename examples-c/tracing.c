@@ -1,5 +1,17 @@
 /* A hook around each call. It opens a span, tells etcd its id, and closes it with the result. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 /* These stand for a tracing library. A hook runs on the caller's thread, so with several threads the counter needs a lock. */
 struct trace {

@@ -1,8 +1,43 @@
 /* DNS records in etcd, like skydns. One get reads a tree, and the path of each value is its domain name reversed. A record
  * lives as long as its key, so the node's TTL becomes the record's TTL. */
-#include "tree_walk_services.h"
+#include <etcd_client.h>
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+
+#define ROOT "/example/skydns"
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
+
+/* A service registers when it starts. A real one would keep its key alive (see keep_alive.c). */
+static void register_services(etcd_client *client)
+{
+    static const struct {
+        const char *key, *value;
+        int64_t ttl_ms; /* 0 = never expires */
+    } services[] = {
+        {ROOT "/local/cluster/web/a", "10.0.0.1 8080", 60000},
+        {ROOT "/local/cluster/web/b", "10.0.0.2 8080", 30000},
+        {ROOT "/local/cluster/db", "10.0.0.3 5432", 0},
+    };
+    etcd_error *error = NULL;
+
+    for (size_t i = 0; i < sizeof services / sizeof services[0]; i++) {
+        etcd_set_options *options = etcd_set_options_new();
+        if (services[i].ttl_ms > 0) must(etcd_set_options_set_ttl_ms(options, services[i].ttl_ms), "options", NULL);
+        must(etcd_keys_set(client, NULL, services[i].key, services[i].value, ETCD_STRLEN, options, NULL, &error), "set",
+             &error);
+        etcd_set_options_free(options);
+    }
+}
 
 static const int64_t for_ever = 3600;
 
@@ -57,8 +92,10 @@ static int answer(etcd_client *client, const char *key)
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
+    etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     register_services(client);
     int all = answer(client, ROOT "/local/cluster"), web = answer(client, ROOT "/local/cluster/web");
     int one = answer(client, ROOT "/local/cluster/db"), none = answer(client, ROOT "/local/cluster/absent");

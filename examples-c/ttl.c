@@ -1,5 +1,17 @@
 /* Sets a TTL, changes it without changing the value, and removes it. */
-#include "example.h"
+#include <etcd_client.h>
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
+static void must(etcd_status status, const char *what, etcd_error *const *error)
+{
+    if (status == ETCD_OK) return;
+    fprintf(stderr, "%s: %s: %s\n", what, etcd_status_name(status), error ? etcd_error_message(*error) : etcd_status_text(status));
+    exit(EXIT_FAILURE);
+}
 
 static void print_life(etcd_client *client, const char *key)
 {
@@ -20,11 +32,12 @@ static void print_life(etcd_client *client, const char *key)
 int main(void)
 {
     static const char key[] = "/example/ttl";
-    etcd_client *client = connect_to_cluster();
+    etcd_client *client = NULL;
     etcd_set_options *alive = etcd_set_options_new();
     etcd_set_options *again = etcd_set_options_new();
     etcd_error *error = NULL;
 
+    must(etcd_client_from_env(&client, &error), "client", &error);
     /* The TTL is in milliseconds, and is rounded up to whole seconds for etcd. */
     must(etcd_set_options_set_ttl_ms(alive, 5000), "options", NULL);
     must(etcd_keys_set(client, NULL, key, "alive", ETCD_STRLEN, alive, NULL, &error), "set", &error);

@@ -8,8 +8,8 @@ PROGRAMS := $(basename $(wildcard *.cpp))
 .PHONY: all
 all: $(PROGRAMS)
 
-$(PROGRAMS): %: %.cpp $(wildcard *.hpp)
-	$(CXX) $(CXXFLAGS) $< $$(pkg-config --cflags --libs etcd_client) -o $@
+$(PROGRAMS): %: %.cpp
+	$(CXX) $(CXXFLAGS) $< $(shell pkg-config --cflags --libs etcd_client) -o $@
 
 .PHONY: run
 run: all

@@ -1,8 +1,9 @@
 // Asynchronous calls whose callbacks run in a single-threaded event loop.
-#include "example.hpp"
+#include <etcd_client.hpp>
 
 #include <poll.h>
 
+#include <cstdlib>
 #include <iostream>
 #include <string>
 #include <vector>
@@ -12,7 +13,7 @@ using namespace std::chrono_literals;
 int main()
 {
     try {
-        const etcd::client client = connect_to_cluster();
+        const auto client = etcd::client::from_env().value();
         const etcd::queue queue;
         const int keys = 5;
         std::vector<std::string> values(keys);

@@ -1,9 +1,13 @@
 // A configuration that reloads itself. Settings that were written together are always loaded together.
-#include "example.hpp"
+#include <etcd_client.hpp>
+
+#include <cstdlib>
+#include <iostream>
+#include <string>
 
 int main()
 try {
-    const etcd::client client = connect_to_cluster();
+    const auto client = etcd::client::from_env().value();
     const std::string prefix = "/example-cpp/settings/", host = prefix + "host", port = prefix + "port";
     // The writes stand for an operator, who would run elsewhere.
     client.kv().commit(etcd::txn().put(host, "db1").put(port, "5432")).value();

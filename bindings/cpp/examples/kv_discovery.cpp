@@ -1,6 +1,8 @@
 // Service discovery with a local table: each request finds an instance without asking etcd, also during an outage.
-#include "example.hpp"
+#include <etcd_client.hpp>
 
+#include <cstdlib>
+#include <iostream>
 #include <string>
 
 static const std::string services = "/example-cpp/instances/";
@@ -23,7 +25,7 @@ static void route(const etcd::mirror& table, const std::string& service, std::si
 
 int main()
 try {
-    const auto client = connect_to_cluster();
+    const auto client = etcd::client::from_env().value();
     const auto first = start_instance(client, "web/1", "web1:80");
     const auto second = start_instance(client, "web/2", "web2:80");
 
@@ -40,5 +42,6 @@ try {
 
     second.close().value();
 } catch (const etcd::exception& exception) {
-    return give_up("discovery", exception.error());
+    std::cerr << exception.what() << '\n';
+    return EXIT_FAILURE;
 }

@@ -1,12 +1,15 @@
 // Of all programs that run this, one at a time is the leader and does the job. If it dies, the next takes over after the TTL.
-#include "example.hpp"
+#include <etcd_client.hpp>
+
+#include <cstdlib>
+#include <iostream>
 
 using namespace std::chrono_literals;
 
 int main(int count, char** arguments)
-{
+try {
     const char* const me = count > 1 ? arguments[1] : "node-1";
-    const etcd::client client = connect_to_cluster();
+    const auto client = etcd::client::from_env().value();
     const auto stop = etcd::context::with_cancel(); // any thread may cancel it
     int rounds = 0;
 
@@ -25,4 +28,7 @@ int main(int count, char** arguments)
         }
         std::cout << (lock->is_held() ? "resigning\n" : "lost the leadership\n");
     }
+} catch (const etcd::exception& exception) {
+    std::cerr << exception.what() << '\n';
+    return EXIT_FAILURE;
 }

@@ -1,9 +1,12 @@
 // Runs a job unless another machine is running it. The result is stored only if the lock is still held.
-#include "example.hpp"
+#include <etcd_client.hpp>
+
+#include <cstdlib>
+#include <iostream>
 
 int main()
 try {
-    const etcd::client client = connect_to_cluster();
+    const auto client = etcd::client::from_env().value();
     const auto lock = client.try_lock("/example-cpp/nightly").value(); // unlocks at the end of the scope
 
     for (int step = 1; step <= 2 && lock.is_held(); step++) std::cout << "step " << step << '\n';

@@ -1,5 +1,8 @@
 // A service publishes its address for as long as it runs. The library renews the key, and writes it again if it is lost.
-#include "example.hpp"
+#include <etcd_client.hpp>
+
+#include <cstdlib>
+#include <iostream>
 
 constexpr const char* key = "/example-cpp/web/node-1";
 
@@ -12,7 +15,7 @@ static void look_up(const etcd::client& client)
 
 int main()
 try {
-    const etcd::client client = connect_to_cluster();
+    const auto client = etcd::client::from_env().value();
     const auto registration = client.register_key(key, "10.0.0.7:8080", std::chrono::seconds(30)).value();
     // Optional: without the wait, a service also starts while etcd is down.
     registration.wait().value();
@@ -21,5 +24,6 @@ try {
     registration.close().value();
     look_up(client);
 } catch (const etcd::exception& exception) {
-    return give_up("registration", exception.error());
+    std::cerr << exception.what() << '\n';
+    return EXIT_FAILURE;
 }

@@ -1,7 +1,8 @@
 // Reads a tree with one get and walks it. A node's children are a range that works with for loops and <algorithm>.
-#include "example.hpp"
+#include <etcd_client.hpp>
 
 #include <algorithm>
+#include <cstdlib>
 #include <iostream>
 
 using namespace std::chrono_literals;
@@ -28,7 +29,7 @@ static std::ptrdiff_t count(const etcd::node& node)
 int main()
 {
     try {
-        const etcd::client client = connect_to_cluster();
+        const auto client = etcd::client::from_env().value();
         (void)client.remove("/example-cpp/tree", etcd::delete_options().recursive());
         client.set("/example-cpp/tree/web/a", "10.0.0.1:80", etcd::set_options().ttl(1min)).value();
         client.set("/example-cpp/tree/web/b", "10.0.0.2:80").value();

@@ -1,6 +1,7 @@
 // Reads a configuration once, then watches every later change without a gap. This example uses no exceptions.
-#include "example.hpp"
+#include <etcd_client.hpp>
 
+#include <cstdlib>
 #include <iostream>
 #include <map>
 #include <string>
@@ -18,9 +19,17 @@ static void change(const etcd::client& client)
     }
 }
 
+static int give_up(const char* what, const etcd::error& error)
+{
+    std::cerr << what << ": " << error.message() << '\n';
+    return EXIT_FAILURE;
+}
+
 int main()
 {
-    const etcd::client client = connect_to_cluster();
+    const auto connected = etcd::client::from_env();
+    if (!connected) return give_up("client", connected.error());
+    const etcd::client& client = *connected;
     (void)client.remove(directory, etcd::delete_options().recursive());
     (void)client.set(std::string(directory) + "/level", "info");
 
