@@ -10,10 +10,15 @@ binaries: ## release: Build for SYSTEMS (all five) into target/systems/SYSTEM/tr
 	@packaging/release/tools $(SYSTEMS) >/dev/null
 	$(IN_PARALLEL) packaging/release/build <<<'$(SYSTEMS)'
 
+.PHONY: dll
+dll: ## use: Build the DLL for Windows, with its import libraries and the headers (on Linux or in WSL)
+	@packaging/release/build x86_64-windows-gnu
+	@echo "The DLL, its import libraries and the headers are in target/systems/x86_64-windows-gnu/tree."
+	@echo "docs/targets.md has the commands for each language."
+
 .PHONY: targets
 targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu, wine); type-check for macOS, FreeBSD and MSVC
-	@$(if $(ETCD_ENDPOINTS),,scripts/install-missing etcd)
-	@for system in $(SYSTEMS); do scripts/with-etcd scripts/targets/run target/systems/$$system/tree; done
+	@for system in $(SYSTEMS); do $(WITH_ETCD) scripts/targets/run target/systems/$$system/tree; done
 	@scripts/targets/types
 
 .PHONY: macos
@@ -24,10 +29,11 @@ macos: ## release: Link a debug build for macOS, and check what `make install`, 
 	cc=$$(scripts/targets/macos-compiler); \
 		SDKROOT=$$(dirname "$$cc") CC_aarch64_apple_darwin=$$cc CARGO_TARGET_AARCH64_APPLE_DARWIN_LINKER=$$cc \
 		AR_aarch64_apple_darwin=$$(rustc --print target-libdir)/../bin/llvm-ar cargo build --locked --lib --target aarch64-apple-darwin
-	scripts/targets/macos $(TARGET)/aarch64-apple-darwin/debug
+	scripts/targets/macos '$(TARGET)/aarch64-apple-darwin/debug'
 
 .PHONY: windows-unit-tests
 windows-unit-tests: ## release: Run the Rust unit tests under wine
 	@scripts/install-missing mingw wine
 	@scripts/rust-target x86_64-pc-windows-gnu
-	CARGO_TARGET_X86_64_PC_WINDOWS_GNU_RUNNER=$(CURDIR)/scripts/targets/wine cargo test --lib --target x86_64-pc-windows-gnu
+	CARGO_ENCODED_RUSTFLAGS="-Cdlltool=$$PWD/packaging/release/dlltool-for-rustc" \
+		CARGO_TARGET_X86_64_PC_WINDOWS_GNU_RUNNER=scripts/targets/wine cargo test --lib --target x86_64-pc-windows-gnu
