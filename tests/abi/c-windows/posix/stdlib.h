@@ -4,6 +4,7 @@
 
 #include_next <stdlib.h>
 
+#undef rand_r /* mingw's <pthread.h> has a macro of this name. */
 static inline int rand_r(unsigned *seed)
 {
     *seed = *seed * 1103515245u + 12345u;
