@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <future>
 #include <iostream>
+#include <stdexcept>
 #include <string>
 
 static void check(bool holds, const char* what)
@@ -17,7 +18,7 @@ static void check(bool holds, const char* what)
 int main()
 try {
     const char* endpoints = std::getenv("ETCD_ENDPOINTS");
-    check(endpoints != nullptr, "ETCD_ENDPOINTS is set");
+    if (endpoints == nullptr) throw std::runtime_error("ETCD_ENDPOINTS is not set: use scripts/with-etcd");
     etcd::Client client(endpoints);
     const std::string key = "etcd-cpp-api/portable";
 
