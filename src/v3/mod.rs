@@ -11,7 +11,7 @@
 //! `retries.rs` repeats them.
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service;
-//! `maintenance.rs` has examples. Add its path to `wire/method.rs`, its messages to `wire/etcd.proto` (`make messages`
+//! `maintenance.rs` has examples. Add its path to `wire/method.rs`, its messages to `wire/etcd.proto` (`make generate`
 //! regenerates `wire/messages.rs`) and its response to `wire/decode.rs`. CONTRIBUTING.md has the steps above this
 //! folder.
 #![forbid(unsafe_code)]

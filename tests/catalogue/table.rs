@@ -16,7 +16,7 @@ struct Row {
 }
 
 fn here() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/catalogue")
+    etcd_test_support::stage::repository().join("tests/catalogue")
 }
 
 /// The name that a Go test has here: `TestV2KeysURLHelper` is `v2_keys_url_helper`.

@@ -8,7 +8,7 @@ use crate::tls::tls_failure;
 
 /// What tests/lib/support/openssl/make has made.
 fn made(name: &str) -> String {
-    format!("{}/tests/lib/support/openssl/{name}", env!("CARGO_MANIFEST_DIR"))
+    format!("{}/tests/lib/support/openssl/{name}", etcd_test_support::stage::repository().display())
 }
 
 /// The etcds to look at, each with more flags for it.

@@ -1,9 +1,11 @@
 //! Watches with something between the client and etcd: a proxy that holds answers back, and one address for several members.
 
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use etcd_test_harness::{Client, Watch};
 use etcd_test_support::child_process::spawn_for_life;
+use etcd_test_support::etcd_program::etcd_with_v2;
+use etcd_test_support::stage::command_without_settings;
 use etcd_test_support::transport::skips_over_tls;
 use etcd_test_support::{EtcdServer, Oracle, PrivateDir, Relay, free_port, wait_until};
 
@@ -22,10 +24,7 @@ struct EtcdProxy {
 impl EtcdProxy {
     fn to(server: &EtcdServer) -> EtcdProxy {
         let (endpoint, data) = (format!("http://127.0.0.1:{}", free_port()), PrivateDir::in_memory());
-        let mut command = Command::new(std::env::var_os("ETCD_BINARY").unwrap_or_else(|| "etcd".into()));
-        for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("ETCD_")) {
-            command.env_remove(name);
-        }
+        let mut command = command_without_settings(etcd_with_v2());
         command.args(["--proxy", "on", "--listen-client-urls", &endpoint, "--data-dir"]).arg(data.path());
         command.args(["--initial-cluster", &format!("{}={}", server.name(), server.peer_url())]);
         command.stdout(Stdio::null()).stderr(Stdio::null());

@@ -1,10 +1,8 @@
 //! What is different by nature on servers without the v2 API (`ETCD_TEST_SERVER=3.7`): all of it is told here, and the tests
 //! are the same.
 
-use std::io::Write;
-
 use etcd_test_harness::{Client, Node};
-use etcd_test_support::{Api, Oracle};
+use etcd_test_support::{Api, Oracle, report_skip};
 
 pub(crate) fn is_v3() -> bool {
     Api::of_this_run() == Api::V3
@@ -17,8 +15,7 @@ impl Reason {
     /// Says the reason, where it counts.
     pub(crate) fn skips(&self) -> bool {
         if is_v3() {
-            // Unlike `eprintln!`, this is seen of a test that passes too.
-            let _ = writeln!(std::io::stderr(), "SKIPPED without the v2 API: {}", self.0);
+            report_skip(format_args!("without the v2 API: {}", self.0));
         }
         is_v3()
     }

@@ -207,7 +207,7 @@ fn the_system_says_whom_to_ask() {
     let enter = r#"ip link set lo up && mount --bind "$1" /etc/resolv.conf"#;
     let can = unshare(enter, [&settings, &program]);
     if !can.as_ref().is_ok_and(|output| output.status.success()) {
-        eprintln!("SKIPPED the_system_says_whom_to_ask: no namespaces of our own here: {can:?}");
+        etcd_test_support::report_skip(format_args!("the system's resolver, which needs `unshare` and `ip`: {can:?}"));
         return;
     }
     let test = "discovery::the_system_says_whom_to_ask --exact --nocapture";

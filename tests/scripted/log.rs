@@ -92,13 +92,13 @@ fn a_logged_command_can_be_pasted_and_sends_the_same_request() {
     client.get("/a{b,c}[1-3]/it's").expect("answered");
     client.create("/a", "b'c d&e").expect("answered");
     client.delete("/a").expect("answered");
+    if etcd_test_support::skips_without_program("curl") {
+        return;
+    }
     for (line, sent) in journal.texts(ETCD_LOG_DEBUG).iter().zip(server.requests()) {
         let before = server.requests().len();
         let pasted = format!("{} --silent --noproxy '*'", line);
-        let Ok(output) = Command::new("sh").arg("-c").arg(&pasted).output() else { return };
-        if output.status.code() == Some(127) {
-            return; // There is no curl here.
-        }
+        Command::new("sh").arg("-c").arg(&pasted).output().expect("a shell");
         let received = server.requests().remove(before);
         assert_eq!((received.method, received.target, received.body), (sent.method, sent.target, sent.body), "{line}");
     }

@@ -3,7 +3,7 @@
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Failure, Set};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{EtcdServer, Oracle, Place, Reply, ScriptedServer, Welcome, refused_endpoint};
+use etcd_test_support::{Place, Reply, ScriptedServer, Welcome, refused_endpoint};
 
 use crate::member::Does::{self, *};
 use crate::member::{Member, Protocol};
@@ -125,19 +125,6 @@ fn v2_no_retry_no_leader() {
         assert!(failure.message.contains("no leader"), "{}", failure.message);
         assert_eq!(server.requests().len(), 1 + operation.questions(), "{}", operation.name);
     }
-}
-
-// TestV2RetryRefuse: an endpoint that cannot be reached first, a real etcd second.
-#[test]
-fn v2_retry_refuse() {
-    let etcd = EtcdServer::start();
-    let refused = refused_endpoint();
-    let fresh = || Protocol::V2.client(&[refused.endpoint(), etcd.endpoint()]);
-    fresh().set("/retry", "v").expect("a set goes on");
-    fresh().create("/created", "v").expect("a create goes on: nothing was sent");
-    fresh().delete("/retry").expect("a delete goes on: nothing was sent");
-    let oracle = Oracle::new(etcd.endpoint());
-    assert_eq!((oracle.value("/retry"), oracle.value("/created")), (None, Some("v".into())));
 }
 
 // Go gives one-shot calls up when an endpoint refuses the connection; here nothing was sent, so every call goes on.

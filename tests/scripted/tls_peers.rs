@@ -310,10 +310,9 @@ fn the_curl_line_of_an_https_endpoint_can_be_pasted_and_shows_no_key() {
         files.ca_path()
     );
     assert_eq!(line, expected);
-    let Ok(output) = Command::new("sh").arg("-c").arg(format!("{line} --silent --noproxy '*'")).output() else {
-        return;
-    };
-    if output.status.code() != Some(127) {
+    if !etcd_test_support::skips_without_program("curl") {
+        let output =
+            Command::new("sh").arg("-c").arg(format!("{line} --silent --noproxy '*'")).output().expect("a shell");
         assert!(String::from_utf8_lossy(&output.stdout).contains("\"/foo\""), "{output:?}");
     }
 }

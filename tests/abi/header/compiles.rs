@@ -3,19 +3,22 @@
 use std::fs;
 use std::process::Command;
 
-use etcd_test_support::PrivateDir;
 use etcd_test_support::stage::include_dir;
+use etcd_test_support::{PrivateDir, skips_without_program};
 
 const STRICT: [&str; 6] = ["-Wall", "-Wextra", "-pedantic", "-Werror", "-Wundef", "-fsyntax-only"];
 
 fn compile(compiler: &str, standard: &str, source: &str, extra: &[&str]) {
+    if skips_without_program(compiler) {
+        return;
+    }
     let extension = if standard.contains("++") { "cc" } else { "c" };
     let dir = PrivateDir::in_memory();
     let file = dir.path().join(format!("header.{extension}"));
     fs::write(&file, source).expect("a source file");
     let mut command = Command::new(compiler);
     command.arg(format!("-std={standard}")).args(STRICT).args(extra).arg("-I").arg(include_dir()).arg(&file);
-    let output = command.output().unwrap_or_else(|error| panic!("{compiler}: {error}; `make test` installs it"));
+    let output = command.output().unwrap_or_else(|error| panic!("{compiler}: {error}"));
     assert!(output.status.success(), "{compiler} -std={standard}:\n{}", String::from_utf8_lossy(&output.stderr));
 }
 

@@ -45,7 +45,10 @@ fn exported() -> BTreeSet<String> {
 #[test]
 fn the_committed_header_is_the_generated_one() {
     let generated = fs::read_to_string(etcd_client::testing::GENERATED_HEADER).expect("the generated header");
-    assert!(header() == generated, "include/etcd_client.h has drifted from src/capi; run `make header` and commit it");
+    assert!(
+        header() == generated,
+        "include/etcd_client.h has drifted from src/capi; run `make generate` and commit it"
+    );
 }
 
 #[test]

@@ -16,7 +16,6 @@ mod table;
 mod writer;
 
 use std::env;
-use std::io::Write;
 use std::time::{Duration, Instant};
 
 use etcd_test_support::{EtcdServer, Laboratory, fault_page};
@@ -47,6 +46,7 @@ fn nothing_is_lost_and_everything_recovers_in_time() {
     let wanted = SCENARIOS.iter().enumerate().filter(|(_, scenario)| scenario.is_short || is_long || !only.is_empty());
     let wanted = wanted.filter(|(_, scenario)| scenario.name.contains(&only));
     let rows: Vec<_> = wanted.map(|(number, scenario)| row(&stage, number, scenario, &subjects, lasts)).collect();
+    assert!(!rows.is_empty(), "ETCD_FAULT_ONLY is '{only}', which is part of no scenario's name");
     let etcd = stage.laboratory().member(0).oracle().get("/version").json()["etcdserver"].to_string().replace('"', "");
     let go = go.unwrap_or_else(|why| format!("not run: {why}"));
     let text = format!("{}\netcd {etcd}; Go: {go}.\n", tables(&rows));
@@ -70,7 +70,7 @@ fn subjects(with_go: bool) -> (Vec<Subject>, Result<String, String>) {
             (vec![Subject::Ours, Subject::OursOnV3, go], Ok(version))
         }
         Err(why) => {
-            say(&format!("\nNOT RUN: the Go client is not in the table: {why}\n"));
+            etcd_test_support::report_skip(format_args!("the Go client is not in the table: {why}"));
             (vec![Subject::Ours, Subject::OursOnV3], Err(why))
         }
     }
@@ -120,9 +120,4 @@ fn complaints_of(fault: &str, api: &str, judged: &Judgement) -> Vec<String> {
     complain(!events_lost.is_empty(), format!("events lost: {events_lost:?}"));
     complain(late(*latest_event, WATCHES_RECOVER), format!("the latest event came after {latest_event} us"));
     complaints
-}
-
-/// Bypasses the capture of test output, so that the message is always visible.
-fn say(text: &str) {
-    std::io::stderr().write_all(text.as_bytes()).expect("write to the terminal");
 }

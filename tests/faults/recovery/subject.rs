@@ -59,7 +59,7 @@ impl Subject {
     /// Its name and version.
     pub(crate) fn version(&self) -> String {
         match self {
-            Subject::Ours | Subject::OursOnV3 => format!("libetcd_client {}", env!("CARGO_PKG_VERSION")),
+            Subject::Ours | Subject::OursOnV3 => format!("libetcd_client {}", etcd_test_harness::version()),
             Subject::Go(program) => program.version().to_owned(),
         }
     }

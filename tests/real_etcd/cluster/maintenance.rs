@@ -1,11 +1,10 @@
 //! Status, hash, defragmentation, alarms and snapshots.
 
-use std::process::Command;
-
 use etcd_test_harness::capi::admin::maintenance::*;
 use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
+use etcd_test_support::etcd_program::etcd_tool;
 use etcd_test_support::{PrivateDir, wait_until};
 use serde_json::json;
 
@@ -113,12 +112,16 @@ fn etcd_starts_from_a_restored_snapshot() {
 
     let (data, name, peer) =
         (format!("--data-dir={}/data", directory.path().display()), server.name(), server.peer_url());
-    let restore = |program| {
-        let mut command = Command::new(program);
-        command.args(["snapshot", "restore", &data, "--name", name, "--initial-advertise-peer-urls", peer]);
-        command.arg(format!("--initial-cluster={name}={peer}")).arg(&path).output()
+    // The command has moved from etcdctl to etcdutl.
+    let can_restore = |tool: &&str| {
+        let help = etcd_tool(tool).args(["snapshot", "restore", "--help"]).output();
+        help.is_ok_and(|help| etcd_test_support::stage::text_of(&help).contains("--initial-cluster"))
     };
-    let restored = restore("etcdutl").or_else(|_| restore("etcdctl")).expect("etcdutl or etcdctl is installed");
+    let Some(mut command) = ["etcdctl", "etcdutl"].into_iter().find(can_restore).map(etcd_tool) else {
+        return etcd_test_support::report_skip("restoring a snapshot, which needs etcdutl or an etcdctl before 3.6.");
+    };
+    command.args(["snapshot", "restore", &data, "--name", name, "--initial-advertise-peer-urls", peer]);
+    let restored = command.arg(format!("--initial-cluster={name}={peer}")).arg(&path).output().expect("a restore");
     assert!(restored.status.success(), "{restored:?}");
     server.start_again_with(&[&data]);
     server.wait_healthy();

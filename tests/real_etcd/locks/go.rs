@@ -1,19 +1,20 @@
 //! Locks that are shared with Go's `Mutex` and `Election`, in etcdctl and in etcd's own Lock and Election services.
 
 use std::io::{BufRead, BufReader};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::child_process::{signal, spawn_for_life};
+use etcd_test_support::etcd_program::etcd_tool;
 use etcd_test_support::wait_until;
 use serde_json::json;
 
 use super::fixture::*;
 
 fn etcdctl(etcd: &Etcd, arguments: &[&str]) -> Child {
-    let mut command = Command::new("etcdctl");
+    let mut command = etcd_tool("etcdctl");
     command.args(["--dial-timeout=60s", "--endpoints", &etcd.server.endpoint()]).args(arguments).stdout(Stdio::piped());
-    spawn_for_life(command).expect("etcdctl; scripts/install-missing etcdctl installs it")
+    spawn_for_life(command).expect("etcdctl is installed")
 }
 
 #[test]

@@ -18,7 +18,7 @@ const THREADS: usize = 8;
 fn two_processors() -> Option<[usize; 2]> {
     let found = processors().first_chunk().copied();
     if found.is_none() {
-        eprintln!("SKIPPED: parallel connections need two processors");
+        etcd_test_support::report_skip("parallel connections need two processors");
     }
     found
 }

@@ -62,7 +62,10 @@ fn guarantees_hold_with_a_compaction_a_forgotten_connection_and_a_killed_member(
 #[ignore = "takes minutes: make test-watches"]
 fn guarantees_hold_under_each_fault() {
     let (laboratory, only) = (start(builder()), std::env::var("ETCD_FAULT_ONLY").unwrap_or_default());
-    for scenario in Scenario::all().into_iter().filter(|scenario| format!("{scenario:?}").contains(&only)) {
+    let wanted: Vec<_> =
+        Scenario::all().into_iter().filter(|scenario| format!("{scenario:?}").contains(&only)).collect();
+    assert!(!wanted.is_empty(), "ETCD_FAULT_ONLY is '{only}', which is part of no scenario's name");
+    for scenario in wanted {
         Setup::new(&laboratory).check(scenario);
     }
 }

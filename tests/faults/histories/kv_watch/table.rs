@@ -40,7 +40,7 @@ const HEAD: &str = "| fault | watcher | mirror | clientv3 | clientv3, tuned |\n|
 #[test]
 #[ignore = "measures for minutes: make bench-recovery"]
 fn watchers_and_mirrors_recover_within_10_seconds() {
-    let go = GoProgram::build();
+    let go = GoProgram::build().inspect_err(|why| etcd_test_support::report_skip(format_args!("the Go client: {why}")));
     let rows: Vec<_> = thread::scope(|scope| {
         let go = go.as_ref().ok();
         let measure = move |rows: &[(&str, Scenario)]| {

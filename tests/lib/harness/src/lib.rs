@@ -63,3 +63,9 @@ pub(crate) fn text(pointer: *const c_char) -> Option<String> {
     // SAFETY: the library hands out NUL-terminated strings that outlive this call.
     Some(unsafe { CStr::from_ptr(pointer) }.to_str().expect("UTF-8").to_owned())
 }
+
+/// The version of the library.
+pub fn version() -> &'static str {
+    // SAFETY: the library returns a static string.
+    unsafe { std::ffi::CStr::from_ptr(capi::version::etcd_version()) }.to_str().expect("a version is text")
+}

@@ -4,12 +4,12 @@
 //! is the path of any other that has v2.
 
 use std::collections::BTreeMap;
-use std::io::{self, Write};
+use std::io;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
-use crate::stage::{repository, text_of};
+use crate::stage::{command_without_settings, repository, text_of};
 
 /// The API that the tests look at a server with, and that a client finds there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,9 +45,7 @@ impl EtcdProgram {
     pub(crate) fn of_this_run() -> Self {
         match version_of_this_run() {
             Some(version) => Self::of_version(version),
-            None => {
-                Self { path: std::env::var_os("ETCD_BINARY").unwrap_or_else(|| "etcd".into()).into(), version: None }
-            }
+            None => Self { path: etcd_with_v2(), version: None },
         }
     }
 
@@ -64,11 +62,7 @@ impl EtcdProgram {
 
     /// A command that runs it without the `ETCD_*` variables, which etcd would take for flags.
     pub(crate) fn command(&self) -> Command {
-        let mut command = Command::new(&self.path);
-        for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("ETCD_")) {
-            command.env_remove(name);
-        }
-        command
+        command_without_settings(&self.path)
     }
 
     /// Whether it serves v2 unless a test overrides that: 3.5 has v2 as an option, which upgrades from 3.4 enable.
@@ -92,11 +86,22 @@ impl EtcdProgram {
     }
 }
 
+/// The etcd that serves both APIs, whatever version comes first in PATH.
+pub fn etcd_with_v2() -> PathBuf {
+    let found = || path_of("with-v2").unwrap_or_else(|why| panic!("{why}"));
+    std::env::var_os("ETCD_BINARY").map_or_else(found, PathBuf::from)
+}
+
+/// A command for a tool of etcd, such as etcdctl: the one that came with the tests' etcd, or else the one in PATH.
+pub fn etcd_tool(name: &str) -> Command {
+    let beside = etcd_with_v2().with_file_name(name);
+    command_without_settings(if beside.exists() { beside } else { name.into() })
+}
+
 /// Reports which of these versions are not built yet, and whether there are any. Build them to run their tests.
 pub fn skips_without(versions: &[&str]) -> bool {
     let missing = versions.iter().filter_map(|version| ask(&[version, "--if-built"]).err());
-    // Unlike `eprintln!`, this is seen of a test that passes too.
-    missing.map(|why| drop(writeln!(io::stderr(), "{why}"))).count() > 0
+    missing.map(|why| crate::report_skip(why.trim_start_matches("SKIPPED: "))).count() > 0
 }
 
 /// It may take minutes the first time.

@@ -29,7 +29,6 @@ mod traffic;
 mod vdso;
 mod wire;
 
-use std::io::Write;
 use std::process::Command;
 use std::sync::Arc;
 
@@ -73,8 +72,7 @@ impl Laboratory {
                 Self { cluster: EtcdCluster::start_on(&hosts, &builder), network: Ok(network) }
             }
             Err(why) => {
-                // Unlike `eprintln!`, this is seen of a test that passes too.
-                let _ = writeln!(std::io::stderr(), "The fault laboratory falls back to loopback: {why}");
+                crate::report_skip(format_args!("the laboratory's network, so it runs on loopback: {why}"));
                 Self::on_loopback_with(count, builder, why)
             }
         }

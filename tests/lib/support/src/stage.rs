@@ -123,13 +123,25 @@ fn soname(library: &Path) -> Option<String> {
     Some(line.split_once('[')?.1.split_once(']')?.0.to_owned())
 }
 
+/// A command without the variables that could lead etcd, etcdctl or a client to the user's own cluster.
+pub fn command_without_settings(program: impl AsRef<OsStr>) -> Command {
+    let mut command = Command::new(program);
+    for (name, _) in std::env::vars_os() {
+        let text = name.to_string_lossy();
+        if text.starts_with("ETCDCTL_") || text.starts_with("ETCD_") && !text.starts_with("ETCD_TEST_") {
+            command.env_remove(&name);
+        }
+    }
+    command
+}
+
 /// Runs a program to its end and returns its status and output.
 ///
 /// The variables in `env` are added to those of the test. When the limit expires, the program and all that it started
 /// are killed, and the panic shows what it had written.
 pub fn run(program: impl AsRef<OsStr>, args: &[&str], env: &[(&str, &str)], limit: Duration) -> Output {
     use std::os::unix::process::CommandExt;
-    let mut command = Command::new(program);
+    let mut command = command_without_settings(program);
     command.args(args).envs(env.iter().copied());
     // A group of its own, so that its children can be killed with it.
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);

@@ -1,6 +1,5 @@
 //! `ETCD_TEST_TRANSPORT=tls` runs the same tests over TLS with client certificates and Basic auth.
 
-use std::io::Write;
 use std::sync::{Arc, OnceLock};
 
 use crate::certificates::TlsFiles;
@@ -41,8 +40,7 @@ pub fn environment(endpoints: &[String]) -> Vec<(&'static str, String)> {
 pub fn skips_over_tls(why: &str) -> bool {
     let skips = encrypted().is_some();
     if skips {
-        // Unlike `eprintln!`, this is seen of a test that passes too.
-        let _ = writeln!(std::io::stderr(), "SKIPPED over TLS: {why}");
+        crate::report_skip(format_args!("over TLS: {why}"));
     }
     skips
 }

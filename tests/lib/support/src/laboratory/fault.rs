@@ -1,7 +1,6 @@
 //! A fault that lasts until it is ended, and the word for one that cannot be made here.
 
 use std::fmt;
-use std::io::Write;
 use std::panic::{self, AssertUnwindSafe};
 use std::thread;
 
@@ -61,8 +60,7 @@ pub struct Skipped {
 impl Skipped {
     pub(super) fn because(fault: &str, reason: &str) -> Self {
         let skipped = Self { fault: fault.into(), reason: reason.into() };
-        // Unlike `eprintln!`, this is seen of a test that passes too.
-        let _ = writeln!(std::io::stderr(), "{skipped}");
+        crate::report_skip(format_args!("{fault}: {reason}"));
         skipped
     }
 
