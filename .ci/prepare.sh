@@ -1,0 +1,31 @@
+# shellcheck shell=bash
+# Sourced by .ci/run and .ci/nightly, at the top of the tree. It provides what the tests would otherwise skip, and makes a skip fail.
+
+while read -r release commit; do
+    if [ "$(git rev-parse --is-shallow-repository)" != false ] || ! git cat-file -e "$commit^{commit}"; then
+        echo "CI needs the whole git history, and this clone is shallow or lacks release $release. The releases' programs and ABI, and the" >&2
+        echo "ages of files for the linters, come from that history. Run 'git fetch --unshallow', or clone without --depth." >&2
+        exit 1
+    fi
+done <packaging/releases
+
+# rustup's cargo, before a distribution's older one.
+export PATH="$HOME/.cargo/bin:$PATH:/usr/local/go/bin"
+scripts/install-missing cargo make go
+
+# Only CI pins Rust, so that a new release of clippy cannot fail an unchanged commit.
+rust=1.95.0
+if [[ $(rustc --version) != "rustc $rust "* ]] || ! cargo clippy --version >/dev/null || ! cargo fmt --version >/dev/null; then
+    rustup toolchain install "$rust" --no-self-update --profile minimal --component clippy,rustfmt
+    export RUSTUP_TOOLCHAIN=$rust
+fi
+
+go_root=$(scripts/current-go)
+export PATH="$go_root/bin:$PATH"
+unset GOROOT
+
+export ETCD_TEST_ALLOWED_SKIPS=.ci/allowed-skips
+# These would narrow the run.
+unset SHORT ETCD_TEST_SERVER ETCD_TEST_ENDPOINTS ETCD_FAULT_ONLY
+# Nothing is built twice here, so what would speed that up is only written and never read.
+export CARGO_INCREMENTAL=0
