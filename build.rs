@@ -55,7 +55,7 @@ fn write_cmake_version(root: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Writes the header to OUT_DIR. The committed one is replaced only on request (`make header`); a test compares the two.
+/// Writes the header to OUT_DIR. The committed one is replaced only on request (`make generate`); a test compares the two.
 fn generate_header(root: &Path) -> Result<()> {
     let mut config = cbindgen::Config::from_file(root.join("cbindgen.toml"))?;
     config.header = Some(opening(root)?);

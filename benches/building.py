@@ -11,6 +11,7 @@ REPOSITORY = BENCHES.parent
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", REPOSITORY / "target")).resolve()
 LIBRARY = TARGET / "release" / "libetcd_client.so"
 PROGRAMS = TARGET / "bench"
+NEWEST_ETCD = "3.7"
 
 
 def say(text):
@@ -40,26 +41,10 @@ def has_package(name):
     return subprocess.run(["pkg-config", "--exists", name], check=False).returncode == 0
 
 
-def compile_library(*flags: str, target: Path = TARGET) -> Path:
-    """As the Makefile does it, with these flags for the compiler."""
-    command = ["cargo", "rustc", "--release", "--quiet", "--target-dir", target, "--lib", "--crate-type", "cdylib,staticlib"]
-    subprocess.run([*command, "--", *flags], check=True, cwd=REPOSITORY)
-    return target / "release" / LIBRARY.name
-
-
-def profile_flags() -> list[str]:
-    return output_of(REPOSITORY / "packaging" / "profile-flags").split()
-
-
-def build_without_profile() -> Path:
-    """Where `make` uses a profile, its library stays as it is, because `make install` may follow."""
-    return compile_library(target=TARGET / "without-profile" if profile_flags() else TARGET)
-
-
 def build_library() -> Path:
-    """With the call profile, as in a release."""
-    os.environ["ETCD_CLIENT_PROFILE"] = output_of(BENCHES / "profile")
-    return compile_library(*profile_flags())
+    """The build that users get."""
+    subprocess.run(["make", "--silent", "build"], check=True, cwd=REPOSITORY)
+    return LIBRARY
 
 
 def link_flags(library: Path, folder: Path) -> list[str]:
@@ -147,7 +132,7 @@ def build_go():
 
 def newest_etcd():
     """The program of the newest version, which the tests use too; None where it cannot be had."""
-    found = subprocess.run([REPOSITORY / "scripts" / "etcd-version", "3.7"], check=False, stdout=subprocess.PIPE, text=True)
+    found = subprocess.run([REPOSITORY / "scripts" / "etcd-version", NEWEST_ETCD], check=False, stdout=subprocess.PIPE, text=True)
     return found.stdout.strip() if found.returncode == 0 else None
 
 

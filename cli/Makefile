@@ -6,7 +6,7 @@ WARNINGS := -std=c11 -Wall -Wextra -Wpedantic -Wconversion -Werror
 SOURCES := $(sort $(wildcard *.c ctl/*.c))
 
 etcdc: $(SOURCES) $(wildcard *.h ctl/*.h)
-	$(CC) $(WARNINGS) $(CFLAGS) $(SOURCES) $$(pkg-config --cflags --libs etcd_client) -lm -pthread $(LDFLAGS) -o $@
+	$(CC) $(WARNINGS) $(CFLAGS) $(SOURCES) $(shell pkg-config --cflags --libs etcd_client) -lm -pthread $(LDFLAGS) -o $@
 
 .PHONY: clean
 clean:

@@ -21,12 +21,13 @@ else
 ORIGIN := $$ORIGIN
 endif
 # Where etcdc finds its library: in a tree that may be moved, or beside itself in a wheel. Empty: only where the loader looks.
-ETCDC_RPATH = $(if $(filter $(PREFIX)/%,$(LIBDIR)),$(ORIGIN)/../$(LIBDIR:$(PREFIX)/%=%),$(LIBDIR)):$(ORIGIN)
+# The bar marks the start of LIBDIR, because make's patterns would split it at a space.
+ETCDC_RPATH = $(subst |,,$(subst |$(PREFIX)/,$(ORIGIN)/../,|$(LIBDIR))):$(ORIGIN)
 # One flag for each folder, because macOS does not split at colons.
 RPATH_FLAGS = -Xlinker -rpath -Xlinker '$(subst :,' -Xlinker -rpath -Xlinker ',$(ETCDC_RPATH))'
 # EtcdClientConfig.cmake finds libraries and headers by itself where most have them; other folders are named in it.
-USUAL_LIBDIRS := $(PREFIX)/lib $(PREFIX)/lib64 $(addprefix $(PREFIX)/lib/%-linux-,gnu musl gnueabihf musleabihf)
-ifeq ($(filter $(USUAL_LIBDIRS),$(LIBDIR)),)
+USUAL_LIBDIRS := |lib |lib64 $(addprefix |lib/%-linux-,gnu musl gnueabihf musleabihf)
+ifeq ($(filter $(USUAL_LIBDIRS),$(subst |$(PREFIX)/,|,|$(LIBDIR))),)
 NAME_FOLDERS += -e 's|^set(_EtcdClient_folders)|set(_EtcdClient_folders "$(LIBDIR)")|'
 endif
 ifneq ($(INCLUDEDIR),$(PREFIX)/include)
@@ -34,13 +35,14 @@ NAME_FOLDERS += -e 's|^set(_EtcdClient_include .*|set(_EtcdClient_include "$(INC
 endif
 
 # Written in terms of the prefix, which `pkg-config --define-prefix` replaces where the tree was moved.
-IN_PREFIX = sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|'
+# It would split a folder at a space that is not escaped.
+IN_PREFIX = sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|' -e '/^[a-z]*=/s/ /\\ /g'
 FILL_PC = sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|'
 # The linker knows the folders below /usr/lib, and a file in /usr/share must be the same for every architecture.
 OLD_NAME_LIBDIR = $(if $(filter /usr/lib/%-linux-gnu /usr/lib/%-linux-gnueabihf,$(LIBDIR)),/usr/lib,$(LIBDIR))
 
 .PHONY: install
-install: $(SHARED) ## use: Install the library, etcdc and the manual pages to PREFIX (default /usr/local), under DESTDIR if that is set
+install: $(SHARED) ## use: Install the library, etcdc and manuals to PREFIX (/usr/local)
 	@$(MAKE) --no-print-directory install-built
 
 .PHONY: install-built
@@ -103,7 +105,7 @@ install-etcdc:
 	install -m 644 cli/completions/etcdc.fish '$(DESTDIR)$(FISH_COMPLETIONS_DIR)/etcdc.fish'
 
 .PHONY: uninstall
-uninstall: ## use: Remove what `make install` installed, given the same PREFIX, LIBDIR, INCLUDEDIR and DESTDIR
+uninstall: ## use: Remove what `make install` installed, given the same settings
 	rm -f '$(DESTDIR)$(LIBDIR)'/$(call SHARED_NAME,) '$(DESTDIR)$(LIBDIR)'/$(SONAME) \
 		'$(DESTDIR)$(LIBDIR)'/$(call SHARED_NAME,.$(SOVERSION).*.*) '$(DESTDIR)$(LIBDIR)'/.debug/$(SONAME).*.debug \
 		'$(DESTDIR)$(LIBDIR)/libetcd_client.a' '$(DESTDIR)$(LIBDIR)/pkgconfig/'etcd_client{,_apiv3}.pc \
@@ -117,26 +119,23 @@ uninstall: ## use: Remove what `make install` installed, given the same PREFIX, 
 
 .PHONY: check-installed
 check-installed: staged ## test-more: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
-	@scripts/install-missing gcc g++ pkg-config $(if $(ETCD_ENDPOINTS),,etcd)
-	@# Optional: builds that need a missing one are reported as skipped.
-	@scripts/install-missing cmake meson || true
+	@scripts/install-missing gcc g++ pkg-config --optional cmake meson
 	scripts/check-static-link
-	scripts/with-etcd scripts/check-installed $(SHARED) $(STATIC)
+	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC)
 
 .PHONY: check-cinstall
-check-cinstall: $(SHARED) ## release: Compare the tree of `cargo cinstall` with that of `make install`, where cargo-c is installed
+check-cinstall: $(SHARED) ## release: Compare the tree of `cargo cinstall` with that of `make install`
 	@scripts/install-missing gcc pkg-config
+	@cargo cinstall --version >/dev/null 2>&1 || cargo install --locked --features vendored-openssl cargo-c@0.10.24
 	scripts/check-cinstall
 
 .PHONY: check-abi
 check-abi: $(SHARED) ## release: Compare the library and its header with packaging/abi, and the glibc it needs with the stated one
-	@scripts/install-missing gcc
-	@scripts/install-missing abidw || true
+	@scripts/install-missing gcc --optional abidw
 	scripts/check-abi $(SHARED)
 	scripts/check-glibc $(SHARED)
 
 .PHONY: check-released
 check-released: staged ## release: Run the examples and tests of every release, taken from git, with this build
-	@scripts/install-missing etcd gcc g++ pkg-config python3 openssl
-	@scripts/install-missing libuv libevent glib go ruby || true
-	scripts/check-released $(STAGE)
+	@scripts/install-missing etcd gcc g++ pkg-config python3 python3-venv openssl --optional clang mandoc libuv libevent glib go ruby
+	scripts/check-released "$(STAGE)" $(if $(SHORT),short)

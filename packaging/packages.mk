@@ -8,26 +8,25 @@ release: ## release: Write every package into target/dist; settings: SIGNING_KEY
 		{ echo "GnuPG has no secret key '$$SIGNING_KEY'. Set SIGNING_KEY to one of 'gpg --list-secret-keys'." >&2; exit 1; }
 	@$(MAKE) --no-print-directory binaries SYSTEMS='$(ALL_SYSTEMS)'
 	@$(MAKE) --no-print-directory deb
-	$(WITH_PROFILE) packaging/release/pack
+	packaging/release/pack
 
 .PHONY: deb
 deb: ## release: Build the Debian packages into target/deb
 	@scripts/install-missing gcc pkg-config python3 debhelper
 	rm -rf target/deb
-	$(WITH_PROFILE) packaging/deb target/deb
+	packaging/deb target/deb
 
 .PHONY: test-packages
-test-packages: $(if $(RELEASE),,release) ## release: Install and use every package in fresh roots, as root; RELEASE=FOLDER skips the build
+test-packages: $(if $(SHORT),staged,$(if $(RELEASE),,release)) ## release: Install and use the packages (in fresh roots, as root; RELEASE=FOLDER skips the build)
+ifndef SHORT
 	@scripts/install-missing etcd gcc g++ pkg-config cmake ninja git go ruby python3 python3-venv gpg file lintian debhelper mmdebstrap \
 		musl-gcc aarch64-linux-gnu-gcc qemu-aarch64 mingw wine valgrind strace
 	scripts/with-etcd tests/packages/run '$(or $(RELEASE),target/dist)' $(PARTS)
-
-.PHONY: test-packages-short
-test-packages-short: staged ## test-more: The short form of `make test-packages`
-	@scripts/install-missing etcd gcc g++ pkg-config cmake git file ruby python3 python3-venv
-	@scripts/install-missing debhelper || true
+else
+	@scripts/install-missing etcd gcc g++ pkg-config cmake git file ruby python3 python3-venv --optional debhelper
 	scripts/with-etcd tests/packages/short $(BUILT)
 	scripts/check-package-readmes
+endif
 
 .PHONY: reproduce
 reproduce: $(if $(RELEASE),,release) ## release: Make the release again from its source tarball, offline and elsewhere, and compare
@@ -36,3 +35,7 @@ reproduce: $(if $(RELEASE),,release) ## release: Make the release again from its
 .PHONY: deny
 deny: ## release: Check the licences, versions and sources of all crates by cargo-deny
 	@packaging/cargo-deny
+
+.PHONY: advisories
+advisories: ## release: Check all crates against the RustSec list of vulnerabilities, which it fetches
+	@packaging/cargo-deny advisories

@@ -2,7 +2,7 @@
 
 ALL_SYSTEMS = $(shell . packaging/release/systems.sh && echo "$${systems[*]}")
 SYSTEMS ?= $(ALL_SYSTEMS)
-# Most of a build is the optimiser, which uses one processor.
+# Parts of a build use only one processor.
 IN_PARALLEL := xargs --max-args=1 --max-procs=$$(nproc)
 
 .PHONY: binaries
@@ -11,7 +11,7 @@ binaries: ## release: Build for SYSTEMS (all five) into target/systems/SYSTEM/tr
 	$(IN_PARALLEL) packaging/release/build <<<'$(SYSTEMS)'
 
 .PHONY: dll
-dll: ## use: Build the DLL for Windows, with its import libraries and the headers (on Linux or in WSL)
+dll: ## use: Build the DLL for Windows, with import libraries and headers
 	@packaging/release/build x86_64-windows-gnu
 	@echo "The DLL, its import libraries and the headers are in target/systems/x86_64-windows-gnu/tree."
 	@echo "docs/targets.md has the commands for each language."

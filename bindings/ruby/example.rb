@@ -1,6 +1,7 @@
 # Sets a key, reads it back, asks for one that is not there, and sees its own writes in a watch. ETCD_ENDPOINTS or etcdctl's variables
 # say where the cluster is.
-require_relative "lib/etcd_client"
+$LOAD_PATH.unshift File.join(__dir__, "lib") # Only needed in the source tree, where the gem is not installed.
+require "etcd_client"
 
 DIRECTORY = "/example/ruby"
 

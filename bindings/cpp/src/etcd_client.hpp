@@ -25,7 +25,7 @@
 //     The exception of a hook is only reported, and that of a job, an update or a transact reaches the caller.
 //
 // This header is not part of the ABI: each program compiles its own copy of it. It is joined from the files in
-// bindings/cpp/src: change those, and run `make cpp-header`.
+// bindings/cpp/src: change those, and run `make generate`.
 
 #ifndef ETCD_CLIENT_HPP
 #define ETCD_CLIENT_HPP
