@@ -38,6 +38,8 @@ $(foreach name,$(CLUSTER_VARIABLES),$(eval quickstart: override export $(name) :
 unexport ETCD_ENDPOINTS $(CLUSTER_VARIABLES)
 MAKEOVERRIDES := $(filter-out $(addsuffix =%,$(CLUSTER_VARIABLES)),$(MAKEOVERRIDES))
 WITH_ETCD = scripts/install-missing etcd; ETCD_ENDPOINTS=$${ETCD_TEST_ENDPOINTS:-} scripts/with-etcd
+# Downloads may need the user's proxy, but the tests' made-up names and the fault laboratory's network must not reach it.
+export NO_PROXY := $(or $(NO_PROXY),$(no_proxy),localhost),.invalid,10.203.0.0/16
 # scripts/etcd-version puts an etcd with both APIs there. The one in PATH may be too new to have v2.
 export PATH := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/libetcd_client/etcd/with-v2:$(PATH)
 
@@ -53,7 +55,7 @@ help-all:
 		[[ $$heading == test* ]] && printf '\nThe parts of make %s\n' $$heading || printf '\nTo %s\n' $$heading; \
 		$(call LIST_TARGETS,$$heading,28); \
 	done
-	@printf '\nSHORT=1 runs the short form of: %s\n' '$(sort $(subst :short,,$(filter %:short,$(subst +, ,$(MORE)))))'
+	@printf '\nSHORT=1 runs the short form of: %s\n' '$(sort $(subst :short,,$(filter %:short,$(subst +, ,$(QUICK) $(MORE)))))'
 
 .PHONY: quickstart
 quickstart: ## use: Run a first C program on a private etcd, or on ETCD_ENDPOINTS
@@ -61,7 +63,7 @@ quickstart: ## use: Run a first C program on a private etcd, or on ETCD_ENDPOINT
 	@scripts/install-missing cargo gcc pkg-config $(if $(ETCD_ENDPOINTS),,any-etcd)
 	@echo "Building the debug library into stage/. The first build takes a minute or two."
 	@$(call INSTALL_DEBUG,$(STAGE))
-	@scripts/with-etcd scripts/quickstart stage
+	@scripts/with-etcd scripts/quickstart "$(STAGE)"
 
 .PHONY: build
 build: ## use: Build the optimised libraries into target/release
@@ -93,7 +95,8 @@ examples: staged ## use: Run each program of examples-c on a private etcd
 	@scripts/install-missing --optional libuv libevent glib
 	@if command -v clang >/dev/null; then PKG_CONFIG_PATH="$(STAGE)/lib/pkgconfig" $(MAKE) --no-print-directory -C examples-c --always-make CC=clang all; \
 	else echo "SKIPPED: clang is missing: the examples are compiled by $(CC) alone" >&2; fi
-	@. scripts/use-stage.sh; use_stage "$(STAGE)"; $(WITH_ETCD) $(MAKE) --no-print-directory -C examples-c --always-make run
+	@export PKG_CONFIG_PATH="$(STAGE)/lib/pkgconfig" LD_LIBRARY_PATH="$(STAGE)/lib"; \
+		$(WITH_ETCD) $(MAKE) --no-print-directory -C examples-c --always-make run
 
 .PHONY: etcdc
 etcdc: staged ## use: Build the command-line program stage/bin/etcdc

@@ -19,7 +19,7 @@ else
 endif
 
 .PHONY: test-tls
-test-tls: test-tools ## develop: Run the tests with real etcds over TLS, with client certificates and a password
+test-tls: newest-etcd ## develop: Run the tests with real etcds over TLS, with client certificates and a password
 	ETCD_TEST_TRANSPORT=tls scripts/rust-tests real_etcd $(if $(SHORT),-- \
 		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: $(SHORT_KV) --skip watch_faults::)
 
@@ -33,7 +33,7 @@ test-old-etcd: test-tools ## develop: Check on etcd 2.3 and 3.1 to 3.3 that the 
 	$(RUST_TESTS) real_etcd -- old_versions::
 
 .PHONY: test-upgrade
-test-upgrade: new-etcds ## develop: Upgrade clusters from 3.5 over 3.6 to 3.7 under load (2 minutes)
+test-upgrade: upgrade-etcds ## develop: Upgrade clusters from 3.5 over 3.6 to 3.7 under load (2 minutes)
 	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-$(if $(SHORT),1,120)} scripts/rust-tests histories -- upgrade:: --nocapture
 
 .PHONY: faults

@@ -6,15 +6,15 @@ IN_ONE_STEP = $(subst $(EMPTY) ,+,$(strip $1))
 # The steps in their order. The parts of one step run two at a time, so the longest comes first. Many tests measure time: none runs
 # beside a build of the library, and the strictest have a step of their own. `make test` uses only the debug build.
 QUICK := build-for-test staged-debug \
-	$(call IN_ONE_STEP,test-unit test-calls test-ruby test-python test-cpp test-go test-c scenarios) \
-	test-simulation test-scripted
-MORE := more-tools $(call IN_ONE_STEP,staged build-for-more new-etcds lint-scripts lint-rust site) staged-debug test-generated test-commands \
+	$(call IN_ONE_STEP,test-unit test-calls test-go:short test-python test-ruby:short test-cpp test-c scenarios) test-scripted
+MORE := more-tools $(call IN_ONE_STEP,staged build-for-more upgrade-etcds lint-scripts lint-rust site) staged-debug \
+	$(call IN_ONE_STEP,test-simulation test-generated test-commands) \
 	$(call IN_ONE_STEP,check-released:short check-cpp test-packages:short valgrind:short check-docs check-installed \
 		sanitize:short test-switching test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
-	$(call IN_ONE_STEP,check-etcdc check-counts test-newest-etcd) $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
+	$(call IN_ONE_STEP,check-etcdc check-counts test-bindings test-newest-etcd) $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
 	$(call IN_ONE_STEP,faults:short test-tls:short test-upgrade:short) test-proxies:short \
 	$(call IN_ONE_STEP,differential:short test-differential-newest) test-async:short
-NIGHTLY := more-tools staged new-etcds advisories check-oldest-rust rustdoc check-cinstall test-old-etcd check-released \
+NIGHTLY := more-tools staged upgrade-etcds advisories check-oldest-rust rustdoc check-cinstall test-old-etcd check-released \
 	test-v3 test-upgrade test-tls test-async test-watches test-proxies test-counter faults lock-contest differential \
 	simulate fuzz miri sanitize valgrind stress test-go-race
 
@@ -59,7 +59,7 @@ test-tools:
 
 .PHONY: build-for-test
 build-for-test: test-tools ## test: Compile the Rust suites, which takes some minutes the first time
-	cargo test --quiet --workspace --no-run --lib $(addprefix --test ,$(filter-out lib,$(UNIT_SUITES)) $(SIMULATED_SUITES) scripted real_etcd)
+	cargo test --quiet --workspace --no-run --lib $(addprefix --test ,$(filter-out lib,$(UNIT_SUITES)) scripted real_etcd)
 
 .PHONY: staged-debug
 staged-debug: test-tools ## test: Install the debug library for the tests in other languages
@@ -68,11 +68,6 @@ staged-debug: test-tools ## test: Install the debug library for the tests in oth
 .PHONY: test-unit
 test-unit: test-tools ## test: The unit tests, the layers, the header, and the C API from Rust
 	$(RUST_TESTS) $(UNIT_SUITES)
-
-.PHONY: test-simulation
-test-simulation: ## test: The client in simulated time: exact timing, and the first seeds of `make simulate`
-	@scripts/install-missing gcc
-	scripts/rust-tests $(SIMULATED_SUITES)
 
 .PHONY: test-scripted
 test-scripted: test-tools ## test: The client against scripted servers
@@ -101,7 +96,7 @@ test-go: ## test: The Go package and its examples
 test-python: ## test: The Python package and its examples
 test-ruby: ## test: The Ruby package and its examples
 test-go test-python test-ruby: staged-debug
-	@$(WITH_ETCD) scripts/check-bindings "$(DEBUG_STAGE)" $(@:test-%=%)
+	@$(WITH_ETCD) scripts/check-bindings "$(DEBUG_STAGE)" $(@:test-%=%) $(if $(SHORT),short)
 
 .PHONY: scenarios
 scenarios: staged-debug ## test: The same scenarios print the same in every language
@@ -114,15 +109,19 @@ more-tools: test-tools ## test-more: Install the tools of the other parts
 	@scripts/install-missing git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish cmake file puma ruby-async rspec \
 		--optional abidw mandoc libuv libevent glib meson debhelper
 	@$(LABORATORY_TOOLS)
+	@command -v etcdctl >/dev/null || { echo "etcdctl is missing: an etcd that Go has built comes without it. Put one into PATH." >&2; exit 1; }
 
 .PHONY: build-for-more
 build-for-more: test-tools ## test-more: Compile the other Rust suites, and the library with the address sanitizer
 	cargo test --quiet --workspace --no-run
 	@scripts/sanitize address build
 
-.PHONY: new-etcds
-new-etcds: test-tools ## test-more: Build etcd 3.5, 3.6 and 3.7
-	@$(call FOR_EACH_ETCD,3.7 3.6 3.5) done
+.PHONY: newest-etcd upgrade-etcds
+newest-etcd: test-tools
+	@scripts/newest-etcd >/dev/null
+
+upgrade-etcds: newest-etcd ## test-more: Build etcd 3.5, 3.6 and 3.7
+	@$(call FOR_EACH_ETCD,3.6 3.5) done
 
 .PHONY: lint-rust
 lint-rust: ## test-more: rustfmt and clippy
@@ -140,13 +139,24 @@ test-generated: test-tools ## test-more: The generated files are current, and th
 test-commands: test-tools ## test-more: The tests keep away from the user's cluster, name missing tools, and hide no skip
 	tests/commands/run
 
+.PHONY: test-simulation
+test-simulation: ## test-more: The client in simulated time: exact timing, and the first seeds of `make simulate`
+	@scripts/install-missing gcc
+	scripts/rust-tests $(SIMULATED_SUITES)
+
 .PHONY: test-newest-etcd
-test-newest-etcd: staged-debug ## test-more: Both APIs on the newest etcd, from Rust, Go, Python and Ruby
+test-newest-etcd: test-tools ## test-more: Both APIs on the newest etcd, without the tests that kill members
 	$(ON_NEWEST_ETCD) scripts/rust-tests real_etcd -- $(SHORT_CALLS)
-	@$(ON_NEWEST_ETCD) for language in go python ruby; do \
-		ETCD_TEST_PART="test-$$language ETCD_TEST_SERVER=$$ETCD_TEST_SERVER" ETCD_TEST_ONLY=tests-v3 \
-			scripts/check-bindings "$(DEBUG_STAGE)" $$language; \
-	done
+
+# Runs the check $2 of the package for the language $1. A failure names that language's target, which can repeat it.
+CHECK_PACKAGE = env ETCD_TEST_PART="test-$1$${ETCD_TEST_SERVER:+ ETCD_TEST_SERVER=$$ETCD_TEST_SERVER}" ETCD_TEST_ONLY=$2 \
+	scripts/check-bindings "$(DEBUG_STAGE)" $1
+
+.PHONY: test-bindings
+test-bindings: staged-debug ## test-more: go vet, all of Ruby's tests with Fiddle, and Go, Python and Ruby on the newest etcd
+	@$(call CHECK_PACKAGE,go,vet)
+	@$(WITH_ETCD) $(call CHECK_PACKAGE,ruby,tests-fiddle)
+	@$(ON_NEWEST_ETCD) for language in go python ruby; do $(call CHECK_PACKAGE,$$language,tests-v3); done
 
 .PHONY: lint-scripts
 lint-scripts: ## test-more: shellcheck, ruff and mypy; for new files also go vet, RuboCop and clang-tidy
@@ -179,7 +189,7 @@ test-hosts: staged test-tools ## test-more: The Python and Ruby packages in serv
 	@. scripts/use-stage.sh; use_stage "$(STAGE)"; bindings/python/hosts/run; bindings/ruby/hosts/run
 
 .PHONY: test-switching
-test-switching: staged test-tools ## test-more: The layers for etcd-cpp-apiv3, python-etcd3 and python-etcd; the last two beside their originals
+test-switching: staged newest-etcd ## test-more: The layers for etcd-cpp-apiv3, python-etcd3 and python-etcd; the last two beside their originals
 	@scripts/install-missing python3-venv
 	scripts/check-etcd-cpp-api "$(STAGE)"
 	@. scripts/use-stage.sh; use_stage "$(STAGE)"; bindings/python/switching/run
@@ -194,7 +204,7 @@ test-other-suites: test-tools ## test-more: The Rust suites that no other part n
 	$(RUST_TESTS) --except $(NAMED_SUITES)
 
 .PHONY: test-real-etcd
-test-real-etcd: test-tools ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
+test-real-etcd: newest-etcd ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
 	$(RUST_TESTS) real_etcd -- --skip old_versions::
 
 .PHONY: test-differential-newest

@@ -81,7 +81,8 @@ fn the_background_sync_survives_a_dead_cluster_and_finds_it_again() {
 
 #[test]
 fn advertised_urls_out_of_reach_leave_the_configured_one_working() {
-    let nowhere = format!("{}://10.255.255.1:2379", transport::scheme());
+    let hanging = etcd_test_support::HangingListener::new();
+    let nowhere = hanging.endpoint().replacen("http", transport::scheme(), 1);
     let server = EtcdServer::builder().extra_args([format!("--advertise-client-urls={nowhere}")]).start();
     let client = Client::of(&server.endpoint());
     client.sync().expect("a sync");

@@ -158,10 +158,11 @@ const EXPECTATION: &str = "SCRIPTED_PROXY_EXPECTATION";
 #[test]
 #[ignore = "run by the next test, in a process of its own"]
 fn in_this_environment() {
+    let config = Config::with_proxy_from_environment(&[ETCD.into()]);
     let result = match std::env::var(EXPECTATION).as_deref() {
-        Ok("proxied") => return drop(Client::of(ETCD).get("/foo").expect("through the proxy")),
-        Ok("direct") => Client::of(ETCD).get("/foo"),
-        Ok("switched off") => Config::new(&[ETCD.into()]).proxy(None).build().get("/foo"),
+        Ok("proxied") => return drop(config.build().get("/foo").expect("through the proxy")),
+        Ok("direct") => config.build().get("/foo"),
+        Ok("switched off") => config.proxy(None).build().get("/foo"),
         _ => return,
     };
     assert_eq!(result.expect_err("no such name").statuses(), [ETCD_ERR_DNS]);

@@ -21,8 +21,12 @@ use crate::{Delete, Failure, Get, Response, Set, c, text};
 pub struct Config(*mut etcd_config);
 
 impl Config {
-    /// For these endpoints, with all that the servers of the tests demand (see `transport`).
+    /// For these endpoints, with all that the servers of the tests demand (see `transport`), and without the user's proxy.
     pub fn new(endpoints: &[String]) -> Config {
+        Config::with_proxy_from_environment(endpoints).proxy(None)
+    }
+
+    pub fn with_proxy_from_environment(endpoints: &[String]) -> Config {
         let config = Config(etcd_config_new()).endpoints(endpoints);
         match transport::encrypted() {
             Some(files) if endpoints.iter().any(|endpoint| endpoint.starts_with("https://")) => {

@@ -1,6 +1,6 @@
-//! Which etcd the servers of the tests are: Debian's 3.4 with its v2 API, or a newer one that scripts/etcd-version builds.
+//! Which etcd the servers of the tests are: one with the v2 API, or a newer one. scripts/etcd-version gets both.
 //!
-//! `ETCD_TEST_SERVER=3.7` makes all servers of a run of that version, and `without-v2` is Debian's without that API; `ETCD_BINARY`
+//! `ETCD_TEST_SERVER=3.7` makes all servers of a run of that version, and `without-v2` is the first without that API; `ETCD_BINARY`
 //! is the path of any other that has v2.
 
 use std::collections::BTreeMap;
@@ -125,7 +125,7 @@ fn ask(arguments: &[&str]) -> Result<PathBuf, String> {
 /// Says how to get an etcd.
 pub(crate) fn missing_etcd(error: &io::Error) -> ! {
     panic!(
-        "cannot run etcd ({error}). These tests need a real one: `apt-get install etcd-server` puts it in PATH, \
+        "cannot run etcd ({error}). These tests need a real one: `scripts/etcd-version with-v2` gets it, \
          or set ETCD_BINARY to the path of an etcd 3.3 to 3.5, or ETCD_TEST_SERVER=3.7 to have that one built."
     )
 }
