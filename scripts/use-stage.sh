@@ -12,6 +12,8 @@ use_stage() {
         CGO_CPPFLAGS+=" \"-I$1/include\""
         export GOFLAGS="${GOFLAGS:-} -tags=nopkgconfig" CGO_LDFLAGS="\"-L$1/lib\""
     fi
+    # Optimising the glue of cgo would take longer than the tests do.
+    export CGO_CFLAGS=${CGO_CFLAGS:--O0}
     # No module is needed but the one here, and no other Go. The sources stay as they are.
     # shellcheck disable=SC2090
     export CGO_CPPFLAGS GOTOOLCHAIN=local GOPROXY=off PYTHONDONTWRITEBYTECODE=1

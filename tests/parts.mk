@@ -153,8 +153,8 @@ CHECK_PACKAGE = env ETCD_TEST_PART="test-$1$${ETCD_TEST_SERVER:+ ETCD_TEST_SERVE
 	scripts/check-bindings "$(DEBUG_STAGE)" $1
 
 .PHONY: test-bindings
-test-bindings: staged-debug ## test-more: go vet, all of Ruby's tests with Fiddle, and Go, Python and Ruby on the newest etcd
-	@$(call CHECK_PACKAGE,go,vet)
+test-bindings: staged-debug ## test-more: go vet, Go's README, Ruby with Fiddle, and the three packages on the newest etcd
+	@for check in vet readme old-path; do $(WITH_ETCD) $(call CHECK_PACKAGE,go,$$check); done
 	@$(WITH_ETCD) $(call CHECK_PACKAGE,ruby,tests-fiddle)
 	@$(ON_NEWEST_ETCD) for language in go python ruby; do $(call CHECK_PACKAGE,$$language,tests-v3); done
 

@@ -188,6 +188,7 @@ pub fn in_a_process_of_its_own(name: &str, environment: &[(&str, &str)], body: i
     /// Set in the process in which the body is to run.
     const ALONE: &str = "ETCD_CLIENT_TEST_ALONE";
     if std::env::var_os(ALONE).is_some() {
+        allow_many_descriptors();
         return body();
     }
     let program = std::env::current_exe().expect("the path of this program");
@@ -195,4 +196,15 @@ pub fn in_a_process_of_its_own(name: &str, environment: &[(&str, &str)], body: i
     let output = run(program, &arguments, &[environment, &[(ALONE, "1")]].concat(), Duration::from_secs(240));
     let text = text_of(&output);
     assert!(output.status.success() && text.contains("1 passed"), "{text}");
+}
+
+/// An ordinary login's soft limit is 1024, and tests of crowds open more.
+fn allow_many_descriptors() {
+    let mut limit = libc::rlimit { rlim_cur: 0, rlim_max: 0 };
+    // SAFETY: both calls only use `limit`, which outlives them.
+    unsafe {
+        assert_eq!(libc::getrlimit(libc::RLIMIT_NOFILE, &mut limit), 0);
+        limit.rlim_cur = limit.rlim_cur.max(limit.rlim_max.min(65_536));
+        assert_eq!(libc::setrlimit(libc::RLIMIT_NOFILE, &limit), 0);
+    }
 }
