@@ -84,7 +84,11 @@ fn long_contest(programs: &[&Path], seed: Seed) -> Record {
 }
 
 fn conditions(alone: &Record, mixed: &Record) -> String {
-    let go = include_str!("go/go.mod").lines().find(|line| line.contains("etcd/client/v3")).expect("a version").trim();
+    let go = include_str!("../../../lib/go/v3/go.mod")
+        .lines()
+        .find(|line| line.contains("etcd/client/v3"))
+        .expect("a version")
+        .trim();
     format!(
         "etcd {}; Go: {go}. {PROCESSES} processes for {} s, with a TTL of {TTL_SECONDS} s: ours alone had {} faults, \
          and the mixed contest {}.",
