@@ -6,10 +6,10 @@ import re
 import shutil
 import subprocess
 
-from building import BENCHES, REPOSITORY, go_command, has_package, output_of, profile_flags
+from building import BENCHES, REPOSITORY, go_command, has_package, output_of
 
 # The versions that all benchmarks share.
-OF_EVERY_RUN = ("rustc", "profile of the calls", "libc", "go", "libetcd_client", "commit")
+OF_EVERY_RUN = ("rustc", "libc", "go", "libetcd_client", "commit")
 
 
 def first_line(*command, **settings):
@@ -41,7 +41,6 @@ def libc_version():
 def versions(etcd="etcd", api="v2", packages=("libcurl", "json-c")):
     """Of what is measured where the server is the program `etcd`, and clients speak `api`."""
     found = {"etcd": first_line(etcd, "--version").removeprefix("etcd Version: "), "rustc": first_line("rustc", "--version").split()[1]}
-    found["profile of the calls"] = "used" if profile_flags() else "unknown"
     found["libc"] = libc_version()
     for package in packages:
         if has_package(package):

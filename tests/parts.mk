@@ -171,7 +171,7 @@ check-docs: staged ## test-more: The code blocks of the documentation run, and i
 	@$(WITH_ETCD) scripts/check-docs "$(STAGE)"
 
 .PHONY: site
-site:
+site: ## test-more: The site and the manual pages build without a warning
 	@if scripts/install-missing python3-venv mandoc; then $(MAKE) --no-print-directory docs man; \
 	else echo "SKIPPED: the site and the manual pages: python3-venv and mandoc cannot be installed here." >&2; fi
 
