@@ -1,4 +1,4 @@
-# The long runs, of which .ci/nightly runs most. Those that look at SHORT have a short form, which is a part of `make test-more`.
+# The long runs, of which .ci/nightly runs most. Those that look at SHORT have a short form; `make test-more` runs most of these.
 
 # In front of commands that run on each of the etcd versions $1, up to a `done`. One that cannot be had is reported as skipped.
 FOR_EACH_ETCD = for version in $1; do scripts/etcd-version $$version >/dev/null || { [ $$? -eq 3 ] && continue; exit 1; }; \

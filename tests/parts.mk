@@ -10,10 +10,9 @@ QUICK := build-for-test staged-debug \
 MORE := more-tools $(call IN_ONE_STEP,staged build-for-more upgrade-etcds lint-scripts lint-rust site) staged-debug \
 	$(call IN_ONE_STEP,test-simulation test-generated test-commands) \
 	$(call IN_ONE_STEP,check-released:short check-cpp test-packages:short valgrind:short check-docs check-installed \
-		sanitize:short test-switching test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
+		test-switching test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
 	$(call IN_ONE_STEP,check-etcdc check-counts test-bindings test-newest-etcd) $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
-	$(call IN_ONE_STEP,faults:short test-tls:short test-upgrade:short) test-proxies:short \
-	$(call IN_ONE_STEP,differential:short test-differential-newest) test-async:short
+	$(call IN_ONE_STEP,faults:short test-tls:short test-upgrade:short) test-proxies:short differential:short
 NIGHTLY := more-tools staged upgrade-etcds advisories check-oldest-rust rustdoc check-cinstall test-old-etcd check-released \
 	test-v3 test-upgrade test-tls test-async test-watches test-proxies test-counter faults lock-contest differential \
 	simulate fuzz miri sanitize valgrind stress test-go-race
@@ -112,9 +111,8 @@ more-tools: test-tools ## test-more: Install the tools of the other parts
 	@command -v etcdctl >/dev/null || { echo "etcdctl is missing: an etcd that Go has built comes without it. Put one into PATH." >&2; exit 1; }
 
 .PHONY: build-for-more
-build-for-more: test-tools ## test-more: Compile the other Rust suites, and the library with the address sanitizer
+build-for-more: test-tools ## test-more: Compile the other Rust suites
 	cargo test --quiet --workspace --no-run
-	@scripts/sanitize address build
 
 .PHONY: newest-etcd upgrade-etcds
 newest-etcd: test-tools
@@ -206,11 +204,6 @@ test-other-suites: test-tools ## test-more: The Rust suites that no other part n
 .PHONY: test-real-etcd
 test-real-etcd: newest-etcd ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
 	$(RUST_TESTS) real_etcd -- --skip old_versions::
-
-.PHONY: test-differential-newest
-test-differential-newest: test-tools ## test-more: The comparisons with clientv3 and of the model, on the newest etcd
-	$(ON_NEWEST_ETCD) scripts/rust-tests against_go -- kv::random_
-	$(ON_NEWEST_ETCD) $(RUST_TESTS) against_model
 
 .PHONY: test-examples
 test-examples: examples ## test-more: The C examples, and the quickstart on the newest etcd

@@ -96,7 +96,8 @@ fn is_childless(answer: &Answer) -> bool {
 
 #[test]
 fn a_value_at_etcds_limit_is_taken_and_one_beyond_it_refused() {
-    let Some(mut pair) = Pair::start() else { return };
+    // etcd gives up on a request after 5 s plus two election timeouts, and on a busy machine this value takes it over 5 s.
+    let Some(mut pair) = Pair::start_with(&["--election-timeout=5000"]) else { return };
     // Spelled out: ten MiB without "value=".
     let longest = "x".repeat(10 * 1024 * 1024 - "value=".len());
     for (value, class) in [(longest.clone(), None), (longest + "x", Some(Class::Api))] {

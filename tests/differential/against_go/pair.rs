@@ -30,8 +30,8 @@ pub(crate) struct Pair {
 
 impl Side {
     /// A fresh server that writes nothing by itself any more: the cluster's version is the last that it does.
-    fn start() -> Side {
-        let etcd = EtcdServer::start();
+    fn start(flags: &[&str]) -> Side {
+        let etcd = EtcdServer::builder().extra_args(flags.iter().copied()).start();
         let oracle = Oracle::new(etcd.endpoint());
         wait_until("etcd knows the version of its cluster", || {
             let version = oracle.get("/version").json();
@@ -88,8 +88,13 @@ fn without_times(value: &mut Value) {
 impl Pair {
     /// None where Go is missing.
     pub(crate) fn start() -> Option<Pair> {
+        Pair::start_with(&[])
+    }
+
+    /// The same, with more flags for both servers.
+    pub(crate) fn start_with(flags: &[&str]) -> Option<Pair> {
         let go = GoClient::start()?;
-        let (ours, gos) = (Side::start(), Side::start());
+        let (ours, gos) = (Side::start(flags), Side::start(flags));
         // A value of 10 MiB takes seconds on a busy machine, and a set is sent again after half of its timeout.
         let client = Config::new(&[ours.proxy.endpoint()]).patient().build();
         let pair = Pair { ours, gos, client, go, counts: Counts::default() };
