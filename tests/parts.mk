@@ -11,7 +11,7 @@ MORE := more-tools $(call IN_ONE_STEP,staged build-for-more upgrade-etcds lint-s
 	$(call IN_ONE_STEP,test-simulation test-generated test-commands) \
 	$(call IN_ONE_STEP,check-released:short check-cpp test-packages:short valgrind:short check-docs check-installed \
 		test-switching test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
-	$(call IN_ONE_STEP,check-etcdc check-counts test-bindings test-newest-etcd) $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
+	$(call IN_ONE_STEP,test-bindings check-etcdc test-newest-etcd) check-counts $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
 	$(call IN_ONE_STEP,faults:short test-tls:short test-upgrade:short) test-proxies:short differential:short
 NIGHTLY := more-tools staged upgrade-etcds advisories check-oldest-rust rustdoc check-cinstall test-old-etcd check-released \
 	test-v3 test-upgrade test-tls test-async test-watches test-proxies test-counter faults lock-contest differential \
