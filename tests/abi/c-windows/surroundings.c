@@ -47,6 +47,7 @@ static void proxies(void)
     char message[512];
     test_server proxy;
     server_answer(&proxy, ANSWER);
+    SetEnvironmentVariableA("NO_PROXY", NULL);
     SetEnvironmentVariableA("HTTP_PROXY", proxy.url);
     CHECK(get_from("http://etcd.invalid:2379", message, sizeof message) == ETCD_OK, "the proxy of HTTP_PROXY answers %s", message);
     SetEnvironmentVariableA("NO_PROXY", "etcd.invalid");
