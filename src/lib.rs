@@ -27,6 +27,8 @@
 // Newer compilers look deeper into futures for whether they are Send, and will not do without: rust#159228.
 #![recursion_limit = "256"]
 
+// Its comments become the C header, where brackets are not links.
+#[allow(rustdoc::broken_intra_doc_links)]
 pub mod capi;
 mod client;
 mod cluster;
