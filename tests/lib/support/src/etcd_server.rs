@@ -175,6 +175,12 @@ impl EtcdServer {
         process.frozen = false;
     }
 
+    /// Asks the process to shut down with SIGTERM, and waits for its end.
+    pub fn terminate(&self) {
+        child_process::signal(self.process().child.as_ref().expect("only a living etcd can shut down"), libc::SIGTERM);
+        wait_until("etcd has shut down", || self.has_ended());
+    }
+
     /// Freezes the process with SIGSTOP and waits until all its threads have stopped.
     ///
     /// The kernel still accepts connections for it, but no byte ever comes back.

@@ -25,6 +25,7 @@ mod namespace;
 mod network;
 mod processes;
 mod slow_disk;
+mod slow_link;
 mod traffic;
 mod vdso;
 mod wire;

@@ -28,6 +28,7 @@ pub struct ReverseProxyBuilder {
     /// As `ADDRESS:PORT`.
     backends: Vec<String>,
     directives: String,
+    global_directives: String,
     is_encrypted: bool,
 }
 
@@ -45,7 +46,13 @@ impl ReverseProxy {
     pub fn builder(kind: ProxyKind, backends: &[String]) -> ReverseProxyBuilder {
         let address = |url: &String| url.strip_prefix("http://").expect("a backend without TLS").to_owned();
         let backends = backends.iter().map(address).collect();
-        ReverseProxyBuilder { kind, backends, directives: String::new(), is_encrypted: false }
+        ReverseProxyBuilder {
+            kind,
+            backends,
+            directives: String::new(),
+            global_directives: String::new(),
+            is_encrypted: false,
+        }
     }
 
     pub fn endpoint(&self) -> String {
@@ -68,6 +75,12 @@ impl ReverseProxyBuilder {
     /// More lines for nginx's `server` block or HAProxy's `listen` section.
     pub fn directives(mut self, lines: &str) -> Self {
         self.directives += &format!("{lines}\n");
+        self
+    }
+
+    /// More lines for nginx's `http` block or HAProxy's `global` section.
+    pub fn global_directives(mut self, lines: &str) -> Self {
+        self.global_directives += &format!("{lines}\n");
         self
     }
 
@@ -123,6 +136,7 @@ impl ReverseProxyBuilder {
         let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
         let temporary = temporary.map(|module| format!("{module}_temp_path {module};\n")).concat();
         let (ssl, directives) = (if self.is_encrypted { "ssl" } else { "" }, &self.directives);
+        let global_directives = &self.global_directives;
         format!(
             "daemon off;
             master_process off;
@@ -131,6 +145,7 @@ impl ReverseProxyBuilder {
             http {{
                 access_log off;
                 {temporary}
+                {global_directives}
                 upstream etcd {{ {servers} keepalive 32; }}
                 server {{
                     listen 127.0.0.1:{port} {ssl} http2;
@@ -147,9 +162,11 @@ impl ReverseProxyBuilder {
         let server = |(number, address)| format!("server member{number} {address} {proto}\n");
         let (servers, directives) =
             (self.backends.iter().enumerate().map(server).collect::<String>(), &self.directives);
+        let global_directives = &self.global_directives;
         format!(
             "global
                 maxconn 400
+                {global_directives}
             listen etcd
                 mode {mode}
                 bind 127.0.0.1:{port} {proto}
