@@ -68,6 +68,16 @@ else
 	done
 endif
 
+SHORT_DEPLOYMENTS := dns-outage,no-descriptors,large-put,narrow-user,endpoint-down,etcd-3-streams,nginx-keepalive-time
+SHORT_AVAILABILITY := --skip restarts:: --skip idle_streams:: --skip crowds::
+
+.PHONY: test-deployments
+test-deployments: staged newest-etcd ## develop: Check that the installed library works in each set-up in which clientv3 does (5 minutes, as root)
+	@scripts/install-missing nginx haproxy
+	@$(LABORATORY_TOOLS)
+	$(ON_NEWEST_ETCD) ETCD_TEST_STAGE="$(STAGE)" ETCD_FAULT_ONLY=$${ETCD_FAULT_ONLY:-$(if $(SHORT),$(SHORT_DEPLOYMENTS))} \
+		$(RUST_TESTS) deployments $(if $(ETCD_FAULT_ONLY),,availability) -- --nocapture $(if $(SHORT),$(SHORT_AVAILABILITY))
+
 .PHONY: test-counter
 test-counter: ## develop: Let 16 threads count to 100,000 with receipts while members are killed, also behind HAProxy (long)
 	@scripts/install-missing gcc haproxy

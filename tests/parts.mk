@@ -12,9 +12,9 @@ MORE := more-tools $(call IN_ONE_STEP,staged build-for-more upgrade-etcds lint-s
 	$(call IN_ONE_STEP,check-released:short check-cpp test-packages:short valgrind:short check-docs check-installed \
 		test-switching test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
 	$(call IN_ONE_STEP,test-bindings check-etcdc test-newest-etcd) check-counts $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
-	$(call IN_ONE_STEP,faults:short test-tls:short test-upgrade:short) test-proxies:short differential:short
+	$(call IN_ONE_STEP,faults:short test-tls:short test-upgrade:short) test-proxies:short test-deployments:short differential:short
 NIGHTLY := more-tools staged upgrade-etcds advisories check-oldest-rust rustdoc check-cinstall test-old-etcd check-released \
-	test-v3 test-upgrade test-tls test-async test-watches test-proxies test-counter faults lock-contest differential \
+	test-v3 test-upgrade test-tls test-async test-watches test-proxies test-deployments test-counter faults lock-contest differential \
 	simulate fuzz miri sanitize valgrind stress test-go-race
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
@@ -44,7 +44,8 @@ DEBUG_STAGE := $(abspath $(TARGET))/debug/stage
 UNIT_SUITES := lib layers header capi
 SIMULATED_SUITES := timing seeds command
 # The suites that some part names. test-other-suites runs the rest, so a new suite can't be forgotten.
-NAMED_SUITES := $(UNIT_SUITES) $(SIMULATED_SUITES) committed scripted real_etcd histories recovery against_go against_model against_v2
+NAMED_SUITES := $(UNIT_SUITES) $(SIMULATED_SUITES) committed scripted real_etcd histories recovery against_go against_model against_v2 \
+	deployments availability
 # More threads than processors: the tests mostly wait.
 RUST_TESTS := RUST_TEST_THREADS=4 scripts/rust-tests
 # The fault laboratory makes and breaks networks with these, which only root may do.
