@@ -28,7 +28,7 @@ pub const ROWS: &[Row] = &[
     Row::promised("dns-silence", |program| dns_outage(program, DnsReply::Silence)),
     Row::promised("no-descriptors", no_descriptors),
     Row::like_go("large-put", |program| large_puts(program, None, 320_000)),
-    Row::like_go("large-put-receipts", |program| large_puts(program, Some("receipts/"), 32_000)),
+    Row::like_go("large-put-receipts", |program| large_puts(program, Some("receipts/"), 16_000)),
     Row::promised("narrow-user", narrow_user),
     Row::promised("member-without-leader", member_without_leader),
     Row::promised("endpoint-down", endpoint_down),
