@@ -5,11 +5,10 @@
 //! a cluster like a few.
 
 use std::pin::pin;
-use std::time::Duration;
 
 use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 
-use crate::common::backoff::Backoff;
+use crate::common::backoff::{Backoff, pauses};
 use crate::common::mutex::Mutex;
 use crate::net::permits::PERMITS_PER_ORIGIN;
 use crate::rt::clock;
@@ -89,8 +88,6 @@ impl AsyncAdmission {
 
 const MAX_REGISTRATION_REQUESTS: usize = 64;
 
-const OUTAGE_PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(4));
-
 /// What the registrations of a client share.
 pub struct Pacing {
     requests: Semaphore,
@@ -105,7 +102,7 @@ impl Default for Pacing {
         Pacing {
             requests: Semaphore::new(MAX_REGISTRATION_REQUESTS),
             next_try: Semaphore::new(1),
-            pauses: Mutex::new(OUTAGE_PAUSES),
+            pauses: Mutex::new(pauses::BACKGROUND),
             recovered: Notify::new(),
         }
     }

@@ -9,7 +9,7 @@ use tokio_util::sync::CancellationToken;
 use super::Client;
 use super::call::Call;
 use super::dispatcher::Dispatcher;
-use crate::common::backoff::Backoff;
+use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
@@ -19,9 +19,6 @@ use crate::common::status::Status;
 use crate::rt::context::{Context, within};
 use crate::rt::resources::Resources;
 use crate::rt::{callback, clock, park};
-
-/// The delay before the first retry of a failed background sync, without jitter. It doubles up to the interval.
-const FIRST_RETRY: Duration = Duration::from_millis(500);
 
 /// Limits a background sync if the client has no request timeout. A sync that hangs there would go unnoticed.
 const FALLBACK_TIMEOUT: Duration = Duration::from_secs(30);
@@ -111,7 +108,7 @@ async fn sync_forever(dispatcher: Dispatcher, interval: Duration) {
     let cluster = dispatcher.cluster();
     let log = &cluster.config.log;
     // Jitter keeps many clients from retrying at the same moment.
-    let mut retries = Backoff::between(FIRST_RETRY, interval);
+    let mut retries = pauses::RECHECK.up_to(interval);
     while !cluster.closed.is_closed() {
         faults::here(Site::AutoSync, cluster.ring.current().list().first().map_or(&[], |first| first.url().as_bytes()));
         // Boxed, so that the task is small while it waits.

@@ -27,6 +27,7 @@ pub struct Call<T> {
     body: Box<dyn FnOnce(Dispatcher) -> Boxed<T> + Send>,
     is_write: bool,
     admission: Admission,
+    may_use_lane: bool,
     trace: Option<Arc<Trace>>,
 }
 
@@ -35,6 +36,8 @@ pub struct Call<T> {
 enum Admission {
     /// Its turn in this queue.
     Queued(Queue),
+    /// Nothing yet: it takes its place in this queue only for its requests, by `Dispatcher::admit`.
+    Later(Queue),
     /// Nothing. It needs the background thread, and spends its time waiting, so it takes no lane and no place from others.
     Background,
     /// Like `Background`, and a NULL context means no time limit.
@@ -47,7 +50,13 @@ impl<T> Call<T> {
         body: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Call<T> {
         let admission = Admission::Queued(Queue::General(AnsweredBy::Cluster));
-        Call { body: Box::new(|dispatcher| Box::pin(body(dispatcher))), is_write, admission, trace: None }
+        Call {
+            body: Box::new(|dispatcher| Box::pin(body(dispatcher))),
+            is_write,
+            admission,
+            may_use_lane: true,
+            trace: None,
+        }
     }
 
     pub fn read<F: Future<Output = Result<T>> + Send + 'static>(
@@ -69,6 +78,16 @@ impl<T> Call<T> {
     /// For a call that speaks only v3, and needs the quorum.
     pub fn native(self) -> Call<T> {
         self.in_queue(Queue::Native(AnsweredBy::Cluster))
+    }
+
+    /// Like `native`, for a call that also waits for other calls, which must not wait for its place.
+    pub fn admitted_later(self) -> Call<T> {
+        Call { admission: Admission::Later(Queue::Native(AnsweredBy::Cluster)), ..self }
+    }
+
+    /// Has the background thread run a blocking call too.
+    pub fn without_lane(self) -> Call<T> {
+        Call { may_use_lane: false, ..self }
     }
 
     /// For a call that starts watches.
@@ -94,7 +113,7 @@ impl<T> Call<T> {
     fn context(&self, client: &Client, parent: Option<&Context>) -> Context {
         match self.admission {
             Admission::Unlimited => Context::for_call(parent, None),
-            Admission::Queued(_) | Admission::Background => client.call_context(parent),
+            Admission::Queued(_) | Admission::Background | Admission::Later(_) => client.call_context(parent),
         }
     }
 
@@ -141,12 +160,13 @@ impl Client {
     pub fn run<T: Send + 'static>(&self, call: Call<T>, context: Option<&Context>) -> Result<T> {
         callback::check_may_block()?;
         let _running = self.enter()?;
-        let Admission::Queued(queue) = call.admission else {
+        let may_use_lane = call.may_use_lane;
+        let (Admission::Queued(queue) | Admission::Later(queue)) = call.admission else {
             let context = call.context(self, context);
             return self.background.run(|pool| call.begin(self.dispatcher(pool.unbounded(), Some(context))))?;
         };
         let body = |pool| call.begin(self.dispatcher(pool, context.cloned()));
-        if !lane::can_run_here() {
+        if !may_use_lane || !lane::can_run_here() {
             return self.background.run(body)?;
         }
         // Calls over gRPC share a connection, so any number of threads may make them at once.
@@ -175,8 +195,8 @@ impl Client {
             let (cluster, state) = (self.cluster.clone(), self.state.clone());
             let admitted_call = async move {
                 let _admitted = match call.admission {
-                    Admission::Queued(queue) => Some(admit(&cluster, &state.admission, &context, queue).await?),
-                    Admission::Background | Admission::Unlimited => None,
+                    Admission::Queued(queue) => Some(admit(&cluster, &state.admission, Some(&context), queue).await?),
+                    Admission::Later(_) | Admission::Background | Admission::Unlimited => None,
                 };
                 let needs_permit = matches!(call.admission, Admission::Queued(Queue::General(_)));
                 let caller = Caller::new(cluster, if needs_permit { pool } else { pool.unbounded() }, Some(context));
@@ -204,18 +224,26 @@ impl Client {
     }
 }
 
+impl Dispatcher {
+    /// See `Call::admitted_later`.
+    pub async fn admit(&self) -> Result<Admitted<'_>> {
+        admit(self.cluster(), &self.state.admission, self.caller.context.as_ref(), Queue::Native(AnsweredBy::Cluster))
+            .await
+    }
+}
+
 /// Waits for a place, unless the context ends or the client is closed first.
 async fn admit<'a>(
     cluster: &Cluster,
     admission: &'a AsyncAdmission,
-    context: &Context,
+    context: Option<&Context>,
     queue: Queue,
 ) -> Result<Admitted<'a>> {
     if let Some(admitted) = admission.try_admit(queue) {
         return Ok(admitted);
     }
     // Boxed, so that the calls that need not wait are smaller.
-    let waiting = boxed_cold(|| unless_interrupted(Some(context), &cluster.closed, admission.admit(queue)));
+    let waiting = boxed_cold(|| unless_interrupted(context, &cluster.closed, admission.admit(queue)));
     waiting.await.map_err(|error| {
         let why = error.message();
         error.with_message(format!("{why}, while the call waited for its turn behind others; nothing was sent"))

@@ -1,5 +1,8 @@
 //! Removes from etcd, in the background, what the application has given up: a lease, or a key that it holds. A cleanup
-//! keeps the client alive, and continues while the client closes.
+//! keeps the client alive, and continues while the client closes, until the lease has expired by the client's clock.
+//!
+//! etcd gives every lease its whole TTL again when it comes back. So the cleanup of a session stays pending after that time,
+//! for as long as the client is open.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -10,20 +13,18 @@ use tokio::sync::Semaphore;
 use super::Client;
 use super::dispatcher::Dispatcher;
 use crate::cluster::caller::Boxed;
-use crate::common::backoff::Backoff;
+use crate::cluster::retry::{Retries, TRY_TIMEOUT};
 use crate::common::error::Result;
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::context::Context;
-use crate::rt::future::first;
+use crate::rt::future::{BoxFuture, First, first};
 use crate::rt::hold::End;
 use crate::rt::wait_group::WaitGroup;
 use crate::types::lease::{LeaseCall, Term};
 use crate::v3::lease::{Lease, is_not_found};
-
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(2));
 
 const STEP_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -37,16 +38,16 @@ const STOP_TIME: Duration = Duration::from_millis(200);
 const RECEIPTS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// One try of a cleanup. It must be safe to repeat.
-pub type Step = Box<dyn FnMut(Dispatcher) -> Boxed<()> + Send>;
+pub type Step = Box<dyn Fn(Dispatcher) -> Boxed<()> + Send + Sync>;
 
 pub struct Cleanups {
     running: Arc<WaitGroup>,
-    steps: Semaphore,
+    steps: Arc<Semaphore>,
 }
 
 impl Default for Cleanups {
     fn default() -> Cleanups {
-        Cleanups { running: Arc::default(), steps: Semaphore::new(MAX_STEPS) }
+        Cleanups { running: Arc::default(), steps: Arc::new(Semaphore::new(MAX_STEPS)) }
     }
 }
 
@@ -68,19 +69,44 @@ pub fn start(client: &Arc<Client>, lease: &Arc<Lease>, step: Step) {
                 clock::sleep(lease.time_to_live().min(CHECK_INTERVAL)).await;
             }
         };
-        first(pin!(repeat(&owner, owner.background_dispatcher(pool), step)), pin!(time_limit)).await;
+        let (dispatcher, steps) = (owner.background_dispatcher(pool), owner.cleanups.steps.clone());
+        let has_expired = first(pin!(repeat(&steps, &dispatcher, &|dispatcher| step(dispatcher))), pin!(time_limit))
+            .await
+            == First::Right(());
+        drop((running, owner));
+        if has_expired && lease.session_cluster.get().is_some() {
+            let late_step = |dispatcher| -> BoxFuture<'_, _> { Box::pin(step_after_expiry(dispatcher, &lease, &step)) };
+            first(pin!(dispatcher.cluster().closed.closed()), pin!(repeat(&steps, &dispatcher, &late_step))).await;
+        }
     });
 }
 
-async fn repeat(client: &Client, dispatcher: Dispatcher, mut step: Step) {
-    let mut pauses = PAUSES;
+async fn repeat<'a>(
+    steps: &Semaphore,
+    dispatcher: &Dispatcher,
+    step: &(dyn Fn(Dispatcher) -> BoxFuture<'a, Result<()>> + Sync),
+) {
     loop {
-        // The permit is kept during the pause, so that many cleanups do not flood a cluster that is down.
-        let _permit = client.cleanups.steps.acquire().await;
-        if step(dispatcher.with_context(Some(Context::for_cleanup(STEP_TIMEOUT)))).await.is_ok() {
+        // The permit is kept during the pauses, so that many cleanups do not flood a cluster that is down. It passes on now and
+        // then, so that those which etcd refuses do not hold up the others.
+        let _permit = steps.acquire().await;
+        let turn = dispatcher.with_context(Some(Context::for_cleanup(TRY_TIMEOUT)));
+        let mut retries = Retries::until_done().with_timeout(STEP_TIMEOUT);
+        if Box::pin(retries.run(&turn.caller, &|caller| step(turn.with_caller(caller)))).await.is_ok() {
             return;
         }
-        clock::sleep(pauses.next_pause()).await;
+    }
+}
+
+/// The read also shows which cluster has come back. Another one may have given the lease's id to somebody else.
+async fn step_after_expiry(dispatcher: Dispatcher, lease: &Lease, step: &Step) -> Result<()> {
+    if lease.is_gone() {
+        return Ok(());
+    }
+    match dispatcher.lease(LeaseCall::Get { id: lease.id, with_keys: false }).await {
+        Ok(_) if lease.session_cluster.get() == Some(&dispatcher.cluster().identity.id()) => step(dispatcher).await,
+        Err(error) if error.status() != Status::Api => Err(error),
+        _ => Ok(()),
     }
 }
 

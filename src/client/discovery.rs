@@ -110,6 +110,7 @@ fn collect_urls(results: [Result<Vec<Record>, LookupError>; 2], names: &[String;
     for ((result, (_, scheme)), name) in results.into_iter().zip(SERVICES).zip(names) {
         match result {
             Ok(records) => {
+                records.iter().for_each(dns::targets::remember);
                 let before = urls.len();
                 urls.extend(dns::ordered(records).iter().filter_map(|record| url(scheme, record)));
                 if urls.len() == before {

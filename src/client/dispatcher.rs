@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use super::admission::{AsyncAdmission, Pacing};
+use super::turns::Turns;
 use crate::cluster::Cluster;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Protocol;
@@ -29,6 +30,7 @@ pub struct CallState {
     pub admission: AsyncAdmission,
     pub locks: Arc<Locks>,
     pub registrations: Pacing,
+    pub update_turns: Arc<Turns>,
     pub uptime_timers: UptimeTimers,
     pub v2_watches: Arc<WatchState>,
     pub v3: Arc<v3::State>,
@@ -53,6 +55,10 @@ impl Dispatcher {
 
     pub fn with_context(&self, context: Option<Context>) -> Dispatcher {
         Dispatcher { caller: Caller { context, ..self.caller.clone() }, state: self.state.clone() }
+    }
+
+    pub fn with_caller(&self, caller: Caller) -> Dispatcher {
+        Dispatcher { caller, state: self.state.clone() }
     }
 
     /// For a call that speaks v3 whatever the protocol of the client.

@@ -28,6 +28,7 @@ mod probe;
 mod reachability;
 mod snapshot;
 mod sync;
+pub mod turns;
 pub mod watcher;
 
 use std::sync::Arc;
@@ -147,7 +148,7 @@ impl Client {
         self.cluster.ring.current().list().iter().map(|endpoint| endpoint.url().to_owned()).collect()
     }
 
-    /// Replaces the endpoints, or changes nothing if a URL is invalid. Running calls keep their list.
+    /// Replaces the endpoints, or changes nothing if a URL is invalid. Running calls finish their round.
     pub fn set_endpoints<'a>(&self, urls: impl Iterator<Item = &'a str>) -> Result<()> {
         self.ensure_open()?;
         let mut list = Vec::new();
@@ -157,7 +158,7 @@ impl Client {
         list.iter()
             .filter_map(|endpoint| endpoint.own_credentials())
             .for_each(|user| self.cluster.secrets.add_credentials(user));
-        self.cluster.ring.replace(list)?;
+        self.cluster.replace_endpoints(list)?;
         self.cluster
             .config
             .log
@@ -165,7 +166,7 @@ impl Client {
         Ok(())
     }
 
-    /// Later requests and streams use these credentials. Open streams go on.
+    /// Later requests and streams use these credentials. `v3/stream.rs` says what becomes of the open ones.
     pub fn set_credentials(&self, username: &str, password: &str) -> Result<()> {
         self.ensure_open()?;
         let new = config::credentials(username, password)?;

@@ -110,6 +110,14 @@ impl ClusterIdQuery for ClusterIdProbe {
         v2::members::list_request()
     }
 
+    fn health_request(&self) -> Request {
+        v2::monitoring::health_request()
+    }
+
+    fn has_quorum(&self, channel: Arc<Channel>) -> BoxFuture<'static, bool> {
+        Box::pin(v3::probes::has_quorum(channel))
+    }
+
     fn in_response(&self, message: &[u8]) -> Option<ClusterId> {
         v3::probes::cluster_id_in(message)
     }

@@ -134,6 +134,9 @@ pub async fn run_attempts<'r, A: Attempt>(
             if let Poll::Ready(event) = attempts.poll(context) {
                 return Poll::Ready(event);
             }
+            if failover.notice_addresses() {
+                return Poll::Ready(Event::NewShare);
+            }
             if let Some(checked) = poll_if_any(&mut alive_check, context) {
                 return checked.map(Event::AliveChecked);
             }
@@ -154,9 +157,10 @@ pub async fn run_attempts<'r, A: Attempt>(
             }
             Event::Sent(number) => {
                 alive_check = None;
-                attempts.cancel(|other| other != number);
+                attempts.cancel(|label| !label.has_sent_one_shot());
                 failover.on_sent(number);
             }
+            Event::NewShare => {}
             Event::Alarm => match failover.on_timeout() {
                 OnTimeout::Start(next) => next_attempt = Some(next),
                 OnTimeout::CheckAlive(number, endpoint, timeout) => {
@@ -167,14 +171,10 @@ pub async fn run_attempts<'r, A: Attempt>(
             Event::AliveChecked((number, alive)) => {
                 alive_check = None;
                 if failover.on_alive_check(number, alive)? == Alive::No {
-                    attempts.cancel(|other| other == number);
+                    attempts.cancel(|label| label.number == number);
                 }
             }
-            Event::AllFailed => {
-                failover.on_all_failed()?;
-                boxed_cold(|| failover.pause()).await;
-                (alive_check, next_attempt) = (None, failover.next_attempt());
-            }
+            Event::AllFailed => return Err(failover.on_all_failed()),
         }
     }
 }
@@ -190,6 +190,7 @@ enum Event<T> {
     Finished(AttemptResult<T>),
     /// A write that must not be sent twice has left in one of several attempts. No other may be polled again.
     Sent(VisitNumber),
+    NewShare,
     Alarm,
     AliveChecked((VisitNumber, Result<()>)),
     AllFailed,
@@ -256,10 +257,10 @@ impl<'a, T, F: Future<Output = AttemptResult<T>>> Attempts<'a, F> {
         Poll::Pending
     }
 
-    fn cancel(&mut self, is_cancelled: impl Fn(VisitNumber) -> bool) {
-        if is_cancelled(self.first.0.number) {
+    fn cancel(&mut self, is_cancelled: impl Fn(&Label) -> bool) {
+        if is_cancelled(&self.first.0) {
             self.first.1.set(None);
         }
-        self.more.retain(|(label, _)| !is_cancelled(label.number));
+        self.more.retain(|(label, _)| !is_cancelled(label));
     }
 }

@@ -14,15 +14,18 @@ use super::endpoint::Endpoint;
 use super::failover::Limits;
 use super::member_check::start_due_checks;
 use super::nearest::Race;
+use super::retry::{Retries, may_be_starting};
 use super::ring::{Endpoints, Round};
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::metrics::CallRecord;
 use crate::common::status::Status;
+use crate::net::deadline::MAX_SHARE;
 use crate::net::message::HttpResponse;
 use crate::rt::clock;
 use crate::rt::context::{Closing, Context};
+use crate::rt::future::{boxed_cold, first};
 
 /// A response, with the details that are needed to report an error about it.
 #[derive(Debug)]
@@ -57,20 +60,90 @@ pub async fn run<A: Attempt>(
     info: CallInfo<'_>,
     endpoints: &Endpoints,
 ) -> Result<Answered<A::Response>> {
-    let (config, context) = (caller.config(), caller.context.as_ref());
     // Refreshes the cached time, because building a large request can be slow.
-    let started = clock::refresh();
+    let mut course = Course { started: clock::refresh(), attempts: 0, endpoints_tried: 0, last_round: None };
+    // A call that names a member wants to know about that one now.
+    let waits = caller.waits_for_ready() && std::ptr::eq(endpoints, &*caller.cluster.ring.current());
+    let result = match run_round(caller, attempt, &info, endpoints, &mut course).await {
+        Err(error) if waits => boxed_cold(|| wait_for_ready(caller, attempt, &info, &mut course, error)).await,
+        result => result,
+    };
+    if course.attempts > 0 {
+        course.record(caller, result.is_err());
+    }
+    result
+}
+
+/// What the rounds of one call have in common.
+struct Course {
+    started: Instant,
+    attempts: u64,
+    endpoints_tried: u64,
+    /// Why all endpoints have failed, if the call has then waited for the cluster.
+    last_round: Option<Error>,
+}
+
+impl Course {
+    fn add(&mut self, caller: &Caller, call_log: &CallLog<'_>, answered: Option<&Arc<Endpoint>>) {
+        self.attempts += u64::from(call_log.attempts());
+        self.endpoints_tried += call_log.failovers() + 1;
+        if let Some(trace) = &caller.trace {
+            trace.record(call_log.attempts(), answered.or(call_log.last_tried()).map(|endpoint| endpoint.shared_url()));
+        }
+    }
+
+    /// Adds the call to the metrics.
+    fn record(&self, caller: &Caller, has_failed: bool) {
+        let call = CallRecord {
+            duration: clock::now().saturating_duration_since(self.started),
+            attempts: self.attempts,
+            failovers: self.endpoints_tried.saturating_sub(1),
+            has_failed,
+        };
+        caller.cluster.metrics.record_call(caller.trace.as_ref().map(|trace| trace.operation), &call);
+    }
+}
+
+/// Begins further rounds, each at the endpoints that the client has by then.
+async fn wait_for_ready<A: Attempt>(
+    caller: &Caller,
+    attempt: &A,
+    info: &CallInfo<'_>,
+    course: &mut Course,
+    mut error: Error,
+) -> Result<Answered<A::Response>> {
+    let (mut retries, context) = (Retries::for_call(), caller.context.as_ref());
+    while may_be_starting(&error) && !attempt.has_fallback(&error) {
+        let ended = pin!(interruption(context, &caller.cluster.closed, caller.deadline(course.started)));
+        // The next round reports an interruption.
+        first(ended, pin!(retries.pause(caller, error.clone()))).await;
+        course.last_round = Some(error);
+        match run_round(caller, attempt, info, &caller.cluster.ring.current(), course).await {
+            Ok(answered) => return Ok(answered),
+            Err(next) => error = next,
+        }
+    }
+    Err(error)
+}
+
+async fn run_round<A: Attempt>(
+    caller: &Caller,
+    attempt: &A,
+    info: &CallInfo<'_>,
+    endpoints: &Endpoints,
+    course: &mut Course,
+) -> Result<Answered<A::Response>> {
+    let (config, context, started) = (caller.config(), caller.context.as_ref(), course.started);
     let deadline = caller.deadline(started);
     let limits = Limits {
         deadline,
         header_timeout: config.header_timeout.filter(|_| !info.is_lengthy),
         connect_timeout: config.connect_timeout,
-        may_hedge: !info.is_lengthy,
-        // A call that names a member wants to know about that one now.
-        waits_for_ready: caller.waits_for_ready() && std::ptr::eq(endpoints, &*caller.cluster.ring.current()),
+        max_share: (!info.is_lengthy).then_some(MAX_SHARE),
     };
     let mut round = endpoints.round();
     let mut call_log = CallLog::new(info.effect);
+    call_log.last_round = course.last_round.take();
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
@@ -91,7 +164,7 @@ pub async fn run<A: Attempt>(
         .await
     };
     let answered = if let Ok(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
-    record(caller, started, &call_log, answered);
+    course.add(caller, &call_log, answered);
     if let Some(race) = race {
         race.finish(caller, endpoints, answered.filter(|_| call_log.attempts() == 1));
     }
@@ -115,20 +188,6 @@ pub async fn run<A: Attempt>(
             let stalled = deadline.is_some_and(clock::detect_stall);
             Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, !stalled))
         }
-    }
-}
-
-/// Adds the call to the metrics and to its trace.
-fn record(caller: &Caller, started: Instant, call_log: &CallLog<'_>, answered: Option<&Arc<Endpoint>>) {
-    let call = CallRecord {
-        duration: clock::now().saturating_duration_since(started),
-        attempts: call_log.attempts().into(),
-        failovers: call_log.failovers(),
-        has_failed: answered.is_none(),
-    };
-    caller.cluster.metrics.record_call(caller.trace.as_ref().map(|trace| trace.operation), &call);
-    if let Some(trace) = &caller.trace {
-        trace.record(call_log.attempts(), answered.or(call_log.last_tried()).map(|endpoint| endpoint.shared_url()));
     }
 }
 

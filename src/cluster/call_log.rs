@@ -7,8 +7,10 @@ use std::time::{Duration, Instant};
 use smallvec::SmallVec;
 
 use super::endpoint::{Endpoint, Symptom};
+use super::retry::Cause;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
+use crate::net::deadline::MIN_RETRY_TIME;
 use crate::net::dns::addresses::Route;
 use crate::net::progress::Progress;
 use crate::rt::clock;
@@ -39,6 +41,9 @@ struct Visit<'a> {
     /// The address of the newest attempt.
     route: Option<Route>,
     addresses_tried: usize,
+    /// When it failed, if that was for a reason which can pass at any moment.
+    failed_at: Option<Instant>,
+    was_returned_to: bool,
     error: Option<Error>,
 }
 
@@ -87,6 +92,8 @@ impl<'a> CallLog<'a> {
             was_resent: false,
             route: endpoint.route(),
             addresses_tried: 1,
+            failed_at: None,
+            was_returned_to: false,
             error: None,
         });
         (VisitNumber(self.visits.len().saturating_sub(1)), progress)
@@ -99,12 +106,51 @@ impl<'a> CallLog<'a> {
         self.begin_again(number)
     }
 
-    /// Registers an attempt at the first endpoint that has failed at one address and has more.
+    /// Registers an attempt at the first endpoint that has failed or is slow at one address, and has more.
     pub fn begin_at_other_address(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
         let number = self.visits.iter().position(Visit::has_other_address)?;
         let visit = self.visits.get_mut(number)?;
         (visit.started, visit.addresses_tried) = (clock::now(), visit.addresses_tried + 1);
         self.begin_again(number)
+    }
+
+    /// Registers an attempt at an endpoint that failed a while ago, or that the call has left during an election. Each
+    /// endpoint gets one such attempt.
+    pub fn begin_return(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+        let has_left_election = self.has_left_election();
+        let is_due = |visit: &Visit<'_>| {
+            let is_old = |at| clock::since(at) >= MIN_RETRY_TIME;
+            visit.may_return()
+                && if has_left_election { visit.lacks_leader() } else { visit.failed_at.is_some_and(is_old) }
+        };
+        let number = self.visits.iter().position(is_due)?;
+        let visit = self.visits.get_mut(number)?;
+        (visit.started, visit.was_returned_to) = (clock::now(), true);
+        self.begin_again(number)
+    }
+
+    /// Whether a member has refused the write only because it was asked not to wait for a leader. The last one is not.
+    pub fn has_left_election(&self) -> bool {
+        self.effect.is_write()
+            && !self.visits.last().is_some_and(Visit::lacks_leader)
+            && self.visits.iter().any(|visit| visit.may_return() && visit.lacks_leader())
+    }
+
+    /// How many further addresses the names of the endpoints that were tried have.
+    pub fn untried_addresses(&self) -> usize {
+        self.visits.iter().map(Visit::untried_addresses).sum()
+    }
+
+    /// See `Progress::has_watchdog`.
+    pub fn has_watchdog(&self, number: VisitNumber) -> bool {
+        self.visits.get(number.0).is_some_and(|visit| visit.running.iter().any(|progress| progress.has_watchdog()))
+    }
+
+    /// See `Progress::take_upload_advance`.
+    pub fn has_upload_advanced(&self, number: VisitNumber) -> bool {
+        self.visits
+            .get(number.0)
+            .is_some_and(|visit| visit.running.iter().any(|progress| progress.take_upload_advance()))
     }
 
     fn begin_again(&mut self, number: usize) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
@@ -142,15 +188,30 @@ impl<'a> CallLog<'a> {
         }
     }
 
+    /// Records that the attempts at the other addresses of this endpoint were cancelled.
+    pub fn keep_sent(&mut self, number: VisitNumber) {
+        if let Some(visit) = self.visits.get_mut(number.0) {
+            visit.running.retain(|progress| progress.is_sent());
+        }
+    }
+
     /// Records why the endpoint failed; `sent` says that it may have acted on the request.
     pub fn record_failure(&mut self, number: VisitNumber, error: Error, sent: bool) {
         let outcome = if sent && self.effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
         self.outcome = self.outcome.max(outcome);
         if let Some(visit) = self.visits.get_mut(number.0) {
             // Connecting has already tried every address.
-            if !matches!(error.status(), Status::Connect | Status::Dns | Status::Tls) {
-                visit.leave_address();
+            match error.status() {
+                Status::Connect | Status::Dns | Status::Tls => visit.addresses_tried = usize::MAX,
+                _ => visit.leave_address(),
             }
+            // An endpoint that has let a timeout pass would cost that time again.
+            let may_pass = match Cause::of(&error) {
+                Cause::Unavailable => error.status() != Status::Timeout,
+                Cause::Unreachable => visit.waited() < MIN_RETRY_TIME,
+                _ => false,
+            };
+            visit.failed_at = may_pass.then(clock::now);
             // The first attempt may have been applied, however the second one failed.
             let before = visit.error.as_ref().map_or(Outcome::NotApplied, Error::outcome);
             visit.error = Some(with_configured_url(error, visit.endpoint).with_outcome(outcome.max(before)));
@@ -248,10 +309,20 @@ impl Visit<'_> {
         self.route.iter().for_each(Route::leave);
     }
 
+    fn untried_addresses(&self) -> usize {
+        self.endpoint.address_count().saturating_sub(self.addresses_tried)
+    }
+
     fn has_other_address(&self) -> bool {
-        self.running.is_empty()
-            && self.route.as_ref().is_some_and(Route::is_left)
-            && self.addresses_tried < self.endpoint.address_count()
+        self.route.as_ref().is_some_and(Route::is_left) && self.untried_addresses() > 0
+    }
+
+    fn may_return(&self) -> bool {
+        self.running.is_empty() && !self.was_returned_to
+    }
+
+    fn lacks_leader(&self) -> bool {
+        self.error.as_ref().is_some_and(|error| error.status() == Status::NoLeader && error.grpc_code() != 0)
     }
 
     fn activity(&self) -> &'static str {

@@ -30,22 +30,24 @@ pub struct Caller {
     pub context: Option<Context>,
     /// Whether the library repeats this work by itself, and no call of the application depends on one try.
     pub is_background: bool,
+    /// Whether this is one try of `Retries`.
+    pub is_retried: bool,
     pub trace: Option<Arc<Trace>>,
 }
 
 impl Caller {
     /// For a call of the application.
     pub fn new(cluster: Arc<Cluster>, pool: Arc<Pool>, context: Option<Context>) -> Caller {
-        Caller { cluster, pool, context, is_background: false, trace: None }
+        Caller { cluster, pool, context, is_background: false, is_retried: false, trace: None }
     }
 
     pub fn config(&self) -> &Config {
         &self.cluster.config
     }
 
-    /// Background work repeats its requests by itself.
+    /// Background work and `Retries` repeat their requests by themselves.
     pub fn waits_for_ready(&self) -> bool {
-        self.config().waits_for_ready && !self.is_background
+        self.config().waits_for_ready && !self.is_background && !self.is_retried
     }
 
     pub fn traceparent(&self) -> Option<Arc<String>> {

@@ -11,6 +11,7 @@ use crate::common::error::{Error, Result};
 use crate::common::language::Language;
 use crate::common::log::Log;
 use crate::common::secrets::Credentials;
+use crate::net::cluster_id::ClusterId;
 use crate::net::proxy::ProxySetting;
 use crate::net::tls::TlsSettings;
 use crate::net::url::Url;
@@ -85,6 +86,8 @@ pub struct Config {
     pub receipts: Option<ReceiptPrefix>,
     /// Whether a call that no endpoint has taken tries again until its deadline.
     pub waits_for_ready: bool,
+    /// None lets the endpoints decide.
+    pub cluster_id: Option<ClusterId>,
     pub hook: Option<Hook>,
     /// Whether the metrics count each operation apart.
     pub has_operation_label: bool,
@@ -117,6 +120,7 @@ impl Default for Config {
             namespace: Namespace::default(),
             receipts: None,
             waits_for_ready: false,
+            cluster_id: None,
             hook: None,
             has_operation_label: false,
             proxy: ProxySetting::Environment,

@@ -7,15 +7,18 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::common::backoff::Backoff;
+use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
 use crate::common::silence::Silence;
 use crate::net::cluster_id::ClusterId;
 use crate::net::dns::addresses::{Addresses, Route};
 use crate::net::message::Target;
-use crate::net::url::{Address, Url};
+use crate::net::url::{Address, Origin, Url};
 use crate::rt::clock;
+
+/// An origin, and which of the addresses of its name.
+pub type Server = (Arc<Origin>, u64);
 
 /// Clones share their addresses, their health and their last check.
 #[derive(Debug, Clone)]
@@ -45,6 +48,11 @@ impl Endpoint {
     /// The address of its name that is in use now.
     pub fn route(&self) -> Option<Route> {
         self.addresses.as_ref().map(Addresses::route)
+    }
+
+    /// The server that it leads to now.
+    pub fn server(&self) -> Server {
+        (self.origin().clone(), self.addresses.as_ref().map_or(0, |addresses| addresses.position()))
     }
 
     /// How many addresses its name had at the last lookup.
@@ -101,9 +109,6 @@ pub struct Check {
 
 /// Locked during a check, so that concurrent callers share its result.
 pub type LastCheck = tokio::sync::Mutex<Option<Check>>;
-
-/// The delay between retries or checks of an unhealthy endpoint.
-const BACKOFF: Backoff = Backoff::between(Duration::from_millis(500), Duration::from_secs(30));
 
 /// The shortest wait that counts against an endpoint. A shorter one only shows that the call had little time.
 const MIN_SILENCE: Duration = Duration::from_millis(200);
@@ -190,7 +195,7 @@ impl Health {
                 (unhealthy.symptom, unhealthy.retry_at) = (symptom, from_now(unhealthy.backoff.next_pause()))
             }
             None => {
-                let mut backoff = BACKOFF;
+                let mut backoff = pauses::RECHECK;
                 let retry_at = from_now(backoff.next_pause());
                 *unhealthy = Some(Unhealthy { symptom, backoff, retry_at });
             }
@@ -350,13 +355,7 @@ mod tests {
         endpoint.health().record_failure(Symptom::Refusing);
         endpoint.health().end_pause();
         let endpoints = Endpoints::in_order(vec![endpoint.clone()], Vec::new());
-        let limits = Limits {
-            deadline: None,
-            header_timeout: None,
-            connect_timeout: None,
-            may_hedge: false,
-            waits_for_ready: false,
-        };
+        let limits = Limits { deadline: None, header_timeout: None, connect_timeout: None, max_share: None };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
         let (mut round, mut call_log) = (endpoints.round(), CallLog::new(Effect::Read));
         runtime

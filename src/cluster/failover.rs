@@ -12,11 +12,11 @@ use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
 use super::endpoint::{Endpoint, Symptom};
 use super::ring::Round;
-use super::unavailable::{cluster_unavailable, may_be_starting};
+use super::unavailable::cluster_unavailable;
 use super::watch::MIN_CHECK_TIMEOUT;
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
-use crate::common::random;
+
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE, MAX_WAIT, MIN_RETRY_TIME, fair_share};
@@ -29,20 +29,14 @@ const MIN_PROGRESS_BYTES: u64 = 64 << 10;
 /// How long a slow member has to respond to a liveness check.
 const ALIVE_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A call that waits for its cluster pauses for half of the time that it has waited, within these limits.
-const MIN_READY_PAUSE: Duration = Duration::from_millis(50);
-const MAX_READY_PAUSE: Duration = Duration::from_millis(500);
-
 /// The time limits of a call.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
     pub deadline: Option<Instant>,
     pub header_timeout: Option<Duration>,
     pub connect_timeout: Option<Duration>,
-    /// Whether a slow endpoint is hedged. False for watches, which are expected to wait.
-    pub may_hedge: bool,
-    /// Whether a call that no endpoint has taken begins another round.
-    pub waits_for_ready: bool,
+    /// The longest wait before a slow endpoint is hedged. None for requests that are expected to wait.
+    pub max_share: Option<Duration>,
 }
 
 /// An attempt to start.
@@ -89,6 +83,8 @@ pub struct Failover<'a, 'r, A> {
     newest: Option<VisitNumber>,
     /// The bytes received from `newest` when its share began.
     received: u64,
+    /// The endpoint of `newest`, if its share was set before its name had been resolved.
+    unresolved: Option<&'r Arc<Endpoint>>,
     /// When the current share expires.
     share: Option<Instant>,
     share_length: Duration,
@@ -96,8 +92,6 @@ pub struct Failover<'a, 'r, A> {
     alive_check: Option<ScheduledCheck>,
     /// The endpoint that has passed the last check, the bytes received from it, and since when these are unchanged.
     quiet: Option<(VisitNumber, u64, Instant)>,
-    /// When the first round had failed.
-    waiting_since: Option<Instant>,
 }
 
 #[derive(Clone, Copy)]
@@ -115,7 +109,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         call_log: &'a mut CallLog<'r>,
         log: &'a Log,
     ) -> Failover<'a, 'r, A> {
-        let (newest, share, share_length, alive_check, quiet, waiting_since) = Default::default();
+        let (newest, share, share_length, alive_check, quiet) = Default::default();
         Failover {
             attempt,
             round,
@@ -124,11 +118,11 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             log,
             newest,
             received: 0,
+            unresolved: None,
             share,
             share_length,
             alive_check,
             quiet,
-            waiting_since,
         }
     }
 
@@ -139,18 +133,43 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     /// Registers an attempt at the next untried endpoint, or else at another address of one that has failed.
     pub fn next_attempt(&mut self) -> Option<NextAttempt<'r>> {
-        if let Some(endpoint) = self.round.next_endpoint() {
-            let started = clock::now();
-            let (number, progress) = self.call_log.begin(endpoint, started);
-            self.received = 0;
-            self.start_share(number, started, self.round.left().saturating_add(1), self.call_log.effect().may_resend());
-            return Some((number, endpoint, progress));
-        }
-        let next = self.call_log.begin_at_other_address()?;
-        reach(Branch::CallTriesOtherAddress);
-        self.received = 0;
-        self.start_share(next.0, clock::now(), 1, self.call_log.effect().may_resend());
-        Some(next)
+        let next = match self.round.next_endpoint() {
+            Some(endpoint) => {
+                let (number, progress) = self.call_log.begin(endpoint, clock::now());
+                (number, endpoint, progress)
+            }
+            None => self.call_log.begin_at_other_address().inspect(|_| reach(Branch::CallTriesOtherAddress))?,
+        };
+        Some(self.with_share(next))
+    }
+
+    /// Registers an attempt at an endpoint that has failed, and may have recovered.
+    fn go_back(&mut self) -> Option<NextAttempt<'r>> {
+        let next = self.call_log.begin_return()?;
+        reach(Branch::CallGoesBack);
+        Some(self.with_share(next))
+    }
+
+    fn with_share(&mut self, next: NextAttempt<'r>) -> NextAttempt<'r> {
+        (self.received, self.unresolved) = (0, Some(next.1).filter(|endpoint| endpoint.address_count() == 0));
+        self.restart_share(next.0);
+        next
+    }
+
+    /// Divides the time anew if a name has turned out to have several addresses. Returns whether it has.
+    pub fn notice_addresses(&mut self) -> bool {
+        let resolved = self.unresolved.take_if(|endpoint| endpoint.address_count() > 1);
+        resolved.and(self.newest).map(|newest| self.restart_share(newest)).is_some()
+    }
+
+    fn restart_share(&mut self, number: VisitNumber) {
+        let left = self.choices() + usize::from(self.call_log.has_left_election()) + 1;
+        self.start_share(number, clock::now(), left, self.call_log.effect().may_resend());
+    }
+
+    /// How many endpoints, and further addresses of their names, the call has not tried.
+    fn choices(&self) -> usize {
+        self.round.left() + self.call_log.untried_addresses()
     }
 
     /// Registers a second attempt at a pending endpoint, because etcd may have lost the first request.
@@ -185,11 +204,9 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     fn share_end(&self, start: Instant, left: usize, spare: bool) -> Option<Instant> {
-        if !self.limits.may_hedge {
-            return None;
-        }
+        let max_share = self.limits.max_share?;
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(start));
-        start.checked_add(fair_share(remaining, left, spare))
+        start.checked_add(fair_share(remaining, left, spare).min(max_share))
     }
 
     pub fn budget(&self) -> Budget {
@@ -199,7 +216,9 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             header_timeout: self.limits.header_timeout,
             connect_timeout: self.limits.connect_timeout,
             may_resend: self.call_log.effect().may_resend(),
-            has_next_endpoint: self.round.left() > 0,
+            has_next_endpoint: self.choices() > 0,
+            is_unresolved: self.unresolved.is_some(),
+            opened_by: None,
         }
     }
 
@@ -245,7 +264,8 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             return OnResult::Wait;
         }
         (self.newest, self.alive_check) = (None, None);
-        if let Some(next) = self.next_attempt() {
+        let is_alone = self.call_log.running().next().is_none();
+        if let Some(next) = self.next_attempt().or_else(|| is_alone.then(|| self.go_back())?) {
             return OnResult::Start(next);
         }
         // The pending endpoints get more time before the request is resent to them.
@@ -258,6 +278,12 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     /// Decides what to do when the time given by `alarm` is reached.
     pub fn on_timeout(&mut self) -> OnTimeout<'r> {
+        // A copy would take the link away from an upload, and a check would wait behind it.
+        if let Some(newest) = self.newest.filter(|newest| self.call_log.has_upload_advanced(*newest)) {
+            reach(Branch::UploadExtendsShare);
+            self.restart_share(newest);
+            return OnTimeout::Wait;
+        }
         if let Some(alive_check) = self.alive_check.take() {
             return self.on_check_due(alive_check.timeout);
         }
@@ -295,8 +321,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             let received = self.call_log.received(newest);
             if received >= self.received.saturating_add(MIN_PROGRESS_BYTES) {
                 self.received = received;
-                let (left, spare) = (self.round.left().saturating_add(1), self.call_log.effect().may_resend());
-                self.start_share(newest, clock::now(), left, spare);
+                self.restart_share(newest);
                 return OnTimeout::Wait;
             }
         }
@@ -316,7 +341,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
                 None => self.check_alive_if_no_deadline(),
             };
         }
-        if let Some(next) = self.next_attempt().or_else(|| self.resend()) {
+        if let Some(next) = self.next_attempt().or_else(|| self.resend()).or_else(|| self.go_back()) {
             reach(Branch::CallIsHedged);
             return OnTimeout::Start(next);
         }
@@ -330,7 +355,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         if !self.call_log.is_unsent(slow) || self.call_log.waited(slow) >= MAX_WAIT {
             return self.check_alive(slow, ALIVE_CHECK_TIMEOUT);
         }
-        if let Some(next) = self.next_attempt() {
+        if let Some(next) = self.next_attempt().or_else(|| self.go_back()) {
             reach(Branch::UnsentWriteMovesOn);
             return OnTimeout::Start(next);
         }
@@ -342,6 +367,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     /// Records that a write has left in this attempt, and that the others were cancelled before they had sent it.
     pub fn on_sent(&mut self, number: VisitNumber) {
+        self.call_log.keep_sent(number);
         let others: Vec<_> = self.call_log.running().filter(|other| *other != number).collect();
         for other in others {
             let error = self.call_log.no_response_error(other, "another endpoint was quicker");
@@ -349,7 +375,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             self.record_failure(other, error, false);
         }
         self.received = 0;
-        self.start_share(number, clock::now(), self.round.left().saturating_add(1), false);
+        self.restart_share(number);
         // A check may have to connect too.
         if let Some(check) = &mut self.alive_check {
             check.timeout = check.timeout.max(self.call_log.waited(number));
@@ -365,6 +391,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>) -> Result<Alive> {
+        let alive = alive.or_else(|why| if self.is_worth_waiting_for(number) { Ok(()) } else { Err(why) });
         let Err(why) = alive.and_then(|()| self.check_progress(number)) else {
             // Wait for a live endpoint until the deadline. Without a deadline, check it again later.
             self.share = if self.limits.deadline.is_none() { clock::now().checked_add(MAX_SHARE) } else { None };
@@ -388,6 +415,13 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         Ok(Alive::No)
     }
 
+    /// A check also fails while it waits for the store, as during a defragmentation, or behind the request itself. With
+    /// nowhere else to go, giving up would only make the outcome unknown.
+    fn is_worth_waiting_for(&self, number: VisitNumber) -> bool {
+        let is_last = self.choices() == 0 && self.call_log.running().all(|other| other == number);
+        self.call_log.has_upload_advanced(number) || (is_last && self.call_log.has_watchdog(number))
+    }
+
     /// A check may take another connection, or reach another member. So it does not excuse silence for ever.
     fn check_progress(&mut self, number: VisitNumber) -> Result<()> {
         let received = self.call_log.received(number);
@@ -404,32 +438,12 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         Err(Error::new(Status::Timeout, text))
     }
 
-    /// Ends a round in which every endpoint has failed. Returns the call's error, unless it waits for the next round.
-    pub fn on_all_failed(&mut self) -> Result<()> {
+    /// Ends a round in which every endpoint has failed, and returns its error.
+    pub fn on_all_failed(&mut self) -> Error {
         let outcome = self.call_log.outcome();
         let error = cluster_unavailable(self.take_errors()).with_outcome(outcome);
         self.round.fail(error.list());
-        if self.waiting_since.is_some() {
-            self.round.endpoints().record_failed_retry(&error);
-        }
-        if !self.limits.waits_for_ready || !may_be_starting(&error) || self.attempt.has_fallback(&error) {
-            return Err(error);
-        }
-        self.call_log.last_round = Some(error);
-        (self.newest, self.share, self.alive_check, self.quiet) = Default::default();
-        Ok(())
-    }
-
-    /// Waits until the next round is due.
-    pub async fn pause(&mut self) {
-        let since = *self.waiting_since.get_or_insert(clock::now());
-        loop {
-            let longest = (clock::since(since) / 2).clamp(MIN_READY_PAUSE, MAX_READY_PAUSE);
-            clock::sleep(longest.mul_f64(0.5 + random::generator().f64() / 2.0)).await;
-            if !self.round.endpoints().are_known_down() {
-                return self.round.restart();
-            }
-        }
+        error
     }
 
     /// The error for a write that must not be resent: that of the endpoint which has it, with all errors in its list.

@@ -9,7 +9,7 @@
 //! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `endpoint.rs` marks the failing ones,
 //! and `member_check.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
 //! `nearest.rs` and `standings.rs` find the fastest endpoint. `trace.rs` has what a hook learns about a call. `watch.rs`
-//! has the parts that v2 and v3 watches share.
+//! has the parts that v2 and v3 watches share. `retry.rs` repeats a request after all endpoints have failed.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
@@ -21,12 +21,14 @@ pub mod endpoint;
 pub mod failover;
 pub mod member_check;
 mod nearest;
+pub mod retry;
 pub mod ring;
 mod standings;
 pub mod trace;
 pub mod unavailable;
 pub mod watch;
 
+use std::collections::HashSet;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, PoisonError, RwLock};
 
@@ -38,13 +40,14 @@ use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::common::metrics::Metrics;
 use crate::common::secrets::{Credentials, Secrets};
-use crate::net::cluster_check::{ClusterIdQuery, OwnCluster, Survey, Surveys};
-use crate::net::cluster_id::SharedClusterId;
+use crate::net::cluster_check::{ClusterIdQuery, OwnCluster};
 use crate::net::connector::Connector;
+use crate::net::identity::Identity;
 use crate::net::message::Target;
 use crate::net::proxy::Proxies;
+use crate::net::survey::Survey;
 use crate::net::tls::Tls;
-use crate::net::url::Url;
+use crate::net::url::{Origin, Url};
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::context::Closing;
@@ -61,8 +64,7 @@ pub struct Cluster {
     /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
     pub supports_refresh: AtomicBool,
     pub ring: Ring,
-    id: SharedClusterId,
-    surveys: Surveys,
+    pub identity: Identity,
     pub connector: Connector,
     pub metrics: Arc<Metrics>,
     /// The passwords and tokens to remove from errors and from the log.
@@ -99,8 +101,7 @@ impl Cluster {
             protocol: Decision::new(config.protocol),
             supports_refresh: AtomicBool::new(false),
             ring,
-            id: SharedClusterId::default(),
-            surveys: Surveys::default(),
+            identity: Identity::new(config.cluster_id),
             connector: Connector::new(proxies, tls, metrics.clone(), cluster_id_query),
             metrics,
             secrets,
@@ -124,17 +125,32 @@ impl Cluster {
     /// Returns the former ones.
     pub fn replace_credentials(&self, new: Option<Credentials>) -> Option<Credentials> {
         new.iter().for_each(|new| self.secrets.add_credentials(new));
-        std::mem::replace(&mut *self.credentials.write().unwrap_or_else(PoisonError::into_inner), new)
+        let former = std::mem::replace(&mut *self.credentials.write().unwrap_or_else(PoisonError::into_inner), new);
+        self.identity.changed.notify_waiters();
+        former
+    }
+
+    /// Other servers may be another cluster, so the client then chooses anew.
+    pub fn replace_endpoints(&self, list: Vec<Arc<Endpoint>>) -> Result<()> {
+        let servers =
+            || -> HashSet<_> { self.ring.current().list().iter().map(|endpoint| endpoint.origin().clone()).collect() };
+        let before = servers();
+        self.ring.replace(list)?;
+        if servers() != before {
+            self.identity.decide_anew();
+        }
+        self.identity.changed.notify_waiters();
+        Ok(())
     }
 }
 
 impl OwnCluster for Arc<Cluster> {
-    fn id(&self) -> &SharedClusterId {
-        &self.id
+    fn identity(&self) -> &Identity {
+        &self.identity
     }
 
-    fn surveys(&self) -> &Surveys {
-        &self.surveys
+    fn has_endpoint(&self, origin: &Origin) -> bool {
+        self.ring.current().list().iter().any(|endpoint| **endpoint.origin() == *origin)
     }
 
     fn start_survey(&self, survey: Survey) {

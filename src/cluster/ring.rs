@@ -11,6 +11,8 @@ use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::common::random;
 use crate::common::status::Status;
+use crate::net::dns::targets;
+use crate::net::url::Address;
 use crate::rt::clock;
 
 /// For this long, a round that found the cluster down stands for those of the other calls that wait for it.
@@ -43,6 +45,10 @@ impl Endpoints {
             return Err(Error::new(Status::NoEndpoints, "no endpoints available: the list is empty"));
         }
         random::generator().shuffle(&mut list);
+        list.sort_by_cached_key(|endpoint| match &endpoint.origin().address {
+            Address::Tcp { host, port } => targets::priority(host, *port),
+            Address::Unix { .. } => 0,
+        });
         Ok(Endpoints::in_order(list, Vec::new()))
     }
 
@@ -167,14 +173,6 @@ impl<'a> Round<'a> {
             untried.sort_by_cached_key(|position| !is_healthy(position));
         }
         order
-    }
-
-    pub fn endpoints(&self) -> &'a Endpoints {
-        self.endpoints
-    }
-
-    pub fn restart(&mut self) {
-        *self = self.endpoints.round();
     }
 
     /// How many endpoints have not been tried.

@@ -1,7 +1,8 @@
 //! Builds the error for a call that failed at every endpoint.
 
+use super::retry::Cause;
 use crate::common::error;
-use crate::common::error::{Error, Outcome};
+use crate::common::error::Error;
 use crate::common::status::Status;
 
 /// Returns API_NOT_SERVED if every responding endpoint reported it. That matters more than other endpoints being down.
@@ -35,21 +36,12 @@ pub fn cluster_unavailable(list: Vec<Error>) -> Error {
     Error::new(Status::Cluster, text).with_list(list)
 }
 
-/// Whether no endpoint has taken the call, and one of them has failed as a member does that is not up yet. A wrong
-/// certificate or a server that is not etcd stays as it is.
-pub fn may_be_starting(error: &Error) -> bool {
-    use Status::{Connect, Dns, HttpStatus, Io, NoLeader, Timeout};
-    let may_pass = |error: &Error| {
-        error.is_hangup() || matches!(error.status(), Connect | Dns | Io | Timeout | HttpStatus | NoLeader)
-    };
-    error.status() == Status::Cluster && error.outcome() == Outcome::NotApplied && error.list().iter().any(may_pass)
-}
-
 /// Whether every endpoint has failed as a proxy does that reaches no member. An error with a gRPC code is etcd's own.
 pub fn has_reached_no_member(error: &Error) -> bool {
-    use Status::{Connect, Dns, HttpStatus, Io};
     let is_down = |error: &Error| {
-        error.is_hangup() || (matches!(error.status(), Connect | Dns | Io | HttpStatus) && error.grpc_code() == 0)
+        Cause::of(error) <= Cause::Unreachable
+            && error.grpc_code() == 0
+            && !matches!(error.status(), Status::Timeout | Status::NoLeader)
     };
     !error.list().is_empty() && error.list().iter().all(is_down)
 }

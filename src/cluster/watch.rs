@@ -6,7 +6,7 @@
 
 use std::pin::pin;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::Cluster;
 use super::endpoint::{Endpoint, Symptom};
@@ -171,9 +171,6 @@ impl Position {
     }
 }
 
-/// The delay between failed requests.
-pub const RETRY_BACKOFF: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
-
 /// A reader that returns during an outage cuts the backoff to this length.
 const SHORTENED_PAUSE: Duration = Duration::from_millis(200);
 
@@ -196,18 +193,11 @@ pub async fn report(events: &Events, backoff: &mut Backoff, error: Error) -> boo
     true
 }
 
-/// After this time an endpoint may be back. A timeout counts for longer, because it takes long to repeat.
-const FAILURE_LASTS: Duration = Duration::from_secs(1);
-const TIMEOUT_LASTS: Duration = Duration::from_secs(10);
-
-/// Endpoints that take long to fail make every failure old, so a second chance is given only once in this time.
-const SECOND_CHANCE_LASTS: Duration = Duration::from_secs(60);
-
 /// The failures since a member last delivered data or passed a check.
 #[derive(Default)]
 pub struct Failures {
-    list: Vec<(Error, Instant)>,
-    second_chance_at: Option<Instant>,
+    list: Vec<Error>,
+    had_second_chance: bool,
     /// How often the watch has gone on only because a name has more addresses.
     other_addresses_tried: usize,
 }
@@ -219,8 +209,8 @@ impl Failures {
 
     /// Records an error, replacing any earlier one from the same endpoint.
     pub fn record(&mut self, error: Error) {
-        self.list.retain(|(failure, _)| failure.endpoint() != error.endpoint());
-        self.list.push((error, clock::read()));
+        self.list.retain(|failure| failure.endpoint() != error.endpoint());
+        self.list.push(error);
     }
 
     /// Marks the endpoint as failed and moves the pin past it. Returns an error only once every endpoint has failed.
@@ -238,7 +228,7 @@ impl Failures {
         {
             return Ok(());
         }
-        Err(cluster_unavailable(std::mem::take(self).list.into_iter().map(|(error, _)| error).collect()))
+        Err(cluster_unavailable(std::mem::take(self).list))
     }
 
     fn tries_other_address(&mut self, endpoints: &Endpoints) -> bool {
@@ -248,17 +238,9 @@ impl Failures {
         has_one
     }
 
-    /// Whether the watch must try again before it says that no endpoint answers.
+    /// The endpoints that failed before the last one may be back, so the watch tries them before it says that none answers.
     fn gives_second_chance(&mut self) -> bool {
-        let is_old = |(error, at): &(Error, Instant)| {
-            clock::since(*at) >= if error.status() == Status::Timeout { TIMEOUT_LASTS } else { FAILURE_LASTS }
-        };
-        let had_one = self.second_chance_at.is_some_and(|at| clock::since(at) < SECOND_CHANCE_LASTS);
-        let gives_one = !had_one && self.list.iter().any(is_old);
-        if gives_one {
-            self.second_chance_at = Some(clock::read());
-        }
-        gives_one
+        self.list.len() > 1 && !std::mem::replace(&mut self.had_second_chance, true)
     }
 }
 

@@ -51,6 +51,8 @@ pub trait Timer: Future<Output = ()> + Debug + Send + Sync {}
 pub trait Socket: AsyncRead + AsyncWrite + Unpin + Send + Sync {
     /// Like `recv` with `MSG_PEEK | MSG_DONTWAIT`.
     fn peek(&self) -> io::Result<usize>;
+    /// Like the ioctl `SIOCOUTQ`.
+    fn unacknowledged(&self) -> usize;
 }
 
 #[cfg(not(feature = "test-simulation"))]
@@ -99,6 +101,12 @@ branches! {
     ReadIsResentAfterElection,
     ReadIsResentToProxy,
     CallTriesOtherAddress,
+    CallGoesBack,
+    UploadExtendsShare,
+    KnownAddressesAreUsed,
+    StreamLeavesAtGoAway,
+    StreamIsOutdated,
+    CheckTakesOtherConnection,
     SilentConnectionIsGivenUp,
     OtherClusterIsLeftAlone,
     OtherClusterIsFollowed,
@@ -133,6 +141,8 @@ branches! {
     ResponseIsRebuilt,
     ReceiptShowsOtherWrite,
     ReceiptIsLost,
+    ReceiptIsReadFromHistory,
     WriteIsSettled,
     UpdateMeetsConflict,
+    UpdateFindsOtherHistory,
 }

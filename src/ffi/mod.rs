@@ -20,6 +20,7 @@ pub mod panics;
 pub mod poll;
 pub mod process;
 pub mod readiness;
+pub mod send_queue;
 pub mod strings;
 pub mod thread;
 pub mod uptime;

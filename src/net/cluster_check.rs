@@ -1,54 +1,44 @@
 //! Keeps requests away from the servers of other clusters. One check covers the life of a connection.
 //!
 //! An address that came from a member or a redirect may lead elsewhere from this host, so it must have the id of the
-//! cluster that named it. An endpoint of the application must have the id that the client saw first, because a member
-//! that has lost its data can come back as a cluster of its own.
-//!
-//! The client follows a new id only when none of its endpoints answers with the old one. A `Survey` finds that out by
-//! asking every address of every endpoint. It is a task of its own, because it can take longer than the calls that wait
-//! for it.
+//! cluster that named it. An endpoint of the application must have the id of the client's cluster, which
+//! `identity.rs` keeps and `survey.rs` chooses.
 
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use tokio::sync::Notify;
-
-use super::cluster_id::{ClusterId, SharedClusterId};
-use super::connector::Connector;
+use super::cluster_id::ClusterId;
 use super::deadline::Budget;
-use super::dns::addresses::Addresses;
 use super::exchange::{Sender, timeout, within};
 use super::grpc::channel::{Channel, Sharing};
 use super::grpc::error::ConnectionError;
-use super::message::{Failure, Request, Target};
-use super::pool::Pool;
+use super::identity::{Identity, MAX_STANDSTILL};
+use super::message::{Failure, HttpResponse, Request, Target};
 use super::progress::Progress;
+use super::survey::{Asking, Survey};
 use super::url::Origin;
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
-use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::future::{BoxFuture, First, first, join_bounded};
-use crate::rt::resources::Resources;
+use crate::rt::future::{BoxFuture, First, first};
 
-/// How long a server that has responded over HTTP may take to respond over gRPC too.
+/// How long a server that is known to be there may take to tell its id over gRPC.
 const GRPC_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The cluster that a client is for.
 pub trait OwnCluster: Sync {
-    /// Unknown until a server has reported it.
-    fn id(&self) -> &SharedClusterId;
-
-    fn surveys(&self) -> &Surveys;
+    fn identity(&self) -> &Identity;
 
     /// Runs it as a task beside the current call.
     fn start_survey(&self, survey: Survey);
 
     fn endpoint_count(&self) -> usize;
+
+    /// A call that is running may still use an endpoint that has been removed.
+    fn has_endpoint(&self, origin: &Origin) -> bool;
 
     /// One for each endpoint.
     fn targets(&self) -> Vec<Target>;
@@ -56,26 +46,19 @@ pub trait OwnCluster: Sync {
     fn log(&self) -> &Log;
 }
 
-/// How servers are asked for their id.
-#[derive(Clone, Copy)]
-pub enum Asking {
-    OverHttp,
-    OverGrpc,
-}
-
 impl Sender<'_> {
     /// The cluster that the server must belong to, if any.
     pub fn expected_cluster(&self, target: &Target) -> Option<ClusterId> {
-        target.cluster.or_else(|| self.own_cluster.id().get().filter(|_| target.is_for_own_cluster))
+        self.own_cluster.identity().id().filter(|_| target.is_for_own_cluster).or(target.cluster)
     }
 
     /// Whether a server must be asked for its id before it gets a request. A client with one server has no choice.
     pub fn needs_cluster_check(&self, target: &Target) -> bool {
-        target.cluster.is_some() || (self.expected_cluster(target).is_some() && self.has_other_servers(target))
+        target.cluster.is_some() || (self.expected_cluster(target).is_some() && !self.must_follow(target))
     }
 
-    fn has_other_servers(&self, target: &Target) -> bool {
-        self.own_cluster.endpoint_count() > 1 || target.address_count() > 1
+    fn must_follow(&self, target: &Target) -> bool {
+        self.own_cluster.endpoint_count() == 1 && target.address_count() <= 1 && !self.own_cluster.identity().is_named()
     }
 
     /// Takes the id in a response. Returns false if it is another cluster's, or says nothing about the client's own.
@@ -83,10 +66,11 @@ impl Sender<'_> {
         if target.cluster.is_some() || !target.is_for_own_cluster {
             return false;
         }
-        let own = self.own_cluster.id().get_or_set(reported);
-        let is_replaced = own != reported && !self.has_other_servers(target);
-        if is_replaced {
-            follow(self.own_cluster, &target.origin, own, reported);
+        let (cluster, identity) = (self.own_cluster, self.own_cluster.identity());
+        let own = identity.id_or(reported);
+        let is_replaced = own != reported && self.must_follow(target) && cluster.has_endpoint(&target.origin);
+        if is_replaced && identity.replace(own, reported) {
+            log_replacement(cluster, &target.origin, own, reported, false);
         }
         own == reported || is_replaced
     }
@@ -103,17 +87,25 @@ impl Sender<'_> {
 
     /// Fails if a server that reports this id must get no requests. One that reports none is a proxy, or not etcd.
     pub async fn admit(&self, target: &Target, reported: Option<ClusterId>, asking: Asking) -> Result<()> {
-        if let Some(cluster) = target.cluster {
+        if let Some(cluster) = target.cluster.and(self.expected_cluster(target)) {
             return cluster.verify(reported, &target.origin);
         }
         let other = reported.filter(|reported| !self.learn_cluster_id(target, *reported));
         let Some(other) = other.filter(|_| target.is_for_own_cluster) else { return Ok(()) };
-        let Some(own) = Box::pin(self.survey(&target.origin, other, asking)).await else { return Ok(()) };
+        let identity = self.own_cluster.identity();
+        if !identity.is_named() && self.own_cluster.has_endpoint(&target.origin) {
+            Box::pin(self.survey(Some((target.origin.clone(), other)), asking)).await;
+        }
+        let Some(own) = identity.id().filter(|own| *own != other) else { return Ok(()) };
         reach(Branch::OtherClusterIsLeftAlone);
         let origin = target.origin.to_string();
+        let why = match identity.is_named() {
+            true => "because the client was given that id".to_owned(),
+            false => format!("while an endpoint answers with the id {own}"),
+        };
         let text = format!(
-            "{origin} belongs to another cluster ({other}, not {own}) and is left alone while an endpoint answers with \
-             the id {own}; a member that has lost its data must be added to its cluster again"
+            "{origin} belongs to another cluster ({other}, not {own}) and is left alone {why}; a member that has lost \
+             its data must be added to its cluster again"
         );
         Err(Error::new(Status::InvalidResponse, text).at(&origin))
     }
@@ -131,24 +123,32 @@ impl Sender<'_> {
         })
     }
 
-    pub(super) fn fetch_cluster_id<'a>(
+    pub(super) async fn fetch_cluster_id(&self, target: &Target, budget: &Budget) -> Result<Option<ClusterId>> {
+        let response = self.ask(self.connector.cluster_id_query.http_request(), target, budget).await?;
+        Ok(ClusterId::from_headers(&response.headers))
+    }
+
+    pub(super) async fn is_healthy_over_http(&self, target: &Target) -> bool {
+        let request = self.connector.cluster_id_query.health_request();
+        self.ask(request, target, &Budget::default()).await.is_ok_and(|response| response.http_status == 200)
+    }
+
+    fn ask<'a>(
         &'a self,
+        request: Request,
         target: &'a Target,
         budget: &'a Budget,
-    ) -> BoxFuture<'a, Result<Option<ClusterId>>> {
+    ) -> BoxFuture<'a, Result<HttpResponse>> {
         Box::pin(async move {
-            let request = self.connector.cluster_id_query.http_request();
             let target = Target { path_and_query: request.path.clone(), ..anonymous(target) };
             let sender = Sender { long_lived_body: false, ..*self };
-            match sender.send(&request, &target, budget, &Progress::default()).await {
-                Ok(response) => Ok(ClusterId::from_headers(&response.headers)),
-                Err(Failure::NotSent(error) | Failure::Unknown(error)) => Err(error),
-            }
+            let sent = sender.send(&request, &target, budget, &Progress::default()).await;
+            sent.map_err(|(Failure::NotSent(error) | Failure::Unknown(error))| error)
         })
     }
 
     /// Uses a new connection.
-    pub(super) async fn fetch_cluster_id_by_grpc(&self, target: &Target) -> Option<ClusterId> {
+    async fn fetch_cluster_id_by_grpc(&self, target: &Target) -> Option<ClusterId> {
         let channel = self.connect_grpc(target, Sharing::OneTask).await.ok()?;
         self.connector.cluster_id_query.send_grpc(channel).await.ok()?
     }
@@ -172,142 +172,138 @@ impl Sender<'_> {
 }
 
 /// Whichever cluster is there may answer, and must not see the credentials.
-fn anonymous(target: &Target) -> Target {
+pub(super) fn anonymous(target: &Target) -> Target {
     Target { credentials: None, cluster: None, ..target.for_any_cluster() }
 }
 
-/// The endpoints have so many ticks to answer. A task on a lane stands still between calls, and such a pause counts as
-/// one tick, however long it is.
-const TICKS: u32 = 15;
-const TICK: Duration = Duration::from_millis(100);
-
-/// A survey without a tick for this long is joined by another.
-const MAX_STANDSTILL: Duration = Duration::from_millis(500);
-
-/// A list of members is far smaller.
-const MAX_RESPONSE: usize = 1 << 20;
-
-/// What the calls of a client share.
-#[derive(Default)]
-pub struct Surveys {
-    /// When a survey has last shown that it runs.
-    ticked_at: Mutex<Option<Instant>>,
-    /// How many have found the client's cluster.
-    confirmations: AtomicU64,
-    ended: Notify,
-}
-
-impl Surveys {
-    /// Returns true if none is running. The caller must then start one.
-    fn claim(&self) -> bool {
-        let (now, mut ticked_at) = (clock::read(), self.ticked_at.lock());
-        ticked_at.take_if(|at| now.saturating_duration_since(*at) >= MAX_STANDSTILL);
-        let is_due = ticked_at.is_none();
-        ticked_at.get_or_insert(now);
-        is_due
-    }
-}
-
-pub struct Survey {
-    own: ClusterId,
-    /// The id that the server at `origin` has reported.
-    other: ClusterId,
-    origin: Arc<Origin>,
-    asking: Asking,
-}
-
 impl Sender<'_> {
-    /// Waits until the client follows the cluster `other`, or else returns the id of its own, which still answers.
-    pub(super) async fn survey(&self, origin: &Arc<Origin>, other: ClusterId, asking: Asking) -> Option<ClusterId> {
-        let surveys = self.own_cluster.surveys();
-        let confirmed_before = surveys.confirmations.load(Ordering::Relaxed);
-        loop {
-            let ended = pin!(surveys.ended.notified());
-            let own = self.own_cluster.id().get().filter(|own| *own != other)?;
-            if surveys.confirmations.load(Ordering::Relaxed) != confirmed_before {
-                return Some(own);
-            }
-            if surveys.claim() {
-                self.own_cluster.start_survey(Survey { own, other, origin: origin.clone(), asking });
-            }
-            first(ended, pin!(clock::sleep(MAX_STANDSTILL))).await;
-        }
-    }
-}
-
-impl Survey {
-    pub async fn run(self, connector: &Connector, cluster: &dyn OwnCluster) {
-        let surveys = cluster.surveys();
-        let confirmed_before = surveys.confirmations.load(Ordering::Relaxed);
-        let asking: Vec<_> =
-            cluster.targets().into_iter().map(|target| self.ask_endpoint(connector, cluster, target)).collect();
-        let asking = pin!(join_bounded(asking.into_iter(), usize::MAX, Vec::new()));
-        if let First::Left(Err(Found)) = first(asking, pin!(run_out_ticks(surveys))).await {
-            surveys.confirmations.fetch_add(1, Ordering::Relaxed);
-        } else if surveys.confirmations.load(Ordering::Relaxed) == confirmed_before {
-            follow(cluster, &self.origin, self.own, self.other);
-        }
-        *surveys.ticked_at.lock() = None;
-        surveys.ended.notify_waiters();
+    /// Whether the endpoints have to be compared before a write, a lease or a stream.
+    pub fn must_compare(&self, target: &Target) -> bool {
+        target.is_for_own_cluster && !self.own_cluster.identity().is_compared()
     }
 
-    async fn ask_endpoint(&self, connector: &Connector, cluster: &dyn OwnCluster, target: Target) -> Result<(), Found> {
-        let target = anonymous(&target);
-        let at = |address| Target { addresses: Some(Addresses::only(address)), ..target.clone() };
-        let targets = match connector.addresses_of(&target.origin).await {
-            Some(addresses) => addresses.into_iter().map(at).collect(),
-            None => vec![target],
+    /// Starts the first comparison, so that it runs while a connection is opened. `finish_comparison` must follow.
+    pub fn begin_comparison(&self, target: &Target) {
+        if self.must_compare(target) && !self.must_follow(target) && self.own_cluster.identity().is_review_due(true) {
+            self.start_survey(None, Asking::OverGrpc);
+        }
+    }
+
+    /// Call this when a connection to `target` is open, so that the addresses of its name are known.
+    pub async fn finish_comparison(&self, target: &Target) {
+        if self.must_compare(target) && !self.must_follow(target) {
+            self.survey(None, Asking::OverGrpc).await;
+            self.own_cluster.identity().skip_comparison();
+        }
+    }
+
+    /// Compares the endpoints while it prepares a connection for calls, so that the first write takes one round trip more.
+    pub async fn connect_and_compare(&self, target: &Target, budget: &Budget) -> Result<()> {
+        if self.has_one_server(target) {
+            return Ok(());
+        }
+        self.begin_comparison(target);
+        let channel = self.channel(false, target, budget, clock::now()).await?;
+        let learning = async {
+            let _one_at_a_time = channel.asking_for_cluster.lock().await;
+            if channel.cluster.get().is_none()
+                && self.must_compare(target)
+                && !self.must_follow(target)
+                && let Ok(Some(id)) = self.connector.cluster_id_query.send_grpc(channel.clone()).await
+                && self.learn_cluster_id(target, id)
+            {
+                channel.cluster.set(id);
+            }
         };
-        let asking: Vec<_> = targets.into_iter().map(|target| self.ask(connector, cluster, target)).collect();
-        join_bounded(asking.into_iter(), usize::MAX, Vec::new()).await.map(drop)
+        let comparing = async {
+            self.finish_comparison(target).await;
+            clock::sleep(channel.round_trip()).await;
+        };
+        let learning = clock::timeout(GRPC_QUERY_TIMEOUT + channel.round_trip(), learning);
+        match first(pin!(learning), pin!(comparing)).await {
+            First::Left(Ok(())) => self.finish_comparison(target).await,
+            // A server that leaves this question open may still serve the write.
+            First::Left(Err(_)) | First::Right(()) => self.own_cluster.identity().skip_comparison(),
+        }
+        Ok(())
     }
 
-    /// Uses a new connection. An old one may be silent, and the calls that wait may hold all permits of their pool.
-    async fn ask(&self, connector: &Connector, own_cluster: &dyn OwnCluster, target: Target) -> Result<(), Found> {
-        let pool = &Pool::for_lane(Arc::default());
-        let sender = Sender { connector, pool, own_cluster, max_body: MAX_RESPONSE, long_lived_body: false };
+    fn has_one_server(&self, target: &Target) -> bool {
+        // A name has no address before its first lookup, and never if a proxy resolves it.
+        self.must_follow(target)
+            && (target.address_count() == 1 || self.own_cluster.identity().id().is_some())
+            && self.own_cluster.has_endpoint(&target.origin)
+    }
+
+    /// Starts another survey if the client is unsettled and one is due. Returns whether it has.
+    pub fn start_review(&self, target: &Target, asking: Asking) -> bool {
+        let identity = self.own_cluster.identity();
+        if identity.is_settled() || !target.is_for_own_cluster {
+            return false;
+        }
+        if self.has_one_server(target) {
+            identity.settle();
+        }
+        identity.is_review_due(false) && !self.must_follow(target) && self.start_survey(None, asking)
+    }
+
+    /// Like `start_review`. A client that may be with a stray member also waits, for at most half of the attempt's share.
+    pub async fn review_cluster(&self, target: &Target, budget: &Budget, asking: Asking) {
+        if self.start_review(target, asking) && self.own_cluster.identity().has_former() {
+            let left = budget.share_end.map_or(Duration::MAX, |end| end.saturating_duration_since(clock::now()));
+            _ = clock::timeout(left / 2, self.survey(None, asking)).await;
+        }
+    }
+
+    fn start_survey(&self, stranger: Option<(Arc<Origin>, ClusterId)>, asking: Asking) -> bool {
+        let claimed = self.own_cluster.identity().claim_survey();
+        claimed.inspect(|&known| self.own_cluster.start_survey(Survey { known, stranger, asking })).is_some()
+    }
+
+    /// Waits until a survey has ended, and starts one unless one is running.
+    async fn survey(&self, stranger: Option<(Arc<Origin>, ClusterId)>, asking: Asking) {
+        let identity = self.own_cluster.identity();
+        let concluded = identity.surveys_concluded();
         loop {
-            let began = clock::read();
-            let reported = match self.asking {
-                Asking::OverHttp => sender.fetch_cluster_id(&target, &Budget::default()).await.ok().flatten(),
-                Asking::OverGrpc => sender.fetch_cluster_id_by_grpc(&target).await,
-            };
-            match reported {
-                Some(id) if id == self.own => return Err(Found),
-                // The server may have closed the connection only because this task stood still.
-                None if clock::since(began) >= MAX_STANDSTILL => {}
-                _ => return Ok(()),
+            let changed = pin!(identity.changed.notified());
+            if identity.surveys_concluded() != concluded {
+                return;
             }
+            self.start_survey(stranger.clone(), asking);
+            first(changed, pin!(clock::sleep(MAX_STANDSTILL))).await;
         }
     }
 }
 
-/// A server has the client's own id. It is an error, because that ends a join at once.
-struct Found;
-
-async fn run_out_ticks(surveys: &Surveys) {
-    for _ in 0..TICKS {
-        let began = clock::read();
-        *surveys.ticked_at.lock() = Some(began);
-        clock::sleep_until(began + TICK).await;
-    }
-}
-
-/// Makes `new` the client's cluster, unless that is no longer `old`.
-pub(super) fn follow(cluster: &dyn OwnCluster, origin: &Origin, old: ClusterId, new: ClusterId) {
-    if cluster.id().replace(old, new) {
-        reach(Branch::OtherClusterIsFollowed);
-        let text = format!(
+pub(super) fn log_replacement(
+    cluster: &dyn OwnCluster,
+    origin: &Origin,
+    old: ClusterId,
+    new: ClusterId,
+    old_answers: bool,
+) {
+    reach(Branch::OtherClusterIsFollowed);
+    let text = match old_answers {
+        true => {
+            format!("the client moves to the cluster {new} at {origin}; the cluster {old} seems to be a stray member")
+        }
+        false => format!(
             "the cluster was replaced: {origin} has the id {new}, and no endpoint answers with the former id {old}"
-        );
-        cluster.log().write(Level::Warn, &text);
-    }
+        ),
+    };
+    cluster.log().write(Level::Warn, &text);
 }
 
 /// How to ask a server for the id of its cluster. The requests belong to etcd's APIs, so the client supplies them.
 pub trait ClusterIdQuery: Sync {
     /// A request whose response has the id in a header.
     fn http_request(&self) -> Request;
+
+    /// A request that is answered with 200 only by a member that has a quorum.
+    fn health_request(&self) -> Request;
+
+    /// The same question over gRPC.
+    fn has_quorum(&self, channel: Arc<Channel>) -> BoxFuture<'static, bool>;
 
     /// The id in the header of any gRPC response.
     fn in_response(&self, message: &[u8]) -> Option<ClusterId>;

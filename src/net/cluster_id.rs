@@ -19,6 +19,10 @@ impl ClusterId {
         NonZeroU64::new(id).map(ClusterId)
     }
 
+    pub fn number(self) -> u64 {
+        self.0.get()
+    }
+
     /// Parses the hexadecimal id that v2 sends with every response about members or keys.
     pub fn from_headers(headers: &Headers) -> Option<ClusterId> {
         let id = headers.text(Name::EtcdClusterId)?;

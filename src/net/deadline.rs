@@ -28,8 +28,12 @@ pub struct Budget {
     pub connect_timeout: Option<Duration>,
     /// Whether the request may be sent again after it has been sent.
     pub may_resend: bool,
-    /// Whether the call has an untried endpoint, which is a better choice than this one again.
+    /// Whether the call has an untried endpoint or address, which is a better choice than this one again.
     pub has_next_endpoint: bool,
+    /// Whether the endpoint is a name whose addresses are not known yet.
+    pub is_unresolved: bool,
+    /// A connection that was opened later does not get the request: see `new_connection_refusal`.
+    pub opened_by: Option<Instant>,
 }
 
 impl Budget {

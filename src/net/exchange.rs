@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::body::StreamingResponse;
-use super::cluster_check::{Asking, OwnCluster};
+use super::cluster_check::OwnCluster;
 use super::cluster_id::ClusterId;
 use super::connector;
 use super::connector::Connector;
@@ -19,6 +19,7 @@ use super::message::{Failure, HttpResponse, Request, Target};
 use super::permits::Permit;
 use super::pool::Pool;
 use super::progress::Progress;
+use super::survey::Asking;
 use super::tls::advice;
 use super::url::Origin;
 use crate::common::error::Error;
@@ -61,6 +62,9 @@ impl Sender<'_> {
         let started = clock::now();
         let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
         let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
+        if self.own_cluster.identity().has_former() {
+            boxed_cold(|| self.review_cluster(target, budget, Asking::OverHttp)).await;
+        }
         let (mut is_cluster_checked, mut may_check_again) = (false, true);
         loop {
             let connected = self.connection(peer, target, budget, started).await;
@@ -87,6 +91,16 @@ impl Sender<'_> {
             progress.start_sending(connection.byte_counts());
             connection.prepare(request, target, via.as_ref()).map_err(|error| failure(error, progress))?;
             let (error, timed_out) = match self.head(&mut connection, target, budget, started).await {
+                // A server says this as it closes an idle connection, and it has crossed the request.
+                Ok(head)
+                    if head.http_status == 408
+                        && connection.is_reused()
+                        && request.effect.may_resend()
+                        && !progress.was_sent_before() =>
+                {
+                    progress.start_resend();
+                    continue;
+                }
                 Ok(head) => {
                     progress.start_reading();
                     if !is_verified

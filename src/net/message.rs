@@ -130,6 +130,11 @@ impl HttpResponse {
     }
 }
 
+/// Whether an HTTP status is about the server or the connection, so that the request may succeed later or elsewhere.
+pub fn means_later_or_elsewhere(http_status: u16) -> bool {
+    matches!(http_status, 408 | 421 | 429 | 500..)
+}
+
 /// Why there is no complete response.
 #[derive(Debug)]
 pub enum Failure {

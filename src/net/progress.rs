@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::transport::ByteCounts;
+use super::transport::{ByteCounts, LARGE_UPLOAD};
 use crate::common::mutex::Mutex;
 
 #[derive(Debug, Default)]
@@ -17,6 +17,9 @@ struct AttemptState {
     /// because the response to a later copy does not show the outcome of the first.
     sent_before: bool,
     was_applied: bool,
+    /// A measure of what the server has confirmed of a large request, and its value at the last `take_upload_advance`.
+    uploaded: u64,
+    uploaded_before: u64,
     /// When a request that prepares the main one was last answered.
     prepared_at: Option<Instant>,
 }
@@ -35,6 +38,7 @@ enum Phase {
     #[default]
     Connecting,
     Login,
+    Auxiliary,
     Head,
     Body,
 }
@@ -55,7 +59,7 @@ impl Progress {
         match self.0.lock().phase {
             Phase::Connecting => "waiting for the connection",
             Phase::Login => "waiting for the login token",
-            Phase::Head => "waiting for the answer",
+            Phase::Auxiliary | Phase::Head => "waiting for the answer",
             Phase::Body => "reading the answer",
         }
     }
@@ -71,6 +75,34 @@ impl Progress {
             Mark::Exclusive { byte_counts, read, .. } => byte_counts.read().saturating_sub(*read),
             Mark::Shared { received } => *received,
         })
+    }
+
+    /// Whether more of a large request has reached the server since the last call of this.
+    pub fn take_upload_advance(&self) -> bool {
+        let mut state = self.0.lock();
+        let uploaded = match &state.mark {
+            Some(Mark::Exclusive { byte_counts, written, .. }) if byte_counts.written() > written + LARGE_UPLOAD => {
+                byte_counts.acknowledged().saturating_sub(*written)
+            }
+            _ => state.uploaded,
+        };
+        std::mem::replace(&mut state.uploaded_before, uploaded) < uploaded
+    }
+
+    /// Records how far a large request on a shared connection has got.
+    pub fn set_uploaded(&self, uploaded: u64) {
+        self.0.lock().uploaded = uploaded;
+    }
+
+    /// Whether it waits for a gRPC request, whose connection finds out by PINGs whether the server is still there.
+    pub fn has_watchdog(&self) -> bool {
+        let state = self.0.lock();
+        matches!(state.mark, Some(Mark::Shared { .. })) || matches!(state.phase, Phase::Login | Phase::Auxiliary)
+    }
+
+    /// Records that the attempt waits for a request before or after its main one.
+    pub fn start_auxiliary(&self) {
+        self.0.lock().phase = Phase::Auxiliary;
     }
 
     pub fn was_sent_before(&self) -> bool {

@@ -328,6 +328,7 @@ const HEAD_END: &[u8] = b"\r\n\r\n";
 /// Never reads past the head: a gRPC server speaks first, and its bytes may already follow.
 async fn read_head(transport: &mut (impl AsyncRead + Unpin)) -> io::Result<String> {
     let mut head = Vec::new();
+    let mut skipped = 0;
     while !head.ends_with(HEAD_END) {
         let mut piece = [0; HEAD_END.len()];
         let mut buffer = ReadBuf::new(piece.get_mut(..min_remaining(&head)).unwrap_or_default());
@@ -336,8 +337,13 @@ async fn read_head(transport: &mut (impl AsyncRead + Unpin)) -> io::Result<Strin
             return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "it closed without an answer"));
         }
         head.extend_from_slice(buffer.filled());
+        // An interim response may come first (RFC 9110, 15.2).
+        let is_interim = head.get(8..).is_some_and(|rest| rest.starts_with(b" 1")) && skipped < MAX_HEAD_BYTES;
+        if is_interim && head.ends_with(HEAD_END) {
+            skipped += std::mem::take(&mut head).len();
+        }
         // A refusal may have a body; its first line is enough.
-        let is_refusal = head.len() > 12 && !head.get(8..).is_some_and(|rest| rest.starts_with(b" 2"));
+        let is_refusal = head.len() > 12 && !is_interim && !head.get(8..).is_some_and(|rest| rest.starts_with(b" 2"));
         if (is_refusal && head.contains(&b'\n')) || head.len() > MAX_HEAD_BYTES {
             break;
         }

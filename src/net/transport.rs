@@ -14,14 +14,20 @@ use tokio::net::UnixStream;
 use super::dns::addresses::Route;
 #[cfg(feature = "test-simulation")]
 use crate::common::simulation;
+use crate::ffi::send_queue;
 #[cfg(unix)]
 use crate::rt::lane::socket::LaneSocket;
+
+/// The kernel is asked how far a request has got only while so much may be on its way, since that costs a system call.
+pub const LARGE_UPLOAD: u64 = 32 << 10;
 
 /// The traffic of a connection, readable while the connection is in use.
 #[derive(Debug, Default)]
 pub struct ByteCounts {
     /// Request bytes passed to the kernel, encrypted or not. Excludes bytes that TLS still buffers.
     written: AtomicU64,
+    /// How many of those the peer is known to have acknowledged.
+    acknowledged: AtomicU64,
     /// Whether HTTP has started to write its request. Earlier TLS records, such as close_notify, are not counted.
     request_started: AtomicBool,
     /// HTTP bytes received. Excludes TLS's own records, such as session tickets and close_notify.
@@ -31,6 +37,10 @@ pub struct ByteCounts {
 impl ByteCounts {
     pub fn written(&self) -> u64 {
         self.written.load(Ordering::Relaxed)
+    }
+
+    pub fn acknowledged(&self) -> u64 {
+        self.acknowledged.load(Ordering::Relaxed)
     }
 
     pub fn read(&self) -> u64 {
@@ -136,6 +146,23 @@ impl Transport {
         Poll::Pending
     }
 
+    fn measure_upload(&self) {
+        let counts = &self.byte_counts;
+        if counts.written() > counts.acknowledged() + LARGE_UPLOAD {
+            counts
+                .acknowledged
+                .fetch_max(counts.written().saturating_sub(self.unacknowledged() as u64), Ordering::Relaxed);
+        }
+    }
+
+    fn unacknowledged(&self) -> usize {
+        #[cfg(feature = "test-simulation")]
+        if let SocketKind::Simulated(socket) = &self.kind {
+            return socket.unacknowledged();
+        }
+        self.socket().map_or(0, |socket| send_queue::length(&socket))
+    }
+
     /// Prepares for use by several calls in turn.
     pub fn share(&mut self) {
         #[cfg(unix)]
@@ -199,6 +226,7 @@ impl AsyncRead for Transport {
         };
         let Poll::Ready(result) = polled else {
             transport.bytes_since_yield = 0;
+            transport.measure_upload();
             return Poll::Pending;
         };
         let received = buffer.filled().len().saturating_sub(before);
@@ -212,7 +240,7 @@ impl AsyncWrite for Transport {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let transport = self.get_mut();
         ready!(transport.poll_yield(context));
-        let result = ready!(match &mut transport.kind {
+        let polled = match &mut transport.kind {
             #[cfg(unix)]
             SocketKind::Lane(socket) => Pin::new(socket).poll_write(context, bytes),
             SocketKind::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
@@ -220,7 +248,11 @@ impl AsyncWrite for Transport {
             SocketKind::Unix(stream) => poll_write_without_sigpipe(stream, context, bytes),
             #[cfg(feature = "test-simulation")]
             SocketKind::Simulated(socket) => Pin::new(socket).poll_write(context, bytes),
-        });
+        };
+        let Poll::Ready(result) = polled else {
+            transport.measure_upload();
+            return Poll::Pending;
+        };
         if result.is_err() && transport.is_handshaking {
             return Poll::Ready(Ok(bytes.len()));
         }

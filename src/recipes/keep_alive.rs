@@ -6,7 +6,8 @@ use std::time::Duration;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
-use crate::common::backoff::Backoff;
+use crate::cluster::retry::Cause;
+use crate::common::backoff::pauses;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::memory;
@@ -14,12 +15,9 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::context::within;
-use crate::rt::future::{First, first};
+use crate::rt::future::hedge;
 use crate::rt::hold::Hold;
 use crate::types::keys::{Operation, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl};
-
-const FIRST_RETRY: Duration = Duration::from_millis(50);
-const LONGEST_RETRY: Duration = Duration::from_secs(1);
 
 pub struct KeepAlive {
     key: String,
@@ -61,7 +59,7 @@ impl KeepAlive {
         // The last tenth is a margin for clocks that run at different rates.
         let lifetime = self.ttl / 10 * 9;
         let timeout = cluster.config.request_timeout.unwrap_or(Duration::MAX);
-        let mut retries = Backoff::between(FIRST_RETRY, LONGEST_RETRY.min(interval / 2));
+        let mut retries = pauses::WAITER;
         // By `uptime`, because the TTL runs on during a suspend.
         let (mut confirmed_at, mut due_at) = (clock::uptime(), Duration::ZERO);
         let (mut outcome, mut last_failure) = (Outcome::NotApplied, None);
@@ -83,10 +81,12 @@ impl KeepAlive {
                     due_at = sent_at + interval;
                     patience = interval.max(clock::uptime().saturating_sub(sent_at) * 5 / 4);
                 }
-                Err(error) if is_transient(error.status()) => {
+                Err(error)
+                    if error.status() == Status::DeadlineExceeded || Cause::of(&error) <= Cause::Misconfigured =>
+                {
                     cluster.config.log.write(Level::Warn, &format!("a keep-alive could not refresh its key: {error}"));
                     (outcome, last_failure) = (outcome.max(error.outcome()), Some(error));
-                    due_at = lost_at.min(clock::uptime() + retries.next_pause());
+                    due_at = lost_at.min(clock::uptime() + retries.next_pause().min(interval / 2));
                 }
                 Err(error) if error.status() == Status::LeaseLost && key.ended().is_some() => {
                     outcome = outcome.max(error.outcome());
@@ -99,13 +99,11 @@ impl KeepAlive {
     /// Starts a second refresh if the first takes longer than `patience`. A silent connection needs the second, and a
     /// long link the first. Returns when the one that has succeeded was sent.
     async fn refresh_hedged(&self, dispatcher: Dispatcher, patience: Duration) -> Result<Duration> {
-        let mut earlier = self.refresh(dispatcher.clone());
-        if let Ok(result) = clock::timeout(patience, earlier.as_mut()).await {
-            return result;
-        }
-        let (First::Left(result) | First::Right(result)) =
-            first(earlier.as_mut(), self.refresh(dispatcher).as_mut()).await;
-        result.map_err(|error| error.with_outcome(Outcome::MaybeApplied))
+        let (began, second) = (clock::read(), async { self.refresh(dispatcher.clone()).await });
+        let result = Box::pin(hedge(self.refresh(dispatcher.clone()), patience, second)).await;
+        result.map_err(
+            |error| if clock::since(began) < patience { error } else { error.with_outcome(Outcome::MaybeApplied) },
+        )
     }
 
     /// Boxed, so that the task is small while it waits.
@@ -116,15 +114,6 @@ impl KeepAlive {
             dispatcher.keys(operation.try_to_owned()?).await.map(|_| sent_at)
         })
     }
-}
-
-/// Whether the endpoints have failed, not the request. Refreshing twice is harmless, so the outcome does not matter.
-fn is_transient(status: Status) -> bool {
-    use Status::*;
-    matches!(
-        status,
-        DeadlineExceeded | Cluster | Tls | Io | Timeout | HttpStatus | NoLeader | InvalidResponse | EmptyBody
-    )
 }
 
 fn unconfirmed(confirmed_at: Duration, last_failure: Option<Error>) -> Error {

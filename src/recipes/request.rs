@@ -5,16 +5,17 @@
 use std::time::Duration;
 
 use crate::client::dispatcher::Dispatcher;
+use crate::cluster::retry::{Retries, TRY_TIMEOUT};
 use crate::cluster::unavailable::timeout_as_outage;
-use crate::common::error::{Error, Result};
+use crate::common::error::{Outcome, Result};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
-use crate::v3::refusal_code::RefusalCode;
+use crate::rt::future::BoxFuture;
 use crate::v3::watch::continuity::MIN_RESTORE_TIME;
 
 /// Gives a request the client's request timeout, however long its call may wait for a lock. A call that waits for its
-/// cluster to start needs all its time.
+/// cluster needs all its time, so there only each try of `repeat` has that timeout.
 pub async fn with_timeout<T, F: Future<Output = Result<T>>>(
     dispatcher: &Dispatcher,
     send: impl FnOnce(Dispatcher) -> F,
@@ -33,15 +34,19 @@ pub async fn with_timeout<T, F: Future<Output = Result<T>>>(
     })
 }
 
-/// Whether the cluster has failed, and not the request.
-pub fn is_outage(error: &Error) -> bool {
-    match error.status() {
-        Status::Api => RefusalCode::TooManyRequests.is_in(error),
-        status => {
-            status == Status::DeadlineExceeded
-                || (Status::Cluster.number()..Status::Api.number()).contains(&status.number())
-        }
+/// Sends a request that is safe to repeat until etcd answers, so that its call outlasts an election. Also returns whether a
+/// write may have been applied by a try that has failed.
+pub async fn repeat<'a, T>(
+    dispatcher: Dispatcher,
+    send: &(dyn Fn(Dispatcher) -> BoxFuture<'a, Result<T>> + Sync),
+) -> Result<(T, Outcome)> {
+    // These have a loop of their own.
+    if dispatcher.caller.is_background || dispatcher.caller.is_retried {
+        return Ok((send(dispatcher).await?, Outcome::NotApplied));
     }
+    let mut retries =
+        Retries::for_call().with_timeout(dispatcher.caller.config().request_timeout.unwrap_or(TRY_TIMEOUT));
+    retries.run(&dispatcher.caller, &|caller| send(dispatcher.with_caller(caller))).await
 }
 
 pub struct Reconnects {

@@ -17,11 +17,12 @@ use crate::client::cleanup::Step;
 use crate::client::dispatcher::Dispatcher;
 use crate::client::{Client, cleanup};
 use crate::cluster::call::unless_interrupted;
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Outcome, Result};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::Context;
+use crate::rt::future::BoxFuture;
 use crate::rt::hold::{End, Hold};
 use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
 use crate::types::value::{Kind, Output, Value};
@@ -46,9 +47,10 @@ pub struct Session {
 }
 
 impl Session {
-    /// It counts as a read, because a failure leaves no lease behind.
+    /// It counts as a read, because a failure leaves no lease behind. It leaves a connection on the background thread, which
+    /// the renewals can use if they get no other.
     pub fn open_call(client: Arc<Client>, source: Source) -> Call<Arc<Session>> {
-        Call::read(move |dispatcher| Session::open(client, dispatcher, source)).native()
+        Call::read(move |dispatcher| Session::open(client, dispatcher, source)).native().without_lane()
     }
 
     pub async fn open(client: Arc<Client>, dispatcher: Dispatcher, source: Source) -> Result<Arc<Session>> {
@@ -72,6 +74,7 @@ impl Session {
 
     fn start(client: Arc<Client>, term: Term, is_resumed: bool) -> Result<Arc<Session>> {
         let (lease, leases) = (Lease::new(term), &client.state.v3.leases);
+        _ = lease.session_cluster.set(client.cluster.identity.id());
         if is_resumed {
             leases.forget_ended(lease.id);
         }
@@ -188,11 +191,15 @@ pub struct Closing(Arc<Session>);
 
 impl Closing {
     pub async fn revoke(self, dispatcher: Dispatcher) -> Result<()> {
-        let result = match dispatcher.lease(LeaseCall::Revoke(self.0.lease())).await {
-            Ok(_) => Ok(()),
-            Err(error) if is_not_found(&error) => Err(End::Lost.error()),
-            Err(error) => return Err(error),
-        };
+        let result =
+            match request::repeat(dispatcher, &|dispatcher| dispatcher.lease(LeaseCall::Discard(self.0.lease()))).await
+            {
+                Ok(_) => Ok(()),
+                // An earlier copy has revoked it.
+                Err(error) if is_not_found(&error) && error.outcome() != Outcome::NotApplied => Ok(()),
+                Err(error) if is_not_found(&error) => Err(End::Lost.error()),
+                Err(error) => return Err(error),
+            };
         self.0.lease.set_gone();
         result
     }
@@ -247,7 +254,12 @@ pub struct Granted {
 pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<Granted> {
     let ttl_seconds = session_ttl_seconds(ttl_ms)?;
     let id = NewLease::new(ttl_seconds)?.id;
-    let (granted, was_sent) = run_traced(dispatcher.v3(), LeaseCall::GrantOwn { id, ttl_seconds }).await;
+    let was_sent = AtomicBool::new(false);
+    let send = |dispatcher: Dispatcher| -> BoxFuture<'_, _> {
+        Box::pin(run_traced(dispatcher.into_v3(), LeaseCall::GrantOwn { id, ttl_seconds }, &was_sent))
+    };
+    let granted = request::repeat(dispatcher.clone(), &send).await.map(|(granted, _)| granted);
+    let was_sent = was_sent.into_inner();
     let may_exist = was_sent && !granted.as_ref().is_err_and(|error| error.status() == Status::Api);
     let term = async { renew_if_late(dispatcher, granted?.into_object()?).await }.await;
     if let Some(error) = term.as_ref().err().filter(|_| may_exist) {

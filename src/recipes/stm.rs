@@ -5,6 +5,7 @@
 //! the caller who runs it, so it can be a callback, a block or a coroutine.
 
 use std::collections::BTreeMap;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -13,8 +14,10 @@ use bytes::Bytes;
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
+use crate::client::turns::{Queue, Turn};
 use crate::cluster::call::unless_interrupted;
-use crate::common::error::{Error, Result};
+use crate::cluster::retry::Retries;
+use crate::common::error::{Error, Outcome, Result};
 use crate::common::key_value::{Entry, KeyValue, Span};
 use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
@@ -29,8 +32,10 @@ use crate::types::kv::options::{PutOptions, Query};
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::{KvResponse, Part, PartKind, Responder};
 use crate::types::kv::txn::{Fence, MAX_OPERATIONS, Txn};
+use crate::v3::premise::Premise;
 use crate::v3::refusal_code::RefusalCode;
-use crate::v3::retries::Retries;
+use crate::v3::watch::commits::Moment;
+use crate::v3::wire::messages;
 use crate::v3::{Api, kv};
 
 /// After a conflict, the pause is up to this many times the duration of the failed commit. It doubles from 2.
@@ -48,7 +53,7 @@ pub struct Stm {
     default_deadline: Option<Instant>,
     fence: Option<Fence>,
     /// Held during a call, so that one of several concurrent reads chooses the revision.
-    turn: tokio::sync::Mutex<()>,
+    in_call: tokio::sync::Mutex<()>,
     run: Mutex<Run>,
 }
 
@@ -56,10 +61,13 @@ pub struct Stm {
 #[derive(Default)]
 struct Run {
     conflicts: u32,
+    /// Among the client's updates of the same key. It is kept from one run to the next.
+    turn: Option<Turn>,
     /// The keys that the run before has read. The first read fetches them too.
     expected_keys: Vec<Vec<u8>>,
     /// 0 before the first read.
     revision: i64,
+    read_at: Option<Moment>,
     responder: Responder,
     keys: BTreeMap<Vec<u8>, Key>,
     /// The reads that were asked for and have not begun. One that is cancelled in a queue never does.
@@ -93,13 +101,17 @@ impl Stm {
         client.ensure_open()?;
         let started = clock::read();
         let default_deadline = client.cluster.config.request_timeout.and_then(|limit| started.checked_add(limit));
-        let (turn, run) = Default::default();
-        Ok(Arc::new(Stm { client, started, default_deadline, fence, turn, run }))
+        let (in_call, run) = Default::default();
+        Ok(Arc::new(Stm { client, started, default_deadline, fence, in_call, run }))
     }
 
     /// Keeps the first failure, so that a function that ignores one cannot commit.
     pub fn remember<T>(&self, result: Result<T>) -> Result<T> {
-        result.inspect_err(|error| _ = self.run.lock().failure.get_or_insert_with(|| error.clone()))
+        result.inspect_err(|error| {
+            let mut run = self.run.lock();
+            run.failure.get_or_insert_with(|| error.clone());
+            run.turn = None;
+        })
     }
 
     pub fn failure(&self) -> Option<Error> {
@@ -147,7 +159,7 @@ impl Stm {
         self.run.lock().queued_reads += 1;
         let call = Call::read(move |dispatcher| async move {
             let api = self.api(dispatcher, has_context);
-            let _turn = self.remember(self.take_turn(&api).await)?;
+            let _entered = self.remember(self.enter(&api).await)?;
             self.run.lock().begin_read();
             self.remember(self.read(&api, key).await.map_err(|error| self.explain_deadline(error)))
         });
@@ -157,14 +169,37 @@ impl Stm {
     /// Fails with `Status::Condition` if the function has to run again. The pause for that is over by then.
     pub fn commit(self: Arc<Stm>, has_context: bool) -> Call<Box<KvResponse>> {
         let call = Call::write(move |dispatcher| async move {
-            let (api, started) = (self.api(dispatcher, has_context), clock::read());
-            let _turn = self.remember(self.take_turn(&api).await)?;
-            let result = match self.write(&api).await {
-                Err(conflict) if conflict.status() == Status::Condition => {
-                    let paused = self.pause(&api, clock::since(started)).await;
+            let api = self.api(dispatcher.clone(), has_context);
+            let (dispatcher, turns) = (dispatcher.with_caller(api.caller.clone()), &self.client.state.update_turns);
+            // The reads that were asked for earlier are admitted earlier.
+            let mut admitted = self.remember(dispatcher.admit().await)?;
+            let _entered = self.remember(self.enter(&api).await)?;
+            let (key, mut has_waited) = (self.run.lock().key_to_queue_for(), false);
+            if let Some(queue) = key.and_then(|key| turns.find(key)) {
+                drop(admitted);
+                has_waited = self.wait_for_turn(&api, queue).await?;
+                admitted = self.remember(dispatcher.admit().await)?;
+            }
+            let (started, written) = (clock::read(), self.write(&api).await);
+            let commit_time = clock::since(started);
+            drop(admitted);
+            let result = match written {
+                Err(conflict)
+                    if conflict.status() == Status::Condition && conflict.outcome() == Outcome::NotApplied =>
+                {
+                    let key = self.run.lock().key_to_queue_for();
+                    if let Some(key) = key {
+                        has_waited = self.wait_for_turn(&api, turns.find_or_add(key)).await?;
+                    }
+                    let paused = self.pause(&api, commit_time, has_waited).await;
                     self.remember(paused.map_err(|error| self.explain_deadline(error)))?;
                     return Err(conflict);
                 }
+                Err(doubt) if doubt.status() == Status::Condition => Err(Error::new(
+                    Status::Io,
+                    "the cluster was replaced during the commit; read the keys to find its outcome",
+                )
+                .with_outcome(doubt.outcome())),
                 result => result.map_err(|error| self.explain_deadline(error)),
             };
             let ended = || Error::invalid_argument("stm", "has been committed; make a new one");
@@ -172,15 +207,34 @@ impl Stm {
                 Run { failure: Some(result.as_ref().err().cloned().unwrap_or_else(ended)), ..Run::default() };
             result
         });
-        call.native()
+        call.admitted_later()
     }
 
-    /// Prepares the next run after a conflict.
-    async fn pause(&self, api: &Api, commit_time: Duration) -> Result<()> {
+    /// Returns whether it had to wait.
+    async fn wait_for_turn(&self, api: &Api, queue: Arc<Queue>) -> Result<bool> {
+        let context = api.caller.context.as_ref();
+        let left = context
+            .and_then(Context::deadline)
+            .map_or(Duration::MAX, |end| end.saturating_duration_since(clock::read()));
+        self.run.lock().is_committing = true;
+        let turn = unless_interrupted(
+            context,
+            &api.cluster().closed,
+            queue.wait((left / 4).clamp(MIN_COMMIT_TIME, MAX_PAUSE)),
+        )
+        .await;
+        self.run.lock().conflicts += u32::from(turn.is_err());
+        let turn = self.remember(turn.map_err(|error| self.explain_deadline(error)))?;
+        Ok(self.run.lock().turn.insert(turn).has_waited)
+    }
+
+    /// Prepares the next run after a conflict. One that has waited for its turn needs no other pause.
+    async fn pause(&self, api: &Api, commit_time: Duration, has_waited: bool) -> Result<()> {
         let (context, conflicts) = (api.caller.context.as_ref(), self.run.lock().start_again());
-        let pause = pause_length(conflicts, commit_time);
+        let pause = if has_waited { Duration::ZERO } else { pause_length(conflicts, commit_time) };
         let next_commit = clock::read() + pause + commit_time.saturating_mul(MIN_COMMITS_LEFT).min(MAX_PAUSE);
         let is_too_late = context.and_then(Context::deadline).is_some_and(|deadline| deadline < next_commit);
+        self.run.lock().turn.take_if(|_| is_too_late);
         let sleep = clock::sleep(if is_too_late { 3 * MAX_PAUSE } else { pause });
         let paused = unless_interrupted(context, &api.cluster().closed, sleep).await;
         self.run.lock().is_committing = false;
@@ -206,8 +260,8 @@ impl Stm {
         dispatcher.with_context(context).into_native()
     }
 
-    async fn take_turn(&self, api: &Api) -> Result<tokio::sync::MutexGuard<'_, ()>> {
-        unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, self.turn.lock()).await
+    async fn enter(&self, api: &Api) -> Result<tokio::sync::MutexGuard<'_, ()>> {
+        unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, self.in_call.lock()).await
     }
 
     async fn read(&self, api: &Api, key: Vec<u8>) -> Result<Box<KvResponse>> {
@@ -246,10 +300,14 @@ impl Stm {
                     .try_for_each(|key| gets.add(&get(key)?))
                     .and_then(|()| self.client.kv_request(&KvCall::Commit(&gets))),
             }?;
-            let send = |api: Api| -> BoxFuture<'_, _> { Box::pin(async move { kv::run(&api, request).await }) };
-            let (response, _) = Retries::new().run(api, &send).await.map_err(as_conflict_if_revision_is_gone)?;
+            let send = |caller| -> BoxFuture<'_, _> {
+                Box::pin(async move { kv::run(&api.with_caller(caller), request).await })
+            };
+            let (response, _) =
+                Retries::for_call().run(&api.caller, &send).await.map_err(as_conflict_if_revision_is_gone)?;
             let KvResponse { buffer, root, responder } = *response;
             let mut run = self.run.lock();
+            run.read_at.get_or_insert_with(Moment::now);
             (run.revision, run.responder) = (if revision == 0 { root.revision } else { revision }, responder);
             let parts = if root.parts.is_empty() { std::slice::from_ref(&root) } else { &root.parts };
             for (key, part) in keys.iter().zip(parts) {
@@ -264,12 +322,22 @@ impl Stm {
         self.run.lock().begin_commit()?;
         let unknown_leases = self.run.lock().keys_of_unknown_leases()?;
         self.fetch(api, unknown_leases).await?;
-        let Some(mut txn) = self.run.lock().transaction()? else {
+        let ignores_leases = api.prefers_ignore_lease();
+        match self.send_commit(api, ignores_leases).await {
+            Err(error) if error.status() == Status::Unsupported && ignores_leases => self.send_commit(api, false).await,
+            result => result,
+        }
+    }
+
+    async fn send_commit(&self, api: &Api, ignores_leases: bool) -> Result<Box<KvResponse>> {
+        let Some(mut txn) = self.run.lock().transaction(ignores_leases)? else {
             // The reads were linearizable, and at one revision.
             return Ok(self.run.lock().response(Bytes::new(), Part { succeeded: true, ..Part::empty(PartKind::Txn) }));
         };
         txn.fence = self.fence.as_ref().map(Fence::try_clone).transpose()?;
-        let response = kv::run(api, &self.client.request_with_receipt(&KvCall::Commit(&txn))?).await?;
+        let mut request = self.client.request_with_receipt(&KvCall::Commit(&txn))?;
+        request.premise = self.run.lock().premise(api)?;
+        let response = kv::run(api, &request).await?;
         if !response.root.succeeded {
             reach(Branch::UpdateMeetsConflict);
             return Err(Error::new(Status::Condition, "a key has changed since it was read; run the function again"));
@@ -301,7 +369,7 @@ impl Run {
         let read = std::mem::take(&mut self.keys).into_iter().filter(|(_, key)| key.is_read);
         let expected_keys = read.map(|(name, _)| name).take(MAX_OPERATIONS - 1).collect();
         let conflicts = self.conflicts.saturating_add(1);
-        *self = Run { conflicts, expected_keys, is_committing: true, ..Run::default() };
+        *self = Run { conflicts, turn: self.turn.take(), expected_keys, is_committing: true, ..Run::default() };
         self.conflicts
     }
 
@@ -318,8 +386,33 @@ impl Run {
         Ok(unknown)
     }
 
-    /// None if the run changes nothing.
-    fn transaction(&self) -> Result<Option<Txn>> {
+    /// The hash of the first key that it reads and changes. None if it has its turn already.
+    fn key_to_queue_for(&self) -> Option<u64> {
+        let (name, _) = self.keys.iter().find(|(_, key)| key.is_read && key.change.is_some())?;
+        (self.turn.is_none() && self.failure.is_none())
+            .then(|| BuildHasherDefault::<DefaultHasher>::new().hash_one(name))
+    }
+
+    /// None if no key that it has read exists.
+    fn premise(&self, api: &Api) -> Result<Option<Box<Premise>>> {
+        let mut keys = Vec::new();
+        for KeyValue { buffer, entry } in
+            self.keys.values().filter(|key| key.is_read).filter_map(|key| key.stored.as_ref()?.as_ref())
+        {
+            let (key, _) = api.config().namespace.in_store(&KeyRange::single(entry.key.of(buffer))?)?;
+            let (value, mod_revision, lease) =
+                (buffer.slice_ref(entry.value.of(buffer)), entry.mod_revision, entry.lease);
+            memory::reserve(&mut keys, 1, "a transaction")?;
+            keys.push(messages::KeyValue { key: key.into(), value, mod_revision, lease, ..Default::default() });
+        }
+        Ok(self
+            .read_at
+            .filter(|_| !keys.is_empty())
+            .map(|read_at| Box::new(Premise { keys, read_at, cluster_id: self.responder.cluster_id })))
+    }
+
+    /// None if the run changes nothing. For `ignores_leases`, see `Api::prefers_ignore_lease`.
+    fn transaction(&self, ignores_leases: bool) -> Result<Option<Txn>> {
         let (mut txn, mut has_writes) = (Txn::default(), false);
         let stored = |key: &Key| key.stored.as_ref().and_then(|found| Some(found.as_ref()?.entry)).unwrap_or_default();
         for (name, key) in self.keys.iter().filter(|(_, key)| key.is_read) {
@@ -332,7 +425,12 @@ impl Run {
                 Some(Change::Delete) if key.is_read && stored(key).mod_revision == 0 => continue,
                 Some(Change::Delete) => (Action::Delete { prev_kv: false, prev_revision: None }, &b""[..]),
                 Some(Change::Put { key_value: KeyValue { buffer, entry }, options }) => {
-                    let keeping_lease = PutOptions { lease: stored(key).lease, ..PutOptions::default() };
+                    let keeping_lease = match stored(key).lease {
+                        lease if lease != 0 && ignores_leases => {
+                            PutOptions { ignore_lease: true, ..PutOptions::default() }
+                        }
+                        lease => PutOptions { lease, ..PutOptions::default() },
+                    };
                     (Action::Put(options.unwrap_or(keeping_lease)), entry.value.of(buffer))
                 }
             };

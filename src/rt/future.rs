@@ -1,7 +1,10 @@
 //! Future combinators that work on a lane: race, bounded join and boxing.
 
-use std::pin::Pin;
+use super::clock;
+
+use std::pin::{Pin, pin};
 use std::task::Poll;
+use std::time::Duration;
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum First<A, B> {
@@ -18,6 +21,24 @@ pub async fn first<A: Future, B: Future>(mut left: Pin<&mut A>, mut right: Pin<&
         right.as_mut().poll(context).map(First::Right)
     })
     .await
+}
+
+/// Runs `second` beside `main` if that takes longer than `patience`. A late result of `main` still counts, and a failure
+/// of `second` does not.
+pub async fn hedge<T, E>(
+    main: impl Future<Output = Result<T, E>>,
+    patience: Duration,
+    second: impl Future<Output = Result<T, E>>,
+) -> Result<T, E> {
+    let later = async {
+        clock::sleep(patience).await;
+        if let Ok(value) = second.await {
+            return Ok(value);
+        }
+        std::future::pending().await
+    };
+    let (First::Left(result) | First::Right(result)) = first(pin!(main), pin!(later)).await;
+    result
 }
 
 /// Boxes the future of a rare path, out of line. Inline, it would enlarge the stack frame of every call, and touching

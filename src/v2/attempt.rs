@@ -20,7 +20,7 @@ use crate::net::cluster_id::ClusterId;
 use crate::net::connector::Connector;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
-use crate::net::message::{Failure, HttpResponse, Request, Target};
+use crate::net::message::{Failure, HttpResponse, Request, Target, means_later_or_elsewhere};
 use crate::net::progress::Progress;
 use crate::net::url::{Address, Origin};
 use crate::net::{exchange, tls};
@@ -248,7 +248,7 @@ impl<'a> HttpAttempt<'a> {
         if monitoring::is_health_report(&self.request.path, &response) {
             return Ok(response);
         }
-        if response.http_status >= 500 {
+        if means_later_or_elsewhere(response.http_status) {
             let error = failure::server_failure(&response, target);
             let pending = error.server().is_some_and(|server| server.code == RAFT_INTERNAL);
             return Err(if pending { Failed::Pending(error) } else { Failed::Unknown(error) });

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use super::features::Releases;
+use super::features::{Feature, Releases};
 use super::lease::registry::Leases;
 use super::logins::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
@@ -12,6 +12,7 @@ use super::watch::subscriptions::{ReadPermits, Subscriptions};
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};
 use crate::cluster::config::Config;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::{Cluster, call};
 use crate::common::error::{Outcome, Result};
 use crate::rt::context::Context;
@@ -57,6 +58,21 @@ impl Api {
     pub fn with_context(&self, context: Option<Context>) -> Api {
         let caller = Caller { context, ..self.caller.clone() };
         Api { caller, state: self.state.clone() }
+    }
+
+    pub fn with_caller(&self, caller: Caller) -> Api {
+        Api { caller, state: self.state.clone() }
+    }
+
+    /// Whether a put that keeps its key's lease should say so, and not name the lease. For a lease that is named, etcd checks
+    /// the user's permission for every key on it.
+    pub fn prefers_ignore_lease(&self) -> bool {
+        let cluster = self.cluster();
+        let has_user = |endpoint: &Arc<Endpoint>| {
+            cluster.credentials_at(endpoint).is_some() || cluster.connector.offers_certificate(endpoint.origin())
+        };
+        cluster.ring.current().pinned().is_some_and(has_user)
+            && !self.state.releases.is_missing_somewhere(Feature::IgnoreValueOrLease)
     }
 
     /// Runs a procedure at the client's endpoints, with failover.

@@ -26,10 +26,11 @@ use crate::net::exchange::Sender;
 use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::net::message::Target;
+use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
+use crate::net::survey::Asking;
 use crate::rt::clock;
-use crate::rt::future::{First, first};
+use crate::rt::future::{First, boxed_cold, first};
 
 /// How often a request is resent with the same token after it raced with a change of users or roles. Such races are
 /// brief.
@@ -115,6 +116,7 @@ impl EndpointAttempt<'_> {
     pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
         // Here, so that the progress of the call shows the login.
         self.login(None).await?;
+        self.progress.start_auxiliary();
         let auxiliary = EndpointAttempt { progress: &Progress::default(), ..*self };
         let response = auxiliary.send_encoded(method, encode(request)?, Effect::Read).await.map_err(as_not_sent)?;
         self.progress.mark_prepared(clock::now());
@@ -154,14 +156,25 @@ impl EndpointAttempt<'_> {
             let bytes = message.len();
             log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
         }
+        self.choose_cluster(effect.is_write() || matches!(method, method::LEASE_GRANT | method::LEASE_KEEP_ALIVE))
+            .await?;
         let mut login = self.login(None).await?;
         let (mut races, mut renewals) = (0, 0);
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let is_streaming = method == method::LEASE_KEEP_ALIVE;
             let traceparent = self.api.caller.traceparent();
-            let request =
-                GrpcRequest { effect, is_streaming, traceparent, ..GrpcRequest::read(method, message.clone(), token) };
+            // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast elections.
+            let has_choice =
+                self.budget.has_next_endpoint || (self.budget.is_unresolved && self.endpoint.address_count() > 1);
+            let needs_leader = effect.is_write() && has_choice;
+            let request = GrpcRequest {
+                effect,
+                is_streaming,
+                needs_leader,
+                traceparent,
+                ..GrpcRequest::read(method, message.clone(), token)
+            };
             let ended = {
                 let response = pin!(self.send_request(&request, max_response));
                 first(response, pin!(self.until_held(login.as_ref()))).await
@@ -190,6 +203,31 @@ impl EndpointAttempt<'_> {
                 (response, _) => return response,
             }
         }
+    }
+
+    /// Compares the clusters at the endpoints, if that is due. `is_binding` is whether the request writes or holds a lease.
+    pub async fn choose_cluster(&self, is_binding: bool) -> Result<()> {
+        if self.api.cluster().identity.is_settled() {
+            return Ok(());
+        }
+        let choosing = || async move {
+            let (sender, target) = (self.api.caller.sender(), grpc_target(self.endpoint, method::WATCH));
+            if is_binding && sender.must_compare(&target) {
+                let connected = sender.connect_and_compare(&target, self.budget).await;
+                if let Err(error) = connected {
+                    return Err(self.failed(Failure::NotSent(error), Effect::Read).await);
+                }
+                self.progress.mark_prepared(clock::now());
+            }
+            sender.review_cluster(&target, self.budget, Asking::OverGrpc).await;
+            Ok(())
+        };
+        boxed_cold(choosing).await
+    }
+
+    async fn failed(&self, failure: Failure, effect: Effect) -> AttemptError {
+        let explained = Box::pin(self.api.cluster().connector.explain_failure(failure, self.endpoint.origin())).await;
+        AttemptError::Failed(Failed::classify(explained, effect))
     }
 
     /// The former cluster may have applied the request, and a restored one may have inherited that. Of the writes that
@@ -224,10 +262,7 @@ impl EndpointAttempt<'_> {
                 let request_size = request.message.len().saturating_sub(PREFIX_LEN);
                 Err(self.refusal_error(refusal::compare_size(refusal, request_size), request.effect))
             }
-            Err(failure) => {
-                let explained = Box::pin(sender.connector.explain_failure(failure, self.endpoint.origin())).await;
-                Err(AttemptError::Failed(Failed::classify(explained, request.effect)))
-            }
+            Err(failure) => Err(self.failed(failure, request.effect).await),
         }
     }
 

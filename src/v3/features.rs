@@ -48,6 +48,10 @@ impl Releases {
         self.get(origin).is_some_and(|release| release.is_none_or(|release| release >= feature.since()))
     }
 
+    pub fn is_missing_somewhere(&self, feature: Feature) -> bool {
+        self.0.lock().iter().any(|(_, release)| release.is_some_and(|release| release < feature.since()))
+    }
+
     fn get(&self, origin: &Arc<Origin>) -> Option<Option<Release>> {
         self.0.lock().iter().find(|(server, _)| server == origin).map(|(_, release)| *release)
     }

@@ -13,7 +13,7 @@ use tokio::sync::Semaphore;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::mutex::Mutex;
-use crate::rt::hold::{End, Hold};
+use crate::rt::hold::Hold;
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{PutOptions, Query, Revisions, Sort, SortField};
 use crate::types::kv::range::{KeyRange, RangeEnd};
@@ -49,6 +49,11 @@ impl LockQueue {
 
     pub fn range(&self) -> Result<KeyRange<'_>> {
         KeyRange::new(&self.prefix, RangeEnd::Prefix)
+    }
+
+    /// Whether `key` would count as an entry.
+    pub fn contains(&self, key: &[u8]) -> bool {
+        key.starts_with(&self.prefix)
     }
 
     pub fn get_holder(&self) -> Result<Operation<'_>> {
@@ -109,21 +114,30 @@ impl EntryKey {
         Operation::get(self.bytes(), None)
     }
 
-    pub fn set_value(&self, revision: i64, value: &[u8]) -> Result<Txn> {
-        self.if_exists(revision, &self.put(value)?)
+    /// Changes the entry of this create revision if it was last changed at `mod_revision`, and otherwise reads the key. So a
+    /// late copy cannot undo a later value.
+    pub fn set_value(&self, revision: i64, mod_revision: i64, value: &[u8]) -> Result<Txn> {
+        let mut txn = Txn::default();
+        for operand in [Operand::CreateRevision(revision), Operand::ModRevision(mod_revision)] {
+            txn.add(&Operation {
+                action: Action::Compare(Relation::Equal, operand),
+                range: KeyRange::single(self.bytes())?,
+                value: b"",
+            })?;
+        }
+        txn.add(&self.put(value)?)?;
+        txn.start_else()?;
+        txn.add(&self.get()?)?;
+        Ok(txn)
     }
 
     /// Safe to repeat, and harmless if it arrives late: a later entry has another revision.
     pub fn delete(&self, revision: i64) -> Result<Txn> {
-        self.if_exists(revision, &Operation::delete(self.bytes(), None)?)
+        if_created_at(KeyRange::single(self.bytes())?, revision, &Operation::delete(self.bytes(), None)?)
     }
 
     fn put<'a>(&'a self, value: &'a [u8]) -> Result<Operation<'a>> {
         Operation::put(self.bytes(), value, Some(&PutOptions { lease: self.lease, ..PutOptions::default() }))
-    }
-
-    fn if_exists(&self, revision: i64, then: &Operation<'_>) -> Result<Txn> {
-        if_created_at(KeyRange::single(self.bytes())?, revision, then)
     }
 }
 
@@ -186,9 +200,7 @@ pub struct LockKey {
 struct State {
     /// Of the acquisition that had the turn last.
     user: Option<Hold>,
-    /// The requests that got no answer, and may still create an entry.
-    unanswered: usize,
-    /// Of the task that removes such entries.
+    /// Of the task that removes the entries which requests without an answer may still create.
     late_watch: Option<Hold>,
 }
 
@@ -203,21 +215,10 @@ impl LockKey {
     }
 
     /// Returns the hold for a new task that removes late entries, unless one is running.
-    pub fn add_unanswered(&self, session: &Hold) -> Option<Hold> {
+    pub fn claim_late_watch(&self, session: &Hold) -> Option<Hold> {
         let mut state = self.state.lock();
-        state.unanswered += 1;
-        (!is_active(state.late_watch.as_ref())).then(|| state.late_watch.insert(session.child()).clone())
-    }
 
-    /// Records that an unanswered request has created its entry, and so cannot create another.
-    pub fn settle_unanswered(&self) {
-        let mut state = self.state.lock();
-        state.unanswered = state.unanswered.saturating_sub(1);
-        if state.unanswered == 0
-            && let Some(watch) = state.late_watch.take()
-        {
-            watch.end(End::Released);
-        }
+        (!is_active(state.late_watch.as_ref())).then(|| state.late_watch.insert(session.child()).clone())
     }
 }
 

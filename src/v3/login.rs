@@ -2,6 +2,7 @@
 //! server rejects it. `logins.rs` shares it among all calls, streams and tasks of a client, and `login_exchange.rs`
 //! asks for it.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use http::HeaderValue;
@@ -25,11 +26,26 @@ pub struct Login {
     pub cluster: Option<ClusterId>,
     /// Whoever gets a response to a request with the token ends it.
     pub silence: Silence,
+    /// Whether a probe has found the token invalid.
+    pub is_expired: AtomicBool,
 }
 
 impl Login {
     pub fn token(&self) -> Option<&HeaderValue> {
         self.token.as_ref()
+    }
+
+    /// etcd logs warnings for each use of an expired token, and a refusal for want of one serves a probe as well.
+    pub fn token_for_probes(&self) -> Option<HeaderValue> {
+        self.token.clone().filter(|_| !self.is_expired())
+    }
+
+    pub fn is_expired(&self) -> bool {
+        self.is_expired.load(Ordering::Relaxed)
+    }
+
+    pub fn on_refused_probe(&self, refusal: &Refusal) {
+        self.is_expired.fetch_or(refusal.message.contains("invalid auth token"), Ordering::Relaxed);
     }
 
     /// Whether a new login may resolve the refusal. If so, the refused request had no effect.

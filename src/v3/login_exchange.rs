@@ -13,6 +13,7 @@ use super::login::Login;
 use super::wire::messages::{AuthenticateRequest, AuthenticateResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
+use crate::cluster::endpoint::Server;
 use crate::common::error::{Error, one_line};
 use crate::common::log::Level;
 use crate::common::secrets::Credentials;
@@ -22,7 +23,6 @@ use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_WAIT};
 use crate::net::grpc::status::Refusal;
 use crate::net::progress::Progress;
-use crate::net::url::Origin;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
@@ -44,7 +44,7 @@ const MAX_STANDSTILL: Duration = Duration::from_millis(750);
 #[derive(Debug)]
 pub(super) struct Exchange {
     pub credentials: Credentials,
-    pub origin: Arc<Origin>,
+    pub server: Server,
     /// The login that it replaces.
     pub outdated: Option<Arc<Login>>,
     limit: Duration,
@@ -57,14 +57,14 @@ impl Exchange {
     /// `previous` is the last exchange at this server, if no login has succeeded since.
     pub fn new(
         credentials: &Credentials,
-        origin: &Arc<Origin>,
+        server: &Server,
         outdated: Option<Arc<Login>>,
         previous: Option<&Exchange>,
     ) -> Exchange {
         let overdue = previous.filter(|previous| previous.is_overdue());
         Exchange {
             credentials: credentials.clone(),
-            origin: origin.clone(),
+            server: server.clone(),
             outdated,
             limit: overdue.map_or(FIRST_LIMIT, |overdue| (2 * overdue.limit).min(MAX_LIMIT)),
             is_overdue: AtomicBool::new(false),
@@ -151,7 +151,7 @@ impl Exchange {
             Error::new(Status::InvalidResponse, format!("{url} has given a token that cannot be sent")).at(url)
         })?;
         attempt.api.cluster().secrets.add_temporary(&response.token);
-        Ok(Login { cluster: attempt.api.caller.sender().own_cluster.id().get(), ..login })
+        Ok(Login { cluster: attempt.api.cluster().identity.id(), ..login })
     }
 
     /// Names the user whose login failed, which etcd does not. A name taken from a URL stays hidden.

@@ -19,7 +19,8 @@ use super::probes::probe_read;
 use super::wire::messages::RangeResponse;
 use super::wire::method;
 use crate::cluster::attempt::Failed;
-use crate::common::backoff::Backoff;
+use crate::cluster::endpoint::Server;
+use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
 use crate::common::secrets::Credentials;
@@ -27,7 +28,6 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::exchange::{timeout, within};
 use crate::net::grpc::status::{Code, Refusal};
-use crate::net::url::Origin;
 use crate::rt::clock;
 use crate::rt::future::first;
 
@@ -35,7 +35,7 @@ use crate::rt::future::first;
 const MAX_WAIT: Duration = Duration::from_secs(20);
 
 /// The pauses of background work after a wrong password, whose check costs etcd as much as that of a right one.
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(500), Duration::from_secs(5));
+const PAUSES: Backoff = pauses::RECHECK.up_to(Duration::from_secs(5));
 
 /// How long a token may go without any response. It is also the least time between two logins for that reason.
 const MAX_SILENCE: Duration = Duration::from_secs(2);
@@ -77,7 +77,7 @@ impl EndpointAttempt<'_> {
         let (mut earlier, mut is_first): (Option<Arc<Exchange>>, bool) = (None, true);
         loop {
             let changed = logins.changed.notified();
-            let exchange = match logins.next(credentials, self.endpoint.origin(), outdated, is_background) {
+            let exchange = match logins.next(credentials, &self.endpoint.server(), outdated, is_background) {
                 Next::Use(login) => return Ok(login),
                 Next::Fail(refusal) => return Err(AttemptError::Refused(refusal)),
                 Next::Await(exchange) if is_first => earlier.insert(exchange).clone(),
@@ -154,12 +154,12 @@ impl EndpointAttempt<'_> {
 
     fn replace_if_silent(&self, login: &Arc<Login>, sent_at: Instant) {
         let now = clock::now();
-        let is_same_cluster = login.cluster == self.api.caller.sender().own_cluster.id().get();
+        let is_same_cluster = login.cluster == self.api.cluster().identity.id();
         if login.trusted_until.is_none_or(|until| until <= now || !is_same_cluster)
             && login.silence.has_reached(MAX_SILENCE, sent_at, now)
             && let Some(credentials) = self.credentials
             && let Next::Start(exchange) =
-                self.api.state.logins.next(credentials, self.endpoint.origin(), Some(login), true)
+                self.api.state.logins.next(credentials, &self.endpoint.server(), Some(login), true)
         {
             exchange.start(self);
         }
@@ -212,7 +212,7 @@ impl Logins {
     pub(super) fn next(
         &self,
         credentials: &Credentials,
-        origin: &Arc<Origin>,
+        server: &Server,
         outdated: Option<&Arc<Login>>,
         is_background: bool,
     ) -> Next {
@@ -222,7 +222,7 @@ impl Logins {
             Some(user) => user,
             None => new.insert(User::new(credentials)),
         }
-        .next(origin, outdated, is_background);
+        .next(server, outdated, is_background);
         users.extend(new);
         next
     }
@@ -255,7 +255,7 @@ impl User {
         User { credentials: credentials.clone(), last, exchanges: Vec::new(), wrong_password: None, pauses: PAUSES }
     }
 
-    fn next(&mut self, origin: &Arc<Origin>, outdated: Option<&Arc<Login>>, is_background: bool) -> Next {
+    fn next(&mut self, server: &Server, outdated: Option<&Arc<Login>>, is_background: bool) -> Next {
         let now = clock::now();
         if let Some(last) = self.last.as_ref().filter(|last| last.is_given || !is_same(last, outdated)) {
             return Next::Use(last.clone());
@@ -264,12 +264,12 @@ impl User {
             reach(Branch::LoginPausesAfterRefusal);
             return Next::Fail(refusal.clone());
         }
-        let previous = self.exchanges.iter().find(|exchange| exchange.origin == *origin).cloned();
+        let previous = self.exchanges.iter().find(|exchange| exchange.server == *server).cloned();
         if let Some(running) = previous.as_ref().filter(|previous| previous.is_worth_waiting_for(now)) {
             return Next::Await(running.clone());
         }
-        let exchange = Arc::new(Exchange::new(&self.credentials, origin, self.last.clone(), previous.as_deref()));
-        self.exchanges.retain(|other| other.origin != *origin && other.failure().is_none());
+        let exchange = Arc::new(Exchange::new(&self.credentials, server, self.last.clone(), previous.as_deref()));
+        self.exchanges.retain(|other| other.server != *server && other.failure().is_none());
         self.exchanges.push(exchange.clone());
         Next::Start(exchange)
     }

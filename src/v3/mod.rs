@@ -28,12 +28,13 @@ mod login;
 mod login_exchange;
 mod logins;
 pub mod maintenance;
+pub mod premise;
 pub mod probes;
 pub mod procedure;
 pub mod receipts;
 pub mod refusal;
 pub mod refusal_code;
-pub mod retries;
+
 pub mod scan;
 pub mod snapshot;
 pub mod stream;

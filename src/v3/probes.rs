@@ -146,38 +146,43 @@ pub fn probe_read(serializable: bool) -> RangeRequest {
 
 /// Returns the member's revision after a quorum read, or 0 if it reports none.
 pub async fn read_with_quorum(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<u64> {
-    match read(api, endpoint, probe_request(false, last_login(api, endpoint).as_deref())?, timeout).await? {
+    match read(api, endpoint, &probe_read(false), timeout).await? {
         Ok(response) => {
             let header = response.header.unwrap_or_default();
             Ok(u64::try_from(header.revision).unwrap_or(0))
         }
-        Err(refusal) if refusal::classify(&refusal) == RefusalKind::Refused => Ok(0),
+        Err(refusal) if proves_quorum(&refusal) => Ok(0),
         Err(refusal) => Err(refusal::failure(refusal, endpoint)),
     }
 }
 
 /// Checks that the member responds to a read that needs no other member.
 pub async fn is_alive(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
-    let request = probe_request(true, last_login(api, endpoint).as_deref())?;
-    read(api, endpoint, request, timeout).await.map(|_| ())
+    read(api, endpoint, &probe_read(true), timeout).await.map(|_| ())
 }
 
-/// A read of an absent key. It needs the quorum unless it is `serializable`.
-pub fn probe_request(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
-    let token = login.and_then(|login| login.token().cloned());
-    Ok(GrpcRequest::read(method::RANGE, encode(&probe_read(serializable))?, token))
+/// Checks that the member runs, whatever its store does: etcd refuses a read without a key before it looks there.
+pub async fn is_running(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
+    read(api, endpoint, &RangeRequest { serializable: true, ..RangeRequest::default() }, timeout).await.map(drop)
 }
 
-fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
+/// A read of an absent key that needs the quorum, without a token.
+pub fn quorum_request() -> Result<GrpcRequest> {
+    Ok(GrpcRequest::read(method::RANGE, encode(&probe_read(false))?, None))
+}
+
+pub fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
     api.state.logins.last(&api.cluster().credentials_at(endpoint)?)
 }
 
 async fn read(
     api: &Api,
     endpoint: &Endpoint,
-    request: GrpcRequest,
+    read: &RangeRequest,
     timeout: Duration,
 ) -> Result<Result<RangeResponse, Refusal>> {
+    let login = last_login(api, endpoint);
+    let request = GrpcRequest::read(method::RANGE, encode(read)?, login.as_deref().and_then(Login::token_for_probes));
     let budget = Budget::for_one_member(timeout);
     let sender = api.caller.sender();
     let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
@@ -196,7 +201,10 @@ async fn read(
     })?;
     match result {
         Ok(Ok(response)) => Ok(Ok(decode(url, method::RANGE, response, Effect::Read, api.config().max_body)?)),
-        Ok(Err(refusal)) => Ok(Err(refusal)),
+        Ok(Err(refusal)) => {
+            login.iter().for_each(|login| login.on_refused_probe(&refusal));
+            Ok(Err(refusal))
+        }
         Err(Failure::NotSent(error) | Failure::Unknown(error)) => Err(error),
     }
 }
@@ -211,6 +219,19 @@ pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Option<ClusterId>
         Next::Message(message) => Ok(cluster_id_in(&message)),
         Next::End(_) => Ok(None),
     }
+}
+
+/// Needs no login.
+pub async fn has_quorum(channel: Arc<Channel>) -> bool {
+    let Ok(request) = quorum_request() else { return false };
+    let mut call = Call::start(channel, GrpcRequest { needs_leader: true, ..request }, MIN_RESPONSE_LIMIT);
+    let result = std::future::poll_fn(|context| call.poll_response(context)).await;
+    result.is_ok_and(|response| response.err().is_none_or(|refusal| proves_quorum(&refusal)))
+}
+
+/// etcd checks permissions after a linearizable read, so such a refusal also proves the quorum.
+pub fn proves_quorum(refusal: &Refusal) -> bool {
+    refusal::classify(refusal) == RefusalKind::Refused
 }
 
 /// Every response begins with its header, and that with the id.

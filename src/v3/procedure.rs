@@ -5,15 +5,16 @@ use std::time::Duration;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::refusal_code::RefusalCode;
-use super::{Api, refusal};
+use super::{Api, probes, refusal};
 use crate::cluster::attempt::{Attempt, Failed};
-use crate::cluster::endpoint::{Endpoint, Proof};
+use crate::cluster::endpoint::{Endpoint, Proof, Symptom};
 use crate::cluster::member_check;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::grpc::status::Code;
 use crate::net::progress::Progress;
+use crate::rt::future::hedge;
 use crate::types::value::Value;
 
 /// Boxed so that the failover code is compiled once, not for each procedure.
@@ -137,6 +138,12 @@ impl Attempt for GrpcAttempt<'_> {
     }
 
     async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> std::result::Result<(), Error> {
-        member_check::is_alive(&self.api.caller, endpoint, timeout).await
+        // A member whose disk is slow will still answer this call. Later calls are better off elsewhere.
+        let is_running = async {
+            probes::is_running(&self.api.with_caller(self.api.caller.unbounded()), endpoint, timeout / 2).await?;
+            endpoint.health().record_failure(Symptom::Silent);
+            Ok(())
+        };
+        hedge(member_check::is_alive(&self.api.caller, endpoint, timeout), timeout / 2, is_running).await
     }
 }

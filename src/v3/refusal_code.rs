@@ -1,6 +1,7 @@
 //! Every refusal that etcd can send: its text, its gRPC codes, its kind, the number that names it in every version, and
 //! the advice for it.
 
+use crate::cluster::retry::TOO_MANY_REQUESTS;
 use crate::common::error::Error;
 use crate::net::grpc::status::{Code, Refusal};
 
@@ -234,6 +235,8 @@ impl RefusalCode {
         self as i32
     }
 }
+
+const _: () = assert!(RefusalCode::TooManyRequests as i32 == TOO_MANY_REQUESTS);
 
 impl KnownRefusal {
     /// The code in the newest etcd that sends this refusal.

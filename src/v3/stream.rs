@@ -1,5 +1,8 @@
-//! A gRPC stream: a watch, the renewals of leases, or a snapshot. Each has a connection of its own, so that it neither
-//! delays calls nor waits behind them.
+//! A gRPC stream: a watch, the renewals of leases, or a snapshot. Each has a connection of its own if it can get one, so
+//! that it neither delays calls nor waits behind them.
+//!
+//! A stream belongs to one cluster, one user and one list of endpoints. `Stream::until_outdated` is the one place that
+//! notices a change of these.
 
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -11,21 +14,31 @@ use prost::Message;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target};
 use super::login::Login;
 use super::logins::held_refusal;
+use super::refusal::Elections;
 use super::{Api, probes};
 use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::Endpoint;
+use crate::common::backoff::pauses;
 use crate::common::error::Error;
 use crate::common::log::Level;
 use crate::common::mutex::Mutex;
-use crate::net::cluster_check::Asking;
+use crate::common::secrets::Credentials;
+use crate::common::simulation::{Branch, reach};
+use crate::net::cluster_check::OwnCluster;
+use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::net::dns::addresses::Route;
-use crate::net::grpc::call::{Call, Next};
+use crate::net::exchange::Sender;
+use crate::net::grpc::call::{Call, CallResult, Next};
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::exchange::{MAX_PROXY_REPEATS, is_unavailable_at_proxy};
 use crate::net::grpc::message::{MessageBuffer, encode};
 use crate::net::grpc::request::GrpcRequest;
-use crate::net::message::Target;
+use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
+use crate::net::survey::Asking;
+use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 
 /// What a stream is for.
@@ -48,6 +61,8 @@ pub struct Stream {
     admission: Mutex<Admission>,
     purpose: Purpose,
     channel: Arc<Channel>,
+    endpoint: Endpoint,
+    credentials: Option<Credentials>,
     pub target: Target,
     /// The login, which is fixed for the life of the stream.
     pub login: Option<Arc<Login>>,
@@ -79,8 +94,11 @@ impl Stream {
         if log.is_enabled(Level::Debug) {
             log.write(Level::Debug, &format!("gRPC {}", target.url()));
         }
-        let connected = Box::pin(attempt.api.caller.sender().own_channel(&target, attempt.budget)).await;
+        let sender = attempt.api.caller.sender();
+        sender.begin_comparison(&target);
+        let connected = Box::pin(sender.own_channel(&target, attempt.budget)).await;
         let channel = connected.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))?;
+        Box::pin(sender.finish_comparison(&target)).await;
         attempt.progress.start_sending(channel.byte_counts());
         let held = login.clone().map(|login| until_held(attempt, login));
         let (caller, admission) = (attempt.api.caller.clone(), Mutex::new(Admission::Due));
@@ -89,6 +107,8 @@ impl Stream {
             admission,
             purpose,
             channel,
+            endpoint: attempt.endpoint.clone(),
+            credentials: attempt.credentials.cloned(),
             target,
             login,
             held,
@@ -97,8 +117,63 @@ impl Stream {
         })
     }
 
+    /// Another stream of the same kind on the same connection.
+    pub fn sibling(&self) -> Stream {
+        Stream {
+            caller: self.caller.clone(),
+            admission: Mutex::new(Admission::Due),
+            purpose: self.purpose,
+            channel: self.channel.clone(),
+            endpoint: self.endpoint.clone(),
+            credentials: self.credentials.clone(),
+            target: self.target.clone(),
+            login: self.login.clone(),
+            held: None,
+            call: None,
+            incoming: MessageBuffer::default(),
+        }
+    }
+
+    pub fn channel(&self) -> &Channel {
+        &self.channel
+    }
+
+    /// Completes when the client has left the stream's cluster or endpoint. With `follows_user`, also when it has logged in as
+    /// another user. That login comes first, so that a password which etcd does not have yet ends nothing.
+    pub fn until_outdated(&self, api: &Api, follows_user: bool) -> BoxFuture<'static, ()> {
+        let (api, endpoint, channel, former) =
+            (api.clone(), self.endpoint.clone(), self.channel.clone(), self.credentials.clone());
+        Box::pin(async move {
+            let cluster = &api.caller.cluster;
+            loop {
+                let changed = pin!(cluster.identity.changed.notified());
+                let has_left =
+                    channel.cluster.get().zip(cluster.identity.id()).is_some_and(|(own, current)| own != current);
+                if has_left || !cluster.has_endpoint(endpoint.origin()) {
+                    break;
+                }
+                let current = cluster.credentials_at(&endpoint);
+                if !follows_user || is_same_user(current.as_ref(), former.as_ref()) {
+                    changed.await;
+                } else if first(changed, Box::pin(log_in(&api, &endpoint, current.as_ref())).as_mut()).await
+                    == First::Right(())
+                {
+                    break;
+                }
+            }
+            reach(Branch::StreamIsOutdated);
+        })
+    }
+
+    /// Whether the application has set another user since the stream was opened.
+    pub fn has_former_user(&self) -> bool {
+        !is_same_user(self.caller.cluster.credentials_at(&self.endpoint).as_ref(), self.credentials.as_ref())
+    }
+
     /// Queues a request, which leaves during the next wait for a response.
     pub fn send(&mut self, request: &impl Message) -> std::result::Result<(), ConnectionError> {
+        // A client may have nothing but streams.
+        self.caller.sender().start_review(&self.target, Asking::OverGrpc);
         let message = encode(request)?;
         match &self.call {
             Some(call) => call.send_message(message),
@@ -124,12 +199,19 @@ impl Stream {
             if let Admission::Running(running) = self.admission() {
                 let admitted = running.await;
                 *self.admission() = if admitted.is_ok() { Admission::Done } else { Admission::Due };
-                return Ok(Next::Message(admitted?));
+                let response = admitted?;
+                probes::cluster_id_in(&response).into_iter().for_each(|id| self.channel.cluster.set(id));
+                return Ok(Next::Message(response));
             }
             match self.receive().await? {
                 Next::Message(response) if matches!(self.admission(), Admission::Due) => {
                     *self.admission() =
                         Admission::Running(Box::pin(admit(self.caller.clone(), self.target.clone(), response)));
+                }
+                Next::End(status) => {
+                    // On a shared connection, other calls wait for one that has ended to leave.
+                    self.call.iter_mut().for_each(|call| _ = call.close());
+                    return Ok(Next::End(status));
                 }
                 next => return Ok(next),
             }
@@ -157,9 +239,30 @@ impl Stream {
         self.channel.route.iter().for_each(Route::leave);
     }
 
-    /// Queues a call on the stream's own connection, so that its result applies to that connection.
-    pub fn start_call(&self, request: GrpcRequest, max_response: usize) -> Call {
-        Call::start(self.channel.clone(), request, max_response)
+    /// Sends a read about the stream. It takes the stream's connection, because through a balancer another one could reach
+    /// another member while this one is dead. If that connection takes no further request, it makes do with one for calls.
+    /// A proxy may send it to any member anyway, so only its header says what it proves.
+    pub fn ask(&self, request: GrpcRequest, max_response: usize) -> BoxFuture<'static, CallResult> {
+        let (caller, channel, target) = (self.caller.clone(), self.channel.clone(), self.target.clone());
+        Box::pin(async move {
+            let (mut elections, mut undelivered) = (Elections::default(), 0);
+            loop {
+                let mut call = Call::start(channel.clone(), request.clone(), max_response);
+                let mut result = std::future::poll_fn(|context| call.poll_response(context)).await;
+                if let Err(ConnectionError::NotTaken(_)) = result {
+                    reach(Branch::CheckTakesOtherConnection);
+                    let (sender, budget) =
+                        (Sender { max_body: max_response, ..caller.sender() }, Budget::for_one_member(MAX_SHARE));
+                    let sent = Box::pin(sender.send_grpc(&request, &target, &budget, &Progress::default())).await;
+                    result = sent.map_err(|(Failure::NotSent(error) | Failure::Unknown(error))| error.into());
+                }
+                match result {
+                    Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
+                    result if is_undelivered(&result) && undelivered < MAX_PROXY_REPEATS => undelivered += 1,
+                    result => return result,
+                }
+            }
+        })
     }
 
     /// When bytes last arrived. While they do, the connection is alive, however long a response is.
@@ -186,4 +289,23 @@ fn until_held(attempt: &EndpointAttempt<'_>, login: Arc<Login>) -> Held {
 async fn admit(caller: Caller, target: Target, response: Bytes) -> std::result::Result<Bytes, Error> {
     caller.sender().admit(&target, probes::cluster_id_in(&response), Asking::OverGrpc).await?;
     Ok(response)
+}
+
+/// Whether a proxy could not pass a request on. HAProxy resets it if its member is gone.
+pub fn is_undelivered(result: &CallResult) -> bool {
+    is_unavailable_at_proxy(result) || matches!(result, Err(ConnectionError::Reset(_)))
+}
+
+/// A new password changes no permission.
+fn is_same_user(one: Option<&Credentials>, other: Option<&Credentials>) -> bool {
+    one.map(|one| (one.username(), one.token())) == other.map(|other| (other.username(), other.token()))
+}
+
+async fn log_in(api: &Api, endpoint: &Endpoint, credentials: Option<&Credentials>) {
+    let (budget, progress) = (&Budget::for_one_member(MAX_SHARE), &Progress::default());
+    let attempt = EndpointAttempt { api, endpoint, credentials, budget, progress };
+    let mut pauses = pauses::BACKGROUND;
+    while attempt.login(None).await.is_err() {
+        clock::sleep(pauses.next_pause()).await;
+    }
 }

@@ -2,6 +2,7 @@
 //! is not so, and none may be carried out twice that must not.
 
 use std::fmt;
+use std::sync::{Arc, OnceLock};
 use std::thread;
 
 use etcd_client::capi::status::*;
@@ -71,13 +72,18 @@ impl Case {
     /// the other one.
     fn check(&self) {
         let (answered, breaks, by_reset) = (usize::from(self.is_reused), self.breaks, self.by_reset);
+        // How many requests had come when the case itself began.
+        let began = Arc::new(OnceLock::new());
+        let (cutting, answering) = (began.clone(), began.clone());
         let cut = move |come: usize| match breaks {
-            Where::Request(after) if come >= answered => Some(Cut { after, by_reset }),
+            Where::Request(after) if cutting.get().is_some_and(|before| come >= before + answered) => {
+                Some(Cut { after, by_reset })
+            }
             _ => None,
         };
         let mut come = 0;
         let broken = self.protocol.member_that_breaks(cut, move |_| {
-            come += 1;
+            come += usize::from(answering.get().is_some());
             match breaks {
                 _ if come <= answered => Answers,
                 Where::Answer(count) if by_reset => ResetsAt(Place::AfterBytes(count)),
@@ -90,11 +96,19 @@ impl Case {
             true => self.protocol.client_of([&broken, &other]),
             false => self.protocol.client_of([&broken]),
         };
+        if self.has_other && self.protocol == Protocol::V3 {
+            // Before its first write a client compares its endpoints, which must not use up the break.
+            client.create("/first", "v").expect("a write");
+            broken.close_idle_connections();
+            broken.wait_for_ended(broken.connections());
+        }
+        let earlier_calls = broken.calls();
+        began.set(broken.asked().len()).expect("once");
         if self.is_reused {
             client.get("/warm").unwrap_or_else(|failure| panic!("{self}: {failure:?}"));
         }
         let result = (self.call.run)(&client);
-        self.judge(&result, (broken.calls() - answered, other.calls()));
+        self.judge(&result, (broken.calls() - earlier_calls - answered, other.calls()));
     }
 
     fn judge(&self, result: &Result<(), Failure>, (at_broken, at_other): (usize, usize)) {

@@ -10,6 +10,7 @@ use crate::cluster::config::{Config, Protocol, SelectionMode, Setting};
 use crate::common::error::{Error, Result};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
+use crate::net::cluster_id::ClusterId;
 use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
 /// A client configuration. Use it from one thread at a time. etcd_client_new copies it, so the caller always frees it.
@@ -309,7 +310,7 @@ pub unsafe extern "C" fn etcd_config_set_receipts(
 /// If `on` is non-zero, a call that no endpoint has taken tries again until its context ends, as when the program starts
 /// before etcd. Its error is then that of the context, and lists the last failure of each endpoint. This is safe for
 /// writes too, because nothing was sent. The waits of a watcher also go on through an outage. Without a deadline, a
-/// call waits until it is cancelled. It keeps the endpoints with which it began.
+/// call waits until it is cancelled. Each try uses the endpoints that the client has by then.
 ///
 /// A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
 /// A server that closes the connection without an answer counts as down. So can etcd without TLS at an https endpoint.
@@ -319,6 +320,20 @@ pub unsafe extern "C" fn etcd_config_set_receipts(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_wait_for_ready(config: *mut etcd_config, on: c_int) -> etcd_status {
     guard::set(config, |config| config.waits_for_ready = on != 0)
+}
+
+/// Names the cluster that the client is for, by the id that etcd_kv_response_cluster_id returns and that
+/// `etcdctl endpoint status -w json` shows. A server with another id, such as a member that has lost its data, then gets
+/// no write and no response of it is used, even if it is the only endpoint. A call that finds no other server fails with
+/// ETCD_ERR_CLUSTER, and its list names both ids. The check costs each new connection a round trip.
+///
+/// A server that reports no id, such as etcd's grpc-proxy, is accepted, and a call that names its server is not checked.
+/// A restore can change the id. Default: 0, with which the client takes the cluster that most endpoints belong to.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_cluster_id(config: *mut etcd_config, id: u64) -> etcd_status {
+    guard::set(config, |config| config.cluster_id = ClusterId::new(id))
 }
 
 /// If `on` is non-zero, the metrics of calls in etcd_client_metrics have the label "operation", with the names of

@@ -5,7 +5,7 @@ use std::sync::Weak;
 use std::time::Instant;
 
 use crate::client::call::PendingResult;
-use crate::cluster::unavailable::may_be_starting;
+use crate::cluster::retry::may_be_starting;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::clock;

@@ -22,8 +22,9 @@ use self::push::{Callback, Source};
 use super::Client;
 use super::dispatcher::Dispatcher;
 use crate::cluster::config::Protocol;
-use crate::cluster::unavailable::may_be_starting;
-use crate::cluster::watch::{Events, RETRY_BACKOFF, report};
+use crate::cluster::retry::may_be_starting;
+use crate::cluster::watch::{Events, report};
+use crate::common::backoff::pauses;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::compat;
@@ -218,7 +219,7 @@ impl WatchTask {
             Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
             // The keys prefix is valid only on v2.
             Err(error) => {
-                let mut pauses = RETRY_BACKOFF;
+                let mut pauses = pauses::BACKGROUND;
                 loop {
                     report(&events, &mut pauses, error.clone()).await;
                 }

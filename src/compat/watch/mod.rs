@@ -22,8 +22,8 @@ use super::keys::refused::StoreError;
 use super::keys::tree_key::TreeKey;
 use super::{State, keys};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::watch::{Events, Position, RETRY_BACKOFF, report};
-use crate::common::backoff::Backoff;
+use crate::cluster::watch::{Events, Position, report};
+use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
@@ -100,7 +100,7 @@ impl CompatWatch {
     ) -> Result<CompatWatch> {
         let tree_key = TreeKey::new("key", &api.config().keys, &key)?;
         let position = Position::after(options.after_index);
-        let (is_restricted, cluster_id, pauses) = (false, None, RETRY_BACKOFF);
+        let (is_restricted, cluster_id, pauses) = (false, None, pauses::BACKGROUND);
         Ok(CompatWatch { api, state, key, tree_key, options, events, position, is_restricted, cluster_id, pauses })
     }
 

@@ -14,8 +14,10 @@ use std::time::Duration;
 
 use tokio::sync::oneshot;
 
+use super::targets;
 use crate::common::faults::Site;
 use crate::common::mutex::Mutex;
+use crate::common::simulation::{Branch, reach};
 use crate::common::{faults, simulation};
 use crate::ffi::panics;
 use crate::rt::future::BoxFuture;
@@ -50,6 +52,11 @@ impl Addresses {
     /// How many the last lookup has found.
     pub fn count(&self) -> usize {
         self.order.lock().len()
+    }
+
+    /// Tells the addresses apart, as the client moves from one to the next.
+    pub fn position(&self) -> u64 {
+        self.moves.load(Ordering::Relaxed).checked_rem(self.count() as u64).unwrap_or(0)
     }
 
     pub fn route(self: &Arc<Self>) -> Route {
@@ -126,50 +133,79 @@ pub async fn race<'a, T, E>(futures: Vec<BoxFuture<'a, Result<T, E>>>) -> Result
 
 /// An `io::Error` cannot be cloned, and several calls may wait for the same name.
 type Resolved = Result<Vec<SocketAddr>, Arc<io::Error>>;
-type PendingLookups = Arc<Mutex<HashMap<(String, u16), Vec<oneshot::Sender<Resolved>>>>>;
+/// Only a client whose endpoints keep changing, or that follows many redirects, has more names.
+const MAX_NAMES: usize = 256;
+
+type Name = (String, u16);
 
 #[derive(Debug, Default)]
-pub struct Resolver {
-    pending: PendingLookups,
+struct Lookups {
+    pending: HashMap<Name, Vec<oneshot::Sender<Resolved>>>,
+    /// The last addresses that each name had.
+    known: HashMap<Name, Vec<SocketAddr>>,
 }
 
+#[derive(Debug, Default)]
+pub struct Resolver(Arc<Mutex<Lookups>>);
+
 impl Resolver {
+    /// Returns the last known addresses if the lookup fails or is slow: the servers need not be down with the name server.
     pub async fn resolve(&self, host: &str, port: u16) -> Resolved {
         if let Ok(address) = host.parse::<IpAddr>() {
             return Ok(vec![SocketAddr::new(address, port)]);
         }
-        if let Some(simulation) = simulation::current() {
-            return simulation.resolve(host, port).map_err(Arc::new);
+        let name = (host.to_owned(), port);
+        let known = self.0.lock().known.get(&name).cloned();
+        let lookup = async {
+            let receiver = self.join_lookup(name).map_err(Arc::new)?;
+            receiver.await.unwrap_or_else(|_| Err(Arc::new(io::Error::other("the lookup was abandoned"))))
+        };
+        let Some(known) = known else { return lookup.await };
+        if let Ok(Ok(addresses)) = clock::timeout(HEAD_START, lookup).await {
+            return Ok(addresses);
         }
-        let receiver = self.join_lookup(host, port).map_err(Arc::new)?;
-        receiver.await.unwrap_or_else(|_| Err(Arc::new(io::Error::other("the lookup was abandoned"))))
+        reach(Branch::KnownAddressesAreUsed);
+        Ok(known)
     }
 
     /// Joins the running lookup of this name, or starts one.
-    fn join_lookup(&self, host: &str, port: u16) -> io::Result<oneshot::Receiver<Resolved>> {
+    fn join_lookup(&self, name: Name) -> io::Result<oneshot::Receiver<Resolved>> {
         let (sender, receiver) = oneshot::channel();
-        let name = (host.to_owned(), port);
-        let mut pending = self.pending.lock();
-        if let Some(waiters) = pending.get_mut(&name) {
-            waiters.push(sender);
-            return Ok(receiver);
+        let mut lookups = self.0.lock();
+        if simulation::current().is_none() && !lookups.pending.contains_key(&name) {
+            let (shared, name) = (self.0.clone(), name.clone());
+            thread::spawn("etcd-dns", move || finish(&shared, &name, look_up(&name)))?;
         }
-        let shared = self.pending.clone();
-        let thread_copy = name.clone();
-        thread::spawn("etcd-dns", move || look_up(&thread_copy, &shared))?;
-        pending.insert(name, vec![sender]);
+        let waiters = lookups.pending.entry(name.clone()).or_default();
+        waiters.retain(|waiter| !waiter.is_closed());
+        waiters.push(sender);
+        drop(lookups);
+        if let Some(simulation) = simulation::current() {
+            finish(&self.0, &name, simulation.resolve(&name.0, name.1));
+        }
         Ok(receiver)
     }
 }
 
-fn look_up(name: &(String, u16), pending: &PendingLookups) {
+fn look_up((host, port): &Name) -> io::Result<Vec<SocketAddr>> {
     let resolve = || {
-        faults::here(Site::Lookup, name.0.as_bytes());
-        (name.0.as_str(), name.1).to_socket_addrs().map(Iterator::collect)
+        faults::here(Site::Lookup, host.as_bytes());
+        (targets::name_to_resolve(host, *port), *port).to_socket_addrs().map(Iterator::collect)
     };
     // The waiters must get a result even after a panic.
-    let resolved = panics::catch(resolve).unwrap_or_else(|panic| Err(io::Error::other(panic))).map_err(Arc::new);
-    let waiters = pending.lock().remove(name);
+    panics::catch(resolve).unwrap_or_else(|panic| Err(io::Error::other(panic)))
+}
+
+fn finish(shared: &Mutex<Lookups>, name: &Name, resolved: io::Result<Vec<SocketAddr>>) {
+    let (resolved, mut lookups) = (resolved.map_err(Arc::new), shared.lock());
+    if let Ok(addresses) = &resolved {
+        if lookups.known.len() >= MAX_NAMES {
+            lookups.known.clear();
+        }
+        lookups.known.insert(name.clone(), addresses.clone());
+    }
+    let waiters = lookups.pending.remove(name);
+    drop(lookups);
     for waiter in waiters.unwrap_or_default() {
         let _ = waiter.send(resolved.clone());
     }

@@ -75,6 +75,12 @@ pub fn parse_reply(bytes: &[u8], id: u16, name: &str) -> Option<Reply> {
     let records: Vec<Record> = packet.answers.iter().filter_map(srv_record).collect();
     // simple-dns does not keep the number of a response code that it does not know.
     Some(match bytes.get(3)? & 0x0f {
+        0 if records.is_empty()
+            && !packet.has_flags(PacketFlag::AUTHORITATIVE_ANSWER)
+            && !packet.has_flags(PacketFlag::RECURSION_AVAILABLE) =>
+        {
+            Reply::Failed("the server neither has the domain nor asks others".into())
+        }
         0 if records.is_empty() => Reply::NoSuchName,
         0 => Reply::Records(records),
         1 => Reply::Failed("the server did not understand the question (FORMERR)".into()),

@@ -14,6 +14,7 @@ pub mod message;
 pub mod name_servers;
 #[cfg(windows)]
 mod network_adapters;
+pub mod targets;
 
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};

@@ -105,7 +105,7 @@ impl Call {
     pub fn was_overtaken(&self, error: &ConnectionError) -> bool {
         matches!(error, ConnectionError::NotTaken(_))
             && self.id != FIRST_STREAM
-            && self.with_connection(|connection, _| connection.is_going_away())
+            && self.with_connection(|connection, _| connection.is_going_away() && !connection.has_complaint())
     }
 
     /// Calls `access` with the connection and the id of this call's stream.

@@ -114,6 +114,15 @@ impl Channels {
         self.state.lock().open.add(origin, channel, true);
     }
 
+    /// Any channel that takes a request, however busy it is.
+    pub fn find_busy(&self, origin: &Arc<Origin>) -> Option<Arc<Channel>> {
+        let takes_call = |entry: &&Entry| {
+            entry.leads_to(origin)
+                && matches!(entry.channel.availability(false, clock::now()), Availability::Free | Availability::Busy(_))
+        };
+        self.state.lock().open.0.iter().rfind(takes_call).map(|entry| entry.channel.clone())
+    }
+
     /// Makes later calls to this origin open a new channel. Running calls keep theirs.
     pub fn forget(&self, origin: &Origin) {
         self.state.lock().open.forget(origin);

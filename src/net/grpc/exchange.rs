@@ -1,39 +1,38 @@
 //! One gRPC request and its response. As in HTTP/1.1, the point of failure decides whether it may be sent again. A
-//! request that finds no channel ready opens one, and checks the cluster of its server.
+//! request that finds no channel ready gets one from `opening.rs`.
 
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 
 use super::call::{Call, CallResult};
-use super::channel::{Availability, Channel, SILENCE_LIMIT, Sharing};
+use super::channel::Availability;
 use super::channels::Found;
 use super::error::{ConnectionError, is_closed_at_once};
-use super::request::{Authority, GrpcRequest};
+use super::request::GrpcRequest;
 use super::status::{Code, Refusal};
 use super::stream::{MAX_SMALL_REQUEST, Stream};
+use crate::common::backoff::pauses;
 use crate::common::error::{Effect, Error};
 use crate::common::memory::over_limit_message;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Sender, failure, suspend_if_expired, timeout, within};
-use crate::net::message::{Failure, Target};
+use crate::net::message::{Failure, Target, means_later_or_elsewhere};
 use crate::net::progress::Progress;
-use crate::net::socket::Socket;
-use crate::net::tls::Alpn;
-use crate::net::transport::Transport;
-use crate::rt::future::{BoxFuture, boxed_cold};
-use crate::rt::{clock, lane};
+use crate::rt::clock;
+use crate::rt::future::boxed_cold;
 
 /// A server that ends this many connections under one request has failed, even if each looked merely stale.
 const MAX_STALE_CONNECTIONS: usize = 10;
+/// How many of them it may end with an error.
+const MAX_COMPLAINTS: u32 = 2;
 
 /// How often a read is sent again to a proxy that has found its member unavailable. With one member of three down, a
 /// proxy that chooses at random fails one read in a million.
-const MAX_PROXY_REPEATS: u32 = 12;
+pub const MAX_PROXY_REPEATS: u32 = 12;
 
 /// The pause before a repeat is this much longer than the one before. The first has none.
 const PROXY_PAUSE_STEP: Duration = Duration::from_millis(2);
@@ -41,12 +40,6 @@ const PROXY_PAUSE_STEP: Duration = Duration::from_millis(2);
 /// How many connections a request tries in all. Other calls may take a connection's last stream first, which is no
 /// fault of the server, so this limit is generous.
 pub(super) const MAX_TRIES: usize = 100;
-
-/// How long a call tries to open a parallel channel. Where connecting is slower, the network decides a call's time.
-const MAX_PARALLEL_CONNECT: Duration = Duration::from_millis(50);
-
-/// A call whose attempt has less time left opens no parallel channel.
-const MIN_TIME_FOR_PARALLEL: Duration = Duration::from_millis(500);
 
 impl Sender<'_> {
     /// Takes the result of every request, to learn whether repeats help. In an outage they would only multiply the load.
@@ -79,6 +72,7 @@ impl Sender<'_> {
             _permit = self.permit(&target.origin, target, budget, started).await.map_err(failed)?;
         }
         let (mut tries, mut stale_connections, mut proxy_repeats, mut overtakings) = (0, 0, 0, 0);
+        let (mut complaints, mut pauses) = (0, pauses::WAITER);
         let mut unchecked: Option<Box<Target>> = None;
         loop {
             let checked = unchecked.as_deref().unwrap_or(target);
@@ -89,10 +83,15 @@ impl Sender<'_> {
                     boxed_cold(opening).await.map_err(failed)?
                 }
             };
+            if budget.opened_by.is_some_and(|latest| channel.opened_at > latest) {
+                return Ok(Err(new_connection_refusal()));
+            }
             suspend_if_expired(budget.deadline).await;
             progress.start_queued();
-            let call = Call::start(channel, request.clone(), self.max_body);
-            let mut tracked = TrackedCall { call, progress, has_head: false };
+            let time_left = budget.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
+            let uploaded_before = is_large.then(|| channel.uploaded());
+            let call = Call::start(channel, GrpcRequest { time_left, ..request.clone() }, self.max_body);
+            let mut tracked = TrackedCall { call, progress, has_head: false, uploaded_before };
             if let Some(limit) = budget.header_limit(started)
                 && within(Some(limit), tracked.wait(Until::Head)).await.is_err()
             {
@@ -141,11 +140,18 @@ impl Sender<'_> {
             }
             stale_connections += usize::from(availability == Availability::Retired && !was_overtaken);
             tries += 1;
+            // A server that names an error, such as ENHANCE_YOUR_CALM, is not helped by more connections.
+            let has_complaint = tracked.call.with_connection(|connection, _| connection.has_complaint());
+            complaints += u32::from(has_complaint);
             if !tracked.prepare_retry(request, &cause)
+                || complaints > MAX_COMPLAINTS
                 || stale_connections >= MAX_STALE_CONNECTIONS
                 || tries >= MAX_TRIES
             {
                 return Err(failed(self.explain_grpc_error(cause, target, "before the answer")));
+            }
+            if has_complaint {
+                boxed_cold(|| clock::sleep(pauses.next_pause())).await;
             }
         }
     }
@@ -193,7 +199,8 @@ impl Sender<'_> {
                     _ => "is a proxy before etcd?",
                 };
                 let text = format!("{origin} answered HTTP {http_status} in place of gRPC; {advice}");
-                let status = if http_status >= 500 { Status::HttpStatus } else { Status::InvalidResponse };
+                let status =
+                    if means_later_or_elsewhere(http_status) { Status::HttpStatus } else { Status::InvalidResponse };
                 error(status, text).with_http_status(http_status)
             }
             ConnectionError::TooLarge => error(
@@ -203,149 +210,11 @@ impl Sender<'_> {
             ConnectionError::Failed(failed) => failed.at(&origin),
         }
     }
+}
 
-    /// Returns a channel to a server of the target's cluster.
-    pub(super) async fn verified_channel(
-        &self,
-        found: Found,
-        is_large_request: bool,
-        target: &Target,
-        budget: &Budget,
-        started: Instant,
-    ) -> Result<Arc<Channel>, Error> {
-        let mut first = match found {
-            Found::Channel(channel) => Some(channel),
-            Found::Crowded => self.open_parallel(target, budget, started).await,
-            Found::Nothing => None,
-        };
-        let mut tries = 0;
-        loop {
-            tries += 1;
-            let channel = match first.take() {
-                Some(channel) => channel,
-                None => self.channel(is_large_request, target, budget, started).await?,
-            };
-            if self.is_verified(&channel, target) {
-                return Ok(channel);
-            }
-            let was_used = channel.with_connection(|connection| connection.has_answered());
-            let is_retired = || channel.with_connection(|connection| connection.is_retired());
-            match self.check_cluster_id_by_grpc(&channel, target, budget, started).await {
-                Ok(()) => return Ok(channel),
-                Err(error) if tries >= MAX_TRIES => return Err(error),
-                // It was closed while idle, which says nothing about the server.
-                Err(_) if was_used && is_retired() => {}
-                // The connection had no stream for the query. A failure after sending would have retired it.
-                Err(error) if error.status() == Status::Io && !is_retired() => {}
-                Err(error) => {
-                    channel.retire();
-                    return Err(error);
-                }
-            }
-        }
-    }
-
-    /// Whether the channel's server is known to be one that the request may go to.
-    pub(super) fn is_verified(&self, channel: &Channel, target: &Target) -> bool {
-        let expected = self.expected_cluster(target);
-        expected.is_none() || channel.cluster.get() == expected || !self.needs_cluster_check(target)
-    }
-
-    /// Opens a parallel channel if that is quick and the call has time to spare. The call does not depend on it.
-    async fn open_parallel(&self, target: &Target, budget: &Budget, started: Instant) -> Option<Arc<Channel>> {
-        let now = clock::now();
-        let limits = [budget.connect_limit(now, started).map(|limit| limit.at), budget.share_end, budget.deadline];
-        if !lane::shares_sockets() || limits.into_iter().flatten().any(|until| until < now + MIN_TIME_FOR_PARALLEL) {
-            return None;
-        }
-        let open = Box::pin(async {
-            let channel = self.connect_grpc(target, Sharing::Threads).await.ok()?;
-            // A proxy may accept a connection that it does not serve, so no call gets it before etcd has responded.
-            self.check_cluster_id_by_grpc(&channel, target, budget, started).await.ok().map(|()| channel)
-        });
-        let channel = clock::timeout(MAX_PARALLEL_CONNECT, open).await.ok()??;
-        self.pool.channels().add_parallel(&target.origin, &channel);
-        Some(channel)
-    }
-
-    /// Opens a channel for one task alone. At an endpoint of the application, the caller checks the cluster by the
-    /// first response.
-    pub async fn own_channel(self, target: &Target, budget: &Budget) -> Result<Arc<Channel>, Error> {
-        let (target, started) = (&target.for_any_cluster(), clock::refresh());
-        let opening = self.connect_verified(target, budget, started, Sharing::OneTask);
-        let opened = within(budget.connect_limit(started, started), opening).await;
-        opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
-    }
-
-    /// Returns an open channel, or opens one.
-    async fn channel(
-        &self,
-        is_large_request: bool,
-        target: &Target,
-        budget: &Budget,
-        started: Instant,
-    ) -> Result<Arc<Channel>, Error> {
-        suspend_if_expired(budget.deadline).await;
-        let limit = budget.connect_limit(clock::now(), started);
-        let sharing = if lane::shares_sockets() { Sharing::Threads } else { Sharing::Tasks };
-        let connect = Box::pin(self.connect_verified(target, budget, started, sharing));
-        // A server of another cluster may still serve a call that names it.
-        let can_inherit = |error: &Error| error.status() != Status::InvalidResponse || target.is_for_own_cluster;
-        let opening = self.pool.channels().open(&target.origin, is_large_request, can_inherit, connect);
-        let opened = within(limit, opening).await;
-        self.pool.start_reaper();
-        opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
-    }
-
-    /// Checks the cluster before other calls get the channel, or each of them would.
-    async fn connect_verified(
-        &self,
-        target: &Target,
-        budget: &Budget,
-        started: Instant,
-        sharing: Sharing,
-    ) -> Result<Arc<Channel>, Error> {
-        let channel = self.connect_grpc(target, sharing).await?;
-        if self.needs_cluster_check(target) {
-            self.check_cluster_id_by_grpc(&channel, target, budget, started).await?;
-        }
-        Ok(channel)
-    }
-
-    /// Opens a channel. Even a plain one tunnels through a proxy, because proxies do not take HTTP/2 requests.
-    pub(in crate::net) fn connect_grpc<'a>(
-        &'a self,
-        target: &'a Target,
-        sharing: Sharing,
-    ) -> BoxFuture<'a, Result<Arc<Channel>, Error>> {
-        Box::pin(async move {
-            let (origin, addresses) = (&target.origin, target.addresses.as_ref());
-            self.connector
-                .tunnel(origin, addresses, &|transport| Box::pin(self.start_http2(transport, target, sharing)))
-                .await
-        })
-    }
-
-    async fn start_http2(
-        &self,
-        mut transport: Transport,
-        target: &Target,
-        sharing: Sharing,
-    ) -> Result<Arc<Channel>, Error> {
-        transport.share();
-        let stream = self.connector.secure(&target.origin, transport, Alpn::Http2).await?;
-        let authority =
-            Authority { host: target.host_header.clone(), is_encrypted: target.origin.scheme.is_encrypted() };
-        let channel = Channel::new(Socket::new(stream), authority, sharing);
-        // A stream has its own limit for a first response, and with one address nothing is to be chosen.
-        if sharing == Sharing::OneTask && target.address_count() == 1 {
-            return Ok(channel);
-        }
-        let exchanged = clock::timeout(SILENCE_LIMIT, channel.exchange_settings()).await;
-        let exchanged = exchanged.unwrap_or(Err(ConnectionError::Silent(SILENCE_LIMIT)));
-        exchanged.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
-        Ok(channel)
-    }
+/// The result of a request that was not sent because of `Budget::opened_by`.
+pub fn new_connection_refusal() -> Refusal {
+    Refusal::new(Code::FAILED_PRECONDITION, "the request was not sent, because its connection is new")
 }
 
 /// Whether something before etcd has said "unavailable". It may send the next request to another member.
@@ -353,8 +222,8 @@ pub fn is_unavailable_at_proxy(result: &CallResult) -> bool {
     match result {
         Ok(Ok(_)) => false,
         Ok(Err(refusal)) => refusal.code == Code::UNAVAILABLE && !refusal.message.contains("etcdserver: "),
-        // These are what gRPC maps to UNAVAILABLE.
-        Err(error) => matches!(error, ConnectionError::HttpStatus(429 | 502..=504)),
+        // gRPC maps all but the first two to UNAVAILABLE.
+        Err(error) => matches!(error, ConnectionError::HttpStatus(408 | 421 | 429 | 502..=504)),
     }
 }
 
@@ -369,6 +238,8 @@ struct TrackedCall<'a> {
     call: Call,
     progress: &'a Progress,
     has_head: bool,
+    /// `Channel::uploaded` before a large request.
+    uploaded_before: Option<u64>,
 }
 
 impl TrackedCall<'_> {
@@ -381,6 +252,8 @@ impl TrackedCall<'_> {
             });
             if self.has_head && polled.is_pending() {
                 self.progress.set_received(received);
+            } else if let Some(before) = self.uploaded_before {
+                self.progress.set_uploaded(self.call.channel().uploaded().saturating_sub(before));
             }
             polled
         })

@@ -19,6 +19,7 @@ pub mod exchange;
 pub mod fuzz;
 pub mod http2;
 pub mod message;
+mod opening;
 pub mod request;
 pub mod status;
 pub mod stream;

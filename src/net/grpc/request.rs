@@ -1,12 +1,19 @@
 //! A gRPC request and its headers.
 
+use std::io::{Cursor, Write};
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use http::HeaderValue;
 
 use super::http2::hpack::HeaderEncoder;
 use crate::common::error::Effect;
+
+/// The newest API that the library speaks. etcd only counts its requests by it.
+const API_VERSION: &str = "3.7";
+/// The server's timeout must not expire first: its error would leave a write in doubt that the client still waits for.
+const TIMEOUT_MARGIN_MS: u128 = 100;
 
 /// A gRPC request, independent of the endpoint.
 #[derive(Clone)]
@@ -25,6 +32,8 @@ pub struct GrpcRequest {
     /// Whether many such requests, from all clients, can keep a server too busy to answer a PING.
     pub is_costly: bool,
     pub traceparent: Option<Arc<String>>,
+    /// How long the call still waits for the response.
+    pub time_left: Option<Duration>,
 }
 
 /// The server, as the headers of a request name it.
@@ -45,6 +54,7 @@ impl GrpcRequest {
             needs_leader: false,
             is_costly: false,
             traceparent: None,
+            time_left: None,
         }
     }
 
@@ -55,6 +65,10 @@ impl GrpcRequest {
         encoder.add("te", "trailers");
         encoder.add("content-type", "application/grpc");
         encoder.add("user-agent", concat!("libetcd_client/", env!("CARGO_PKG_VERSION")));
+        encoder.add("client-api-version", API_VERSION);
+        if let Some(time_left) = self.time_left {
+            encode_timeout(time_left, encoder);
+        }
         if self.needs_leader {
             encoder.add("hasleader", "true");
         }
@@ -65,5 +79,16 @@ impl GrpcRequest {
         if let Some(token) = &self.token {
             encoder.add_secret("token", token.as_bytes());
         }
+    }
+}
+
+fn encode_timeout(time_left: Duration, encoder: &mut HeaderEncoder) {
+    /// gRPC allows eight digits.
+    const MAX: u128 = 99_999_999;
+    let (ms, mut text) = (time_left.as_millis() + TIMEOUT_MARGIN_MS, Cursor::new([0; 9]));
+    let written = if ms <= MAX { write!(text, "{ms}m") } else { write!(text, "{}S", ms.div_ceil(1000)) };
+    // A time of years does not fit, and is as good as none. The others would fill the table of headers.
+    if let (Ok(()), Some(value)) = (written, text.get_ref().get(..text.position() as usize)) {
+        encoder.add_secret("grpc-timeout", value);
     }
 }

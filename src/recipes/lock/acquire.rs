@@ -6,14 +6,16 @@ use std::time::Duration;
 
 use tokio::sync::OwnedSemaphorePermit;
 
-use super::entry::{Entry, Stored};
-use super::requests::{Change, Changes, Place, found, read_place, send_limited, wait};
+use super::entry::{Entry, Stored, set_value};
+use super::requests::{Change, Changes, Place, found, permit, read_place, send_limited, send_traced, wait};
 use super::{Lock, OwnedLock, entry_deleted};
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
-use crate::common::error::{Error, Outcome, Result, ServerError};
+use crate::cluster::Cluster;
+use crate::common::error::{Error, Outcome, Result, ServerError, one_line};
 use crate::common::key_value::KeyValue;
+use crate::common::log::Level;
 use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
@@ -25,6 +27,7 @@ use crate::rt::context::within;
 use crate::rt::future::{First, first};
 use crate::rt::hold::End;
 use crate::types::kv::KvCall;
+use crate::types::kv::range::is_receipt;
 use crate::types::kv::response::KvResponse;
 use crate::v3::lock_queue::{EntryKey, LockKey, LockQueue, Mode};
 use crate::v3::refusal_code::RefusalCode;
@@ -35,6 +38,8 @@ const REMOVAL_WAIT: Duration = Duration::from_millis(250);
 
 /// How often a try looks for a holder while another thread of its session is entering or leaving the queue.
 const TRY_INTERVAL: Duration = Duration::from_millis(20);
+
+const RECEIPT_ADVICE: &str = "every key below the name of a lock counts as its entry, so choose another name or prefix";
 
 /// The session of a lock.
 pub enum Owner {
@@ -66,6 +71,7 @@ impl Acquisition {
 
     async fn run(self, dispatcher: Dispatcher) -> Result<OwnedLock> {
         let Acquisition { owner, mode, queue, value } = self;
+        warn_of_receipts(dispatcher.cluster(), &queue);
         let (session, owns_session) = match owner {
             Owner::Shared(session) => (session, false),
             Owner::Private { client, ttl_ms } => {
@@ -87,8 +93,17 @@ impl Acquisition {
         match candidate.win(&mut entry, &value).await {
             Ok(Win { revision, has_waited, deletion }) => {
                 let entry = Mutex::new(Some(entry));
-                let lock =
-                    Arc::new(Lock { session, owns_session, lock_key, revision, has_waited, handle, hold, entry });
+                let lock = Arc::new(Lock {
+                    session,
+                    owns_session,
+                    lock_key,
+                    revision,
+                    mod_revision: revision.into(),
+                    has_waited,
+                    handle,
+                    hold,
+                    entry,
+                });
                 lock.watch_entry(&dispatcher, deletion);
                 Ok(OwnedLock(lock))
             }
@@ -171,11 +186,15 @@ impl Candidate<'_> {
     /// Creates the entry or takes it over. Returns its create revision and its place.
     async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Place)> {
         let (dispatcher, key) = (self.dispatcher, &self.lock_key.key);
-        let result = send_limited(dispatcher, &KvCall::Commit(&key.enqueue(self.mode, value)?)).await;
-        if result.as_ref().is_err_and(|error| error.outcome() != Outcome::NotApplied) {
+        let permit = permit(dispatcher).await?;
+        let result = send_traced(dispatcher, &KvCall::Commit(&key.enqueue(self.mode, value)?)).await;
+        if result
+            .as_ref()
+            .map_or_else(|error| error.outcome() != Outcome::NotApplied, |(_, has_other_copy)| *has_other_copy)
+        {
             entry.expect_late_arrival(dispatcher);
         }
-        let response = result?;
+        let (response, _) = result?;
         if response.root.succeeded {
             entry.stored = Stored::CreatedAt(response.root.revision);
             return Ok((
@@ -192,8 +211,9 @@ impl Candidate<'_> {
             return Err(locked(other, response.root.revision));
         }
         if existing.entry.value.of(&existing.buffer) != value || existing.entry.lease != self.session.lease() {
-            send_limited(dispatcher, &KvCall::Commit(&key.set_value(revision, value)?)).await?;
+            set_value(dispatcher, key, revision, existing.entry.mod_revision, value).await?;
         }
+        drop(permit);
         Ok((revision, self.read_place(revision).await?))
     }
 
@@ -226,14 +246,33 @@ fn explain(session: &Session, error: Error) -> Error {
     }
 }
 
+fn warn_of_receipts(cluster: &Cluster, queue: &LockQueue) {
+    let receipts =
+        cluster.receipt_range.as_ref().and_then(|range| range.start.strip_prefix(cluster.config.namespace.prefix()));
+    if let Some(prefix) = receipts.filter(|prefix| queue.contains(prefix)) {
+        let prefix = one_line(&String::from_utf8_lossy(prefix));
+        cluster
+            .config
+            .log
+            .write(Level::Warn, &format!("the receipts below '{prefix}' can block a lock; {RECEIPT_ADVICE}"));
+    }
+}
+
 fn while_waiting(error: Error) -> Error {
     error.with_message(format!("{error}, while somebody else held the lock; «etcd_lock_holder» tells who"))
 }
 
 #[cold]
 fn locked(holder: Option<KeyValue>, revision: i64) -> Error {
-    let text =
-        "somebody else holds the lock; «etcd_error_kv» has the holder's key, and «etcd_lock_acquire» waits for it";
+    let text = match holder.as_ref().map(|holder| holder.entry.key.of(&holder.buffer)).filter(|key| is_receipt(key)) {
+        Some(key) => {
+            format!("the receipt '{}' holds the lock; {RECEIPT_ADVICE}", one_line(&String::from_utf8_lossy(key)))
+        }
+        None => {
+            "somebody else holds the lock; «etcd_error_kv» has the holder's key, and «etcd_lock_acquire» waits for it"
+                .into()
+        }
+    };
     let server = ServerError { index: index(revision), ..ServerError::default() };
     Error::new(Status::Locked, text).with_server(server).with_key_value(holder)
 }

@@ -8,9 +8,10 @@ use std::time::Duration;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio_util::sync::CancellationToken;
 
-use super::requests::{Changes, RETRY_PAUSES, permit, send, until_answered, wait};
+use super::requests::{Changes, found, permit, send, send_once, send_traced, wait};
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::caller::Boxed;
+use crate::cluster::retry::Retries;
 use crate::common::error::{Outcome, Result};
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
@@ -69,12 +70,12 @@ impl Entry {
         self.stored = Stored::No;
     }
 
-    /// Records that the request to create the entry got no answer. etcd has no way to withdraw it, and it can arrive
-    /// after the removal. So a task watches the key until the entry has appeared or the session has ended.
+    /// Records that a request to create the entry got no answer. etcd has no way to withdraw it, and it can arrive
+    /// after the removal. So a task watches the key until the session has ended.
     pub fn expect_late_arrival(&mut self, dispatcher: &Dispatcher) {
         reach(Branch::LockEntryMayArriveLate);
         self.stored = Stored::Maybe;
-        if let Some(hold) = self.lock_key.add_unanswered(self.session.hold()) {
+        if let Some(hold) = self.lock_key.claim_late_watch(self.session.hold()) {
             let (remover, background) = (self.remover(), dispatcher.with_context(None));
             let task = async move { drop(remover.remove_late_entries(background).await) };
             let while_needed = dispatcher.with_context(Some(hold.kept_context(None)));
@@ -83,11 +84,7 @@ impl Entry {
     }
 
     fn remover(&self) -> Remover {
-        // In a resumed session, an entry may be older than the unanswered request.
-        Remover {
-            settles: !self.session.is_resumed(),
-            ..Remover::new(self.lock_key.clone(), self.session.hold().clone())
-        }
+        Remover::new(self.lock_key.clone(), self.session.hold().clone())
     }
 
     fn remember_key(&self) {
@@ -117,13 +114,11 @@ impl Drop for Entry {
 pub struct Remover {
     lock_key: Arc<LockKey>,
     session: Hold,
-    /// Whether an entry of unknown revision is that of an unanswered request.
-    settles: bool,
 }
 
 impl Remover {
     pub fn new(lock_key: Arc<LockKey>, session: Hold) -> Remover {
-        Remover { lock_key, session, settles: false }
+        Remover { lock_key, session }
     }
 
     /// One try. The caller keeps the key's turn until a try has succeeded.
@@ -139,21 +134,14 @@ impl Remover {
                     _ => return Ok(()),
                 },
             };
-            delete(&dispatcher, key, revision, &self.session).await?;
-            if stored == Stored::Maybe && self.settles {
-                self.lock_key.settle_unanswered();
-            }
-            Ok(())
+            delete(&dispatcher, key, revision, &self.session).await.map(drop)
         })
     }
 
     /// Removes whatever entry there is, however often that fails. The caller has the key's turn.
     async fn remove_any(&self, dispatcher: &Dispatcher) -> Result<()> {
-        let mut pauses = RETRY_PAUSES;
-        while self.clone().remove(dispatcher.clone(), Stored::Maybe).await.is_err() {
-            wait(dispatcher, Box::pin(clock::sleep(pauses.next_pause()))).await?;
-        }
-        Ok(())
+        let remove = |caller| self.clone().remove(dispatcher.with_caller(caller), Stored::Maybe);
+        Box::pin(Retries::until_done().run(&dispatcher.caller, &remove)).await.map(drop)
     }
 
     async fn remove_late_entries(self, dispatcher: Dispatcher) -> Result<()> {
@@ -184,17 +172,43 @@ async fn create_revision(dispatcher: &Dispatcher, key: &EntryKey) -> Result<Opti
     Ok(send(dispatcher, &KvCall::Single(key.get()?)).await?.root.entries.first().map(|entry| entry.create_revision))
 }
 
+/// Sets the value of the entry of this create revision. `mod_revision` is a guess at its last change. Returns the new mod
+/// revision.
+pub async fn set_value(
+    dispatcher: &Dispatcher,
+    key: &EntryKey,
+    revision: i64,
+    mut mod_revision: i64,
+    value: &[u8],
+) -> Result<i64> {
+    let mut outcome = Outcome::NotApplied;
+    loop {
+        let txn = key.set_value(revision, mod_revision, value)?;
+        let (response, has_other_copy) =
+            send_traced(dispatcher, &KvCall::Commit(&txn)).await.map_err(|error| error.with_outcome(outcome))?;
+        outcome = if has_other_copy { Outcome::MaybeApplied } else { outcome };
+        match found(&response, 0).filter(|found| found.entry.create_revision == revision) {
+            _ if response.root.succeeded => return Ok(response.root.revision),
+            Some(found) if has_other_copy && found.entry.value.of(&found.buffer) == value => {
+                return Ok(found.entry.mod_revision);
+            }
+            Some(found) if found.entry.mod_revision != mod_revision => mod_revision = found.entry.mod_revision,
+            _ => return Err(super::entry_deleted().with_outcome(outcome)),
+        }
+    }
+}
+
 /// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the key's turn.
 pub async fn delete(dispatcher: &Dispatcher, key: &EntryKey, revision: i64, session: &Hold) -> Result<bool> {
-    match send(dispatcher, &KvCall::Commit(&key.delete(revision)?)).await {
+    match send_traced(dispatcher, &KvCall::Commit(&key.delete(revision)?)).await {
         // When their store is full, older servers refuse every transaction, and may have applied it all the same.
         Err(error) if RefusalCode::NoSpace.is_in(&error) => {}
-        result => return Ok(result?.root.succeeded),
+        result => return result.map(|(response, has_other_copy)| response.root.succeeded || has_other_copy),
     }
     if create_revision(dispatcher, key).await? == Some(revision) {
         let plain_delete = KvCall::Single(Operation::delete(key.bytes(), None)?);
         let mut unanswered = LoseOnDrop(Some(session));
-        let result = send(dispatcher, &plain_delete).await;
+        let result = send_once(dispatcher, &plain_delete).await;
         unanswered.0.take_if(|_| result.as_ref().err().is_none_or(|error| error.outcome() == Outcome::NotApplied));
         result?;
     }
@@ -248,8 +262,8 @@ impl Search {
         let mut starts = Changes::new(dispatcher, KeyRange::single(watched)?, settings)?;
         loop {
             wait(dispatcher, Box::pin(async { _ = starts.after(0).await })).await?;
-            match until_answered(dispatcher, &|| Box::pin(self.read_lease())).await {
-                Ok(info) => {
+            match Retries::until_answered().run(&dispatcher.caller, &|_| Box::pin(self.read_lease())).await {
+                Ok((info, _)) => {
                     let LeaseInfo { keys, .. } = info.into_object()?;
                     let keys =
                         keys.iter().filter_map(|key| key.strip_suffix(b"\0")).filter(|key| self.keys.contains(key));

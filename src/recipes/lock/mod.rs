@@ -11,6 +11,7 @@ mod entry;
 mod requests;
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
 
 pub use self::acquire::{Acquisition, Owner};
 use self::entry::{Entry, Stored};
@@ -20,6 +21,7 @@ use super::session::Session;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
+use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt;
@@ -41,6 +43,8 @@ pub struct Lock {
     lock_key: Arc<LockKey>,
     /// The create revision of the entry.
     revision: i64,
+    /// Of the last change of its value, as far as that is known.
+    mod_revision: AtomicI64,
     /// Whether an older entry may have existed beside this one. A restore can then bring that back.
     has_waited: bool,
     /// Ends with the session, or when the lock is freed. That interrupts the calls on the lock.
@@ -115,14 +119,18 @@ impl Lock {
 
     pub fn set_value(self: Arc<Lock>, value: &[u8]) -> Result<Call<()>> {
         self.hold.check()?;
-        let txn = self.lock_key.key.set_value(self.revision, value)?;
+        let value = memory::copy_bytes(value, "a value")?;
         let call = Call::write(|dispatcher| async move {
-            let result = send(&self.until_freed(&dispatcher.with_shared_deadline()), &KvCall::Commit(&txn)).await;
-            if result.map_err(|error| self.explain(error))?.root.succeeded {
-                return Ok(());
+            let (dispatcher, last) =
+                (self.until_freed(&dispatcher.with_shared_deadline()), self.mod_revision.load(Ordering::Relaxed));
+            let result = entry::set_value(&dispatcher, &self.lock_key.key, self.revision, last, &value).await;
+            // The context of another lock can end the call with the same status.
+            let is_interrupted = dispatcher.caller.context.is_some_and(|context| context.status() == Status::LeaseLost);
+            if result.as_ref().is_err_and(|error| error.status() == Status::LeaseLost) && !is_interrupted {
+                self.lose(Loss::Deleted);
             }
-            self.lose(Loss::Deleted);
-            Err(entry_deleted())
+            self.mod_revision.store(result.map_err(|error| self.explain(error))?, Ordering::Relaxed);
+            Ok(())
         });
         Ok(call.native())
     }

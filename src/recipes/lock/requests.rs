@@ -7,11 +7,11 @@ use tokio::sync::SemaphorePermit;
 
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
-use crate::common::backoff::Backoff;
-use crate::common::error::Result;
+use crate::cluster::retry::Retries;
+use crate::common::error::{Effect, Outcome, Result};
 use crate::common::key_value::KeyValue;
 use crate::common::status::Status;
-use crate::recipes::request::{Reconnects, is_outage, with_timeout};
+use crate::recipes::request::{Reconnects, repeat, with_timeout};
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::types::kv::KvCall;
@@ -23,12 +23,35 @@ use crate::v3::lock_queue::EntryKey;
 use crate::v3::watch::kv_watch::{KvWatch, Update};
 use crate::v3::{Api, kv};
 
-pub const RETRY_PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(1));
-
 type Reply<'a> = BoxFuture<'a, Result<Box<KvResponse>>>;
 
-/// Every request of a lock passes here, and gets the request timeout.
+/// Every request of a lock passes here, and gets the request timeout. A write must be one that does no harm twice. Also
+/// returns whether another copy of it may have been applied, or may still be.
+pub fn send_traced<'a>(
+    dispatcher: &'a Dispatcher,
+    call: &'a KvCall<'_>,
+) -> BoxFuture<'a, Result<(Box<KvResponse>, bool)>> {
+    Box::pin(async move {
+        let mut request = KvRequest::new(call, &dispatcher.caller.config().namespace)?;
+        if request.effect.is_write() {
+            request.effect = Effect::IdempotentWrite;
+        }
+        let request = &request;
+        let send = |dispatcher: Dispatcher| -> BoxFuture<'_, _> {
+            let api = dispatcher.into_native();
+            Box::pin(async move { api.run_at(&api.caller.all_endpoints(), request).await })
+        };
+        let (answered, earlier) = with_timeout(dispatcher, |dispatcher| repeat(dispatcher, &send)).await?;
+        Ok((answered.response.try_into()?, answered.outcome.max(earlier) != Outcome::NotApplied))
+    })
+}
+
 pub fn send<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
+    Box::pin(async move { Ok(send_traced(dispatcher, call).await?.0) })
+}
+
+/// For a write that must not be repeated.
+pub fn send_once<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
     Box::pin(async move {
         let request = &KvRequest::new(call, &dispatcher.caller.config().namespace)?;
         with_timeout(dispatcher, |dispatcher| async move { kv::run(&dispatcher.into_v3(), request).await }).await
@@ -51,22 +74,10 @@ pub async fn permit(dispatcher: &Dispatcher) -> Result<Option<SemaphorePermit<'_
 
 /// So that a waiter keeps its place during an outage.
 pub fn read_until_answered<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
-    Box::pin(async move { until_answered(dispatcher, &|| send_limited(dispatcher, call)).await })
-}
-
-/// Repeats a request until etcd answers or the call is interrupted.
-pub async fn until_answered<'a, T>(
-    dispatcher: &Dispatcher,
-    send: &(dyn Fn() -> BoxFuture<'a, Result<T>> + Sync + 'a),
-) -> Result<T> {
-    let mut pauses = RETRY_PAUSES;
-    loop {
-        match send().await {
-            Err(error) if is_outage(&error) => {}
-            result => return result,
-        }
-        wait(dispatcher, Box::pin(clock::sleep(pauses.next_pause()))).await?;
-    }
+    let send = move |caller| -> Reply<'a> {
+        Box::pin(async move { send_limited(&dispatcher.with_caller(caller), call).await })
+    };
+    Box::pin(async move { Ok(Retries::until_answered().run(&dispatcher.caller, &send).await?.0) })
 }
 
 /// Where an entry stands in its queue.

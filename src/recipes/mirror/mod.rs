@@ -21,7 +21,7 @@ use tokio_util::sync::CancellationToken;
 use self::replica::Replica;
 use self::snapshot::{Link, Snapshot};
 use crate::client::Client;
-use crate::common::backoff::Backoff;
+use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::context::Context;
@@ -34,9 +34,6 @@ use crate::v3::watch::commits::Moment;
 
 /// Stands for the revision that etcd has now.
 const CURRENT: i64 = -1;
-
-/// The pauses before a waiting call demands a confirmation. The event of a write usually arrives during the first.
-const DEMAND_BACKOFF: Backoff = Backoff::between(Duration::from_millis(10), Duration::from_millis(500));
 
 pub struct Mirror {
     client: Arc<Client>,
@@ -140,7 +137,7 @@ impl Mirror {
     ) -> Result<Arc<Snapshot>> {
         callback::check_may_block()?;
         let _running = self.client.enter()?;
-        let (snapshots, started, mut pauses) = (&self.replica.snapshots, clock::read(), DEMAND_BACKOFF);
+        let (snapshots, started, mut pauses) = (&self.replica.snapshots, clock::read(), pauses::CALL);
         let refusals = snapshots.latest().refusals;
         let is_over = |snapshot: &Snapshot| condition(snapshot) || snapshot.refusals != refusals;
         let (mut over, mut interrupted) = (pin!(snapshots.wait_for(&is_over)), pin!(self.interrupted(context)));

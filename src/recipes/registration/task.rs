@@ -5,20 +5,20 @@
 
 use std::pin::pin;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 
 use super::{Registration, closed, overwritten};
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
-use crate::common::backoff::Backoff;
+use crate::cluster::retry::{TRY_TIMEOUT, is_outage};
+use crate::common::backoff::pauses;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::key_value::KeyValue;
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::recipes::request::{Reconnects, is_outage};
+use crate::recipes::request::Reconnects;
 use crate::recipes::session::{Session, Source};
 use crate::rt::clock;
 use crate::rt::context::Context;
@@ -31,12 +31,6 @@ use crate::types::kv::range::KeyRange;
 use crate::v3::lease::is_not_found;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::kv_watch::{KvWatch, Update};
-
-/// After refusals. The pauses of an outage are shared.
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(10));
-
-/// For a client without a request timeout. Otherwise one silent member could hold up the registration for ever.
-const FALLBACK_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The current session, and a lost one whose lease may still hold the key.
 const MAX_SESSIONS: usize = 2;
@@ -72,7 +66,7 @@ impl Task {
     }
 
     pub async fn run(mut self) {
-        let (registration, mut pauses) = (self.registration.clone(), PAUSES);
+        let (registration, mut pauses) = (self.registration.clone(), pauses::LEASE);
         let (pacing, closing) = (&registration.client.state.registrations, &registration.client.cluster.closed);
         while registration.client.ensure_open().is_ok()
             && let Ok(permit) = unless_interrupted(Some(&registration.active), closing, pacing.permit()).await
@@ -89,7 +83,7 @@ impl Task {
                     (context, Box::pin(self.wait_for_change()))
                 }
                 Err(error) => {
-                    let pause: BoxFuture<'_, ()> = if is_outage(&error) {
+                    let pause: BoxFuture<'_, ()> = if is_outage(&error) || error.status() == Status::DeadlineExceeded {
                         Box::pin(pacing.wait_in_outage())
                     } else if RefusalCode::RequestTooLarge.is_in(&error) {
                         // Only another value helps.
@@ -132,7 +126,7 @@ impl Task {
     }
 
     fn dispatcher_for(&self, context: &Context) -> Dispatcher {
-        let timeout = self.dispatcher.cluster().config.request_timeout.unwrap_or(FALLBACK_TIMEOUT);
+        let timeout = self.dispatcher.cluster().config.request_timeout.unwrap_or(TRY_TIMEOUT);
         self.dispatcher.with_context(Some(Context::for_call(Some(context), Some(timeout))))
     }
 
@@ -238,7 +232,7 @@ impl Task {
                     self.log(&error);
                     if self.watch.as_ref().is_none_or(KvWatch::has_ended) {
                         self.watch = None;
-                        return clock::sleep(FALLBACK_TIMEOUT).await;
+                        return clock::sleep(TRY_TIMEOUT).await;
                     }
                 }
             }

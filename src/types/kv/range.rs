@@ -149,6 +149,11 @@ impl ReceiptPrefix {
     }
 }
 
+/// Whether a key has the form of a receipt, of any client.
+pub fn is_receipt(key: &[u8]) -> bool {
+    key.windows(RECEIPT_FOLDER.len()).any(|part| part == RECEIPT_FOLDER)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

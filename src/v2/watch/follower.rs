@@ -15,8 +15,8 @@ use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
-use crate::cluster::watch::{EventSource, Events, Failures, Position, RETRY_BACKOFF, StaleEvent, report};
-use crate::common::backoff::Backoff;
+use crate::cluster::watch::{EventSource, Events, Failures, Position, StaleEvent, report};
+use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
@@ -105,7 +105,7 @@ impl HttpWatch {
             events_delivered: 0,
             cluster_id: None,
             failures: Failures::default(),
-            backoff: RETRY_BACKOFF,
+            backoff: pauses::BACKGROUND,
         }
     }
 
@@ -251,8 +251,7 @@ impl HttpWatch {
             is_stream: mode != RequestMode::Single,
         };
         let connect_timeout = [config.connect_timeout, self.options.idle_timeout].into_iter().flatten().min();
-        let limits =
-            Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false, waits_for_ready: false };
+        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, max_share: None };
         let mut round = endpoints.round();
         let mut call_log = CallLog::new(Effect::Read);
         let (opened, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut call_log, &config.log).await?;

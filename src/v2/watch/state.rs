@@ -14,7 +14,7 @@ use tokio::sync::watch::{Receiver, Sender, channel};
 use super::event;
 use super::opening::WatchedKey;
 use crate::cluster::caller::Caller;
-use crate::cluster::watch::RETRY_BACKOFF;
+use crate::common::backoff::pauses;
 use crate::common::error::Effect;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
@@ -84,7 +84,7 @@ impl StoreIndex {
 }
 
 async fn poll_while_subscribed(store_index: Arc<StoreIndex>, caller: Caller, sender: Arc<Sender<u64>>) {
-    let mut backoff = RETRY_BACKOFF;
+    let mut backoff = pauses::BACKGROUND;
     loop {
         let result = {
             let from = sender.borrow().saturating_add(STEP);

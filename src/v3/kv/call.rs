@@ -66,7 +66,8 @@ impl Procedure for KvRequest {
             if let Some(feature) = self.needs {
                 boxed_cold(|| attempt.require(feature)).await?;
             }
-            let message = attempt.send_encoded(self.method(), self.message.clone(), self.effect).await?;
+            let message =
+                attempt.send_if(self.premise.as_deref(), self.method(), self.message.clone(), self.effect).await?;
             Ok(Value::Kv(Box::new(self.result(message, attempt.api.config(), attempt.endpoint.url())?)))
         })
     }

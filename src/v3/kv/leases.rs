@@ -9,12 +9,14 @@ use tokio_util::sync::CancellationToken;
 
 use super::receipt;
 use super::request::{KvRequest, Rewrite};
+use crate::cluster::retry::Retries;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::random;
 use crate::common::status::Status;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::context::within;
+use crate::rt::future::BoxFuture;
 use crate::types::kv::response::{KvResponse, PartKind};
 use crate::types::value::Value;
 use crate::v3::Api;
@@ -27,7 +29,7 @@ use crate::v3::wire::method;
 /// The result of the call is already known and the lease expires anyway, so a revocation gets little time.
 const REVOKE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// How long a call that has to return still waits for its revocations. After a blocking call, no thread continues them
+/// How long a call that was cancelled still waits for its revocations. After a blocking call, no thread continues them
 /// until the next one.
 const LAST_WAIT: Duration = Duration::from_millis(20);
 
@@ -69,14 +71,22 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
             revoke(&detached, &mut unused).await;
             on_finish.cancel();
         }));
-        let _ = clock::timeout(LAST_WAIT, finished.cancelled()).await;
+        let deadline = api.caller.deadline(clock::now());
+        let left = deadline.map_or(LAST_WAIT, |deadline| deadline.saturating_duration_since(clock::read()));
+        let _ = clock::timeout(LAST_WAIT.min(left), finished.cancelled()).await;
     }
     result
 }
 
 async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) -> Result<Box<KvResponse>> {
     for lease in &request.leases {
-        let result = api.run(&LeaseCall::Grant(*lease)).await;
+        let grant = |caller| -> BoxFuture<'_, _> {
+            Box::pin(async move { api.with_caller(caller).run(&LeaseCall::Grant(*lease)).await })
+        };
+        let result = match request.receipt_write {
+            Some(_) => Retries::for_call().run(&api.caller, &grant).await.map(drop),
+            None => grant(api.caller.clone()).await.map(drop),
+        };
         if result.as_ref().err().is_none_or(was_interrupted_in_flight) {
             granted.push(lease.id);
         }

@@ -35,7 +35,7 @@ impl KvRequest {
 /// `api` must have the deadline of the whole call.
 pub async fn send(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     let Some(write) = &request.receipt_write else { return api.run(request).await?.try_into() };
-    match deliver(api, write, request.needs).await {
+    match deliver(api, write, request.needs, request.premise.as_deref()).await {
         Ok(Delivered { message, endpoint }) => request.result(message, api.config(), &endpoint).map(Box::new),
         Err(error)
             if RefusalCode::NoSpace.is_in(&error) && error.outcome() == Outcome::NotApplied && !write.has_put() =>

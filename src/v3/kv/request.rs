@@ -16,6 +16,7 @@ use crate::types::kv::range::{KeyRange, Namespace};
 use crate::types::kv::response::{Part, PartKind};
 use crate::types::kv::txn::{Fence, Step, Txn, Visitor};
 use crate::v3::features::Feature;
+use crate::v3::premise::Premise;
 use crate::v3::receipts::write::Write;
 
 /// How the request differs from what the caller asked for. The response is converted back.
@@ -38,7 +39,7 @@ pub(super) enum Rewrite {
 pub struct KvRequest {
     /// With its gRPC prefix.
     pub message: Bytes,
-    /// Never `IdempotentWrite`: a second copy of a put would add a revision, and could undo another client's write.
+    /// `IdempotentWrite` only for a lock's requests: a second copy of a put could undo another client's write.
     pub effect: Effect,
     /// Whether a member answers without asking the others.
     pub is_serializable: bool,
@@ -54,6 +55,8 @@ pub struct KvRequest {
     pub(super) steps: usize,
     /// Set if it is sent with a receipt.
     pub(super) receipt_write: Option<Box<Write>>,
+    /// Set for the commit of an update.
+    pub premise: Option<Box<Premise>>,
 }
 
 impl KvRequest {
@@ -70,6 +73,7 @@ impl KvRequest {
             leases: Vec::new(),
             steps: 0,
             receipt_write: None,
+            premise: None,
         };
         request.message = match call {
             KvCall::Single(operation) => match operation.action.prev_revision() {

@@ -43,16 +43,15 @@ pub fn run(api: Api, call: LeaseCall) -> Boxed<Value> {
     Box::pin(async move { api.run(&call).await })
 }
 
-/// Like `run`, and also returns whether a request without a response may have reached a member.
-pub async fn run_traced(api: Api, call: LeaseCall) -> (std::result::Result<Value, Error>, bool) {
+/// Like `run`, and sets `was_sent` if a request without a response may have reached a member.
+pub async fn run_traced(api: Api, call: LeaseCall, was_sent: &AtomicBool) -> std::result::Result<Value, Error> {
     kv::record_native_call(&api);
-    let traced = Traced { call, was_sent: AtomicBool::new(false) };
-    (Box::pin(api.run(&traced)).await, traced.was_sent.load(Ordering::Relaxed))
+    api.run(&Traced { call, was_sent }).await
 }
 
-struct Traced {
+struct Traced<'a> {
     call: LeaseCall,
-    was_sent: AtomicBool,
+    was_sent: &'a AtomicBool,
 }
 
 /// Looks at the progress of an attempt however that ends.
@@ -64,7 +63,7 @@ impl Drop for Trace<'_> {
     }
 }
 
-impl Procedure for Traced {
+impl Procedure for Traced<'_> {
     fn effect(&self) -> Effect {
         self.call.effect()
     }
@@ -75,7 +74,7 @@ impl Procedure for Traced {
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let _trace = Trace(attempt.progress, &self.was_sent);
+            let _trace = Trace(attempt.progress, self.was_sent);
             self.call.run(attempt).await
         })
     }
@@ -93,7 +92,11 @@ pub(super) fn ttl(seconds: i64) -> Duration {
 
 impl Procedure for LeaseCall {
     fn effect(&self) -> Effect {
-        if matches!(self, LeaseCall::Grant { .. } | LeaseCall::Revoke(_)) { Effect::OneShotWrite } else { Effect::Read }
+        match self {
+            LeaseCall::Grant { .. } | LeaseCall::Revoke(_) => Effect::OneShotWrite,
+            LeaseCall::Discard(_) => Effect::IdempotentWrite,
+            _ => Effect::Read,
+        }
     }
 
     fn needs_quorum(&self) -> bool {

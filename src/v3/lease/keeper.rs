@@ -1,7 +1,7 @@
 //! The task that renews all leases of a client, each after a third of its TTL.
 //!
 //! It normally has one stream. If that is silent, or a lease has no proven renewal after another third, the keeper adds
-//! a stream to the next member and sends on both. The first stream that brings a proven renewal remains.
+//! a stream to the next member and sends on both. The first that brings a proven renewal, and keeps up, remains.
 //!
 //! The keeper also ends the holds whose time has run out, so that the locks and registrations of a client need no timers.
 
@@ -14,7 +14,7 @@ use std::time::Duration;
 use super::registry::Lease;
 use super::stream::Renewals;
 use crate::cluster::endpoint::Endpoint;
-use crate::common::backoff::Backoff;
+use crate::common::backoff::{Backoff, pauses};
 use crate::common::log::Level;
 use crate::common::random;
 use crate::common::simulation::{Branch, reach};
@@ -31,9 +31,6 @@ use crate::v3::{Api, refusal};
 /// How long a stream may owe an answer and send no bytes. etcd fails a renewal that it cannot serve within 7 seconds.
 const MAX_SILENCE: Duration = Duration::from_secs(10);
 
-/// The pauses after streams that have failed.
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(10), MAX_SILENCE);
-
 /// As a loss comes near, the pauses shrink to this.
 const LAST_PAUSE: Duration = Duration::from_secs(1);
 
@@ -43,7 +40,7 @@ const PASS_DELAY: Duration = Duration::from_millis(20);
 /// Freed sessions do not wake the keeper. This limits how long their stream and memory remain.
 const MAX_PASS_INTERVAL: Duration = Duration::from_secs(2);
 
-const MAX_STREAMS: usize = 4;
+const MAX_MEMBERS: usize = 4;
 
 pub struct Keeper {
     api: Api,
@@ -95,7 +92,7 @@ enum Link {
 impl Link {
     fn leave_address(&self) {
         if let Link::Open { stream, .. } = self {
-            stream.grpc.leave_address();
+            stream.grpc().leave_address();
         }
     }
 }
@@ -108,7 +105,7 @@ impl Keeper {
             streams_opened: 0,
             last_tried: None,
             pause: Pause::AfterFailure { since: Duration::ZERO, length: Duration::ZERO, spread: 1.0 },
-            pauses: PAUSES,
+            pauses: pauses::LEASE,
             outdated: None,
             next_pass: Duration::ZERO,
         }
@@ -200,7 +197,7 @@ impl Keeper {
             reach(Branch::RenewalRacesMembers);
         }
         self.members.iter().for_each(|overdue| overdue.link.leave_address());
-        if self.members.len() == MAX_STREAMS {
+        if self.members.len() == MAX_MEMBERS {
             // The oldest stays, because it answers first if all members are slow.
             self.members.remove(1);
         }
@@ -236,7 +233,16 @@ impl Keeper {
                 },
                 Link::Open { stream, .. } => match stream.poll_answer(&self.api, context) {
                     Poll::Pending => continue,
-                    Poll::Ready(Ok((lease, term))) => self.accept(position, &lease, term),
+                    Poll::Ready(Ok(Some((lease, term)))) => {
+                        if stream.waiting_since().is_none_or(|since| clock::uptime() < since + lease.term().ttl / 3) {
+                            self.keep_only(position);
+                        }
+                        self.accept(&lease, term);
+                    }
+                    Poll::Ready(Ok(None)) => {
+                        self.members.remove(position);
+                        self.plan_pass(clock::uptime() + PASS_DELAY);
+                    }
                     Poll::Ready(Err(why)) => self.fail(position, why),
                 },
             }
@@ -245,15 +251,18 @@ impl Keeper {
         false
     }
 
-    fn accept(&mut self, position: usize, lease: &Lease, term: Term) {
+    fn keep_only(&mut self, position: usize) {
         self.members.swap(0, position);
         self.members.truncate(1);
         self.last_tried = None;
         self.pauses.reset();
+    }
+
+    fn accept(&mut self, lease: &Lease, term: Term) {
         lease.sent_on.store(0, Ordering::Relaxed);
         if term.ttl.is_zero() {
             lease.set_gone();
-        } else {
+        } else if term.sent_at >= lease.term().sent_at {
             lease.renew(term);
             self.plan_pass(due_at(&term).max(clock::uptime() + PASS_DELAY));
         }
@@ -263,9 +272,9 @@ impl Keeper {
         let Member { endpoint, link } = self.members.remove(position);
         let mut level = Level::Warn;
         if let (Link::Open { stream, .. }, AttemptError::Refused(refused)) = (&link, &why) {
-            if stream.grpc.login.as_ref().is_some_and(|login| login.is_outdated(refused)) {
-                (self.outdated, level) = (stream.grpc.login.clone(), Level::Debug);
-            } else if let Some(lease) = stream.oldest_unanswered() {
+            if stream.grpc().login.as_ref().is_some_and(|login| login.is_outdated(refused)) {
+                (self.outdated, level) = (stream.grpc().login.clone(), Level::Debug);
+            } else if let Some(lease) = &stream.refused {
                 // etcd ends the stream if the user may not renew one lease. That must not hold up the others.
                 self.api.state.leases.move_to_end(lease);
             }

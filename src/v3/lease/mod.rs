@@ -1,13 +1,14 @@
-//! Leases: the single calls, and the renewal of a client's sessions over one stream.
+//! Leases: the single calls, and the renewal of a client's sessions over one connection.
 //!
 //! Main types: `Lease` (a lease that this client renews), `Leases` (all of them) and `Keeper` (the task that renews
 //! them).
 //!
-//! Start reading at `keeper.rs`, which decides when a renewal is sent and to which member. `stream.rs` is one
-//! keep-alive stream, and `proof.rs` says when a renewal counts. `registry.rs` has what the keeper shares with the
-//! sessions, and `call.rs` has the single calls.
+//! Start reading at `keeper.rs`, which decides when a renewal is sent and to which member. `stream.rs` has the
+//! renewals of one connection. `proof.rs` says when a renewal counts, and `confirmer.rs` asks for that. `registry.rs` has
+//! what the keeper shares with the sessions, and `call.rs` has the single calls.
 
 mod call;
+mod confirmer;
 mod keeper;
 mod proof;
 pub mod registry;

@@ -14,7 +14,7 @@ use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result, decode};
-use crate::v3::probes::probe_request;
+use crate::v3::probes::quorum_request;
 use crate::v3::refusal;
 use crate::v3::refusal_code::RefusalKind;
 use crate::v3::wire::messages::request_op::Request;
@@ -47,7 +47,7 @@ pub enum Reply {
 impl TermQuery {
     pub fn request(self) -> Result<(&'static str, Bytes)> {
         Ok(match self {
-            TermQuery::Read => (method::RANGE, probe_request(false, None)?.message),
+            TermQuery::Read => (method::RANGE, quorum_request()?.message),
             TermQuery::Version => (method::STATUS, encode(&StatusRequest {})?),
             TermQuery::Members => (method::MEMBER_LIST, encode(&MemberListRequest { linearizable: true })?),
             TermQuery::Transaction => {

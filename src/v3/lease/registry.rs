@@ -2,8 +2,8 @@
 //! the client can revoke it.
 
 use std::mem;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use tokio::sync::Notify;
@@ -11,6 +11,7 @@ use tokio::sync::Notify;
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
+use crate::net::cluster_id::ClusterId;
 use crate::rt::clock;
 use crate::rt::hold::{End, Hold};
 use crate::types::lease::Term;
@@ -19,6 +20,8 @@ pub struct Lease {
     pub id: i64,
     /// The lease is renewed while this is active.
     pub hold: Hold,
+    /// Set for the lease of a session: the client's cluster when that began, if it was known.
+    pub session_cluster: OnceLock<Option<ClusterId>>,
     term: Mutex<Term>,
     is_gone: AtomicBool,
     is_being_revoked: AtomicBool,
@@ -31,6 +34,7 @@ impl Lease {
         Arc::new(Lease {
             id: term.id,
             hold: Hold::until(term.lost_at()),
+            session_cluster: OnceLock::new(),
             term: Mutex::new(term),
             is_gone: AtomicBool::new(false),
             is_being_revoked: AtomicBool::new(false),

@@ -9,8 +9,9 @@ use prost::Message;
 use super::pool::{LEASE_TTL, NO_BRANCH, Reading, Receipt, Receipts};
 use super::replay;
 use super::request::{Answer, Request};
-use super::write::{Layout, Reply, Write, found, if_unchanged, operation, put_receipt};
+use super::write::{Layout, Reply, SAME_LEASE, Write, found, if_unchanged, operation, put_receipt};
 use crate::cluster::call::unless_interrupted;
+use crate::cluster::retry::Retries;
 use crate::common::error::{Effect, Error, Outcome, Result, one_line};
 use crate::common::random;
 use crate::common::simulation::{Branch, reach};
@@ -20,8 +21,8 @@ use crate::rt::future::boxed_cold;
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::decode_error;
 use crate::v3::features::Feature;
+use crate::v3::premise::Premise;
 use crate::v3::refusal_code::RefusalCode;
-use crate::v3::retries::Retries;
 use crate::v3::wire::decode::{Decode, DecodeError};
 use crate::v3::wire::messages::request_op::Request::RequestDeleteRange;
 use crate::v3::wire::messages::{
@@ -37,9 +38,10 @@ pub struct Delivered {
 }
 
 /// `api` must have the deadline of the whole call. `needs` is the newest feature that the write itself uses.
-pub async fn deliver(api: &Api, write: &Write, needs: Option<Feature>) -> Result<Delivered> {
+pub async fn deliver(api: &Api, write: &Write, needs: Option<Feature>, premise: Option<&Premise>) -> Result<Delivered> {
     let (receipt, is_in_doubt, has_late_copy) = Default::default();
-    let mut delivery = Delivery { api, write, needs, retries: Retries::new(), receipt, is_in_doubt, has_late_copy };
+    let mut delivery =
+        Delivery { api, write, needs, premise, retries: Retries::for_call(), receipt, is_in_doubt, has_late_copy };
     let result = delivery.run().await;
     let Answer { response, endpoint, .. } = result.map_err(|error| match delivery.is_in_doubt {
         true => error.with_outcome(Outcome::MaybeApplied),
@@ -63,6 +65,7 @@ struct Delivery<'a> {
     api: &'a Api,
     write: &'a Write,
     needs: Option<Feature>,
+    premise: Option<&'a Premise>,
     retries: Retries,
     /// Goes back to the pool however the call ends.
     receipt: Option<Receipt>,
@@ -109,7 +112,11 @@ impl<'a> Delivery<'a> {
                 },
             };
             let Answer { response: (header, found), endpoint, .. } = found;
-            match self.receipt.as_mut().map_or(Reading::Lost, |receipt| receipt.read(found.as_ref())) {
+            let reading = match found {
+                None if self.is_in_doubt => boxed_cold(|| self.read_history(receipt, header.revision)).await?,
+                found => self.receipt.as_mut().map_or(Reading::Lost, |receipt| receipt.read(found.as_ref())),
+            };
+            match reading {
                 Reading::Ran { revision, branches } => {
                     reach(Branch::ResponseIsRebuilt);
                     self.is_in_doubt = false;
@@ -131,20 +138,46 @@ impl<'a> Delivery<'a> {
                     }
                     if std::mem::replace(&mut has_lost_receipt, true) {
                         let error = lost(&endpoint, "so nothing was changed; find what deletes the receipts");
-                        boxed_cold(|| self.retries.pause(self.api, error)).await?;
+                        boxed_cold(|| self.retries.pause(&self.api.caller, error)).await?;
                     }
                 }
             }
         }
     }
 
+    /// Reads a receipt that no longer exists at revision `gone` as it last was. No copy of the write can run any more.
+    async fn read_history(&mut self, mut receipt: Receipt, mut gone: i64) -> Result<Reading> {
+        reach(Branch::ReceiptIsReadFromHistory);
+        self.receipt = None;
+        self.pool().forget_idle();
+        let (mut low, mut last) = (receipt.mod_revision, None);
+        while low < gone {
+            let revision = low.midpoint(gone);
+            let get = RangeRequest { key: receipt.key.clone(), revision, ..RangeRequest::default() };
+            match self.ask::<RangeResponse>(method::RANGE, &get).await.map(|mut answer| answer.response.kvs.pop()) {
+                Ok(Some(found)) if found.create_revision == receipt.create_revision => {
+                    (low, last) = (revision + 1, Some(found))
+                }
+                Ok(_) => gone = revision,
+                Err(error) if RefusalCode::Compacted.is_in(&error) => (low, last) = (revision + 1, None),
+                Err(error) if RefusalCode::FutureRevision.is_in(&error) => return Ok(Reading::Lost),
+                Err(error) => return Err(error),
+            }
+        }
+        let is_unchanged = last.as_ref().is_some_and(|last| last.mod_revision == receipt.mod_revision);
+        Ok(if is_unchanged { Reading::Blocked } else { receipt.read(last.as_ref()) })
+    }
+
     /// Sends the write until etcd answers.
     async fn send(&mut self, receipt: &Receipt) -> Result<Result<Answer<TxnResponse>, Found>> {
         let mut lease = self.lease().await?;
         loop {
-            let (txn, layout) = self.write.guard(receipt, lease);
+            let keeps_lease = lease == receipt.lease && self.api.prefers_ignore_lease();
+            let (txn, layout) = self.write.guard(receipt, if keeps_lease { SAME_LEASE } else { lease });
             let needs = self.needs.max((layout != Layout::Flat).then_some(Feature::NestedTransaction));
-            let request = Request::write(&txn, needs, self.write.permission_checks(layout))?;
+            let needs = needs.max(keeps_lease.then_some(Feature::IgnoreValueOrLease));
+            let mut request = Request::write(&txn, needs, self.write.permission_checks(layout))?;
+            request.premise = self.premise;
             let result = request.send::<TxnResponse>(self.api, &mut self.retries).await;
             let has_late_copy =
                 result.as_ref().map_or_else(|error| error.outcome() != Outcome::NotApplied, |one| one.has_late_copy);
@@ -157,6 +190,8 @@ impl<'a> Delivery<'a> {
                     self.pool().retire_lease(lease);
                     lease = receipt.lease;
                 }
+                Err(error)
+                    if error.status() == Status::Unsupported && keeps_lease && !self.api.prefers_ignore_lease() => {}
                 Err(error) => return Err(explain_limit(error)),
             }
         }
@@ -240,7 +275,7 @@ impl<'a> Delivery<'a> {
                 Err(error) if RefusalCode::LeaseNotFound.is_in(&error) => {
                     self.pool().retire_lease(lease);
                     if std::mem::replace(&mut has_lost_lease, true) {
-                        self.retries.pause(self.api, error).await?;
+                        self.retries.pause(&self.api.caller, error).await?;
                     }
                     continue;
                 }

@@ -7,11 +7,11 @@ use bytes::Bytes;
 
 use super::request::Request;
 use super::write::{Write, branch, contains, join, only_txn, overlap, requests};
+use crate::cluster::retry::Retries;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::rt::future::BoxFuture;
 use crate::v3::Api;
-use crate::v3::retries::Retries;
 use crate::v3::wire::messages::compare::{CompareResult, TargetUnion};
 use crate::v3::wire::messages::request_op::Request::{RequestDeleteRange, RequestPut, RequestRange, RequestTxn};
 use crate::v3::wire::messages::response_op::Response::{ResponseDeleteRange, ResponsePut, ResponseRange, ResponseTxn};

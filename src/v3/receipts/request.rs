@@ -7,6 +7,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use crate::cluster::call::Answered;
+use crate::cluster::retry::Retries;
 use crate::common::error::{Effect, Outcome, Result};
 use crate::net::grpc::message::encode;
 use crate::rt::future::{BoxFuture, boxed_cold};
@@ -14,14 +15,14 @@ use crate::types::value::Value;
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
 use crate::v3::features::Feature;
+use crate::v3::premise::Premise;
 use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::retries::Retries;
 use crate::v3::wire::decode::Decode;
 use crate::v3::wire::messages::{TxnRequest, TxnResponse};
 use crate::v3::wire::method;
 
 /// Safe to send twice, unless it is `unguarded`.
-pub struct Request {
+pub struct Request<'p> {
     method: &'static str,
     message: Bytes,
     /// `Read` unless it can apply the caller's write.
@@ -31,6 +32,7 @@ pub struct Request {
     permission_checks: Vec<TxnRequest>,
     /// Whether etcd has sent a refusal that it also sends after applying a write.
     is_refusal_ambiguous: AtomicBool,
+    pub premise: Option<&'p Premise>,
 }
 
 pub struct Answer<T> {
@@ -40,8 +42,8 @@ pub struct Answer<T> {
     pub has_late_copy: bool,
 }
 
-impl Request {
-    pub fn auxiliary(method: &'static str, request: &impl Message) -> Result<Request> {
+impl<'p> Request<'p> {
+    pub fn auxiliary(method: &'static str, request: &impl Message) -> Result<Request<'p>> {
         let (needs, permission_checks, is_refusal_ambiguous) = Default::default();
         Ok(Request {
             method,
@@ -50,10 +52,11 @@ impl Request {
             needs,
             permission_checks,
             is_refusal_ambiguous,
+            premise: None,
         })
     }
 
-    pub fn write(txn: &TxnRequest, needs: Option<Feature>, permission_checks: Vec<TxnRequest>) -> Result<Request> {
+    pub fn write(txn: &TxnRequest, needs: Option<Feature>, permission_checks: Vec<TxnRequest>) -> Result<Request<'p>> {
         Ok(Request {
             effect: Effect::IdempotentWrite,
             needs,
@@ -62,7 +65,7 @@ impl Request {
         })
     }
 
-    pub fn unguarded(txn: &TxnRequest, needs: Option<Feature>) -> Result<Request> {
+    pub fn unguarded(txn: &TxnRequest, needs: Option<Feature>) -> Result<Request<'p>> {
         Ok(Request { effect: Effect::OneShotWrite, needs, ..Request::auxiliary(method::TXN, txn)? })
     }
 
@@ -72,10 +75,11 @@ impl Request {
     }
 
     pub async fn send<T: Decode>(&self, api: &Api, retries: &mut Retries) -> Result<Answer<T>> {
-        let send = |api: Api| -> BoxFuture<'_, _> {
+        let send = |caller| -> BoxFuture<'_, _> {
+            let api = api.with_caller(caller);
             Box::pin(async move { api.run_at(&api.caller.all_endpoints(), self).await })
         };
-        let (answered, earlier) = retries.run(api, &send).await?;
+        let (answered, earlier) = retries.run(&api.caller, &send).await?;
         self.decode(api, answered, earlier)
     }
 
@@ -90,7 +94,7 @@ impl Request {
     }
 }
 
-impl Procedure for Request {
+impl Procedure for Request<'_> {
     fn effect(&self) -> Effect {
         self.effect
     }
@@ -113,7 +117,7 @@ impl Procedure for Request {
                     boxed_cold(|| attempt.send_auxiliary::<TxnResponse>(method::TXN, check)).await?;
                 }
             }
-            match attempt.send_encoded(self.method, self.message.clone(), self.effect).await {
+            match attempt.send_if(self.premise, self.method, self.message.clone(), self.effect).await {
                 Err(AttemptError::MaybeApplied(refusal)) if self.effect.may_resend() => {
                     self.is_refusal_ambiguous.store(true, Ordering::Relaxed);
                     Err(AttemptError::Refused(refusal))

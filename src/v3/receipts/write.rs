@@ -22,6 +22,8 @@ use crate::v3::wire::messages::{
     ResponseOp, TxnRequest, TxnResponse,
 };
 
+/// In place of a lease, for a receipt that keeps the one that it has.
+pub(super) const SAME_LEASE: i64 = 0;
 /// Guarding and rebuilding recurse.
 pub const MAX_NESTING: usize = 16;
 
@@ -84,7 +86,7 @@ impl Write {
         contains(&self.txn.success, is_wanted) || contains(&self.txn.failure, is_wanted)
     }
 
-    /// The transaction to send. It moves the receipt to `lease`.
+    /// The transaction to send. It moves the receipt to `lease`, unless that is `SAME_LEASE`.
     pub(super) fn guard(&self, receipt: &Receipt, lease: i64) -> (TxnRequest, Layout) {
         let mark = |operations: &[RequestOp], branches: &str| self.mark(operations, branches, receipt, lease);
         let TxnRequest { compare, success, failure } = &self.txn;
@@ -253,7 +255,7 @@ pub(super) fn if_unchanged(receipt: &Receipt, success: Vec<RequestOp>) -> TxnReq
 
 pub(super) fn put_receipt(receipt: &Receipt, branches: &str, lease: i64) -> RequestOp {
     let (key, value) = (receipt.key.clone(), receipt.value(branches));
-    operation(RequestPut(PutRequest { key, value, lease, ..PutRequest::default() }))
+    operation(RequestPut(PutRequest { key, value, lease, ignore_lease: lease == SAME_LEASE, ..PutRequest::default() }))
 }
 
 /// The mod revision and not the version, which would repeat if a late request created the key again.

@@ -34,6 +34,8 @@ pub struct Cursor {
     pub(super) size: PageSize,
     /// Whether a member has refused the current page because it has not reached the revision.
     pub(super) is_member_behind: bool,
+    /// Of the first page. 0 before that, or if the server tells none.
+    pub cluster_id: u64,
     window: Window,
     /// Whoever keeps all pages may fill the memory with small ones.
     allocations: SmallAllocations,
@@ -60,6 +62,7 @@ impl Cursor {
             wanted: if query.limit == 0 { u64::MAX } else { query.limit.unsigned_abs() },
             size: PageSize::new(non_negative("page_len", page_len)?.unsigned_abs(), max_response_bytes),
             is_member_behind: false,
+            cluster_id: 0,
             window: Window::default(),
             allocations: SmallAllocations::default(),
         })
@@ -102,6 +105,7 @@ impl Cursor {
         let sizes = [response.buffer.len(), size_of_val(response.root.entries.as_slice())];
         self.allocations.add(sizes.into_iter().filter(|size| *size <= memory::LARGE).sum(), "a page")?;
         let window_end = self.window_end();
+        self.cluster_id = self.cluster_id.max(response.responder.cluster_id);
         self.learn_from(&response);
         let KvResponse { buffer, root: page, .. } = &mut response;
         self.truncate(page);

@@ -37,7 +37,7 @@ use crate::types::value::Value;
 
 /// Returns None after the last page.
 pub async fn next_page(api: &Api, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
-    fetch(api, cursor, &AtomicU64::default()).await
+    fetch(api, cursor, 1, &AtomicU64::default()).await
 }
 
 /// Like `next_page`, for a reader without a deadline. Each request gets `timeout`, which doubles whenever the link was
@@ -47,7 +47,7 @@ pub async fn next_page_patiently(api: &Api, cursor: &mut Cursor, timeout: &mut D
     let mut may_retry = cursor.has_started();
     loop {
         let (api, arrived) = (api.with_context(within(None, Some(*timeout))), AtomicU64::default());
-        match fetch(&api, cursor, &arrived).await {
+        match fetch(&api, cursor, 2, &arrived).await {
             Err(error) if error.status() != Status::DeadlineExceeded => return Err(error),
             Err(_) if arrived.into_inner() > 0 => *timeout = timeout.saturating_mul(2),
             Err(_) if may_retry => may_retry = false,
@@ -56,12 +56,16 @@ pub async fn next_page_patiently(api: &Api, cursor: &mut Cursor, timeout: &mut D
     }
 }
 
+/// A page should take so many `thirds` of the time. With two, pages grow quickly also on a link with a long round trip.
 /// Leaves in `arrived` how many bytes of the last response have arrived.
-async fn fetch(api: &Api, cursor: &mut Cursor, arrived: &AtomicU64) -> Result<Option<KvResponse>> {
+async fn fetch(api: &Api, cursor: &mut Cursor, thirds: u32, arrived: &AtomicU64) -> Result<Option<KvResponse>> {
     kv::record_native_call(api);
     loop {
         let started = clock::read();
-        let time = api.caller.deadline(started).map(|deadline| deadline.saturating_duration_since(started));
+        let time = api
+            .caller
+            .deadline(started)
+            .map(|deadline| deadline.saturating_duration_since(started).saturating_mul(thirds));
         cursor.size.plan(time);
         let Some((range, mut query)) = cursor.request() else { return Ok(None) };
         // A linearizable read makes the member wait until it has caught up.
@@ -74,6 +78,11 @@ async fn fetch(api: &Api, cursor: &mut Cursor, arrived: &AtomicU64) -> Result<Op
         arrived.store(0, Ordering::Relaxed);
         let result = api.run(&PageRequest { request, range: &range, may_lag, max_response, arrived }).await;
         match result.and_then(Box::<KvResponse>::try_from) {
+            Ok(response)
+                if cursor.cluster_id != 0 && ![0, cursor.cluster_id].contains(&response.responder.cluster_id) =>
+            {
+                return Err(other_cluster());
+            }
             Ok(response) => {
                 cursor.is_member_behind = false;
                 cursor.size.record_speed(response.buffer.len(), clock::since(started), time);
@@ -101,6 +110,12 @@ async fn fetch(api: &Api, cursor: &mut Cursor, arrived: &AtomicU64) -> Result<Op
 fn is_too_large(error: &Error) -> bool {
     error.status() == Status::TooLarge
         || error.server().is_some_and(|server| server.message.contains("trying to send message larger than max"))
+}
+
+/// It has the code with which etcd refuses a revision that its cluster never had.
+fn other_cluster() -> Error {
+    let text = "the cluster has been replaced since the first page of the scan; start a new scan";
+    Error::new(Status::Api, text).with_api_code(RefusalCode::FutureRevision.number())
 }
 
 fn is_future_revision(error: &Error) -> bool {

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::side_read::{SideRead, proves_quorum};
+use super::side_read::{SideRead, quorum_read};
 use super::stream::Stream;
 use super::stream_loop::{STABLE_AFTER, StreamEnd};
 use crate::cluster::member_check;
@@ -17,8 +17,9 @@ use crate::common::status::Status;
 use crate::net::grpc::call::CallResult;
 use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
+use crate::rt::future::hedge;
 use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
-use crate::v3::probes::ABSENT_KEY;
+use crate::v3::probes::{ABSENT_KEY, proves_quorum};
 use crate::v3::{Api, refusal};
 
 /// The fraction of the idle timeout for which a member may be silent. The remainder is for checking it.
@@ -44,7 +45,7 @@ pub struct Checks {
 struct Check {
     read: SideRead,
     began_at: Instant,
-    /// When the read is resent or the check fails.
+    /// When the check fails.
     next: Instant,
 }
 
@@ -86,11 +87,14 @@ impl Checks {
         self.has_passed = true;
     }
 
-    pub fn poll(&mut self, context: &mut Context<'_>, stream: &Stream) -> Poll<CallResult> {
-        self.running.as_mut().map_or(Poll::Pending, |check| check.read.poll(context, &stream.open.grpc))
+    pub fn poll(&mut self, context: &mut Context<'_>) -> Poll<CallResult> {
+        self.running.as_mut().map_or(Poll::Pending, |check| check.read.as_mut().poll(context))
     }
 
     pub fn on_response(&mut self, response: Result<Bytes, Refusal>, stream: &Stream) -> Result<(), StreamEnd> {
+        if let (Err(refusal), Some(login)) = (&response, &stream.open.grpc.login) {
+            login.on_refused_probe(refusal);
+        }
         if let Some(refusal) = response.err().filter(|refusal| !proves_quorum(refusal)) {
             return Err(self.fail(&refusal::failure(refusal, &stream.endpoint), stream));
         }
@@ -132,7 +136,7 @@ impl Checks {
     pub fn on_timer(&mut self, api: &Api, stream: &mut Stream) -> Result<(), StreamEnd> {
         let now = clock::read();
         if self.running.is_some() {
-            return self.resend_or_fail(now, stream);
+            return self.extend_or_fail(now, stream);
         }
         if self.overdue_at(stream).is_some_and(|at| now >= at) {
             return self.on_overdue(stream);
@@ -140,12 +144,17 @@ impl Checks {
         if stream.waiting_since().is_none() && clock::since(stream.opened_at) > self.patience() {
             self.silent_streams = 0;
         }
-        stream.send_probe().map_err(|error| StreamEnd::Broken(stream.open.grpc.explain(api, error)))?;
+        // etcd logs warnings for each probe with an expired token, and a report of progress shows as much.
+        let has_report =
+            clock::since(stream.last_report_at()) < self.max_silence() + STABLE_AFTER && now >= self.next_check(stream);
+        if !(stream.has_expired_login() && has_report) {
+            stream.send_probe().map_err(|error| StreamEnd::Broken(stream.open.grpc.explain(api, error)))?;
+        }
         if now >= self.next_check(stream) {
             let grpc = &stream.open.grpc;
-            let read = SideRead::with_quorum(grpc, ABSENT_KEY.into(), grpc.login.as_deref());
-            let next = now + self.timeout().mul_f64(RESEND_FRACTION);
-            self.running = Some(Check { read: read.map_err(StreamEnd::Broken)?, began_at: now, next });
+            let read = || quorum_read(grpc, ABSENT_KEY.into(), grpc.login.as_deref()).map_err(StreamEnd::Broken);
+            let read = Box::pin(hedge(read()?, self.timeout().mul_f64(RESEND_FRACTION), read()?));
+            self.running = Some(Check { read, began_at: now, next: now + self.timeout() });
         }
         Ok(())
     }
@@ -166,13 +175,12 @@ impl Checks {
         response_timeout(self.idle_timeout).mul_f64(0.8).max(MIN_CHECK_TIMEOUT)
     }
 
-    fn resend_or_fail(&mut self, now: Instant, stream: &mut Stream) -> Result<(), StreamEnd> {
+    fn extend_or_fail(&mut self, now: Instant, stream: &mut Stream) -> Result<(), StreamEnd> {
         let timeout = self.timeout();
         if let Some(check) = &mut self.running {
             // A stall of this process does not count against the member.
             let until = clock::wait_start(check.began_at) + timeout;
             if now < until {
-                check.read.resend(&stream.open.grpc);
                 check.next = until;
                 return Ok(());
             }

@@ -56,7 +56,7 @@ pub struct Continuity {
     summary: Option<Box<Summary>>,
     /// Set until the watch has left its position: a compaction can erase deletes while etcd gets to its history.
     may_miss_deletes: bool,
-    /// Whether progress has taken the watch past the position that it was given.
+    /// Whether events or progress have taken the watch past the position that it was given.
     has_progressed: bool,
 }
 
@@ -77,8 +77,8 @@ impl Continuity {
 
     /// Returns false if the number of keys shows that the pages of a state are from two histories. An empty page leaves
     /// no chunk, so even a state of one chunk can be mixed. `check` finds smaller differences, after the delivery.
-    pub async fn check_state(&mut self, history: &History, state: &Events) -> bool {
-        self.read_at = Moment::now();
+    pub async fn check_state(&mut self, history: &History, state: &Events, cluster_id: u64) -> bool {
+        (self.read_at, self.cluster_id) = (Moment::now(), cluster_id);
         let count = Query { revision: state.revision, count_only: true, ..Query::default() };
         state.chunks.is_empty()
             || self.began_at.age() < MIN_RESTORE_TIME
@@ -86,7 +86,7 @@ impl Continuity {
     }
 
     pub fn on_events(&mut self, events: &Events, settings: &WatchSettings) {
-        self.may_miss_deletes = false;
+        self.on_progress();
         if settings.state && !rereads(settings) {
             self.summary.get_or_insert_default().record(events, settings.skip_puts || settings.skip_deletes);
         }
@@ -197,7 +197,7 @@ impl Continuity {
     pub fn needs_check(&self, batch: Option<&Events>, settings: &WatchSettings) -> bool {
         let first = batch.and_then(|batch| batch.iter().next());
         let has_next_revision = first.is_some_and(|first| {
-            first.entry.mod_revision - 1 == settings.after_revision && (first.is_delete || self.trusts_puts(settings))
+            first.entry.mod_revision - 1 == settings.after_revision && (first.is_delete || self.trusts_puts())
         });
         self.may_miss_deletes && !has_next_revision
     }
@@ -208,15 +208,14 @@ impl Continuity {
 
     async fn find_erased_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Option<Lost>> {
         let revision = settings.after_revision.saturating_add(1);
-        let is_erased =
-            self.may_miss_deletes && history.may_have_erased_deletes(revision, self.trusts_puts(settings)).await?;
+        let is_erased = self.may_miss_deletes && history.may_have_erased_deletes(revision, self.trusts_puts()).await?;
         Ok(is_erased.then_some(Lost::ErasedDeletes { revision }))
     }
 
     /// Whether a revision that put a watched key is assumed to have no erased deletes, so that a program can start at
-    /// the first revision that etcd still has. A watcher with a summary reads a state instead, which is safer.
-    fn trusts_puts(&self, settings: &WatchSettings) -> bool {
-        !settings.state || (self.summary.is_none() && !self.has_progressed)
+    /// the first revision that etcd still has. A watcher that has left its start reports the gap, or reads a state.
+    fn trusts_puts(&self) -> bool {
+        self.summary.is_none() && !self.has_progressed
     }
 }
 

@@ -5,7 +5,6 @@
 
 use std::pin::pin;
 use std::sync::{Arc, OnceLock};
-use std::task::Poll;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -14,7 +13,8 @@ use super::checks::response_timeout;
 use super::refusals::parse_refusal;
 use super::requests;
 use super::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, response_limit};
-use super::side_read::is_undelivered;
+use crate::common::backoff::pauses;
+
 use super::stream::Stream;
 use super::stream_loop::{STABLE_AFTER, StreamEnd, StreamLoop};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
@@ -35,18 +35,19 @@ use crate::net::grpc::status::Refusal;
 use crate::net::progress::Progress;
 use crate::rt;
 use crate::rt::clock;
-use crate::rt::future::{First, first};
+use crate::rt::future::{First, first, hedge};
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, MAX_RENEWALS};
 use crate::v3::login::Login;
 use crate::v3::logins::held_refusal;
 use crate::v3::probes::ABSENT_KEY;
-use crate::v3::stream::{Purpose, Stream as GrpcStream};
+use crate::v3::stream::{Purpose, Stream as GrpcStream, is_undelivered};
 use crate::v3::wire::messages::{WatchRequest, WatchResponse};
 use crate::v3::wire::{decode, method};
 use crate::v3::{Api, refusal};
 
 /// How long `Setbacks` are kept for the next keeper: longer than a watcher pauses after an error.
 const SETBACKS_LAST: Duration = Duration::from_secs(5);
+const _: () = assert!(pauses::BACKGROUND.longest().as_millis() < SETBACKS_LAST.as_millis());
 
 /// The probe that opens a stream uses a watched key. A longer one might be too large for the member, and so fail the
 /// other watchers too.
@@ -59,8 +60,8 @@ const MAX_LOGINS_IN_A_ROW: u32 = 3;
 /// How often a stream is opened again at a proxy that has chosen a dead member. Each time costs a connection.
 const MAX_UNDELIVERED: u32 = 4;
 
-/// By this time, a client with one endpoint opens a second stream. A proxy that takes its members in turn could
-/// otherwise give each new stream to the same silent one.
+/// By this time, a second stream is opened: at the next endpoint, or else at the only one. A proxy that takes its members
+/// in turn could otherwise give each new stream to the same silent one.
 const HEDGE_AFTER: Duration = Duration::from_secs(2);
 
 pub struct Keeper {
@@ -164,6 +165,7 @@ impl Keeper {
         let endpoint = stream.endpoint.clone();
         let failed = match ended {
             StreamEnd::Unneeded => return Ok(true),
+            StreamEnd::Replaced => Ok(()),
             StreamEnd::OutdatedLogin => {
                 reach(Branch::WatchLoginIsOutdated);
                 *self.setbacks.outdated.lock() = stream.open.grpc.login.clone();
@@ -200,8 +202,7 @@ impl Keeper {
         let (api, login_refusal) = (&self.api, &self.login_refusal);
         let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: &self.setbacks.outdated, login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
-        let limits =
-            Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false, waits_for_ready: false };
+        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, max_share: Some(HEDGE_AFTER) };
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
         let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
@@ -264,20 +265,12 @@ impl Attempt for StreamAttempt<'_> {
     type Response = OpenStream;
 
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
-        let hedge = async {
-            if self.api.cluster().ring.current().list().len() == 1 {
-                clock::sleep(HEDGE_AFTER.min(self.time_limit() / 2)).await;
-                // Its failure is discarded, and so must its refusal be.
-                let second = StreamAttempt { login_refusal: &OnceLock::new(), ..*self };
-                if let Ok(open) = Box::pin(second.open(endpoint, budget, &Progress::default())).await {
-                    return Ok(open);
-                }
-            }
-            std::future::pending().await
-        };
-        let (First::Left(opened) | First::Right(opened)) =
-            first(pin!(self.open(endpoint, budget, progress)), pin!(hedge)).await;
-        opened
+        let is_only_server = self.api.cluster().ring.current().list().len() == 1 && endpoint.address_count() <= 1;
+        let patience = if is_only_server { HEDGE_AFTER.min(self.time_limit() / 2) } else { Duration::MAX };
+        // Its failure is discarded, and so must its refusal be.
+        let second = StreamAttempt { login_refusal: &OnceLock::new(), ..*self };
+        let again = async { Box::pin(second.open(endpoint, budget, &Progress::default())).await };
+        hedge(self.open(endpoint, budget, progress), patience, again).await
     }
 }
 
@@ -291,16 +284,15 @@ impl StreamAttempt<'_> {
         let (mut renewals, mut undelivered) = (0, 0);
         loop {
             let outdated = self.outdated.lock().clone();
-            let opened = GrpcStream::open(&attempt, purpose, outdated.as_ref()).await;
-            let stream = opened.map_err(|attempt_error| self.not_opened(attempt_error, endpoint))?;
+            let not_opened = |attempt_error| self.not_opened(attempt_error, endpoint);
+            // A login has its own time limit.
+            attempt.login(outdated.as_ref()).await.map_err(not_opened)?;
+            let stream = self
+                .in_time(endpoint, GrpcStream::open(&attempt, purpose, outdated.as_ref()))
+                .await?
+                .map_err(not_opened)?;
             let login = stream.login.clone();
-            let mut starting = pin!(self.start_stream(stream, endpoint));
-            let mut timer = pin!(self.response_timer());
-            let opened = std::future::poll_fn(|context| match starting.as_mut().poll(context) {
-                Poll::Pending => timer.as_mut().poll(context).map(|waited| Err(self.timed_out(endpoint, waited))),
-                ready => ready,
-            });
-            match opened.await? {
+            match self.in_time(endpoint, self.start_stream(stream, endpoint)).await?? {
                 Start::Open(open) => return Ok(*open),
                 Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => {
                     *self.outdated.lock() = login;
@@ -320,6 +312,13 @@ impl StreamAttempt<'_> {
     fn time_limit(&self) -> Duration {
         let shortest = [self.idle_timeout, self.api.state.watches.shortest_idle_timeout()].into_iter().flatten().min();
         response_timeout(shortest).saturating_add(STABLE_AFTER)
+    }
+
+    async fn in_time<T>(&self, endpoint: &Endpoint, step: impl Future<Output = T>) -> Result<T, Failed> {
+        match first(pin!(step), pin!(self.response_timer())).await {
+            First::Left(result) => Ok(result),
+            First::Right(waited) => Err(self.timed_out(endpoint, waited)),
+        }
     }
 
     /// Completes after the time limit, and returns it. A watcher added meanwhile may shorten it.

@@ -14,8 +14,7 @@ use super::keeper::register;
 use super::reads::History;
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
-use crate::cluster::watch::RETRY_BACKOFF;
-use crate::common::backoff::Backoff;
+use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Result};
 use crate::common::faults;
 use crate::common::simulation::{Branch, reach};
@@ -92,7 +91,7 @@ impl KvWatch {
             skips_history: false,
             wants_fragments: false,
             oversized: 0,
-            pauses: RETRY_BACKOFF,
+            pauses: pauses::BACKGROUND,
             register_at: clock::read(),
             final_error: None,
         })
@@ -176,8 +175,8 @@ impl KvWatch {
         } else if self.settings.state && self.position() == 0 {
             self.continuity = Continuity::new();
             match Box::pin(self.history.read_state()).await {
-                Ok(state) if !Box::pin(self.continuity.check_state(&self.history, &state)).await => {}
-                Ok(state) => return Ok(Some(self.on_events(state))),
+                Ok((state, id)) if !Box::pin(self.continuity.check_state(&self.history, &state, id)).await => {}
+                Ok((state, _)) => return Ok(Some(self.on_events(state))),
                 // The revision of the first page was gone before the last page, by a compaction or with its cluster.
                 Err(error) if RefusalCode::Compacted.is_in(&error) => {}
                 Err(error) if RefusalCode::FutureRevision.is_in(&error) => {}

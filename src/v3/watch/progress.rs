@@ -17,7 +17,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::commits::Moment;
-use super::side_read::{SideRead, proves_quorum};
+use super::side_read::{SideRead, quorum_read};
 use super::standing::Report;
 use super::stream::Stream;
 use crate::net::grpc::error::ConnectionError;
@@ -25,7 +25,7 @@ use crate::net::grpc::status::Code;
 use crate::rt::clock;
 use crate::types::kv::options::Reports;
 use crate::v3::Api;
-use crate::v3::probes::ABSENT_KEY;
+use crate::v3::probes::{ABSENT_KEY, last_login, proves_quorum};
 use crate::v3::wire::decode::index;
 use crate::v3::wire::messages::{RangeResponse, ResponseHeader};
 
@@ -148,8 +148,8 @@ impl Reporting {
         let watched =
             mirrors.next().filter(|_| self.reads_watched_key).map(|subscription| subscription.keys.start.clone());
         // The stream's own login may have expired, which its watches survive.
-        let login = api.cluster().credentials_at(&stream.endpoint).and_then(|user| api.state.logins.last(&user));
-        let read = SideRead::with_quorum(&stream.open.grpc, watched.unwrap_or(ABSENT_KEY.into()), login.as_deref())?;
+        let login = last_login(api, &stream.endpoint);
+        let read = quorum_read(&stream.open.grpc, watched.unwrap_or(ABSENT_KEY.into()), login.as_deref())?;
         self.quorum_read = Some((read, stream.store_revision()));
         Ok(())
     }
@@ -162,7 +162,7 @@ impl Reporting {
         stream: &mut Stream,
     ) -> Poll<Result<Finding, ConnectionError>> {
         let Some((read, seen)) = &mut self.quorum_read else { return Poll::Pending };
-        let (response, seen) = (ready!(read.poll(context, &stream.open.grpc)), *seen);
+        let (response, seen) = (ready!(read.as_mut().poll(context)), *seen);
         (self.quorum_read, self.round_trip) =
             (None, self.began_at.map_or(Duration::ZERO, |at| clock::since(at.instant)));
         let finding = match response? {
@@ -183,7 +183,9 @@ impl Reporting {
         };
         self.may_follow_up = true;
         let may_be_behind = stream.can_advance() || stream.commits.current_at(i64::MAX) < self.began_at;
-        if may_be_behind {
+        // A report takes the place of the probe that would soon be due.
+        let replaces_probe = stream.has_expired_login() && clock::since(stream.last_message_at()) >= PROGRESS_INTERVAL;
+        if may_be_behind || replaces_probe {
             stream.request_progress()?;
         }
         Poll::Ready(Ok(finding))

@@ -1,7 +1,6 @@
 //! The reads that watchers make beside their stream: the cluster's revision, a state, and the checks that etcd still
 //! has the history after a position.
 
-use std::pin::pin;
 use std::time::Duration;
 
 use tokio::sync::SemaphorePermit;
@@ -10,9 +9,9 @@ use crate::cluster::unavailable::timeout_as_outage;
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
-use crate::rt::clock;
+
 use crate::rt::context::within;
-use crate::rt::future::{BoxFuture, First, first};
+use crate::rt::future::{BoxFuture, hedge};
 use crate::types::kv::KvCall;
 use crate::types::kv::events::{Chunk, EVENTS, Events};
 use crate::types::kv::operation::{Action, Operation};
@@ -66,7 +65,8 @@ pub struct History {
 }
 
 impl History {
-    pub async fn read_state(&self) -> Result<Events> {
+    /// Also returns the id of its cluster, or 0 if the server tells none.
+    pub async fn read_state(&self) -> Result<(Events, u64)> {
         let get = operation(&self.range.key, &self.range.end, Query::default());
         let (mut cursor, mut chunks) = (Cursor::new(&get, STATE_PAGE_KEYS, self.api.config().max_body)?, Vec::new());
         let _permit = permit(&self.api).await;
@@ -79,7 +79,7 @@ impl History {
             memory::reserve(&mut chunks, 1, EVENTS)?;
             chunks.push(Chunk { buffer, entries: root.entries, ..Chunk::default() });
         }
-        Ok(Events { is_state: true, revision: cursor.revision(), chunks })
+        Ok((Events { is_state: true, revision: cursor.revision(), chunks }, cursor.cluster_id))
     }
 
     /// The cluster's revision, by a linearizable read.
@@ -153,12 +153,7 @@ impl History {
             let _permit = permit(&self.api).await;
             let api = with_timeout(&self.api);
             let send = || -> BoxFuture<'_, _> { Box::pin(kv::run(&api, &request)) };
-            let resend = async {
-                clock::sleep(RESEND_AFTER).await;
-                send().await
-            };
-            let (First::Left(result) | First::Right(result)) = first(pin!(send()), pin!(resend)).await;
-            result.map_err(timeout_as_outage)
+            hedge(send(), RESEND_AFTER, async { send().await }).await.map_err(timeout_as_outage)
         })
     }
 }

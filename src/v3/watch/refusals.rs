@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::requests::NO_WATCH_ID;
-use super::side_read::SideRead;
+use super::side_read::side_read;
 use super::stream::Stream;
 use super::subscription::{Subscription, SubscriptionEnd};
 use super::subscriptions::Oversized;
@@ -60,8 +60,8 @@ pub async fn find_cause(api: &Api, stream: &Stream, subscription: &Subscription,
     let (key, range_end) = (subscription.keys.start.clone(), subscription.keys.end.clone());
     // etcd checks the permission, and then refuses the revision without looking at any key.
     let request = RangeRequest { key, range_end, revision: i64::MAX, serializable: true, ..RangeRequest::default() };
-    let mut read = SideRead::start(grpc, &request, Some(login))?;
-    let error = match clock::timeout(timeout, std::future::poll_fn(|context| read.poll(context, grpc))).await {
+    let read = side_read(grpc, &request, login.token().cloned())?;
+    let error = match clock::timeout(timeout, read).await {
         Ok(Ok(Err(refused))) if refusal::is_auth_failure(&refused) && !login.is_outdated(&refused) => {
             return Ok(Cause::Permission);
         }

@@ -55,6 +55,11 @@ pub struct Stream {
     store_revision: u64,
     rounds: Rounds,
     last_round_at: Instant,
+    last_report_at: Instant,
+    /// Whether the connection has taken further requests after this stream. Otherwise the next would be no better.
+    heeds_go_away: bool,
+    /// Whether the last message was a fragment that the next continues.
+    is_between_fragments: bool,
     /// A refused watch for which an outdated login may be the only cause.
     ambiguous: Option<(Arc<Subscription>, Refusal)>,
     may_log_in_again: bool,
@@ -87,6 +92,8 @@ impl Stream {
         let (registered, unanswered) = (BTreeMap::new(), Unanswered::new(open.uses_requested_ids));
         let now = clock::read();
         Stream {
+            heeds_go_away: !open.grpc.channel().is_going_away(),
+            is_between_fragments: false,
             open,
             endpoint,
             commits: Arc::default(),
@@ -99,6 +106,7 @@ impl Stream {
             store_revision: 0,
             rounds: Rounds::default(),
             last_round_at: now,
+            last_report_at: now,
             ambiguous: None,
             skipping: None,
             may_log_in_again,
@@ -224,8 +232,30 @@ impl Stream {
         self.last_round_at
     }
 
+    pub fn last_report_at(&self) -> Instant {
+        self.last_report_at
+    }
+
+    pub fn has_expired_login(&self) -> bool {
+        self.open.grpc.login.as_ref().is_some_and(|login| login.is_expired())
+    }
+
+    /// Whether the server has asked the client to leave, and no response is under way.
+    pub fn can_leave(&self) -> bool {
+        self.heeds_go_away
+            && self.open.grpc.channel().is_going_away()
+            && self.open.grpc.incoming.is_empty()
+            && !self.is_between_fragments
+            && self.unanswered_watchers().next().is_none()
+    }
+
+    /// Whether no watch waits for its history.
+    pub fn is_synced(&self) -> bool {
+        self.registered.values().all(|subscription| subscription.standing().1)
+    }
+
     fn end_round(&mut self, store_revision: u64) {
-        self.last_round_at = self.last_message_at;
+        (self.last_round_at, self.last_report_at) = (self.last_message_at, self.last_message_at);
         if let Some(report) = self.rounds.end(store_revision) {
             self.registered.values().for_each(|subscription| subscription.on_report(report));
         }
@@ -316,6 +346,7 @@ impl Stream {
         self.last_message_at = clock::read();
         if let Some(envelope) = Envelope::of_events(&message) {
             self.store_revision = self.store_revision.max(index(envelope.revision));
+            self.is_between_fragments = envelope.is_fragment;
             self.rounds.on_events(index(envelope.revision));
             let id = envelope.watch_id;
             // The watcher may have left while the response was in flight.
@@ -391,7 +422,12 @@ impl Stream {
             (Create::Watch(subscription), true) => {
                 evidence = self.on_refused(subscription, id, &response.cancel_reason)
             }
-            (Create::Probe | Create::Restart(_), true) => {}
+            (Create::Probe | Create::Restart(_), true) => self
+                .open
+                .grpc
+                .login
+                .iter()
+                .for_each(|login| login.on_refused_probe(&parse_refusal(&response.cancel_reason))),
             (Create::Watch(subscription), false) if !subscription.is_released() => {
                 subscription.on_created(id, header, self.endpoint.clone(), self.commits.clone(), self.rounds.owed());
                 self.registered.insert(id, subscription);

@@ -14,11 +14,13 @@ use super::stream::{Evidence, Stream};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
 use super::subscriptions::{Changes, Oversized};
 use crate::common::error::Error;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::call::{CallResult, Next};
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
+use crate::rt::future::BoxFuture;
 use crate::types::kv::options::Reports;
 use crate::v3::{Api, refusal};
 
@@ -37,6 +39,8 @@ const MIN_RESPONSE_WEIGHT: usize = 4 << 10;
 pub enum StreamEnd {
     /// No watchers are left.
     Unneeded,
+    /// The watches move to a new stream, although nothing has failed.
+    Replaced,
     Broken(Error),
     /// The member failed a check or ended the stream with an error.
     Distrusted(Error),
@@ -56,6 +60,7 @@ pub struct StreamLoop<'a> {
     unneeded_since: Option<Instant>,
     bytes_since_yield: usize,
     has_delivered: bool,
+    outdated: BoxFuture<'static, ()>,
 }
 
 enum Event {
@@ -65,6 +70,7 @@ enum Event {
     Checked(CallResult),
     Reported(Result<Finding, ConnectionError>),
     Timer,
+    Leave,
 }
 
 impl<'a> StreamLoop<'a> {
@@ -75,6 +81,7 @@ impl<'a> StreamLoop<'a> {
         oversized: Option<&'a Oversized>,
     ) -> StreamLoop<'a> {
         StreamLoop {
+            outdated: stream.open.grpc.until_outdated(api, true),
             api,
             stream,
             oversized,
@@ -102,7 +109,10 @@ impl<'a> StreamLoop<'a> {
         let mut sent = self.stream.request_progress();
         let mut changes = Changes { added, removed: Vec::new() };
         loop {
+            // A new watcher must not get what only the former user may read.
+            let is_for_other_user = !changes.added.is_empty() && self.stream.open.grpc.has_former_user();
             let event = match std::mem::replace(&mut sent, Ok(())).and(self.apply_changes(changes)) {
+                Ok(()) if is_for_other_user => Event::Leave,
                 Ok(()) => self.next().await,
                 Err(error) => Event::Received(Err(error)),
             };
@@ -149,12 +159,22 @@ impl<'a> StreamLoop<'a> {
         let limit = response_limit(self.api.config());
         let mut timer = pin!(clock::sleep_until(self.next_timer()));
         let mut changed = pin!(self.api.state.watches.changed());
+        // A member starts again on the next stream, so it first gets the time to prepare a batch of history.
+        let has_had_time = self.has_delivered || clock::since(self.stream.opened_at) >= self.checks.max_silence();
+        let outdated = &mut self.outdated;
         let (api, stream, checks, reporting) = (self.api, &mut *self.stream, &mut self.checks, &mut self.reporting);
         std::future::poll_fn(|context| {
+            if outdated.as_mut().poll(context).is_ready() {
+                return Poll::Ready(Event::Leave);
+            }
             if let Poll::Ready(received) = pin!(stream.next(limit)).poll(context) {
                 return Poll::Ready(Event::Received(received));
             }
-            if let Poll::Ready(result) = checks.poll(context, stream) {
+            if stream.can_leave() && (has_had_time || stream.is_synced()) {
+                reach(Branch::StreamLeavesAtGoAway);
+                return Poll::Ready(Event::Leave);
+            }
+            if let Poll::Ready(result) = checks.poll(context) {
                 return Poll::Ready(Event::Checked(result));
             }
             if let Poll::Ready(finding) = reporting.poll(context, api, stream) {
@@ -193,6 +213,7 @@ impl<'a> StreamLoop<'a> {
             }
             Event::Checked(Ok(response)) => self.checks.on_response(response, self.stream)?,
             Event::Timer => self.on_timer()?,
+            Event::Leave => return Err(StreamEnd::Replaced),
         }
         Ok(())
     }

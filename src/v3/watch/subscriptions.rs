@@ -8,7 +8,7 @@ use tokio::sync::{Notify, Semaphore};
 
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
 use crate::cluster::watch::Failures;
-use crate::common::backoff::Backoff;
+use crate::common::backoff::{Backoff, pauses};
 use crate::common::mutex::Mutex;
 use crate::v3::login::Login;
 
@@ -90,9 +90,6 @@ impl Subscriptions {
     }
 }
 
-/// The pauses between streams that make no progress. A watcher whose reader is waiting registers again at once.
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
-
 /// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between
 /// subscriptions.
 pub struct Setbacks {
@@ -110,7 +107,7 @@ pub struct Setbacks {
 
 impl Default for Setbacks {
     fn default() -> Setbacks {
-        let (failures, pauses, outdated) = (Failures::default(), PAUSES, Mutex::default());
+        let (failures, pauses, outdated) = (Failures::default(), pauses::BACKGROUND, Mutex::default());
         Setbacks { failures, pauses, outdated, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
     }
 }

@@ -47,7 +47,8 @@ pub const ROWS: &[Row] = &[
     Row::like_go("haproxy-3-streams", |program| {
         behind(HaproxyHttp2, program, QUIET, "tune.h2.max-concurrent-streams 3", "")
     }),
-    Row::like_go("haproxy-maxconn", |program| behind(HaproxyTcp, program, USUAL, "", "maxconn 1")),
+    // Blocking calls and the background thread cannot share a connection, where Go needs only one: docs/guide/limits.md.
+    Row::like_go("haproxy-maxconn", |program| behind(HaproxyTcp, program, USUAL, "", "maxconn 2")),
     Row::like_go("haproxy-server-maxconn", |program| {
         behind(HaproxyHttp2, program, USUAL, "", "default-server maxconn 3")
     }),

@@ -46,7 +46,7 @@ pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
     match call.method.as_str() {
         RANGE => {
             let request: RangeRequest = decode(call);
-            let is_check = request.key.starts_with(b"\0");
+            let is_check = request.key.first().is_none_or(|first| *first == 0);
             match request.serializable {
                 _ if is_check => Some(Asked::Check),
                 _ if request.keys_only => None,

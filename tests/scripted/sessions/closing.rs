@@ -10,16 +10,17 @@ use super::server::*;
 
 #[test]
 fn a_failed_close_revokes_in_the_background_even_after_everything_is_freed() {
-    let mut failures = 0..3;
+    let mut failures = 0..8;
     let server = serving(REVOKE, move |call| match failures.next() {
         Some(_) => GrpcReply::refusal(14, "etcdserver: request timed out"),
         None => answer(call),
     });
     let session = client_of(&[&server]).session(None, HOUR_MS).expect("a session");
-    assert_eq!(session.close(None).expect_err("a failure").outcome, ETCD_MAYBE_APPLIED);
+    let short = etcd_test_harness::Context::with_timeout_ms(300);
+    assert_eq!(session.close(Some(&short)).expect_err("a failure").outcome, ETCD_MAYBE_APPLIED);
     assert_eq!(session.status(), ETCD_ERR_LEASE_LOST);
     drop(session);
-    wait_until("a revocation succeeds", || calls(&server, REVOKE).len() >= 4);
+    wait_until("a revocation succeeds", || calls(&server, REVOKE).len() >= 9);
 }
 
 #[test]

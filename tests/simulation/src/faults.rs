@@ -1,8 +1,10 @@
 //! Brings about the faults of a schedule, and heals them.
 
 use std::future::pending;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::time::Duration;
+
+use etcd_test_harness::Client;
 
 use crate::etcd::{Cause, Cluster, Command, Etcd, KeyRange, PASSWORD, USER, UserCommand};
 use crate::load::{SERVICES, Shared};
@@ -20,17 +22,18 @@ struct Injection<'a> {
     etcd: &'a Rc<Etcd>,
     /// By the number of the client.
     clients: &'a [Process],
+    handles: &'a [Weak<Client>],
     ends_at: Option<Duration>,
 }
 
 /// Returns when the fault has healed.
-pub async fn inject(shared: &Shared, clients: &[Process], fault: Fault) {
+pub async fn inject(shared: &Shared, clients: &[Process], handles: &[Weak<Client>], fault: Fault) {
     let Fault { at_ms, for_ms, kind } = fault;
     machine::sleep_until(Duration::from_millis(at_ms)).await;
     trace::write(Level::Event, format_args!("FAULT {kind:?}"));
     shared.trouble.begin(&fault);
     let ends_at = for_ms.map(|for_ms| Duration::from_millis(at_ms + for_ms));
-    Injection { shared, etcd: &shared.world.etcd, clients, ends_at }.run(kind).await;
+    Injection { shared, etcd: &shared.world.etcd, clients, handles, ends_at }.run(kind).await;
     if for_ms != Some(0) {
         trace::write(Level::Event, format_args!("healed: {kind:?}"));
     }
@@ -98,6 +101,24 @@ impl Injection<'_> {
             Kind::SlowLink { client, bytes_per_second } => {
                 self.impose(vec![Condition::Rate { host: Host::Client(client), bytes_per_second }]).await;
             }
+            Kind::SharedLink { client, bytes_per_second } => {
+                let (host, free_at) = (Host::Client(client), Default::default());
+                self.impose(vec![Condition::SharedRate { host, bytes_per_second, free_at }]).await;
+            }
+            Kind::SlowDisk { ms } => {
+                etcd.change_flush_time(|time| time + Duration::from_millis(ms));
+                self.end().await;
+                etcd.change_flush_time(|time| time - Duration::from_millis(ms));
+            }
+            Kind::NameServer => self.impose(vec![Condition::NoNameServer]).await,
+            Kind::SetEndpoints { client, member } => {
+                let member = self.member(member);
+                self.shared.only_members.borrow_mut().insert(client, member);
+                self.set_endpoints(client, &[Host::Member(member).url()]);
+                self.end().await;
+                self.shared.only_members.borrow_mut().remove(&client);
+                self.set_endpoints(client, &self.shared.world.endpoints);
+            }
             Kind::Cuts { host, direction, every_bytes } => {
                 self.impose(vec![Condition::Cuts { host, direction, every_bytes, passed: 0 }]).await;
             }
@@ -131,6 +152,11 @@ impl Injection<'_> {
             Who::Leader => self.etcd.leader(),
             Who::Member(member) => member % self.etcd.member_count(),
         }
+    }
+
+    fn set_endpoints(&self, client: usize, endpoints: &[String]) {
+        let handle = self.handles[client].upgrade().expect("an open client");
+        self.clients[client].enter(|| handle.set_endpoints(endpoints)).expect("valid endpoints");
     }
 
     async fn kill(&self, member: usize) {
@@ -198,7 +224,13 @@ impl Injection<'_> {
 
     async fn set_password(&self, password: &str) {
         let change = UserCommand::ChangePassword { user: USER.to_owned(), password: password.to_owned() };
+        self.shared.password_was_wrong_until.set(Some(Duration::MAX));
         self.etcd.commit(|_| Command::Users(change)).await;
+        self.shared.password_was_wrong_until.set(Some(if password == PASSWORD {
+            machine::now()
+        } else {
+            Duration::MAX
+        }));
     }
 
     fn revocation(&self, cluster: &Cluster) -> Command {

@@ -4,7 +4,6 @@ use std::panic::{self, AssertUnwindSafe};
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_SELECT_NEAREST};
 use etcd_test_harness::capi::status::ETCD_OK;
 use etcd_test_harness::{Client, Session};
 
@@ -14,7 +13,7 @@ use crate::load::{self, Program, Shared};
 use crate::machine::{self, Process, Thread};
 use crate::properties::watches::stored_summary;
 use crate::properties::{Check, Judge, Verdict, cost, holders};
-use crate::schedule::{Keys, LOAD_ENDS_AT, Load, Schedule, Settings};
+use crate::schedule::{Keys, LOAD_ENDS_AT, Load, Schedule};
 use crate::seams::Branches;
 use crate::trace::{self, Lines, Trace};
 use crate::world::{self, World};
@@ -55,7 +54,7 @@ impl Schedule {
 fn conduct(shared: &Rc<Shared>) {
     let (schedule, etcd, judge) = (&shared.schedule, &shared.world.etcd, &shared.judge);
     let processes: Vec<_> = (0..MAX_CLIENTS).map(World::start_process).collect();
-    let new_client = |number: usize| processes[number].enter(|| new_client(&shared.world, schedule.settings, number));
+    let new_client = |number: usize| processes[number].enter(|| shared.new_client(number));
     let clients: Vec<_> = (0..MAX_CLIENTS).map(new_client).collect();
     let loads = start(shared, &processes, &clients);
     let have_ended = || loads.iter().all(Thread::has_ended);
@@ -86,15 +85,18 @@ fn conduct(shared: &Rc<Shared>) {
 
 /// Starts the faults, the checks that run beside them, and the loads, whose threads it returns.
 fn start(shared: &Rc<Shared>, processes: &[Process], clients: &[Rc<Client>]) -> Vec<Thread<()>> {
-    // A client that has never met its cluster cannot tell it from a stray member.
+    // These clients know their cluster before the first fault. `Work::Newcomers` has those that do not.
     for number in shared.schedule.clients() {
         let client = clients[number].clone();
-        processes[number].spawn_thread(move || drop(client.kv().get("first")));
+        processes[number].spawn_thread(move || drop(client.kv().delete("first")));
     }
     for &fault in &shared.schedule.faults {
         let (shared, processes) = (shared.clone(), processes.to_vec());
-        machine::spawn(async move { faults::inject(&shared, &processes, fault).await });
+        let handles: Vec<_> = clients.iter().map(Rc::downgrade).collect();
+        machine::spawn(async move { faults::inject(&shared, &processes, &handles, fault).await });
     }
+    let observed = shared.clone();
+    machine::spawn(async move { observed.availability.observe(&observed).await });
     let checking = shared.clone();
     machine::spawn(async move { checking.holders.check_expiries(&checking.world.etcd, &checking.judge).await });
     let start_load = |load: &Load| {
@@ -118,26 +120,6 @@ fn close(shared: &Shared, processes: &[Process], clients: Vec<Rc<Client>>) {
     if trouble.has_stayed(calm) && held.iter().any(|lease| world.etcd.cluster().state.leases.contains_key(lease)) {
         judge.report(Check::Outcome, "a client was closed, and the lease of its session is still there");
     }
-}
-
-/// The clients differ in their settings.
-fn new_client(world: &World, settings: Settings, number: usize) -> Rc<Client> {
-    let mut config = match number {
-        // A proxy for gRPC would not tell it that the cluster has no v2.
-        1 if !world.setup.front.is_proxy() => world.config().protocol(ETCD_PROTOCOL_AUTO),
-        2 => world.config().max_response_bytes(4 << 20),
-        _ => world.config(),
-    };
-    if settings.has_receipts(number) {
-        config = config.receipts("receipts/");
-    }
-    if settings.wait_for_ready {
-        config = config.wait_for_ready();
-    }
-    if settings.nearest {
-        config = config.selection_mode(ETCD_SELECT_NEAREST);
-    }
-    Rc::new(config.build())
 }
 
 /// Nobody holds the lock or waits for it any more, but the sessions are still open.

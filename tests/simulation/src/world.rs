@@ -9,7 +9,7 @@ use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::client::log::{ETCD_LOG_INFO, etcd_config_set_log};
 use serde::{Deserialize, Serialize};
 
-use crate::etcd::{Etcd, PASSWORD, USER, Version};
+use crate::etcd::{Etcd, PASSWORD, Rules, USER, Version};
 use crate::front::Front;
 use crate::machine::{self, Process, Stuck};
 use crate::network::{self, Host};
@@ -24,11 +24,26 @@ pub struct Setup {
     pub has_users: bool,
     /// One way, on average. With 0, a healthy cluster answers in no time at all.
     pub latency_us: u64,
+    #[serde(default)]
+    pub rules: Rules,
+}
+
+impl Setup {
+    pub fn has_narrow_user(self) -> bool {
+        self.has_users && self.rules.has_narrow_rights
+    }
 }
 
 impl Default for Setup {
     fn default() -> Setup {
-        Setup { version: Version::V3_7_4, members: 3, front: Front::Nothing, has_users: false, latency_us: 0 }
+        Setup {
+            version: Version::V3_7_4,
+            members: 3,
+            front: Front::Nothing,
+            has_users: false,
+            latency_us: 0,
+            rules: Rules::default(),
+        }
     }
 }
 
@@ -73,6 +88,7 @@ impl World {
         network::reset(seed, latency);
         let result = machine::run(seed, move || {
             let etcd = Etcd::start(setup.version, setup.members, setup.has_users, latency);
+            etcd.rules.set(setup.rules);
             main(Rc::new(World { setup, etcd, endpoints: setup.front.start(setup.members) }))
         });
         Ending { result, trace: trace::end(), branches: seams.branches() }

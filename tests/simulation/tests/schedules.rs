@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_mirror_on_a_long_link_stays_old_after_a_large_state,
     a_new_leader_ends_a_short_session_on_a_slow_link,
     blocking_and_asynchronous_calls_connect_at_once,
     a_write_that_a_restore_took_back_is_refused,

@@ -50,6 +50,13 @@ impl Channel {
             let Some(stream) = state.connection.stream(id) else { break Poll::Ready(()) };
             stream.waker = None;
             if is_ready(stream) || stream.ending.is_some() {
+                // The owner of a stream may do other things before it waits again.
+                if stream.request.is_streaming
+                    && self.sharing == Sharing::Tasks
+                    && state.reader.take_if(|reader| *reader == id).is_some()
+                {
+                    state.connection.wake(None);
+                }
                 break Poll::Ready(());
             }
             // A stream that stays open on its own connection may be waiting for an event.
@@ -61,7 +68,7 @@ impl Channel {
                 continue;
             }
             let Some(socket) = self.take_socket_if_needed(&mut state, id, interests) else {
-                if is_owed && interests.input && state.act_on_silence(context) {
+                if is_owed && interests.input && state.connection.is_response_owed() && state.act_on_silence(context) {
                     continue;
                 }
                 if let Some(stream) = state.connection.stream(id) {
@@ -137,7 +144,7 @@ impl Channel {
                 state.checks_left = state.checks_left.saturating_sub(1);
                 state.heard_at = now;
                 state.watchdog.reset();
-                state.silent_since = (state.connection.counts().waiting > 0).then_some(now);
+                state.silent_since = state.connection.is_response_owed().then_some(now);
             }
             Err(error) => state.connection.fail(&error),
         }
@@ -172,7 +179,7 @@ impl Channel {
         }
         let mut signals = None;
         let mut sends = match counts.waiting {
-            0 => state.has_unsent_cancel,
+            0 => state.has_unsent_cancel || state.connection.has_control_frames(),
             // A new reader sends them itself, and by then this thread may have queued its next request.
             _ => self.sharing == Sharing::Threads && state.reader.is_some(),
         };

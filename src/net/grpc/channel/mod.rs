@@ -23,7 +23,7 @@ use super::request::Authority;
 use super::stream::Stream;
 use crate::common::mutex::{Mutex, MutexGuard};
 use crate::net::cluster_id::SharedClusterId;
-use crate::net::deadline::MAX_WAIT;
+use crate::net::deadline::{MAX_WAIT, MIN_RETRY_TIME};
 use crate::net::dns::addresses::Route;
 use crate::net::socket::{MAX_UNCHECKED_IDLE, Socket};
 use crate::net::transport::ByteCounts;
@@ -33,6 +33,7 @@ use crate::rt::{clock, lane};
 /// New calls avoid a connection that has sent its waiting calls nothing for a round trip and this long. It is below
 /// `MIN_RETRY_TIME`, so that a second attempt does not use the connection that may have lost the first.
 const MAX_SILENCE: Duration = Duration::from_millis(200);
+const _: () = assert!(MAX_SILENCE.as_millis() < MIN_RETRY_TIME.as_millis());
 
 /// A call that gives up after a round trip and this much silence retires the connection.
 const MAX_SILENCE_AT_CANCEL: Duration = Duration::from_millis(20);
@@ -73,8 +74,11 @@ pub struct Channel {
     byte_counts: Arc<ByteCounts>,
     /// The cluster that the server has been checked against.
     pub cluster: SharedClusterId,
+    /// Lets the first writes of a client share one question for that.
+    pub asking_for_cluster: tokio::sync::Mutex<()>,
     /// None if the endpoint is no host name.
     pub route: Option<Route>,
+    pub opened_at: Instant,
 }
 
 struct State {
@@ -126,7 +130,15 @@ impl Channel {
             round_trip: Duration::ZERO,
             watchdog: Watchdog::default(),
         };
-        Arc::new(Channel { state: Mutex::new(state), sharing, byte_counts, cluster: SharedClusterId::default(), route })
+        Arc::new(Channel {
+            state: Mutex::new(state),
+            sharing,
+            byte_counts,
+            cluster: SharedClusterId::default(),
+            asking_for_cluster: Default::default(),
+            route,
+            opened_at: clock::read(),
+        })
     }
 
     /// Waits for the server's settings, because the kernel of a member that hangs still accepts connections. Only the
@@ -135,7 +147,8 @@ impl Channel {
         let started = clock::read();
         std::future::poll_fn(|context| {
             let State { connection, socket: Some(socket), .. } = &mut *self.lock() else { return Poll::Ready(Ok(())) };
-            while !connection.has_settings() {
+            // A server may allow no stream at first (RFC 9113, 6.5.2).
+            while !connection.has_settings() || connection.is_full() {
                 connection.write(&mut socket.outgoing, 0, started);
                 socket.send(context);
                 if !socket.receive(context)? {
@@ -191,6 +204,25 @@ impl Channel {
         self.lock().heard_at
     }
 
+    /// Grows while requests reach the server. TCP acknowledges them sooner, but HTTP/2 does so also through a relay.
+    pub fn uploaded(&self) -> u64 {
+        self.byte_counts.acknowledged().saturating_add(self.lock().connection.granted())
+    }
+
+    /// Whether the server has sent a GOAWAY.
+    pub fn is_going_away(&self) -> bool {
+        self.lock().connection.is_going_away()
+    }
+
+    /// How many more calls the server takes now.
+    pub fn free_streams(&self) -> usize {
+        self.lock().connection.free_streams()
+    }
+
+    pub fn round_trip(&self) -> Duration {
+        self.lock().round_trip
+    }
+
     /// When a call last used it.
     pub fn used_at(&self) -> Instant {
         self.lock().used_at
@@ -225,7 +257,7 @@ impl Channel {
             if stream.is_large || state.is_silent_for(MAX_SILENCE_AT_CANCEL, clock::now()) {
                 state.connection.retire();
             }
-        } else if may_be_processed && state.connection.counts().waiting == 0 {
+        } else if may_be_processed && !state.connection.is_response_owed() {
             state.silent_since = None;
         }
         if stream.has_head && !stream.request.is_streaming {

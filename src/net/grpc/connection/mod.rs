@@ -41,6 +41,8 @@ pub struct Connection {
     /// When the server sent the bandwidth ping that has no acknowledgement yet.
     bandwidth_ping_at: Option<Instant>,
     send_window: i64,
+    /// The sum of what the server has added to that window, as it does for the bytes that it has read.
+    granted: u64,
     /// The send window of a new stream.
     stream_window: u32,
     has_settings: bool,
@@ -117,6 +119,7 @@ impl Connection {
             control,
             bandwidth_ping_at: None,
             send_window: DEFAULT_WINDOW.into(),
+            granted: 0,
             stream_window: DEFAULT_WINDOW,
             has_settings: false,
             max_streams: usize::MAX,
@@ -237,6 +240,32 @@ impl Connection {
         streams.filter(|stream| stream.ending.is_none() && !stream.has_head)
     }
 
+    /// Whether the server owes a response. A stream that stays open may only be waiting for an event.
+    pub fn is_response_owed(&self) -> bool {
+        self.counts.waiting > 0
+            && self
+                .streams
+                .0
+                .iter()
+                .rev()
+                .any(|(_, stream)| stream.ending.is_none() && (stream.is_request_complete || !stream.has_head))
+    }
+
+    /// Grows as the server reads requests.
+    pub fn granted(&self) -> u64 {
+        self.granted
+    }
+
+    /// Whether a GOAWAY has named an error.
+    pub fn has_complaint(&self) -> bool {
+        self.complaint.is_some()
+    }
+
+    /// Whether an acknowledgement or another frame that is no request waits to be sent.
+    pub fn has_control_frames(&self) -> bool {
+        !self.control.is_empty()
+    }
+
     /// The number of streams, ended or not.
     pub fn stream_count(&self) -> usize {
         self.streams.0.len()
@@ -245,6 +274,10 @@ impl Connection {
     /// Whether the server allows no further stream now.
     pub fn is_full(&self) -> bool {
         self.counts.waiting >= self.max_streams
+    }
+
+    pub fn free_streams(&self) -> usize {
+        if self.is_retired { 0 } else { self.max_streams.saturating_sub(self.counts.waiting) }
     }
 
     /// Whether the server's first settings have arrived.

@@ -128,6 +128,7 @@ impl Connection {
     }
 
     fn on_window_update(&mut self, id: u32, increment: u32) -> Result<(), Violation> {
+        self.granted = self.granted.saturating_add(if id == 0 { increment.into() } else { 0 });
         let window = match id {
             0 => Some(&mut self.send_window),
             _ => self.streams.get(id).map(|stream| &mut stream.send_window),
@@ -190,6 +191,10 @@ impl Connection {
         let last_stream = answered.fold(last_stream, u32::max);
         let error = ConnectionError::NotTaken(format!("it did not take the request ({goaway})"));
         self.is_going_away = true;
+        // The owners of streams decide when to leave.
+        self.to_wake.extend(
+            self.streams.iter().filter(|stream| stream.request.is_streaming).filter_map(|stream| stream.waker.clone()),
+        );
         self.complaint = Some(goaway).filter(|_| reason != Reason::NO_ERROR);
         self.end_after(last_stream, &error);
         self.sending.clone().into_iter().for_each(|id| self.withdraw(id, "the server was closing the connection"));

@@ -120,6 +120,11 @@ impl Config {
         self.change(|config| unsafe { etcd_config_set_request_timeout_ms(config, ms) })
     }
 
+    pub fn cluster_id(self, id: u64) -> Config {
+        // SAFETY: the configuration is alive.
+        self.change(|config| unsafe { etcd_config_set_cluster_id(config, id) })
+    }
+
     pub fn wait_for_ready(self) -> Config {
         // SAFETY: the configuration is alive.
         self.change(|config| unsafe { etcd_config_set_wait_for_ready(config, 1) })

@@ -27,6 +27,8 @@ pub(super) struct Consensus {
     pub(super) members: Vec<Member>,
     pub(super) ticks: u64,
     pub(super) version: Version,
+    /// What a slow disk adds to the `lag` of every member.
+    pub(super) flush_time: Duration,
 }
 
 pub(super) struct Member {
@@ -86,6 +88,7 @@ impl Consensus {
             current: 0,
             ticks: 0,
             version,
+            flush_time: Duration::ZERO,
         }
     }
 
@@ -196,7 +199,9 @@ impl Consensus {
         let cluster = self.members[member].cluster;
         if self.acting_leader(cluster).is_some_and(|leader| self.hears(member, leader)) {
             let (state, log) = (&mut self.members[member], &self.clusters[cluster].log);
-            let due = log[state.applied..].iter().take_while(|entry| entry.committed_at + state.lag <= machine::now());
+            let due = log[state.applied..]
+                .iter()
+                .take_while(|entry| entry.committed_at + state.lag + self.flush_time <= machine::now());
             state.applied += due.count();
         }
     }
@@ -214,6 +219,22 @@ impl Etcd {
                 }
             }
         });
+    }
+
+    /// Whether a member of the current cluster can commit a write now, and apply it as fast as the others.
+    pub fn can_serve(&self, member: usize) -> bool {
+        let consensus = self.consensus.borrow();
+        let state = &consensus.members[member];
+        let follows = |leader| state.leader == Some(leader) && consensus.are_connected(member, leader);
+        consensus.working_leader(consensus.current).is_some_and(follows)
+            && !state.is_draining
+            && state.overloads == 0
+            && state.lag.is_zero()
+    }
+
+    /// Whether it refuses connections.
+    pub fn is_down(&self, member: usize) -> bool {
+        self.member(member).kills > 0 || self.member(member).is_draining
     }
 
     /// What a member has applied.

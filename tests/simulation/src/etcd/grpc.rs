@@ -2,6 +2,7 @@
 
 use std::future::{pending, poll_fn};
 use std::rc::Rc;
+use std::time::Duration;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use futures_lite::FutureExt;
@@ -12,7 +13,7 @@ use prost::Message;
 
 use super::refusal::{Refusal, Result};
 use super::service::Call;
-use super::{Etcd, GRPC_OVERHEAD_BYTES, MAX_REQUEST_BYTES, Request, Treatment};
+use super::{Etcd, GRPC_OVERHEAD_BYTES, MAX_REQUEST_BYTES, Request, Rules, Treatment};
 use crate::machine;
 use crate::network::{self, Host, Socket};
 use crate::trace::{self, Level};
@@ -24,14 +25,17 @@ pub const WINDOW: u32 = 1 << 20;
 /// `defaultWriteQuota` of grpc-go: a stream's next message waits while so much is unsent.
 pub const WRITE_QUOTA: usize = 64 << 10;
 /// h2 forgets a reset stream after some real time, which must not happen during a run.
-pub const FOR_EVER: std::time::Duration = std::time::Duration::from_secs(1 << 24);
+pub const FOR_EVER: Duration = Duration::from_secs(1 << 24);
 
 /// The server's side of HTTP/2. None if the client speaks something else.
-pub async fn handshake(socket: Socket) -> Option<Connection<Socket, Bytes>> {
+pub async fn handshake(socket: Socket, max_streams: Option<u32>) -> Option<Connection<Socket, Bytes>> {
     let mut builder = h2::server::Builder::new();
     builder.initial_window_size(WINDOW).initial_connection_window_size(WINDOW).max_send_buffer_size(WRITE_QUOTA);
     builder.reset_stream_duration(FOR_EVER).max_concurrent_reset_streams(usize::MAX);
     builder.max_pending_accept_reset_streams(usize::MAX).max_local_error_reset_streams(None);
+    if let Some(max) = max_streams {
+        builder.max_concurrent_streams(max);
+    }
     builder.handshake(socket).await.ok()
 }
 
@@ -55,11 +59,16 @@ impl Etcd {
         if matches!(&socket.first_bytes(3).await[..], b"GET" | b"PUT" | b"POS" | b"DEL") {
             return self.serve_http(member, socket).await;
         }
-        let Some(mut connection) = handshake(socket).await else { return };
+        // The proxy of the model has one connection to each member, and could not serve a client with few streams on it.
+        let Rules { max_streams, max_age_ms, .. } =
+            if from == Host::Front { Rules::default() } else { self.rules.get() };
+        let Some(mut connection) = handshake(socket, max_streams).await else { return };
+        let mut old_age = max_age_ms.map(|ms| Box::pin(machine::sleep(Duration::from_millis(ms))));
         let mut has_said_goodbye = false;
         let mut accept = |context: &mut std::task::Context<'_>| {
             if !has_said_goodbye
-                && self.draining.poll(context, self.member(member).is_draining.then_some(())).is_ready()
+                && (self.draining.poll(context, self.member(member).is_draining.then_some(())).is_ready()
+                    || old_age.as_mut().is_some_and(|timer| timer.poll(context).is_ready()))
             {
                 has_said_goodbye = true;
                 connection.graceful_shutdown();

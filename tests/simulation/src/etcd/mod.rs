@@ -13,6 +13,7 @@ mod http;
 mod lessor;
 mod operator;
 mod refusal;
+mod rules;
 mod service;
 mod state;
 mod store;
@@ -31,6 +32,7 @@ pub use etcd_client::testing::messages;
 pub use self::cluster::{Cluster, Entry};
 use self::consensus::{Consensus, Member};
 pub use self::refusal::Refusal;
+pub use self::rules::Rules;
 pub use self::state::{Cause, Command};
 pub use self::store::{KeyRange, Store};
 pub use self::users::{PASSWORD, USER, UserCommand};
@@ -50,6 +52,7 @@ const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
 
 pub struct Etcd {
     pub version: Version,
+    pub rules: Cell<Rules>,
     /// Between members. A write takes three times as long.
     latency: Duration,
     consensus: RefCell<Consensus>,
@@ -94,8 +97,17 @@ impl Etcd {
     pub fn start(version: Version, members: usize, has_users: bool, latency: Duration) -> Rc<Etcd> {
         let consensus = RefCell::new(Consensus::new(version, Cluster::new(1, members, has_users), members));
         let (changed, draining, requests, interceptor, token_expiries) = Default::default();
-        let etcd =
-            Rc::new(Etcd { version, latency, consensus, changed, draining, requests, interceptor, token_expiries });
+        let etcd = Rc::new(Etcd {
+            version,
+            rules: Cell::default(),
+            latency,
+            consensus,
+            changed,
+            draining,
+            requests,
+            interceptor,
+            token_expiries,
+        });
         (0..members).for_each(|member| etcd.listen(member));
         let ticking = etcd.clone();
         Process::WORLD.spawn(async move {

@@ -55,6 +55,10 @@ impl Etcd {
         })
     }
 
+    pub fn change_flush_time(&self, change: impl FnOnce(Duration) -> Duration) {
+        self.change(|consensus| consensus.flush_time = change(consensus.flush_time));
+    }
+
     pub fn change_lag(&self, member: usize, change: impl FnOnce(Duration) -> Duration) {
         self.change(|consensus| consensus.members[member].lag = change(consensus.members[member].lag));
     }

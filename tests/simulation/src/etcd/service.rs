@@ -123,10 +123,12 @@ impl Call {
                 etcd.confirm_read(member).await?;
             }
             self.check_login().await?;
+            self.check_rights(&request)?;
             let view = etcd.view(member);
             (view.revision, txn::read(&etcd.cluster_of(member).state.store, view, &request)?)
         } else {
             self.check_login().await?;
+            self.check_rights(&request)?;
             if size > MAX_REQUEST_BYTES {
                 return Err(Refusal::TOO_LARGE);
             }

@@ -1,4 +1,5 @@
-//! Users, roles and tokens: `auth/store.go` and `auth/simple_token.go`. Permissions are stored, but not enforced.
+//! Users, roles and tokens: `auth/store.go` and `auth/simple_token.go`. Permissions are only stored: `rules.rs` has
+//! those that are enforced.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -30,7 +30,7 @@ pub(super) fn start(backends: Backends, refuses: bool) {
     network::listen(Host::Front, move |socket| {
         let session = Rc::new(Session { backends: backends.clone(), refuses, connections: RefCell::default() });
         let serving = async move {
-            let Some(mut connection) = grpc::handshake(socket).await else { return };
+            let Some(mut connection) = grpc::handshake(socket, None).await else { return };
             while let Some(Ok((request, respond))) = connection.accept().await {
                 machine::spawn(session.clone().forward(request, respond));
             }

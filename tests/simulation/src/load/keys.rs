@@ -12,7 +12,7 @@ use crate::etcd::messages::KeyValue;
 use crate::properties::watches::stored_summary;
 use crate::properties::{Check, Exception, calls};
 use crate::schedule::{LOAD_ENDS_AT, Limits};
-use crate::world;
+use crate::{machine, world};
 
 /// The directory of the keys whose history is checked, and which the watchers follow.
 pub const DIRECTORY: &str = "/keys";
@@ -106,7 +106,7 @@ pub(super) fn watch(program: &Program) {
         if program.has_run_out(LOAD_ENDS_AT) {
             return program.report_late(Check::WatcherBehind, &format!("a watcher of the keys API is at {position}"));
         }
-        let limit = Some(Duration::from_secs(1));
+        let (limit, asked_at) = (Some(Duration::from_secs(1)), machine::now());
         let next = program
             .shared
             .open_calls
@@ -128,7 +128,7 @@ pub(super) fn watch(program: &Program) {
                 world::sleep(Duration::from_millis(100));
             }
             Err(failure) if failure.status == ETCD_ERR_DEADLINE_EXCEEDED => {}
-            Err(failure) => program.check_failure("a watcher of the keys API", &failure, 0),
+            Err(failure) => program.check_failure("a watcher of the keys API", &failure, asked_at, 0),
         }
     }
 }

@@ -98,7 +98,7 @@ impl Contender<'_> {
         let program = self.program;
         let until = machine::now() + Duration::from_millis(program.below(2 * hold_ms));
         while lock.status() == ETCD_OK && machine::now() < until {
-            let calm = program.trouble().calm();
+            let (calm, held_at) = (program.trouble().calm(), machine::now());
             if calm.is_some() && !self.is_in_store(lock) {
                 program.report(Check::LossUnnoticed, format_args!("the lock of revision {}", lock.revision()));
             }
@@ -108,7 +108,19 @@ impl Contender<'_> {
             self.write(lock);
             if lock.status() != ETCD_OK && program.trouble().has_stayed(calm) {
                 self.report_loss(lock);
+            } else if lock.status() != ETCD_OK {
+                self.check_availability(lock, held_at);
             }
+        }
+    }
+
+    fn check_availability(&self, lock: &Lock, held_at: Duration) {
+        let (program, ttl) = (self.program, Duration::from_millis(self.ttl_ms.unsigned_abs()));
+        // A renewal is due after a third of the TTL, and the session ends before the last third does.
+        if !program.shared.holders.was_taken_away(lock)
+            && program.was_served(held_at.saturating_sub(ttl * 2 / 3), ttl / 2)
+        {
+            program.report(Check::SessionEnds, format_args!("the lock of revision {}", lock.revision()));
         }
     }
 
@@ -130,16 +142,16 @@ impl Contender<'_> {
             0 => program.call("set_value", limit, |context| lock.set_value(context, &value)),
             1 => {
                 let txn = Txn::new().set_lock(lock).put(FENCED_KEY, &value);
-                program.call("fenced commit", limit, |context| client.kv_with(context).commit(&txn).map(drop))
+                program.write("fenced commit", limit, |context| client.kv_with(context).commit(&txn).map(drop))
             }
             // The lock's context ends the call when the lock is lost.
-            2 => program.call("fenced put", Limit::Deadline(5000), |context| {
+            2 => program.write("fenced put", Limit::Deadline(5000), |context| {
                 client
                     .kv_with(Some(&lock.context(context)))
                     .put_fenced(FENCED_KEY, &value, &KvPut::default(), lock)
                     .map(drop)
             }),
-            _ => program.call("fenced put", limit, |context| {
+            _ => program.write("fenced put", limit, |context| {
                 client.kv_with(context).put_fenced(FENCED_KEY, &value, &KvPut::default(), lock).map(drop)
             }),
         };

@@ -98,7 +98,8 @@ impl Mirrored<'_> {
         let choice = program.below(16);
         let result = match choice {
             0 => program.call("wait(-1)", limit, |context| self.mirror.wait(context, -1)),
-            1 if !was_replaced(program.etcd()) => {
+            // A revision does not name its cluster, so the mirror must have had the time to notice a new one.
+            1 if !was_replaced(program.etcd()) || program.trouble().calm().is_some() => {
                 program.call("wait", limit, |context| self.mirror.wait(context, wanted))
             }
             2 => return self.wait_for_change(),

@@ -7,6 +7,7 @@ mod calls;
 mod keys;
 mod locks;
 mod mirror;
+mod newcomers;
 mod program;
 mod registration;
 mod shared;
@@ -38,6 +39,7 @@ impl Program {
             Work::Observer => locks::observe(self),
             Work::Registration { ttl_s, change_ms } => registration::run(self, ttl_s, change_ms),
             Work::Leases => admin::leases(self),
+            Work::Newcomers => newcomers::run(self),
             Work::Admin => admin::run(self),
             Work::KeysCalls { pause_ms, limits } => keys::run(self, pause_ms, limits),
             Work::KeysWatcher => keys::watch(self),

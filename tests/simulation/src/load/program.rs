@@ -20,8 +20,17 @@ use crate::{machine, world};
 
 /// While all is calm, a change reaches a call that waits for it within this time, on any link of a schedule.
 pub(super) const NOTICE_TIME: Duration = Duration::from_millis(1900);
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// What the header allows a call for noticing its cancellation.
+const CANCELLATION: Duration = Duration::from_millis(20);
 pub(super) const LONG_DEADLINE_MS: u64 = 20_000;
+
+/// Background work shares a refused login for 5 s, and a watcher or registration keeps its error for a pause of up to 10 s.
+const REFUSAL_LASTS: Duration = Duration::from_secs(15);
+/// These ask one member, or each, and so depend on more than a quorum.
+const CALLS_TO_MEMBERS: [&str; 7] = ["status", "defragment", "snapshot", "move leader", "hash", "health", "sync"];
+/// The writes that the library can repeat without a receipt.
+const LOCK_CALLS: [&str; 7] = ["acquire", "lock", "try", "try_lock", "release", "set_value", "close"];
 
 /// The context of one call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -143,9 +152,15 @@ impl Program {
         let time = limit.time();
         let (shared, began, calm) = (&self.shared, machine::now(), self.trouble().calm());
         let earlier_expiries = self.etcd().token_expiries.get();
-        let result = shared.open_calls.watch(self.judge(), &self.load, name, time, || call(context.as_deref()));
+        let returns_in =
+            time.map(|time| if matches!(limit, Limit::CancelAfter(_)) { time + CANCELLATION } else { time });
+        let result = shared.open_calls.watch(self.judge(), &self.load, name, returns_in, || call(context.as_deref()));
         let (host, ms) = (self.host(), (machine::now() - began).as_millis());
         self.judge().count("calls", 1);
+        let is_judged = time.is_none_or(|time| time >= REQUEST_TIMEOUT)
+            && !CALLS_TO_MEMBERS.contains(&name)
+            && self.was_served(began, REQUEST_TIMEOUT);
+        self.judge().count("calls judged for availability", is_judged.into());
         shared.effort.borrow_mut().calls += 1;
         match &result {
             Ok(_) => trace::write(Level::Detail, format_args!("{host}: {name} succeeds after {ms} ms")),
@@ -159,12 +174,26 @@ impl Program {
                     self.judge().except(Exception::UpdateWasOutrun);
                 } else if is_failure && !is_excused && self.trouble().has_stayed(calm) {
                     self.report(Check::NeedlessFailure, format_args!("{name}: {message}"));
+                } else if is_failure
+                    && is_judged
+                    && !(matches!(name, "acquire" | "lock") && *status == ETCD_ERR_DEADLINE_EXCEEDED)
+                {
+                    // `write` judges the doubt of a write with a receipt.
+                    match *outcome == ETCD_MAYBE_APPLIED && !LOCK_CALLS.contains(&name) {
+                        true => self.judge().except(Exception::WriteWasInFlight),
+                        false => self.report(Check::Unavailable, format_args!("{name}: {message}")),
+                    }
                 }
                 let outcome = ["", " (maybe applied)", " (applied)"][*outcome as usize];
                 trace::write(level, format_args!("{host}: {name} ({limit:?}) fails after {ms} ms{outcome}: {message}"));
             }
         }
-        result.inspect_err(|failure| self.check_failure(name, failure, earlier_expiries))
+        result.inspect_err(|failure| self.check_failure(name, failure, began, earlier_expiries))
+    }
+
+    /// See `Availability::has_held`.
+    pub(super) fn was_served(&self, began: Duration, limit: Duration) -> bool {
+        !self.shared.is_over.get() && self.shared.availability.has_held(&self.shared, self.load.client, began, limit)
     }
 
     /// Like `call`, for one that waits for nothing but its response.
@@ -211,8 +240,10 @@ impl Program {
     }
 
     /// `earlier_expiries` counts the expiries of tokens before the call began.
-    pub(super) fn check_failure(&self, name: &str, failure: &Failure, earlier_expiries: usize) {
-        let has_wrong_password = || self.shared.schedule.has_fault(|kind| kind == Kind::NewPassword);
+    pub(super) fn check_failure(&self, name: &str, failure: &Failure, began: Duration, earlier_expiries: usize) {
+        let has_wrong_password = || {
+            self.shared.password_was_wrong_until.get().is_some_and(|until| began.saturating_sub(REFUSAL_LASTS) <= until)
+        };
         let expiries = self.etcd().token_expiries.get();
         let is_explained = match (failure.status, failure.api_code) {
             (_, ETCD_API_INVALID_AUTH_TOKEN)

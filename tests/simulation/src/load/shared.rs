@@ -1,13 +1,16 @@
 //! What the loads and faults of a run share.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::Session;
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_SELECT_NEAREST};
+use etcd_test_harness::{Client, Session};
 
 use crate::machine::Signal;
 use crate::properties::Judge;
+use crate::properties::availability::Availability;
 use crate::properties::calls::Calls;
 use crate::properties::cost::Effort;
 use crate::properties::holders::Holders;
@@ -28,8 +31,13 @@ pub struct Shared {
     pub open_calls: OpenCalls,
     pub effort: RefCell<Effort>,
     pub trouble: Trouble,
+    pub availability: Availability,
+    /// The member of each client that has been given only one.
+    pub only_members: RefCell<BTreeMap<usize, usize>>,
     /// They stay open until the end, so that an entry that they have left in the queue shows.
     pub sessions: RefCell<Vec<Rc<Session>>>,
+    /// `Duration::MAX` while it is wrong.
+    pub password_was_wrong_until: Cell<Option<Duration>>,
     pub lulls: Cell<usize>,
     pub lull_ended: Signal,
     /// Set when the run has given up on the loads that are left.
@@ -48,6 +56,9 @@ impl Shared {
             open_calls,
             effort,
             trouble,
+            availability: Availability::default(),
+            only_members: RefCell::default(),
+            password_was_wrong_until: Cell::default(),
             sessions,
             lulls,
             lull_ended,
@@ -55,11 +66,38 @@ impl Shared {
         }
     }
 
+    /// The clients differ in their settings.
+    pub fn new_client(&self, number: usize) -> Rc<Client> {
+        let (world, settings) = (&self.world, self.schedule.settings);
+        let mut config = match number {
+            // A proxy for gRPC would not tell it that the cluster has no v2.
+            1 if !world.setup.front.is_proxy() => world.config().protocol(ETCD_PROTOCOL_AUTO),
+            2 => world.config().max_response_bytes(4 << 20),
+            _ => world.config(),
+        };
+        if settings.has_receipts(number) {
+            config = config.receipts("receipts/");
+        }
+        if settings.wait_for_ready {
+            config = config.wait_for_ready();
+        }
+        if settings.names_cluster {
+            config = config.cluster_id(world.etcd.cluster().id);
+        }
+        if settings.nearest {
+            config = config.selection_mode(ETCD_SELECT_NEAREST);
+        }
+        Rc::new(config.build())
+    }
+
     /// A client's time to recover. A slow link that never heals gets the time to carry the store twice to each load.
     pub fn patience(&self, client: usize) -> Duration {
         let loads = self.schedule.loads.iter().filter(|load| load.client == client).count() as u64;
         let transfers = self.schedule.faults.iter().filter_map(|fault| match (fault.kind, fault.for_ms) {
-            (Kind::SlowLink { client: slow, bytes_per_second }, None) if slow == client => {
+            (
+                Kind::SlowLink { client: slow, bytes_per_second } | Kind::SharedLink { client: slow, bytes_per_second },
+                None,
+            ) if slow == client => {
                 Some(Duration::from_secs(2 * self.world.etcd.store().history_bytes() * loads / bytes_per_second))
             }
             _ => None,

@@ -3,7 +3,7 @@
 
 use super::program::Program;
 use crate::etcd::KeyRange;
-use crate::properties::{Check, was_replaced};
+use crate::properties::Check;
 use crate::schedule::Limits;
 
 const PREFIX: &str = "counters/";
@@ -17,7 +17,7 @@ pub(super) fn run(program: &Program, pause_ms: u64, limits: Limits) {
             values.push(format!("{} {}", count(value.as_deref().unwrap_or_default()) + 1, program.new_name()));
             values[values.len() - 1].clone()
         };
-        let limit = program.limit(limits);
+        let (limit, cluster) = (program.limit(limits), program.etcd().current());
         let result = match program.below(2) {
             0 => program.write("update", limit, |context| {
                 program.client.kv_with(context).update(SINGLE, None, |value| Some(next(&value)))
@@ -40,16 +40,14 @@ pub(super) fn run(program: &Program, pause_ms: u64, limits: Limits) {
             program.shared.calls.add_kv_write(&last, &result, program.has_receipts());
         }
         values.iter().for_each(|value| program.shared.calls.add_unwritten(value, program.has_receipts()));
-        if is_torn && !was_replaced(program.etcd()) {
+        if is_torn && program.etcd().current() == cluster {
             program.report(Check::Content, "the reads of one run have seen two revisions");
         }
     }
-    // After a restore, another value can have the mod revision that a run has read.
+
     let (store, counters) = (program.etcd().store(), KeyRange::prefix(PREFIX));
     let mut changes = store.all_changes().iter().filter(|change| counters.contains(&change.key));
-    if let Some(wrong) = changes.find(|change| count(&String::from_utf8_lossy(&change.value)) != change.version)
-        && !was_replaced(program.etcd())
-    {
+    if let Some(wrong) = changes.find(|change| count(&String::from_utf8_lossy(&change.value)) != change.version) {
         program.report(Check::LostUpdate, format_args!("{wrong:?}"));
     }
 }

@@ -7,16 +7,18 @@ use etcd_test_harness::capi::refusal_codes::{ETCD_API_COMPACTED, ETCD_API_FUTURE
 use etcd_test_harness::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
 use etcd_test_harness::{Context, Failure, KvEvents, KvWatch, KvWatcher, Queue};
 
-use super::program::{Limit, Program};
+use super::program::{Limit, Program, REQUEST_TIMEOUT};
 use crate::machine;
 use crate::properties::Check;
 use crate::properties::watches::WatcherCheck;
-use crate::schedule::{Events, LOAD_ENDS_AT, Reader, Start, Watching};
+use crate::schedule::{Events, Fault, Kind, LOAD_ENDS_AT, Reader, Start, Watching};
 use crate::trace::{self, Level};
 use crate::world;
 
 /// How often a waiting program looks at its watcher's revision.
 const WAIT_MS: i64 = 700;
+/// The idle timeout, within which a watcher leaves a silent member, and the time of a call.
+const MAX_STANDSTILL: Duration = Duration::from_secs(15);
 
 pub(super) fn run(program: &Program, watching: Watching) {
     let mut check = WatcherCheck::new(program.etcd(), program.judge(), watching);
@@ -30,6 +32,7 @@ pub(super) fn run(program: &Program, watching: Watching) {
         let Some(open) = Open::new(program, watching, &mut check) else { continue };
         let resumes_at = watching.resumes_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
         let (opened_at, mut has_heard) = (check.position, false);
+        let (mut advanced_at, mut emptied_at) = (machine::now(), machine::now());
         while !is_done(program, &check, &last_failure) {
             let next = open.next(program, watching.reader);
             // Until it has heard of a cluster, a watcher knows no more than a saved revision does.
@@ -38,17 +41,22 @@ pub(super) fn run(program: &Program, watching: Watching) {
             }
             has_heard |= open.watcher.revision() != opened_at;
             match next {
-                None => check.on_progress(open.watcher.revision()),
+                None => {
+                    emptied_at = machine::now();
+                    check.on_progress(open.watcher.revision());
+                    check_advance(program, &check, advanced_at);
+                }
                 Some(Ok(batch)) => {
                     program.add_bytes(batch.events.iter().flat_map(|event| event.prev_kv.iter().chain([&event.kv])));
                     check.on_batch(batch);
+                    advanced_at = machine::now();
                 }
                 Some(Err(failure)) => {
                     trace::write(
                         Level::Notice,
                         format_args!("{}: a watcher reports: {}", program.host(), failure.message),
                     );
-                    program.check_failure("a watcher", &failure, 0);
+                    program.check_failure("a watcher", &failure, emptied_at, 0);
                     last_failure = failure.message.clone();
                     if has_lost_history(&mut check, &failure) {
                         break;
@@ -62,6 +70,18 @@ pub(super) fn run(program: &Program, watching: Watching) {
                 break;
             }
         }
+    }
+}
+
+fn check_advance(program: &Program, check: &WatcherCheck<'_>, advanced_at: Duration) {
+    let Some(since) = machine::now().checked_sub(MAX_STANDSTILL).filter(|since| advanced_at <= *since) else { return };
+    // etcd itself holds back the history of a watch while it is busy with that of others.
+    let is_held_back = |fault: &Fault| fault.kind == Kind::BusyHistory && fault.meets(since, machine::now());
+    if !check.has_reached(program.etcd().cluster().revision_at(since))
+        && program.was_served(since, REQUEST_TIMEOUT)
+        && !program.shared.schedule.faults.iter().any(is_held_back)
+    {
+        program.report(Check::WatcherStalls, format_args!("it is still at {}", check.position));
     }
 }
 

@@ -31,6 +31,10 @@ pub enum Condition {
     Delay { host: Host, each_way: Duration },
     /// For each connection of this host, and each direction.
     Rate { host: Host, bytes_per_second: u64 },
+    /// For all connections of this host together. Each direction has a queue, which is empty at `free_at`.
+    SharedRate { host: Host, bytes_per_second: u64, free_at: [Duration; 2] },
+    /// No name can be resolved.
+    NoNameServer,
     /// Whichever connection of this host carries the last of so many bytes is reset after it.
     Cuts { host: Host, direction: Direction, every_bytes: usize, passed: usize },
 }
@@ -79,10 +83,26 @@ impl Network {
     /// In bytes a second. None on a link without a limit.
     pub(super) fn rate(&self, ends: [Host; 2]) -> Option<u64> {
         let rates = self.conditions.iter().flatten().filter_map(|condition| match *condition {
-            Condition::Rate { host, bytes_per_second } if ends.contains(&host) => Some(bytes_per_second),
+            Condition::Rate { host, bytes_per_second } | Condition::SharedRate { host, bytes_per_second, .. }
+                if ends.contains(&host) =>
+            {
+                Some(bytes_per_second)
+            }
             _ => None,
         });
         rates.min()
+    }
+
+    /// When the queue is empty that one end of a connection shares with other connections, if it does.
+    pub(super) fn shared_queue(&mut self, ends: [Host; 2], end: usize) -> Option<&mut Duration> {
+        self.conditions.iter_mut().flatten().find_map(|condition| match condition {
+            Condition::SharedRate { host, free_at, .. } if ends.contains(host) => Some(&mut free_at[end]),
+            _ => None,
+        })
+    }
+
+    pub(super) fn has_name_server(&self) -> bool {
+        !self.conditions.iter().flatten().any(|condition| matches!(condition, Condition::NoNameServer))
     }
 
     /// Counts bytes that are sent. Returns after how many of them the connection is cut, if it is.

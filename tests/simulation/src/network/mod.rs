@@ -114,7 +114,7 @@ pub fn add_name(name: &str, hosts: Vec<Host>) -> String {
 }
 
 pub fn resolve(name: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
-    let hosts = NETWORK.with_borrow(|network| network.names.get(name).cloned());
+    let hosts = NETWORK.with_borrow(|network| network.names.get(name).cloned().filter(|_| network.has_name_server()));
     let hosts = hosts.ok_or_else(|| io::Error::other("Name or service not known"))?;
     Ok(hosts.into_iter().map(|host| SocketAddr::new(host.address(), port)).collect())
 }

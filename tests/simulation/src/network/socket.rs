@@ -18,6 +18,8 @@ use crate::{machine, trace};
 const BUFFER_SIZE: usize = 1 << 20;
 /// A slow link delivers a write in pieces of this size.
 const SLOW_PIECE: usize = 16 << 10;
+/// The congestion window: what one connection may have in the queue of a shared link.
+const SHARED_WINDOW: usize = 64 << 10;
 /// The first bytes of a TLS handshake. The rest is random, and so stays out of the digest.
 const TLS_HELLO: &[u8] = &[22, 3];
 
@@ -75,6 +77,12 @@ impl Pipe {
         let arrival = self.pieces.back().map_or(arrival, |(earlier, _)| arrival.max(*earlier));
         self.pieces.push_back((arrival, piece));
         machine::wake_at(arrival, self.reader.clone().into());
+    }
+
+    /// The arrival and the length of each piece that is on its way, the last one first.
+    fn in_flight(&self) -> impl Iterator<Item = (Duration, usize)> {
+        let pieces = self.pieces.iter().rev().take_while(|(arrival, _)| *arrival > machine::now());
+        pieces.map(|(arrival, piece)| (*arrival, if let Piece::Data(bytes) = piece { bytes.len() } else { 0 }))
     }
 
     /// Loses what has not been read, and all that follows.
@@ -153,7 +161,16 @@ impl Network {
         if self.readable(socket).is_some_and(|pipe| matches!(pipe.pieces[0].1, Piece::Reset)) {
             return Poll::Ready(Err(io::ErrorKind::BrokenPipe.into()));
         }
+        let is_shared = self.shared_queue(self.connections[socket.connection].ends, socket.end).is_some();
         let Connection { ends, ref pipes } = self.connections[socket.connection];
+        let pipe = &pipes[socket.end];
+        if is_shared && pipe.in_flight().map(|(_, length)| length).sum::<usize>() >= SHARED_WINDOW {
+            pipe.in_flight()
+                .last()
+                .into_iter()
+                .for_each(|(arrival, _)| machine::wake_at(arrival, pipe.writer.clone().into()));
+            return Poll::Pending;
+        }
         let (rate, room) = (self.rate(ends), BUFFER_SIZE - pipes[socket.end].unread_bytes);
         let mut length = bytes.len().min(room).min(rate.map_or(usize::MAX, |_| SLOW_PIECE));
         if length == 0 {
@@ -166,10 +183,15 @@ impl Network {
         }
         trace::add_traffic(socket.connection, if is_hello { TLS_HELLO } else { &bytes[..length] });
         let (cut, delay) = (self.find_cut(ends, socket.end == 0, length), self.delay(ends[0], ends[1]));
+        let sending = rate.map_or(Duration::ZERO, |rate| Duration::from_nanos(length as u64 * 1_000_000_000 / rate));
+        let mut starts_at = machine::now();
+        if let Some(free_at) = self.shared_queue(ends, socket.end) {
+            starts_at = starts_at.max(*free_at);
+            *free_at = starts_at + sending;
+        }
         let pipes = &mut self.connections[socket.connection].pipes;
         let pipe = &mut pipes[socket.end];
-        let sending = rate.map_or(Duration::ZERO, |rate| Duration::from_nanos(length as u64 * 1_000_000_000 / rate));
-        pipe.free_at = pipe.free_at.max(machine::now()) + sending;
+        pipe.free_at = pipe.free_at.max(starts_at) + sending;
         let arrival = pipe.free_at + delay;
         pipe.push(arrival, Piece::Data(Bytes::copy_from_slice(&bytes[..cut.unwrap_or(length)])));
         if cut.is_some() {
@@ -230,6 +252,16 @@ impl Socket {
 }
 
 impl simulation::Socket for Socket {
+    fn unacknowledged(&self) -> usize {
+        NETWORK.with_borrow(|network| {
+            let Connection { ends: [one, other], pipes } = &network.connections[self.connection];
+            match network.is_open(*one, *other) && network.is_open(*other, *one) {
+                true => pipes[self.end].in_flight().map(|(_, length)| length).sum(),
+                false => pipes[self.end].unread_bytes,
+            }
+        })
+    }
+
     fn peek(&self) -> io::Result<usize> {
         NETWORK.with_borrow_mut(|network| match network.readable(self).map(|pipe| &pipe.pieces[0].1) {
             None => Err(io::ErrorKind::WouldBlock.into()),

@@ -47,6 +47,9 @@ checks! {
     Spins = "return" "tasks wake each other without end";
     Panics = "return" "the run has panicked";
 
+    Unavailable = "availability" "a call has failed, although a member with a quorum was in reach";
+    SessionEnds = "availability" "a lock was lost, although a member with a quorum was in reach";
+    WatcherStalls = "availability" "a watcher stands still, although a member with a quorum is in reach";
     WatcherBehind = "recovery" "a watcher does not catch up";
     MirrorBehind = "recovery" "a mirror does not become current";
     ScanStuck = "recovery" "a scan does not end";
@@ -97,10 +100,14 @@ pub enum Exception {
     TtlIsTooShortForLink,
     /// A receipt has expired or was revoked, or the cluster was replaced.
     ReceiptWasGone,
-    /// A write with a receipt was cancelled, or had a short deadline.
+    /// A write with a receipt was cancelled, or had a short deadline. No network can call back what it has taken.
     WriteWasInterrupted,
-    /// A write with a receipt reached no quorum in time.
+    /// A write with a receipt had no member with a quorum in reach, and only such a member can tell its outcome.
     QuorumWasOutOfReach,
+    /// A write without a receipt was sent to a member that failed. etcd has no id by which a copy would be harmless.
+    WriteWasInFlight,
+    /// A new client knows no address without a name server, and cannot tell a stray member that is alone from its cluster.
+    NewClientHasNoWay,
     /// An update has lost to other writers until its deadline.
     UpdateWasOutrun,
 }

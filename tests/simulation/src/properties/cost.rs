@@ -21,6 +21,7 @@ pub struct Effort {
     pub bytes: u64,
     /// Watchers, mirrors, sessions and registrations: each has a cost in time, too.
     pub long_lived: u64,
+    pub new_clients: u64,
 }
 
 pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, trouble: &Trouble) {
@@ -38,22 +39,29 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     // A contender also makes asynchronous calls, for which the background thread opens its own connections.
     let has_contender = schedule.loads.iter().any(|load| matches!(load.work, Work::Lock { .. }));
     let background = if has_contender { 3 * 4 } else { 0 };
+    // A server that takes few streams on a connection needs a connection for every few calls.
+    let at_once =
+        schedule.loads.iter().map(|load| if let Work::Burst { calls } = load.work { calls as u64 } else { 1 });
+    let crowded = schedule.setup.rules.max_streams.map_or(0, |max| 4 * at_once.sum::<u64>() / u64::from(max));
+    // Calls, watches and renewals each replace a connection that has aged.
+    let aged = schedule.setup.rules.max_age_ms.map_or(0, |ms| 3 * clients * seconds * 1000 / ms);
+    let newcomers = schedule.loads.iter().filter(|load| load.work == Work::Newcomers).count() as u64;
     let most_sockets = traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0);
     // A request that a proxy refuses never reaches etcd. Calls that wait for it share five of those in a second.
     let refused = effort.failed_calls + if schedule.settings.wait_for_ready { 5 * clients * trouble } else { 0 };
     let costs = [
-        (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing + background),
+        (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing + background + crowded + 9 * newcomers),
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),
-            3 * effort.calls + 10 * clients + (clients + effort.long_lived) * 10 * trouble,
+            3 * effort.calls + 10 * clients + aged + (clients + effort.long_lived) * 10 * trouble,
         ),
         (
             Check::Requests,
             requests.len() as u64,
             4 * effort.calls + (clients + effort.long_lived) * (4 * seconds + 10 * trouble),
         ),
-        (Check::Logins, logins, 2 * effort.failed_calls + clients * (4 + 2 * trouble)),
+        (Check::Logins, logins, 2 * (effort.failed_calls + effort.new_clients) + clients * (4 + 2 * trouble)),
         (
             Check::Bytes,
             bytes,

@@ -66,6 +66,10 @@ impl Holders {
         self.taken_away.borrow_mut().insert(lease, machine::now());
     }
 
+    pub fn was_taken_away(&self, lock: &Lock) -> bool {
+        self.taken_away.borrow().contains_key(&lease_of(lock))
+    }
+
     pub fn add_session(&self, host: Host, session: &Rc<Session>) {
         let (lease, status) = (session.lease(), status_of(session, Session::status, session.context(None)));
         self.claims.borrow_mut().push(Claim { host, process: Process::current(), lease, asked: None, status });
@@ -73,8 +77,7 @@ impl Holders {
 
     /// A lock that is lost stays lost, so two holders can only come about here.
     pub fn add_lock(&self, etcd: &Etcd, judge: &Judge, host: Host, lock: &Rc<Lock>, asked: Asked) {
-        let key = String::from_utf8(lock.key()).expect("text");
-        let lease = i64::from_str_radix(&key[LOCK_NAME.len() + 1..], 16).expect("a lease");
+        let lease = lease_of(lock);
         let status = status_of(lock, Lock::status, lock.context(None));
         let new = Claim { host, process: Process::current(), lease, asked: Some(asked), status };
         let mut claims = self.claims.borrow_mut();
@@ -115,6 +118,11 @@ impl Holders {
         };
         etcd.changed.wait_until(look).await;
     }
+}
+
+fn lease_of(lock: &Lock) -> i64 {
+    let key = String::from_utf8(lock.key()).expect("text");
+    i64::from_str_radix(&key[LOCK_NAME.len() + 1..], 16).expect("a lease")
 }
 
 /// The promise is for the object and for its context, so either one counts as holding.

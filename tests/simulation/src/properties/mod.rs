@@ -1,9 +1,10 @@
-//! The nine properties. Each check compares what a client has said with what the model has committed.
+//! The ten properties. Each check compares what a client has said with what the model has committed.
 //!
 //! Start reading at `check.rs`, which lists what can be violated. `calls.rs`, `watches.rs`, `mirrors.rs`, `holders.rs`
 //! (locks and sessions), `receipts.rs`, `returns.rs` and `cost.rs` have the checks. Each load in `load/` checks its own
-//! recovery, and asks `trouble.rs` whether a fault can excuse a failure.
+//! recovery, and asks `availability.rs` and `trouble.rs` whether a fault can excuse a failure.
 
+pub mod availability;
 pub mod calls;
 mod check;
 pub mod cost;

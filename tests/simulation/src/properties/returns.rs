@@ -9,7 +9,9 @@ use crate::machine::{self, Process};
 use crate::schedule::Load;
 
 /// A call that gives up on a lock waits 250 ms for the removal of its entry, even past its deadline.
-const GRACE: Duration = Duration::from_millis(251);
+const REMOVAL_WAIT: Duration = Duration::from_millis(250);
+/// Timers are rounded up to this.
+const TICK: Duration = Duration::from_millis(1);
 
 /// The call in progress of each load, with its name and start.
 #[derive(Default)]
@@ -30,7 +32,8 @@ impl OpenCalls {
         let result = call();
         self.0.borrow_mut().remove(&load.seed);
         let took = Process::current().running_time() - began;
-        if let Some(limit) = limit.filter(|limit| took > *limit + GRACE) {
+        let grace = if matches!(name, "acquire" | "try" | "lock" | "try_lock") { REMOVAL_WAIT + TICK } else { TICK };
+        if let Some(limit) = limit.filter(|limit| took > *limit + grace) {
             judge.report(
                 Check::PastDeadline,
                 format_args!("{name} of client {} took {took:?} of {limit:?}", load.client),

@@ -103,7 +103,7 @@ impl<'a> WatcherCheck<'a> {
         let is_watched_put = |change: &messages::KeyValue| change.version != 0 && self.range.contains(&change.key);
         due.retain(|change| change.version != 0 || change.mod_revision != next);
         let is_excepted = self.etcd.version.erases_deletes()
-            && (self.watching.start != Start::State || self.position == self.opened_at)
+            && self.position == self.opened_at
             && next <= store.compacted
             && store.changes(self.position, next).iter().any(is_watched_put)
             && holds(&due);

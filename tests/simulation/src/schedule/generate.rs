@@ -6,16 +6,19 @@ use std::ops::Range;
 use fastrand::Rng;
 
 use super::*;
-use crate::etcd::Version;
+use crate::etcd::{Rules, Version};
 use crate::front::Front;
 
-/// By then every client has met its cluster.
+/// By then every client has met its cluster, except those of `Work::Newcomers`.
 const FIRST_FAULT_MS: u64 = 2000;
 const LATENCY_US: u64 = 300;
+/// A client that reaches only a stray member for much longer cannot tell it from a new cluster, unless it knows the id.
+const MAX_PARTITION_BESIDE_STRAY_MS: u64 = 500;
 
 struct Generator {
     random: Rng,
     setup: Setup,
+    settings: Settings,
     clients: usize,
     /// The client that most faults are aimed at, so that they meet.
     victim: usize,
@@ -37,6 +40,7 @@ const WORKS: &[Maker<Work>] = &[
     |_| Work::Observer,
     |g| Work::Registration { ttl_s: g.pick(&[3, 10, 30]), change_ms: g.pick(&[1000, 8000, 25_000]) },
     |_| Work::Leases,
+    |_| Work::Newcomers,
     |_| Work::Admin,
     |g| Work::KeysCalls { pause_ms: g.pick(&[150, 400]), limits: g.limits() },
     |_| Work::KeysWatcher,
@@ -75,13 +79,18 @@ const KINDS: &[Maker<Kind>] = &[
     |g| Kind::Pause(g.client()),
     |g| Kind::Suspend(g.client()),
     |_| Kind::Lull,
+    Generator::shared_link,
+    Generator::slow_disk,
+    |_| Kind::NameServer,
+    |g| Kind::SetEndpoints { client: g.client(), member: g.who() },
 ];
 
 /// Faults that a client has to live with.
 const LASTING_KINDS: &[Maker<Kind>] = &[
     Generator::latency,
     Generator::slow_link,
-    Generator::slow_link,
+    Generator::shared_link,
+    |_| Kind::NameServer,
     |g| Kind::Kill(g.who()),
     |g| Kind::Freeze(g.who()),
     |g| Kind::Isolate(g.who()),
@@ -91,34 +100,70 @@ impl Schedule {
     pub fn from_seed(seed: u64) -> Schedule {
         let mut random = Rng::with_seed(seed).fork();
         let clients = random.usize(2..=4);
-        let mut generator = Generator { victim: random.usize(..clients), random, setup: Setup::default(), clients };
+        let mut generator = Generator {
+            victim: random.usize(..clients),
+            random,
+            setup: Setup::default(),
+            settings: Settings::default(),
+            clients,
+        };
         generator.setup = generator.setup();
         let mut one_of = |count| generator.random.u8(..count) == 0;
-        let settings = Settings { receipts: one_of(2), wait_for_ready: one_of(5), nearest: one_of(5) };
+        let settings =
+            Settings { receipts: one_of(2), wait_for_ready: one_of(5), nearest: one_of(5), names_cluster: one_of(3) };
+        generator.settings = settings;
         Schedule { seed, setup: generator.setup, settings, loads: generator.loads(), faults: generator.faults() }
     }
 
     /// One fault of each kind.
     pub fn kinds_of_fault() -> Vec<Kind> {
-        let mut generator = Generator { random: Rng::with_seed(0), setup: Setup::default(), clients: 1, victim: 0 };
+        let mut generator = Generator {
+            random: Rng::with_seed(0),
+            setup: Setup::default(),
+            settings: Settings::default(),
+            clients: 1,
+            victim: 0,
+        };
         KINDS.iter().map(|make| make(&mut generator)).collect()
     }
 }
 
 impl Kind {
-    /// Whether the client's promises hold under both faults. Beside a stray member the others must stay in reach,
-    /// because a client cannot tell a stray member that is alone from a new cluster.
+    /// Whether the model can have both faults. It has one stray member at most, beside its first cluster.
     pub fn can_meet(self, other: Kind) -> bool {
         use Kind::*;
-        let keeps_reach =
-            |kind| matches!(kind, Compact { .. } | BusyHistory | Reset(_) | Pause(_) | Lull | RevokeLease);
-        !matches!((self, other), (Stray(_), beside) | (beside, Stray(_)) if !keeps_reach(beside))
+        !matches!(
+            (self, other),
+            (Stray(_), Stray(_) | Restore { .. } | Rebuild { .. }) | (Restore { .. } | Rebuild { .. }, Stray(_))
+        )
     }
+
+    /// Whether a client reaches the same members as without it.
+    pub fn keeps_reach(self) -> bool {
+        use Kind::*;
+        matches!(self, Compact { .. } | BusyHistory | Reset(_) | Pause(_) | Lull | RevokeLease | DeleteKey | Stray(_))
+    }
+}
+
+/// Leaves one short partition of the faults that would make a client take a stray member for its new cluster.
+fn keep_cluster_in_reach(faults: &mut Vec<Fault>) {
+    let mut has_partition = false;
+    faults.retain_mut(|fault| match fault.kind {
+        Kind::Partition { .. } | Kind::OneWay { .. } | Kind::Unplug(_) => {
+            fault.for_ms = fault.for_ms.min(Some(MAX_PARTITION_BESIDE_STRAY_MS));
+            !std::mem::replace(&mut has_partition, true)
+        }
+        kind => kind.keeps_reach(),
+    });
 }
 
 impl Generator {
     fn pick<T: Copy>(&mut self, among: &[T]) -> T {
         among[self.random.usize(..among.len())]
+    }
+
+    fn rarely<T: Copy>(&mut self, among: &[T]) -> Option<T> {
+        (self.random.u8(..8) == 0).then(|| self.pick(among))
     }
 
     fn pick_some<T: Copy>(&mut self, among: &[T], count: Range<usize>) -> Vec<T> {
@@ -133,6 +178,11 @@ impl Generator {
             front: self.pick(&[Nothing, Nothing, Nothing, Nothing, Name, Balancer, Proxy, RefusingProxy]),
             has_users: self.random.u8(..4) == 0,
             latency_us: LATENCY_US,
+            rules: Rules {
+                has_narrow_rights: self.random.bool(),
+                max_streams: self.rarely(&[1, 2, 8]),
+                max_age_ms: self.rarely(&[2000, 9000]),
+            },
         }
     }
 
@@ -141,6 +191,7 @@ impl Generator {
         for make in makers {
             works.extend((0..self.random.usize(1..=3)).map(|_| make(self)));
         }
+        works.retain(|work| *work != Work::Admin || !self.setup.has_narrow_user());
         let reads_large = |work: &Work| match work {
             Work::Watcher(Watching { keys, .. }) | Work::Mirror { keys, .. } => *keys != Keys::Small,
             work => matches!(work, Work::Scan { .. }),
@@ -187,7 +238,8 @@ impl Generator {
     }
 
     fn keys(&mut self) -> Keys {
-        self.pick(&[Keys::Small, Keys::Small, Keys::Small, Keys::Large, Keys::All])
+        let widest = if self.setup.has_narrow_user() { Keys::Large } else { Keys::All };
+        self.pick(&[Keys::Small, Keys::Small, Keys::Small, Keys::Large, widest])
     }
 
     /// Faults come in storms, so that they overlap.
@@ -212,6 +264,9 @@ impl Generator {
             let (at_ms, kind) = (self.random.u64(FIRST_FAULT_MS..30_000) / 10 * 10, self.pick(LASTING_KINDS)(self));
             self.add(&mut faults, Fault { at_ms, for_ms: None, kind });
         }
+        if !self.settings.names_cluster && faults.iter().any(|fault| matches!(fault.kind, Kind::Stray(_))) {
+            keep_cluster_in_reach(&mut faults);
+        }
         faults.sort_by_key(|fault| fault.at_ms);
         faults
     }
@@ -221,7 +276,9 @@ impl Generator {
         let Setup { members, front, has_users, .. } = self.setup;
         let is_possible = match (fault.kind, fault.for_ms) {
             (NewPassword | ExpireTokens, _) => has_users,
-            (Stray(_), _) => members > 1 && front == Front::Nothing,
+            (NameServer, _) => front == Front::Name,
+            (Rebuild { keeps_id, .. }, _) => keeps_id || !self.settings.names_cluster,
+            (Stray(_) | SetEndpoints { .. }, _) => members > 1 && front == Front::Nothing,
             (Kill(_), None) => members > 1,
             // A proxy without health checks keeps sending requests to such a member.
             (Freeze(_) | Isolate(_), None) => members > 1 && !front.is_proxy(),
@@ -241,6 +298,14 @@ impl Generator {
 
     fn slow_link(&mut self) -> Kind {
         Kind::SlowLink { client: self.client(), bytes_per_second: self.pick(&[100_000, 200_000, 500_000, 2_000_000]) }
+    }
+
+    fn shared_link(&mut self) -> Kind {
+        Kind::SharedLink { client: self.client(), bytes_per_second: self.pick(&[300_000, 2_000_000]) }
+    }
+
+    fn slow_disk(&mut self) -> Kind {
+        Kind::SlowDisk { ms: self.pick(&[100, 300, 2500]) }
     }
 
     fn one_way(&mut self) -> Kind {

@@ -35,6 +35,9 @@ pub struct Settings {
     pub receipts: bool,
     pub wait_for_ready: bool,
     pub nearest: bool,
+    /// Whether they are told the id of their cluster.
+    #[serde(default)]
+    pub names_cluster: bool,
 }
 
 impl Settings {
@@ -97,6 +100,8 @@ pub enum Work {
         change_ms: u64,
     },
     Leases,
+    /// Makes a new client again and again, which writes and tries the lock.
+    Newcomers,
     /// Members, users, roles and maintenance.
     Admin,
     /// The keys API: conditions, keys in order, and TTLs.
@@ -248,6 +253,22 @@ pub enum Kind {
         client: usize,
         bytes_per_second: u64,
     },
+    /// Like `SlowLink`, but all connections of the client share the rate.
+    SharedLink {
+        client: usize,
+        bytes_per_second: u64,
+    },
+    /// All members apply each entry this late.
+    SlowDisk {
+        ms: u64,
+    },
+    /// No name can be resolved.
+    NameServer,
+    /// The program sets this member as its only endpoint, and later all members again.
+    SetEndpoints {
+        client: usize,
+        member: Who,
+    },
     Cuts {
         host: Host,
         direction: Direction,
@@ -273,6 +294,14 @@ pub enum Kind {
 /// The name of a variant, without its fields.
 fn variant(value: &impl Debug) -> String {
     format!("{value:?}").chars().take_while(char::is_ascii_alphabetic).collect()
+}
+
+impl Fault {
+    /// Whether it is there at some time from `from` to `to`.
+    pub fn meets(&self, from: Duration, to: Duration) -> bool {
+        Duration::from_millis(self.at_ms) <= to
+            && self.for_ms.is_none_or(|for_ms| Duration::from_millis(self.at_ms + for_ms) >= from)
+    }
 }
 
 impl Kind {

@@ -37,6 +37,9 @@ fn simpler(schedule: &Schedule) -> Vec<Schedule> {
     add(&|schedule| schedule.setup.front = Front::Nothing);
     add(&|schedule| schedule.setup.version = Version::V3_7_4);
     add(&|schedule| schedule.setup.has_users = false);
+    add(&|schedule| schedule.setup.rules.has_narrow_rights = false);
+    add(&|schedule| schedule.setup.rules.max_streams = None);
+    add(&|schedule| schedule.setup.rules.max_age_ms = None);
     add(&|schedule| schedule.settings.receipts = false);
     add(&|schedule| schedule.settings.wait_for_ready = false);
     add(&|schedule| schedule.settings.nearest = false);

@@ -45,12 +45,17 @@ impl Summary {
         verdict.counts.iter().for_each(|(what, count)| *self.counts.entry(what).or_default() += count);
         verdict.exceptions.iter().for_each(|(case, count)| *self.exceptions.entry(*case).or_default() += count);
         let users = setup.has_users.then(|| "users".to_owned());
+        let rules = [
+            setup.has_narrow_user().then(|| "narrow rights".to_owned()),
+            setup.rules.max_streams.map(|_| "few streams".to_owned()),
+            setup.rules.max_age_ms.map(|_| "ageing connections".to_owned()),
+        ];
         let parts = [
             format!("etcd {}", setup.version.name()),
             format!("front {:?}", setup.front),
             format!("{} members", setup.members),
         ];
-        add_once(&mut self.setups, parts.into_iter().chain(users));
+        add_once(&mut self.setups, parts.into_iter().chain(users.into_iter().chain(rules.into_iter().flatten())));
         add_once(&mut self.loads, schedule.loads.iter().map(|load| load.work.name()));
         add_once(&mut self.faults, schedule.faults.iter().map(|fault| fault.kind.name()));
         let pairs = schedule.faults.iter().flat_map(|one| schedule.faults.iter().map(move |other| (one, other)));
@@ -109,6 +114,8 @@ impl Display for Summary {
         let count = |count: Option<&u64>| count.copied().unwrap_or(0);
         writeln!(out, "{} schedules, {:.1} simulated hours", self.schedules, self.simulated.as_secs_f64() / 3600.0)?;
         list(out, "Checked", self.counts.clone())?;
+        let [judged, all] = ["calls judged for availability", "calls"].map(|what| count(self.counts.get(what)) as f64);
+        writeln!(out, "  Availability was judged for {:.1} % of the calls.", 100.0 * judged / all.max(1.0))?;
         list(out, "Excepted (properties/check.rs says why)", self.exceptions.clone().into_iter().map(named))?;
         list(out, "Schedules with each setup", self.setups.clone())?;
         list(out, "... with each load", self.loads.clone())?;

@@ -70,11 +70,12 @@ fn a_member_that_hangs_gets_no_write_on_a_new_connection() {
 fn a_write_whose_shares_are_too_short_to_connect_is_sent_once_where_it_connects_first() {
     on_cluster(|world| {
         let _far = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
-        let (client, short) = (client_of(world, &[0, 1, 2]), Context::with_timeout_ms(1500));
+        let (client, short) = (client_of(world, &[0, 1, 2]), Context::with_timeout_ms(1900));
         client.kv_with(Some(&short)).put("k", "v").expect("a put");
-        assert_eq!(now(), ms(1200));
+        // The connection, the settings, the id of the cluster and the write take a round trip each.
+        assert_eq!(now(), ms(1600));
         sleep_until(ms(10_000));
-        assert_eq!(asked_for(world, Write), [(ms(1000), 0)]);
+        assert_eq!(asked_for(world, Write), [(ms(1400), 0)]);
     });
 }
 

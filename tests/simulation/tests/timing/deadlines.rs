@@ -54,7 +54,9 @@ fn what_must_not_be_sent_twice_goes_elsewhere_while_it_has_not_been_sent() {
         on_cluster(move |world| {
             Outage::Unreachable.strike(world, 1);
             let response = call(&client_of(world, &[1, 2]), Some(&Context::with_timeout_ms(2000))).expect(name);
-            assert_eq!((asked_for(world, Write), response.was_resent), (vec![(ms(1000), 2)], false), "{name}");
+            // A refresh begins with a read, so the endpoints are compared only when it has reached the second.
+            let sent_at = ms(if name == "refresh" { 1300 } else { 1000 });
+            assert_eq!((asked_for(world, Write), response.was_resent), (vec![(sent_at, 2)], false), "{name}");
         });
     }
 }

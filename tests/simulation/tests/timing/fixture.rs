@@ -114,6 +114,8 @@ pub enum Asked {
     WatchFrom(u64),
     /// A watch without events, which opens a stream or tests it.
     WatchProbe,
+    /// The library wants to know which cluster the member belongs to.
+    ClusterId,
     Grant,
     Renew,
     Revoke,
@@ -130,7 +132,7 @@ impl Asked {
     pub fn of(request: &Request) -> Asked {
         match &*request.method {
             "Range" => match decode(request) {
-                RangeRequest { key, .. } if !key.starts_with(b"\0") => Asked::Read,
+                RangeRequest { key, .. } if key.first().is_some_and(|first| *first != 0) => Asked::Read,
                 RangeRequest { serializable: true, .. } => Asked::AliveCheck,
                 _ => Asked::QuorumCheck,
             },
@@ -144,6 +146,7 @@ impl Asked {
                 Some(RequestUnion::CreateRequest(create)) if create.filters.is_empty() => {
                     Asked::WatchFrom(create.start_revision.unsigned_abs())
                 }
+                Some(RequestUnion::CreateRequest(create)) if create.key.starts_with(b"\0") => Asked::ClusterId,
                 Some(RequestUnion::CreateRequest(_)) => Asked::WatchProbe,
                 _ => Asked::Other,
             },
@@ -163,10 +166,10 @@ pub fn decode<M: Message + Default>(request: &Request) -> M {
     M::decode(request.message.clone()).expect("a message of etcd")
 }
 
-/// Decides by the member and the kind of a request what becomes of it.
+/// Decides by the member and the kind of a request what becomes of it. Questions for the cluster id are served.
 pub fn treat(world: &World, mut decide: impl FnMut(usize, Asked) -> Treatment + 'static) {
     world.etcd.intercept(move |request| match request.from {
-        CLIENT => decide(request.member, Asked::of(request)),
+        CLIENT if Asked::of(request) != Asked::ClusterId => decide(request.member, Asked::of(request)),
         _ => Treatment::Serve,
     });
 }
@@ -181,10 +184,10 @@ pub fn treat_at(world: &World, members: &'static [usize], kind: Asked, treatment
     );
 }
 
-/// When which member has read what from the client, oldest first.
+/// When which member has read what from the client, oldest first, without the questions for the cluster id.
 pub fn asked(world: &World) -> Vec<(Duration, usize, Asked)> {
     let requests = world.etcd.requests();
-    let of_client = requests.iter().filter(|request| request.from == CLIENT);
+    let of_client = requests.iter().filter(|request| request.from == CLIENT && Asked::of(request) != Asked::ClusterId);
     of_client.map(|request| (request.at, request.member, Asked::of(request))).collect()
 }
 

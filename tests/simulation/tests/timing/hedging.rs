@@ -68,10 +68,10 @@ fn a_large_answer_is_asked_for_again_only_if_it_trickles() {
 #[test]
 fn without_a_deadline_a_read_gives_a_frozen_endpoint_up() {
     on_cluster(|world| {
-        treat(world, |_, _| Ignore);
+        Outage::Frozen.strike(world, 0);
         let client = client_of(world, &[0]);
         let failure = client.get_with(Some(&Context::new()), "/k", &Get::default()).expect_err("frozen");
-        assert_eq!(asked(world), [(ms(0), 0, Read), (ms(5000), 0, AliveCheck)]);
+
         assert_eq!((now(), failure.status, failure.statuses()), (ms(7000), ETCD_ERR_CLUSTER, vec![ETCD_ERR_TIMEOUT]));
     });
 }

@@ -184,7 +184,7 @@ fn a_stray_member_is_not_followed_because_the_others_of_its_name_are_slower() {
 
 #[test]
 fn a_cluster_that_was_replaced_as_a_whole_is_followed() {
-    for (members, wait) in [(&[1][..], 0), (&[1, 0], 0), (&[1, 2], 1500)] {
+    for (members, wait) in [(&[1][..], 0), (&[1, 0], 1500), (&[1, 2], 1500)] {
         on_cluster(move |world| {
             let client = client_of(world, members);
             get(&client, 3000).expect("a get");

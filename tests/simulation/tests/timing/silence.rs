@@ -62,7 +62,7 @@ fn without_an_idle_timeout_silence_is_trusted_as_in_go() {
 
 #[test]
 fn a_member_that_opens_no_stream_costs_at_most_the_idle_timeout() {
-    for (outage, at_ms) in [(Outage::Unreachable, 2000), (Outage::Frozen, 1600)] {
+    for (outage, at_ms) in [(Outage::Unreachable, 1600), (Outage::Frozen, 1600)] {
         on_cluster(move |world| {
             outage.strike(world, 1);
             assert_moves_at(world, &watch(&client_of(world, &[1, 2]), SHORT_IDLE_MS), at_ms);
@@ -131,10 +131,10 @@ fn a_failure_of_long_ago_is_forgotten_when_a_member_was_found_alive() {
         let failure = watch(&client_of(world, &[1, 2]), 200).next_within(60_000).expect_err("both fail");
         assert_eq!((failure.status, failure.list.len()), (ETCD_ERR_CLUSTER, 2));
         let watches = asked_for(world, WatchFrom(FIRST + 1));
-        let [(first, 1), (second, 2), (first_again, 1)] = watches[..] else { panic!("{watches:?}") };
+        let [(first, 1), (second, 2), (first_again, 1), (last, 2)] = watches[..] else { panic!("{watches:?}") };
         assert_pause(second - first - ms(640), ms(50));
         assert_pause(first_again - second - ms(140 + 640), ms(100));
-        assert_eq!(now() - first_again, ms(640));
+        assert_eq!(now() - last, ms(640));
     });
 }
 
@@ -143,7 +143,8 @@ fn the_reader_is_told_when_every_member_has_failed_its_check() {
     on_cluster(|world| {
         treat_at(world, &[1, 2], QuorumCheck, Ignore);
         let failure = watch(&client_of(world, &[1, 2]), DEFAULT_IDLE_MS).next_within(60_000).expect_err("both fail");
-        assert_eq!((now(), failure.status), (2 * ms(1000 + 2400), ETCD_ERR_CLUSTER));
+        // The first is tried again, because it may have recovered meanwhile.
+        assert_eq!((now(), failure.status), (3 * ms(1000 + 2400), ETCD_ERR_CLUSTER));
     });
 }
 

@@ -21,7 +21,10 @@ fn a_write_is_given_up_at_the_end_of_the_share_of_a_dead_endpoint() {
             assert_eq!((now(), failure.status, failure.outcome), (share, ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
             assert!(failure.message.contains("given up"), "{failure:?}");
             write().expect("the other endpoint");
-            assert_eq!(asked(world), [(ms(0), 0, Write), (share / 2, 0, AliveCheck), (share, 1, Write)]);
+            assert_eq!(
+                asked(world),
+                [(ms(0), 0, Write), (share / 2, 0, AliveCheck), (share * 3 / 4, 0, AliveCheck), (share, 1, Write)]
+            );
         });
     }
 }

@@ -1,0 +1,87 @@
+//! Lets the updates of one client take turns at a key on which they conflict. Otherwise a thousand of them would keep etcd
+//! busy with commits of which only one can succeed.
+
+use std::collections::HashMap;
+use std::pin::pin;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use crate::common::mutex::Mutex;
+use crate::rt::clock;
+
+/// By the hash of the key. A queue exists from a conflict until nobody is left in it.
+#[derive(Default)]
+pub struct Turns(Mutex<HashMap<u64, Weak<Queue>>>);
+
+pub struct Queue {
+    key: u64,
+    turn: Arc<Semaphore>,
+    turns_taken: AtomicU64,
+    turns: Arc<Turns>,
+}
+
+/// Passes on when it is dropped.
+pub struct Turn {
+    _permit: Option<OwnedSemaphorePermit>,
+    _queue: Arc<Queue>,
+    pub has_waited: bool,
+}
+
+impl Turns {
+    pub fn find(&self, key: u64) -> Option<Arc<Queue>> {
+        self.0.lock().get(&key)?.upgrade()
+    }
+
+    pub fn find_or_add(self: &Arc<Turns>, key: u64) -> Arc<Queue> {
+        let mut queues = self.0.lock();
+        queues.get(&key).and_then(Weak::upgrade).unwrap_or_else(|| {
+            let queue = Arc::new(Queue {
+                key,
+                turn: Arc::new(Semaphore::new(1)),
+                turns_taken: AtomicU64::new(0),
+                turns: self.clone(),
+            });
+            queues.insert(key, Arc::downgrade(&queue));
+            queue
+        })
+    }
+}
+
+impl Queue {
+    /// The application's function runs during a turn and may do anything, so one more update may run at once when
+    /// the queue has stood still for `patience`.
+    pub async fn wait(self: Arc<Queue>, patience: Duration) -> Turn {
+        let (has_waited, mut acquiring) = (self.turn.available_permits() == 0, pin!(self.turn.clone().acquire_owned()));
+        let permit = loop {
+            let taken = self.turns_taken.load(Ordering::Relaxed);
+            match clock::timeout(patience, acquiring.as_mut()).await {
+                Ok(permit) => break permit.ok(),
+                // One waiter adds a permit, so that the others still take turns among themselves.
+                Err(_)
+                    if self
+                        .turns_taken
+                        .compare_exchange(taken, taken + 1, Ordering::Relaxed, Ordering::Relaxed)
+                        .is_ok() =>
+                {
+                    self.turn.add_permits(1)
+                }
+                Err(_) => {}
+            }
+        };
+        self.turns_taken.fetch_add(1, Ordering::Relaxed);
+        Turn { _permit: permit, _queue: self, has_waited }
+    }
+}
+
+impl Drop for Queue {
+    fn drop(&mut self) {
+        let mut queues = self.turns.0.lock();
+        // Another thread may have made a new queue for this key already.
+        if queues.get(&self.key).is_some_and(|queue| queue.strong_count() == 0) {
+            queues.remove(&self.key);
+        }
+    }
+}

@@ -1,0 +1,206 @@
+//! Gets a channel to a server of the right cluster: opens one, or makes do with an open one if no other can be had.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::channel::{Channel, SILENCE_LIMIT, Sharing};
+use super::channels::Found;
+use super::error::ConnectionError;
+use super::exchange::MAX_TRIES;
+use super::request::Authority;
+use crate::common::error::Error;
+use crate::common::status::Status;
+use crate::net::deadline::Budget;
+use crate::net::exchange::{Sender, suspend_if_expired, timeout, within};
+use crate::net::message::Target;
+use crate::net::socket::Socket;
+use crate::net::tls::Alpn;
+use crate::net::transport::Transport;
+use crate::rt::future::{BoxFuture, hedge};
+use crate::rt::{clock, lane};
+
+/// How long a new connection may take before an open one is tried beside it, and how long that has to answer.
+const SHARE_AFTER: Duration = Duration::from_millis(500);
+/// How long a call tries to open a parallel channel. Where connecting is slower, the network decides a call's time.
+const MAX_PARALLEL_CONNECT: Duration = Duration::from_millis(50);
+
+/// A call whose attempt has less time left opens no parallel channel.
+const MIN_TIME_FOR_PARALLEL: Duration = Duration::from_millis(500);
+
+impl Sender<'_> {
+    /// Returns a channel to a server of the target's cluster.
+    pub(super) async fn verified_channel(
+        &self,
+        found: Found,
+        is_large_request: bool,
+        target: &Target,
+        budget: &Budget,
+        started: Instant,
+    ) -> Result<Arc<Channel>, Error> {
+        let mut first = match found {
+            Found::Channel(channel) => Some(channel),
+            Found::Crowded => self.open_parallel(target, budget, started).await,
+            Found::Nothing => None,
+        };
+        let mut tries = 0;
+        loop {
+            tries += 1;
+            let channel = match first.take() {
+                Some(channel) => channel,
+                None => self.channel(is_large_request, target, budget, started).await?,
+            };
+            if self.is_verified(&channel, target) {
+                return Ok(channel);
+            }
+            // It was opened for a cluster that the client has left, and must not lead it back there.
+            if channel.cluster.get().is_some() && tries < MAX_TRIES {
+                channel.retire();
+                continue;
+            }
+            let was_used = channel.with_connection(|connection| connection.has_answered());
+            let is_retired = || channel.with_connection(|connection| connection.is_retired());
+            match self.check_cluster_id_by_grpc(&channel, target, budget, started).await {
+                Ok(()) => return Ok(channel),
+                Err(error) if tries >= MAX_TRIES => return Err(error),
+                // It was closed while idle, which says nothing about the server.
+                Err(_) if was_used && is_retired() => {}
+                // The connection had no stream for the query. A failure after sending would have retired it.
+                Err(error) if error.status() == Status::Io && !is_retired() => {}
+                Err(error) => {
+                    channel.retire();
+                    return Err(error);
+                }
+            }
+        }
+    }
+
+    /// Whether the channel's server is known to be one that the request may go to.
+    pub(super) fn is_verified(&self, channel: &Channel, target: &Target) -> bool {
+        match (self.expected_cluster(target), channel.cluster.get()) {
+            (None, _) => true,
+            (Some(expected), Some(known)) => known == expected,
+            (Some(_), None) => !self.needs_cluster_check(target),
+        }
+    }
+
+    /// Opens a parallel channel if that is quick and the call has time to spare. The call does not depend on it.
+    async fn open_parallel(&self, target: &Target, budget: &Budget, started: Instant) -> Option<Arc<Channel>> {
+        let now = clock::now();
+        let limits = [budget.connect_limit(now, started).map(|limit| limit.at), budget.share_end, budget.deadline];
+        if !lane::shares_sockets() || limits.into_iter().flatten().any(|until| until < now + MIN_TIME_FOR_PARALLEL) {
+            return None;
+        }
+        let open = Box::pin(async {
+            let channel = self.connect_grpc(target, Sharing::Threads).await.ok()?;
+            // A proxy may accept a connection that it does not serve, so no call gets it before etcd has responded.
+            self.check_cluster_id_by_grpc(&channel, target, budget, started).await.ok().map(|()| channel)
+        });
+        let channel = clock::timeout(MAX_PARALLEL_CONNECT, open).await.ok()??;
+        self.pool.channels().add_parallel(&target.origin, &channel);
+        Some(channel)
+    }
+
+    /// Opens a channel for one task alone. At an endpoint of the application, the caller checks the cluster by the
+    /// first response.
+    pub async fn own_channel(self, target: &Target, budget: &Budget) -> Result<Arc<Channel>, Error> {
+        let (target, started) = (&target.for_any_cluster(), clock::refresh());
+        let opening =
+            self.or_open_channel(target, Box::pin(self.connect_verified(target, budget, started, Sharing::OneTask)));
+        let opened = within(budget.connect_limit(started, started), opening).await;
+        opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
+    }
+
+    /// Returns an open channel, or opens one.
+    pub(in crate::net) async fn channel(
+        &self,
+        is_large_request: bool,
+        target: &Target,
+        budget: &Budget,
+        started: Instant,
+    ) -> Result<Arc<Channel>, Error> {
+        suspend_if_expired(budget.deadline).await;
+        let limit = budget.connect_limit(clock::now(), started);
+        let sharing = if lane::shares_sockets() { Sharing::Threads } else { Sharing::Tasks };
+        let connect = Box::pin(self.connect_verified(target, budget, started, sharing));
+        // A server of another cluster may still serve a call that names it.
+        let can_inherit = |error: &Error| error.status() != Status::InvalidResponse || target.is_for_own_cluster;
+        let opening = self.pool.channels().open(&target.origin, is_large_request, can_inherit, connect);
+        let opened = within(limit, self.or_open_channel(target, Box::pin(opening))).await;
+        self.pool.start_reaper();
+        opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
+    }
+
+    /// A new connection needs a descriptor, a valid certificate and a server that takes one more. An open one does not.
+    async fn or_open_channel(
+        &self,
+        target: &Target,
+        opening: BoxFuture<'_, Result<Arc<Channel>, Error>>,
+    ) -> Result<Arc<Channel>, Error> {
+        let opened = async {
+            match opening.await {
+                Ok(channel) => Ok(channel),
+                Err(error) => self.answering_channel(target).await.ok_or(error),
+            }
+        };
+        let patience = SHARE_AFTER
+            + self.pool.channels().find_busy(&target.origin).map_or(Duration::ZERO, |open| 4 * open.round_trip());
+        let open = async {
+            self.answering_channel(target)
+                .await
+                .ok_or_else(|| Error::new(Status::Connect, "no open connection answers"))
+        };
+        hedge(opened, patience, open).await
+    }
+
+    async fn answering_channel(&self, target: &Target) -> Option<Arc<Channel>> {
+        let channel = self.pool.channels().find_busy(&target.origin)?;
+        let asking = self.connector.cluster_id_query.send_grpc(channel.clone());
+        matches!(clock::timeout(SHARE_AFTER + channel.round_trip(), asking).await, Ok(Ok(_))).then_some(channel)
+    }
+
+    /// Checks the cluster before other calls get the channel, or each of them would.
+    async fn connect_verified(
+        &self,
+        target: &Target,
+        budget: &Budget,
+        started: Instant,
+        sharing: Sharing,
+    ) -> Result<Arc<Channel>, Error> {
+        let channel = self.connect_grpc(target, sharing).await?;
+        if self.needs_cluster_check(target) {
+            self.check_cluster_id_by_grpc(&channel, target, budget, started).await?;
+        }
+        Ok(channel)
+    }
+
+    /// Opens a channel. Even a plain one tunnels through a proxy, because proxies do not take HTTP/2 requests.
+    pub(in crate::net) fn connect_grpc<'a>(
+        &'a self,
+        target: &'a Target,
+        sharing: Sharing,
+    ) -> BoxFuture<'a, Result<Arc<Channel>, Error>> {
+        Box::pin(async move {
+            let (origin, addresses) = (&target.origin, target.addresses.as_ref());
+            self.connector
+                .tunnel(origin, addresses, &|transport| Box::pin(self.start_http2(transport, target, sharing)))
+                .await
+        })
+    }
+
+    async fn start_http2(
+        &self,
+        mut transport: Transport,
+        target: &Target,
+        sharing: Sharing,
+    ) -> Result<Arc<Channel>, Error> {
+        transport.share();
+        let stream = self.connector.secure(&target.origin, transport, Alpn::Http2).await?;
+        let authority =
+            Authority { host: target.host_header.clone(), is_encrypted: target.origin.scheme.is_encrypted() };
+        let channel = Channel::new(Socket::new(stream), authority, sharing);
+        let exchanged = clock::timeout(SILENCE_LIMIT, channel.exchange_settings()).await;
+        let exchanged = exchanged.unwrap_or(Err(ConnectionError::Silent(SILENCE_LIMIT)));
+        exchanged.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
+        Ok(channel)
+    }
+}

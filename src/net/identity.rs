@@ -1,0 +1,192 @@
+//! Which cluster a client is for, and how sure it is. A member that has lost its data can come back as a cluster of its
+//! own, so one response decides only for the moment. `survey.rs` asks all endpoints.
+//!
+//! The choice is *settled* when most servers have had that id, or the application has named it. A settled
+//! client leaves its cluster only when no endpoint answers with its id. An unsettled one asks again from time to time.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use tokio::sync::Notify;
+
+use super::cluster_id::{ClusterId, SharedClusterId};
+use crate::common::backoff::{Backoff, pauses};
+use crate::common::mutex::Mutex;
+use crate::rt::clock;
+
+/// A survey on a lane stands still between calls. After so long without a sign of it, another may start.
+pub const MAX_STANDSTILL: Duration = Duration::from_millis(500);
+/// A client that only reads compares its endpoints after this time, so that a short program needs just one connection.
+const FIRST_REVIEW: Duration = Duration::from_secs(5);
+
+pub struct Identity {
+    /// Unknown until a server has reported it.
+    id: SharedClusterId,
+    is_named: bool,
+    /// Lets the usual request skip the lock.
+    is_settled: AtomicBool,
+    state: Mutex<State>,
+    /// Notified when a survey has ended, and when the cluster, the endpoints or the credentials have changed.
+    pub changed: Notify,
+}
+
+struct State {
+    /// Whether the endpoints have been compared since they were set.
+    is_compared: bool,
+    /// The cluster that the client has left for one that has no majority of the servers.
+    former: Option<ClusterId>,
+    /// Rises when a survey ends or the endpoints are replaced, which makes the running surveys void.
+    round: u64,
+    concluded: u64,
+    /// When the running survey has last shown that it runs.
+    ticked_at: Option<Instant>,
+    review_at: Option<Instant>,
+    pauses: Backoff,
+}
+
+impl State {
+    fn new() -> State {
+        State {
+            is_compared: false,
+            former: None,
+            round: 0,
+            concluded: 0,
+            ticked_at: None,
+            review_at: None,
+            pauses: pauses::RECHECK,
+        }
+    }
+}
+
+/// What the client knew when a survey began.
+#[derive(Clone, Copy)]
+pub struct Knowledge {
+    pub round: u64,
+    pub own: Option<ClusterId>,
+    pub former: Option<ClusterId>,
+    pub is_compared: bool,
+    pub is_settled: bool,
+}
+
+/// What a survey has decided.
+pub struct Decision {
+    /// None leaves the choice as it is.
+    pub id: Option<ClusterId>,
+    pub is_settled: bool,
+    pub has_answers: bool,
+    /// The client's cluster, if none of its servers has answered.
+    pub missing: Option<ClusterId>,
+}
+
+impl Identity {
+    pub fn new(named: Option<ClusterId>) -> Identity {
+        let (id, is_named) = (SharedClusterId::default(), named.is_some());
+        named.into_iter().for_each(|named| id.set(named));
+        Identity { id, is_named, is_settled: is_named.into(), state: Mutex::new(State::new()), changed: Notify::new() }
+    }
+
+    pub fn id(&self) -> Option<ClusterId> {
+        self.id.get()
+    }
+
+    /// Takes the first id that a server reports. Returns the client's.
+    pub fn id_or(&self, reported: ClusterId) -> ClusterId {
+        self.id.get_or_set(reported)
+    }
+
+    pub fn is_named(&self) -> bool {
+        self.is_named
+    }
+
+    pub fn is_settled(&self) -> bool {
+        self.is_settled.load(Ordering::Relaxed)
+    }
+
+    pub fn is_compared(&self) -> bool {
+        self.is_settled() || self.state.lock().is_compared
+    }
+
+    /// Whether the client may be with a stray member, and looks for the cluster that it had before.
+    pub fn has_former(&self) -> bool {
+        !self.is_settled() && self.state.lock().former.is_some()
+    }
+
+    pub fn surveys_concluded(&self) -> u64 {
+        self.state.lock().concluded
+    }
+
+    /// For a client with one server, which has nothing to compare.
+    pub fn settle(&self) {
+        self.is_settled.store(true, Ordering::Relaxed);
+    }
+
+    /// Follows the only server. Returns false if the client's cluster is no longer `old`.
+    pub fn replace(&self, old: ClusterId, new: ClusterId) -> bool {
+        let is_replaced = self.id.replace(old, new);
+        self.changed.notify_waiters();
+        is_replaced
+    }
+
+    /// Lets requests go ahead although no survey has got an answer. A later one makes up for it.
+    pub fn skip_comparison(&self) {
+        self.state.lock().is_compared = true;
+    }
+
+    /// For new endpoints. The id holds only until they have been compared.
+    pub fn decide_anew(&self) {
+        let mut state = self.state.lock();
+        *state = State { round: state.round + 1, concluded: state.concluded, ..State::new() };
+        self.is_settled.store(self.is_named, Ordering::Relaxed);
+    }
+
+    /// Whether an unsettled client should ask its endpoints again. `is_urgent` skips the wait before the first time.
+    pub fn is_review_due(&self, is_urgent: bool) -> bool {
+        let (now, mut state) = (clock::now(), self.state.lock());
+        !self.is_settled()
+            && (*state.review_at.get_or_insert(now + FIRST_REVIEW) <= now || (is_urgent && state.pauses.is_new()))
+    }
+
+    /// Returns None if a survey is running. Otherwise the caller must start one.
+    pub fn claim_survey(&self) -> Option<Knowledge> {
+        let (now, mut state) = (clock::read(), self.state.lock());
+        if state.ticked_at.is_some_and(|at| now.saturating_duration_since(at) < MAX_STANDSTILL) {
+            return None;
+        }
+        // A survey that stands still is replaced when somebody waits for it, and not at each call.
+        (state.ticked_at, state.review_at) = (Some(now), Some(now + state.pauses.next_pause()));
+        let State { round, former, is_compared, .. } = *state;
+        Some(Knowledge { round, own: self.id(), former, is_compared, is_settled: self.is_settled() })
+    }
+
+    /// Records that a survey runs. Returns false if it is void.
+    pub fn tick(&self, round: u64) -> bool {
+        let mut state = self.state.lock();
+        if state.round == round {
+            state.ticked_at = Some(clock::read());
+        }
+        state.round == round
+    }
+
+    /// Ends a survey. Returns the cluster that the client has left, if any.
+    pub fn conclude(&self, round: u64, decision: &Decision) -> Option<ClusterId> {
+        let mut state = self.state.lock();
+        if state.round != round {
+            return None;
+        }
+        let left = self.id().filter(|old| decision.id.is_some_and(|new| new != *old));
+        decision.id.into_iter().for_each(|id| self.id.set(id));
+        let is_settled = decision.is_settled || (left.is_none() && self.is_settled());
+        if left.is_some() || is_settled {
+            state.former = state.former.or(decision.missing).filter(|former| !is_settled && Some(*former) != self.id());
+            state.pauses = if state.former.is_some() { pauses::BACKGROUND } else { pauses::RECHECK };
+            state.review_at = Some(clock::read() + state.pauses.next_pause());
+        }
+        self.is_settled.store(is_settled, Ordering::Relaxed);
+        (state.round, state.ticked_at) = (round + 1, None);
+        state.concluded += 1;
+        state.is_compared |= decision.has_answers;
+        drop(state);
+        self.changed.notify_waiters();
+        left
+    }
+}
