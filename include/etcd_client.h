@@ -1714,7 +1714,7 @@ etcd_status etcd_config_set_receipts(struct etcd_config *config,
  * If `on` is non-zero, a call that no endpoint has taken tries again until its context ends, as when the program starts
  * before etcd. Its error is then that of the context, and lists the last failure of each endpoint. This is safe for
  * writes too, because nothing was sent. The waits of a watcher also go on through an outage. Without a deadline, a
- * call waits until it is cancelled. It keeps the endpoints with which it began.
+ * call waits until it is cancelled. Each try uses the endpoints that the client has by then.
  *
  * A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
  * A server that closes the connection without an answer counts as down. So can etcd without TLS at an https endpoint.
@@ -1723,6 +1723,19 @@ etcd_status etcd_config_set_receipts(struct etcd_config *config,
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
 ETCD_API etcd_status etcd_config_set_wait_for_ready(struct etcd_config *config, int on);
+
+/**
+ * Names the cluster that the client is for, by the id that etcd_kv_response_cluster_id returns and that
+ * `etcdctl endpoint status -w json` shows. A server with another id, such as a member that has lost its data, then gets
+ * no write and no response of it is used, even if it is the only endpoint. A call that finds no other server fails with
+ * ETCD_ERR_CLUSTER, and its list names both ids. The check costs each new connection a round trip.
+ *
+ * A server that reports no id, such as etcd's grpc-proxy, is accepted, and a call that names its server is not checked.
+ * A restore can change the id. Default: 0, with which the client takes the cluster that most endpoints belong to.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_cluster_id(struct etcd_config *config, uint64_t id);
 
 /**
  * If `on` is non-zero, the metrics of calls in etcd_client_metrics have the label "operation", with the names of
@@ -2174,8 +2187,11 @@ etcd_status etcd_client_endpoints(struct etcd_client *client,
 
 /**
  * Replaces the endpoints with a copy of the list, shuffles them and pins the first. On failure the old endpoints are
- * kept. Calls in flight keep the endpoints that they started with, and the result of a sync in flight is discarded.
- * Later syncs keep the new endpoints as the last resort.
+ * kept. A call in flight uses the new endpoints from its next round of tries, and the result of a sync in flight is
+ * discarded. Later syncs keep the new endpoints as the last resort.
+ *
+ * If the endpoints belong to another cluster, watchers, mirrors and registrations go on as after a restore, and sessions
+ * are lost unless that cluster has their lease. etcd_config_set_cluster_id forbids such a change.
  *
  * ETCD_ERR_NO_ENDPOINTS: the list is empty.
  * ETCD_ERR_INVALID_ARGUMENT: client or endpoints is NULL, or a URL is invalid.
@@ -2188,9 +2204,9 @@ etcd_status etcd_client_set_endpoints(struct etcd_client *client,
 
 /**
  * Replaces the user name and password of a running client, with the rules of etcd_config_set_credentials. They take
- * precedence over those in the URL of an endpoint. Sessions, locks and watchers go on, and use the new ones when they
- * next log in; until then their streams belong to the former user. Sends nothing, so a wrong password shows in the next
- * call. May be called from any thread and inside callbacks.
+ * precedence over those in the URL of an endpoint. Sessions, locks and watchers go on. Watchers move to a stream of the
+ * new user, and leases are renewed as the former one until etcd refuses that. The call does not wait for a login, so a
+ * wrong password shows in the next call. May be called from any thread and inside callbacks.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, a string is not UTF-8, or the user name contains a colon. Nothing was
  * changed.
@@ -5944,10 +5960,10 @@ ETCD_API void etcd_registration_free(struct etcd_registration *registration);
  * the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
  * lease already has, with its place and revision, and sets its value.
  *
- * The locks of a client send up to 32 requests at a time, each with the client's request timeout. If etcd has not
- * confirmed the entry by then, the call fails with ETCD_ERR_CLUSTER. After that, a waiter keeps its place while
- * endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that, even past its deadline, and then
- * leaves it to the background thread.
+ * The locks of a client send up to 32 requests at a time, and send one again if its member fails. If etcd has not
+ * confirmed the entry within the client's request timeout, the call fails with ETCD_ERR_CLUSTER. After that, a waiter
+ * keeps its place while endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that, even past
+ * its deadline, and then leaves it to the background thread.
  *
  * ETCD_ERR_INVALID_ARGUMENT: session or lock is NULL, or name is empty, ends in a slash or is longer than 64 KiB.
  * ETCD_ERR_LEASE_LOST: the session has ended, or somebody deleted the waiter's entry.
@@ -6059,6 +6075,9 @@ etcd_status etcd_future_take_lock(struct etcd_future *future,
  * removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
  * timeout, which also limits each request under another context. Do not pass the lock's own context, which this call
  * ends.
+ *
+ * The request is sent again if its member fails. A copy that finds the key gone cannot tell who has removed it, so
+ * ETCD_OK does not prove that the lock was held until now. Only a fenced write does.
  *
  * ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
  * ETCD_ERR_LEASE_LOST: the lock had been lost or released before.

@@ -42,6 +42,15 @@ CONNECTING = [
         "set_wait_for_ready",
     ),
     Setting(
+        "Cluster id",
+        "A server that reports another id, such as a member that has lost its data, gets no calls.",
+        "set_cluster_id",
+        "cluster_id",
+        "",
+        "",
+        "",
+    ),
+    Setting(
         "Which endpoint to use",
         "A random one, the leader (after a sync of the endpoints), or the nearest by measured latency.",
         "set_selection_mode",

@@ -100,7 +100,8 @@ async fn repeat<'a>(
 
 /// The read also shows which cluster has come back. Another one may have given the lease's id to somebody else.
 async fn step_after_expiry(dispatcher: Dispatcher, lease: &Lease, step: &Step) -> Result<()> {
-    if lease.is_gone() {
+    // After a detach, another process may have taken the lease over with its entries.
+    if lease.is_gone() || lease.hold.ended() == Some(End::Detached) {
         return Ok(());
     }
     match dispatcher.lease(LeaseCall::Get { id: lease.id, with_keys: false }).await {

@@ -20,14 +20,18 @@ pub struct Queue {
     key: u64,
     turn: Arc<Semaphore>,
     turns_taken: AtomicU64,
+    /// The permits that were added because the queue stood still.
+    extra_permits: AtomicU64,
     turns: Arc<Turns>,
 }
 
 /// Passes on when it is dropped.
 pub struct Turn {
-    _permit: Option<OwnedSemaphorePermit>,
-    _queue: Arc<Queue>,
+    permit: Option<OwnedSemaphorePermit>,
+    queue: Arc<Queue>,
     pub has_waited: bool,
+    /// `Queue::turns_taken` with this turn.
+    number: u64,
 }
 
 impl Turns {
@@ -42,6 +46,7 @@ impl Turns {
                 key,
                 turn: Arc::new(Semaphore::new(1)),
                 turns_taken: AtomicU64::new(0),
+                extra_permits: AtomicU64::new(0),
                 turns: self.clone(),
             });
             queues.insert(key, Arc::downgrade(&queue));
@@ -66,13 +71,26 @@ impl Queue {
                         .compare_exchange(taken, taken + 1, Ordering::Relaxed, Ordering::Relaxed)
                         .is_ok() =>
                 {
-                    self.turn.add_permits(1)
+                    self.extra_permits.fetch_add(1, Ordering::Relaxed);
+                    self.turn.add_permits(1);
                 }
                 Err(_) => {}
             }
         };
-        self.turns_taken.fetch_add(1, Ordering::Relaxed);
-        Turn { _permit: permit, _queue: self, has_waited }
+        let number = self.turns_taken.fetch_add(1, Ordering::Relaxed) + 1;
+        Turn { number, permit, queue: self, has_waited }
+    }
+}
+
+impl Drop for Turn {
+    /// A turn that others have overtaken takes an extra permit back.
+    fn drop(&mut self) {
+        let Queue { turns_taken, extra_permits, .. } = &*self.queue;
+        if turns_taken.load(Ordering::Relaxed) != self.number
+            && extra_permits.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |count| count.checked_sub(1)).is_ok()
+        {
+            self.permit.take().into_iter().for_each(OwnedSemaphorePermit::forget);
+        }
     }
 }
 

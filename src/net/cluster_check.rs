@@ -220,11 +220,12 @@ impl Sender<'_> {
             clock::sleep(channel.round_trip()).await;
         };
         let learning = clock::timeout(GRPC_QUERY_TIMEOUT + channel.round_trip(), learning);
-        match first(pin!(learning), pin!(comparing)).await {
-            First::Left(Ok(())) => self.finish_comparison(target).await,
-            // A server that leaves this question open may still serve the write.
-            First::Left(Err(_)) | First::Right(()) => self.own_cluster.identity().skip_comparison(),
+        if first(pin!(learning), pin!(comparing)).await == First::Left(Ok(())) {
+            let left = budget.deadline.map_or(Duration::MAX, |end| end.saturating_duration_since(clock::now()));
+            _ = clock::timeout(left / 2, self.finish_comparison(target)).await;
         }
+        // The write needs neither further connections nor an answer to this question.
+        self.own_cluster.identity().skip_comparison();
         Ok(())
     }
 

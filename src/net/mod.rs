@@ -8,7 +8,7 @@
 //! `grpc/exchange.rs` does the same for gRPC. `progress.rs` tracks whether a byte was sent. The size of a response is
 //! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `permits.rs`, and time in `deadline.rs`.
 //! `connector.rs` opens connections, at the address that `dns/addresses.rs` prefers, and `pool.rs` keeps idle ones.
-//! `cluster_check.rs` keeps requests away from other clusters.
+//! `cluster_check.rs` keeps requests away from other clusters, and `identity.rs` knows which one is the client's.
 #![forbid(unsafe_code)]
 
 pub mod body;

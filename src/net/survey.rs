@@ -2,8 +2,9 @@
 //! is a task of its own, because it can take longer than the calls that wait for it.
 
 use std::convert::Infallible;
+use std::net::SocketAddr;
 use std::pin::pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -116,7 +117,7 @@ impl Survey {
         self.stranger.is_none() && answers.count(self.known.own.or(answers.leading())) == answers.ids.len()
     }
 
-    /// Whether no further answer is worth waiting for. A refused connection counts only if nothing is in doubt.
+    /// Whether no further answer is worth waiting for. Servers that refuse are, if they could change the result.
     fn is_decided(&self, answers: &Answers) -> bool {
         let Knowledge { own, is_settled, is_compared, .. } = self.known;
         if is_settled {
@@ -124,19 +125,24 @@ impl Survey {
         }
         let is_chosen = |id| id == own || !is_compared || answers.open_proofs == 0;
         (answers.has_majority(answers.leading()) && is_chosen(answers.leading()))
-            || (answers.silent == 0 && self.agrees(answers))
+            || (answers.silent == 0
+                && self.agrees(answers)
+                && (2 * answers.ids.len() >= answers.servers || answers.ids.is_empty()))
     }
 
     fn choose(&self, answers: &Answers) -> Option<ClusterId> {
         let Knowledge { own, former, is_settled, is_compared, .. } = self.known;
         let has_quorum = |id: &ClusterId| answers.with_quorum.contains(id);
-        if own.is_some() && answers.count(own) == 0 {
+        // A review proves nothing against a cluster that only takes no new connection.
+        let is_missing = own.is_some() && answers.count(own) == 0;
+        if is_missing && (self.stranger.is_some() || !is_compared) {
             return answers.leading().or(self.stranger.as_ref().or(answers.ids.first()).map(|(_, id)| *id));
         }
         if is_settled || answers.has_majority(own) {
             return own;
         }
-        former.filter(has_quorum).or(answers.leading().filter(|id| !is_compared || has_quorum(id))).or(own)
+        let leading = answers.leading().filter(|id| !is_missing || answers.has_majority(Some(*id)));
+        former.filter(has_quorum).or(leading.filter(|id| !is_compared || has_quorum(id))).or(own)
     }
 
     fn conclude(&self, cluster: &dyn OwnCluster, answers: &Answers) {
@@ -162,18 +168,35 @@ impl Survey {
 
     async fn ask_endpoint(&self, sender: Sender<'_>, target: &Target, answers: &Mutex<Answers>) {
         let at = |address| Target { addresses: Some(Addresses::only(address)), ..target.clone() };
-        let targets = match sender.connector.addresses_of(&target.origin).await {
-            Some(addresses) if !addresses.is_empty() => addresses.into_iter().map(at).collect(),
-            _ => vec![target.clone()],
-        };
-        answers.lock().servers += targets.len() - 1;
-        answers.lock().silent += targets.len() - 1;
-        let asking: Vec<_> = targets.iter().map(|target| self.ask_server(sender, target, answers)).collect();
+        let addresses = sender.connector.addresses_of(&target.origin).await.unwrap_or_default();
+        let (v4, v6): (Vec<_>, Vec<_>) = addresses.into_iter().partition(SocketAddr::is_ipv4);
+        let mut families: Vec<Vec<Target>> = [v4, v6].map(|family| family.into_iter().map(at).collect()).into();
+        families.retain(|family| !family.is_empty());
+        if families.is_empty() {
+            families.push(vec![target.clone()]);
+        }
+        answers.lock().servers += families.iter().map(Vec::len).max().unwrap_or(1) - 1;
+        answers.lock().silent += families.iter().map(Vec::len).sum::<usize>() - 1;
+        // A server can have an address of each family and listen on one, so only the family that answers first is counted.
+        let counted = &OnceLock::new();
+        let mut asking = Vec::new();
+        for (number, family) in families.iter().enumerate() {
+            for target in family {
+                asking
+                    .push(self.ask_server(sender, target, answers, move || *counted.get_or_init(|| number) == number));
+            }
+        }
         join(asking).await;
     }
 
     /// Asks until it has an answer.
-    async fn ask_server(&self, sender: Sender<'_>, target: &Target, answers: &Mutex<Answers>) {
+    async fn ask_server(
+        &self,
+        sender: Sender<'_>,
+        target: &Target,
+        answers: &Mutex<Answers>,
+        is_counted: impl Fn() -> bool,
+    ) {
         let (advertised_by, target, query) = (target.cluster, &anonymous(target), sender.connector.cluster_id_query);
         let ask = || async move {
             match self.asking {
@@ -193,6 +216,9 @@ impl Survey {
             clock::sleep(MIN_RETRY_TIME).await;
             answer = ask().await;
         };
+        if !is_counted() {
+            return;
+        }
         answers.lock().has_any = true;
         // An advertised address, such as localhost, may lead to an unrelated cluster from here.
         let Some(id) = id.filter(|id| advertised_by.is_none() || [advertised_by, self.known.own].contains(&Some(*id)))

@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
-use crate::cluster::retry::Cause;
+use crate::cluster::retry::{Cause, is_outage};
 use crate::common::backoff::pauses;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::log::Level;
@@ -99,8 +99,15 @@ impl KeepAlive {
     /// Starts a second refresh if the first takes longer than `patience`. A silent connection needs the second, and a
     /// long link the first. Returns when the one that has succeeded was sent.
     async fn refresh_hedged(&self, dispatcher: Dispatcher, patience: Duration) -> Result<Duration> {
-        let (began, second) = (clock::read(), async { self.refresh(dispatcher.clone()).await });
-        let result = Box::pin(hedge(self.refresh(dispatcher.clone()), patience, second)).await;
+        let (began, main) = (clock::read(), async { Ok(self.refresh(dispatcher.clone()).await) });
+        // A refusal is an answer: the key is gone, or belongs to somebody else.
+        let second = async {
+            match self.refresh(dispatcher.clone()).await {
+                Err(error) if is_outage(&error) => Err(error),
+                answer => Ok(answer),
+            }
+        };
+        let result = Box::pin(hedge(main, patience, second)).await?;
         result.map_err(
             |error| if clock::since(began) < patience { error } else { error.with_outcome(Outcome::MaybeApplied) },
         )

@@ -220,6 +220,8 @@ pub struct FormerKeys {
     /// The newer ones first.
     hashes: Mutex<[HashSet<u64>; 2]>,
     hasher: RandomState,
+    /// Whether a request without an answer may bring one of them back.
+    pub has_late_copies: AtomicBool,
 }
 
 impl FormerKeys {
@@ -280,10 +282,7 @@ fn revoke_late_copy(client: &Client, lease: Arc<Lease>) {
 }
 
 pub async fn resume(dispatcher: &Dispatcher, id: i64) -> Result<Granted> {
-    Ok(Granted {
-        term: renew_if_late(dispatcher, dispatcher.lease(LeaseCall::KeepAlive(id)).await?.into_object()?).await?,
-        has_late_copy: false,
-    })
+    Ok(Granted { term: renew_if_late(dispatcher, renew(dispatcher, id).await?).await?, has_late_copy: false })
 }
 
 /// After a very slow answer, the session would be lost from the start.
@@ -291,7 +290,11 @@ async fn renew_if_late(dispatcher: &Dispatcher, term: Term) -> Result<Term> {
     if term.lost_at() > clock::uptime() {
         return Ok(term);
     }
-    dispatcher.lease(LeaseCall::KeepAlive(term.id)).await?.into_object()
+    renew(dispatcher, term.id).await
+}
+
+async fn renew(dispatcher: &Dispatcher, id: i64) -> Result<Term> {
+    request::repeat(dispatcher.clone(), &|dispatcher| dispatcher.lease(LeaseCall::KeepAlive(id))).await?.0.into_object()
 }
 
 fn revoke_later(client: &Client, id: i64, is_unused: impl FnOnce() -> bool + Send + 'static) {

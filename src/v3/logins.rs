@@ -295,7 +295,9 @@ mod tests {
     fn each_user_has_one_login_and_it_never_shows() {
         let (logins, url) = (Logins::default(), Url::parse("http://etcd:2379").unwrap());
         let [ann, bob] = ["ann", "bob"].map(|name| Credentials::new(name, "hush"));
-        let Next::Start(exchange) = logins.next(&ann, url.origin(), None, false) else { panic!("no exchange") };
+        let Next::Start(exchange) = logins.next(&ann, &(url.origin().clone(), 0), None, false) else {
+            panic!("no exchange")
+        };
         for token in ["early", "late"] {
             logins.store(&exchange, Login::with_token(token, Duration::ZERO).unwrap());
         }

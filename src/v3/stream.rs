@@ -188,6 +188,11 @@ impl Stream {
         Ok(())
     }
 
+    /// Leaves the connection. If that is shared, other calls could otherwise wait for a stream that nobody polls.
+    pub fn close(&mut self) {
+        self.call.iter_mut().for_each(|call| _ = call.close());
+    }
+
     /// Says that no request follows. The server then owes the rest of its responses.
     pub fn end_requests(&self) {
         self.call.iter().for_each(Call::end_request);
@@ -209,8 +214,7 @@ impl Stream {
                         Admission::Running(Box::pin(admit(self.caller.clone(), self.target.clone(), response)));
                 }
                 Next::End(status) => {
-                    // On a shared connection, other calls wait for one that has ended to leave.
-                    self.call.iter_mut().for_each(|call| _ = call.close());
+                    self.close();
                     return Ok(Next::End(status));
                 }
                 next => return Ok(next),
@@ -306,6 +310,7 @@ async fn log_in(api: &Api, endpoint: &Endpoint, credentials: Option<&Credentials
     let attempt = EndpointAttempt { api, endpoint, credentials, budget, progress };
     let mut pauses = pauses::BACKGROUND;
     while attempt.login(None).await.is_err() {
+        api.config().log.write(Level::Warn, "new watches wait, because the user that was set cannot log in yet");
         clock::sleep(pauses.next_pause()).await;
     }
 }

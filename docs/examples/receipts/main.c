@@ -10,7 +10,7 @@ int main(void)
     etcd_error *error = NULL;
 
     etcd_config *config = etcd_config_new();
-    etcd_config_set_receipts(config, "my-app/", ETCD_STRLEN); /* they are my-app/etcd-receipt/... */
+    etcd_config_set_receipts(config, "receipts/", ETCD_STRLEN); /* they are receipts/etcd-receipt/... */
     etcd_status status = etcd_config_read_env(config, NULL, &error);
     if (status == ETCD_OK) status = etcd_client_new(config, &client, &error);
     etcd_config_free(config);

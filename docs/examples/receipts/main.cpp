@@ -7,7 +7,7 @@ using namespace std::chrono_literals;
 
 int main()
 try {
-    const auto client = etcd::client::make(etcd::config::from_env().receipts("my-app/")).value();
+    const auto client = etcd::client::make(etcd::config::from_env().receipts("receipts/")).value();
 
     client.kv().put("queue/7", "new").value();
     const auto context = etcd::context::with_timeout(30s); // outlasts an election

@@ -17,7 +17,7 @@ func main() {
 }
 
 func run() error {
-	client, err := etcd.FromEnv(etcd.Config{Receipts: "my-app/"})
+	client, err := etcd.FromEnv(etcd.Config{Receipts: "receipts/"})
 	if err != nil {
 		return err
 	}

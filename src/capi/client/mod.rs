@@ -144,8 +144,11 @@ pub unsafe extern "C" fn etcd_client_endpoints(
 }
 
 /// Replaces the endpoints with a copy of the list, shuffles them and pins the first. On failure the old endpoints are
-/// kept. Calls in flight keep the endpoints that they started with, and the result of a sync in flight is discarded.
-/// Later syncs keep the new endpoints as the last resort.
+/// kept. A call in flight uses the new endpoints from its next round of tries, and the result of a sync in flight is
+/// discarded. Later syncs keep the new endpoints as the last resort.
+///
+/// If the endpoints belong to another cluster, watchers, mirrors and registrations go on as after a restore, and sessions
+/// are lost unless that cluster has their lease. etcd_config_set_cluster_id forbids such a change.
 ///
 /// ETCD_ERR_NO_ENDPOINTS: the list is empty.
 /// ETCD_ERR_INVALID_ARGUMENT: client or endpoints is NULL, or a URL is invalid.
@@ -162,9 +165,9 @@ pub unsafe extern "C" fn etcd_client_set_endpoints(
 }
 
 /// Replaces the user name and password of a running client, with the rules of etcd_config_set_credentials. They take
-/// precedence over those in the URL of an endpoint. Sessions, locks and watchers go on, and use the new ones when they
-/// next log in; until then their streams belong to the former user. Sends nothing, so a wrong password shows in the next
-/// call. May be called from any thread and inside callbacks.
+/// precedence over those in the URL of an endpoint. Sessions, locks and watchers go on. Watchers move to a stream of the
+/// new user, and leases are renewed as the former one until etcd refuses that. The call does not wait for a login, so a
+/// wrong password shows in the next call. May be called from any thread and inside callbacks.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, a string is not UTF-8, or the user name contains a colon. Nothing was
 /// changed.

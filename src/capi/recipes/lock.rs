@@ -69,10 +69,10 @@ unsafe fn put(output: *mut *mut etcd_lock, lock: OwnedLock, finished: Finished<'
 /// the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
 /// lease already has, with its place and revision, and sets its value.
 ///
-/// The locks of a client send up to 32 requests at a time, each with the client's request timeout. If etcd has not
-/// confirmed the entry by then, the call fails with ETCD_ERR_CLUSTER. After that, a waiter keeps its place while
-/// endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that, even past its deadline, and then
-/// leaves it to the background thread.
+/// The locks of a client send up to 32 requests at a time, and send one again if its member fails. If etcd has not
+/// confirmed the entry within the client's request timeout, the call fails with ETCD_ERR_CLUSTER. After that, a waiter
+/// keeps its place while endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that, even past
+/// its deadline, and then leaves it to the background thread.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: session or lock is NULL, or name is empty, ends in a slash or is longer than 64 KiB.
 /// ETCD_ERR_LEASE_LOST: the session has ended, or somebody deleted the waiter's entry.
@@ -242,6 +242,9 @@ impl Subject for etcd_lock {
 /// removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
 /// timeout, which also limits each request under another context. Do not pass the lock's own context, which this call
 /// ends.
+///
+/// The request is sent again if its member fails. A copy that finds the key gone cannot tell who has removed it, so
+/// ETCD_OK does not prove that the lock was held until now. Only a fenced write does.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
 /// ETCD_ERR_LEASE_LOST: the lock had been lost or released before.

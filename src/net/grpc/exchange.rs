@@ -134,7 +134,11 @@ impl Sender<'_> {
             // A server may close each connection after a few requests. It works, and other calls were quicker.
             let was_overtaken = tracked.call.was_overtaken(&cause);
             overtakings += u32::from(was_overtaken);
-            if was_overtaken && overtakings == 2 && target.address_count() == 1 {
+            if was_overtaken
+                && overtakings == 2
+                && target.address_count() == 1
+                && !self.own_cluster.identity().is_named()
+            {
                 // It may take only one, which would always be the check of its cluster. It has just passed that.
                 unchecked = Some(Box::new(target.for_any_cluster()));
             }

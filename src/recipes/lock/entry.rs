@@ -3,6 +3,7 @@
 //! brought back.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tokio::sync::OwnedSemaphorePermit;
@@ -27,6 +28,10 @@ use crate::types::lease::{LeaseCall, LeaseInfo};
 use crate::types::value::Value;
 use crate::v3::lock_queue::{EntryKey, LockKey};
 use crate::v3::refusal_code::RefusalCode;
+
+/// How long the key of an entry that may arrive late is watched, and how often it is looked for after that. A watch for each
+/// name would add up in a session that lives long.
+const LATE_ENTRY_INTERVAL: Duration = Duration::from_secs(120);
 
 /// What is known about the entry in etcd.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -71,14 +76,19 @@ impl Entry {
     }
 
     /// Records that a request to create the entry got no answer. etcd has no way to withdraw it, and it can arrive
-    /// after the removal. So a task watches the key until the session has ended.
+    /// after the removal. So a task watches the key for a while, and from then on `Search` looks for it.
     pub fn expect_late_arrival(&mut self, dispatcher: &Dispatcher) {
         reach(Branch::LockEntryMayArriveLate);
         self.stored = Stored::Maybe;
+        self.session.former_keys().has_late_copies.store(true, Ordering::Relaxed);
         if let Some(hold) = self.lock_key.claim_late_watch(self.session.hold()) {
             let (remover, background) = (self.remover(), dispatcher.with_context(None));
-            let task = async move { drop(remover.remove_late_entries(background).await) };
+
             let while_needed = dispatcher.with_context(Some(hold.kept_context(None)));
+            let task = async move {
+                _ = clock::timeout(LATE_ENTRY_INTERVAL, remover.remove_late_entries(background)).await;
+                hold.end(End::Released);
+            };
             super::spawn(dispatcher, Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }));
         }
     }
@@ -261,7 +271,12 @@ impl Search {
         wait(dispatcher, Box::pin(clock::sleep(START_DELAY))).await?;
         let mut starts = Changes::new(dispatcher, KeyRange::single(watched)?, settings)?;
         loop {
-            wait(dispatcher, Box::pin(async { _ = starts.after(0).await })).await?;
+            let is_due = async {
+                while clock::timeout(LATE_ENTRY_INTERVAL, starts.after(0)).await.is_err()
+                    && !self.keys.has_late_copies.load(Ordering::Relaxed)
+                {}
+            };
+            wait(dispatcher, Box::pin(is_due)).await?;
             match Retries::until_answered().run(&dispatcher.caller, &|_| Box::pin(self.read_lease())).await {
                 Ok((info, _)) => {
                     let LeaseInfo { keys, .. } = info.into_object()?;

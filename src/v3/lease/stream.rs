@@ -162,7 +162,10 @@ impl Renewals {
                     }
                     self.unproven.push_back((renewal, ttl, response.header.unwrap_or_default()));
                 }
-                Poll::Ready(Err(AttemptError::Refused(refusal))) => self.refusal = Some(refusal),
+                Poll::Ready(Err(AttemptError::Refused(refusal))) => {
+                    self.refusal = Some(refusal);
+                    self.more.iter_mut().chain([&mut self.first]).for_each(|stream| stream.grpc.close());
+                }
                 Poll::Ready(Err(failure)) => return Poll::Ready(Err(failure)),
                 Poll::Pending if self.grpc().channel().is_going_away() && self.waiting_since().is_none() => {
                     return Poll::Ready(Ok(None));

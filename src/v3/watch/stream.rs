@@ -43,6 +43,8 @@ pub struct Stream {
     pub endpoint: Arc<Endpoint>,
     pub commits: Arc<Commits>,
     pub opened_at: Instant,
+    /// New watches must not get what only a former user may read, so they wait for the next stream.
+    pub held_back: Vec<Arc<Subscription>>,
     /// The created watches, by watch id.
     registered: BTreeMap<i64, Arc<Subscription>>,
     unanswered: Unanswered<Create>,
@@ -98,6 +100,7 @@ impl Stream {
             endpoint,
             commits: Arc::default(),
             opened_at: now,
+            held_back: Vec::new(),
             registered,
             unanswered,
             waiting_since: None,
@@ -488,7 +491,7 @@ impl Stream {
         let registered = std::mem::take(&mut self.registered).into_values();
         let ambiguous = self.ambiguous.take().map(|(subscription, _)| subscription);
         let watch = |create| if let Create::Watch(subscription) = create { Some(subscription) } else { None };
-        let others = self.unanswered.drain().filter_map(watch).chain(ambiguous);
+        let others = self.unanswered.drain().filter_map(watch).chain(ambiguous).chain(self.held_back.drain(..));
         registered.chain(others).for_each(|subscription| subscription.end(ending.clone()));
     }
 }

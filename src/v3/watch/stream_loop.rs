@@ -109,10 +109,8 @@ impl<'a> StreamLoop<'a> {
         let mut sent = self.stream.request_progress();
         let mut changes = Changes { added, removed: Vec::new() };
         loop {
-            // A new watcher must not get what only the former user may read.
-            let is_for_other_user = !changes.added.is_empty() && self.stream.open.grpc.has_former_user();
             let event = match std::mem::replace(&mut sent, Ok(())).and(self.apply_changes(changes)) {
-                Ok(()) if is_for_other_user => Event::Leave,
+                Ok(()) if !self.stream.held_back.is_empty() && !self.stream.has_watchers() => Event::Leave,
                 Ok(()) => self.next().await,
                 Err(error) => Event::Received(Err(error)),
             };
@@ -131,6 +129,10 @@ impl<'a> StreamLoop<'a> {
     }
 
     fn apply_changes(&mut self, mut changes: Changes) -> Result<(), ConnectionError> {
+        changes.added.extend(self.stream.held_back.drain(..).filter(|subscription| !subscription.is_released()));
+        if !changes.added.is_empty() && self.stream.open.grpc.has_former_user() {
+            self.stream.held_back = std::mem::take(&mut changes.added);
+        }
         self.oversized.into_iter().for_each(|oversized| oversized.turn_away(&mut changes.added));
         let idle_timeouts = [self.checks.idle_timeout(), shortest_idle_timeout(changes.added.iter())];
         self.checks.set_idle_timeout(idle_timeouts.into_iter().flatten().min(), self.stream);

@@ -149,6 +149,10 @@ public:
     }
     config&& wait_for_ready(bool on = true) && { return std::move(wait_for_ready(on)); }
 
+    /// Keeps the client away from every server that reports another cluster id.
+    config& cluster_id(std::uint64_t id) & { return noted("etcd_config_set_cluster_id", etcd_config_set_cluster_id(get(), id)); }
+    config&& cluster_id(std::uint64_t id) && { return std::move(cluster_id(id)); }
+
     /// Gives the metrics of calls the label "operation".
     config& operation_label(bool on = true) &
     {

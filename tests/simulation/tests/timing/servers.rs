@@ -130,6 +130,26 @@ fn a_member_that_comes_back_as_a_cluster_of_its_own_gets_no_calls() {
 }
 
 #[test]
+fn a_client_that_names_its_cluster_never_follows_another() {
+    on_cluster(|world| {
+        let hexadecimal = get(&client_of(world, &[0]), 3000).expect("a get").cluster_id;
+        let id = u64::from_str_radix(&hexadecimal, 16).expect("an id");
+        make_stray(world, 1);
+        let alone = world.config_for(&world.endpoints[1..2]).cluster_id(id).build();
+        for _ in 0..2 {
+            let error = alone.kv().put("k", "stray").expect_err("only another cluster answers");
+            assert_eq!(error.status, ETCD_ERR_CLUSTER);
+            assert!(error.message.contains(&hexadecimal), "{error:?}");
+            sleep(ms(30_000));
+        }
+        assert_eq!(asked_for(world, Write), []);
+
+        let evenly_split = world.config_for(&world.endpoints[1..]).cluster_id(id).build();
+        assert_eq!(get(&evenly_split, 3000).expect("a member of the cluster").cluster_id, hexadecimal);
+    });
+}
+
+#[test]
 fn a_call_that_names_a_stray_member_does_not_share_the_failure_of_one_that_avoids_it() {
     on_cluster(|world| {
         let client = client_of(world, &[1, 2]);
