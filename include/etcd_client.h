@@ -1695,7 +1695,7 @@ ETCD_API etcd_status etcd_config_set_namespace(struct etcd_config *config, const
  * each write in flight, on leases of 60 seconds, and its user needs the right to read and write there. A write also
  * advances its receipt, so it is safe to send again, and the client does that until the deadline. A lost response is
  * rebuilt from etcd's history; if that fails, the error has the outcome ETCD_APPLIED. ETCD_MAYBE_APPLIED remains for a
- * call that is cancelled or reaches no quorum in time, for a receipt that has expired or was deleted, after a restore,
+ * call that is cancelled or reaches no quorum in time, for a receipt that is gone and compacted, after a restore,
  * and for a delete in a full store, which has no receipt.
  *
  * Every such write then makes a revision, even if it changes nothing else. A delete of a range leaves out the receipts,

@@ -46,9 +46,9 @@ CONNECTING = [
         "A server that reports another id, such as a member that has lost its data, gets no calls.",
         "set_cluster_id",
         "cluster_id",
-        "",
-        "",
-        "",
+        "cluster_id",
+        "ClusterID",
+        "cluster_id",
     ),
     Setting(
         "Which endpoint to use",

@@ -82,6 +82,8 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
         "cert_file= and key_file=", "cert_file: and key_file:", "--cert and --key"],
     ["etcd_config_set_client_cert_pem", "config::client_cert_pem", "Config.CertPEM",
         "cert_pem=", "cert_pem:", "a file for --cert"],
+    ["etcd_config_set_cluster_id", "config::cluster_id", "Config.ClusterID",
+        "cluster_id=", "cluster_id:", "only that cluster's members in --endpoints"],
     ["etcd_config_set_server_name", "config::server_name", "Config.ServerName",
         "server_name=", "server_name:", "a host name in --endpoints"],
     ["etcd_config_set_insecure_skip_verify", "config::insecure_skip_verify", "Config.InsecureSkipVerify",

@@ -154,7 +154,7 @@ impl Survey {
             let list: Vec<_> = answers.ids.iter().map(|(origin, id)| format!("{origin} has {id}")).collect();
             let text = format!(
                 "the endpoints belong to different clusters, and none has most of them: {}; remove the wrong ones, or \
-                 name the right id with etcd_config_set_cluster_id",
+                 name the right id with «etcd_config_set_cluster_id»",
                 short_list(&list, ", ")
             );
             cluster.log().write(Level::Warn, &text);

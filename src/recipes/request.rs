@@ -12,7 +12,7 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
 use crate::rt::future::BoxFuture;
-use crate::v3::watch::continuity::MIN_RESTORE_TIME;
+use crate::v3::watch::commits::MIN_RESTORE_TIME;
 
 /// Gives a request the client's request timeout, however long its call may wait for a lock. A call that waits for its
 /// cluster needs all its time, so there only each try of `repeat` has that timeout.

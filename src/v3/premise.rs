@@ -7,8 +7,7 @@ use std::time::Instant;
 use bytes::Bytes;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
-use super::watch::commits::Moment;
-use super::watch::continuity::MIN_RESTORE_TIME;
+use super::watch::commits::{MIN_RESTORE_TIME, Moment};
 use super::wire::messages::request_op::Request::RequestRange;
 use super::wire::messages::response_op::Response::ResponseRange;
 use super::wire::messages::{KeyValue, RangeRequest, RequestOp, TxnRequest, TxnResponse};

@@ -20,6 +20,7 @@ mod hooks;
 mod isolation;
 mod keep_alive;
 mod kv;
+mod later_or_elsewhere;
 mod limits;
 mod log;
 mod logins;

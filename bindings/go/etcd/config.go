@@ -56,6 +56,8 @@ type Config struct {
 	Hook           Hook `json:"-"` // runs around each call, for tracing
 
 	Token string // one that was issued elsewhere, in place of Username and Password; the client cannot renew it
+
+	ClusterID uint64 // as in a KVResponse; servers of any other cluster then get no calls
 }
 
 func (config Config) c() (*C.etcd_config, error) {
@@ -125,6 +127,7 @@ func (config Config) fillCalls(c *C.etcd_config, a *arguments, set *setter) {
 	set.by("refuse isolated", C.etcd_config_set_refuse_isolated(c, flag(config.RefuseIsolated)))
 	set.by("resend sets", C.etcd_config_set_resend_sets(c, flag(!config.NoResendSets)))
 	set.by("wait for ready", C.etcd_config_set_wait_for_ready(c, flag(config.WaitForReady)))
+	set.by("cluster id", C.etcd_config_set_cluster_id(c, C.uint64_t(config.ClusterID)))
 	set.by("operation label", C.etcd_config_set_operation_label(c, flag(config.OperationLabel)))
 	if config.Receipts != "" {
 		set.by("receipts", C.etcd_config_set_receipts(c, a.copy(config.Receipts), size(config.Receipts)))

@@ -108,3 +108,13 @@ func TestV3AResponseSaysWhoHasSentIt(t *testing.T) {
 	wantEqual(t, strconv.FormatUint(response.ClusterID, 16), status.ClusterID)
 	wantEqual(t, response.RaftTerm, status.RaftTerm)
 }
+
+func TestV3AClientWritesOnlyToTheClusterThatItNames(t *testing.T) {
+	config, ctx := v3Config(t), testContext(t)
+	config.ClusterID = try(clientWith(t, config).KV().Get(ctx, "a")).ok(t).ClusterID
+	try(clientWith(t, config).KV().Delete(ctx, "a")).ok(t)
+	config.ClusterID++
+	if _, err := clientWith(t, config).KV().Delete(ctx, "a"); err == nil {
+		t.Fatal("another cluster has taken the write")
+	}
+}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import re
 from typing import Any, Iterable, Literal, Optional, TypedDict, Union
 
 from . import _arguments, _constants
@@ -34,6 +35,7 @@ class Settings(TypedDict, total=False):
     connect_timeout       the limit for making a connection; 0: none (30)
     header_timeout        the limit for an endpoint to begin its answer (none)
     wait_for_ready        a call that no endpoint has taken tries again until its deadline
+    cluster_id            in hexadecimal, as in a response; servers of any other cluster then get no calls
     selection             the endpoint to use: "random", "leader" or "nearest" ("random")
     receipts              a prefix for a few keys, with which each write of `kv` is applied once or fails for certain
     max_mirror_age        from 5 to 3600; more costs etcd fewer requests (5)
@@ -66,6 +68,7 @@ class Settings(TypedDict, total=False):
     connect_timeout: Optional[Seconds]
     header_timeout: Optional[Seconds]
     wait_for_ready: Optional[bool]
+    cluster_id: Optional[str]
     selection: Literal["random", "leader", "nearest"]
     receipts: Optional[Value]
     max_mirror_age: Optional[Seconds]
@@ -92,7 +95,15 @@ class Settings(TypedDict, total=False):
     resend_sets: Optional[bool]
 
 
+def _as_cluster_id(name: str, cluster_id: str) -> tuple[int]:
+    digits = text(name, cluster_id)
+    if not re.fullmatch(rb"[0-9a-fA-F]{1,16}", digits):
+        raise InvalidArgument(f"{name}: has to be up to 16 hexadecimal digits, as in a response")
+    return (int(digits, 16),)
+
+
 _SETTERS: Setters = {
+    "cluster_id": (lib.etcd_config_set_cluster_id, _as_cluster_id),
     "token": (lib.etcd_config_set_token, as_text),
     "namespace": (lib.etcd_config_set_namespace, sized),
     "request_timeout": (lib.etcd_config_set_request_timeout_ms, as_milliseconds),

@@ -123,7 +123,16 @@ mod tests {
         let question =
             Question::new(Name::new(name).expect("a name"), QTYPE::TYPE(TYPE::SRV), QCLASS::CLASS(CLASS::IN), false);
         packet.questions.push(question);
+        packet.set_flags(PacketFlag::RECURSION_AVAILABLE);
         packet
+    }
+
+    #[test]
+    fn a_server_that_does_not_recurse_proves_no_absence() {
+        let mut packet = response(7, "a.example");
+        packet.remove_flags(PacketFlag::RECURSION_AVAILABLE);
+        let reply = parse_reply(&packet.build_bytes_vec().expect("a message"), 7, "a.example");
+        assert!(matches!(reply, Some(Reply::Failed(_))), "{reply:?}");
     }
 
     #[test]

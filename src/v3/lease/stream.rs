@@ -46,6 +46,8 @@ const MAX_UNANSWERED: usize = 16;
 /// With 20 ms from a follower to its leader and back, so many streams renew 3,200 leases a second.
 const MAX_STREAMS: usize = 64;
 
+type Renewed = (Arc<Lease>, Term);
+
 pub struct Renewals {
     first: KeepAliveStream,
     more: Vec<KeepAliveStream>,
@@ -78,7 +80,7 @@ struct Renewal {
 }
 
 impl Renewal {
-    fn into_term(self, ttl: Duration) -> (Arc<Lease>, Term) {
+    fn into_term(self, ttl: Duration) -> Renewed {
         let term = Term { id: self.lease.id, ttl, sent_at: self.sent_at };
         (self.lease, term)
     }
@@ -138,7 +140,7 @@ impl Renewals {
 
     /// Waits for a renewal that is answered and proven. A TTL of zero means that the lease is gone. Returns None when the
     /// renewals have to move to another connection, although nothing has failed.
-    pub fn poll_answer(&mut self, api: &Api, context: &mut Context<'_>) -> Poll<Result<Option<(Arc<Lease>, Term)>>> {
+    pub fn poll_answer(&mut self, api: &Api, context: &mut Context<'_>) -> Poll<Result<Option<Renewed>>> {
         if self.outdated.as_mut().poll(context).is_ready() {
             return Poll::Ready(Ok(None));
         }
@@ -178,7 +180,7 @@ impl Renewals {
         }
     }
 
-    fn take_proven(&mut self) -> Result<Option<(Arc<Lease>, Term)>> {
+    fn take_proven(&mut self) -> Result<Option<Renewed>> {
         while let Some(current) = self.unproven.front().and_then(|first| self.confirmer.term_after(first.0.number))
             && let Some((renewal, ttl, header)) = self.unproven.pop_front()
         {

@@ -6,6 +6,9 @@ use std::time::{Duration, Instant};
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
 
+/// No cluster is replaced faster.
+pub const MIN_RESTORE_TIME: Duration = Duration::from_millis(500);
+
 /// A mirror that is further behind than this many reads is confirmed by reads of its own.
 const MAX_COMMITS: usize = 16;
 

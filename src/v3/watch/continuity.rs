@@ -6,8 +6,8 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::time::Duration;
 
+use super::commits::MIN_RESTORE_TIME;
 use super::commits::{Commits, Moment};
 use super::reads::{History, newer_than};
 use crate::common::error::{Error, Result, ServerError};
@@ -23,9 +23,6 @@ use crate::v3::wire::decode::index;
 
 /// etcd compares a range in one request, which may never end in time for more keys than this. A state comes in pages.
 const MANY_KEYS: i64 = 50_000;
-
-/// No cluster is replaced faster.
-pub const MIN_RESTORE_TIME: Duration = Duration::from_millis(500);
 
 /// How many deleted keys a `Summary` remembers. A missing earlier delete shows in the number of keys, unless another
 /// difference cancels it out.

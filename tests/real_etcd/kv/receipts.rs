@@ -174,7 +174,7 @@ fn a_get_between_two_writes_of_its_range_cannot_be_rebuilt() {
 }
 
 #[test]
-fn a_receipt_that_is_gone_gives_a_maybe_only_beside_a_lost_response() {
+fn a_receipt_that_is_gone_gives_a_maybe_only_beside_a_lost_response_and_a_compaction() {
     if skips() {
         return;
     }
@@ -184,10 +184,16 @@ fn a_receipt_that_is_gone_gives_a_maybe_only_beside_a_lost_response() {
     for take_away in [&revoke as &dyn Fn(), &delete] {
         take_away();
         let version = scene.client.kv().put_with("a", "1", &PUT_PREV).expect("a new receipt").kv().version;
-        let failure = scene.lose_response(|kv| kv.put("a", "2"), take_away).expect_err("no receipt");
+        scene.lose_response(|kv| kv.put("a", "2"), take_away).expect("the history has the receipt");
+        scene.client.kv().put("a", "3").expect("a new receipt");
+        let erase = || {
+            take_away();
+            scene.store.kv().compact(scene.store.oracle.revision(), false).expect("a compaction");
+        };
+        let failure = scene.lose_response(|kv| kv.put("a", "4"), erase).expect_err("no receipt");
         assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
         assert_names(&failure, &["receipt", "expired"]);
-        assert_eq!(scene.store.kv().get("a").expect("a get").kv().version, version + 2);
+        assert_eq!(scene.store.kv().get("a").expect("a get").kv().version, version + 4);
     }
 }
 

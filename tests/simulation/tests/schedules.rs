@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_new_client_logs_in_at_the_isolated_address_of_a_name,
     a_mirror_on_a_long_link_stays_old_after_a_large_state,
     a_new_leader_ends_a_short_session_on_a_slow_link,
     blocking_and_asynchronous_calls_connect_at_once,

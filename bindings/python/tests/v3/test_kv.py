@@ -77,6 +77,12 @@ class KeyValues(V3Test):
         ranges = {"prefix": True}, {"range_end": "b"}, {"range_end": "c"}
         self.assertEqual([True, True, False], [self.kv.commit(Txn().if_value("a", "==", "x", **keys)).succeeded for keys in ranges])
 
+    def test_a_client_writes_only_to_the_cluster_that_it_names(self) -> None:
+        self.new_client(cluster_id=self.kv.get("a").cluster_id).kv.put("a", "own")
+        self.assertRaisesRegex(libetcd_client.ClusterError, "abc123", self.new_client(cluster_id="abc123").kv.put, "a", "other")
+        self.assertEqual(b"own", self.kv.get("a").value)
+        self.assertRaisesRegex(InvalidArgument, "^cluster_id: ", self.new_client, cluster_id="1" * 17)
+
     def test_a_response_says_who_has_answered(self) -> None:
         response = self.kv.commit(Txn().get("a"))
         statuses = [self.client.maintenance.status(url) for url in self.client.endpoints]

@@ -87,6 +87,13 @@ module EtcdClient
       list
     end
 
+    def self.hexadecimal(name, digits)
+      digits = text(name, digits).b
+      raise InvalidArgument, "#{name}: has to be up to 16 hexadecimal digits, as in a response" unless digits.match?(/\A\h{1,16}\z/)
+
+      digits.to_i(16)
+    end
+
     def self.integer(name, number, bits = 64)
       raise wrong_type(name, "an Integer", number) unless number.is_a?(Integer)
       raise InvalidArgument, "#{name}: #{number} does not fit into #{bits} bits" if number.bit_length >= bits

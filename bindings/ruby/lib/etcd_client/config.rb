@@ -8,6 +8,7 @@ module EtcdClient
       connect_timeout: %i[etcd_config_set_connect_timeout_ms milliseconds],
       header_timeout: %i[etcd_config_set_header_timeout_ms milliseconds],
       max_mirror_age: %i[etcd_config_set_max_mirror_age_ms milliseconds],
+      cluster_id: %i[etcd_config_set_cluster_id hexadecimal],
       token: %i[etcd_config_set_token text],
       server_name: %i[etcd_config_set_server_name text],
       v3_root: %i[etcd_config_set_v3_root text],

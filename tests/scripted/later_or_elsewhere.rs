@@ -1,0 +1,59 @@
+//! Responses that mean "later" or "elsewhere" are not final, and the headers with which a request asks for them.
+
+use etcd_test_harness::Context;
+use etcd_test_harness::capi::status::*;
+use etcd_test_support::scripted_grpc::frame::Frame;
+use etcd_test_support::{GrpcReply, Reply, ScriptedGrpc, ScriptedServer};
+
+use crate::member::Protocol::{V2, V3};
+use crate::member::v3::{answer, answering, is_write};
+use crate::wire::accepted;
+
+#[test]
+fn a_v2_read_moves_on_from_a_server_that_cannot_take_it() {
+    for http_status in [408, 421, 429] {
+        let (first, second) = (ScriptedServer::always(Reply::new(http_status)), ScriptedServer::always(accepted()));
+        let client = V2.client(&[first.endpoint(), second.endpoint()]);
+        assert_eq!(client.get("/foo").expect("the second answers").value(), "bar", "{http_status}");
+    }
+}
+
+#[test]
+fn a_read_that_crosses_the_timeout_of_an_idle_connection_takes_a_new_one() {
+    let server = ScriptedServer::sequence(vec![accepted(), Reply::new(408).closing(), accepted()]);
+    let client = V2.client(&[server.endpoint()]);
+    client.get("/foo").expect("the first get");
+    client.get("/foo").expect("the get on a new connection");
+    assert_eq!(server.connections(), 2);
+}
+
+#[test]
+fn a_server_that_asks_for_calm_gets_a_request_only_three_times() {
+    const GOAWAY: u8 = 7;
+    const ENHANCE_YOUR_CALM: u8 = 11;
+    let go_away = Frame::new(GOAWAY, 0, 0, [0, 0, 0, 0, 0, 0, 0, ENHANCE_YOUR_CALM]);
+    let server = ScriptedGrpc::always(GrpcReply::silence().frame(go_away).close());
+    let failure = V3.client(&[server.endpoint()]).kv().put("k", "v").expect_err("no request is taken");
+    assert_eq!((failure.outcome, server.calls().len()), (ETCD_NOT_APPLIED, 3), "{failure:?}");
+}
+
+#[test]
+fn a_write_asks_for_a_leader_except_at_its_last_endpoint() {
+    let no_leader = GrpcReply::refusal(14, "etcdserver: no leader");
+    let first = ScriptedGrpc::by(move |call| if is_write(call) { no_leader.clone() } else { answer(call) });
+    let last = answering();
+    V3.client(&[first.endpoint(), last.endpoint()]).create("/k", "v").expect("the last endpoint takes it");
+    let [first, last] = [first, last].map(|server| server.calls().into_iter().find(is_write).expect("a write"));
+    assert_eq!((first.header("hasleader"), last.header("hasleader")), (Some("true"), None));
+}
+
+#[test]
+fn a_request_names_its_deadline_and_api_version() {
+    let server = answering();
+    let context = Context::with_timeout_ms(60_000);
+    V3.client(&[server.endpoint()]).get_with(Some(&context), "/k", &Default::default()).expect("a get");
+    let call = server.calls().pop().expect("a request");
+    let timeout = call.header("grpc-timeout").and_then(|text| text.strip_suffix('m')?.parse::<u32>().ok());
+    assert!(matches!(timeout, Some(50_000..=60_101)), "{:?}", call.headers);
+    assert_eq!(call.header("client-api-version"), Some("3.7"));
+}
