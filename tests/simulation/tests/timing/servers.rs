@@ -47,7 +47,8 @@ fn a_read_that_waits_at_one_address_is_also_sent_to_the_next() {
         let client = client_of_name(world);
         get(&client, 3000).expect("the second address");
         get(&client, 3000).expect("the client stays there");
-        assert_eq!(asked_for(world, Read), [(ms(0), 1), (ms(1500), 2), (ms(1500), 2)]);
+        // Three addresses share the time as three endpoints do.
+        assert_eq!(asked_for(world, Read), [(ms(0), 1), (ms(750), 2), (ms(750), 2)]);
     });
 }
 
