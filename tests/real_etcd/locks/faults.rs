@@ -24,16 +24,16 @@ fn deliver(etcd: &Etcd, gate: &Gate) {
 }
 
 #[test]
-fn a_connection_cut_at_any_byte_leaves_no_entry() {
+fn a_connection_cut_at_any_byte_fails_no_call_and_leaves_no_entry() {
     let etcd = Etcd::empty();
     for fault in [Fault::CutRequest, Fault::CutResponse] {
         let (link, _client, session) = behind_link(&etcd);
         // Each call has its own name, so that none removes the entry of another.
-        let cuts = (0..).take_while(|&bytes| {
+        for bytes in 0..200 {
             link.break_next("cut here", fault(bytes));
-            session.acquire(None, format!("{bytes:03}"), "cut here").is_err()
-        });
-        assert!(cuts.count() > 50);
+            let lock = session.acquire(None, format!("{bytes:03}"), "cut here").expect("the request is sent again");
+            lock.release(None).expect("released");
+        }
         etcd.wait_for_values(&[]);
         assert_eq!(session.status(), ETCD_OK);
     }
@@ -46,9 +46,7 @@ fn entries_that_arrive_after_the_removal_are_removed_too() {
     let gates = [Gate::new(), Gate::new()];
     for gate in &gates {
         link.break_next("delayed", Fault::Delay(gate.clone()));
-        assert_eq!(fails(session.acquire(None, NAME, "delayed"), ETCD_ERR_IO).outcome, ETCD_MAYBE_APPLIED);
-        // This acquisition waits for the end of the removal.
-        acquire(&session, "between").release(None).expect("released");
+        acquire(&session, "delayed").release(None).expect("released");
     }
     for gate in &gates {
         let before = etcd.oracle.revision();
@@ -63,7 +61,7 @@ fn a_late_request_does_not_harm_a_later_acquisition() {
     let etcd = Etcd::empty();
     let ((link, _client, session), gate) = (behind_link(&etcd), Gate::new());
     link.break_next("delayed", Fault::Delay(gate.clone()));
-    fails(session.acquire(None, NAME, "delayed"), ETCD_ERR_IO);
+    acquire(&session, "delayed").release(None).expect("released");
     let lock = acquire(&session, "later");
     deliver(&etcd, &gate);
     assert_eq!(lock.context(None).wait(100), ETCD_ERR_NOT_READY);
@@ -77,7 +75,7 @@ fn a_late_release_does_not_harm_a_later_acquisition() {
     let first = acquire(&session, "first");
     // The tag and length of a comparison's key, which a watch of that key does not have.
     link.break_next("\x1a\x14job/", Fault::Delay(gate.clone()));
-    fails(first.release(None), ETCD_ERR_IO);
+    first.release(None).expect("the request is sent again");
     let later = acquire(&session, "later");
     assert!(later.revision() > first.revision());
     deliver(&etcd, &gate);
@@ -94,7 +92,7 @@ fn what_is_given_up_during_an_outage_is_removed_afterwards() {
     link.block();
     waiter.cancel();
     finished(&waiter).take_lock().expect_err("cancelled");
-    lock.release(None).expect_err("no connection");
+    lock.release(Some(&Context::with_timeout_ms(300))).expect_err("no connection");
     assert_eq!((lock.status(), etcd.values().len()), (ETCD_ERR_LEASE_LOST, 2));
     link.route_to(etcd.server.endpoint());
     etcd.wait_for_values(&[]);
@@ -145,7 +143,7 @@ fn releasing_a_lost_lock_removes_the_entry_that_etcd_still_has() {
     drop(other.kv().put_fenced(lock.key(), "", &KvPut::default(), &lock));
     assert_ends(&lock.context(None), ETCD_ERR_LEASE_LOST);
     // After this call, the background thread has seen the loss too.
-    finished(&cut_off.lock_holder_async(None, NAME));
+    finished(&cut_off.kv().get_async(NAME, &Default::default()));
     link.route_to(server.endpoint());
     wait_until("the entry is removed", || {
         fails(lock.release(None), ETCD_ERR_LEASE_LOST);
