@@ -96,6 +96,22 @@ pub(crate) const TO_ODD_ANSWERS: &[Difference] = &[
         reason: "a write that etcd answers with 300 may be committed later, so even a plain set is not sent again",
     },
     Difference {
+        cases: &["429, text"],
+        operations: &["get", "set"],
+        go: Some(Class::InvalidResponse),
+        ours: Some(Class::Cluster),
+        requests: same,
+        reason: "an overloaded server is a failed endpoint, so the others are asked",
+    },
+    Difference {
+        cases: &["429, text"],
+        operations: &["create", "update", "compare-and-swap", "refresh", "directory", "in-order create", "delete"],
+        go: Some(Class::InvalidResponse),
+        ours: Some(Class::Endpoint),
+        requests: same,
+        reason: "an overloaded server is a failed endpoint, and these writes are sent only once",
+    },
+    Difference {
         cases: DEAD_ENDS,
         operations: SENT_ONCE_BY_GO,
         go: Some(Class::Endpoint),
