@@ -11,7 +11,7 @@ use crate::cluster::member_check::Probe;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
-use crate::net::cluster_id::ClusterId;
+use crate::net::cluster_id::{ClusterId, Reported};
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::message::Request;
@@ -122,7 +122,7 @@ impl ClusterIdQuery for ClusterIdProbe {
         v3::probes::cluster_id_in(message)
     }
 
-    fn send_grpc(&self, channel: Arc<Channel>) -> BoxFuture<'static, Result<Option<ClusterId>, ConnectionError>> {
+    fn send_grpc(&self, channel: Arc<Channel>) -> BoxFuture<'static, Result<Reported, ConnectionError>> {
         Box::pin(v3::probes::fetch_cluster_id(channel))
     }
 }

@@ -231,6 +231,11 @@ impl<'a> CallLog<'a> {
         self.visits.get(number.0).is_some_and(|visit| visit.running.iter().all(|progress| !progress.is_sent()))
     }
 
+    /// See `Progress::due_after`.
+    pub fn due_at(&self, number: VisitNumber) -> Option<Instant> {
+        self.visits.get(number.0)?.due_at()
+    }
+
     /// See `Progress::take_prepared_at`.
     pub fn take_prepared_at(&self, number: VisitNumber) -> Option<Instant> {
         self.visits.get(number.0)?.running.last()?.take_prepared_at()
@@ -271,7 +276,7 @@ impl<'a> CallLog<'a> {
 
     /// Marks the endpoints that have been pending for a significant time as silent.
     pub fn mark_silent_endpoints(&self) {
-        for visit in self.visits.iter().filter(|visit| !visit.running.is_empty()) {
+        for visit in self.visits.iter().filter(|visit| !visit.running.is_empty() && visit.due_at().is_none()) {
             if let Some(trouble) = Symptom::from_silence(visit.waited()) {
                 visit.endpoint.health().record_failure(trouble);
                 visit.leave_address();
@@ -306,7 +311,13 @@ impl Visit<'_> {
     }
 
     fn leave_address(&self) {
-        self.route.iter().for_each(Route::leave);
+        // On a long link, connecting takes more than a share. If that ended the open connections, it would never stop.
+        let is_connecting = self.running.last().is_some_and(|progress| progress.is_connecting());
+        self.route.iter().for_each(if is_connecting { Route::avoid } else { Route::leave });
+    }
+
+    fn due_at(&self) -> Option<Instant> {
+        self.running.last()?.due_after(clock::now())
     }
 
     fn untried_addresses(&self) -> usize {
@@ -314,7 +325,7 @@ impl Visit<'_> {
     }
 
     fn has_other_address(&self) -> bool {
-        self.route.as_ref().is_some_and(Route::is_left) && self.untried_addresses() > 0
+        self.route.as_ref().is_some_and(Route::is_avoided) && self.untried_addresses() > 0
     }
 
     fn may_return(&self) -> bool {

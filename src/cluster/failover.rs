@@ -318,6 +318,11 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
                 self.set_share(prepared_at, prepared_at.checked_add(self.share_length));
                 return OnTimeout::Wait;
             }
+            // Connecting may have taken most of the share.
+            if let Some(due_at) = self.call_log.due_at(newest) {
+                self.share = Some(due_at);
+                return OnTimeout::Wait;
+            }
             let received = self.call_log.received(newest);
             if received >= self.received.saturating_add(MIN_PROGRESS_BYTES) {
                 self.received = received;

@@ -8,7 +8,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::cluster_id::ClusterId;
+use super::cluster_id::{ClusterId, Reported};
 use super::deadline::Budget;
 use super::exchange::{Sender, timeout, within};
 use super::grpc::channel::{Channel, Sharing};
@@ -23,7 +23,7 @@ use crate::common::log::{Level, Log};
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::future::{BoxFuture, First, first};
+use crate::rt::future::{BoxFuture, first};
 
 /// How long a server that is known to be there may take to tell its id over gRPC.
 const GRPC_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
@@ -150,7 +150,7 @@ impl Sender<'_> {
     /// Uses a new connection.
     async fn fetch_cluster_id_by_grpc(&self, target: &Target) -> Option<ClusterId> {
         let channel = self.connect_grpc(target, Sharing::OneTask).await.ok()?;
-        self.connector.cluster_id_query.send_grpc(channel).await.ok()?
+        self.connector.cluster_id_query.send_grpc(channel).await.ok()?.id()
     }
 
     /// Like `check_cluster_id`, but over gRPC on `channel`, which remembers the result.
@@ -165,8 +165,10 @@ impl Sender<'_> {
             within(budget.header_limit(started), self.connector.cluster_id_query.send_grpc(channel.clone())).await;
         let result = result.map_err(|limit| timeout(target, limit, started, "waiting for the id of its cluster"))?;
         let reported = result.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
-        self.admit(target, reported, Asking::OverGrpc).await?;
-        reported.or(self.expected_cluster(target)).into_iter().for_each(|cluster| channel.cluster.set(cluster));
+        self.admit(target, reported.id(), Asking::OverGrpc).await?;
+        // A server that cannot tell yet takes no write either. It is asked again before the next request.
+        let cluster = reported.id().or(self.expected_cluster(target)).filter(|_| reported != Reported::NotYet);
+        cluster.into_iter().for_each(|cluster| channel.cluster.set(cluster));
         Ok(())
     }
 }
@@ -209,20 +211,18 @@ impl Sender<'_> {
             if channel.cluster.get().is_none()
                 && self.must_compare(target)
                 && !self.must_follow(target)
-                && let Ok(Some(id)) = self.connector.cluster_id_query.send_grpc(channel.clone()).await
+                && let Ok(Reported::Id(id)) = self.connector.cluster_id_query.send_grpc(channel.clone()).await
                 && self.learn_cluster_id(target, id)
             {
                 channel.cluster.set(id);
             }
         };
-        let comparing = async {
-            self.finish_comparison(target).await;
-            clock::sleep(channel.round_trip()).await;
-        };
-        let learning = clock::timeout(GRPC_QUERY_TIMEOUT + channel.round_trip(), learning);
-        if first(pin!(learning), pin!(comparing)).await == First::Left(Ok(())) {
-            let left = budget.deadline.map_or(Duration::MAX, |end| end.saturating_duration_since(clock::now()));
-            _ = clock::timeout(left / 2, self.finish_comparison(target)).await;
+        let half_until =
+            |end: Option<Instant>| end.map_or(Duration::MAX, |end| end.saturating_duration_since(clock::now()) / 2);
+        // The write does not overtake the question: if the connection breaks meanwhile, it is still unsent.
+        let patience = GRPC_QUERY_TIMEOUT.min(half_until(budget.share_end)) + channel.round_trip();
+        if clock::timeout(patience, learning).await.is_ok() {
+            _ = clock::timeout(half_until(budget.deadline), self.finish_comparison(target)).await;
         }
         // The write needs neither further connections nor an answer to this question.
         self.own_cluster.identity().skip_comparison();
@@ -309,6 +309,5 @@ pub trait ClusterIdQuery: Sync {
     /// The id in the header of any gRPC response.
     fn in_response(&self, message: &[u8]) -> Option<ClusterId>;
 
-    /// Returns None if the server reports no id.
-    fn send_grpc(&self, channel: Arc<Channel>) -> BoxFuture<'static, Result<Option<ClusterId>, ConnectionError>>;
+    fn send_grpc(&self, channel: Arc<Channel>) -> BoxFuture<'static, Result<Reported, ConnectionError>>;
 }

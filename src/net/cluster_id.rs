@@ -74,3 +74,19 @@ impl SharedClusterId {
         self.0.compare_exchange(old.0.get(), new.0.get(), Ordering::Relaxed, Ordering::Relaxed).is_ok()
     }
 }
+
+/// What a server says when it is asked for the id of its cluster over gRPC.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Reported {
+    Id(ClusterId),
+    /// It is a proxy, or not etcd.
+    Nothing,
+    /// It is starting, is a learner, or is a proxy without a member.
+    NotYet,
+}
+
+impl Reported {
+    pub fn id(self) -> Option<ClusterId> {
+        if let Reported::Id(id) = self { Some(id) } else { None }
+    }
+}

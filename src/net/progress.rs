@@ -22,6 +22,8 @@ struct AttemptState {
     uploaded_before: u64,
     /// When a request that prepares the main one was last answered.
     prepared_at: Option<Instant>,
+    /// The answer to a request on a shared connection cannot be missed before this time.
+    due_at: Option<Instant>,
 }
 
 /// Where the current request is.
@@ -62,6 +64,15 @@ impl Progress {
             Phase::Auxiliary | Phase::Head => "waiting for the answer",
             Phase::Body => "reading the answer",
         }
+    }
+
+    pub fn is_connecting(&self) -> bool {
+        self.0.lock().phase == Phase::Connecting
+    }
+
+    /// When the answer is due, if the request has not yet had the time for a round trip.
+    pub fn due_after(&self, now: Instant) -> Option<Instant> {
+        self.0.lock().due_at.filter(|due_at| now < *due_at)
     }
 
     /// Whether a byte of the request may have reached the server.
@@ -132,8 +143,9 @@ impl Progress {
     }
 
     /// Records that the request is about to be queued on a shared connection.
-    pub fn start_queued(&self) {
+    pub fn start_queued(&self, due_at: Instant) {
         let mut state = self.0.lock();
+        state.due_at = Some(due_at);
         (state.phase, state.mark) = (Phase::Head, Some(Mark::Shared { received: 0 }));
     }
 

@@ -9,7 +9,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use super::cluster_check::{OwnCluster, anonymous, log_replacement};
-use super::cluster_id::ClusterId;
+use super::cluster_id::{ClusterId, Reported};
 use super::connector::Connector;
 use super::deadline::{Budget, MIN_RETRY_TIME};
 use super::dns::addresses::Addresses;
@@ -55,6 +55,8 @@ struct Answers {
     servers: usize,
     /// Those that have neither answered nor failed.
     silent: usize,
+    /// Those that have shaken hands and owe their id. A member tells it only between two commits to its disk.
+    busy: usize,
     /// Whether a server has answered, with an id or without.
     has_any: bool,
     ids: Vec<(Arc<Origin>, ClusterId)>,
@@ -106,7 +108,8 @@ impl Survey {
             clock::sleep(TICK).await;
             let answers = answers.lock();
             *if answers.has_any { &mut since_first } else { &mut before_first } += 1;
-            let allowed = if self.agrees(&answers) { TICKS_IN_AGREEMENT + before_first } else { TICKS_IN_DOUBT };
+            let is_clear = self.agrees(&answers) && (answers.ids.is_empty() || answers.busy <= answers.ids.len());
+            let allowed = if is_clear { TICKS_IN_AGREEMENT + before_first } else { TICKS_IN_DOUBT };
             if since_first >= allowed || before_first >= 2 * TICKS_IN_DOUBT {
                 return;
             }
@@ -135,6 +138,9 @@ impl Survey {
         let has_quorum = |id: &ClusterId| answers.with_quorum.contains(id);
         // A review proves nothing against a cluster that only takes no new connection.
         let is_missing = own.is_some() && answers.count(own) == 0;
+        if is_missing && is_compared && answers.busy > 0 && !answers.has_majority(answers.leading()) {
+            return own;
+        }
         if is_missing && (self.stranger.is_some() || !is_compared) {
             return answers.leading().or(self.stranger.as_ref().or(answers.ids.first()).map(|(_, id)| *id));
         }
@@ -203,7 +209,10 @@ impl Survey {
                 Asking::OverHttp => Some((sender.fetch_cluster_id(target, &Budget::default()).await.ok()?, None)),
                 Asking::OverGrpc => {
                     let channel = sender.connect_grpc(target, Sharing::OneTask).await.ok()?;
-                    Some((query.send_grpc(channel.clone()).await.ok()?, Some(channel)))
+                    answers.lock().busy += 1;
+                    let reported = query.send_grpc(channel.clone()).await;
+                    answers.lock().busy -= 1;
+                    Some((reported.ok().filter(|reported| *reported != Reported::NotYet)?.id(), Some(channel)))
                 }
             }
         };

@@ -22,7 +22,8 @@ pub async fn with_timeout<T, F: Future<Output = Result<T>>>(
 ) -> Result<T> {
     let context = dispatcher.caller.context.as_ref();
     let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(clock::read()));
-    let timeout = dispatcher.caller.config().request_timeout.filter(|_| !dispatcher.caller.waits_for_ready());
+    let is_left_to_context = context.is_some() && dispatcher.caller.waits_for_ready();
+    let timeout = dispatcher.caller.config().request_timeout.filter(|_| !is_left_to_context);
     let timeout = timeout.filter(|timeout| left.is_none_or(|left| *timeout < left));
     send(dispatcher.with_context(within(context, timeout))).await.map_err(|error| match context {
         // The caller must not take this timeout for the end of its context.

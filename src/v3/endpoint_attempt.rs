@@ -167,7 +167,7 @@ impl EndpointAttempt<'_> {
             // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast elections.
             let has_choice =
                 self.budget.has_next_endpoint || (self.budget.is_unresolved && self.endpoint.address_count() > 1);
-            let needs_leader = effect.is_write() && has_choice;
+            let needs_leader = effect.is_write() && has_choice && method != method::MEMBER_PROMOTE;
             let request = GrpcRequest {
                 effect,
                 is_streaming,
@@ -258,6 +258,10 @@ impl EndpointAttempt<'_> {
         };
         match response {
             Ok(Ok(response)) => Ok(response),
+            // A follower also says this after it has passed the promotion to a leader that then died.
+            Ok(Err(refusal)) if request.method == method::MEMBER_PROMOTE && refusal.message.contains("no leader") => {
+                Err(AttemptError::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))))
+            }
             Ok(Err(refusal)) => {
                 let request_size = request.message.len().saturating_sub(PREFIX_LEN);
                 Err(self.refusal_error(refusal::compare_size(refusal, request_size), request.effect))

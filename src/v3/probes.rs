@@ -23,7 +23,7 @@ use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
-use crate::net::cluster_id::ClusterId;
+use crate::net::cluster_id::{ClusterId, Reported};
 use crate::net::deadline::Budget;
 use crate::net::grpc::call::{Call, Next};
 use crate::net::grpc::channel::Channel;
@@ -210,14 +210,19 @@ async fn read(
 }
 
 /// Returns None if the server reports no id.
-pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Option<ClusterId>, ConnectionError> {
+pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Reported, ConnectionError> {
     let message = encode(&probe(FIRST_ID, ABSENT_KEY.into()))?;
     let request = GrpcRequest { is_streaming: true, ..GrpcRequest::read(method::WATCH, message, None) };
     let mut call = Call::start(channel, request, MIN_RESPONSE_LIMIT);
     // The call is dropped after the first message, which ends it.
     match call.next(&mut MessageBuffer::default(), MIN_RESPONSE_LIMIT).await? {
-        Next::Message(message) => Ok(cluster_id_in(&message)),
-        Next::End(_) => Ok(None),
+        Next::Message(message) => Ok(cluster_id_in(&message).map_or(Reported::Nothing, Reported::Id)),
+        Next::End(Err(refusal))
+            if refusal.code != Code::UNIMPLEMENTED && refusal::classify(&refusal) != RefusalKind::Refused =>
+        {
+            Ok(Reported::NotYet)
+        }
+        Next::End(_) => Ok(Reported::Nothing),
     }
 }
 

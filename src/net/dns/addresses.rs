@@ -32,6 +32,8 @@ pub struct Addresses {
     order: Mutex<Vec<SocketAddr>>,
     /// How often the address in use was left.
     moves: AtomicU64,
+    /// How often it was left or avoided.
+    turns: AtomicU64,
     /// Takes the place of a lookup.
     pub fixed: Option<SocketAddr>,
 }
@@ -41,6 +43,7 @@ pub struct Addresses {
 pub struct Route {
     addresses: Arc<Addresses>,
     moves: u64,
+    turns: u64,
 }
 
 impl Addresses {
@@ -60,7 +63,8 @@ impl Addresses {
     }
 
     pub fn route(self: &Arc<Self>) -> Route {
-        Route { addresses: self.clone(), moves: self.moves.load(Ordering::Relaxed) }
+        let [moves, turns] = [&self.moves, &self.turns].map(|count| count.load(Ordering::Relaxed));
+        Route { addresses: self.clone(), moves, turns }
     }
 
     /// Takes the result of a lookup, and returns it in the order in which to try it.
@@ -87,12 +91,27 @@ impl Addresses {
 
 impl Route {
     /// Makes new connections prefer the next address. A hundred calls that fail together move on by one.
+    pub fn avoid(&self) {
+        let mut order = self.addresses.order.lock();
+        if order.len() > 1 && !self.is_avoided() {
+            order.rotate_left(1);
+            self.addresses.turns.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    /// Like `avoid`, and the open connections get no more calls.
     pub fn leave(&self) {
         let mut order = self.addresses.order.lock();
         if order.len() > 1 && !self.is_left() {
             order.rotate_left(1);
+            self.addresses.turns.fetch_add(1, Ordering::Relaxed);
             self.addresses.moves.fetch_add(1, Ordering::Relaxed);
         }
+    }
+
+    /// Whether a new connection would begin at another address.
+    pub fn is_avoided(&self) -> bool {
+        self.addresses.turns.load(Ordering::Relaxed) != self.turns
     }
 
     /// Whether a connection on this route should get no more calls.

@@ -154,7 +154,9 @@ impl State {
     /// Returns None if the call should connect itself. A large request wants a channel of its own.
     fn connect_to_await(&self, origin: &Origin, is_large_request: bool) -> Option<Arc<Connecting>> {
         let newest = self.connecting_to(origin).next_back().filter(|newest| clock::now() < newest.overdue_at)?;
-        (!is_large_request || self.connecting_to(origin).count() >= MAX_BUSY_CHANNELS).then(|| newest.clone())
+        // The list has one reference, and so has each call that will want a stream.
+        let has_room = !is_large_request && Arc::strong_count(newest) <= self.open.max_streams(origin);
+        (has_room || self.connecting_to(origin).count() >= MAX_BUSY_CHANNELS).then(|| newest.clone())
     }
 
     fn connecting_to(&self, origin: &Origin) -> impl DoubleEndedIterator<Item = &Arc<Connecting>> {
@@ -282,6 +284,12 @@ impl ChannelList {
         let (origin, mut later) = (entry.origin.clone(), self.0.split_off(position + 1));
         later.retain(|other| !other.leads_to(&origin) || !other.is_idle() || other.channel.used_at() > silent_since);
         self.0.append(&mut later);
+    }
+
+    /// How many calls the server is known to take on one connection.
+    fn max_streams(&self, origin: &Origin) -> usize {
+        let newest = self.0.iter().rfind(|entry| *entry.origin == *origin);
+        newest.map_or(usize::MAX, |entry| entry.channel.with_connection(|connection| connection.max_streams()))
     }
 
     pub fn add(&mut self, origin: &Arc<Origin>, channel: &Arc<Channel>, is_parallel: bool) {

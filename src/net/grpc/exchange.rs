@@ -87,8 +87,9 @@ impl Sender<'_> {
                 return Ok(Err(new_connection_refusal()));
             }
             suspend_if_expired(budget.deadline).await;
-            progress.start_queued();
-            let time_left = budget.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
+            let (now, round_trip) = (clock::now(), channel.round_trip());
+            progress.start_queued(now + round_trip + round_trip / 4);
+            let time_left = budget.deadline.map(|deadline| deadline.saturating_duration_since(now));
             let uploaded_before = is_large.then(|| channel.uploaded());
             let call = Call::start(channel, GrpcRequest { time_left, ..request.clone() }, self.max_body);
             let mut tracked = TrackedCall { call, progress, has_head: false, uploaded_before };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use tokio::sync::OwnedSemaphorePermit;
+use tokio::sync::{OwnedSemaphorePermit, SemaphorePermit};
 use tokio_util::sync::CancellationToken;
 
 use super::requests::{Changes, found, permit, send, send_once, send_traced, wait};
@@ -86,7 +86,7 @@ impl Entry {
 
             let while_needed = dispatcher.with_context(Some(hold.kept_context(None)));
             let task = async move {
-                _ = clock::timeout(LATE_ENTRY_INTERVAL, remover.remove_late_entries(background)).await;
+                _ = remover.remove_late_entries(background).await;
                 hold.end(End::Released);
             };
             super::spawn(dispatcher, Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }));
@@ -157,11 +157,19 @@ impl Remover {
     async fn remove_late_entries(self, dispatcher: Dispatcher) -> Result<()> {
         let settings = WatchSettings { skip_deletes: true, ..WatchSettings::default() };
         let mut puts = Changes::new(&dispatcher, KeyRange::single(self.lock_key.key.bytes())?, settings)?;
-        loop {
-            puts.after(0).await;
-            let _turn = self.lock_key.turn.acquire().await;
+        let until = clock::read() + LATE_ENTRY_INTERVAL;
+        // A removal has no time limit: a delete that arrived after the turn had passed on would strike the next holder.
+        while let Some(left) = until.checked_duration_since(clock::read())
+            && let Ok(_turn) = clock::timeout(left, self.turn_after(&mut puts)).await
+        {
             self.remove_any(&dispatcher).await?;
         }
+        Ok(())
+    }
+
+    async fn turn_after(&self, puts: &mut Changes) -> Option<SemaphorePermit<'_>> {
+        puts.after(0).await;
+        self.lock_key.turn.acquire().await.ok()
     }
 
     /// Removes the entry once no acquisition of the session uses its key.

@@ -4,7 +4,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use super::proof::{MAX_RESPONSE, Reply, TermQuery};
+use super::proof::{MAX_RESPONSE, Reply, TermQuery, term_of_sole_member};
 use crate::net::grpc::call::CallResult;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::request::GrpcRequest;
@@ -29,6 +29,8 @@ pub struct Confirmer {
     /// How many renewals of the stream the latest answer serves, and its header.
     answer: (u64, ResponseHeader),
     next_query: Option<Sleep>,
+    /// Whether `TermQuery::SoleMember` was sent, and has proven nothing.
+    may_have_peers: bool,
 }
 
 struct Running {
@@ -56,7 +58,10 @@ impl Confirmer {
     ) -> Poll<Result<()>> {
         loop {
             if sent > self.answer.0 && (self.running.is_empty() || self.is_overdue(patience, context)) {
-                self.start(stream, sent)?;
+                if !self.running.is_empty() && !std::mem::replace(&mut self.may_have_peers, true) {
+                    self.start(stream, TermQuery::SoleMember, sent)?;
+                }
+                self.start(stream, self.query, sent)?;
                 continue;
             }
             let mut running = self.running.iter_mut().enumerate();
@@ -65,9 +70,14 @@ impl Confirmer {
                 Poll::Pending => None,
             });
             let Some((position, query, renewals, result)) = ended else { return Poll::Pending };
+            let Some(reply) = reply(api, stream, query, result)? else {
+                self.running.remove(position);
+                continue;
+            };
             self.running.drain(..=position);
             self.next_query = None;
-            match reply(api, stream, query, result)? {
+            self.may_have_peers &= query != TermQuery::SoleMember;
+            match reply {
                 Reply::Ask(next) => self.query = next,
                 Reply::Current(header) => {
                     self.answer = (renewals, header);
@@ -83,30 +93,34 @@ impl Confirmer {
         Pin::new(self.next_query.get_or_insert_with(timer)).poll(context).is_ready()
     }
 
-    fn start(&mut self, stream: &Stream, renewals: u64) -> Result<()> {
+    fn start(&mut self, stream: &Stream, query: TermQuery, renewals: u64) -> Result<()> {
         if self.running.len() == MAX_QUERIES {
             // The oldest stays, because it is answered first if the cluster is slow.
             self.running.remove(1);
         }
-        let (method, message) = self.query.request()?;
+        let (method, message) = query.request()?;
         let token = stream.login.as_ref().and_then(|login| login.token()).cloned();
         let request = GrpcRequest { needs_leader: true, ..GrpcRequest::read(method, message, token) };
-        self.running.push(Running { call: stream.ask(request, MAX_RESPONSE), query: self.query, renewals });
+        self.running.push(Running { call: stream.ask(request, MAX_RESPONSE), query, renewals });
         self.next_query = None;
         Ok(())
     }
 }
 
-fn reply(api: &Api, stream: &Stream, query: TermQuery, result: CallResult) -> Result<Reply> {
+/// Returns None if the result says nothing.
+fn reply(api: &Api, stream: &Stream, query: TermQuery, result: CallResult) -> Result<Option<Reply>> {
+    if query == TermQuery::SoleMember {
+        return Ok(result.ok().and_then(|response| term_of_sole_member(response.ok()?)).map(Reply::Current));
+    }
     // A proxy may let only some of etcd's services through.
     if let (Err(ConnectionError::HttpOnly | ConnectionError::HttpStatus(403)), Some(next)) = (&result, query.next()) {
-        return Ok(Reply::Ask(next));
+        return Ok(Some(Reply::Ask(next)));
     }
     match result.map_err(|error| stream.explain(api, error))?.map_err(refusal::restore_code) {
-        Ok(response) => query.on_response(&stream.target.url(), response),
+        Ok(response) => query.on_response(&stream.target.url(), response).map(Some),
         Err(refused) if stream.login.as_ref().is_some_and(|login| login.is_outdated(&refused)) => {
             Err(AttemptError::Refused(refused))
         }
-        Err(refused) => query.on_refusal(refused),
+        Err(refused) => query.on_refusal(refused).map(Some),
     }
 }

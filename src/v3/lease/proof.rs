@@ -17,9 +17,11 @@ use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result, decode}
 use crate::v3::probes::quorum_request;
 use crate::v3::refusal;
 use crate::v3::refusal_code::RefusalKind;
+use crate::v3::wire;
 use crate::v3::wire::messages::request_op::Request;
 use crate::v3::wire::messages::{
-    AuthDoneResponse, MemberListRequest, RequestOp, ResponseHeader, StatusRequest, StatusResponse, TxnRequest,
+    AuthDoneResponse, MemberListRequest, MemberListResponse, RequestOp, ResponseHeader, StatusRequest, StatusResponse,
+    TxnRequest,
 };
 use crate::v3::wire::method;
 
@@ -37,6 +39,8 @@ pub enum TermQuery {
     Members,
     /// Has no keys, so that every user may send it, and passes through Raft's log because it is nested.
     Transaction,
+    /// Proves something only if the member that answers is the whole cluster. The others all wait for the disk.
+    SoleMember,
 }
 
 pub enum Reply {
@@ -50,6 +54,7 @@ impl TermQuery {
             TermQuery::Read => (method::RANGE, quorum_request()?.message),
             TermQuery::Version => (method::STATUS, encode(&StatusRequest {})?),
             TermQuery::Members => (method::MEMBER_LIST, encode(&MemberListRequest { linearizable: true })?),
+            TermQuery::SoleMember => (method::MEMBER_LIST, encode(&MemberListRequest { linearizable: false })?),
             TermQuery::Transaction => {
                 let nested = RequestOp { request: Some(Request::RequestTxn(TxnRequest::default())) };
                 (method::TXN, encode(&TxnRequest { success: vec![nested], ..TxnRequest::default() })?)
@@ -84,9 +89,16 @@ impl TermQuery {
         match self {
             TermQuery::Read => Some(TermQuery::Version),
             TermQuery::Version | TermQuery::Members => Some(TermQuery::Transaction),
-            TermQuery::Transaction => None,
+            TermQuery::Transaction | TermQuery::SoleMember => None,
         }
     }
+}
+
+/// Takes the response to `TermQuery::SoleMember`. Nobody else can be elected before that member has applied the addition of
+/// a second one, so its term is the current one.
+pub fn term_of_sole_member(response: Bytes) -> Option<ResponseHeader> {
+    let MemberListResponse { header, members } = wire::decode::read(response, MAX_RESPONSE).ok()?;
+    header.filter(|header| header.raft_term > 0 && matches!(&members[..], [only] if only.id == header.member_id))
 }
 
 /// Asks for the current term within a call that only reads.

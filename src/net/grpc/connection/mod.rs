@@ -276,6 +276,10 @@ impl Connection {
         self.counts.waiting >= self.max_streams
     }
 
+    pub fn max_streams(&self) -> usize {
+        self.max_streams
+    }
+
     pub fn free_streams(&self) -> usize {
         if self.is_retired { 0 } else { self.max_streams.saturating_sub(self.counts.waiting) }
     }
