@@ -6,7 +6,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use etcd_client::capi::status::*;
-use etcd_test_harness::{Client, Context, Failure, discover};
+use etcd_test_harness::{Client, Config, Context, Failure, discover};
 use etcd_test_support::{DnsReply, DnsServer, PrivateDir};
 
 const ENCRYPTED: &str = "_etcd-client-ssl._tcp.example.com";
@@ -226,4 +226,13 @@ fn ask_the_system() {
     assert_eq!(discover(None, None, "short", None).expect("searched"), ["https://found.example:2379"]);
     assert_eq!(discover(None, None, "short.", None).expect_err("a whole name").status, ETCD_ERR_DNS);
     assert!(server.questions().len() >= 6);
+}
+
+#[test]
+fn every_client_begins_at_the_target_with_the_lowest_number() {
+    let records = vec![(10, 0, 2379, "backup.invalid"), (0, 0, 2379, "main.invalid")];
+    let urls = ask(&[&server(DnsReply::NoSuchName, DnsReply::Records(records))]).expect("both");
+    for _ in 0..30 {
+        assert_eq!(Config::new(&urls).build().endpoints()[0], "http://main.invalid:2379");
+    }
 }

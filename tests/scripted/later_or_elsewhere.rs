@@ -1,9 +1,13 @@
 //! Responses that mean "later" or "elsewhere" are not final, and the headers with which a request asks for them.
 
+use std::io::{Read, Write};
+use std::net::TcpListener;
+use std::thread;
+
 use etcd_test_harness::Context;
 use etcd_test_harness::capi::status::*;
-use etcd_test_support::scripted_grpc::frame::Frame;
-use etcd_test_support::{GrpcReply, Reply, ScriptedGrpc, ScriptedServer};
+use etcd_test_support::scripted_grpc::frame::{Frame, GOAWAY, HEADERS, PING, SETTINGS};
+use etcd_test_support::{GrpcReply, Reply, ScriptedGrpc, ScriptedServer, wait_until};
 
 use crate::member::Protocol::{V2, V3};
 use crate::member::v3::{answer, answering, is_write};
@@ -29,7 +33,6 @@ fn a_read_that_crosses_the_timeout_of_an_idle_connection_takes_a_new_one() {
 
 #[test]
 fn a_server_that_asks_for_calm_gets_a_request_only_three_times() {
-    const GOAWAY: u8 = 7;
     const ENHANCE_YOUR_CALM: u8 = 11;
     let go_away = Frame::new(GOAWAY, 0, 0, [0, 0, 0, 0, 0, 0, 0, ENHANCE_YOUR_CALM]);
     let server = ScriptedGrpc::always(GrpcReply::silence().frame(go_away).close());
@@ -56,4 +59,40 @@ fn a_request_names_its_deadline_and_api_version() {
     let timeout = call.header("grpc-timeout").and_then(|text| text.strip_suffix('m')?.parse::<u32>().ok());
     assert!(matches!(timeout, Some(50_000..=60_101)), "{:?}", call.headers);
     assert_eq!(call.header("client-api-version"), Some("3.7"));
+}
+
+#[test]
+fn a_call_waits_on_its_connection_until_the_server_allows_a_stream() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let client = V3.client(&[format!("http://{}", listener.local_addr().expect("an address"))]);
+    let context = Context::with_timeout_ms(10_000);
+    thread::scope(|scope| {
+        scope.spawn(|| client.kv_with(Some(&context)).get("k").expect_err("it gets no answer"));
+        let (mut socket, _) = listener.accept().expect("a connection");
+        socket.read_exact(&mut [0; 24]).expect("the preface");
+        for (limit, awaited) in [(0, PING), (1, HEADERS)] {
+            let frames = [Frame::new(SETTINGS, 0, 0, [0, 3, 0, 0, 0, limit]), Frame::new(PING, 0, 0, [0; 8])];
+            socket.write_all(&frames.map(|frame| frame.encode()).concat()).expect("it is open");
+            while Frame::read(&mut socket).expect("the connection stays open").kind != awaited {}
+        }
+        context.cancel();
+    });
+}
+
+#[test]
+fn a_ping_that_arrives_with_the_last_response_is_answered() {
+    let ping = Frame::new(PING, 0, 0, [1; 8]).encode();
+    let server = ScriptedGrpc::by(move |call| {
+        GrpcReply::raw([ping.clone(), answer(call).frames(call.stream).concat()].concat())
+    });
+    let client = V3.client(&[server.endpoint()]);
+    client.kv().get("k").expect("an answer");
+    wait_until("the ping is answered", || server.pongs() == 1);
+}
+
+#[test]
+fn a_promotion_that_ends_without_a_leader_may_have_been_applied() {
+    let server = ScriptedGrpc::always(GrpcReply::refusal(14, "etcdserver: no leader"));
+    let failure = V3.client(&[server.endpoint()]).members_promote("a").expect_err("no leader");
+    assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{failure:?}");
 }

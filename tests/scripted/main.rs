@@ -54,6 +54,7 @@ mod tls_connections;
 mod tls_files;
 mod tls_peers;
 mod tls_proxies;
+mod v3_cluster_choice;
 mod v3_elections;
 mod v3_leases;
 mod v3_outcomes;

@@ -43,7 +43,11 @@ fn an_https_endpoint_is_reached_through_a_tunnel(protocol: Protocol) {
 #[on_both_protocols]
 fn every_success_opens_a_tunnel(protocol: Protocol) {
     let (authority, member) = member(protocol, NAME);
-    for answer in ["HTTP/1.1 201 Created\r\n\r\n", "HTTP/1.0 299 Fine\r\nX-Note: one\r\n two\r\n\r\n"] {
+    for answer in [
+        "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n\r\n",
+        "HTTP/1.1 201 Created\r\n\r\n",
+        "HTTP/1.0 299 Fine\r\nX-Note: one\r\n two\r\n\r\n",
+    ] {
         let proxy = ConnectProxy::answering(answer, Some(member.front.address()));
         config(protocol, &authority).proxy(Some(&proxy.url())).build().get("/foo").expect(answer);
     }

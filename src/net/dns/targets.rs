@@ -57,3 +57,18 @@ fn is_in_hosts_file(host: &str) -> bool {
         .flat_map(str::split_whitespace)
         .any(|name| name.eq_ignore_ascii_case(host))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    #[cfg_attr(miri, ignore = "it reads the hosts file")]
+    fn only_a_target_with_several_labels_keeps_its_final_dot() {
+        for target in ["m1.dotted.invalid", "dotless"] {
+            remember(&Record { priority: 0, weight: 0, port: 2379, target: target.to_owned() });
+        }
+        let names = ["M1.dotted.invalid", "m2.dotted.invalid", "dotless"].map(|host| name_to_resolve(host, 2379));
+        assert_eq!(names, ["M1.dotted.invalid.", "m2.dotted.invalid", "dotless"]);
+    }
+}

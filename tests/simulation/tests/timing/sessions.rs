@@ -223,3 +223,15 @@ fn closing_the_client_leaves_time_to_stop_its_threads() {
     assert_closing_takes(400, 300);
     assert_closing_takes(2000, 1800);
 }
+
+#[test]
+fn only_a_sole_member_proves_a_renewal_while_reads_wait_for_the_disk() {
+    for members in [1, 3] {
+        simulate(Setup { members, ..Setup::default() }, move |world| {
+            let session = session(&client_of(world, &[0]));
+            world.etcd.intercept(|request| if &*request.method == "Range" { Ignore } else { Serve });
+            sleep(ms(100_000));
+            assert_eq!(session.left_ms() > 0, members == 1, "with {members} members");
+        });
+    }
+}

@@ -179,3 +179,49 @@ fn a_value_that_is_too_large_is_sent_again_only_on_request() {
         assert_eq!(values(world, "service"), ["small"]);
     });
 }
+
+/// Returns a session that has released "job" after a request for it was lost, and the key that this request would create.
+fn with_lost_enqueue(world: &World, client: &Client) -> (Session, String) {
+    let (session, mut lost) = (session(client, HOUR_MS), 0..1);
+    treat(world, move |_, asked| if asked == Write && lost.next().is_some() { Ignore } else { Serve });
+    session.acquire(None, "job", "").expect("the second copy").release(None).expect("a release");
+    let key = format!("job/{:x}", session.lease());
+    (session, key)
+}
+
+fn arrive_late(world: &World, session: &Session, key: String) {
+    let options = KvPut { lease: Some(session.lease()), ..KvPut::default() };
+    as_other_client(world, move |other| other.kv().put_with(key, "late", &options).expect("a put"));
+}
+
+#[test]
+fn an_entry_that_arrives_minutes_late_is_removed() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let (session, key) = with_lost_enqueue(world, &client);
+        sleep(seconds(300));
+        arrive_late(world, &session, key);
+        assert_eq!(values(world, "job/"), ["late"]);
+        sleep(seconds(121));
+        assert_eq!(values(world, "job/"), [""; 0]);
+    });
+}
+
+#[test]
+fn a_lock_does_not_take_over_a_late_entry_whose_delete_is_on_its_way() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let (session, key) = with_lost_enqueue(world, &client);
+        // The key is watched for two minutes.
+        sleep(seconds(119));
+        let mut slow = 0..1;
+        treat(
+            world,
+            move |_, asked| if asked == Write && slow.next().is_some() { ServeAfter(seconds(2)) } else { Serve },
+        );
+        arrive_late(world, &session, key);
+        let late_revision = world.etcd.cluster().revision_at(now());
+        sleep(ms(100));
+        assert!(session.acquire(None, "job", "").expect("the lock").revision() > late_revision);
+    });
+}

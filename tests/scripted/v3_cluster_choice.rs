@@ -1,0 +1,93 @@
+//! Which cluster a client takes when its servers cannot all tell their id, or disagree evenly.
+
+use std::sync::{Arc, Mutex};
+
+use etcd_client::capi::client::log::ETCD_LOG_WARN;
+use etcd_client::testing::messages::{PutResponse, ResponseHeader};
+use etcd_test_harness::Context;
+use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
+use prost::Message;
+
+use crate::log::Journal;
+use crate::member::Protocol::V3;
+use crate::member::v3::is_on_a_watch_stream;
+
+const OWN: u64 = 0xcafe;
+const STRAY: u64 = 0xbeef;
+
+/// Every response begins with its header, so this one fits any request. The revision tells which cluster has sent it.
+fn of_cluster(cluster_id: u64) -> GrpcReply {
+    let header = Some(ResponseHeader { cluster_id, revision: cluster_id as i64, ..ResponseHeader::default() });
+    GrpcReply::message(&PutResponse { header, ..PutResponse::default() }.encode_to_vec())
+}
+
+fn starting() -> GrpcReply {
+    GrpcReply::refusal(14, "etcdserver: not capable")
+}
+
+struct Server {
+    grpc: ScriptedGrpc,
+    reply: Arc<Mutex<GrpcReply>>,
+}
+
+impl Server {
+    fn new(first: GrpcReply) -> Server {
+        let reply = Arc::new(Mutex::new(first));
+        let current = reply.clone();
+        Server { grpc: ScriptedGrpc::by(move |_| current.lock().expect("no panic").clone()), reply }
+    }
+
+    fn change_to(&self, reply: GrpcReply) {
+        *self.reply.lock().expect("no panic") = reply;
+    }
+
+    fn calls(&self) -> Vec<GrpcCall> {
+        self.grpc.calls().into_iter().filter(|call| !is_on_a_watch_stream(call)).collect()
+    }
+}
+
+fn endpoints(servers: &[Server]) -> Vec<String> {
+    servers.iter().map(|server| server.grpc.endpoint()).collect()
+}
+
+#[test]
+fn a_server_that_was_still_starting_is_asked_for_its_id_again() {
+    let server = Server::new(starting());
+    let client = V3.config(&[server.grpc.endpoint()]).cluster_id(OWN).build();
+    client.kv().put("k", "v").expect_err("it takes no request yet");
+    let before = server.calls().len();
+    server.change_to(of_cluster(STRAY));
+    let failure = client.kv().put("k", "v").expect_err("another cluster");
+    assert!(failure.message.contains("another cluster (beef, not cafe)"), "{failure:?}");
+    assert_eq!(server.calls().len(), before);
+}
+
+#[test]
+fn members_that_are_still_starting_do_not_make_a_stray_one_the_majority() {
+    let servers = [of_cluster(STRAY), starting(), starting()].map(Server::new);
+    let client = V3.client(&endpoints(&servers));
+    client.kv().put("k", "v").expect("the only server that works");
+    servers[1..].iter().for_each(|member| member.change_to(of_cluster(OWN)));
+    wait_until("the client has moved to the majority", || {
+        client.kv().get("k").is_ok_and(|got| got.revision == OWN as i64)
+    });
+}
+
+#[test]
+fn members_that_wait_for_their_disks_are_not_left_for_a_stray_one() {
+    let servers = [of_cluster(OWN), of_cluster(STRAY), of_cluster(OWN)].map(Server::new);
+    let client = V3.client(&endpoints(&servers));
+    client.kv().put("k", "v").expect("the majority");
+    servers.iter().step_by(2).for_each(|member| member.change_to(GrpcReply::silence()));
+    client.kv_with(Some(&Context::with_timeout_ms(4000))).get("k").expect_err("only the stray member answers");
+    assert_eq!(servers[1].calls(), []);
+}
+
+#[test]
+fn an_even_split_gets_a_warning_that_names_both_clusters() {
+    let (servers, journal) = ([OWN, STRAY].map(of_cluster).map(Server::new), Journal::new());
+    let client = V3.client_with(&endpoints(&servers), |config| journal.on(config, ETCD_LOG_WARN));
+    client.kv().put("k", "v").expect("either cluster");
+    let is_warning = |line: &str| ["none has most", "has cafe", "has beef"].iter().all(|words| line.contains(words));
+    assert!(journal.lines().iter().any(|(_, line)| is_warning(line)), "{:?}", journal.lines());
+}
