@@ -1725,6 +1725,17 @@ etcd_status etcd_config_set_receipts(struct etcd_config *config,
 ETCD_API etcd_status etcd_config_set_wait_for_ready(struct etcd_config *config, int on);
 
 /**
+ * If `on` is non-zero, a watcher of the keys API over v3 reports a new key with the action "set", as v2 does after a plain
+ * set. A key with an in-order name stays "create". An event of v3 does not say which call has made the key, so the result
+ * of etcd_keys_create is then a "set" too. It has no effect over v2. Default: 0, with which every new key is a "create".
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API
+etcd_status etcd_config_set_new_keys_as_set(struct etcd_config *config,
+                                            int on);
+
+/**
  * Names the cluster that the client is for, by the id that etcd_kv_response_cluster_id returns and that
  * `etcdctl endpoint status -w json` shows. A server with another id, such as a member that has lost its data, then gets
  * no write and no response of it is used, even if it is the only endpoint. A call that finds no other server fails with

@@ -2250,6 +2250,13 @@ public:
     }
     config&& resend_sets(bool on = true) && { return std::move(resend_sets(on)); }
 
+    /// Over v3, a watcher of the keys API reports a new key as `set`, and not as `create`.
+    config& new_keys_as_set(bool on = true) &
+    {
+        return noted("etcd_config_set_new_keys_as_set", etcd_config_set_new_keys_as_set(get(), detail::flag(on)));
+    }
+    config&& new_keys_as_set(bool on = true) && { return std::move(new_keys_as_set(on)); }
+
     /// The error for an invalid endpoint, if that was the first rejected setting.
     const etcd::error& endpoint_error() const noexcept { return endpoint_error_; }
 

@@ -186,6 +186,7 @@ KEYS_API = [
     ),
     usual("Root over v3", "The prefix below which the keys are stored.", "set_v3_root", "none"),
     usual("Path over v2", "The URL path before every key.", "set_keys_prefix"),
+    usual("New keys as set", "Over v3, a watcher reports a new key as `set`, and not as `create`.", "set_new_keys_as_set"),
     usual("Quorum reads", "A get sees every acknowledged write.", "set_quorum_reads"),
     usual("Refuse isolated members", "A get skips a member that has been cut off from the majority for 3 s.", "set_refuse_isolated"),
     Setting(

@@ -218,6 +218,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             may_resend: self.call_log.effect().may_resend(),
             has_next_endpoint: self.choices() > 0,
             is_unresolved: self.unresolved.is_some(),
+            needs_leader: false,
             opened_by: None,
         }
     }

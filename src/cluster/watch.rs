@@ -88,11 +88,6 @@ impl Position {
         index > 0 && index < self.highest / 2
     }
 
-    /// Like `is_ahead_of`, for an index that a quorum has confirmed. Such an index cannot lag, so any decrease counts.
-    pub fn is_ahead_of_quorum(&self, index: u64) -> bool {
-        index > 0 && index < self.highest
-    }
-
     /// Whether the event at `index` was already delivered, so that the current request must not return it.
     pub fn is_past(&self, index: u64) -> bool {
         index < self.lowest
@@ -309,9 +304,7 @@ mod tests {
         assert!(!position.is_ahead_of(50), "the caller may wait for the future");
         position.on_event(1001).expect("in front");
         assert!(position.is_ahead_of(499) && !position.is_ahead_of(1000) && !position.is_ahead_of(0));
-        assert!(
-            position.is_ahead_of_quorum(1000) && !position.is_ahead_of_quorum(1001) && !position.is_ahead_of_quorum(0)
-        );
+
         position.on_snapshot(7);
         assert!(!position.is_ahead_of(7), "a new beginning");
     }

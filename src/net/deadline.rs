@@ -32,6 +32,8 @@ pub struct Budget {
     pub has_next_endpoint: bool,
     /// Whether the endpoint is a name whose addresses are not known yet.
     pub is_unresolved: bool,
+    /// Whether a member without a leader should refuse the request, and not wait for one.
+    pub needs_leader: bool,
     /// A connection that was opened later does not get the request: see `new_connection_refusal`.
     pub opened_by: Option<Instant>,
 }

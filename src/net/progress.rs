@@ -66,6 +66,10 @@ impl Progress {
         }
     }
 
+    pub fn set_due_at(&self, due_at: Instant) {
+        self.0.lock().due_at = Some(due_at);
+    }
+
     pub fn is_connecting(&self) -> bool {
         self.0.lock().phase == Phase::Connecting
     }

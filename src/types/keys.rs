@@ -30,11 +30,19 @@ pub struct KeysSettings {
     pub quorum_reads: bool,
     /// The default for `SetOptions::resend`.
     pub resend_sets: bool,
+    /// Whether a watcher over v3 reports a new key as `set`.
+    pub new_keys_as_set: bool,
 }
 
 impl Default for KeysSettings {
     fn default() -> KeysSettings {
-        KeysSettings { prefix: "/v2/keys".into(), root: String::new(), quorum_reads: false, resend_sets: true }
+        KeysSettings {
+            prefix: "/v2/keys".into(),
+            root: String::new(),
+            quorum_reads: false,
+            resend_sets: true,
+            new_keys_as_set: false,
+        }
     }
 }
 

@@ -167,7 +167,8 @@ impl EndpointAttempt<'_> {
             // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast elections.
             let has_choice =
                 self.budget.has_next_endpoint || (self.budget.is_unresolved && self.endpoint.address_count() > 1);
-            let needs_leader = effect.is_write() && has_choice && method != method::MEMBER_PROMOTE;
+            let needs_leader =
+                self.budget.needs_leader || (effect.is_write() && has_choice && method != method::MEMBER_PROMOTE);
             let request = GrpcRequest {
                 effect,
                 is_streaming,

@@ -17,7 +17,7 @@ use super::refusal::Elections;
 use super::refusal_code::RefusalKind;
 use super::watch::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, probe};
 use super::wire::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
-use super::wire::{decode, method};
+use super::wire::method;
 use super::{Api, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
@@ -80,31 +80,6 @@ impl Procedure for Health {
                 }
                 Err(attempt_error) => Err(attempt_error),
             }
-        })
-    }
-}
-
-/// Reads the cluster's revision through the quorum, as a `u64`. It is 0 if the user may not read it.
-pub struct Revision;
-
-impl Procedure for Revision {
-    fn needs_quorum(&self) -> bool {
-        true
-    }
-
-    fn has_v2_codes(&self) -> bool {
-        true
-    }
-
-    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
-        Box::pin(async move {
-            let request = probe_read(false);
-            let revision = match attempt.send::<RangeResponse>(method::RANGE, &request, Effect::Read).await {
-                Ok(response) => decode::index(response.header.unwrap_or_default().revision),
-                Err(AttemptError::Refused(_)) => 0,
-                Err(attempt_error) => return Err(attempt_error),
-            };
-            Ok(Value::Object(Box::new(revision)))
         })
     }
 }

@@ -253,6 +253,7 @@ static void every_other_setting_is_taken(const etcd::client&)
                                                .insecure_skip_verify(false)
                                                .quorum_reads()
                                                .refuse_isolated()
+                                               .new_keys_as_set(false)
                                                .resend_sets(false));
     if (!CHECK_SUCCESS(client, "a client with every setting")) return;
     const auto set = client->set("/a", "b");

@@ -39,6 +39,7 @@ type Config struct {
 	MaxRedirects     int           // default 10; negative: none
 	RefuseIsolated   bool          // Client.Get skips members that are cut off from the majority
 	NoResendSets     bool          // a Set that may have reached a member is not sent again
+	NewKeysAsSet     bool          // over v3, a watcher of Client.Keys reports a new key as "set", and not as "create"
 	CloseTimeout     time.Duration // for Client.Close, and for the release in WithLock; default 5 s
 
 	// Log receives the messages up to LogLevel (default LogWarn), possibly several at once. The library waits for it, so it must
@@ -126,6 +127,7 @@ func (config Config) fillCalls(c *C.etcd_config, a *arguments, set *setter) {
 	set.by("protocol", C.etcd_config_set_protocol(c, C.etcd_protocol(config.Protocol)))
 	set.by("refuse isolated", C.etcd_config_set_refuse_isolated(c, flag(config.RefuseIsolated)))
 	set.by("resend sets", C.etcd_config_set_resend_sets(c, flag(!config.NoResendSets)))
+	set.by("new keys as set", C.etcd_config_set_new_keys_as_set(c, flag(config.NewKeysAsSet)))
 	set.by("wait for ready", C.etcd_config_set_wait_for_ready(c, flag(config.WaitForReady)))
 	set.by("cluster id", C.etcd_config_set_cluster_id(c, C.uint64_t(config.ClusterID)))
 	set.by("operation label", C.etcd_config_set_operation_label(c, flag(config.OperationLabel)))

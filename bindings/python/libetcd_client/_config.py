@@ -57,6 +57,7 @@ class Settings(TypedDict, total=False):
     quorum_reads          gets of the keys API are quorum reads
     refuse_isolated       gets of the keys API skip a member that is cut off from the majority
     resend_sets           a plain set of the keys API is sent again when its endpoint does not answer (True)
+    new_keys_as_set       over v3, a watcher of the keys API reports a new key as "set", and not as "create"
     """
 
     username: Optional[str]
@@ -93,6 +94,7 @@ class Settings(TypedDict, total=False):
     quorum_reads: bool
     refuse_isolated: Optional[bool]
     resend_sets: Optional[bool]
+    new_keys_as_set: Optional[bool]
 
 
 def _as_cluster_id(name: str, cluster_id: str) -> tuple[int]:
@@ -126,6 +128,7 @@ _SETTERS: Setters = {
     "quorum_reads": (lib.etcd_config_set_quorum_reads, as_flag),
     "refuse_isolated": (lib.etcd_config_set_refuse_isolated, as_flag),
     "resend_sets": (lib.etcd_config_set_resend_sets, as_flag),
+    "new_keys_as_set": (lib.etcd_config_set_new_keys_as_set, as_flag),
     "receipts": (lib.etcd_config_set_receipts, sized),
     "wait_for_ready": (lib.etcd_config_set_wait_for_ready, as_flag),
     "operation_label": (lib.etcd_config_set_operation_label, as_flag),

@@ -40,6 +40,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_config_set_namespace": (c_int32, c_void_p, c_char_p, c_size_t),
     "etcd_config_set_receipts": (c_int32, c_void_p, c_char_p, c_size_t),
     "etcd_config_set_wait_for_ready": (c_int32, c_void_p, c_int),
+    "etcd_config_set_new_keys_as_set": (c_int32, c_void_p, c_int),
     "etcd_config_set_cluster_id": (c_int32, c_void_p, c_uint64),
     "etcd_config_set_operation_label": (c_int32, c_void_p, c_int),
     "etcd_config_set_proxy": (c_int32, c_void_p, c_char_p),

@@ -1,8 +1,6 @@
 //! The steps that all keys calls share at an endpoint: sending the transaction and building the response.
 
-use std::time::Duration;
-
-use super::lease::Lifetimes;
+use super::lifetimes::Lifetimes;
 use super::nodes;
 use super::nodes::Nodes;
 use super::refused::StoreError;
@@ -10,7 +8,6 @@ use super::tree_key::TreeKey;
 use crate::common::error::{Effect, Outcome};
 use crate::common::faults;
 use crate::compat::State;
-use crate::rt::clock;
 use crate::types::response::Builder;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
@@ -21,9 +18,6 @@ use crate::v3::wire::messages::{
     KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, TxnResponse,
 };
 use crate::v3::wire::method;
-
-/// How long an applied write may wait for the TTL of the previous node.
-const PREVIOUS_TTL_TIMEOUT: Duration = Duration::from_millis(500);
 
 #[derive(Clone, Copy)]
 pub struct KeysCall<'a> {
@@ -79,6 +73,7 @@ impl KeysCall<'_> {
     async fn build_response(&self, header: &ResponseHeader, change: Change, new: Lifetimes) -> Result<Value> {
         let previous = change.previous.as_ref().filter(|kv| !new.contains(kv.lease));
         let before = self.previous_lifetimes(previous, change.was_removed).await;
+        self.state.known_leases.remember(&new);
         let lifetimes = new.merge(before);
         let nodes = Nodes { root: self.root, lifetimes: &lifetimes };
         let text_length = |kv: &KeyValue| kv.key.len().saturating_add(kv.value.len());
@@ -115,10 +110,7 @@ impl KeysCall<'_> {
     async fn previous_lifetimes(&self, previous: Option<&KeyValue>, was_removed: bool) -> Lifetimes {
         let Some(previous) = previous.filter(|previous| previous.lease != 0) else { return Lifetimes::default() };
         self.attempt.progress.mark_applied();
-        let left = self.attempt.budget.deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 2);
-        let timeout = left.map_or(PREVIOUS_TTL_TIMEOUT, |left| left.min(PREVIOUS_TTL_TIMEOUT));
-        let fetching = Lifetimes::fetch_and_release(self.attempt, &self.state.spare_leases, previous, was_removed);
-        clock::timeout(timeout, fetching).await.ok().and_then(Result::ok).unwrap_or_default()
+        Lifetimes::fetch_and_release(*self, previous.lease, was_removed).await
     }
 }
 

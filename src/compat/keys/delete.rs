@@ -3,7 +3,7 @@
 use super::call::{Change, KeysCall};
 use super::conditions;
 use super::conditions::{Found, comparisons, expected_value, mismatch};
-use super::lease::Lifetimes;
+use super::lifetimes::Lifetimes;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
 use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, nested, read_first};

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::get::Listing;
-use super::lease::{Lease, Lifetimes, is_ours, is_refreshed};
+use super::lease::{Lease, is_ours, is_refreshed};
+use super::lifetimes::Lifetimes;
 use super::nodes::Nodes;
 use super::tree_key::TreeKey;
 use crate::common::fuzz::{FuzzTarget, texts};

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use super::call::KeysCall;
 use super::conditions;
 use super::conditions::Found;
-use super::lease::Lifetimes;
+use super::lifetimes::Lifetimes;
 use super::nodes::{Nodes, Tree};
 use super::refused::StoreError;
 use super::tree_key::{TreeKey, node_key};
@@ -63,7 +63,7 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
 }
 
 async fn file_response(call: KeysCall<'_>, header: &ResponseHeader, file: &KeyValue) -> Result<Value> {
-    let lifetimes = Lifetimes::fetch(call.attempt, std::iter::once(file)).await?;
+    let lifetimes = Lifetimes::fetch(call, std::iter::once(file)).await?;
     let mut builder = Builder::with_text_capacity(file.key.len().saturating_add(file.value.len()))?;
     let node = Nodes { root: call.root, lifetimes: &lifetimes }.add_file(&mut builder, call.tree_key.key(), file)?;
     builder.set_node(node);
@@ -144,7 +144,7 @@ async fn directory_response(
         page = call.attempt.send(method::RANGE, &request, call.effect).await?;
     }
     let found = listing.finish(call.root);
-    let lifetimes = Lifetimes::fetch(call.attempt, found.keys()).await?;
+    let lifetimes = Lifetimes::fetch(call, found.keys()).await?;
     let mut builder = Builder::with_text_limit(found.text_length(), call.attempt.api.config().max_body)?;
     let node = found.add(&mut builder, Nodes { root: call.root, lifetimes: &lifetimes }, call.tree_key)?;
     builder.set_node(node);

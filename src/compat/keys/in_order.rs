@@ -6,7 +6,8 @@ use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
 use super::conditions::{Found, no_directory, no_files_above};
-use super::lease::{Lease, Lifetimes, Reason};
+use super::lease::{Lease, Reason};
+use super::lifetimes::Lifetimes;
 use super::refused::StoreError;
 use super::set::{make_directories, marker};
 use super::tree_key::TreeKey;
@@ -19,6 +20,8 @@ use crate::types::value::Value;
 use crate::v3::endpoint_attempt::Result;
 use crate::v3::wire::messages::{KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest};
 use crate::v3::wire::method;
+
+pub const NAME_DIGITS: usize = 20;
 
 /// How many conflicts with other clients are retried without a pause.
 const QUICK_TRIES: u32 = 3;
@@ -56,7 +59,7 @@ async fn create_with_lease(
     let mut snapshot = fetch_snapshot(call).await?;
     for tries in 1_u32.. {
         // Greater than every name created there before, since each create raised the revision.
-        let child = call.tree_key.child(&format!("{:020}", snapshot.revision.saturating_add(1)));
+        let child = call.tree_key.child(&format!("{:0NAME_DIGITS$}", snapshot.revision.saturating_add(1)));
         let node = PutRequest {
             key: child.file(),
             value: value.clone(),

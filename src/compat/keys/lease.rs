@@ -1,22 +1,20 @@
-//! The leases of keys with a TTL. Each such key has its own, whose remaining time v2 shows as the `ttl` and
-//! `expiration` of a node.
+//! The leases of keys with a TTL. Each such key has its own.
 
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use super::state::SpareLeases;
 use crate::cluster::endpoint::Endpoint;
-use crate::common::{error, memory, random};
+use crate::common::random;
 use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
 use crate::rt;
-use crate::rt::{clock, future};
+use crate::rt::clock;
 use crate::types::keys::Ttl;
-use crate::types::response::{Builder, Expiration, Lifetime};
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::wire::messages::{
-    KeyValue, LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
-    LeaseRevokeResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader,
+    LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
+    LeaseRevokeResponse, LeaseTimeToLiveResponse, ResponseHeader,
 };
 use crate::v3::wire::method;
 
@@ -139,108 +137,6 @@ async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
     let revoking = attempt.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, attempt.last_token());
     // If this fails, the lease expires on its own.
     drop(clock::timeout(REVOKE_TIMEOUT, revoking).await);
-}
-
-/// etcd reports one lease per request. This many requests run concurrently.
-const MAX_CONCURRENT: usize = 16;
-
-const LEASES: &str = "the leases of an answer";
-
-/// The lifetimes of leases, sorted by lease id.
-#[derive(Debug, Default)]
-pub struct Lifetimes(Vec<LeaseLifetime>);
-
-#[derive(Debug, Clone, Copy)]
-struct LeaseLifetime {
-    lease: i64,
-    ttl: i64,
-    expiration: Expiration,
-}
-
-impl Lifetimes {
-    /// The lifetime of a lease that was just granted.
-    pub fn from_granted(lease: Lease) -> Lifetimes {
-        Lifetimes(vec![LeaseLifetime::new(lease.id, lease.ttl)])
-    }
-
-    pub fn contains(&self, lease: i64) -> bool {
-        self.find(lease).is_some()
-    }
-
-    /// Whether the lease has expired or no longer exists.
-    pub fn has_expired(&self, lease: i64) -> bool {
-        self.find(lease).is_some_and(|known| known.ttl == 0)
-    }
-
-    /// Fetches the lifetimes of these keys' leases.
-    pub async fn fetch(attempt: EndpointAttempt<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
-        let mut leases = memory::collect(keys.map(|key| key.lease).filter(|lease| *lease != 0), LEASES)?;
-        leases.sort_unstable();
-        leases.dedup();
-        let mut known = match leases.as_slice() {
-            [] => Vec::new(),
-            [lease] => vec![fetch_one(attempt, *lease).await?],
-            _ => {
-                let known = memory::vec_with_capacity(leases.len(), LEASES)?;
-                future::join_bounded(leases.into_iter().map(|lease| fetch_one(attempt, lease)), MAX_CONCURRENT, known)
-                    .await?
-            }
-        };
-        known.sort_unstable_by_key(|known| known.lease);
-        Ok(Lifetimes(known))
-    }
-
-    /// Fetches the lifetime of the lease that a key had until just now, and releases that lease.
-    pub async fn fetch_and_release(
-        attempt: EndpointAttempt<'_>,
-        spares: &SpareLeases,
-        key: &KeyValue,
-        was_deleted: bool,
-    ) -> Result<Lifetimes> {
-        let request = LeaseTimeToLiveRequest { id: key.lease, keys: true };
-        let response = attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await?;
-        release(attempt, spares, &response, was_deleted);
-        Ok(Lifetimes(vec![LeaseLifetime::from_response(key.lease, &response)]))
-    }
-
-    pub fn merge(mut self, other: Lifetimes) -> Lifetimes {
-        self.0.extend(other.0);
-        self.0.sort_unstable_by_key(|known| known.lease);
-        self
-    }
-
-    /// Adds a lease's lifetime to a response. The result is empty for a key without a lease.
-    pub fn add(&self, builder: &mut Builder, lease: i64) -> error::Result<Lifetime> {
-        match self.find(lease) {
-            Some(known) => builder.add_lifetime(known.ttl, Some(known.expiration)),
-            None => Ok(Lifetime::default()),
-        }
-    }
-
-    fn find(&self, lease: i64) -> Option<&LeaseLifetime> {
-        let position = self.0.binary_search_by_key(&lease, |known| known.lease).ok()?;
-        self.0.get(position)
-    }
-}
-
-impl LeaseLifetime {
-    /// etcd rounds the TTL down and v2 rounds it up. An expired lease, whose keys are about to be removed, has -1.
-    fn from_response(lease: i64, response: &LeaseTimeToLiveResponse) -> LeaseLifetime {
-        let ttl = if response.ttl < 0 { 0 } else { response.ttl.saturating_add(1).min(response.granted_ttl) };
-        LeaseLifetime::new(lease, ttl)
-    }
-
-    fn new(lease: i64, ttl: i64) -> LeaseLifetime {
-        let now = clock::wall_time().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let unix_seconds = i64::try_from(now.as_secs()).unwrap_or(0).saturating_add(ttl);
-        let nanoseconds = i32::try_from(now.subsec_nanos()).unwrap_or(0);
-        LeaseLifetime { lease, ttl, expiration: Expiration { unix_seconds, nanoseconds } }
-    }
-}
-
-async fn fetch_one(attempt: EndpointAttempt<'_>, lease: i64) -> Result<LeaseLifetime> {
-    let request = LeaseTimeToLiveRequest { id: lease, keys: false };
-    Ok(LeaseLifetime::from_response(lease, &attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await?))
 }
 
 #[cfg(test)]

@@ -14,8 +14,9 @@ mod delete;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 mod get;
-mod in_order;
+pub mod in_order;
 pub mod lease;
+pub mod lifetimes;
 pub mod nodes;
 pub mod refused;
 mod set;

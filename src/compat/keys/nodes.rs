@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use super::lease::Lifetimes;
+use super::lifetimes::Lifetimes;
 use super::tree_key::{NodeKey, TreeKey, node_key};
 use crate::common::error::Result;
 use crate::common::memory;
@@ -170,7 +170,7 @@ fn by_names(left: &[u8], right: &[u8]) -> Ordering {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::compat::keys::lease::Lifetimes;
+    use crate::compat::keys::lifetimes::Lifetimes;
     use crate::types::keys::KeysSettings;
     use crate::types::response::Response;
 

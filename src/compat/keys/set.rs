@@ -7,7 +7,8 @@ use super::call::{Change, KeysCall};
 use super::conditions::{
     Found, SetKind, comparisons, directory_ttl_error, expected_value, mismatch, no_directory, no_files_above,
 };
-use super::lease::{Lease, Lifetimes, Reason};
+use super::lease::{Lease, Reason};
+use super::lifetimes::Lifetimes;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
 use super::{conditions, lease};

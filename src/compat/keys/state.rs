@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
 
 use super::lease::Lease;
+use super::lifetimes::KnownLeases;
 use super::tree_key::TreeKey;
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
@@ -26,6 +27,7 @@ pub struct State {
     pub directory_locks: DirectoryLocks,
     pub overwrite_hint: OverwriteHint,
     pub spare_leases: SpareLeases,
+    pub known_leases: KnownLeases,
     /// Set once etcd has refused to show this user keys without a leading slash.
     pub is_outside_forbidden: AtomicBool,
 }

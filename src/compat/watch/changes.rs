@@ -10,13 +10,16 @@ use bytes::Bytes;
 use crate::common::error::Result;
 use crate::common::key_value::{Entry, Span};
 use crate::common::memory;
-use crate::common::mutex::Mutex;
-use crate::compat::keys::lease::{Lifetimes, is_refreshed};
+use crate::compat::State;
+use crate::compat::keys::in_order::NAME_DIGITS;
+use crate::compat::keys::lifetimes::{Lifetimes, Lookup};
+
+use crate::compat::keys::lease::is_refreshed;
 use crate::compat::keys::nodes;
 use crate::compat::keys::nodes::Nodes;
 use crate::compat::keys::tree_key::{NodeKey, TreeKey, node_key};
-use crate::rt::context::Context;
-use crate::types::kv::events::{EVENTS, Event};
+use crate::rt::context::within;
+use crate::types::kv::events::Event;
 use crate::types::response::{Builder, Node, Response};
 use crate::types::value::Value;
 use crate::v3::Api;
@@ -85,7 +88,10 @@ fn has_another_below(flat: &BTreeSet<&[u8]>, directory: &[u8]) -> bool {
 impl<'a> Change<'a> {
     /// Returns None for a refresh, and for a key outside the tree.
     fn new(root: &str, event: &Event<'a>) -> Option<Change<'a>> {
-        if !event.is_delete && is_refreshed(event.entry.lease, event.previous.map(|previous| previous.lease)) {
+        let is_refresh = |previous: &Entry| {
+            is_refreshed(event.entry.lease, Some(previous.lease)) && previous.value.of(event.buffer) == event.value()
+        };
+        if !event.is_delete && event.previous.is_some_and(is_refresh) {
             return None;
         }
         let stored = |entry| Stored { entry, buffer: event.buffer };
@@ -113,14 +119,19 @@ impl<'a> Change<'a> {
         below.is_empty() || (recursive && below.starts_with('/') && !below.contains("/_"))
     }
 
-    /// v3 events do not include a write's conditions, so a new key is a create and every other put is a set.
-    fn action(&self, nodes: &Nodes<'_>) -> &'static str {
+    /// v3 events do not include a write's conditions, so the action of a new key is a setting.
+    fn action(&self, nodes: &Nodes<'_>, new_keys_as_set: bool) -> &'static str {
         match (self.is_removal, self.previous) {
             (true, Some(previous)) if nodes.lifetimes.has_expired(previous.entry.lease) => "expire",
             (true, _) => "delete",
-            (false, None) if self.kv.entry.version == 1 => "create",
+            (false, None) if self.kv.entry.version == 1 && (!new_keys_as_set || self.has_in_order_name()) => "create",
             (false, _) => "set",
         }
+    }
+
+    fn has_in_order_name(&self) -> bool {
+        let name = self.node_key.key.rsplit('/').next().unwrap_or_default();
+        name.len() == NAME_DIGITS && name.bytes().all(|byte| byte.is_ascii_digit())
     }
 
     /// The size of its keys and values in bytes.
@@ -129,16 +140,20 @@ impl<'a> Change<'a> {
         length(self.kv).saturating_add(self.previous.map_or(0, length))
     }
 
-    pub fn event(&self, nodes: &Nodes<'_>, cluster_id: u64) -> Result<Response> {
+    pub fn event(&self, nodes: &Nodes<'_>, cluster_id: u64, new_keys_as_set: bool) -> Result<Response> {
         let mut builder = Builder::with_text_capacity(self.size())?;
-        let action = builder.add_text(self.action(nodes).as_bytes())?;
+        let name = self.action(nodes, new_keys_as_set);
+        let action = builder.add_text(name.as_bytes())?;
         builder.set_action(action);
         if let Some(node) = self.node(&mut builder, nodes)? {
             builder.set_node(node);
         }
         if let Some(previous) = self.previous
-            && let Some(node) = nodes.add(&mut builder, &previous.to_message())?
+            && let Some(mut node) = nodes.add(&mut builder, &previous.to_message())?
         {
+            if name == "expire" {
+                node.lifetime = nodes.lifetimes.add_expired(&mut builder, previous.entry.lease)?;
+            }
             builder.set_prev_node(node);
         }
         builder.finish(index(self.kv.entry.mod_revision), format!("{:x}", cluster_id).as_bytes())
@@ -165,42 +180,45 @@ impl Stored<'_> {
     }
 }
 
-/// After this time the events are delivered without the lease information.
+/// After this time the events are delivered with estimates, and an expiry as a delete.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
-struct FetchLifetimes<'a> {
-    /// Only their leases are set.
-    removed: &'a [KeyValue],
-    result: Mutex<Lifetimes>,
-}
-
-/// Fetches the lifetimes of the removed keys' leases. Events of puts carry no TTL, because that would cost a request
-/// for each heartbeat of a service.
-pub async fn fetch_lifetimes(api: &Api, events: &[Event<'_>]) -> Lifetimes {
-    let removed = events.iter().filter(|event| event.is_delete).filter_map(|event| event.previous);
-    let leased =
-        removed.filter(|entry| entry.lease != 0).map(|entry| KeyValue { lease: entry.lease, ..KeyValue::default() });
-    let removed = memory::collect(leased, EVENTS).unwrap_or_default();
-    if removed.is_empty() {
-        return Lifetimes::default();
+/// Fetches the lifetimes of the keys that a watch of `tree_key` sees. Those of overwritten values are estimated, because
+/// their leases are revoked.
+pub async fn fetch_lifetimes(
+    api: &Api,
+    state: &State,
+    events: &[Event<'_>],
+    tree_key: &TreeKey,
+    recursive: bool,
+) -> Lifetimes {
+    let is_leased =
+        |event: &&Event<'_>| event.entry.lease != 0 || event.previous.is_some_and(|previous| previous.lease != 0);
+    let changes = || {
+        let all = events.iter().filter(is_leased).filter_map(|event| Change::new(&api.config().keys.root, event));
+        all.filter(|change| change.is_visible_to(tree_key, recursive))
+    };
+    let previous = |is_removal| {
+        changes().filter(move |change| change.is_removal == is_removal).filter_map(|change| change.previous)
+    };
+    // Removals come first, because their action depends on the answer.
+    let asked = previous(true).chain(changes().map(|change| change.kv));
+    let Ok(lookup) = Lookup::new(asked.map(|stored| stored.entry.lease)) else { return Lifetimes::default() };
+    if !lookup.is_complete() {
+        drop(Box::pin(api.with_context(within(None, Some(TIMEOUT))).run(&lookup)).await);
     }
-    let procedure = FetchLifetimes { removed: &removed, result: Mutex::default() };
-    let context = Context::with_timeout_ms(None, i64::try_from(TIMEOUT.as_millis()).unwrap_or(i64::MAX));
-    drop(api.with_context(Some(context)).run(&procedure).await);
-    procedure.result.into_inner()
+    lookup
+        .finish(&state.known_leases)
+        .with_estimates(&state.known_leases, previous(false).map(|stored| stored.entry.lease))
 }
 
-impl Procedure for FetchLifetimes<'_> {
+impl Procedure for Lookup {
     fn has_v2_codes(&self) -> bool {
         true
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
-        Box::pin(async move {
-            let lifetimes = Lifetimes::fetch(attempt, self.removed.iter()).await?;
-            *self.result.lock() = lifetimes;
-            Ok(Value::Nothing)
-        })
+        Box::pin(async move { self.ask(attempt).await.map(|()| Value::Nothing) })
     }
 }
 

@@ -4,7 +4,7 @@ use prost::Message;
 
 use super::changes::changes_in_revision;
 use crate::common::fuzz::FuzzTarget;
-use crate::compat::keys::lease::Lifetimes;
+use crate::compat::keys::lifetimes::Lifetimes;
 use crate::compat::keys::nodes::Nodes;
 use crate::compat::keys::tree_key::TreeKey;
 use crate::types::keys::KeysSettings;
@@ -39,7 +39,7 @@ fn check(input: &[u8]) -> bool {
     let changes = changes_in_revision("", &events).expect("memory");
     assert!(changes.len() <= events.len());
     for change in &changes {
-        let response = change.event(&Nodes { root: "", lifetimes: &Lifetimes::default() }, 1).expect("memory");
+        let response = change.event(&Nodes { root: "", lifetimes: &Lifetimes::default() }, 1, false).expect("memory");
         let node = response.node().expect("a node");
         let key = std::str::from_utf8(response.text(node.key)).expect("a key in UTF-8");
         let flat = [key, if node.is_dir { "/" } else { "" }].concat();

@@ -1,6 +1,5 @@
-//! v2's watches on v3. Each watcher has a task that reads its subscription on the shared stream (`v3/watch/mod.rs`) and
-//! converts the batches to v2 events. When the subscription ends, as after a reconnect, the task subscribes again from
-//! its position.
+//! v2's watches on v3, as a view of the v3 watcher. `KvWatch` keeps the position, resumes and notices gaps. This module
+//! turns its batches into v2's events, and its errors into v2's.
 //!
 //! Main types: `CompatWatch` (the task) and `Change` (one change of a file or directory).
 //!
@@ -10,7 +9,6 @@ mod changes;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 
-use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -22,28 +20,24 @@ use super::keys::refused::StoreError;
 use super::keys::tree_key::TreeKey;
 use super::{State, keys};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::watch::{Events, Position, report};
+use crate::cluster::watch::{Events, report};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
+use crate::common::memory;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
-use crate::common::{faults, memory};
 use crate::rt::clock;
 use crate::types::keys::{GetOptions, OwnedOperation, WatchOptions};
 use crate::types::kv::events::{EVENTS, Event, Events as Batch};
+use crate::types::kv::options::{Front, WatchSettings};
+use crate::types::kv::range::KeyRange;
 use crate::types::response::Response;
-use crate::v3;
 use crate::v3::Api;
 use crate::v3::refusal::is_auth_failure;
-use crate::v3::watch::keeper::register;
-use crate::v3::watch::reads::cluster_revision;
-use crate::v3::watch::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
+use crate::v3::watch::continuity::Lost;
+use crate::v3::watch::kv_watch::{KvWatch, Update};
 use crate::v3::wire::decode::index;
-use crate::v3::wire::messages::ResponseHeader;
-
-/// A burst of batches is merged up to this many events, so that their leases are queried together.
-const MAX_MERGED_EVENTS: usize = 64;
 
 pub struct CompatWatch {
     api: Api,
@@ -53,41 +47,10 @@ pub struct CompatWatch {
     tree_key: TreeKey,
     options: WatchOptions,
     events: Arc<Events>,
-    position: Position,
+    watch: KvWatch,
     /// Set after an auth failure: the user may be permitted to see only the watched keys themselves.
     is_restricted: bool,
-    /// The cluster on which the watch began. Its position is meaningless on another one.
-    cluster_id: Option<u64>,
     pauses: Backoff,
-}
-
-/// Holds a subscription on the stream and releases it when dropped.
-struct SubscriptionGuard {
-    v3: Arc<v3::State>,
-    subscription: Arc<Subscription>,
-    /// The endpoint of the watch, and the store's revision when the watch was created there.
-    created: Option<(Arc<Endpoint>, u64)>,
-}
-
-impl Drop for SubscriptionGuard {
-    fn drop(&mut self) {
-        self.v3.watches.remove(self.subscription.clone());
-    }
-}
-
-/// Why a watch cannot simply register again.
-enum Stopped {
-    /// Its position in the history is no longer valid.
-    Lost(Error),
-    Failed(Error),
-    /// The keeper is gone: the client is closing, or was poisoned by a panic.
-    Closed,
-}
-
-impl From<Error> for Stopped {
-    fn from(error: Error) -> Stopped {
-        Stopped::Failed(error)
-    }
 }
 
 impl CompatWatch {
@@ -99,165 +62,122 @@ impl CompatWatch {
         events: Arc<Events>,
     ) -> Result<CompatWatch> {
         let tree_key = TreeKey::new("key", &api.config().keys, &key)?;
-        let position = Position::after(options.after_index);
-        let (is_restricted, cluster_id, pauses) = (false, None, pauses::BACKGROUND);
-        Ok(CompatWatch { api, state, key, tree_key, options, events, position, is_restricted, cluster_id, pauses })
+        let settings = WatchSettings {
+            after_revision: revision(options.after_index),
+            state: options.resync,
+            prev_kv: true,
+            idle_timeout: options.idle_timeout,
+            front: Front::Keys,
+            ..WatchSettings::default()
+        };
+        let watch = KvWatch::new(&api, &range(&tree_key, false, options.recursive), settings)?;
+        Ok(CompatWatch {
+            api,
+            state,
+            key,
+            tree_key,
+            options,
+            events,
+            watch,
+            is_restricted: false,
+            pauses: pauses::BACKGROUND,
+        })
     }
 
-    /// Runs until the keeper is gone. Rare paths are boxed to keep the future small, since a watch is mostly idle.
+    /// Runs until the client closes. Rare paths are boxed to keep the future small, since a watch is mostly idle.
     pub async fn run(&mut self) {
         loop {
-            let error = match self.follow_once().await {
-                Ok(()) => continue,
-                Err(Stopped::Closed) => return,
-                Err(Stopped::Lost(error)) if self.options.resync => match Box::pin(self.resync(&error)).await {
-                    Ok(()) => continue,
-                    Err(error) => error,
-                },
-                Err(Stopped::Lost(error) | Stopped::Failed(error)) => error,
-            };
-            Box::pin(report(&self.events, &mut self.pauses, error)).await;
-        }
-    }
-
-    /// Registers a subscription at the current position and follows it until it ends.
-    async fn follow_once(&mut self) -> Result<(), Stopped> {
-        faults::here(faults::Site::Follower, self.tree_key.key().as_bytes());
-        let mut guard = self.register();
-        loop {
-            match guard.subscription.next().await {
-                SubscriptionUpdate::Created(header, endpoint, _) => {
-                    let revision = Box::pin(self.on_created(&header, &endpoint)).await?;
-                    guard.created = Some((endpoint, revision));
+            let mut delivered = self.watch.position();
+            let result = match self.watch.next().await {
+                Ok(Update::Events(batch)) => self.on_batch(batch, &mut delivered).await,
+                Ok(Update::Interrupted) => {
+                    // Wait for the reader, or the new subscription would overflow at once.
+                    self.events.emptied().await;
+                    Ok(())
                 }
-                SubscriptionUpdate::Batch { events, cluster_id } => self.on_batch(events, cluster_id, &guard).await?,
-                SubscriptionUpdate::Progress(revision) => self.position.skip_to(index(revision).saturating_add(1)),
-                SubscriptionUpdate::Unconfirmed { .. } => {}
-                SubscriptionUpdate::Ended(ending) => return Box::pin(self.on_end(ending, &guard)).await,
+                Ok(_) => Ok(()),
+                Err(_) if self.watch.has_ended() && self.watch.details.lost.is_none() => return,
+                Err(error) => Box::pin(self.on_error(error)).await,
+            };
+            if let Err(error) = result {
+                self.retry_after(delivered);
+                Box::pin(report(&self.events, &mut self.pauses, error)).await;
             }
         }
     }
 
-    fn register(&self) -> SubscriptionGuard {
-        let subscription = Subscription::for_keys(self.keys(), self.position.wait_index(), self.options.idle_timeout);
-        let subscription = Arc::new(subscription);
-        register(&self.api, subscription.clone());
-        SubscriptionGuard { v3: self.api.state.clone(), subscription, created: None }
+    fn retry_after(&mut self, revision: i64) {
+        self.watch.retry(range(&self.tree_key, self.is_restricted, self.options.recursive), revision);
     }
 
-    /// The range to watch. If permitted, even a non-recursive watch includes the keys below a directory: their events
-    /// show whether a put of the marker changed the directory itself.
-    fn keys(&self) -> Range<Bytes> {
-        let tree_key = &self.tree_key;
-        match (self.is_restricted, self.options.recursive) {
-            (true, false) => tree_key.file()..Bytes::new(),
-            (false, _) if !tree_key.is_root() => tree_key.file()..tree_key.end(),
-            _ => tree_key.directory()..tree_key.end(),
-        }
-    }
-
-    /// Returns the store's revision.
-    async fn on_created(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> Result<u64, Stopped> {
-        let (id, mut revision) = (header.cluster_id, index(header.revision));
-        // A grpc-proxy does not always report the cluster id.
-        if id != 0 {
-            let began_on = *self.cluster_id.get_or_insert(id);
-            if began_on != id {
-                let text = format!("a watch of cluster {id:x}, but it began on cluster {began_on:x}");
-                return Err(Stopped::Lost(malformed(endpoint, &text)));
-            }
-        }
-        // Either the member lags or the cluster was recreated with the same name. A quorum read distinguishes the two.
-        // A watch that a grpc-proxy has merged has no revision.
-        if revision == 0 || self.position.is_ahead_of_quorum(revision) {
-            let current = cluster_revision(&self.api).await?;
-            if self.position.is_ahead_of_quorum(current) {
-                let text = format!("a store at index {current}, which is less than it had");
-                return Err(Stopped::Lost(malformed(endpoint, &text)));
-            }
-            if revision == 0 {
-                revision = current;
-            }
-        }
-        self.position.on_registered(revision);
-        Ok(revision)
-    }
-
-    async fn on_batch(&mut self, mut batch: Batch, cluster_id: u64, guard: &SubscriptionGuard) -> Result<()> {
-        while batch.len() < MAX_MERGED_EVENTS
-            && let Some(next) = guard.subscription.next_ready_batch()
-        {
-            memory::reserve(&mut batch.chunks, next.chunks.len(), EVENTS)?;
-            batch.chunks.extend(next.chunks);
-        }
+    /// Moves `delivered` past each revision whose events the reader has all got.
+    async fn on_batch(&mut self, batch: Batch, delivered: &mut i64) -> Result<()> {
         // One list, because a revision may span several chunks.
-        let events = memory::collect(batch.iter(), EVENTS)?;
-        let lifetimes = changes::fetch_lifetimes(&self.api, &events).await;
-        let cluster = self.api.caller.cluster.clone();
-        let nodes = Nodes { root: &cluster.config.keys.root, lifetimes: &lifetimes };
+        let events = memory::collect(batch.iter().filter(|event| event.entry.mod_revision > *delivered), EVENTS)?;
+        let lifetimes =
+            changes::fetch_lifetimes(&self.api, &self.state, &events, &self.tree_key, self.options.recursive).await;
+        let nodes = Nodes { root: &self.api.config().keys.root, lifetimes: &lifetimes };
         for events in events.chunk_by(|left, right| left.entry.mod_revision == right.entry.mod_revision) {
-            let delivered = self.deliver(events, &nodes, cluster_id).await;
-            delivered.map_err(|error| match &guard.created {
+            self.deliver(events, &nodes).await.map_err(|error| match &self.watch.details.created {
                 Some((endpoint, _)) => error.at(endpoint.url()),
                 None => error,
             })?;
+            *delivered = events.first().map_or(*delivered, |event| event.entry.mod_revision);
+            self.pauses.reset();
         }
         Ok(())
     }
 
-    /// Delivers the events of one revision. The position advances only after the last of them.
-    async fn deliver(&mut self, events: &[Event<'_>], nodes: &Nodes<'_>, cluster_id: u64) -> Result<()> {
-        let revision = events.first().map_or(0, |event| index(event.entry.mod_revision));
-        // A merged watch that starts now can get events from before the revision that it has read.
-        if self.position.is_past(revision) {
-            return Ok(());
-        }
+    /// Delivers the events of one revision.
+    async fn deliver(&self, events: &[Event<'_>], nodes: &Nodes<'_>) -> Result<()> {
         let mut changes = changes_in_revision(nodes.root, events)?;
         changes.retain(|change| change.is_visible_to(&self.tree_key, self.options.recursive));
-        let count = changes.len();
+        let (count, config) = (changes.len(), self.api.config());
         for (number, change) in (1..).zip(changes) {
-            let limit = self.api.config().max_body;
-            if change.size() > limit {
-                let text = format!("an event of {} is {}", self.tree_key.key(), over_limit_message(limit));
+            if change.size() > config.max_body {
+                let text = format!("an event of {} is {}", self.tree_key.key(), over_limit_message(config.max_body));
                 return Err(Error::new(Status::TooLarge, text));
             }
-            let event = change.event(nodes, cluster_id)?.with_more_follow(number < count);
+            let event = change.event(nodes, self.watch.details.cluster_id, config.keys.new_keys_as_set)?;
             let weight = event.weight();
-            self.events.add(Ok(event), weight).await;
+            self.events.add(Ok(event.with_more_follow(number < count)), weight).await;
         }
-        // The result is not needed: the subscription repeats no revision, and it does not matter whether it is history.
-        let _ = self.position.on_event(revision);
-        self.pauses.reset();
         Ok(())
     }
 
-    async fn on_end(&mut self, ending: SubscriptionEnd, guard: &SubscriptionGuard) -> Result<(), Stopped> {
-        match ending {
-            SubscriptionEnd::Interrupted => Ok(()),
-            SubscriptionEnd::TooSlow => {
-                // Wait for the reader, or the new subscription would overflow at once.
-                self.events.emptied().await;
-                Ok(())
-            }
-            SubscriptionEnd::Compacted(first) => {
-                let refused = StoreError::cleared(first, self.position.wait_index());
-                let Some((endpoint, revision)) = &guard.created else { return Ok(()) };
-                Err(Stopped::Lost(refused.at(endpoint, *revision)))
-            }
-            SubscriptionEnd::Refused(refused) if is_auth_failure(&refused.0) && !self.is_restricted => {
-                self.is_restricted = true;
-                Ok(())
-            }
-            SubscriptionEnd::Refused(refused) => {
-                self.is_restricted = false;
-                Err(Stopped::Failed(refused::watch_error(&refused.0, &refused.1)))
-            }
-            SubscriptionEnd::Failed(error) => {
-                self.is_restricted = false;
-                Err(Stopped::Failed((*error).clone()))
-            }
-            SubscriptionEnd::Closed => Err(Stopped::Closed),
+    /// Goes on if it can, and otherwise returns the error for the reader.
+    async fn on_error(&mut self, error: Error) -> Result<()> {
+        if let Some(lost) = self.watch.details.lost {
+            let error = self.loss_error(lost).unwrap_or(error);
+            return if self.options.resync { self.resync(&error).await } else { Err(error) };
         }
+        let Some(refused) = self.watch.details.refused.take() else { return Err(error) };
+        self.is_restricted = !self.is_restricted && is_auth_failure(&refused.0);
+        if !self.is_restricted {
+            return Err(refused::watch_error(&refused.0, &refused.1));
+        }
+        self.retry_after(self.watch.position());
+        Ok(())
+    }
+
+    fn loss_error(&self, lost: Lost) -> Option<Error> {
+        let (endpoint, creation) = self.watch.details.created.as_ref()?;
+        let cleared = |first: i64| {
+            let refused = StoreError::cleared(index(first), index(self.watch.position()) + 1);
+            refused.at(endpoint, index(creation.revision.max(first.saturating_sub(1))))
+        };
+        let (id, began_on) = (creation.cluster_id, self.watch.cluster_id());
+        Some(match lost {
+            Lost::Compacted { first } => cleared(first),
+            Lost::ErasedDeletes { revision } => cleared(revision.saturating_add(1)),
+            Lost::Future { current } => {
+                malformed(endpoint, &format!("a store at index {current}, which is less than it had"))
+            }
+            Lost::OtherCluster if id == began_on => malformed(endpoint, "another history than it had"),
+            Lost::OtherCluster => {
+                malformed(endpoint, &format!("a watch of cluster {id:x}, but it began on cluster {began_on:x}"))
+            }
+        })
     }
 
     /// Recovers from lost history: delivers the whole state, then continues from its index.
@@ -277,13 +197,27 @@ impl CompatWatch {
             }
             Err(error) => return Err(error),
         }?;
-        // Reset only now: until the state is read, the position belongs to the previous cluster.
-        self.cluster_id = None;
-        self.position.on_snapshot(state.index());
+        self.watch.continue_after_state(revision(state.index()));
         let weight = state.weight();
         self.events.add(Ok(state), weight).await;
         Ok(())
     }
+}
+
+/// The range to watch. If permitted, even a non-recursive watch includes the keys below a directory: their events show
+/// whether a put of the marker changed the directory itself.
+fn range(tree_key: &TreeKey, is_restricted: bool, is_recursive: bool) -> KeyRange<'static> {
+    let (key, end) = match (is_restricted, is_recursive) {
+        (true, false) => (tree_key.file(), Bytes::new()),
+        (false, _) if !tree_key.is_root() => (tree_key.file(), tree_key.end()),
+        _ => (tree_key.directory(), tree_key.end()),
+    };
+    KeyRange { key: Vec::from(key).into(), end: Vec::from(end).into() }
+}
+
+/// Leaves room for the revision after it.
+fn revision(index: u64) -> i64 {
+    i64::try_from(index).unwrap_or(i64::MAX).min(i64::MAX - 1)
 }
 
 fn malformed(endpoint: &Endpoint, what: &str) -> Error {

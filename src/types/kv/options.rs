@@ -150,6 +150,17 @@ pub struct WatchSettings {
     /// The time within which a stopped member must be noticed. None disables the checks.
     pub idle_timeout: Option<Duration>,
     pub reports: Reports,
+    pub front: Front,
+}
+
+/// The API that a watcher serves. Both get the same batches, within different limits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Front {
+    /// Has no namespace. It limits each message and not a revision, since the delete of a directory of any size is one
+    /// small event.
+    Keys,
+    /// Watchers of the v3 API, mirrors, locks and registrations.
+    Kv,
 }
 
 /// What a watcher learns besides changes. Each level includes the one before, and costs more traffic.
@@ -173,6 +184,7 @@ impl Default for WatchSettings {
             skip_deletes: false,
             idle_timeout: Some(DEFAULT_IDLE_TIMEOUT),
             reports: Reports::Changes,
+            front: Front::Kv,
         }
     }
 }

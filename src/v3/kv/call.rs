@@ -123,7 +123,7 @@ impl KvRequest {
     }
 
     fn decode(&self, message: Bytes, config: &Config) -> Result<KvResponse, DecodeError> {
-        let decoder = Decoder::new(config.namespace.prefix(), config.max_body);
+        let decoder = Decoder::new(if self.has_namespace { config.namespace.prefix() } else { b"" }, config.max_body);
         let response = decoder.decode(message, self.kind, self.nesting)?;
         if response.root.revision <= 0 {
             return Err(malformed("it has no revision"));

@@ -43,6 +43,8 @@ pub struct KvRequest {
     pub effect: Effect,
     /// Whether a member answers without asking the others.
     pub is_serializable: bool,
+    /// Whether its keys lie in the client's namespace. Those of the keys API do not.
+    pub(super) has_namespace: bool,
     pub(super) kind: PartKind,
     pub(super) rewrite: Rewrite,
     pub(super) nesting: usize,
@@ -65,6 +67,7 @@ impl KvRequest {
             message: Bytes::new(),
             effect: Effect::Read,
             is_serializable: true,
+            has_namespace: !namespace.prefix().is_empty(),
             kind: PartKind::Txn,
             rewrite: Rewrite::None,
             nesting: 0,

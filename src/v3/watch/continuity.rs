@@ -17,7 +17,7 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::status::Code;
 use crate::types::kv::events::Events;
-use crate::types::kv::options::{Query, Reports, Sort, SortField, WatchSettings};
+use crate::types::kv::options::{Front, Query, Reports, Sort, SortField, WatchSettings};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::index;
 
@@ -48,7 +48,7 @@ pub struct Continuity {
     /// The last watch that passed the checks.
     pub accepted: Option<Creation>,
     /// 0 while it is unknown.
-    cluster_id: u64,
+    pub cluster_id: u64,
     pub was_interrupted: bool,
     summary: Option<Box<Summary>>,
     /// Set until the watch has left its position: a compaction can erase deletes while etcd gets to its history.
@@ -94,6 +94,11 @@ impl Continuity {
         self.has_progressed = true;
     }
 
+    /// For a watch that goes back, or changes its keys.
+    pub fn forget_keys(&mut self) {
+        self.summary = None;
+    }
+
     pub fn is_same_stream(&self, creation: &Creation) -> bool {
         self.accepted.as_ref().is_some_and(|last| Arc::ptr_eq(&last.commits, &creation.commits))
     }
@@ -127,15 +132,20 @@ impl Continuity {
             reach(Branch::WatchFindsOtherCluster);
             return Ok(Some(Lost::OtherCluster));
         }
-        if revision < position {
+        // As over v2, a watcher of the keys API may be given an index that the store has yet to reach.
+        let reached = match settings.front {
+            Front::Keys if !self.has_progressed => self.accepted.as_ref().map_or(0, |last| last.revision),
+            _ => position,
+        };
+        if revision < reached.max(1) {
             // One member can lag.
             revision = history.current_revision().await?;
-            if revision < position {
+            if revision < reached {
                 reach(Branch::WatchFindsFutureRevision);
                 return Ok(Some(Lost::Future { current: revision }));
             }
         }
-        if rereads(settings) {
+        if rereads(settings) || revision < position {
             return Ok(None);
         }
         self.may_miss_deletes = revision > position && !settings.skip_deletes;
@@ -227,7 +237,7 @@ pub async fn loss_by_compaction(history: &History, settings: &WatchSettings, fir
 
 /// Locks and registrations read their keys again whenever their watch is created anew, so they need no history.
 fn rereads(settings: &WatchSettings) -> bool {
-    settings.reports == Reports::Changes
+    settings.reports == Reports::Changes && settings.front == Front::Kv
 }
 
 /// A server that refuses these reads can still serve the watch.

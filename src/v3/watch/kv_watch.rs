@@ -1,4 +1,4 @@
-//! Follows a range of keys for a watcher of the v3 API, a mirror, a lock or a registration. When its subscription ends,
+//! Follows a range of keys for a watcher of either API, a mirror, a lock or a registration. When its subscription ends,
 //! as after a reconnect, it registers a new one from its position. When the history after that position is gone, it
 //! reads the state again or ends.
 //!
@@ -14,14 +14,16 @@ use super::keeper::register;
 use super::reads::History;
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
+use crate::cluster::endpoint::Endpoint;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Result};
-use crate::common::faults;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
+use crate::common::{faults, memory};
+use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
-use crate::types::kv::events::Events;
-use crate::types::kv::options::{Reports, WatchSettings};
+use crate::types::kv::events::{EVENTS, Events};
+use crate::types::kv::options::{Front, Reports, WatchSettings};
 use crate::types::kv::range::KeyRange;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::{Api, kv, refusal};
@@ -36,6 +38,9 @@ const FRAGMENT_TRIES: u8 = 3;
 /// The longest pause after an outage. The keeper paces the connections, so this only paces the errors.
 const MAX_OUTAGE_PAUSE: Duration = Duration::from_millis(500);
 
+/// For the keys API, a burst of batches is merged up to this many events, so that their leases are queried together.
+const MAX_MERGED_EVENTS: usize = 64;
+
 pub enum Update {
     /// etcd has the watch. All changes up to this revision were returned. When it comes again, history may
     /// have gone back: with `Reports::Changes` nothing has checked that, and the keys must be read again.
@@ -47,8 +52,21 @@ pub enum Update {
     Unconfirmed(Moment),
     /// The cluster is another one, or an older copy. A state follows.
     Replaced,
-    /// The stream has broken. Only with `Reports::Currency`.
+    /// With `Reports::Currency`, the stream has broken. With `Front::Keys`, the reader was too slow for it.
     Interrupted,
+}
+
+/// What the keys API needs to word events and errors as v2 does.
+#[derive(Default)]
+pub struct Details {
+    /// Where the watch was last created, and what that member said of itself.
+    pub created: Option<(Arc<Endpoint>, Creation)>,
+    /// Of the last batch.
+    pub cluster_id: u64,
+    /// Why the watch has ended.
+    pub lost: Option<Lost>,
+    /// The cause of the last error, if etcd has refused the watch.
+    pub refused: Option<Arc<(Refusal, Error)>>,
 }
 
 /// Must run on the background thread. It ignores contexts, and is stopped by dropping it.
@@ -73,15 +91,18 @@ pub struct KvWatch {
     /// When the next subscription may be registered, or the current one was.
     register_at: Instant,
     final_error: Option<Error>,
+    pub details: Details,
 }
 
 impl KvWatch {
     /// Sends nothing.
     pub fn new(api: &Api, range: &KeyRange<'_>, settings: WatchSettings) -> Result<KvWatch> {
-        kv::record_native_call(api);
+        if settings.front == Front::Kv {
+            kv::record_native_call(api);
+        }
         let api = Api { caller: api.caller.unbounded(), state: api.state.clone() };
         Ok(KvWatch {
-            history: History { api, range: range.try_to_owned()? },
+            history: History { api, range: range.try_to_owned()?, front: settings.front },
             settings,
             subscription: None,
             unchecked: None,
@@ -94,7 +115,29 @@ impl KvWatch {
             pauses: pauses::BACKGROUND,
             register_at: clock::read(),
             final_error: None,
+            details: Details::default(),
         })
+    }
+
+    /// Makes the next call subscribe without a pause, to this range and after this revision.
+    pub fn retry(&mut self, range: KeyRange<'static>, position: i64) {
+        self.release();
+        if (&range.key, &range.end, position) != (&self.history.range.key, &self.history.range.end, self.position()) {
+            self.continuity.forget_keys();
+        }
+        (self.history.range, self.settings.after_revision, self.register_at) = (range, position, clock::read());
+    }
+
+    /// Lets a watch that has lost its history go on after a state that the caller has read.
+    pub fn continue_after_state(&mut self, revision: i64) {
+        (self.final_error, self.details.lost, self.continuity) = (None, None, Continuity::new());
+        self.continuity.on_progress();
+        self.settings.after_revision = revision;
+    }
+
+    /// The keys API reads its states itself, because they are trees.
+    fn reads_state(&self) -> bool {
+        self.settings.state && self.settings.front == Front::Kv
     }
 
     /// Whether `next` will only repeat its last error.
@@ -138,6 +181,11 @@ impl KvWatch {
         self.settings.after_revision
     }
 
+    /// The cluster whose history it follows, or 0.
+    pub fn cluster_id(&self) -> u64 {
+        self.continuity.cluster_id
+    }
+
     /// When the read of the last state began. That state has everything that the cluster had committed by then.
     pub fn state_read_at(&self) -> Moment {
         self.continuity.began_at
@@ -172,7 +220,7 @@ impl KvWatch {
         self.register_at = clock::read();
         if self.is_before_start() {
             (self.settings.after_revision, self.continuity) = (0, Continuity::new());
-        } else if self.settings.state && self.position() == 0 {
+        } else if self.reads_state() && self.position() == 0 {
             self.continuity = Continuity::new();
             match Box::pin(self.history.read_state()).await {
                 Ok((state, id)) if !Box::pin(self.continuity.check_state(&self.history, &state, id)).await => {}
@@ -185,11 +233,12 @@ impl KvWatch {
             self.pause(true);
             return Ok(None);
         }
-        let History { api, range } = &self.history;
-        let (key, end) = api.config().namespace.in_store(range)?;
+        let History { api, range, front } = &self.history;
+        let (key, end) = self.history.namespace().in_store(range)?;
         let after_revision = if self.skips_history { 0 } else { self.position() };
         let settings = WatchSettings { after_revision, ..self.settings };
-        let subscription = Arc::new(Subscription::for_kv(key.into()..end.into(), &settings, self.wants_fragments));
+        let wants_fragments = self.wants_fragments || *front == Front::Keys;
+        let subscription = Arc::new(Subscription::new(key.into()..end.into(), &settings, wants_fragments));
         register(api, self.subscription.insert(subscription).clone());
         Ok(None)
     }
@@ -198,6 +247,7 @@ impl KvWatch {
     fn screen(&mut self, update: SubscriptionUpdate) -> Result<Option<Update>> {
         let needs_check = match &update {
             SubscriptionUpdate::Created(..) => true,
+            SubscriptionUpdate::Batch { events, .. } if events.chunks.is_empty() => return Ok(None),
             SubscriptionUpdate::Batch { events, .. } => self.continuity.needs_check(Some(events), &self.settings),
             SubscriptionUpdate::Progress(_) | SubscriptionUpdate::Unconfirmed { .. } => {
                 self.continuity.needs_check(None, &self.settings)
@@ -213,9 +263,11 @@ impl KvWatch {
     }
 
     async fn check(&mut self) -> Result<Option<Update>> {
-        if let Some(SubscriptionUpdate::Created(header, _, commits)) = &self.unchecked {
+        if let Some(SubscriptionUpdate::Created(header, endpoint, commits)) = &self.unchecked {
             let (cluster_id, revision, commits) = (header.cluster_id, header.revision, commits.clone());
-            return self.on_created(Creation { cluster_id, revision, commits }).await;
+            let creation = Creation { cluster_id, revision, commits };
+            self.details.created = Some((endpoint.clone(), creation.clone()));
+            return self.on_created(creation).await;
         }
         if let Some(SubscriptionUpdate::Ended(SubscriptionEnd::Compacted(first))) = self.unchecked {
             reach(Branch::WatchHistoryIsCompacted);
@@ -258,8 +310,12 @@ impl KvWatch {
 
     fn on_update(&mut self, update: SubscriptionUpdate) -> Result<Option<Update>> {
         match update {
-            SubscriptionUpdate::Batch { events, .. } => {
+            SubscriptionUpdate::Batch { mut events, cluster_id } => {
                 self.pauses.reset();
+                if self.settings.front == Front::Keys {
+                    self.details.cluster_id = cluster_id;
+                    self.merge_ready_batches(&mut events)?;
+                }
                 Ok(Some(self.on_events(events)))
             }
             SubscriptionUpdate::Progress(revision) if revision > self.position() => {
@@ -279,6 +335,19 @@ impl KvWatch {
         }
     }
 
+    fn merge_ready_batches(&self, events: &mut Events) -> Result<()> {
+        // A watch that a grpc-proxy has merged can get events from before the revision at which it has started.
+        events.revision = events.revision.max(self.position());
+        while events.len() < MAX_MERGED_EVENTS
+            && let Some(next) = self.subscription.as_deref().and_then(Subscription::next_ready_batch)
+        {
+            memory::reserve(&mut events.chunks, next.chunks.len(), EVENTS)?;
+            events.chunks.extend(next.chunks);
+            events.revision = events.revision.max(next.revision);
+        }
+        Ok(())
+    }
+
     fn on_events(&mut self, events: Events) -> Update {
         self.settings.after_revision = events.revision;
         (self.oversized, self.is_stuck) = (0, false);
@@ -292,6 +361,7 @@ impl KvWatch {
         let was_stable = clock::since(self.register_at) >= STABLE_AFTER;
         self.release();
         match ending {
+            SubscriptionEnd::TooSlow if self.settings.front == Front::Keys => return Ok(Some(Update::Interrupted)),
             SubscriptionEnd::TooSlow => reach(Branch::WatcherIsTooSlow),
             SubscriptionEnd::Interrupted => {
                 self.continuity.was_interrupted = true;
@@ -307,6 +377,7 @@ impl KvWatch {
                 return Ok(self.on_lost(Lost::Compacted { first: first.cast_signed() }));
             }
             SubscriptionEnd::Failed(error) => match error.status() {
+                _ if self.settings.front == Front::Keys => return Err((*error).clone()),
                 Status::TooLarge | Status::NoMemory if self.oversized < FRAGMENT_TRIES => {
                     self.oversized += 1;
                     self.wants_fragments = true;
@@ -316,6 +387,7 @@ impl KvWatch {
                 _ => return Err((*error).clone()),
             },
             SubscriptionEnd::Refused(refused) => {
+                self.details.refused = Some(refused.clone());
                 let (mut refusal, url) = (refused.0.clone(), refused.1.endpoint().unwrap_or_default());
                 // etcd quotes the text as "rpc error: code = ... desc = ...".
                 if let Some((_, text)) = refused.0.message.split_once(" desc = ") {
@@ -336,8 +408,9 @@ impl KvWatch {
             self.pause(true);
             return None;
         }
-        if !self.settings.state {
+        if !self.reads_state() {
             self.release();
+            self.details.lost = Some(lost);
             self.final_error = Some(lost.error(self.position()));
             return None;
         }

@@ -1,8 +1,8 @@
 //! The watch stream. All watchers of a client share one gRPC stream, which a task keeps open at one of the members.
 //!
 //! Main types: `Keeper` (that task), `Stream` (routes the responses), `Subscription` (one watch on one stream, with the
-//! queue of its updates) and `KvWatch` (follows a range for a watcher of the v3 API, a mirror, a lock or a
-//! registration). `CompatWatch` in `compat/watch/mod.rs` does the same for the keys API.
+//! queue of its updates) and `KvWatch` (follows a range for a watcher of either API, a mirror, a lock or a
+//! registration). `CompatWatch` in `compat/watch/mod.rs` words its updates for the keys API.
 //!
 //! A watcher keeps its *position*: the revision up to which it has passed on every change. Its subscription goes
 //! through these states:

@@ -1,6 +1,7 @@
 //! The reads that watchers make beside their stream: the cluster's revision, a state, and the checks that etcd still
 //! has the history after a position.
 
+use std::borrow::Cow;
 use std::time::Duration;
 
 use tokio::sync::SemaphorePermit;
@@ -15,15 +16,15 @@ use crate::rt::future::{BoxFuture, hedge};
 use crate::types::kv::KvCall;
 use crate::types::kv::events::{Chunk, EVENTS, Events};
 use crate::types::kv::operation::{Action, Operation};
-use crate::types::kv::options::{Query, Revisions};
-use crate::types::kv::range::KeyRange;
+use crate::types::kv::options::{Front, Query, Revisions};
+use crate::types::kv::range::{KeyRange, Namespace};
 use crate::types::kv::response::KvResponse;
 use crate::types::kv::txn::Txn;
 use crate::types::maintenance::{Release, ServerVersion};
 use crate::v3::kv::KvRequest;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::scan::Cursor;
-use crate::v3::{Api, kv, probes, scan};
+use crate::v3::{Api, probes, scan};
 
 /// A watcher has no deadline, so a short request timeout does not apply to its reads.
 const MIN_READ_TIMEOUT: Duration = Duration::from_secs(5);
@@ -52,19 +53,21 @@ fn with_timeout(api: &Api) -> Api {
     api.with_context(within(None, Some(read_timeout(api))))
 }
 
-/// The cluster's revision, from any member that has a quorum. 0 if the user may not read it.
-pub async fn cluster_revision(api: &Api) -> Result<u64> {
-    let _permit = permit(api).await;
-    with_timeout(api).run(&probes::Revision).await?.into_object()
-}
-
 /// Reads only watched keys, because the user may have rights on no others.
 pub struct History {
     pub api: Api,
     pub range: KeyRange<'static>,
+    pub front: Front,
 }
 
 impl History {
+    pub fn namespace(&self) -> Cow<'_, Namespace> {
+        match self.front {
+            Front::Keys => Cow::default(),
+            Front::Kv => Cow::Borrowed(&self.api.config().namespace),
+        }
+    }
+
     /// Also returns the id of its cluster, or 0 if the server tells none.
     pub async fn read_state(&self) -> Result<(Events, u64)> {
         let get = operation(&self.range.key, &self.range.end, Query::default());
@@ -116,7 +119,7 @@ impl History {
         let mut txn = Txn::default();
         (after..through)
             .try_for_each(|revision| txn.add(&operation(&self.range.key, &self.range.end, count_at(revision))))?;
-        let request = KvRequest::new(&KvCall::Commit(&txn), &self.api.config().namespace)?;
+        let request = KvRequest::new(&KvCall::Commit(&txn), &self.namespace())?;
         Ok(unless_compacted(self.send(request).await)?.is_some_and(|found| {
             found.root.parts.iter().filter(|part| part.count == count).count() as i64 == revisions
         }))
@@ -144,7 +147,7 @@ impl History {
     }
 
     fn get<'a>(&'a self, key: &'a [u8], end: &'a [u8], query: Query) -> BoxFuture<'a, Result<Box<KvResponse>>> {
-        let request = KvRequest::new(&KvCall::Single(operation(key, end, query)), &self.api.config().namespace);
+        let request = KvRequest::new(&KvCall::Single(operation(key, end, query)), &self.namespace());
         Box::pin(async move { self.send(request?).await })
     }
 
@@ -152,7 +155,7 @@ impl History {
         Box::pin(async move {
             let _permit = permit(&self.api).await;
             let api = with_timeout(&self.api);
-            let send = || -> BoxFuture<'_, _> { Box::pin(kv::run(&api, &request)) };
+            let send = || -> BoxFuture<'_, _> { Box::pin(async { api.run(&request).await?.try_into() }) };
             hedge(send(), RESEND_AFTER, async { send().await }).await.map_err(timeout_as_outage)
         })
     }

@@ -16,7 +16,7 @@ use super::refusals::{is_ambiguous, parse_refusal, refused_ending, refuses_chose
 use super::requests;
 use super::requests::{Unanswered, response_limit};
 use super::stream_loop::STABLE_AFTER;
-use super::subscription::{Front, Subscription, SubscriptionEnd, TooSlow};
+use super::subscription::{Subscription, SubscriptionEnd, TooSlow};
 use super::subscriptions::Changes;
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
@@ -30,7 +30,7 @@ use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::message::HEAD_LEN;
 use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
-use crate::types::kv::options::Reports;
+use crate::types::kv::options::{Front, Reports};
 use crate::v3::wire::decode;
 use crate::v3::wire::decode::{DecodeError, index};
 use crate::v3::wire::messages::WatchResponse;

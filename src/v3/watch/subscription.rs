@@ -19,7 +19,7 @@ use crate::common::key_value::Entry;
 use crate::common::mutex::{Mutex, MutexGuard};
 use crate::net::grpc::status::Refusal;
 use crate::types::kv::events::{Chunk, Events};
-use crate::types::kv::options::{Reports, WatchSettings};
+use crate::types::kv::options::{Front, Reports, WatchSettings};
 use crate::v3::wire::decode::{DecodeError, index};
 use crate::v3::wire::messages::ResponseHeader;
 
@@ -38,16 +38,6 @@ const KEY_VALUE_WEIGHT: usize = 200;
 
 /// The lowest limit for the memory of one revision. A delete of a range can be far larger than any request.
 const MIN_REVISION_LIMIT: usize = 64 << 20;
-
-/// The API that a watcher serves. Both get the same batches, within different limits.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Front {
-    /// Has no namespace. It limits each message and not a revision, since the delete of a directory of any size is one
-    /// small event.
-    Keys,
-    /// Watchers of the v3 API, mirrors, locks and registrations.
-    Kv,
-}
 
 /// A subscription lasts until the stream ends or drops the watch. The watcher then registers a new one from its
 /// position.
@@ -130,12 +120,7 @@ pub enum SubscriptionEnd {
 pub struct TooSlow;
 
 impl Subscription {
-    pub fn for_keys(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> Subscription {
-        let settings = WatchSettings { prev_kv: true, idle_timeout, ..WatchSettings::default() };
-        Subscription { start_revision, front: Front::Keys, ..Subscription::for_kv(keys, &settings, true) }
-    }
-
-    pub fn for_kv(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> Subscription {
+    pub fn new(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> Subscription {
         let WatchSettings { after_revision, prev_kv, skip_puts, skip_deletes, idle_timeout, reports, .. } = *settings;
         let start_revision = match (after_revision, settings.start_revision) {
             (0, _) => 0,
@@ -153,7 +138,7 @@ impl Subscription {
             skip_deletes,
             wants_fragments,
             reports,
-            front: Front::Kv,
+            front: settings.front,
             state: Mutex::default(),
             notify: Notify::new(),
         }
@@ -380,7 +365,7 @@ mod tests {
     const MIB: usize = 1 << 20;
 
     fn of(front: Front) -> Subscription {
-        Subscription { front, ..Subscription::for_keys(Bytes::new()..Bytes::new(), 0, None) }
+        Subscription::new(Bytes::new()..Bytes::new(), &WatchSettings { front, ..WatchSettings::default() }, true)
     }
 
     /// Passes it a message with one put of this many bytes.

@@ -139,16 +139,26 @@ impl Default for ReadPermits {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::types::kv::options::WatchSettings;
 
     fn subscription() -> Arc<Subscription> {
-        Arc::new(Subscription::for_keys(bytes::Bytes::new()..bytes::Bytes::new(), 0, None))
+        Arc::new(Subscription::new(
+            Default::default(),
+            &WatchSettings { idle_timeout: None, ..WatchSettings::default() },
+            false,
+        ))
     }
 
     #[test]
     fn a_removed_subscription_does_not_shorten_the_idle_timeout() {
         let subscriptions = Subscriptions::default();
-        let with_timeout =
-            |idle_timeout| Arc::new(Subscription::for_keys(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
+        let with_timeout = |idle_timeout| {
+            Arc::new(Subscription::new(
+                Default::default(),
+                &WatchSettings { idle_timeout, ..WatchSettings::default() },
+                false,
+            ))
+        };
         let [short, long] = [1, 2].map(|seconds| with_timeout(Some(Duration::from_secs(seconds))));
         assert!(subscriptions.add(short.clone()) && !subscriptions.add(long));
         assert_eq!(subscriptions.shortest_idle_timeout(), Some(Duration::from_secs(1)));

@@ -49,7 +49,7 @@ pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
             let is_check = request.key.first().is_none_or(|first| *first == 0);
             match request.serializable {
                 _ if is_check => Some(Asked::Check),
-                _ if request.keys_only => None,
+                _ if request.keys_only || request.count_only || request.revision > 0 => None,
                 true => Some(Asked::Read),
                 false => Some(Asked::QuorumRead),
             }

@@ -25,6 +25,7 @@ module EtcdClient
       insecure_skip_verify: %i[etcd_config_set_insecure_skip_verify flag],
       refuse_isolated: %i[etcd_config_set_refuse_isolated flag],
       resend_sets: %i[etcd_config_set_resend_sets flag],
+      new_keys_as_set: %i[etcd_config_set_new_keys_as_set flag],
       max_response_bytes: %i[etcd_config_set_max_response_bytes integer],
       max_redirects: %i[etcd_config_set_max_redirects int32],
       protocol: %i[etcd_config_set_protocol choice],

@@ -26,6 +26,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_config_set_namespace: [%i[pointer bytes size_t], :int32],
     etcd_config_set_receipts: [%i[pointer bytes size_t], :int32],
     etcd_config_set_wait_for_ready: [%i[pointer int], :int32],
+    etcd_config_set_new_keys_as_set: [%i[pointer int], :int32],
     etcd_config_set_cluster_id: [%i[pointer uint64], :int32],
     etcd_config_set_operation_label: [%i[pointer int], :int32],
     etcd_config_set_proxy: [%i[pointer string], :int32],

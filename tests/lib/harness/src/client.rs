@@ -145,6 +145,11 @@ impl Config {
         self.change(|config| unsafe { etcd_config_set_refuse_isolated(config, on.into()) })
     }
 
+    pub fn new_keys_as_set(self) -> Config {
+        // SAFETY: the configuration is alive.
+        self.change(|config| unsafe { etcd_config_set_new_keys_as_set(config, 1) })
+    }
+
     pub fn resend_sets(self, on: bool) -> Config {
         // SAFETY: the configuration is alive.
         self.change(|config| unsafe { etcd_config_set_resend_sets(config, on.into()) })

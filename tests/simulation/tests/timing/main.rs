@@ -9,6 +9,8 @@ mod fixture;
 mod health;
 mod hedging;
 mod holders;
+mod keys_lifetimes;
+mod keys_watchers;
 mod leases;
 mod logins;
 mod nearest;

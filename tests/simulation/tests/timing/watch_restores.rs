@@ -11,7 +11,7 @@ use etcd_test_simulation::world::{World, sleep};
 use crate::fixture::*;
 
 /// Another client puts these keys, and deletes those with a minus sign.
-fn change(world: &World, keys: &'static [&'static str]) {
+pub fn change(world: &World, keys: &'static [&'static str]) {
     let apply = |client: &Client, key: &str| match key.strip_prefix('-') {
         Some(key) => client.kv().delete(key).map(drop),
         None => client.kv().put(key, format!("{:?}", now())).map(drop),
@@ -21,7 +21,7 @@ fn change(world: &World, keys: &'static [&'static str]) {
 }
 
 /// The client returns only after `changes`.
-fn restore(world: &World, copied_at: Duration, changes: &'static [&'static str]) {
+pub fn restore(world: &World, copied_at: Duration, changes: &'static [&'static str]) {
     let away = Condition::Partition(vec![CLIENT]).impose();
     (0..3).for_each(|member| world.etcd.kill(member));
     world.etcd.restore(copied_at, std::iter::empty());

@@ -15,6 +15,7 @@ from contextlib import suppress
 from ... import DeadlineExceeded, Error, InvalidResponse, Response
 from ._connection import Connection
 from ._errors import EtcdWatchTimedOut, raise_translated
+from ._new_keys import NewKeys
 
 # A kept watcher goes on collecting events, and over v2 it has a connection of its own.
 MAX_KEPT = 32
@@ -83,8 +84,8 @@ class _Shelf:
 class Watches:
     """An index is that of the first event that is wanted; 0 means the next to happen."""
 
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
+    def __init__(self, connection: Connection, new_keys: NewKeys) -> None:
+        self._connection, self._new_keys = connection, new_keys
         self._shelves: dict[int, _Shelf] = {}  # by process, because watchers stay with the parent of a fork
 
     def one(self, key: str, recursive: bool, index: int, timeout: float | None, *, keep: bool = True) -> Response:
@@ -135,8 +136,9 @@ class Watches:
 
     def _receive(self, cursor: _Cursor, index: int, deadline: float | None) -> Response:
         try:
-            return self._connection.accept(self._connection.persist(lambda: cursor.next(index, deadline)))
+            event = self._connection.accept(self._connection.persist(lambda: cursor.next(index, deadline)))
         except InvalidResponse:  # that is how a watcher reports another cluster
             with suppress(Error):
                 self._connection.confirm_cluster(always=True)
             raise
+        return self._new_keys.notice(self._connection.native, event)

@@ -12,6 +12,7 @@ from ... import Context, Member, Response, ServerVersion, Settings
 from . import _hosts, _parameters, _writes
 from ._connection import Connection
 from ._errors import EtcdException, EtcdKeyNotFound
+from ._new_keys import NewKeys
 from ._result import EtcdResult, result_of
 from ._watches import Watches
 
@@ -71,6 +72,7 @@ class Client:
         self._read_timeout, self._allow_redirect, self._lock_prefix = read_timeout, allow_redirect, lock_prefix
         self._username, self._password = username or None, password or None
         self._versions: ServerVersion | None = None
+        new_keys = NewKeys()
         settings = Settings(
             username=self._username,
             password=self._password,
@@ -78,6 +80,7 @@ class Client:
             keys_prefix=self.key_endpoint,
             max_redirects=None if allow_redirect else 0,
             resend_sets=bool(allow_reconnect),
+            new_keys_as_set=new_keys.as_set,
             proxy="",  # python-etcd does not look at HTTP_PROXY
         )
         if protocol == "https":
@@ -85,7 +88,7 @@ class Client:
             settings["cert_file"], settings["key_file"] = cert if isinstance(cert, tuple) else (cert or None, None)
         self._connection = Connection(urls, settings, timeout=read_timeout, reconnects=allow_reconnect, cluster_id=expected_cluster_id)
         self._native = self._connection.native
-        self._watches = Watches(self._connection)
+        self._watches = Watches(self._connection, new_keys)
         if allow_reconnect and not use_proxies:
             self._connection.follow_members()
 

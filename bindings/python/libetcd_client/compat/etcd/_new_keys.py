@@ -1,0 +1,40 @@
+"""How a watch reports a new key over v3, where an event does not say which call has made it."""
+
+from __future__ import annotations
+
+import logging
+import os
+import re
+
+from ... import Client, Response
+from ._errors import EtcdException
+
+_VARIABLE = "ETCD_NEW_KEYS_AS_SET"
+_WORDS = {"": None, **dict.fromkeys(("true", "t", "1", "yes", "on"), True), **dict.fromkeys(("false", "f", "0", "no", "off"), False)}
+_IN_ORDER_NAME = re.compile(r"/[0-9]{20}$")
+_V3 = 3
+
+
+class NewKeys:
+    """Reads the variable once. `as_set` is None if the program has not chosen."""
+
+    _has_warned = False
+
+    def __init__(self) -> None:
+        word = os.environ.get(_VARIABLE, "").strip().strip("'\"").lower()
+        if word not in _WORDS:
+            raise EtcdException(f"{_VARIABLE} is {word!r}, but must be true or false")
+        self.as_set = _WORDS[word]
+
+    def notice(self, client: Client, event: Response) -> Response:
+        """Warns at the first event of the process that v2 might have called "set"."""
+        is_undecided = self.as_set is None and not NewKeys._has_warned and client.protocol == _V3
+        if is_undecided and event.action == "create" and event.node is not None and not _IN_ORDER_NAME.search(event.node.key):
+            NewKeys._has_warned = True
+            # The logger "etcd" has a NullHandler, which would hide this from a program without a log.
+            logging.getLogger("libetcd_client").warning(
+                'over etcd v3 a watch reports every new key as "create", where v2 says "set" after a plain write; '
+                'set %s=true to get "set", or to false to keep "create"',
+                _VARIABLE,
+            )
+        return event

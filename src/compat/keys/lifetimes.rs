@@ -1,0 +1,212 @@
+//! The remaining time of leases, which v2 shows as the `ttl` and `expiration` of a node. Only the leader knows it, so a
+//! lookup never fails a call: what cannot be had soon is the last known remainder, or else one second.
+
+use std::collections::{HashMap, HashSet};
+use std::pin::pin;
+use std::time::{Duration, Instant, UNIX_EPOCH};
+
+use super::call::KeysCall;
+use super::lease::{Lease, release};
+use crate::common::mutex::Mutex;
+use crate::common::{error, memory};
+use crate::net::deadline::Budget;
+use crate::rt::{clock, future};
+use crate::types::response::{Builder, Expiration, Lifetime};
+use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
+use crate::v3::wire::messages::{KeyValue, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse};
+use crate::v3::wire::method;
+
+/// etcd reports one lease per request. This many requests run concurrently, which the usual limits on streams allow.
+const MAX_CONCURRENT: usize = 96;
+
+/// A call stops waiting for its lookup when no answer has come for this long, and an applied write after half of it.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+/// With more leases than this, the client forgets them and starts again.
+const MAX_KNOWN: usize = 1 << 14;
+
+const LEASES: &str = "the leases of an answer";
+
+/// The lifetimes of leases, sorted by lease id.
+#[derive(Debug, Default)]
+pub struct Lifetimes(Vec<LeaseLifetime>);
+
+#[derive(Debug, Clone, Copy)]
+struct LeaseLifetime {
+    lease: i64,
+    /// 0 only if etcd has said that the lease is gone.
+    ttl: i64,
+    expiration: Expiration,
+}
+
+impl Lifetimes {
+    /// The lifetime of a lease that was just granted.
+    pub fn from_granted(lease: Lease) -> Lifetimes {
+        Lifetimes(vec![LeaseLifetime::new(lease.id, lease.ttl)])
+    }
+
+    pub fn contains(&self, lease: i64) -> bool {
+        self.find(lease).is_some()
+    }
+
+    /// Whether the lease has expired or no longer exists.
+    pub fn has_expired(&self, lease: i64) -> bool {
+        self.find(lease).is_some_and(|known| known.ttl == 0)
+    }
+
+    /// Fetches the lifetimes of these keys' leases, in at most half of the call's time. Fails only without memory.
+    pub async fn fetch(call: KeysCall<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
+        let lookup = Lookup::new(keys.map(|key| key.lease))?;
+        if !lookup.is_complete() {
+            Box::pin(lookup.ask_while_answered(call.attempt)).await;
+        }
+        Ok(lookup.finish(&call.state.known_leases))
+    }
+
+    /// Fetches the lifetime of the lease that a key had until just now, and releases that lease.
+    pub async fn fetch_and_release(call: KeysCall<'_>, lease: i64, was_deleted: bool) -> Lifetimes {
+        let request = LeaseTimeToLiveRequest { id: lease, keys: true };
+        let asking = call.attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request);
+        let Ok(Ok(response)) = clock::timeout((PATIENCE / 2).min(half_of_time_left(call.attempt)), asking).await else {
+            return Lifetimes::default().with_estimates(&call.state.known_leases, std::iter::once(lease));
+        };
+        release(call.attempt, &call.state.spare_leases, &response, was_deleted);
+        Lifetimes(vec![LeaseLifetime::from_response(lease, &response)])
+    }
+
+    /// Adds the last known remainder of those leases that it lacks.
+    pub fn with_estimates(self, known: &KnownLeases, leases: impl Iterator<Item = i64>) -> Lifetimes {
+        let estimates = leases.filter(|lease| !self.contains(*lease)).filter_map(|lease| known.estimate(lease));
+        let estimates = memory::collect(estimates, LEASES).unwrap_or_default();
+        self.merge(Lifetimes(estimates))
+    }
+
+    pub fn merge(mut self, other: Lifetimes) -> Lifetimes {
+        if memory::reserve(&mut self.0, other.0.len(), LEASES).is_ok() {
+            self.0.extend(other.0);
+            self.0.sort_unstable_by_key(|known| known.lease);
+        }
+        self
+    }
+
+    /// Adds a lease's lifetime to a response. A TTL of 0 means none, so only a key without a lease gets that.
+    pub fn add(&self, builder: &mut Builder, lease: i64) -> error::Result<Lifetime> {
+        if lease == 0 {
+            return Ok(Lifetime::default());
+        }
+        let known = self.find(lease).copied().unwrap_or_else(|| LeaseLifetime::new(lease, 1));
+        builder.add_lifetime(known.ttl.max(1), Some(known.expiration))
+    }
+
+    /// For the previous node of an expiry, which in v2 has only its expiration.
+    pub fn add_expired(&self, builder: &mut Builder, lease: i64) -> error::Result<Lifetime> {
+        builder.add_lifetime(0, self.find(lease).map(|known| known.expiration))
+    }
+
+    fn find(&self, lease: i64) -> Option<&LeaseLifetime> {
+        let position = self.0.binary_search_by_key(&lease, |known| known.lease).ok()?;
+        self.0.get(position)
+    }
+}
+
+impl LeaseLifetime {
+    /// etcd rounds the TTL down and v2 rounds it up. An expired lease, whose keys are about to be removed, has -1.
+    fn from_response(lease: i64, response: &LeaseTimeToLiveResponse) -> LeaseLifetime {
+        let ttl = if response.ttl < 0 { 0 } else { response.ttl.saturating_add(1).min(response.granted_ttl) };
+        LeaseLifetime::new(lease, ttl)
+    }
+
+    fn new(lease: i64, ttl: i64) -> LeaseLifetime {
+        let now = clock::wall_time().duration_since(UNIX_EPOCH).unwrap_or_default();
+        let unix_seconds = i64::try_from(now.as_secs()).unwrap_or(0).saturating_add(ttl);
+        let nanoseconds = i32::try_from(now.subsec_nanos()).unwrap_or(0);
+        LeaseLifetime { lease, ttl, expiration: Expiration { unix_seconds, nanoseconds } }
+    }
+}
+
+/// The questions for some leases. It keeps the answers that it has when it fails or is cancelled.
+pub struct Lookup {
+    /// In the order in which they are asked for.
+    leases: Vec<i64>,
+    answers: Mutex<HashMap<i64, LeaseLifetime>>,
+}
+
+impl Lookup {
+    pub fn new(leases: impl Iterator<Item = i64>) -> error::Result<Lookup> {
+        let mut leases = memory::collect(leases.filter(|lease| *lease != 0), LEASES)?;
+        let (mut seen, mut answers) = (HashSet::new(), HashMap::new());
+        let has_room = seen.try_reserve(leases.len()).and_then(|()| answers.try_reserve(leases.len())).is_ok();
+        leases.retain(|lease| has_room && seen.insert(*lease));
+        Ok(Lookup { leases, answers: Mutex::new(answers) })
+    }
+
+    pub fn is_complete(&self) -> bool {
+        self.answers.lock().len() == self.leases.len()
+    }
+
+    /// Asks for the leases that have no answer yet.
+    pub async fn ask(&self, attempt: EndpointAttempt<'_>) -> Result<()> {
+        let open = (0..self.leases.len()).map(|position| self.ask_for(attempt, position));
+        future::join_bounded(open, MAX_CONCURRENT, Vec::new()).await.map(drop)
+    }
+
+    async fn ask_for(&self, attempt: EndpointAttempt<'_>, position: usize) -> Result<()> {
+        let Some(&id) = self.leases.get(position).filter(|id| !self.answers.lock().contains_key(id)) else {
+            return Ok(());
+        };
+        let response =
+            attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &LeaseTimeToLiveRequest { id, keys: false }).await?;
+        self.answers.lock().insert(id, LeaseLifetime::from_response(id, &response));
+        Ok(())
+    }
+
+    async fn ask_while_answered(&self, attempt: EndpointAttempt<'_>) {
+        let budget = Budget { needs_leader: true, ..*attempt.budget };
+        let (mut asking, mut left) =
+            (pin!(self.ask(EndpointAttempt { budget: &budget, ..attempt })), half_of_time_left(attempt));
+        while !left.is_zero() {
+            let (answered, wait) = (self.answers.lock().len(), PATIENCE.min(left));
+            // The call has its data, so a second copy of it at another member would gain nothing.
+            attempt.progress.set_due_at(clock::read() + 2 * wait);
+            if clock::timeout(wait, asking.as_mut()).await.is_ok() || self.answers.lock().len() == answered {
+                return;
+            }
+            left -= wait;
+        }
+    }
+
+    /// Returns the answers, and estimates for the rest.
+    pub fn finish(self, known: &KnownLeases) -> Lifetimes {
+        let answers = memory::collect(self.answers.into_inner().into_values(), LEASES).unwrap_or_default();
+        let lifetimes = Lifetimes(answers).merge(Lifetimes::default());
+        known.remember(&lifetimes);
+        lifetimes.with_estimates(known, self.leases.into_iter())
+    }
+}
+
+fn half_of_time_left(attempt: EndpointAttempt<'_>) -> Duration {
+    attempt.budget.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(clock::read()) / 2)
+}
+
+/// The TTL that each lease had when the client last heard of it.
+#[derive(Default)]
+pub struct KnownLeases(Mutex<HashMap<i64, (i64, Instant)>>);
+
+impl KnownLeases {
+    pub fn remember(&self, lifetimes: &Lifetimes) {
+        for lifetime in &lifetimes.0 {
+            let mut known = self.0.lock();
+            if known.len() >= MAX_KNOWN {
+                known.clear();
+            }
+            if known.try_reserve(1).is_ok() {
+                known.insert(lifetime.lease, (lifetime.ttl, clock::now()));
+            }
+        }
+    }
+
+    fn estimate(&self, lease: i64) -> Option<LeaseLifetime> {
+        let (ttl, heard_at) = *self.0.lock().get(&lease)?;
+        Some(LeaseLifetime::new(lease, ttl.saturating_sub_unsigned(clock::since(heard_at).as_secs()).max(1)))
+    }
+}

@@ -1,0 +1,92 @@
+//! A watcher of the keys API over v3 delivers each change, or reports a gap.
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{KvPut, Set, Watch, Watcher};
+use etcd_test_simulation::etcd::{Rules, Version};
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::{self, Condition};
+use etcd_test_simulation::world::{Setup, simulate, sleep};
+
+use crate::fixture::*;
+use crate::watch_restores::{change, restore};
+
+fn recursive(resync: bool) -> Watch {
+    Watch { after_index: 1, recursive: true, resync, ..Watch::default() }
+}
+
+/// The action and key of each event until there is a pause.
+fn drain(watcher: &Watcher) -> Vec<String> {
+    let events = std::iter::from_fn(|| watcher.next_within(3000).ok());
+    events.map(|event| format!("{} {}", event.action, event.node.map(|node| node.key).unwrap_or_default())).collect()
+}
+
+#[test]
+fn a_user_with_narrow_rights_learns_of_a_restore() {
+    let rules = Rules { has_narrow_rights: true, ..Rules::default() };
+    simulate(Setup { has_users: true, rules, ..Setup::default() }, |world| {
+        change(world, &["/d/a"]);
+        let (client, copied_at) = (client_of(world, &[1]), now() - ms(50));
+        let [plain, resyncing] = [false, true].map(|resync| client.watch("/d", &recursive(resync)).expect("a watcher"));
+        change(world, &["/d/b", "/d/c"]);
+        assert_eq!([&plain, &resyncing].map(|watcher| drain(watcher).len()), [3, 3]);
+        restore(world, copied_at, &[]);
+        sleep(ms(20_000));
+        assert_eq!(plain.next_within(1000).expect_err("a gap").status, ETCD_ERR_INVALID_RESPONSE);
+        assert_eq!(drain(&resyncing), ["resync /d"]);
+    });
+}
+
+#[test]
+fn a_restored_cluster_that_has_passed_the_index_causes_a_resync_also_beside_a_namespace() {
+    on_cluster(|world| {
+        change(world, &["/d/a"]);
+        let (client, copied_at) = (client_with(world, &[1], |config| config.namespace("other/")), now() - ms(50));
+        let watcher = client.watch("/d", &recursive(true)).expect("a watcher");
+        change(world, &["/d/b"]);
+        assert_eq!(drain(&watcher), ["create /d/a", "create /d/b"]);
+        network::reset_connections(CLIENT);
+        assert_eq!(drain(&watcher), [""; 0], "a reconnect alone is no gap");
+        restore(world, copied_at, &["x", "x", "x"]);
+        sleep(ms(20_000));
+        assert_eq!(drain(&watcher), ["resync /d"]);
+    });
+}
+
+#[test]
+fn a_delete_that_an_old_server_has_erased_is_reported_as_a_gap() {
+    simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
+        change(world, &["/d/a"]);
+        let client = client_of(world, &[1]);
+        let watcher = client.watch("/d", &recursive(false)).expect("a watcher");
+        assert_eq!(drain(&watcher), ["create /d/a"]);
+        let away = Condition::Partition(vec![CLIENT]).impose();
+        network::reset_connections(CLIENT);
+        change(world, &["-/d/a"]);
+        as_other_client(world, |other| other.kv().compact(3).expect("a compaction"));
+        change(world, &["/d/b"]);
+        away.lift();
+        assert_eq!(watcher.next_within(20_000).expect_err("a gap").api_code, ETCD_API_EVENT_INDEX_CLEARED);
+    });
+}
+
+#[test]
+fn a_new_value_on_the_same_lease_is_no_refresh() {
+    on_cluster(|world| {
+        let (client, with_ttl) = (client_of(world, &[0]), Set { ttl_ms: 60_000, ..Set::default() });
+        client.set_with(None, "/d/a", "1", &with_ttl).expect("a set");
+        client.set_with(None, "/d/a", "", &Set { refresh: true, ..with_ttl }).expect("a refresh");
+        client.kv().put_with("/d/a", "2", &KvPut { ignore_lease: true, ..KvPut::default() }).expect("a put");
+        assert_eq!(drain(&client.watch("/d", &recursive(false)).expect("a watcher")), ["create /d/a", "set /d/a"]);
+    });
+}
+
+#[test]
+fn a_new_key_is_a_set_on_request_unless_it_is_in_order() {
+    on_cluster(|world| {
+        let client = client_with(world, &[0], |config| config.new_keys_as_set());
+        client.set("/d/a", "1").expect("a set");
+        client.create_in_order("/d", "2").expect("a create");
+        let events = drain(&client.watch("/d", &recursive(false)).expect("a watcher"));
+        assert_eq!(events, ["set /d/a", "create /d/00000000000000000004"]);
+    });
+}
