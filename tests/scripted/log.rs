@@ -140,7 +140,9 @@ fn debug_tells_every_request_of_v3_without_what_it_says() {
 fn warn_tells_every_endpoint_that_failed_and_why(protocol: Protocol) {
     let (refused, failing) = (refused_endpoint(), protocol.member(IsBehindABrokenGateway));
     let journal = Journal::new();
-    let client = journal.on(protocol.config(&[refused.endpoint(), failing.endpoint()]), ETCD_LOG_WARN).build();
+    // As the last endpoint, the gateway would be asked repeatedly, and for so long that the call might go back to the first.
+    let client =
+        protocol.client_with(&[failing.endpoint(), refused.endpoint()], |config| journal.on(config, ETCD_LOG_WARN));
     let failure = client.get("/a").expect_err("nobody answers");
     let lines = journal.lines();
     assert_eq!((lines.len(), failure.list.len()), (2, 2), "{lines:?}");

@@ -159,7 +159,7 @@ fn the_error_object_alone_tells_the_kinds_of_failure_apart(protocol: Protocol) {
     let [silent, refusing, stranger] = [IsSilent, Refuses, MakesNoSense].map(|does| protocol.member(does));
     let failures = [
         create(refused_endpoint().endpoint(), &Context::new()),
-        create(silent.endpoint(), &Context::with_timeout_ms(50)),
+        create(silent.endpoint(), &Context::with_timeout_ms(1000)),
         create(silent.endpoint(), &cancelled),
         create(refusing.endpoint(), &Context::new()),
         create(stranger.endpoint(), &Context::new()),

@@ -6,7 +6,7 @@ use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
 
 use crate::member::Does::{Answers, Brings, BringsAndResets};
 use crate::member::Protocol::V3;
-use crate::member::v3::{asked, is_on_a_watch_stream, script};
+use crate::member::v3::{asked, script};
 use crate::member::{Asked, Does};
 use crate::watching::{after, fails, indexes, watch};
 
@@ -16,8 +16,9 @@ fn leader_changed() -> GrpcReply {
     GrpcReply::refusal(UNAVAILABLE, "etcdserver: leader changed")
 }
 
+/// A check of the member, or the read with which a watcher confirms a revision.
 fn is_probe(call: &GrpcCall) -> bool {
-    asked(call) == Some(Asked::Check) && !is_on_a_watch_stream(call)
+    call.method.ends_with("/Range") && matches!(asked(call), None | Some(Asked::Check))
 }
 
 /// A member that gives the first `count` probes this reply.

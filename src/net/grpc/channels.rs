@@ -77,11 +77,16 @@ impl Channels {
                     return Ok(channel);
                 }
                 match state.connect_to_await(origin, is_large_request) {
-                    Some(awaited) => awaited,
+                    Some(awaited) => Some(awaited),
+                    None if state.open.full_count(origin) + state.connecting_to(origin).count() > MAX_BUSY_CHANNELS => {
+                        None
+                    }
                     None => break ConnectGuard(self, state.begin_connect(origin)),
                 }
             };
-            first(connect_ended, pin!(clock::sleep_until(awaited.overdue_at))).await;
+            let until = awaited.as_ref().map_or(clock::now() + FIRST_CONNECT_WAIT, |awaited| awaited.overdue_at);
+            first(connect_ended, pin!(clock::sleep_until(until))).await;
+            let Some(awaited) = awaited else { continue };
             // If calls took turns at a server that fails, their waits would add up. An older failure may be outdated.
             if let Some(error) = awaited.error.get().filter(|error| awaited.number > begun_before && can_inherit(error))
             {
@@ -181,7 +186,7 @@ impl Drop for ConnectGuard<'_> {
     }
 }
 
-/// With this many channels to one origin, a call shares a busy one.
+/// With this many channels to one origin, a call shares a busy one, or waits until a full one has room.
 const MAX_BUSY_CHANNELS: usize = PERMITS_PER_ORIGIN;
 
 /// With this many silent ones, it is the server that is slow and not a connection. A call then shares the newest.
@@ -284,6 +289,10 @@ impl ChannelList {
         let (origin, mut later) = (entry.origin.clone(), self.0.split_off(position + 1));
         later.retain(|other| !other.leads_to(&origin) || !other.is_idle() || other.channel.used_at() > silent_since);
         self.0.append(&mut later);
+    }
+
+    fn full_count(&self, origin: &Arc<Origin>) -> usize {
+        self.0.iter().filter(|entry| entry.leads_to(origin) && entry.channel.free_streams() == 0).count()
     }
 
     /// How many calls the server is known to take on one connection.

@@ -8,7 +8,7 @@ use tokio::sync::SemaphorePermit;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::retry::Retries;
-use crate::common::error::{Effect, Outcome, Result};
+use crate::common::error::{Outcome, Result};
 use crate::common::key_value::KeyValue;
 use crate::common::status::Status;
 use crate::recipes::request::{Reconnects, repeat, with_timeout};
@@ -32,11 +32,7 @@ pub fn send_traced<'a>(
     call: &'a KvCall<'_>,
 ) -> BoxFuture<'a, Result<(Box<KvResponse>, bool)>> {
     Box::pin(async move {
-        let mut request = KvRequest::new(call, &dispatcher.caller.config().namespace)?;
-        if request.effect.is_write() {
-            request.effect = Effect::IdempotentWrite;
-        }
-        let request = &request;
+        let request = &KvRequest::new(call, &dispatcher.caller.config().namespace)?.repeatable();
         let send = |dispatcher: Dispatcher| -> BoxFuture<'_, _> {
             let api = dispatcher.into_native();
             Box::pin(async move { api.run_at(&api.caller.all_endpoints(), request).await })

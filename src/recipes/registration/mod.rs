@@ -193,7 +193,7 @@ impl Registration {
     }
 
     fn send(&self, dispatcher: &Dispatcher, operation: Operation<'_>) -> Result<Boxed<Box<KvResponse>>> {
-        let (api, request) = (dispatcher.v3(), self.client.kv_request(&KvCall::Single(operation))?);
+        let (api, request) = (dispatcher.v3(), self.client.kv_request(&KvCall::Single(operation))?.repeatable());
         Ok(Box::pin(async move { kv::run(&api, &request).await }))
     }
 }

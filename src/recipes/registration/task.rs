@@ -195,7 +195,12 @@ impl Task {
         let put = registration.send(dispatcher, Operation::put(&registration.key, value, Some(&options))?)?;
         let is_new = registration.state.lock().writes.add(lease, value);
         let (asked_at, result) = (clock::uptime(), put.await);
-        if is_new && result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
+        // A comparison also fails when another copy of this write was quicker.
+        if is_new
+            && result
+                .as_ref()
+                .is_err_and(|error| error.outcome() == Outcome::NotApplied && error.status() != Status::Condition)
+        {
             registration.state.lock().writes.remove_last();
         }
         self.stored = Some(Stored { revision: result?.root.revision, lease, value: value.clone() });

@@ -39,7 +39,7 @@ pub(super) enum Rewrite {
 pub struct KvRequest {
     /// With its gRPC prefix.
     pub message: Bytes,
-    /// `IdempotentWrite` only for a lock's requests: a second copy of a put could undo another client's write.
+    /// `IdempotentWrite` only after `repeatable`: a second copy of a put could undo another client's write.
     pub effect: Effect,
     /// Whether a member answers without asking the others.
     pub is_serializable: bool,
@@ -95,6 +95,11 @@ impl KvRequest {
             }
         }?;
         Ok(request)
+    }
+
+    /// For the requests of locks and registrations, which recognize a second copy of their own write.
+    pub fn repeatable(self) -> KvRequest {
+        KvRequest { effect: if self.effect.is_write() { Effect::IdempotentWrite } else { self.effect }, ..self }
     }
 
     fn encode_single(&mut self, operation: &Operation<'_>, namespace: &Namespace) -> Result<Bytes> {

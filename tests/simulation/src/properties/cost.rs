@@ -42,7 +42,9 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     // A server that takes few streams on a connection needs a connection for every few calls.
     let at_once =
         schedule.loads.iter().map(|load| if let Work::Burst { calls } = load.work { calls as u64 } else { 1 });
-    let crowded = schedule.setup.rules.max_streams.map_or(0, |max| 4 * at_once.sum::<u64>() / u64::from(max));
+    // While no member answers, each gets two copies of a read, on at most 64 connections.
+    let (copies, members) = (2 * at_once.sum::<u64>(), schedule.setup.members.max(2) as u64);
+    let crowded = schedule.setup.rules.max_streams.map_or(0, |max| members * copies.div_ceil(max.into()).min(64));
     // Calls, watches and renewals each replace a connection that has aged.
     let aged = schedule.setup.rules.max_age_ms.map_or(0, |ms| 3 * clients * seconds * 1000 / ms);
     let newcomers = schedule.loads.iter().filter(|load| load.work == Work::Newcomers).count() as u64;

@@ -8,11 +8,11 @@ use etcd_test_simulation::world::sleep;
 use crate::fixture::*;
 
 fn announce(client: &Client, key: &str) {
-    client.set_with(None, key, "up", &Set { ttl_ms: 600_000, ..Set::default() }).expect("a set");
+    client.set_with(None, key, "up", &Set { ttl_ms: Some(600_000), ..Set::default() }).expect("a set");
 }
 
 fn ttls(client: &Client) -> Vec<i64> {
-    client.get("/services").expect("a listing").node().nodes.iter().map(|node| node.ttl).collect()
+    client.get("/services").expect("a listing").node.expect("a node").children.iter().map(|node| node.ttl).collect()
 }
 
 #[test]
@@ -24,7 +24,7 @@ fn without_a_leader_a_get_has_the_last_known_remainder_or_one_second() {
         (0..2).for_each(|member| world.etcd.kill(member));
         sleep(ms(10_000));
         assert_eq!(timed(|| [ttls(&writer), ttls(&stranger)]), ([vec![590, 0], vec![1, 0]], ms(0)));
-        assert_eq!(writer.get("/services/announced").expect("stale data").node().ttl, 590);
+        assert_eq!(writer.get("/services/announced").expect("stale data").node.expect("a node").ttl, 590);
     });
 }
 
@@ -60,7 +60,7 @@ fn an_event_has_the_ttls_of_its_key_and_of_the_previous_value() {
             as_other_client(world, |other| announce(other, "/announced"));
             let event = watcher.next_within(1000).expect("an event");
             sleep(ms(5000));
-            (event.node().ttl, event.prev_node.map(|previous| previous.ttl))
+            (event.node.expect("a node").ttl, event.prev_node.map(|previous| previous.ttl))
         });
         assert_eq!(ttls, [(600, None), (600, Some(595))]);
     });

@@ -62,7 +62,7 @@ fn a_delete_that_an_old_server_has_erased_is_reported_as_a_gap() {
         let away = Condition::Partition(vec![CLIENT]).impose();
         network::reset_connections(CLIENT);
         change(world, &["-/d/a"]);
-        as_other_client(world, |other| other.kv().compact(3).expect("a compaction"));
+        as_other_client(world, |other| other.kv().compact(3, true).expect("a compaction"));
         change(world, &["/d/b"]);
         away.lift();
         assert_eq!(watcher.next_within(20_000).expect_err("a gap").api_code, ETCD_API_EVENT_INDEX_CLEARED);
@@ -72,7 +72,7 @@ fn a_delete_that_an_old_server_has_erased_is_reported_as_a_gap() {
 #[test]
 fn a_new_value_on_the_same_lease_is_no_refresh() {
     on_cluster(|world| {
-        let (client, with_ttl) = (client_of(world, &[0]), Set { ttl_ms: 60_000, ..Set::default() });
+        let (client, with_ttl) = (client_of(world, &[0]), Set { ttl_ms: Some(60_000), ..Set::default() });
         client.set_with(None, "/d/a", "1", &with_ttl).expect("a set");
         client.set_with(None, "/d/a", "", &Set { refresh: true, ..with_ttl }).expect("a refresh");
         client.kv().put_with("/d/a", "2", &KvPut { ignore_lease: true, ..KvPut::default() }).expect("a put");
@@ -85,7 +85,7 @@ fn a_new_key_is_a_set_on_request_unless_it_is_in_order() {
     on_cluster(|world| {
         let client = client_with(world, &[0], |config| config.new_keys_as_set());
         client.set("/d/a", "1").expect("a set");
-        client.create_in_order("/d", "2").expect("a create");
+        client.create_in_order("/d", "2", None).expect("a create");
         let events = drain(&client.watch("/d", &recursive(false)).expect("a watcher"));
         assert_eq!(events, ["set /d/a", "create /d/00000000000000000004"]);
     });

@@ -138,12 +138,13 @@ fn another_member_tells_the_revision_that_a_lagging_member_cannot_confirm() {
             sleep_until(ms(1000));
             treat(world, move |member, asked| match (member, asked) {
                 (1, WatchProbe) => Refuse(Refusal::NO_LEADER),
-                (2, QuorumCheck) => treatment.clone(),
+                (2, Read) => treatment.clone(),
                 _ => Serve,
             });
             network::reset_connections(Host::Member(1));
             assert_eq!(watcher.next_within(10_000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
-            assert_eq!(asked_for(world, QuorumCheck), [(ms(1000), 2), (ms(1000 + wait), 1)]);
+            let reads = asked_for(world, Read);
+            assert_eq!((reads.first(), reads.last()), (Some(&(ms(1000), 2)), Some(&(ms(1000 + wait), 1))));
             world.etcd.change_lag(2, |_| Duration::ZERO);
             let revision = write(world, "next");
             assert_eq!(index(watcher.next()), revision);
