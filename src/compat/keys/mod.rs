@@ -6,7 +6,7 @@
 //!
 //! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `set.rs`,
 //! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions and finds out why one failed, and
-//! `refused.rs` has the error codes and advice. TTLs are in `lease.rs`.
+//! `refused.rs` has the error codes and advice. `lease.rs` gives keys their TTLs, and `lifetimes.rs` reads them.
 
 mod call;
 mod conditions;

@@ -6,7 +6,7 @@ from itertools import islice
 
 import pytest
 from libetcd_client import Client, ClusterError, Txn
-from libetcd_client.compat.etcd import _watches
+from libetcd_client.compat.etcd import _new_keys, _watches
 
 from .support import PATIENCE, in_background
 
@@ -178,3 +178,18 @@ def test_a_forked_child_and_its_parent_both_go_on(layer_side):
                 os._exit(status)
     assert os.waitpid(child, 0)[1] == 0
     assert client.watch(key, index=second).value == "b"
+
+
+@pytest.mark.parametrize(("chosen", "action", "warnings"), [("", "create", 1), ("false", "create", 0), (" True", "set", 0)])
+def test_a_variable_decides_the_action_of_a_new_key_over_v3(v3_side, monkeypatch, caplog, chosen, action, warnings):
+    monkeypatch.setenv("ETCD_NEW_KEYS_AS_SET", chosen)
+    monkeypatch.setattr(_new_keys.NewKeys, "_has_warned", False)
+    client = v3_side.connect()
+
+    def action_of(written):
+        return client.watch(v3_side.root, index=written.modifiedIndex, recursive=True).action
+
+    assert action_of(client.write(v3_side.root, "x", append=True)) == "create"
+    assert "ETCD_NEW_KEYS_AS_SET" not in caplog.text
+    assert [action_of(client.write(f"{v3_side.root}/{name}", "x")) for name in "ab"] == [action, action]
+    assert caplog.text.count("ETCD_NEW_KEYS_AS_SET") == warnings
