@@ -34,7 +34,8 @@ pub struct Lifetimes(Vec<LeaseLifetime>);
 #[derive(Debug, Clone, Copy)]
 struct LeaseLifetime {
     lease: i64,
-    /// 0 only if etcd has said that the lease is gone.
+    /// Only etcd says so, and never an estimate.
+    is_gone: bool,
     ttl: i64,
     expiration: Expiration,
 }
@@ -51,7 +52,7 @@ impl Lifetimes {
 
     /// Whether the lease has expired or no longer exists.
     pub fn has_expired(&self, lease: i64) -> bool {
-        self.find(lease).is_some_and(|known| known.ttl == 0)
+        self.find(lease).is_some_and(|known| known.is_gone)
     }
 
     /// Fetches the lifetimes of these keys' leases, in at most half of the call's time. Fails only without memory.
@@ -99,8 +100,8 @@ impl Lifetimes {
     }
 
     /// For the previous node of an expiry, which in v2 has only its expiration.
-    pub fn add_expired(&self, builder: &mut Builder, lease: i64) -> error::Result<Lifetime> {
-        builder.add_lifetime(0, self.find(lease).map(|known| known.expiration))
+    pub fn add_expired(builder: &mut Builder, lease: i64) -> error::Result<Lifetime> {
+        builder.add_lifetime(0, Some(LeaseLifetime::new(lease, 0).expiration))
     }
 
     fn find(&self, lease: i64) -> Option<&LeaseLifetime> {
@@ -120,7 +121,7 @@ impl LeaseLifetime {
         let now = clock::wall_time().duration_since(UNIX_EPOCH).unwrap_or_default();
         let unix_seconds = i64::try_from(now.as_secs()).unwrap_or(0).saturating_add(ttl);
         let nanoseconds = i32::try_from(now.subsec_nanos()).unwrap_or(0);
-        LeaseLifetime { lease, ttl, expiration: Expiration { unix_seconds, nanoseconds } }
+        LeaseLifetime { lease, is_gone: ttl == 0, ttl, expiration: Expiration { unix_seconds, nanoseconds } }
     }
 }
 
@@ -177,7 +178,13 @@ impl Lookup {
 
     /// Returns the answers, and estimates for the rest.
     pub fn finish(self, known: &KnownLeases) -> Lifetimes {
-        let answers = memory::collect(self.answers.into_inner().into_values(), LEASES).unwrap_or_default();
+        // The key had its lease when it was read, though a later write may have revoked that.
+        let as_it_was = |answer: LeaseLifetime| match answer.is_gone {
+            true => LeaseLifetime { is_gone: true, ..known.estimate(answer.lease).unwrap_or(answer) },
+            false => answer,
+        };
+        let answers =
+            memory::collect(self.answers.into_inner().into_values().map(as_it_was), LEASES).unwrap_or_default();
         let lifetimes = Lifetimes(answers).merge(Lifetimes::default());
         known.remember(&lifetimes);
         lifetimes.with_estimates(known, self.leases.into_iter())
@@ -190,12 +197,15 @@ fn half_of_time_left(attempt: EndpointAttempt<'_>) -> Duration {
 
 /// The TTL that each lease had when the client last heard of it.
 #[derive(Default)]
-pub struct KnownLeases(Mutex<HashMap<i64, (i64, Instant)>>);
+pub struct KnownLeases {
+    ttls: Mutex<HashMap<i64, (i64, Instant)>>,
+    turns: [tokio::sync::Mutex<()>; 32],
+}
 
 impl KnownLeases {
     pub fn remember(&self, lifetimes: &Lifetimes) {
         for lifetime in &lifetimes.0 {
-            let mut known = self.0.lock();
+            let mut known = self.ttls.lock();
             if known.len() >= MAX_KNOWN {
                 known.clear();
             }
@@ -205,8 +215,18 @@ impl KnownLeases {
         }
     }
 
+    /// Lets the watchers that have got the same event ask one after the other, so that one answer serves them all.
+    pub async fn turn(&self, lease: i64) -> Option<tokio::sync::MutexGuard<'_, ()>> {
+        Some(self.turns.get(lease as usize % self.turns.len())?.lock().await)
+    }
+
+    /// Whether its estimate is as good as an answer, which counts whole seconds.
+    pub fn is_fresh(&self, lease: i64) -> bool {
+        self.ttls.lock().get(&lease).is_some_and(|(_, heard_at)| clock::since(*heard_at).as_secs() == 0)
+    }
+
     fn estimate(&self, lease: i64) -> Option<LeaseLifetime> {
-        let (ttl, heard_at) = *self.0.lock().get(&lease)?;
+        let (ttl, heard_at) = *self.ttls.lock().get(&lease)?;
         Some(LeaseLifetime::new(lease, ttl.saturating_sub_unsigned(clock::since(heard_at).as_secs()).max(1)))
     }
 }

@@ -13,6 +13,7 @@ use crate::common::memory;
 use crate::compat::State;
 use crate::compat::keys::in_order::NAME_DIGITS;
 use crate::compat::keys::lifetimes::{Lifetimes, Lookup};
+use crate::rt::clock;
 
 use crate::compat::keys::lease::is_refreshed;
 use crate::compat::keys::nodes;
@@ -152,7 +153,7 @@ impl<'a> Change<'a> {
             && let Some(mut node) = nodes.add(&mut builder, &previous.to_message())?
         {
             if name == "expire" {
-                node.lifetime = nodes.lifetimes.add_expired(&mut builder, previous.entry.lease)?;
+                node.lifetime = Lifetimes::add_expired(&mut builder, previous.entry.lease)?;
             }
             builder.set_prev_node(node);
         }
@@ -201,15 +202,23 @@ pub async fn fetch_lifetimes(
     let previous = |is_removal| {
         changes().filter(move |change| change.is_removal == is_removal).filter_map(|change| change.previous)
     };
+    let (known, lease_of) = (&state.known_leases, |stored: Stored<'_>| stored.entry.lease);
+    let put = || changes().map(|change| change.kv.entry.lease).filter(|lease| *lease != 0);
+    let (turn, is_late) = match put().find(|lease| !known.is_fresh(*lease)) {
+        Some(lease) => {
+            clock::timeout(TIMEOUT, Box::pin(known.turn(lease))).await.map_or((None, true), |turn| (turn, false))
+        }
+        None => (None, false),
+    };
     // Removals come first, because their action depends on the answer.
-    let asked = previous(true).chain(changes().map(|change| change.kv));
-    let Ok(lookup) = Lookup::new(asked.map(|stored| stored.entry.lease)) else { return Lifetimes::default() };
+    let asked = previous(true).map(lease_of).chain(put().filter(|lease| !is_late && !known.is_fresh(*lease)));
+    let Ok(lookup) = Lookup::new(asked) else { return Lifetimes::default() };
     if !lookup.is_complete() {
         drop(Box::pin(api.with_context(within(None, Some(TIMEOUT))).run(&lookup)).await);
     }
-    lookup
-        .finish(&state.known_leases)
-        .with_estimates(&state.known_leases, previous(false).map(|stored| stored.entry.lease))
+    let lifetimes = lookup.finish(known);
+    drop(turn);
+    lifetimes.with_estimates(known, put().chain(previous(false).map(lease_of)))
 }
 
 impl Procedure for Lookup {

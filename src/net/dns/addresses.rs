@@ -101,11 +101,9 @@ impl Route {
 
     /// Like `avoid`, and the open connections get no more calls.
     pub fn leave(&self) {
-        let mut order = self.addresses.order.lock();
-        if order.len() > 1 && !self.is_left() {
-            order.rotate_left(1);
-            self.addresses.turns.fetch_add(1, Ordering::Relaxed);
-            self.addresses.moves.fetch_add(1, Ordering::Relaxed);
+        self.avoid();
+        if self.addresses.count() > 1 {
+            _ = self.addresses.moves.compare_exchange(self.moves, self.moves + 1, Ordering::Relaxed, Ordering::Relaxed);
         }
     }
 

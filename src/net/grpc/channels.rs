@@ -32,6 +32,8 @@ const MAX_GROWTH_STEPS: usize = 4;
 pub struct Channels {
     state: Mutex<State>,
     connect_ended: Notify,
+    /// Made when a call first has to wait for a stream, so that other clients pay nothing for it.
+    call_ended: OnceLock<Notify>,
 }
 
 #[derive(Default)]
@@ -84,9 +86,12 @@ impl Channels {
                     None => break ConnectGuard(self, state.begin_connect(origin)),
                 }
             };
-            let until = awaited.as_ref().map_or(clock::now() + FIRST_CONNECT_WAIT, |awaited| awaited.overdue_at);
-            first(connect_ended, pin!(clock::sleep_until(until))).await;
-            let Some(awaited) = awaited else { continue };
+            let Some(awaited) = awaited else {
+                let call_ended = pin!(self.call_ended.get_or_init(Notify::new).notified());
+                _ = clock::timeout(FIRST_CONNECT_WAIT, first(connect_ended, call_ended)).await;
+                continue;
+            };
+            first(connect_ended, pin!(clock::sleep_until(awaited.overdue_at))).await;
             // If calls took turns at a server that fails, their waits would add up. An older failure may be outdated.
             if let Some(error) = awaited.error.get().filter(|error| awaited.number > begun_before && can_inherit(error))
             {
@@ -112,6 +117,11 @@ impl Channels {
             state.open.add(origin, &channel, false);
             channel
         }))
+    }
+
+    /// Passes the stream of a call on to one that waits for it.
+    pub fn on_call_ended(&self) {
+        self.call_ended.get().into_iter().for_each(Notify::notify_one);
     }
 
     /// Adds the channel that `Found::Crowded` asked for.

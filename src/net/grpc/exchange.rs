@@ -100,6 +100,7 @@ impl Sender<'_> {
                 return Err(failed(timeout(target, limit, started, "waiting for the answer")));
             }
             let result = tracked.response(request.is_streaming, self.max_body).await;
+            self.pool.channels().on_call_ended();
             let may_repeat = request.effect == Effect::Read && !budget.has_next_endpoint;
             if self.is_worth_repeating(&result, may_repeat, proxy_repeats) {
                 reach(Branch::ReadIsResentToProxy);

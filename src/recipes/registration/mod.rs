@@ -193,7 +193,9 @@ impl Registration {
     }
 
     fn send(&self, dispatcher: &Dispatcher, operation: Operation<'_>) -> Result<Boxed<Box<KvResponse>>> {
-        let (api, request) = (dispatcher.v3(), self.client.kv_request(&KvCall::Single(operation))?.repeatable());
+        let (api, request) = (dispatcher.v3(), self.client.kv_request(&KvCall::Single(operation))?);
+        // A late copy of the first write, which has no condition, could overwrite a successor.
+        let request = if self.state.lock().writes.revision == 0 { request } else { request.repeatable() };
         Ok(Box::pin(async move { kv::run(&api, &request).await }))
     }
 }

@@ -49,6 +49,8 @@ pub struct Continuity {
     pub accepted: Option<Creation>,
     /// 0 while it is unknown.
     pub cluster_id: u64,
+    /// The highest revision that the store had when a watch was created.
+    pub store_revision: i64,
     pub was_interrupted: bool,
     summary: Option<Box<Summary>>,
     /// Set until the watch has left its position: a compaction can erase deletes while etcd gets to its history.
@@ -65,6 +67,7 @@ impl Continuity {
             read_at: began_at,
             accepted: None,
             cluster_id: 0,
+            store_revision: 0,
             was_interrupted: false,
             summary: None,
             may_miss_deletes: false,
@@ -99,6 +102,10 @@ impl Continuity {
         self.summary = None;
     }
 
+    pub fn is_other_cluster(&self, id: u64) -> bool {
+        id != 0 && ![0, id].contains(&self.cluster_id)
+    }
+
     pub fn is_same_stream(&self, creation: &Creation) -> bool {
         self.accepted.as_ref().is_some_and(|last| Arc::ptr_eq(&last.commits, &creation.commits))
     }
@@ -128,13 +135,13 @@ impl Continuity {
         creation: &Creation,
     ) -> Result<Option<Lost>> {
         let (position, mut revision) = (settings.after_revision, creation.revision);
-        if ![0, creation.cluster_id].contains(&self.cluster_id) && creation.cluster_id != 0 {
+        if self.is_other_cluster(creation.cluster_id) {
             reach(Branch::WatchFindsOtherCluster);
             return Ok(Some(Lost::OtherCluster));
         }
         // As over v2, a watcher of the keys API may be given an index that the store has yet to reach.
         let reached = match settings.front {
-            Front::Keys if !self.has_progressed => self.accepted.as_ref().map_or(0, |last| last.revision),
+            Front::Keys if !self.has_progressed => self.store_revision,
             _ => position,
         };
         if revision < reached.max(1) {
@@ -145,6 +152,7 @@ impl Continuity {
                 return Ok(Some(Lost::Future { current: revision }));
             }
         }
+        self.store_revision = self.store_revision.max(revision);
         if rereads(settings) || revision < position {
             return Ok(None);
         }

@@ -122,6 +122,11 @@ impl KvWatch {
     /// Makes the next call subscribe without a pause, to this range and after this revision.
     pub fn retry(&mut self, range: KeyRange<'static>, position: i64) {
         self.release();
+        // The former cluster may return, and its id will tell.
+        let id = self.details.created.as_ref().map_or(0, |(_, creation)| creation.cluster_id);
+        if matches!(self.details.lost, Some(Lost::OtherCluster)) && self.continuity.is_other_cluster(id) {
+            (self.final_error, self.details.lost) = (None, None);
+        }
         if (&range.key, &range.end, position) != (&self.history.range.key, &self.history.range.end, self.position()) {
             self.continuity.forget_keys();
         }
@@ -285,6 +290,7 @@ impl KvWatch {
         if position == 0 {
             self.settings.after_revision =
                 if creation.revision > 0 { creation.revision } else { history.current_revision().await? };
+            continuity.store_revision = self.settings.after_revision;
             if (1..=self.settings.after_revision).contains(&self.settings.start_revision) {
                 self.settings.after_revision = (self.settings.start_revision - 1).max(1);
                 self.release();

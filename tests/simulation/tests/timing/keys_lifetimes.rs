@@ -65,3 +65,17 @@ fn an_event_has_the_ttls_of_its_key_and_of_the_previous_value() {
         assert_eq!(ttls, [(600, None), (600, Some(595))]);
     });
 }
+
+#[test]
+fn the_watchers_of_a_client_share_the_lookup_for_an_event() {
+    on_cluster(|world| {
+        let (client, watch) = (client_of(world, &[0]), Watch { after_index: FIRST, ..Watch::default() });
+        let watchers: Vec<_> = (0..50).map(|_| client.watch("/announced", &watch).expect("a watcher")).collect();
+        watchers.iter().for_each(|watcher| drop(watcher.next_within(1).expect_err("no event yet")));
+        as_other_client(world, |other| announce(other, "/announced"));
+        for watcher in &watchers {
+            assert_eq!(watcher.next_within(1000).expect("an event").node.expect("a node").ttl, 600);
+        }
+        assert_eq!(world.etcd.requests().iter().filter(|request| &*request.method == "LeaseTimeToLive").count(), 1);
+    });
+}

@@ -3,7 +3,7 @@
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{KvPut, Set, Watch, Watcher};
 use etcd_test_simulation::etcd::{Rules, Version};
-use etcd_test_simulation::machine::now;
+use etcd_test_simulation::machine::{Process, now};
 use etcd_test_simulation::network::{self, Condition};
 use etcd_test_simulation::world::{Setup, simulate, sleep};
 
@@ -88,5 +88,26 @@ fn a_new_key_is_a_set_on_request_unless_it_is_in_order() {
         client.create_in_order("/d", "2", None).expect("a create");
         let events = drain(&client.watch("/d", &recursive(false)).expect("a watcher"));
         assert_eq!(events, ["set /d/a", "create /d/00000000000000000004"]);
+    });
+}
+
+#[test]
+fn a_watcher_goes_on_when_its_cluster_returns() {
+    on_cluster(|world| {
+        change(world, &["/d/a"]);
+        let client = client_of(world, &[1]);
+        let watcher = client.watch("/d", &recursive(false)).expect("a watcher");
+        assert_eq!(drain(&watcher), ["create /d/a"]);
+        let restart = |meanwhile: &dyn Fn()| {
+            world.etcd.kill(1);
+            meanwhile();
+            Process::WORLD.enter(|| world.etcd.start_again(1));
+            sleep(ms(20_000));
+        };
+        restart(&|| world.etcd.make_stray(1));
+        change(world, &["/d/b"]);
+        restart(&|| world.etcd.rejoin(1));
+        assert_eq!(watcher.next_within(1000).expect_err("another cluster").status, ETCD_ERR_INVALID_RESPONSE);
+        assert_eq!(watcher.next_within(20_000).expect("the missed event").node.expect("a node").key, "/d/b");
     });
 }

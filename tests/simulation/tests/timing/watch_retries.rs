@@ -143,7 +143,7 @@ fn another_member_tells_the_revision_that_a_lagging_member_cannot_confirm() {
             });
             network::reset_connections(Host::Member(1));
             assert_eq!(watcher.next_within(10_000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
-            let reads = asked_for(world, Read);
+            let reads: Vec<_> = asked_for(world, Read).into_iter().filter(|(at, _)| *at >= ms(1000)).collect();
             assert_eq!((reads.first(), reads.last()), (Some(&(ms(1000), 2)), Some(&(ms(1000 + wait), 1))));
             world.etcd.change_lag(2, |_| Duration::ZERO);
             let revision = write(world, "next");

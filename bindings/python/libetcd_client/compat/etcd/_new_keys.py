@@ -9,7 +9,6 @@ import re
 from ... import Client, Response
 from ._errors import EtcdException
 
-_VARIABLE = "ETCD_NEW_KEYS_AS_SET"
 _WORDS = {"": None, **dict.fromkeys(("true", "t", "1", "yes", "on"), True), **dict.fromkeys(("false", "f", "0", "no", "off"), False)}
 _IN_ORDER_NAME = re.compile(r"/[0-9]{20}$")
 _V3 = 3
@@ -21,9 +20,9 @@ class NewKeys:
     _has_warned = False
 
     def __init__(self) -> None:
-        word = os.environ.get(_VARIABLE, "").strip().strip("'\"").lower()
+        word = os.environ.get("ETCD_NEW_KEYS_AS_SET", "").strip().strip("'\"").lower()
         if word not in _WORDS:
-            raise EtcdException(f"{_VARIABLE} is {word!r}, but must be true or false")
+            raise EtcdException(f"ETCD_NEW_KEYS_AS_SET is {word!r}, but must be true or false")
         self.as_set = _WORDS[word]
 
     def notice(self, client: Client, event: Response) -> Response:
@@ -34,7 +33,6 @@ class NewKeys:
             # The logger "etcd" has a NullHandler, which would hide this from a program without a log.
             logging.getLogger("libetcd_client").warning(
                 'over etcd v3 a watch reports every new key as "create", where v2 says "set" after a plain write; '
-                'set %s=true to get "set", or to false to keep "create"',
-                _VARIABLE,
+                'set ETCD_NEW_KEYS_AS_SET=true to get "set", or to false to keep "create"'
             )
         return event
