@@ -131,6 +131,10 @@ stress: staged-debug ## develop: Run the C stress tests (forks, exits, signals, 
 	export ETCD_STRESS_SECONDS=$${ETCD_STRESS_SECONDS:-60} ETCD_TEST_ONLY=$${ETCD_TEST_ONLY:-exits fork_storm guest hammer hammer_async signals}; \
 		$(WITH_ETCD) scripts/c-tests "$(DEBUG_STAGE)/lib"
 
+.PHONY: test-go-switching-old
+test-go-switching-old: staged-debug ## develop: Run the same tests on Go's v2 client and on its replacement, on etcd 2.3
+	@bindings/go/switching/run "$(DEBUG_STAGE)" 2.3
+
 .PHONY: test-go-race
 test-go-race: staged-debug ## develop: Run the Go package's tests in the race detector
 	@$(WITH_ETCD) scripts/check-bindings "$(DEBUG_STAGE)" go race

@@ -11,11 +11,12 @@ MORE := more-tools $(call IN_ONE_STEP,staged build-for-more upgrade-etcds lint-s
 	$(call IN_ONE_STEP,test-simulation test-generated test-commands) \
 	$(call IN_ONE_STEP,check-released:short check-cpp test-packages:short valgrind:short check-docs check-installed \
 		test-switching test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
-	$(call IN_ONE_STEP,test-bindings check-etcdc test-newest-etcd) check-counts $(call IN_ONE_STEP,test-real-etcd test-other-suites) \
+	$(call IN_ONE_STEP,test-bindings check-etcdc test-newest-etcd) test-go-switching check-counts \
+	$(call IN_ONE_STEP,test-real-etcd test-other-suites) \
 	$(call IN_ONE_STEP,faults:short test-tls:short test-upgrade:short) test-proxies:short test-deployments:short differential:short
 NIGHTLY := more-tools staged upgrade-etcds advisories check-oldest-rust rustdoc check-cinstall test-old-etcd check-released \
 	test-v3 test-upgrade test-tls test-async test-watches test-proxies test-deployments test-counter faults lock-contest differential \
-	simulate fuzz miri sanitize valgrind stress test-go-race
+	simulate fuzz miri sanitize valgrind stress test-go-race test-go-switching-old
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
 export ETCD_TEST_PART = $@$(if $(SHORT), SHORT=1)
@@ -192,6 +193,10 @@ test-switching: staged newest-etcd ## test-more: The layers for etcd-cpp-apiv3, 
 	@scripts/install-missing python3-venv
 	scripts/check-etcd-cpp-api "$(STAGE)"
 	@. scripts/use-stage.sh; use_stage "$(STAGE)"; bindings/python/switching/run
+
+.PHONY: test-go-switching
+test-go-switching: staged-debug ## test-more: The same tests on Go's v2 client and on its replacement, over v2 and on the newest etcd
+	@bindings/go/switching/run "$(DEBUG_STAGE)" with-v2 "$$(scripts/newest-etcd)"
 
 .PHONY: test-scarce-memory
 test-scarce-memory: staged ## test-more: Calls and mirrors under a limit on memory, and their stack, with the optimised library

@@ -1,0 +1,71 @@
+package switching
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"go.etcd.io/etcd/client/v2"
+)
+
+func TestEventsOfOneWatcherAndOfOneForEach(t *testing.T) {
+	ctx, keys := within(t, patience), keysAt(t, startMember(t).url())
+	options := &client.WatcherOptions{AfterIndex: write(t, keys, "/start", ""), Recursive: true}
+	watcher := keys.Watcher("/d", options)
+	equal(t, errorOf(watcher.Next(within(t, 50*time.Millisecond))), context.DeadlineExceeded)
+	check(t, errorOf(keys.Set(ctx, "/d/sub/a", "1", nil)))
+	check(t, errorOf(keys.Create(ctx, "/d/b", "2")))
+	check(t, errorOf(keys.Update(ctx, "/d/b", "3")))
+	check(t, errorOf(keys.Delete(ctx, "/d/b", &client.DeleteOptions{PrevValue: "3"})))
+	queued, err := keys.CreateInOrder(ctx, "/d", "4", nil)
+	check(t, err)
+	check(t, errorOf(keys.Delete(ctx, "/d", &client.DeleteOptions{Recursive: true})))
+	for _, want := range []string{
+		"set /d/sub/a=1",
+		either(*overV2, "create", "set") + " /d/b=2",
+		either(*overV2, "update", "set") + " /d/b=3 was /d/b=2",
+		either(*overV2, "compareAndDelete", "delete") + " /d/b= was /d/b=3",
+		"create " + queued.Node.Key + "=4",
+		"delete /d/ was /d/",
+	} {
+		equal(t, show(watcher.Next(ctx)), want)
+		event, err := keys.Watcher("/d", options).Next(ctx)
+		check(t, err)
+		equal(t, show(event, nil), want)
+		options.AfterIndex = event.Node.ModifiedIndex
+	}
+}
+
+func TestAWatcherWithoutAnIndexBeginsAtItsFirstNext(t *testing.T) {
+	ctx, keys := within(t, patience), keysAt(t, startMember(t).url())
+	watcher := keys.Watcher("/a", nil)
+	check(t, errorOf(keys.Set(ctx, "/a", "before", nil)))
+	event := make(chan string, 1)
+	go func() { event <- show(watcher.Next(ctx)) }()
+	eventually(t, func() error {
+		write(t, keys, "/a", "after")
+		return either(len(event) == 0, errors.New("no event has come"), nil)
+	})
+	got, _, _ := strings.Cut(<-event, " was")
+	equal(t, got, "set /a=after")
+}
+
+func TestAWatcherDoesNotNoticeARestartBetweenTwoCalls(t *testing.T) {
+	m := startMember(t)
+	ctx, keys := within(t, patience), keysAt(t, m.url())
+	options := &client.WatcherOptions{AfterIndex: write(t, keys, "/start", ""), Recursive: true}
+	watcher := keys.Watcher("/d", options)
+	check(t, errorOf(keys.Set(ctx, "/d/a", "1", nil)))
+	equal(t, show(watcher.Next(ctx)), "set /d/a=1")
+	m.kill()
+	witness := keys.Watcher("/d", options)
+	for i := 0; i < 5; i++ {
+		equal(t, show(witness.Next(ctx)), "cluster error")
+	}
+	m.start(t)
+	write(t, keys, "/d/b", "2")
+	equal(t, show(watcher.Next(ctx)), "set /d/b=2")
+	equal(t, show(witness.Next(ctx)), "set /d/a=1")
+}
