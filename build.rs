@@ -97,6 +97,7 @@ const SECTIONS: &[&str] = &[
     "client/environment",
     "client/monitoring",
     "client/hook",
+    "client/dialer",
     "client/discovery",
     "keys/options",
     "keys/mod",

@@ -876,6 +876,34 @@ typedef void (*etcd_reachability_fn)(void *user_data, bool reachable, const stru
 typedef void (*etcd_hook_fn)(void *user_data, struct etcd_call *call);
 
 /**
+ * Opens one connection to `host` and `port`. The host is a name or an address, without brackets. For a unix or unixs
+ * endpoint it is the path, and the port is -1. All pointers but user_data are borrowed until the function returns, and
+ * are never NULL.
+ *
+ * It returns a connected stream socket, blocking or not: a descriptor, or a SOCKET on Windows. That may be one end of
+ * a socket pair. The library then owns the socket, sets its options and closes it. To fail, the function returns -1,
+ * and writes the reason to `message` as UTF-8 of at most `message_size` bytes with its NUL. The endpoint then fails
+ * with ETCD_ERR_CONNECT and that text, which should hold no secrets.
+ *
+ * `tls` is true for an https or unixs endpoint. The library then runs TLS over the socket, unless the function sets
+ * `*did_tls` to true. In that case the library reads and writes plain text, which the application encrypts and relays.
+ * The application must verify the server, and offer only `protocol` by ALPN, which is "h2" or "http/1.1".
+ *
+ * The function may block. `context` is cancelled when the library no longer waits for it, as after a timeout or when
+ * the client closes; etcd_context_wait works here. A socket that is returned after that is closed. The function must
+ * not wait for a call of the same client, throw or longjmp.
+ */
+typedef int64_t (*etcd_dial_fn)(void *user_data,
+                                const struct etcd_context *context,
+                                const char *host,
+                                int32_t port,
+                                bool tls,
+                                const char *protocol,
+                                bool *did_tls,
+                                char *message,
+                                size_t message_size);
+
+/**
  * Whether a key must exist before it is set: ETCD_PREV_IGNORE, ETCD_PREV_EXIST or ETCD_PREV_NO_EXIST.
  */
 typedef int32_t etcd_prev_exist;
@@ -2593,6 +2621,26 @@ ETCD_API etcd_status etcd_call_set_data(struct etcd_call *call, void *data);
  * Returns the pointer of etcd_call_set_data, or NULL.
  */
 ETCD_API void *etcd_call_data(const struct etcd_call *call);
+
+/**
+ * Makes `fn` open every connection of the client, over v2 and v3: for a tunnel, SOCKS, or another TLS library. The
+ * client then resolves no host names and uses no proxy. Discovery by SRV records still asks DNS. Default: NULL, with
+ * which the library connects by itself.
+ *
+ * Each call of `fn` has a thread of the library, on which all signals are blocked. A client runs at most 64 at once,
+ * and at most 16 for one endpoint; further connections wait. While `fn` blocks, deadlines and timeouts hold, and other
+ * calls and sessions go on. etcd_client_close and etcd_client_free do not wait for it, so release user_data in `drop`.
+ *
+ * `drop` may be NULL. It is called exactly once with user_data, on any thread: when neither this configuration nor a
+ * client created from it can call `fn` any more and every call of `fn` has returned, or when this call fails.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API
+etcd_status etcd_config_set_dialer(struct etcd_config *config,
+                                   etcd_dial_fn fn,
+                                   void *user_data,
+                                   etcd_drop_fn drop);
 
 /**
  * Looks up endpoints in the SRV records of `domain`, for use with etcd_config_add_endpoint or

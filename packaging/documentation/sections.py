@@ -50,6 +50,7 @@ SECTIONS = [
         names="etcd_client_(metrics|on_reachability)|etcd_reachability_fn|etcd_config_set_operation_label",
     ),
     Section("etcd_config_set_hook", "Hooks", "trace each call", files="client/hook.rs"),
+    Section("etcd_config_set_dialer", "Dialers", "open the connections yourself", files="client/dialer.rs"),
     Section("etcd_keys_get", "Reading keys", "read a key or list a directory", names="etcd_keys_get|etcd_get_options.*"),
     Section(
         "etcd_keys_set", "Writing keys", "set, create or update a key, with or without a condition",

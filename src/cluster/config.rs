@@ -12,6 +12,7 @@ use crate::common::language::Language;
 use crate::common::log::Log;
 use crate::common::secrets::Credentials;
 use crate::net::cluster_id::ClusterId;
+use crate::net::dialer::Dial;
 use crate::net::proxy::ProxySetting;
 use crate::net::tls::TlsSettings;
 use crate::net::url::Url;
@@ -92,6 +93,8 @@ pub struct Config {
     /// Whether the metrics count each operation apart.
     pub has_operation_label: bool,
     pub proxy: ProxySetting,
+    /// Takes the place of name resolution and of the proxy.
+    pub dialer: Option<Dial>,
     pub tls: TlsSettings,
     pub protocol: Protocol,
     pub log: Log,
@@ -124,6 +127,7 @@ impl Default for Config {
             hook: None,
             has_operation_label: false,
             proxy: ProxySetting::Environment,
+            dialer: None,
             tls: TlsSettings::default(),
             protocol: Protocol::Auto,
             log: Log::default(),

@@ -102,7 +102,7 @@ impl Cluster {
             supports_refresh: AtomicBool::new(false),
             ring,
             identity: Identity::new(config.cluster_id),
-            connector: Connector::new(proxies, tls, metrics.clone(), cluster_id_query),
+            connector: Connector::new(proxies, config.dialer.clone(), tls, metrics.clone(), cluster_id_query),
             metrics,
             secrets,
             closed: Closing::default(),

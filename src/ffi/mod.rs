@@ -1,9 +1,9 @@
 //! The library's unsafe idioms, each written once with its justification. This folder knows C's memory rules and the
 //! operating system, but nothing about etcd. `clippy.toml` bans the raw operations elsewhere.
 //!
-//! For the C API it has handles, strings, out-parameters and panic catching. From the operating system it wraps socket
-//! polling, futexes, readiness descriptors, signal masks, the process id, the processor, the uptime and the pinning
-//! of the library.
+//! For the C API it has handles, strings, sockets, out-parameters and panic catching. From the operating system it
+//! wraps socket polling, futexes, readiness descriptors, signal masks, the process id, the processor, the uptime and
+//! the pinning of the library.
 //!
 //! Main types: `Handle` (ties an opaque C type to its Rust value, type tag and storage), `Counted` (a reference to an
 //! object that C and the library share) and `Readiness` (a descriptor or event that an event loop can watch).
@@ -21,6 +21,7 @@ pub mod poll;
 pub mod process;
 pub mod readiness;
 pub mod send_queue;
+pub mod socket;
 pub mod strings;
 pub mod thread;
 pub mod uptime;

@@ -11,6 +11,7 @@ use tokio::net::TcpStream;
 use tokio::net::UnixStream;
 
 use super::cluster_check::ClusterIdQuery;
+use super::dialer::{Dial, Dialed, Dialer};
 use super::dns::addresses::{Addresses, Resolver, race};
 use super::http1::connection::Connection;
 use super::message::Failure;
@@ -46,6 +47,7 @@ pub(super) type Handshake<'a, T> = dyn Fn(Transport) -> BoxFuture<'a, Result<T>>
 pub struct Connector {
     resolver: Resolver,
     proxies: Proxies,
+    dialer: Option<Dialer>,
     tls: Tls,
     probe: TlsProbe,
     metrics: Arc<Metrics>,
@@ -57,12 +59,15 @@ pub struct Connector {
 impl Connector {
     pub fn new(
         proxies: Proxies,
+        dial: Option<Dial>,
         tls: Tls,
         metrics: Arc<Metrics>,
         cluster_id_query: &'static dyn ClusterIdQuery,
     ) -> Connector {
         let (resolver, probe, is_proxy_without_members) = Default::default();
-        Connector { resolver, proxies, tls, probe, metrics, cluster_id_query, is_proxy_without_members }
+        let proxies = if dial.is_some() { Proxies::default() } else { proxies };
+        let dialer = dial.map(Dialer::new);
+        Connector { resolver, proxies, dialer, tls, probe, metrics, cluster_id_query, is_proxy_without_members }
     }
 
     /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.
@@ -72,12 +77,13 @@ impl Connector {
 
     /// Opens an HTTP/1.1 connection. `addresses` are those of `origin`.
     pub async fn connect(&self, origin: &Origin, addresses: Option<&Arc<Addresses>>) -> Result<Box<Connection>> {
+        let alpn = Alpn::Http1;
         let stream = match origin.scheme.is_encrypted() {
             true => {
-                self.tunnel(origin, addresses, &|transport| Box::pin(self.secure(origin, transport, Alpn::Http1)))
+                self.tunnel(origin, addresses, alpn, &|transport| Box::pin(self.secure(origin, transport, alpn)))
                     .await?
             }
-            false => Stream::Plain(self.direct(origin, addresses, &unchanged).await?),
+            false => Stream::Plain(self.direct(origin, addresses, alpn, &unchanged).await?),
         };
         Ok(Box::new(Connection::new(stream)))
     }
@@ -85,14 +91,16 @@ impl Connector {
     /// Returns None if the lookup fails, or a connection to `origin` needs none.
     pub(super) async fn addresses_of(&self, origin: &Origin) -> Option<Vec<SocketAddr>> {
         match (&origin.address, self.proxies.via(origin)) {
-            (Address::Tcp { host, port }, Ok(None)) => self.resolver.resolve(host, *port).await.ok(),
+            (Address::Tcp { host, port }, Ok(None)) if self.dialer.is_none() => {
+                self.resolver.resolve(host, *port).await.ok()
+            }
             _ => None,
         }
     }
 
-    /// Sets up TLS, if the origin has it.
+    /// Sets up TLS, if the origin has it and the dialer has not done so.
     pub(super) async fn secure(&self, origin: &Origin, transport: Transport, alpn: Alpn) -> Result<Stream> {
-        match origin.scheme.is_encrypted() {
+        match origin.scheme.is_encrypted() && !transport.is_secured {
             true => self.tls.connect(origin, transport, alpn).await.map(Stream::Tls),
             false => Ok(Stream::Plain(transport)),
         }
@@ -103,11 +111,12 @@ impl Connector {
         &self,
         origin: &Origin,
         addresses: Option<&Arc<Addresses>>,
+        alpn: Alpn,
         handshake: &Handshake<'_, T>,
     ) -> Result<T> {
         match self.proxies.via(origin)? {
             Some(via) => handshake(self.connect_through_proxy(&via, origin).await?).await,
-            None => self.direct(origin, addresses, handshake).await,
+            None => self.direct(origin, addresses, alpn, handshake).await,
         }
     }
 
@@ -116,8 +125,10 @@ impl Connector {
         advice::connection_failure(origin, error, self.tls.settings())
     }
 
+    /// A dialer that does TLS is assumed to offer one.
     pub fn offers_certificate(&self, origin: &Origin) -> bool {
-        origin.scheme.is_encrypted() && self.tls.settings().has_identity()
+        origin.scheme.is_encrypted()
+            && (self.tls.settings().has_identity() || self.dialer.as_ref().is_some_and(Dialer::has_done_tls))
     }
 
     /// A plain request that got no response may have reached a TLS port. Probes for that, and if so replaces the error.
@@ -125,7 +136,9 @@ impl Connector {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &unexplained;
         let got_no_response = error.status() == Status::Io && error.http_status() == 0;
         let is_direct = !origin.scheme.is_encrypted() && matches!(self.via(origin), Ok(None));
-        if !got_no_response || !is_direct || !self.probe.speaks_tls(origin, self.direct(origin, None, &unchanged)).await
+        if !got_no_response
+            || !is_direct
+            || !self.probe.speaks_tls(origin, self.direct(origin, None, Alpn::Http1, &unchanged)).await
         {
             return unexplained;
         }
@@ -139,7 +152,8 @@ impl Connector {
     /// Go's gRPC servers accept it and then close the connection silently.
     pub async fn speaks_only_http2(&self, origin: &Origin) -> bool {
         let negotiates = async |alpn| {
-            let transport = self.tunnel(origin, None, &unchanged).await.ok()?;
+            let transport =
+                self.tunnel(origin, None, alpn, &unchanged).await.ok().filter(|opened| !opened.is_secured)?;
             let stream = self.tls.connect(origin, transport, alpn).await.ok()?;
             Some(stream.get_ref().1.alpn_protocol().is_some())
         };
@@ -161,7 +175,7 @@ impl Connector {
     }
 
     async fn connect_through_proxy(&self, via: &Via, origin: &Origin) -> Result<Transport> {
-        let connected = self.direct(&via.origin, None, &unchanged).await;
+        let connected = self.direct(&via.origin, None, Alpn::Http1, &unchanged).await;
         let mut transport = connected.map_err(|error| proxy_error(&error, origin))?;
         proxy::open_tunnel(&mut transport, origin, via)
             .await
@@ -174,8 +188,14 @@ impl Connector {
         &self,
         origin: &Origin,
         addresses: Option<&Arc<Addresses>>,
+        alpn: Alpn,
         handshake: &Handshake<'_, T>,
     ) -> Result<T> {
+        if let Some(dialer) = &self.dialer {
+            let transport = Box::pin(connect_by_dialer(dialer, origin, alpn)).await?;
+            self.metrics.connections.add(1);
+            return handshake(transport).await;
+        }
         let (host, port) = match &origin.address {
             Address::Tcp { host, port } => (host, *port),
             Address::Unix { path } => {
@@ -273,6 +293,42 @@ async fn connect_unix(origin: &Origin, _path: &str) -> Result<Transport> {
     Err(connect_error(Status::Unsupported, origin, "unix sockets are not available on this system"))
 }
 
+async fn connect_by_dialer(dialer: &Dialer, origin: &Origin, alpn: Alpn) -> Result<Transport> {
+    let dialed = dialer.dial(origin, alpn).await.map_err(|why| connect_error(Status::Connect, origin, why))?;
+    adopt(dialed).map_err(|error| {
+        let why = format!("the dialer's socket cannot be used ({error}); it must be a connected stream socket");
+        connect_error(Status::Connect, origin, why)
+    })
+}
+
+/// Gives a dialer's socket the options that our own have.
+fn adopt(Dialed { socket, did_tls }: Dialed) -> io::Result<Transport> {
+    if socket.r#type()? != socket2::Type::STREAM {
+        return Err(io::Error::other("it has another type"));
+    }
+    let peer = socket.peer_addr()?.as_socket();
+    if peer.is_some() {
+        set_socket_options(&(&socket).into())?;
+    }
+    socket.set_nonblocking(true)?;
+    #[cfg(unix)]
+    socket.set_cloexec(true)?;
+    #[cfg(windows)]
+    socket.set_no_inherit(true)?;
+    #[cfg(target_vendor = "apple")]
+    socket.set_nosigpipe(true)?;
+    let mut transport: Transport = match peer {
+        #[cfg(unix)]
+        _ if poll_set::is_on_lane() => LaneSocket::adopt(socket)?.into(),
+        #[cfg(unix)]
+        None => UnixStream::from_std(socket.into())?.into(),
+        _ => TcpStream::from_std(socket.into())?.into(),
+    };
+    transport.is_secured = did_tls;
+    transport.is_relayed = peer.is_none_or(|peer| peer.ip().to_canonical().is_loopback());
+    Ok(transport)
+}
+
 /// Reports a failure to reach the proxy as an error of the endpoint `origin`.
 pub fn proxy_error(error: &Error, origin: &Origin) -> Error {
     connect_error(error.status(), origin, format_args!("its proxy failed: {}", error.message()))
@@ -291,5 +347,35 @@ mod tests {
     fn only_the_ports_of_urls_without_one_are_worth_a_hint() {
         assert!(port_advice(80).contains("port 80") && port_advice(443).contains("2379"));
         assert_eq!([2379, 8080].map(port_advice), ["", ""]);
+    }
+
+    #[test]
+    fn what_the_relay_of_a_dialer_accepts_is_sent_but_not_acknowledged() {
+        use std::io::Read;
+
+        use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
+        const SIZE: usize = 1 << 20;
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a listener");
+        let ours = std::net::TcpStream::connect(listener.local_addr().expect("an address")).expect("connected");
+        let pairs: [(socket2::Socket, socket2::Socket); 1 + cfg!(unix) as usize] = [
+            (ours.into(), listener.accept().expect("accepted").0.into()),
+            #[cfg(unix)]
+            socket2::Socket::pair(socket2::Domain::UNIX, socket2::Type::STREAM, None).expect("a pair"),
+        ];
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+        for (socket, mut relay) in pairs {
+            let reader = std::thread::spawn(move || relay.read_exact(&mut vec![0; SIZE]).map(|()| relay));
+            runtime.block_on(async {
+                let mut transport = adopt(Dialed { socket, did_tls: false }).expect("adopted");
+                let counts = transport.byte_counts().clone();
+                counts.set_request_started(true);
+                transport.write_all(&vec![0; SIZE]).await.expect("written");
+                let _relay = reader.join().expect("no panic").expect("read");
+                // The upload is measured when a read has to wait.
+                assert!(clock::timeout(Duration::from_millis(1), transport.read_u8()).await.is_err());
+                assert_eq!((counts.written(), counts.acknowledged()), (SIZE as u64, 0));
+            });
+        }
     }
 }

@@ -8,6 +8,7 @@
 //! `grpc/exchange.rs` does the same for gRPC. `progress.rs` tracks whether a byte was sent. The size of a response is
 //! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `permits.rs`, and time in `deadline.rs`.
 //! `connector.rs` opens connections, at the address that `dns/addresses.rs` prefers, and `pool.rs` keeps idle ones.
+//! `dialer.rs` gets the sockets from the application instead, if that has set a dialer.
 //! `cluster_check.rs` keeps requests away from other clusters, and `identity.rs` knows which one is the client's.
 #![forbid(unsafe_code)]
 
@@ -16,6 +17,7 @@ pub mod cluster_check;
 pub mod cluster_id;
 pub mod connector;
 pub mod deadline;
+pub mod dialer;
 pub mod dns;
 pub mod exchange;
 #[cfg(any(test, feature = "test-fuzz"))]

@@ -1,5 +1,6 @@
 //! Limits the concurrent requests to one endpoint on the background thread. Further requests wait in a queue. Otherwise
 //! a thousand watches that read the history at the same moment would open thousands of connections.
+//! `dialer.rs` limits its threads in the same way.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -15,8 +16,16 @@ pub const PERMITS_PER_ORIGIN: usize = 64;
 /// Redirects can add any number of origins, so unused entries are dropped once the map is larger than this.
 const MAX_UNUSED_ORIGINS: usize = 64;
 
-#[derive(Default)]
-pub struct Permits(Mutex<HashMap<Arc<Origin>, OriginPermits>>);
+pub struct Permits {
+    per_origin: usize,
+    origins: Mutex<HashMap<Arc<Origin>, OriginPermits>>,
+}
+
+impl Default for Permits {
+    fn default() -> Permits {
+        Permits::new(PERMITS_PER_ORIGIN)
+    }
+}
 
 #[derive(Clone)]
 struct OriginPermits {
@@ -25,13 +34,11 @@ struct OriginPermits {
     readers: Arc<()>,
 }
 
-impl Default for OriginPermits {
-    fn default() -> OriginPermits {
-        OriginPermits { permits: Arc::new(Semaphore::new(PERMITS_PER_ORIGIN)), readers: Arc::default() }
-    }
-}
-
 impl OriginPermits {
+    fn new(count: usize) -> OriginPermits {
+        OriginPermits { permits: Arc::new(Semaphore::new(count)), readers: Arc::default() }
+    }
+
     fn is_in_use(&self) -> bool {
         Arc::strong_count(&self.permits) > 1 || Arc::strong_count(&self.readers) > 1
     }
@@ -55,6 +62,10 @@ impl PermitShare {
 }
 
 impl Permits {
+    pub fn new(per_origin: usize) -> Permits {
+        Permits { per_origin, origins: Mutex::default() }
+    }
+
     /// Waits for a permit in FIFO order. Never returns None, because the semaphore is never closed.
     pub async fn take(&self, origin: &Arc<Origin>) -> Option<Permit> {
         let permits = self.for_origin(origin).permits;
@@ -66,11 +77,11 @@ impl Permits {
     }
 
     fn for_origin(&self, origin: &Arc<Origin>) -> OriginPermits {
-        let mut origins = self.0.lock();
+        let mut origins = self.origins.lock();
         if origins.len() > MAX_UNUSED_ORIGINS {
             origins.retain(|_, entry| entry.is_in_use());
         }
-        origins.entry(origin.clone()).or_default().clone()
+        origins.entry(origin.clone()).or_insert_with(|| OriginPermits::new(self.per_origin)).clone()
     }
 }
 
@@ -124,7 +135,7 @@ mod tests {
         let permits = Permits::default();
         let _taken: Vec<_> = (0..PERMITS_PER_ORIGIN).map(|_| poll_once(permits.take(&origin(1)))).collect();
         (2..1000).for_each(|port| drop(poll_once(permits.take(&origin(port)))));
-        assert!(permits.0.lock().len() <= MAX_UNUSED_ORIGINS + 2);
+        assert!(permits.origins.lock().len() <= MAX_UNUSED_ORIGINS + 2);
         assert!(poll_once(permits.take(&origin(1))).is_none(), "its places are in use");
     }
 }

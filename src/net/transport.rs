@@ -26,7 +26,7 @@ pub const LARGE_UPLOAD: u64 = 32 << 10;
 pub struct ByteCounts {
     /// Request bytes passed to the kernel, encrypted or not. Excludes bytes that TLS still buffers.
     written: AtomicU64,
-    /// How many of those the peer is known to have acknowledged.
+    /// How many of those the peer is known to have acknowledged. What the relay of a dialer accepts does not count.
     acknowledged: AtomicU64,
     /// Whether HTTP has started to write its request. Earlier TLS records, such as close_notify, are not counted.
     request_started: AtomicBool,
@@ -77,6 +77,10 @@ pub struct Transport {
     byte_counts: Arc<ByteCounts>,
     /// None unless the endpoint's host name has led here.
     pub route: Option<Route>,
+    /// Whether the application's dialer has set up TLS beyond this socket.
+    pub is_secured: bool,
+    /// Whether the peer may be a relay on this machine, which accepts bytes also while the server is dead.
+    pub is_relayed: bool,
     received: u64,
     is_handshaking: bool,
     /// Bytes read and written since the last yield or pending read.
@@ -126,6 +130,8 @@ impl Transport {
             kind,
             byte_counts: Arc::default(),
             route: None,
+            is_secured: false,
+            is_relayed: false,
             received: 0,
             is_handshaking: false,
             bytes_since_yield: 0,
@@ -148,7 +154,7 @@ impl Transport {
 
     fn measure_upload(&self) {
         let counts = &self.byte_counts;
-        if counts.written() > counts.acknowledged() + LARGE_UPLOAD {
+        if counts.written() > counts.acknowledged() + LARGE_UPLOAD && !self.is_relayed {
             counts
                 .acknowledged
                 .fetch_max(counts.written().saturating_sub(self.unacknowledged() as u64), Ordering::Relaxed);

@@ -5,7 +5,10 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "runtime/cgo"
+import (
+	"runtime/cgo"
+	"unsafe"
+)
 
 //export goFutureReady
 func goFutureReady(handle C.uintptr_t) {
@@ -60,6 +63,20 @@ func goAfterCall(handle C.uintptr_t, call *C.etcd_call) {
 	hooked := cgo.Handle(handle)
 	defer hooked.Delete()
 	hooked.Value().(*hookedCall).end(call)
+}
+
+//export goDial
+func goDial(handle C.uintptr_t, context *C.etcd_context, host *C.char, port C.int32_t, tls C.bool, protocol *C.char,
+	didTLS *C.bool, message *C.char, messageSize C.size_t) C.int64_t {
+	request := newDialRequest(C.GoString(host), int(port), bool(tls), C.GoString(protocol))
+	socket, secured, err := cgo.Handle(handle).Value().(dialer).socket(context, request)
+	if err != nil {
+		text := unsafe.Slice((*byte)(unsafe.Pointer(message)), messageSize)
+		text[copy(text[:len(text)-1], err.Error())] = 0
+		return -1
+	}
+	*didTLS = C.bool(secured)
+	return C.int64_t(socket)
 }
 
 //export goDeleteHandle

@@ -4,6 +4,8 @@ package etcd
 import "C"
 
 import (
+	"context"
+	"net"
 	"strings"
 	"time"
 )
@@ -58,6 +60,14 @@ type Config struct {
 	Token string // one that was issued elsewhere, in place of Username and Password; the client cannot renew it
 
 	ClusterID uint64 // as in a KVResponse; servers of any other cluster then get no calls
+
+	// Dialer opens every connection, in place of the library's DNS and of any proxy. If request.TLS is set, the library runs TLS
+	// over conn, unless didTLS says that conn is encrypted and its server verified. The client closes conn. The text of err
+	// becomes part of the endpoint's ErrConnect.
+	//
+	// Dialer may block, and runs in up to 64 goroutines at once, 16 for one endpoint. ctx ends when the client no longer waits
+	// for it, and has none of a call's values. Neither calls nor Close wait beyond that. Dialer must not use the client.
+	Dialer func(ctx context.Context, request DialRequest) (conn net.Conn, didTLS bool, err error) `json:"-"`
 }
 
 func (config Config) c() (*C.etcd_config, error) {
@@ -112,6 +122,9 @@ func (config Config) fill(c *C.etcd_config) error {
 	set.by("quorum reads", C.etcd_config_set_quorum_reads(c, flag(config.QuorumReads)))
 	if config.Proxy != "" {
 		set.by("proxy", C.etcd_config_set_proxy(c, a.text("proxy", config.Proxy)))
+	}
+	if config.Dialer != nil {
+		set.by("dialer", setDialer(c, config.Dialer))
 	}
 	config.fillTLS(c, &a, &set)
 	config.fillCalls(c, &a, &set)

@@ -9,6 +9,7 @@ LogFn = CFUNCTYPE(None, c_void_p, c_int32, c_char_p)
 ContextFn = CFUNCTYPE(None, c_void_p, c_void_p)
 ReachabilityFn = CFUNCTYPE(None, c_void_p, c_bool, c_void_p)
 HookFn = CFUNCTYPE(None, c_void_p, c_void_p)
+DialFn = CFUNCTYPE(c_int64, c_void_p, c_void_p, c_char_p, c_int32, c_bool, c_char_p, c_void_p, c_void_p, c_size_t)
 WatchFn = CFUNCTYPE(None, c_void_p, c_void_p, c_void_p)
 SnapshotFn = CFUNCTYPE(None, c_void_p, c_uint64, c_uint64)
 FutureFn = CFUNCTYPE(None, c_void_p, c_void_p)
@@ -126,6 +127,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_call_set_traceparent": (c_int32, c_void_p, c_char_p),
     "etcd_call_set_data": (c_int32, c_void_p, c_void_p),
     "etcd_call_data": (c_void_p, c_void_p),
+    "etcd_config_set_dialer": (c_int32, c_void_p, DialFn, c_void_p, c_void_p),
     "etcd_discover_srv": (c_int32, c_void_p, c_char_p, c_char_p, c_void_p, c_void_p),
     "etcd_discover_srv_at": (c_int32, c_void_p, c_void_p, c_char_p, c_char_p, c_void_p, c_void_p),
     "etcd_get_options_new": (c_void_p,),

@@ -13,6 +13,7 @@ class HeaderTest < Minitest::Test
     /\Aetcd_client_auto_sync\z/ => "start_auto_sync, or sync in a loop",
     /\Aetcd_kv_(update|transact|change_\w+)\z/ => "the gem runs the loop with an STM, so that no block runs inside C",
     /\Aetcd_call_(set_)?data\z/ => "Call#data keeps a Ruby object",
+    /\Aetcd_config_set_dialer\z/ => "only C, C++ and Go have a dialer",
     /\Aetcd_client_from_env\z/ => "etcd_config_read_env allows other settings too",
     /\Aetcd_error_message\z/ => "etcd_error_message_in has Ruby's words",
     /\Aetcd_config_set_log\z/ => "threads of the library cannot call Fiddle, so the log goes through a queue"

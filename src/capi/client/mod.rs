@@ -4,8 +4,10 @@
 //!
 //! Start reading at `config.rs`, `tls.rs` and `environment.rs` for the settings. `discovery.rs` finds endpoints in DNS.
 //! `monitoring.rs` reports on the servers and on the client itself, and `hook.rs` on each call.
+//! `dialer.rs` lets the application open the connections.
 
 pub mod config;
+pub mod dialer;
 pub mod discovery;
 pub mod environment;
 pub mod hook;

@@ -182,7 +182,9 @@ impl Sender<'_> {
         Box::pin(async move {
             let (origin, addresses) = (&target.origin, target.addresses.as_ref());
             self.connector
-                .tunnel(origin, addresses, &|transport| Box::pin(self.start_http2(transport, target, sharing)))
+                .tunnel(origin, addresses, Alpn::Http2, &|transport| {
+                    Box::pin(self.start_http2(transport, target, sharing))
+                })
                 .await
         })
     }

@@ -60,12 +60,15 @@ pub enum Alpn {
 }
 
 impl Alpn {
+    pub fn name(self) -> &'static str {
+        match self {
+            Alpn::Http1 => "http/1.1",
+            Alpn::Http2 => "h2",
+        }
+    }
+
     fn protocols(self) -> Vec<Vec<u8>> {
-        let name: &[u8] = match self {
-            Alpn::Http1 => b"http/1.1",
-            Alpn::Http2 => b"h2",
-        };
-        vec![name.to_vec()]
+        vec![self.name().into()]
     }
 }
 

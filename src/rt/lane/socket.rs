@@ -40,6 +40,12 @@ impl LaneSocket {
         connect(Socket::new(Domain::UNIX, Type::STREAM, None)?, &SockAddr::unix(path)?).await
     }
 
+    /// Takes a socket that is connected already, and does not block.
+    pub fn adopt(socket: Socket) -> io::Result<LaneSocket> {
+        poll_set::clear_ready(socket.as_raw_fd());
+        connected(socket)
+    }
+
     pub fn socket(&self) -> &Socket {
         &self.socket
     }
@@ -82,6 +88,10 @@ async fn connect(socket: Socket, address: &SockAddr) -> io::Result<LaneSocket> {
         }
         Err(error) => return Err(error),
     }
+    connected(socket)
+}
+
+fn connected(socket: Socket) -> io::Result<LaneSocket> {
     if READS_MAY_BLOCK {
         socket.set_read_timeout(Some(MAX_BLOCKING_READ))?;
         socket.set_nonblocking(false)?;

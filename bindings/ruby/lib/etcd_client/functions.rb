@@ -112,6 +112,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_call_set_traceparent: [%i[pointer string], :int32],
     etcd_call_set_data: [%i[pointer pointer], :int32],
     etcd_call_data: [[:pointer], :pointer],
+    etcd_config_set_dialer: [%i[pointer pointer pointer pointer], :int32],
     etcd_discover_srv: [%i[pointer string string pointer pointer], :int32],
     etcd_discover_srv_at: [%i[pointer pointer string string pointer pointer], :int32],
     etcd_get_options_new: [[], :pointer],
