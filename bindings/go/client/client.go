@@ -42,7 +42,7 @@ type cluster struct {
 	redirects redirectLimit
 
 	lock     sync.Mutex
-	prefixed map[string]*etcd.Client // by the URL path of their keys, which is a setting of a whole client
+	variants map[variant]*etcd.Client
 }
 
 // New makes a client. It does not connect: that is for the first call.
@@ -56,7 +56,7 @@ func New(cfg Config) (Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &cluster{native: native, settings: settings, redirects: redirects, prefixed: map[string]*etcd.Client{}}
+	c := &cluster{native: native, settings: settings, redirects: redirects, variants: map[variant]*etcd.Client{}}
 	liveClients.add(c)
 	return c, nil
 }

@@ -10,7 +10,7 @@ import (
 
 var debugging atomic.Bool
 
-// EnablecURLDebug makes the clients that are created from now on write the library's debug log to standard error.
+// EnablecURLDebug writes the library's debug log to standard error. A client that exists already logs only its calls about keys.
 // Over v2, it shows each request as a cURL command, with its value and without credentials.
 func EnablecURLDebug() { debugging.Store(true) }
 

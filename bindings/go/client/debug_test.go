@@ -18,16 +18,17 @@ func TestCURLDebug(t *testing.T) {
 	defer func(usual *os.File) { os.Stderr = usual }(os.Stderr)
 	os.Stderr = file
 
+	earlier := keysAt(t, server.URL, 2)
 	EnablecURLDebug()
 	keys := keysAt(t, server.URL, 2)
-	defer keys.(*keysAPI).client.cluster().native.Close() // other tests count descriptors
+	earlier.Get(testContext(t), "/shown", nil)
 	keys.Get(testContext(t), "/shown", nil)
 	DisablecURLDebug()
 	keys.Get(testContext(t), "/silent", nil)
 
 	written, err := os.ReadFile(file.Name())
 	check(t, err)
-	if text := string(written); !strings.Contains(text, "curl -X GET") || strings.Contains(text, "/silent") {
+	if text := string(written); strings.Count(text, "/v2/keys/shown?") != 2 || strings.Contains(text, "/silent") {
 		t.Errorf("the log is %q", text)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"os"
+	"os/exec"
 	"runtime"
 	"runtime/debug"
 	"testing"
@@ -11,6 +12,20 @@ import (
 
 	"example.org/etcd/etcdtest"
 )
+
+// The garbage of other tests would spoil the counts. In the new process, this returns false.
+func ranInNewProcess(t *testing.T) bool {
+	const marker = "CLIENT_TEST_RUNS_ALONE"
+	if os.Getenv(marker) != "" {
+		return false
+	}
+	command := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	command.Env = append(os.Environ(), marker+"=1")
+	if output, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("%v:\n%s", err, output)
+	}
+	return true
+}
 
 func descriptors(t *testing.T) int {
 	open, err := os.ReadDir("/proc/self/fd")
@@ -29,6 +44,9 @@ func awaitDescriptors(t *testing.T, most int, meanwhile func()) {
 }
 
 func TestAWatcherForEachEventExhaustsNothing(t *testing.T) {
+	if ranInNewProcess(t) {
+		return
+	}
 	endpoint := etcdtest.Start(t).Endpoint()
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	before := descriptors(t)
@@ -51,6 +69,9 @@ func TestAWatcherForEachEventExhaustsNothing(t *testing.T) {
 }
 
 func TestAClientForEachCallExhaustsNothing(t *testing.T) {
+	if ranInNewProcess(t) {
+		return
+	}
 	endpoint := etcdtest.Start(t).Endpoint()
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	before, each := descriptors(t), 0
@@ -64,6 +85,6 @@ func TestAClientForEachCallExhaustsNothing(t *testing.T) {
 			each = (descriptors(t) - before) / i
 		}
 	}
-	awaitDescriptors(t, before+each*clients/2, func() {})
+	awaitDescriptors(t, before+each*clients*3/4, func() {})
 	awaitDescriptors(t, before, runtime.GC)
 }

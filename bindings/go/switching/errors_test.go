@@ -67,7 +67,7 @@ func TestWhichCallsHaveAClusterError(t *testing.T) {
 		equal(t, show(nil, err), "cluster error")
 	}
 	for _, err := range []error{errorOf(keys.Create(ctx, "/a", "1")), errorOf(keys.Delete(ctx, "/a", nil))} {
-		equal(t, strings.Contains(show(nil, err), "refused"), true)
+		equal(t, strings.Contains(strings.ToLower(show(nil, err)), "connection refused"), true)
 	}
 	all := &client.ClusterError{Errors: []error{io.EOF, io.EOF}}
 	equal(t, all.Detail(), "error #0: EOF\nerror #1: EOF\n")
