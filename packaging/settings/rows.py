@@ -65,6 +65,15 @@ CONNECTING = [
         "set_proxy",
         "from `HTTP_PROXY`, `HTTPS_PROXY`, `ALL_PROXY` and `NO_PROXY`, which every client reads",
     ),
+    Setting(
+        "Dialer",
+        "Your function [opens the connections](production.md#tunnels-socks-and-your-own-tls), in place of DNS and the proxy.",
+        "set_dialer",
+        "dialer",
+        "",
+        "Dialer",
+        "",
+    ),
     usual("Redirects", "How many to follow at each endpoint. 0 follows none; in Go, a negative number does.", "set_max_redirects"),
 ]
 

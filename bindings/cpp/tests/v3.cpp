@@ -2,6 +2,7 @@
 #include "check.hpp"
 #include "silent_server.hpp"
 
+#include <netdb.h>
 #include <sys/wait.h>
 
 #include <csignal>
@@ -22,6 +23,7 @@ static etcd::config config_in(std::string_view name)
 #include "v3/advice.hpp"
 #include "v3/cluster.hpp"
 #include "v3/coroutines.hpp"
+#include "v3/dialer.hpp"
 #include "v3/hooks.hpp"
 #include "v3/key_values.hpp"
 #include "v3/locks.hpp"
@@ -62,6 +64,9 @@ int main()
              learners_have_several_urls,
              writes_have_receipts_and_labels,
              calls_wait_for_ready,
+             a_dialer_opens_the_connections,
+             a_dialer_says_why_it_fails,
+             closing_ends_the_context_of_a_dialer,
              advice_names_methods,
              advice_on_connections_names_settings,
              logs_name_settings,

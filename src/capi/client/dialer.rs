@@ -47,8 +47,8 @@ pub type etcd_dial_fn = Option<
 >;
 
 /// Makes `fn` open every connection of the client, over v2 and v3: for a tunnel, SOCKS, or another TLS library. The
-/// client then resolves no host names and uses no proxy. Discovery by SRV records still asks DNS. Default: NULL, with
-/// which the library connects by itself.
+/// client then resolves no host names and uses no proxy. Discovery by SRV records still asks DNS. A NULL `fn` removes
+/// the dialer. Default: none.
 ///
 /// Each call of `fn` has a thread of the library, on which all signals are blocked. A client runs at most 64 at once,
 /// and at most 16 for one endpoint; further connections wait. While `fn` blocks, deadlines and timeouts hold, and other

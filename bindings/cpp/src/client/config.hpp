@@ -180,6 +180,25 @@ public:
         return std::move(hook(std::forward<Before>(before), std::forward<After>(after)));
     }
 
+    /// Opens every connection with `dial(const dial_request&, const context&)`, in place of DNS and of any proxy. It
+    /// returns a dial_result, or throws to fail. It runs on up to 64 threads of the library at once, and may block; the
+    /// context ends when the library no longer waits for it. It can outlast the client, so it should own what it uses.
+    template <class Dial>
+    config& dialer(Dial&& dial) &
+    {
+        using function = std::decay_t<Dial>;
+        static_assert(std::is_invocable_r_v<dial_result, function&, const dial_request&, const context&>,
+                      "a dialer takes an etcd::dial_request and an etcd::context, and returns an etcd::dial_result");
+        const auto callback = detail::call_of(dial, detail::pass_dial<function>);
+        auto* const kept = new function(std::forward<Dial>(dial));
+        return noted("etcd_config_set_dialer", etcd_config_set_dialer(get(), callback, kept, detail::drop<function>));
+    }
+    template <class Dial>
+    config&& dialer(Dial&& dial) &&
+    {
+        return std::move(dialer(std::forward<Dial>(dial)));
+    }
+
     /// The HTTP proxy for all endpoints. By default it is read from the environment.
     config& proxy(std::string_view url) & { return pass("etcd_config_set_proxy", etcd_config_set_proxy, url); }
     config&& proxy(std::string_view url) && { return std::move(proxy(url)); }
