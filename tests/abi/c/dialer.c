@@ -157,11 +157,11 @@ static void test_deadline(etcd_protocol protocol)
     finish(client);
 }
 
-static void start_hanging_calls(etcd_client *client, int port)
+static void start_hanging_calls(etcd_client *client, const etcd_context *context, int port)
 {
     char endpoint[64];
     (void)snprintf(endpoint, sizeof endpoint, "http://hangs.invalid:%d", port);
-    for (int i = 0; i < CALLS; i++) etcd_future_free(etcd_client_health_async(client, NULL, endpoint));
+    for (int i = 0; i < CALLS; i++) etcd_future_free(etcd_client_health_async(client, context, endpoint));
 }
 
 static bool is_renewed(etcd_client *client, const etcd_session *session)
@@ -182,15 +182,23 @@ static void test_limits(void)
 {
     etcd_client *client = dialing_client("http://etcd.invalid:1", ETCD_PROTOCOL_V2);
     etcd_session *session = NULL;
-    start_hanging_calls(client, 1);
+    start_hanging_calls(client, NULL, 1);
     CHECK(reaches(&seen.hanging, PER_ENDPOINT), "the dials to one endpoint hang");
     CHECK(kv_round_trip(client, test_key("kv"), "1"), "another endpoint gets a new connection");
     CHECK_STATUS(ETCD_OK, etcd_session_new(client, NULL, 9000, &session, NULL), NULL, "a session begins");
     CHECK(is_renewed(client, session), "and is renewed");
     CHECK(add(&seen.hanging, 0) == PER_ENDPOINT, "further dials to that endpoint wait");
-    for (int port = 2; port <= 6; port++) start_hanging_calls(client, port);
-    CHECK(reaches(&seen.hanging, PER_CLIENT), "all threads are taken");
-    CHECK(is_renewed(client, session), "calls and the session go on");
+    for (int port = 2; port <= PER_CLIENT / PER_ENDPOINT; port++) {
+        etcd_context *context = etcd_context_new(NULL);
+        start_hanging_calls(client, context, port);
+        CHECK(reaches(&seen.hanging, port * PER_ENDPOINT), "the dials to %d endpoints hang", port);
+        /* Only the dials stay, or the limit on concurrent calls would hide that on threads. */
+        etcd_context_cancel(context);
+        etcd_context_free(context);
+    }
+    start_hanging_calls(client, NULL, 9);
+    CHECK(is_renewed(client, session), "calls and the session go on while all threads are taken");
+    CHECK(add(&seen.hanging, 0) == PER_CLIENT, "further dials wait");
     remove_test_kvs(client);
     etcd_session_free(session);
     finish(client);
