@@ -25,8 +25,8 @@ static etcd::client client_by(Dial dial)
 
 static void a_dialer_opens_the_connections(const etcd::client&)
 {
-    const auto client = client_by([port = std::make_unique<int>(1234)](const etcd::dial_request& request, const etcd::context&) {
-        const bool is_expected = request.host == "etcd.invalid" && request.port == *port && request.tls && request.protocol == "h2";
+    const auto client = client_by([](const etcd::dial_request& request, const etcd::context&) {
+        const bool is_expected = request.host == "etcd.invalid" && request.port == 1234 && request.tls && request.protocol == "h2";
         return etcd::dial_result{is_expected ? socket_to_etcd() : -1, true};
     });
     CHECK(client.kv().get(check::key("dialed")).has_value(), "a dialer gets the endpoint, and can take over TLS");
