@@ -3247,7 +3247,8 @@ ETCD_API etcd_status etcd_watcher_options_set_stream(struct etcd_watcher_options
  * Default: 10000.
  *
  * After two thirds of this time without an event, the client probes the member, once for all watches on it. The probe
- * is a quorum read of a nonexistent key (/_etcd_client_is_this_member_alive), or /health if the user may not read it.
+ * is a quorum read of a nonexistent key (/_etcd_client_is_this_member_alive). If the user may not read it, the probe
+ * over v2 reads that name below a watched key, or else the watched key itself.
  * The member has the remaining time to respond, but at least 500 ms. The first probe is sent no sooner than one second
  * after the watch started on that member. On a busy store, probes are more frequent, up to five per second. With
  * authentication enabled, each probe takes etcd a tenth of a second or more, so avoid very short timeouts.
@@ -3256,7 +3257,8 @@ ETCD_API etcd_status etcd_watcher_options_set_stream(struct etcd_watcher_options
  * therefore loses no event if its connection died silently, if its member stopped behind a URL that several members
  * share, or if a proxy buffers streams. Up to 64 watches per client check at once; the others take turns. One extra
  * request per client, a recursive watch of / at a future index, notifies the watches when the store has advanced by
- * 200 changes. It is omitted if the user lacks permission.
+ * 200 changes. It is omitted if the user lacks permission. With a password, the watches of a client check about one
+ * per second, and more slowly if etcd is slow. Finding a missed event can then take longer than this timeout.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
  */

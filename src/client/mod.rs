@@ -70,7 +70,8 @@ impl Client {
     /// Creates a client. Sends nothing and starts no thread.
     pub fn new(config: Config) -> Result<Client> {
         let state = Arc::new(CallState::default());
-        let cluster = Cluster::new(config, Box::new(MemberProbe { v3: state.v3.clone() }), &ClusterIdProbe)?;
+        let probe = MemberProbe { v2_keys: Default::default(), v3: state.v3.clone() };
+        let cluster = Cluster::new(config, Box::new(probe), &ClusterIdProbe)?;
         let background = Background::new(cluster.poison.clone());
         Ok(Client {
             cluster: Arc::new(cluster),

@@ -15,13 +15,16 @@ use crate::net::cluster_id::{ClusterId, Reported};
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::message::Request;
-use crate::rt::future::BoxFuture;
+use crate::rt::clock;
+use crate::rt::future::{BoxFuture, First, first};
+use crate::v2::probe::ProbeKeys;
 use crate::{v2, v3};
 
 /// A request that a dying leader has accepted is never answered, so it is sent again after this time.
 const RESEND_AFTER: Duration = Duration::from_secs(2);
 
 pub struct MemberProbe {
+    pub v2_keys: ProbeKeys,
     pub v3: Arc<v3::State>,
 }
 
@@ -47,7 +50,7 @@ impl MemberProbe {
     /// Returns None if the user lacks the permission for a v2 read.
     async fn read_once(&self, caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<Option<u64>> {
         if self.uses_v2(caller) {
-            let read = v2::call::read_with_quorum(caller, endpoint, timeout).await;
+            let read = v2::probe::read_with_quorum(caller, endpoint, &self.v2_keys, timeout).await;
             let is_inconclusive = read.as_ref().map_or_else(may_lack_v2, |index| *index == Some(0));
             if !(is_inconclusive && self.has_native_calls()) {
                 return read;
@@ -56,6 +59,42 @@ impl MemberProbe {
         let revision = v3::probes::read_with_quorum(&self.v3(caller), endpoint, timeout).await?;
         // A v2 watch would take the revision for an index of its own store.
         Ok(Some(if caller.cluster.protocol.get() == Protocol::V3 { revision } else { 0 }))
+    }
+
+    /// Replaces a read that has had no answer for `patience`.
+    async fn read_repeatedly(
+        &self,
+        caller: &Caller,
+        endpoint: &Endpoint,
+        timeout: Duration,
+        patience: Duration,
+    ) -> Result<u64> {
+        let mut remaining = timeout;
+        loop {
+            let share = remaining.min(patience);
+            match self.read_once(caller, endpoint, share).await {
+                Ok(Some(index)) => return Ok(index),
+                Ok(None) => return v2::probe::check_health(caller, endpoint, remaining).await.map(|()| 0),
+                Err(error) if error.status() == Status::Timeout && remaining > share => remaining -= share,
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    /// A quorum read of v2 passes through the log, so it is as slow as the disk. The first read therefore stays open
+    /// beside those that follow it.
+    async fn read_patiently(&self, caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64> {
+        let mut earliest = Box::pin(self.read_repeatedly(caller, endpoint, timeout, timeout));
+        if let Ok(result) = clock::timeout(RESEND_AFTER, earliest.as_mut()).await {
+            return result;
+        }
+        let remaining = timeout.saturating_sub(RESEND_AFTER);
+        let mut later = Box::pin(self.read_repeatedly(caller, endpoint, remaining, RESEND_AFTER));
+        match first(earliest.as_mut(), later.as_mut()).await {
+            First::Left(Ok(index)) | First::Right(Ok(index)) => Ok(index),
+            First::Left(Err(error)) => later.await.or(Err(error)),
+            First::Right(Err(_)) => earliest.await,
+        }
     }
 }
 
@@ -71,18 +110,15 @@ impl Probe for MemberProbe {
         endpoint: &'a Endpoint,
         timeout: Duration,
     ) -> BoxFuture<'a, Result<u64>> {
-        Box::pin(async move {
-            let mut remaining = timeout;
-            loop {
-                let share = remaining.min(RESEND_AFTER);
-                match self.read_once(caller, endpoint, share).await {
-                    Ok(Some(index)) => return Ok(index),
-                    Ok(None) => return v2::call::check_health(caller, endpoint, remaining).await.map(|()| 0),
-                    Err(error) if error.status() == Status::Timeout && remaining > share => remaining -= share,
-                    Err(error) => return Err(error),
-                }
-            }
-        })
+        if self.uses_v2(caller) && timeout > RESEND_AFTER {
+            Box::pin(self.read_patiently(caller, endpoint, timeout))
+        } else {
+            Box::pin(self.read_repeatedly(caller, endpoint, timeout, RESEND_AFTER))
+        }
+    }
+
+    fn offer_key(&self, path: Arc<str>) {
+        self.v2_keys.offer(path);
     }
 
     fn is_alive<'a>(

@@ -104,7 +104,23 @@ impl Deref for Endpoint {
 #[derive(Debug, Clone)]
 pub struct Check {
     pub started_at: Instant,
+    ended_at: Instant,
     pub result: Result<u64, Error>,
+}
+
+impl Check {
+    /// A check that has just ended.
+    pub fn new(started_at: Instant, result: Result<u64, Error>) -> Check {
+        Check { started_at, ended_at: clock::read(), result }
+    }
+
+    pub fn is_younger_than(&self, age: Duration) -> bool {
+        clock::since(self.started_at) < age
+    }
+
+    pub fn has_passed_since(&self, moment: Instant) -> bool {
+        self.result.is_ok() && self.ended_at > moment
+    }
 }
 
 /// Locked during a check, so that concurrent callers share its result.

@@ -35,6 +35,9 @@ pub trait Probe: Send + Sync {
         timeout: Duration,
     ) -> BoxFuture<'a, Result<u64, Error>>;
 
+    /// Names the v2 path of a key that the user reads or watches, in case a probe may not read its own key.
+    fn offer_key(&self, path: Arc<str>);
+
     /// Succeeds if the member answers a request that needs no other member.
     fn is_alive<'a>(
         &'a self,
@@ -51,28 +54,38 @@ pub async fn is_alive(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -
 
 /// Returns the last check if it is younger than `max_age`. Otherwise runs a new one, limited by `timeout`.
 pub async fn check(caller: &Caller, endpoint: &Endpoint, max_age: Duration, timeout: Duration) -> Check {
+    check_unless(caller, endpoint, |check| check.is_younger_than(max_age), timeout).await
+}
+
+/// Like `check`, for a caller that decides by itself whether the last check will do.
+pub async fn check_unless(
+    caller: &Caller,
+    endpoint: &Endpoint,
+    is_usable: impl FnOnce(&Check) -> bool,
+    timeout: Duration,
+) -> Check {
     let asked_at = clock::read();
     // Another watch may be running a check with a longer timeout.
     let Ok(mut last) = clock::timeout(timeout, endpoint.last_check().lock()).await else {
         let text = format!("no answer to the question of another watch after {} ms", timeout.as_millis());
-        return Check { started_at: asked_at, result: Err(Error::new(Status::Timeout, text).at(endpoint.url())) };
+        return Check::new(asked_at, Err(Error::new(Status::Timeout, text).at(endpoint.url())));
     };
     if let Some(check) = &*last
-        && clock::since(check.started_at) < max_age
+        && is_usable(check)
     {
         return check.clone();
     }
     // On the background thread, nothing else closes the idle connections that a burst leaves.
     caller.pool.close_idle(clock::read());
     // Boxed, because one task runs the probe while thousands may wait.
-    let check = Check { started_at: clock::read(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
+    let check = Check::new(clock::read(), Box::pin(run_probe(caller, endpoint, timeout)).await);
     *last = Some(check.clone());
     check
 }
 
 /// Runs a new check without holding the lock, because this task can be suspended between calls.
 pub async fn check_without_lock(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64, Error> {
-    let check = Check { started_at: clock::read(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
+    let check = Check::new(clock::read(), Box::pin(run_probe(caller, endpoint, timeout)).await);
     if let Ok(mut last) = endpoint.last_check().try_lock()
         && last.as_ref().is_none_or(|last| last.started_at < check.started_at)
     {

@@ -48,6 +48,7 @@ impl Attempt for HttpAttempt<'_> {
 
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<HttpResponse, Failed> {
         if self.caller.config().refuse_isolated && self.request.is_plain_read() {
+            self.caller.cluster.probe.offer_key(self.request.path.as_str().into());
             boxed_cold(|| member_check::require_majority(self.caller, endpoint, budget))
                 .await
                 .map_err(Failed::NotSent)?;

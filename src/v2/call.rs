@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use super::attempt::HttpAttempt;
 use super::failure::RequestInfo;
-use super::{keys, monitoring};
 use crate::cluster::attempt::Failed;
 use crate::cluster::call;
 use crate::cluster::call::{Answered, CallInfo};
@@ -18,8 +17,6 @@ use crate::net::deadline::Budget;
 use crate::net::message::{HttpResponse, Request, Target};
 use crate::net::progress::Progress;
 use crate::rt::clock;
-use crate::types::key_path::ABSENT_KEY;
-use crate::types::keys::{GetOptions, Operation};
 
 /// Runs the call at the client's endpoints.
 pub fn run(caller: &Caller, request: Request) -> Boxed<Answered> {
@@ -89,10 +86,7 @@ async fn send_and_wait(
     body_timeout: Duration,
 ) -> Result<WatchReply> {
     let budget = Budget::for_one_member(timeout);
-    let timed_out = |_| {
-        let text = format!("{} did not answer within {} ms", endpoint.url(), timeout.as_millis());
-        Error::new(Status::Timeout, text).at(endpoint.url())
-    };
+    let timed_out = |_| no_answer(endpoint, timeout);
     let progress = Progress::default();
     let sending = clock::timeout(timeout, attempt.send_streaming(endpoint, &budget, &progress));
     let (mut streaming, target) = sending.await.map_err(timed_out)?.map_err(Failed::into_error)?;
@@ -104,28 +98,27 @@ async fn send_and_wait(
     clock::timeout(timeout, reading).await.map_err(timed_out)?.map(WatchReply::Complete).map_err(Failed::into_error)
 }
 
-/// Returns the store index that the quorum has agreed on, or 0 if the member reports none.
-///
-/// None means that the user lacks permission, which etcd checks before it asks the quorum.
-pub async fn read_with_quorum(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<Option<u64>> {
-    let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
-    let operation = Operation::Get { key: ABSENT_KEY, options: &options };
-    let request = keys::request::keys_request(&caller.config().keys, &operation, None)?;
-    match send(caller, endpoint, &request, timeout).await {
-        Ok(response) if matches!(response.http_status, 401 | 403) => Ok(None),
-        Ok(response) => Ok(Some(keys::response::index_of(&response).unwrap_or(0))),
-        // A server that responds is alive, even if it serves no keys.
-        Err(error) if (1..500).contains(&error.http_status()) => Ok(Some(0)),
-        Err(error) => Err(error),
-    }
+/// Like `send`, but does not download the body of a success, which may be large.
+pub async fn send_for_head(
+    caller: &Caller,
+    endpoint: &Endpoint,
+    request: &Request,
+    timeout: Duration,
+) -> Result<HttpResponse> {
+    let endpoints = caller.cluster.ring.current();
+    let attempt = HttpAttempt::new(caller, request, &endpoints);
+    let (budget, progress) = (Budget::for_one_member(timeout), Progress::default());
+    let sending = async {
+        let (mut streaming, target) = attempt.send_streaming(endpoint, &budget, &progress).await?;
+        if streaming.http_status == 200 {
+            return Ok(streaming.take_head());
+        }
+        attempt.read_body(streaming, &target, endpoint, &budget, &progress).await
+    };
+    clock::timeout(timeout, sending).await.map_err(|_| no_answer(endpoint, timeout))?.map_err(Failed::into_error)
 }
 
-/// `/health` also reads through the quorum, and needs no permission.
-pub async fn check_health(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
-    let response = send(caller, endpoint, &monitoring::health_request(), timeout).await?;
-    if !monitoring::is_unhealthy(&response) {
-        return Ok(());
-    }
-    let text = format!("{} calls itself not healthy: it has no leader, or no majority", endpoint.url());
-    Err(Error::new(Status::NoLeader, text).at(endpoint.url()).with_http_status(response.http_status))
+fn no_answer(endpoint: &Endpoint, timeout: Duration) -> Error {
+    let text = format!("{} did not answer within {} ms", endpoint.url(), timeout.as_millis());
+    Error::new(Status::Timeout, text).at(endpoint.url())
 }

@@ -7,7 +7,7 @@
 //!
 //! Start reading at `call.rs`, then `attempt.rs`: a get passes through both on its way to `net/exchange.rs`.
 //! `failure.rs` turns a response into an error and its outcome, and `redirect.rs` decides which redirects are followed.
-//! `not_served.rs` diagnoses a server without the v2 API.
+//! `not_served.rs` diagnoses a server without the v2 API, and `probe.rs` asks a member for its quorum.
 #![forbid(unsafe_code)]
 
 mod attempt;
@@ -21,6 +21,7 @@ pub mod keys;
 pub mod members;
 pub mod monitoring;
 pub mod not_served;
+pub mod probe;
 mod redirect;
 mod segment;
 pub mod watch;

@@ -63,6 +63,7 @@ mod v3_refusals;
 mod v3_watch_streams;
 mod watch_answers;
 mod watch_bodies;
+mod watch_checks;
 mod watch_failover;
 mod watch_history;
 mod watch_interruptions;

@@ -11,10 +11,6 @@ use etcd_test_support::{Gate, Place, Reply, Request, ScriptedServer, wait_until}
 
 use crate::watching::*;
 
-fn is_stream(request: &Request) -> bool {
-    request.query().contains("stream=true")
-}
-
 fn impatient(index: u64) -> Watch {
     Watch { idle_timeout_ms: 1000, ..after(index) }
 }

@@ -45,6 +45,10 @@ pub(crate) fn is_watch(request: &Request) -> bool {
     request.query().contains("wait=true")
 }
 
+pub(crate) fn is_stream(request: &Request) -> bool {
+    request.query().contains("stream=true")
+}
+
 pub(crate) fn is_check(request: &Request) -> bool {
     request.path() == ABSENT_KEY
 }

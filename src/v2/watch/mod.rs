@@ -7,7 +7,7 @@
 //!
 //! Start reading at `follower.rs`, which opens, reads and reconnects. `silence.rs` detects a dead member or connection
 //! and limits the size of an event. `catch_up.rs` reads a backlog from the history, and `opening.rs` decides when to
-//! fall back to one request per event.
+//! fall back to one request per event. `schedule.rs` says when a watch needs a check, and `turns.rs` when it gets one.
 
 mod catch_up;
 mod event;
@@ -15,5 +15,7 @@ pub mod follower;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 pub mod opening;
+mod schedule;
 mod silence;
 pub mod state;
+mod turns;

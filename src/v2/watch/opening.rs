@@ -3,9 +3,11 @@
 //! streaming works on its path.
 
 use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
-use super::silence::{CheckSchedule, Missed, SilenceMonitor};
+use super::schedule::CheckSchedule;
+use super::silence::{Missed, SilenceMonitor};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::watch::Position;
@@ -99,26 +101,30 @@ impl WatchAttempt<'_> {
 /// The watched key and whether the watch is recursive: the parts that all its requests share.
 #[derive(Debug, Clone)]
 pub struct WatchedKey {
-    path: String,
+    path: Arc<str>,
     recursive: bool,
 }
 
 impl WatchedKey {
     pub fn new(prefix: &str, key: &str, recursive: bool) -> Result<WatchedKey> {
-        Ok(WatchedKey { path: key_path::encoded("key", prefix, key)?, recursive })
+        Ok(WatchedKey { path: key_path::encoded("key", prefix, key)?.into(), recursive })
     }
 
     /// Requests events from `wait_index` on; 0 means from now on.
     pub fn request(&self, wait_index: u64, stream: bool) -> Request {
         let stream = if stream { "&stream=true" } else { "" };
         let query = format!("recursive={}{stream}&wait=true&waitIndex={wait_index}", self.recursive);
-        Request { query: query.into(), ..Request::get(self.path.clone()) }
+        Request { query: query.into(), ..Request::get(self.path.to_string()) }
     }
 
     /// The watched key as the server names it, or None if the keys prefix is not etcd's own.
     pub fn key(&self) -> Option<String> {
         let encoded = self.path.strip_prefix("/v2/keys")?;
         Some(percent::decode(encoded.trim_end_matches('/')))
+    }
+
+    pub fn path(&self) -> Arc<str> {
+        self.path.clone()
     }
 
     pub fn is_recursive(&self) -> bool {

@@ -1,15 +1,16 @@
 //! Waits on an idle watch for as long as its member is healthy and the history holds no event that the watch missed.
-//! The first check comes soon after the watch opens, and the others at a rate that follows the store's.
 
 use std::pin::pin;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::sync::watch::Receiver;
 
 use super::event;
 use super::event::DocumentSplitter;
 use super::opening::WatchedKey;
+use super::schedule::{CheckSchedule, Due};
 use super::state::WatchState;
+use super::turns::Need;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::{Check, Endpoint};
 use crate::cluster::member_check;
@@ -18,7 +19,7 @@ use crate::common::error::{Effect, Error, Result};
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
-use crate::net::message::{HttpResponse, Target};
+use crate::net::message::{HttpResponse, Request, Target};
 use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::response::Response;
@@ -33,7 +34,7 @@ pub const HISTORY_WAIT: Duration = Duration::from_secs(1);
 const BUSY_HISTORY_WAIT: Duration = Duration::from_millis(200);
 
 /// The share of the idle timeout that is spent waiting. The remainder is for checking the member and the history.
-const SILENCE_SHARE: f64 = 0.65;
+pub const SILENCE_SHARE: f64 = 0.65;
 
 /// A stream that etcd may have dropped is reopened after this much silence. That is cheap once per 100 events, and
 /// during a burst the next event soon drops out of the history.
@@ -120,29 +121,43 @@ impl SilenceMonitor<'_> {
     ) -> Result<Option<Box<Missed>>> {
         let Some(idle_timeout) = self.idle_timeout else { return std::future::pending().await };
         let interval = schedule.interval(idle_timeout);
-        let remaining = interval.saturating_sub(schedule.since_last_check());
-        let waited = {
-            let (mut sleeping, mut falling_behind) =
-                (pin!(clock::sleep(remaining)), pin!(schedule.wait_until_far_behind(position)));
-            first(sleeping.as_mut(), falling_behind.as_mut()).await
+        let (index, is_due) = match schedule.wait(interval, position).await {
+            Due::History { index, turn: _turn } => {
+                let is_hurried = schedule.has_store_run_away(index) || schedule.is_store_busy();
+                let body_timeout = if is_hurried { BUSY_HISTORY_WAIT } else { HISTORY_WAIT };
+                return Ok(self.check_history(endpoint, position, schedule, index, body_timeout).await);
+            }
+            Due::FarBehind(index) => (index, false),
+            Due::Member => {
+                let index = self.check_member(endpoint, schedule, interval).await?;
+                (index, schedule.is_history_check_due(idle_timeout))
+            }
         };
-        if let First::Right(index) = waited {
-            return Ok(self.check_history(endpoint, position, schedule, index, BUSY_HISTORY_WAIT).await);
+        if position.needs_history_check(index, is_due) {
+            let need = if position.needs_history_check(index, false) { Need::Urgent } else { Need::Routine };
+            let has_password = self.caller.cluster.credentials_at(endpoint).is_some();
+            // With this limit, a client's only watch is never held up for longer than its usual interval.
+            let max_pause = if has_password { idle_timeout.mul_f64(SILENCE_SHARE) } else { Duration::ZERO };
+            schedule.queue_history_check(index, need, self.state.history_checks.clone().wait(need, max_pause));
         }
-        let check = self.check(endpoint, schedule.max_check_age(interval)).await;
+        Ok(None)
+    }
+
+    /// Runs the regular check of the member, and returns the store index.
+    async fn check_member(&self, endpoint: &Endpoint, schedule: &mut CheckSchedule, interval: Duration) -> Result<u64> {
+        let (asked_at, max_age) = (clock::read(), schedule.max_check_age(interval));
+        // A slow check is already old when it ends. If it did not count, each waiting watch would send its own.
+        let is_usable = |check: &Check| check.is_younger_than(max_age) || check.has_passed_since(asked_at);
+        let check = self.check_unless(endpoint, is_usable).await;
         let index = check.result?;
         schedule.record_member_check(check.started_at, index);
         if schedule.should_subscribe() {
             schedule.set_subscription(self.state.store_index.subscribe(self.caller, index));
         }
-        if !position.needs_history_check(index, schedule.is_history_check_due(idle_timeout)) {
-            return Ok(None);
-        }
-        let body_timeout = if schedule.is_store_busy() { BUSY_HISTORY_WAIT } else { HISTORY_WAIT };
-        Ok(self.check_history(endpoint, position, schedule, index, body_timeout).await)
+        Ok(index)
     }
 
-    /// Waits for a permit, then searches the history for a missed event.
+    /// Searches the history for a missed event.
     async fn check_history(
         &self,
         endpoint: &Endpoint,
@@ -151,9 +166,8 @@ impl SilenceMonitor<'_> {
         index: u64,
         body_timeout: Duration,
     ) -> Option<Box<Missed>> {
-        // Without a permit in time, the watch returns to checking the member and tries again later.
-        let _permit = clock::timeout(HISTORY_WAIT, self.state.history_checks.acquire()).await.ok()?.ok()?;
-        let missed = Box::pin(self.search_in_time(endpoint, position, schedule, index, body_timeout)).await;
+        let store = schedule.subscription();
+        let missed = Box::pin(self.search_in_time(endpoint, position, store, index, body_timeout)).await;
         if missed.is_some() && position.has_gap() {
             // Only the open connection can still deliver the events in the gap, so give it time in case it is just
             // slow.
@@ -169,12 +183,12 @@ impl SilenceMonitor<'_> {
         &self,
         endpoint: &Endpoint,
         position: &mut Position,
-        schedule: &CheckSchedule,
+        store: Option<Receiver<u64>>,
         index: u64,
         mut body_timeout: Duration,
     ) -> Option<Box<Missed>> {
         loop {
-            let store = schedule.subscription().filter(|_| body_timeout > BUSY_HISTORY_WAIT);
+            let store = store.clone().filter(|_| body_timeout > BUSY_HISTORY_WAIT);
             let becoming_busy = pin!(async {
                 let Some(mut store) = store else { return std::future::pending().await };
                 drop(store.wait_for(|reached| *reached > index).await);
@@ -201,8 +215,7 @@ impl SilenceMonitor<'_> {
         while timeouts < MAX_TIMEOUTS && skipped < MAX_SKIPPED_EVENTS {
             let from = position.check_from();
             let request = self.watched.request(from, false);
-            let reply = call::send_watch(self.caller, endpoint, &request, HISTORY_WAIT, body_timeout).await;
-            let response = match reply {
+            let response = match self.send_timed(endpoint, &request, body_timeout).await {
                 Ok(WatchReply::Complete(response)) => response,
                 Ok(WatchReply::Pending(mut waiting)) => {
                     position.skip_through(keys::response::index_of(&waiting.0.take_head()).unwrap_or(0));
@@ -240,10 +253,26 @@ impl SilenceMonitor<'_> {
         None
     }
 
+    /// Sends a request of a history check. A slow response gives the next request more time, and a longer pause.
+    async fn send_timed(&self, endpoint: &Endpoint, request: &Request, body_timeout: Duration) -> Result<WatchReply> {
+        let (turns, limit) = (&self.state.history_checks, check_timeout(self.idle_timeout, SILENCE_SHARE));
+        let timeout = turns.response_time().saturating_mul(2).min(limit).max(HISTORY_WAIT);
+        let started = clock::read();
+        let reply = call::send_watch(self.caller, endpoint, request, timeout, body_timeout).await;
+        let after_head = if matches!(reply, Ok(WatchReply::Pending(_))) { body_timeout } else { Duration::ZERO };
+        turns.record_response_time(clock::since(started).saturating_sub(after_head));
+        reply
+    }
+
     /// Checks the member and fetches the store index. May reuse a result that is at most `max_age` old.
     pub async fn check(&self, endpoint: &Endpoint, max_age: Duration) -> Check {
+        self.check_unless(endpoint, |check| check.is_younger_than(max_age)).await
+    }
+
+    async fn check_unless(&self, endpoint: &Endpoint, is_usable: impl FnOnce(&Check) -> bool) -> Check {
+        self.caller.cluster.probe.offer_key(self.watched.path());
         let timeout = check_timeout(self.idle_timeout, SILENCE_SHARE);
-        let mut check = member_check::check(self.caller, endpoint, max_age, timeout).await;
+        let mut check = member_check::check_unless(self.caller, endpoint, is_usable, timeout).await;
         check.result = check.result.map_err(|error| {
             let text =
                 format!("{} has been silent and cannot speak for its cluster: {}", endpoint.url(), error.message());
@@ -273,185 +302,5 @@ async fn read_document(
         if document.is_some() {
             return Ok(document);
         }
-    }
-}
-
-/// The smallest value of the growing interval. A short idle timeout or a busy store can still shorten it.
-const MIN_INTERVAL: Duration = Duration::from_secs(1);
-
-/// On a busy store an idle watch is checked more often, so that its position stays within the history of 1000 events.
-const EVENTS_BETWEEN_CHECKS: u32 = 300;
-const MIN_BUSY_INTERVAL: Duration = Duration::from_millis(200);
-
-/// A watch that has been open this long may stay idle for hours, so it subscribes to the store index.
-const SUBSCRIBE_AFTER: Duration = Duration::from_secs(3);
-
-/// etcd drops a stream with 100 queued events but leaves the connection open: the queued events arrive, and then
-/// nothing more. A stream that has delivered this many may have been dropped.
-const SERVER_QUEUE_EVENTS: u32 = 100;
-
-pub struct CheckSchedule {
-    opened_at: Instant,
-    /// Events received since it was last certain that none was missing.
-    events: u32,
-    /// The last store index seen, and when.
-    last_index: (Instant, u64),
-    time_for_events: Option<Duration>,
-    /// When the member was last found alive. None if an event has arrived since.
-    checked_at: Option<Instant>,
-    /// The time of the last event or history check.
-    unverified_since: Instant,
-    /// Grows gradually, because an idle store can become busy.
-    max_interval: Duration,
-    has_passed_check: bool,
-    /// Signals when the store has advanced by hundreds of events.
-    store: Option<Receiver<u64>>,
-}
-
-impl CheckSchedule {
-    /// `index` is the current store index.
-    pub fn new(index: u64) -> CheckSchedule {
-        let now = clock::read();
-        CheckSchedule {
-            opened_at: now,
-            events: 0,
-            last_index: (now, index),
-            time_for_events: None,
-            checked_at: None,
-            unverified_since: now,
-            max_interval: HISTORY_WAIT,
-            has_passed_check: false,
-            store: None,
-        }
-    }
-
-    /// True if the watch should now subscribe to the store index.
-    pub fn should_subscribe(&self) -> bool {
-        self.store.is_none() && clock::since(self.opened_at) >= SUBSCRIBE_AFTER
-    }
-
-    pub fn subscription(&self) -> Option<Receiver<u64>> {
-        self.store.clone()
-    }
-
-    pub fn set_subscription(&mut self, store: Option<Receiver<u64>>) {
-        self.store = store;
-    }
-
-    /// Waits until the store is so far ahead that the position may soon drop out of the history. Returns the store
-    /// index.
-    pub async fn wait_until_far_behind(&mut self, position: &Position) -> u64 {
-        if let Some(store) = &mut self.store {
-            // Waits for a change first, so that an inconclusive check is not repeated immediately.
-            while store.changed().await.is_ok() {
-                let index = *store.borrow_and_update();
-                if position.needs_history_check(index, false) {
-                    return index;
-                }
-            }
-            self.store = None;
-        }
-        std::future::pending().await
-    }
-
-    /// True if the member has passed a check after a silence.
-    pub fn has_passed_check(&self) -> bool {
-        self.has_passed_check
-    }
-
-    /// True if the watch has been open long enough to have received any event from the history.
-    pub fn is_established(&self) -> bool {
-        clock::since(self.opened_at) >= HISTORY_WAIT
-    }
-
-    pub fn record_event(&mut self) {
-        self.events = self.events.saturating_add(1);
-        self.checked_at = None;
-        self.unverified_since = clock::read();
-    }
-
-    pub fn record_history_check(&mut self) {
-        self.unverified_since = clock::read();
-    }
-
-    /// True if the connection may have died since it was last verified. The threshold is half the longest interval, so
-    /// that a check after a full one always exceeds it.
-    pub fn is_history_check_due(&self, idle_timeout: Duration) -> bool {
-        clock::since(self.unverified_since) >= idle_timeout.mul_f64(SILENCE_SHARE / 2.0)
-    }
-
-    pub fn since_last_check(&self) -> Duration {
-        self.checked_at.map_or(Duration::ZERO, clock::since)
-    }
-
-    /// The maximum age at which another watch's member check can be reused.
-    pub fn max_check_age(&self, interval: Duration) -> Duration {
-        // After the first check only liveness matters, which another watch's check also shows. Before it, earlier
-        // events need time to arrive.
-        if self.checked_at.is_some() { interval } else { interval / 2 }
-    }
-
-    pub fn may_be_dropped(&self) -> bool {
-        self.events >= SERVER_QUEUE_EVENTS
-    }
-
-    /// True if the store advances so fast that events soon drop out of its history.
-    pub fn is_store_busy(&self) -> bool {
-        self.time_for_events.is_some_and(|time| time < HISTORY_WAIT.saturating_mul(3))
-    }
-
-    /// Records that a member check sent at `asked_at`, possibly by another watch, returned `index`.
-    pub fn record_member_check(&mut self, asked_at: Instant, index: u64) {
-        self.has_passed_check = true;
-        self.checked_at = Some(asked_at);
-        let (at, before) = std::mem::replace(&mut self.last_index, (clock::read(), index));
-        self.max_interval = clock::since(at).saturating_mul(2);
-        if before > 0 {
-            let events = u32::try_from(index.saturating_sub(before)).unwrap_or(u32::MAX);
-            self.time_for_events =
-                clock::since(at).checked_div(events).and_then(|each| each.checked_mul(EVENTS_BETWEEN_CHECKS));
-        }
-    }
-
-    pub fn interval(&self, limit: Duration) -> Duration {
-        if let Some(remaining) = HISTORY_WAIT.checked_sub(clock::since(self.opened_at)) {
-            return remaining;
-        }
-        let limit = limit.mul_f64(SILENCE_SHARE).min(self.max_interval.max(MIN_INTERVAL));
-        self.time_for_events.map_or(limit, |time| limit.min(time.max(MIN_BUSY_INTERVAL)))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_quiet_store_is_looked_at_once_per_silence_and_a_busy_one_more_often() {
-        let limit = Duration::from_secs(10);
-        let since = Instant::now().checked_sub(limit).expect("a past");
-        let after_ten_seconds_with = |events: u64| {
-            let mut schedule = CheckSchedule {
-                opened_at: since,
-                last_index: (since, 1000),
-                max_interval: limit,
-                ..CheckSchedule::new(1000)
-            };
-            schedule.record_member_check(Instant::now(), 1000 + events);
-            schedule.interval(limit)
-        };
-        let interval = limit.mul_f64(SILENCE_SHARE);
-        assert_eq!(after_ten_seconds_with(0), interval);
-        assert_eq!(after_ten_seconds_with(100), interval);
-        assert_eq!(after_ten_seconds_with(2000).as_millis(), 1500);
-        assert_eq!(after_ten_seconds_with(1_000_000), MIN_BUSY_INTERVAL);
-    }
-
-    #[test]
-    fn the_first_look_is_when_the_history_must_have_come() {
-        let schedule = CheckSchedule::new(7);
-        let interval = schedule.interval(Duration::from_secs(10));
-        assert!(interval <= HISTORY_WAIT && interval > HISTORY_WAIT / 2, "{interval:?}");
-        assert!(!schedule.is_established());
     }
 }

@@ -13,6 +13,7 @@ use tokio::sync::watch::{Receiver, Sender, channel};
 
 use super::event;
 use super::opening::WatchedKey;
+use super::turns::Turns;
 use crate::cluster::caller::Caller;
 use crate::common::backoff::pauses;
 use crate::common::error::Effect;
@@ -28,15 +29,11 @@ use crate::v2::{call, failure};
 /// Enough to open a thousand watches per second at a member that is 100 ms away.
 const MAX_OPENING_WATCHES: usize = 256;
 
-/// A history check takes up to a second and is only a precaution.
-const MAX_HISTORY_CHECKS: usize = 64;
-
 pub struct WatchState {
     /// Limits the watches that open at once. Opening takes ten times the memory of an open watch, and thousands at once
     /// would overload a member.
     pub opening_watches: Semaphore,
-    /// Limits the idle watches that check the history at once, each over its own connection.
-    pub history_checks: Semaphore,
+    pub(super) history_checks: Arc<Turns>,
     pub store_index: Arc<StoreIndex>,
 }
 
@@ -44,7 +41,7 @@ impl Default for WatchState {
     fn default() -> WatchState {
         WatchState {
             opening_watches: Semaphore::new(MAX_OPENING_WATCHES),
-            history_checks: Semaphore::new(MAX_HISTORY_CHECKS),
+            history_checks: Arc::default(),
             store_index: Arc::default(),
         }
     }

@@ -1,0 +1,87 @@
+//! Asks a member whether it has a quorum, and for the store's index. etcd checks the user's rights before it asks the
+//! quorum, so the probe needs a key that the user may read. Watches and gets offer theirs.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::{call, keys, monitoring};
+use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::Endpoint;
+use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
+use crate::common::status::Status;
+use crate::net::message::Request;
+use crate::rt::clock;
+use crate::types::key_path::ABSENT_KEY;
+use crate::types::keys::{GetOptions, Operation};
+
+/// What a client knows about the keys that its probes may read, as encoded paths.
+#[derive(Default)]
+pub struct ProbeKeys {
+    /// Is tried first, because a refusal costs etcd a password hash and a line in its log.
+    permitted: Mutex<Option<String>>,
+    offered: Mutex<Option<Arc<str>>>,
+}
+
+impl ProbeKeys {
+    /// Offers the path of a watch or a get, in case the usual key is refused.
+    pub fn offer(&self, offered: Arc<str>) {
+        *self.offered.lock() = Some(offered);
+    }
+
+    /// The offered key itself comes last: it may be large, but a right without `*` covers nothing else.
+    fn candidates(&self, usual: &str) -> Vec<String> {
+        let mut paths = vec![self.permitted.lock().clone().unwrap_or_else(|| usual.to_owned())];
+        if let Some(offered) = self.offered.lock().as_deref() {
+            paths.extend([format!("{}{ABSENT_KEY}", offered.trim_end_matches('/')), offered.to_owned()]);
+        }
+        paths.dedup();
+        paths
+    }
+}
+
+/// Returns the store index that the quorum has agreed on, or 0 if the member reports none. Returns None if the user
+/// may read none of the keys.
+pub async fn read_with_quorum(
+    caller: &Caller,
+    endpoint: &Endpoint,
+    known: &ProbeKeys,
+    timeout: Duration,
+) -> Result<Option<u64>> {
+    let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
+    let operation = Operation::Get { key: ABSENT_KEY, options: &options };
+    let mut request = keys::request::keys_request(&caller.config().keys, &operation, None)?;
+    let (started, mut remaining) = (clock::read(), timeout);
+    for path in known.candidates(&request.path) {
+        request.path = path;
+        if let Some(index) = read_index(caller, endpoint, &request, remaining).await? {
+            *known.permitted.lock() = Some(request.path);
+            return Ok(Some(index));
+        }
+        remaining = timeout.saturating_sub(clock::since(started));
+    }
+    *known.permitted.lock() = None;
+    Ok(None)
+}
+
+async fn read_index(caller: &Caller, endpoint: &Endpoint, request: &Request, timeout: Duration) -> Result<Option<u64>> {
+    match call::send_for_head(caller, endpoint, request, timeout).await {
+        Ok(response) => {
+            let index = keys::response::index_of(&response).unwrap_or(0);
+            Ok((!matches!(response.http_status, 401 | 403)).then_some(index))
+        }
+        // A server that responds is alive, even if it serves no keys.
+        Err(error) if (1..500).contains(&error.http_status()) => Ok(Some(0)),
+        Err(error) => Err(error),
+    }
+}
+
+/// `/health` also reads through the quorum, and needs no permission.
+pub async fn check_health(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
+    let response = call::send(caller, endpoint, &monitoring::health_request(), timeout).await?;
+    if !monitoring::is_unhealthy(&response) {
+        return Ok(());
+    }
+    let text = format!("{} calls itself not healthy: it has no leader, or no majority", endpoint.url());
+    Err(Error::new(Status::NoLeader, text).at(endpoint.url()).with_http_status(response.http_status))
+}

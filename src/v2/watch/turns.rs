@@ -1,0 +1,81 @@
+//! Decides when each quiet watch of a client may check the history. etcd hashes the password for every request, which
+//! takes it about a tenth of a second. So the watches of a client with a password share a fixed part of etcd's time,
+//! however many they are.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use crate::common::mutex::Mutex;
+use crate::rt::clock;
+
+/// Each running check has its own connection, for about a second.
+const MAX_RUNNING: usize = 64;
+
+/// Stands in for the response time until the first check has measured it.
+const USUAL_HASH_TIME: Duration = Duration::from_millis(100);
+
+/// Why a watch wants to check the history.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Need {
+    /// Its connection may have died. A later check finds the same event.
+    Routine,
+    /// Its position will soon drop out of the history.
+    Urgent,
+}
+
+/// Lasts until it is dropped.
+pub type Turn = Option<OwnedSemaphorePermit>;
+
+/// Holds the start of the last check. The lock is fair, so every watch gets its turn.
+type Queue = tokio::sync::Mutex<Option<Instant>>;
+
+pub struct Turns {
+    routine: Queue,
+    urgent: Queue,
+    running: Arc<Semaphore>,
+    response_time: Mutex<Duration>,
+}
+
+impl Default for Turns {
+    fn default() -> Turns {
+        Turns {
+            routine: Queue::default(),
+            urgent: Queue::default(),
+            running: Arc::new(Semaphore::new(MAX_RUNNING)),
+            response_time: Mutex::new(USUAL_HASH_TIME),
+        }
+    }
+}
+
+impl Turns {
+    /// Waits for the watches that asked earlier, and then for a pause of at most `max_pause`.
+    pub async fn wait(self: Arc<Self>, need: Need, max_pause: Duration) -> Turn {
+        let (queue, responses_per_pause) = match need {
+            Need::Routine => (&self.routine, 15),
+            Need::Urgent => (&self.urgent, 2),
+        };
+        let mut last_start = queue.lock().await;
+        // The previous check may report a longer response time during the pause.
+        while let Some(start) = *last_start {
+            let pause = self.response_time().saturating_mul(responses_per_pause).min(max_pause);
+            match pause.saturating_sub(clock::since(start)) {
+                Duration::ZERO => break,
+                rest => clock::sleep(rest).await,
+            }
+        }
+        let turn = self.running.clone().acquire_owned().await.ok();
+        *last_start = Some(clock::read());
+        turn
+    }
+
+    /// How long the last check waited for the head of its response.
+    pub fn response_time(&self) -> Duration {
+        *self.response_time.lock()
+    }
+
+    pub fn record_response_time(&self, time: Duration) {
+        *self.response_time.lock() = time;
+    }
+}

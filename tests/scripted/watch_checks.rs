@@ -1,0 +1,128 @@
+//! The checks of quiet v2 watches need no more rights than the watch, and no faster or stronger server.
+
+use std::collections::HashSet;
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use etcd_client::capi::status::*;
+use etcd_test_harness::{Client, Config, Watch, Watcher};
+use etcd_test_support::{Gate, Place, Reply, Request, ScriptedServer, wait_until};
+
+use crate::watching::*;
+
+fn is_history_check(request: &Request) -> bool {
+    is_watch(request) && !is_stream(request) && !is_of_the_store(request)
+}
+
+/// A server whose user has only this right, in etcd's notation.
+fn permitting(right: &str, mut script: impl FnMut(&Request) -> Reply + Send + 'static) -> ScriptedServer {
+    let right = format!("/v2/keys{right}");
+    ScriptedServer::by(move |request| match request.path() {
+        "/health" => Reply::json(200, r#"{"health":"true"}"#),
+        path if right.strip_suffix('*').map_or(path == right, |prefix| path.starts_with(prefix)) => script(request),
+        _ => refusal(401, 110, 0),
+    })
+}
+
+fn assert_quiet(watchers: &[Watcher]) {
+    for watcher in watchers {
+        let failure = watcher.next_within(5).expect_err("nothing has happened to the key");
+        assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+    }
+}
+
+#[test]
+fn a_user_with_narrow_rights_gets_what_a_dead_connection_has_missed() {
+    for right in ["/k*", "/k"] {
+        let server = permitting(right, |request| match request {
+            request if is_stream(request) => stream(30, &[]),
+            request if is_watch(request) => head(400).chunks([event(40)]),
+            // The value is large, and the link is slow.
+            request if request.path() == "/v2/keys/k" => head(400).unfinished_chunks(["{"]),
+            _ => alive(400),
+        });
+        assert_eq!(indexes(&watch(&Client::of(&server.endpoint()), &after(30)), 1), [40], "{right}");
+    }
+}
+
+#[test]
+fn a_user_with_narrow_rights_is_told_of_a_replaced_store() {
+    let server = permitting("/k*", |request| match is_watch(request).then(|| wait_index(request)) {
+        Some(100) => head(99).chunks([event(100)]),
+        Some(_) => stream(5, &[]),
+        None => alive(5),
+    });
+    let watcher = watch(&Client::of(&server.endpoint()), &after(99));
+    assert_eq!(indexes(&watcher, 1), [100]);
+    let failure = fails(&watcher);
+    assert!(failure.message.contains("a store at index 5"), "{failure:?}");
+}
+
+#[test]
+fn a_get_that_refuses_isolated_members_needs_only_its_own_rights() {
+    let server = permitting("/k*", |_| alive(30));
+    let client = Config::new(&[server.endpoint()]).refuse_isolated(true).build();
+    assert_eq!(client.get("/k").expect_err("there is no key").api_code, ETCD_API_KEY_NOT_FOUND);
+    // An alarm of the v3 store would make that page negative.
+    assert!(server.requests().iter().all(|request| request.path() != "/health"));
+}
+
+#[test]
+fn a_refused_probe_is_not_repeated() {
+    let server = permitting("/k*", |request| if is_watch(request) { stream(30, &[]) } else { alive(30) });
+    let watchers = [watch(&Client::of(&server.endpoint()), &after(30))];
+    wait_until("there were three probes", || {
+        assert_quiet(&watchers);
+        server.requests().iter().filter(|request| request.query().contains("quorum=true")).count() >= 3
+    });
+    assert_eq!(server.requests().iter().filter(|request| is_check(request)).count(), 1);
+}
+
+#[test]
+fn watchers_with_a_password_take_turns_at_a_pace_that_follows_the_server() {
+    const HASHING: Duration = Duration::from_millis(100);
+    let checks = Arc::new(Mutex::new(Vec::new()));
+    let (noted, mut index) = (checks.clone(), 30);
+    let server = ScriptedServer::by(move |request| {
+        if is_history_check(request) {
+            noted.lock().expect("no panic").push((Instant::now(), request.path().to_owned()));
+            std::thread::sleep(HASHING);
+        }
+        index += u64::from(is_check(request));
+        if is_watch(request) { stream(index, &[]) } else { alive(index) }
+    });
+    let client = Config::new(&[server.endpoint()]).credentials("app", "secret").build();
+    let watchers: Vec<_> =
+        (0..40).map(|key| client.watch(&format!("/{key}"), &after(30)).expect("a watcher")).collect();
+    wait_until("four watchers have checked the history", || {
+        assert_quiet(&watchers);
+        checks.lock().expect("no panic").len() >= 4
+    });
+    let checks = checks.lock().expect("no panic")[..4].to_vec();
+    // A pause lasts 15 responses. The first one is left out, because it begins before its request has arrived.
+    assert!(checks[3].0 - checks[0].0 >= 2 * 15 * HASHING, "{checks:?}");
+    assert_eq!(checks.iter().map(|(_, key)| key).collect::<HashSet<_>>().len(), 4, "{checks:?}");
+}
+
+#[test]
+fn a_late_answer_to_an_earlier_probe_counts_for_all_watchers() {
+    let (resent, mut probes) = (Gate::new(), 0);
+    let server = ScriptedServer::by(move |request| {
+        if is_watch(request) {
+            return if is_history_check(request) { head(400).chunks([event(40)]) } else { stream(30, &[]) };
+        }
+        probes += 1;
+        if probes == 1 {
+            return alive(400).wait_at(Place::Start, &resent);
+        }
+        resent.open();
+        Reply::raw("")
+    });
+    let client = Client::of(&server.endpoint());
+    let watchers = [(); 3].map(|()| watch(&client, &Watch { idle_timeout_ms: 60_000, ..after(30) }));
+    std::thread::scope(|scope| {
+        for watcher in &watchers {
+            scope.spawn(|| assert_eq!(indexes(watcher, 1), [40]));
+        }
+    });
+}
