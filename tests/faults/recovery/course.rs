@@ -30,13 +30,14 @@ pub(crate) enum Lasts {
 pub(crate) struct Stage {
     laboratory: Laboratory,
     proxies: Vec<Relay>,
+    header_timeout_ms: i64,
 }
 
 impl Stage {
-    pub(crate) fn new(laboratory: Laboratory) -> Stage {
+    pub(crate) fn new(laboratory: Laboratory, header_timeout_ms: i64) -> Stage {
         let endpoints = laboratory.endpoints();
         let proxies = laboratory.in_client_namespace(|| endpoints.into_iter().map(Relay::to).collect());
-        Stage { laboratory, proxies }
+        Stage { laboratory, proxies, header_timeout_ms }
     }
 
     pub(crate) fn laboratory(&self) -> &Laboratory {
@@ -108,6 +109,7 @@ impl Stage {
             threads: THREADS,
             pace_ms: PACE_MS,
             deadline_ms: DEADLINE_MS,
+            header_timeout_ms: self.header_timeout_ms,
         }
     }
 }

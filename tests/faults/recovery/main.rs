@@ -1,8 +1,8 @@
 //! Fault by fault: the calls and events that our client loses, and the time that it takes to recover.
 //!
 //! By itself it runs a short form with our client alone. With `ETCD_FAULT_TABLE=1` each fault lasts 15 seconds, the real
-//! Go client runs beside ours, and the tables are printed: `make bench-recovery`. `ETCD_FAULT_ONLY` is a part of the names of
-//! the faults that are wanted.
+//! Go client runs beside ours, both have a header timeout of 1 s, and the tables are printed: `make bench-recovery`.
+//! `ETCD_FAULT_ONLY` is a part of the names of the faults that are wanted.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
 mod course;
@@ -24,7 +24,7 @@ use course::{Lasts, Stage};
 use go_client::GoProgram;
 use judgement::Judgement;
 use scenarios::{SCENARIOS, Scenario};
-use subject::Subject;
+use subject::{HEADER_TIMEOUT_MS, Subject};
 use table::{Row, tables};
 
 /// In the table; some watches need 10 seconds.
@@ -41,7 +41,8 @@ fn nothing_is_lost_and_everything_recovers_in_time() {
     let is_long = env::var_os("ETCD_FAULT_TABLE").is_some();
     let lasts = if is_long { Lasts::For(LENGTH) } else { Lasts::UntilRecovered(LONGEST_SHORT) };
     let (subjects, go) = subjects(is_long);
-    let stage = Stage::new(Laboratory::start_with(3, EtcdServer::builder().plain()));
+    let header_timeout_ms = if is_long { HEADER_TIMEOUT_MS } else { 0 };
+    let stage = Stage::new(Laboratory::start_with(3, EtcdServer::builder().plain()), header_timeout_ms);
     let only = env::var("ETCD_FAULT_ONLY").unwrap_or_default();
     let wanted = SCENARIOS.iter().enumerate().filter(|(_, scenario)| scenario.is_short || is_long || !only.is_empty());
     let wanted = wanted.filter(|(_, scenario)| scenario.name.contains(&only));

@@ -1,4 +1,4 @@
-//! The load on our client, over the C API and with the settings that it has by itself.
+//! The load on our client, over the C API and with its default settings, except for the timeouts of the plan.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -27,7 +27,12 @@ impl OurRun {
     /// Starts the threads on the machine of the calling thread.
     pub(crate) fn start(plan: &Plan, protocol: i32, record: &Arc<SharedRecord>) -> OurRun {
         let client = || {
-            let config = || Config::new(&plan.endpoints).request_timeout_ms(plan.deadline_ms).protocol(protocol);
+            let config = || {
+                Config::new(&plan.endpoints)
+                    .request_timeout_ms(plan.deadline_ms)
+                    .header_timeout_ms(plan.header_timeout_ms)
+                    .protocol(protocol)
+            };
             Arc::new(Client::starting_at_first(config, &plan.first))
         };
         let (calling, watched, stopped) = (client(), client(), Arc::new(AtomicBool::new(false)));

@@ -17,6 +17,8 @@ pub(crate) const THREADS: usize = 4;
 pub(crate) const PACE_MS: u64 = 150;
 /// What each call has.
 pub(crate) const DEADLINE_MS: i64 = 5000;
+/// What the README of Go's client sets "to fail fast when the target endpoint is unavailable".
+pub(crate) const HEADER_TIMEOUT_MS: i64 = 1000;
 
 /// What a load is given.
 #[derive(Debug, Clone, Serialize)]
@@ -32,6 +34,8 @@ pub(crate) struct Plan {
     pub(crate) threads: usize,
     pub(crate) pace_ms: u64,
     pub(crate) deadline_ms: i64,
+    /// 0 for none.
+    pub(crate) header_timeout_ms: i64,
 }
 
 /// A client that a load can be run on.

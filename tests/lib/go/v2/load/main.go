@@ -18,9 +18,6 @@ import (
 	"go.etcd.io/etcd/client/v2"
 )
 
-// What the README of the client sets "to fail fast when the target endpoint is unavailable".
-const headerTimeout = time.Second
-
 type plan struct {
 	Endpoints  []string `json:"endpoints"`
 	First      string   `json:"first"`
@@ -30,6 +27,8 @@ type plan struct {
 	Threads    int      `json:"threads"`
 	PaceMs     int64    `json:"pace_ms"`
 	DeadlineMs int64    `json:"deadline_ms"`
+
+	HeaderTimeoutMs int64 `json:"header_timeout_ms"`
 }
 
 // line has exactly one field set.
@@ -94,6 +93,7 @@ func main() {
 // pinned makes clients until the shuffle of one begins with the wanted endpoint.
 func pinned(p plan) client.Client {
 	for {
+		headerTimeout := time.Duration(p.HeaderTimeoutMs) * time.Millisecond
 		made, err := client.New(client.Config{Endpoints: p.Endpoints, HeaderTimeoutPerRequest: headerTimeout})
 		if err != nil {
 			fail("no client: %v", err)
