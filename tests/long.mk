@@ -45,6 +45,7 @@ else
 	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored \
 		--skip locks::twenty --skip kv_watch:: --skip proxies:: --skip counter:: --skip upgrade::
 	cargo test --workspace --test scripted shared_connections::idle -- --ignored
+	ETCD_FAULT_ONLY=member cargo test --workspace --test recovery
 	@$(MAKE) --no-print-directory bench-recovery
 endif
 
@@ -68,11 +69,11 @@ else
 	done
 endif
 
-SHORT_DEPLOYMENTS := dns-outage,no-descriptors,large-put,narrow-user,endpoint-down,etcd-3-streams,nginx-keepalive-time
+SHORT_DEPLOYMENTS := dns-outage,no-descriptors,large-put,narrow-user,endpoint-down,etcd-3-streams,nginx-keepalive-time,keys-no-
 SHORT_AVAILABILITY := --skip restarts:: --skip idle_streams:: --skip crowds::
 
 .PHONY: test-deployments
-test-deployments: staged newest-etcd ## develop: Check that the installed library works in each set-up in which clientv3 does (5 minutes, as root)
+test-deployments: staged newest-etcd ## develop: Check that the installed library works in each set-up in which Go's clients do (7 minutes, as root)
 	@scripts/install-missing nginx haproxy
 	@$(LABORATORY_TOOLS)
 	$(ON_NEWEST_ETCD) ETCD_TEST_STAGE="$(STAGE)" ETCD_FAULT_ONLY=$${ETCD_FAULT_ONLY:-$(if $(SHORT),$(SHORT_DEPLOYMENTS))} \

@@ -14,6 +14,11 @@ pub fn etcd() -> EtcdServerBuilder {
     EtcdServer::builder().plain().enable_v2(false).extra_args(["--heartbeat-interval=100", "--election-timeout=1000"])
 }
 
+/// The same with the v2 API, whichever version the other servers of the run have.
+pub fn etcd_with_v2() -> EtcdServerBuilder {
+    etcd().version("with-v2").enable_v2(true)
+}
+
 pub fn etcd_with_login() -> EtcdServerBuilder {
     etcd().auth("root", PASSWORD)
 }

@@ -35,7 +35,7 @@ pub const ROWS: &[Row] = &[
     Row::promised("endpoint-black-holed", endpoint_black_holed),
 ];
 
-const PATIENT: Settings = Settings { timeout: Duration::from_secs(60), ..USUAL };
+pub const PATIENT: Settings = Settings { timeout: Duration::from_secs(60), ..USUAL };
 const SERVER_FAILURE: DnsReply = DnsReply::Code(2);
 
 fn many_sessions_at_a_follower(program: &Path) -> Option<Failures> {
@@ -178,7 +178,7 @@ fn start_in(lab: &Laboratory, program: &Path, settings: Settings) -> Workload {
     Workload::start(command_in(lab, program), &lab.endpoints(), settings)
 }
 
-fn command_in(lab: &Laboratory, program: impl AsRef<OsStr>) -> Command {
+pub fn command_in(lab: &Laboratory, program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(program);
     lab.confine_to_client(&mut command);
     command

@@ -57,10 +57,10 @@ pub const ROWS: &[Row] = &[
     Row::like_go("haproxy-tcp-timeouts", |program| behind(HaproxyTcp, program, QUIET, "", HAPROXY_TIMEOUTS)),
 ];
 
-const HAPROXY_TIMEOUTS: &str = "timeout client 2s\ntimeout server 2s";
+pub const HAPROXY_TIMEOUTS: &str = "timeout client 2s\ntimeout server 2s";
 
 /// Idle timeouts expire between the rounds. The pause is no multiple of them, so that no put races with a close.
-const QUIET: Settings = Settings { pause: Duration::from_millis(7700), ..USUAL };
+pub const QUIET: Settings = Settings { pause: Duration::from_millis(7700), ..USUAL };
 
 /// A client that pings has the time to do so too often.
 const IDLE: Settings = Settings { pause: Duration::from_secs(35), ..USUAL };

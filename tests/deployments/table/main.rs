@@ -1,8 +1,9 @@
-//! One workload runs on this library and on clientv3 in many set-ups. Wherever clientv3 keeps working, the library must.
+//! One workload runs on this library and on Go's clients in many set-ups. Wherever they keep working, the library must.
 //!
 //! Each client gets servers of its own, so that neither uses up a limit or a link for the other.
 
 mod faults;
+mod keys;
 mod limits;
 mod row;
 mod workload;
@@ -20,36 +21,79 @@ use workload::Failures;
 /// The rows mostly wait.
 const ROWS_AT_ONCE: usize = 5;
 
-#[test]
-fn the_library_works_wherever_clientv3_does() {
-    let waiting = Mutex::new(selected_rows().into_iter());
-    let go = match go_program::build("tests/lib/go/v3/workload", "go-workload") {
-        Ok(program) => program,
-        Err(why) => return report_skip(format_args!("the table of deployments: {why}")),
-    };
-    let ours = installed::compile_c("tests/deployments/table/workload.c");
+/// The rows of one API, and the two programs that run in them.
+struct Table {
+    rows: &'static [&'static [Row]],
+    ours: &'static str,
+    go_client: &'static str,
+    go_source: &'static str,
+    go_program: &'static str,
+}
 
-    println!("{}", line("set-up", "this library", "clientv3", "result"));
-    let failed: Vec<_> = thread::scope(|scope| {
+const TABLES: [Table; 2] = [
+    Table {
+        rows: &[faults::ROWS, limits::ROWS],
+        ours: "tests/deployments/table/workload.c",
+        go_client: "clientv3",
+        go_source: "tests/lib/go/v3/workload",
+        go_program: "go-workload",
+    },
+    Table {
+        rows: &[keys::ROWS],
+        ours: "tests/deployments/table/keys_workload.c",
+        go_client: "Go's v2 client",
+        go_source: "tests/lib/go/v2/workload",
+        go_program: "go-keys-workload",
+    },
+];
+
+impl Table {
+    fn rows(&self) -> impl Iterator<Item = &'static Row> {
+        self.rows.iter().copied().flatten()
+    }
+}
+
+#[test]
+fn the_library_works_wherever_gos_clients_do() {
+    let failed: Vec<_> = TABLES.iter().flat_map(failed_rows).collect();
+    assert!(failed.is_empty(), "repeat the failed rows with ETCD_FAULT_ONLY={}", failed.join(","));
+}
+
+/// Runs and prints one table.
+fn failed_rows(table: &Table) -> Vec<&'static str> {
+    let rows = selected_rows(table);
+    if rows.is_empty() {
+        return Vec::new();
+    }
+    let waiting = Mutex::new(rows.into_iter());
+    let go = match go_program::build(table.go_source, table.go_program) {
+        Ok(program) => program,
+        Err(why) => {
+            report_skip(format_args!("the table of deployments: {why}"));
+            return Vec::new();
+        }
+    };
+    let ours = installed::compile_c(table.ours);
+
+    println!("{}", line("set-up", "this library", table.go_client, "result"));
+    thread::scope(|scope| {
         let work = || {
             let rows = std::iter::from_fn(|| waiting.lock().unwrap().next());
             rows.filter(|row| !passes(row, [ours.as_ref(), &go])).map(|row| row.name).collect::<Vec<_>>()
         };
         let workers = [work; ROWS_AT_ONCE].map(|work| scope.spawn(work));
         workers.into_iter().flat_map(|worker| worker.join().unwrap()).collect()
-    });
-    assert!(failed.is_empty(), "repeat the failed rows with ETCD_FAULT_ONLY={}", failed.join(","));
+    })
 }
 
-fn selected_rows() -> Vec<&'static Row> {
-    let rows = faults::ROWS.iter().chain(limits::ROWS);
-    let names: Vec<_> = rows.clone().map(|row| row.name).collect();
+fn selected_rows(table: &Table) -> Vec<&'static Row> {
+    let names: Vec<_> = TABLES.iter().flat_map(Table::rows).map(|row| row.name).collect();
     let only = std::env::var("ETCD_FAULT_ONLY").unwrap_or_default();
     for text in only.split(',') {
         let is_known = names.iter().any(|name| name.contains(text));
         assert!(is_known, "ETCD_FAULT_ONLY: there is no row '{text}', only: {}", names.join(" "));
     }
-    rows.filter(|row| only.split(',').any(|text| row.name.contains(text))).collect()
+    table.rows().filter(|row| only.split(',').any(|text| row.name.contains(text))).collect()
 }
 
 /// Runs both programs side by side, and prints the row.
@@ -67,7 +111,7 @@ fn passes(row: &Row, programs: [&Path; 2]) -> bool {
     let objection = row.objection(&ours, &go);
     let result = objection.map_or("ok".into(), |why| format!("FAILED: {why}"));
     let mut text = line(row.name, &summary(&ours), &summary(&go), &result);
-    for (client, failures) in [("this library", ours), ("clientv3", go)] {
+    for (client, failures) in [("this library", ours), ("Go", go)] {
         text.extend(failures.values().map(|failure| format!("\n    {client}: {failure}")));
     }
     println!("{text}");

@@ -14,12 +14,12 @@ pub struct Row {
 }
 
 impl Row {
-    /// Each part of the workload must work if it does with clientv3.
+    /// Each part of the workload must work if it does with Go's client.
     pub const fn like_go(name: &'static str, set_up: SetUp) -> Self {
         Self { name, set_up, is_promised: false }
     }
 
-    /// The whole workload must work, even if it does not with clientv3.
+    /// The whole workload must work, even if it does not with Go's client.
     pub const fn promised(name: &'static str, set_up: SetUp) -> Self {
         Self { name, set_up, is_promised: true }
     }
@@ -27,7 +27,7 @@ impl Row {
     /// Why the row fails, if it does.
     pub fn objection(&self, ours: &Failures, go: &Failures) -> Option<&'static str> {
         if ours.keys().any(|part| !go.contains_key(part)) {
-            Some("worse than clientv3")
+            Some("worse than Go's client")
         } else if self.is_promised {
             (!ours.is_empty()).then_some("a promise is broken")
         } else {

@@ -1,4 +1,4 @@
-//! The one workload: a client holds a lock, while it puts a key, gets it and watches it.
+//! The one workload: a client holds a lock, while it puts a key, gets it and watches it. The keys API has no lock.
 
 use std::collections::BTreeMap;
 use std::process::Command;
@@ -48,19 +48,31 @@ pub const USUAL: Settings = Settings {
 pub struct Workload {
     program: Dialogue,
     pause: Duration,
+    has_lock: bool,
     failures: Failures,
 }
 
 impl Workload {
     /// Starts a client, which puts the key and takes the lock.
-    pub fn start(mut program: Command, endpoints: &[String], settings: Settings) -> Self {
-        program.args([settings.timeout.as_millis().to_string(), settings.value_bytes.to_string()]);
-        program.args(settings.user.map_or(["", ""], |user| [user, PASSWORD]));
-        program.arg(settings.receipts.unwrap_or_default()).args(endpoints);
-        let mut workload = Self { program: Dialogue::start(program), pause: settings.pause, failures: Failures::new() };
-        workload.step(Part::Calls, "put");
+    pub fn start(program: Command, endpoints: &[String], settings: Settings) -> Self {
+        let receipts = [settings.receipts.unwrap_or_default().to_owned()];
+        let mut workload = Self::launch(program, settings, &[&receipts, endpoints].concat(), true);
         workload.open_session();
         workload.step(Part::Lock, "lock");
+        workload
+    }
+
+    /// Starts a client of the keys API, which sets the key.
+    pub fn start_on_keys(program: Command, endpoints: &[String], settings: Settings) -> Self {
+        Self::launch(program, settings, endpoints, false)
+    }
+
+    fn launch(mut program: Command, settings: Settings, last_arguments: &[String], has_lock: bool) -> Self {
+        program.args([settings.timeout.as_millis().to_string(), settings.value_bytes.to_string()]);
+        program.args(settings.user.map_or(["", ""], |user| [user, PASSWORD])).args(last_arguments);
+        let program = Dialogue::start(program);
+        let mut workload = Self { program, pause: settings.pause, has_lock, failures: Failures::new() };
+        workload.step(Part::Calls, "put");
         workload
     }
 
@@ -89,13 +101,19 @@ impl Workload {
     /// Runs for so long, and then checks that the lock was kept and can be taken again.
     pub fn finish_after(mut self, duration: Duration) -> Failures {
         self.run_for(duration);
-        for step in ["check-sessions", "fenced-put", "unlock", "lock", "unlock"] {
-            self.step(Part::Lock, step);
+        if self.has_lock {
+            for step in ["check-sessions", "fenced-put", "unlock", "lock", "unlock"] {
+                self.step(Part::Lock, step);
+            }
         }
         self.failures
     }
 
-    fn step(&mut self, part: Part, step: &str) {
+    pub fn into_failures(self) -> Failures {
+        self.failures
+    }
+
+    pub fn step(&mut self, part: Part, step: &str) {
         // Calls go on after a failure, because the watch needs their events.
         if part != Part::Calls && self.failures.contains_key(&part) {
             return;

@@ -69,7 +69,12 @@ impl Progress {
         let now = |counter: &AtomicUsize| counter.load(Ordering::Relaxed);
         let (writes, undecided) = (now(&self.writes), now(&self.undecided));
         let ended: Vec<_> = self.ended.iter().map(now).collect();
-        wait_until(&format!("{lasts:?} of the load {when}"), || match lasts {
+        let what = format!("{lasts:?} of the load {when}");
+        if let Lasts::Writes(more) = lasts {
+            // The time limit is for a load that stands still. One whose password etcd hashes for each request is only slow.
+            (0..more).step_by(300).for_each(|part| wait_until(&what, || now(&self.writes) >= writes + part));
+        }
+        wait_until(&what, || match lasts {
             Lasts::Writes(more) => now(&self.writes) >= writes + more,
             Lasts::Undecided(more) => now(&self.undecided) >= undecided + more,
             Lasts::RunningCalls => self.ended.iter().zip(&ended).all(|(thread, before)| now(thread) > *before),

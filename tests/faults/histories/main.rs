@@ -14,6 +14,7 @@ mod kv_watch;
 mod laboratory;
 mod linearizable;
 mod locks;
+mod narrow_user;
 mod proxies;
 mod queue;
 mod schedule;

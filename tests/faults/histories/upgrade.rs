@@ -42,7 +42,7 @@ fn upgrade_under_load() {
     let targets = keys.map(|(key, recursive)| Target::new(key, recursive));
     let (calls, workload) = ("/calls", Workload::new("/calls", Seed::choose("upgrade"), PlainSets::SentOnce));
     let mut run = None;
-    let seeing = watch_check::during(&endpoints, dir, &targets, |_, _| {
+    let seeing = watch_check::during(watch_check::config, &endpoints, dir, &targets, |_, _| {
         let client = linearizable::client(&endpoints, PlainSets::SentOnce);
         run = Some(linearizable::during(&client, &workload, calls, |progress| upgrade(&cluster, progress)));
     });

@@ -16,7 +16,7 @@ use crate::watchers::{NEAR, Plan, Position, Target, busy_key, quiet_key, write};
 
 const WRITERS: usize = 3;
 
-fn config(endpoints: &[String]) -> Config {
+pub(crate) fn config(endpoints: &[String]) -> Config {
     logging(Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS))
 }
 
@@ -47,6 +47,7 @@ pub(crate) fn assert_seen(targets: &[Target], Seeing { writes, watched }: &Seein
 
 /// Writers below a directory, and watchers of all kinds, while `faults` runs.
 pub(crate) fn during<'a>(
+    config: fn(&[String]) -> Config,
     endpoints: &[String],
     dir: &str,
     targets: &'a [Target],
@@ -87,15 +88,18 @@ fn until_it_is_noticed(step: Step) -> Step {
 
 #[test]
 fn every_watcher_sees_each_acknowledged_write_once_and_in_order_under_all_faults() {
-    let (laboratory, seed, dir) = (laboratory(), Seed::choose("watchers"), "/watched");
+    under_all_faults(&laboratory(), config, "/watched");
+}
+
+pub(crate) fn under_all_faults(cluster: &Laboratory, config: fn(&[String]) -> Config, dir: &str) {
+    let seed = Seed::choose("watchers");
     let keys = [(dir.to_owned(), true), (busy_key(dir, 0), false), (quiet_key(dir, 1), false)];
     let targets = keys.map(|(key, recursive)| Target::new(key, recursive));
     // A short run sees some of these, which are what a watch is the last to notice.
     let steps = schedule(seed, NETWORK).take(NETWORK.len()).map(until_it_is_noticed).chain(schedule(seed, ALL));
-    let cluster: &Laboratory = &laboratory;
     let seeing = cluster.in_client_namespace(|| {
         let faults = |client: &Client, progress: &Progress| drive(cluster, client, steps, progress);
-        during(&cluster.endpoints(), dir, &targets, faults)
+        during(config, &cluster.endpoints(), dir, &targets, faults)
     });
     assert!(seeing.writes.len() > 200, "a running load: {}", seeing.writes.len());
     assert_seen(&targets, &seeing);

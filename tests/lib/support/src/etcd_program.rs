@@ -73,7 +73,7 @@ impl EtcdProgram {
     /// Whether it has the flag, which came with etcd 3.2. etcd 3.6 dropped it together with the v2 API.
     pub(crate) fn knows_enable_v2(&self) -> bool {
         match self.version.as_deref() {
-            Some("3.2" | "3.3" | "3.4" | "3.5.5" | "3.5") => true,
+            Some("3.2" | "3.3" | "3.4" | "3.5.5" | "3.5" | "with-v2") => true,
             Some("2.3" | "3.1" | "3.6" | "3.7") => false,
             _ => {
                 static ANSWER: OnceLock<bool> = OnceLock::new();

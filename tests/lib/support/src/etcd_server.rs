@@ -114,7 +114,7 @@ impl EtcdServer {
         let cluster_id = oracle.get("/v2/keys/").header("x-etcd-cluster-id").expect("the cluster's id").to_owned();
         wait_until("the root user is there, and auth is on", || {
             if self.peer_url.starts_with("http://") {
-                self.inside(|| peer_proposal::root_user(&self.peer_url, &cluster_id, password));
+                self.inside(|| peer_proposal::user(&self.peer_url, &cluster_id, user, password));
             } else {
                 oracle.request_json("PUT", "/v2/auth/users/root", &json!({ "user": user, "password": password }));
             }
@@ -122,6 +122,22 @@ impl EtcdServer {
             assert!(matches!(enabled.status, 200 | 409), "cannot switch auth on: {enabled:?}");
             // 409: the user has not arrived.
             enabled.status == 200
+        });
+    }
+
+    /// Adds a user of the v2 API who may read and write only below `/NAME/`, and takes all rights from guests.
+    pub fn add_narrow_v2_user(&self, name: &str, password: &str) {
+        let root = self.oracle();
+        let rights = |pattern: &str| json!({ "kv": { "read": [pattern], "write": [pattern] } });
+        for (role, change, pattern) in [(name, "permissions", &*format!("/{name}/*")), ("guest", "revoke", "/*")] {
+            let body = json!({ "role": role, change: rights(pattern) });
+            let answer = root.request_json("PUT", &format!("/v2/auth/roles/{role}"), &body);
+            assert!(matches!(answer.status, 200 | 201), "cannot set the rights of {role}: {answer:?}");
+        }
+        let cluster_id = root.get("/v2/keys/").header("x-etcd-cluster-id").expect("the cluster's id").to_owned();
+        wait_until("the user is there", || {
+            self.inside(|| peer_proposal::user(&self.peer_url, &cluster_id, name, password));
+            root.get(&format!("/v2/auth/users/{name}")).status == 200
         });
     }
 

@@ -9,13 +9,15 @@ use crate::plain_http;
 /// but a password is checked at the cost of the hash that is stored.
 const CHEAPEST: u32 = 4;
 
-/// Proposes the root user of the v2 API with a hash that costs a server a millisecond per request, not a tenth of a
-/// second. A proposal may get lost on its way to the leader.
-pub(crate) fn root_user(peer_url: &str, cluster_id: &str, password: &str) {
+/// Proposes a user of the v2 API with a hash that costs a server a millisecond per request, not a tenth of a
+/// second. Its role has the same name. A proposal may get lost on its way to the leader.
+pub(crate) fn user(peer_url: &str, cluster_id: &str, name: &str, password: &str) {
     let hash = bcrypt::hash(password, CHEAPEST).expect("hash the password");
-    let user = json!({ "user": "root", "password": hash, "roles": ["root"] });
+    let user = json!({ "user": name, "password": hash, "roles": [name] });
     // `/2` is what `/v2/auth` calls its part of the store, as `/1` is that of `/v2/keys`.
-    let put = [field(2, b"PUT"), field(3, b"/2/users/root"), field(4, user.to_string().as_bytes())].concat();
+    let put =
+        [field(2, b"PUT"), field(3, format!("/2/users/{name}").as_bytes()), field(4, user.to_string().as_bytes())]
+            .concat();
     propose(peer_url, cluster_id, &put);
 }
 

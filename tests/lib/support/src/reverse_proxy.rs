@@ -15,6 +15,8 @@ use crate::waiting::wait_until;
 pub enum ProxyKind {
     /// `grpc_pass`: each request goes to the next member.
     Nginx,
+    /// `proxy_pass` with its defaults, for the v2 API: it buffers responses.
+    NginxHttp1,
     /// `mode http` with `proto h2`: each request goes to the next member.
     HaproxyHttp2,
     /// `mode tcp`: each connection goes to the next member.
@@ -104,7 +106,9 @@ impl ReverseProxyBuilder {
     fn launch(self, confine: impl FnOnce(&mut Command)) -> ReverseProxy {
         let (port, dir) = (ReservedPort::new(), PrivateDir::in_memory());
         let (program, arguments, config): (_, &[&str], _) = match self.kind {
-            ProxyKind::Nginx => ("nginx", &["-e", "stderr", "-p", ".", "-c"], self.nginx_config(port.port())),
+            ProxyKind::Nginx | ProxyKind::NginxHttp1 => {
+                ("nginx", &["-e", "stderr", "-p", ".", "-c"], self.nginx_config(port.port()))
+            }
             ProxyKind::HaproxyHttp2 => {
                 ("haproxy", &["-db", "-f"], self.haproxy_config(port.port(), "http", "proto h2"))
             }
@@ -137,6 +141,10 @@ impl ReverseProxyBuilder {
         let temporary = temporary.map(|module| format!("{module}_temp_path {module};\n")).concat();
         let (ssl, directives) = (if self.is_encrypted { "ssl" } else { "" }, &self.directives);
         let global_directives = &self.global_directives;
+        let (protocol, pass) = match self.kind {
+            ProxyKind::NginxHttp1 => ("", "proxy_pass http"),
+            _ => ("http2", "grpc_pass grpc"),
+        };
         format!(
             "daemon off;
             master_process off;
@@ -148,11 +156,11 @@ impl ReverseProxyBuilder {
                 {global_directives}
                 upstream etcd {{ {servers} keepalive 32; }}
                 server {{
-                    listen 127.0.0.1:{port} {ssl} http2;
+                    listen 127.0.0.1:{port} {ssl} {protocol};
                     client_max_body_size 0;
                     grpc_connect_timeout 1s;
                     {directives}
-                    location / {{ grpc_pass grpc://etcd; }}
+                    location / {{ {pass}://etcd; }}
                 }}
             }}\n"
         )

@@ -1,0 +1,63 @@
+//! The histories of the keys API also hold for a user who has rights on one directory and nothing else.
+
+use etcd_test_harness::Config;
+use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
+use etcd_test_harness::capi::status::ETCD_API_UNAUTHORIZED;
+use etcd_test_support::{EtcdServer, EtcdServerBuilder, Laboratory, wait_until};
+
+use crate::faults::drive;
+use crate::laboratory::laboratory;
+use crate::linearizable::{self, assert_in_order, assert_linearizable};
+use crate::schedule::{ALL, schedule};
+use crate::settings::Seed;
+use crate::watch_check;
+use crate::workload::{PlainSets, Workload};
+
+const USER: &str = "app";
+const PASSWORD: &str = "secret";
+
+#[test]
+#[ignore = "long: make faults"]
+fn calls_and_watchers_keep_their_promises_over_v2() {
+    check(EtcdServer::builder().version("with-v2").enable_v2(true), |server| server.add_narrow_v2_user(USER, PASSWORD));
+}
+
+#[test]
+#[ignore = "long: make faults"]
+fn calls_and_watchers_keep_their_promises_over_v3() {
+    check(EtcdServer::builder().enable_v2(false), |server| {
+        let root = Config::new(&[server.endpoint()]).credentials("root", PASSWORD).patient().build();
+        root.auth().role_add(USER).expect("a role");
+        // Over v3, a write reads the directories above its key.
+        root.auth().role_grant(USER, &["/app", "/app/*"], ETCD_READ_WRITE).expect("its rights");
+        root.auth().user_add(USER, PASSWORD).expect("a user");
+        root.auth().user_grant(USER, &[USER]).expect("the user's role");
+    });
+}
+
+fn config(endpoints: &[String]) -> Config {
+    watch_check::config(endpoints).credentials(USER, PASSWORD)
+}
+
+fn check(servers: EtcdServerBuilder, add_user: fn(&EtcdServer)) {
+    // This test has its own cluster, but must not share the processors with another load.
+    let _alone = laboratory();
+    let cluster = &Laboratory::start_with(3, servers.plain().auth("root", PASSWORD));
+    cluster.in_client_namespace(|| {
+        add_user(cluster.member(0));
+        for endpoint in cluster.endpoints() {
+            let client = config(&[endpoint]).patient().build();
+            wait_until("the member knows the user", || client.set("/app/known", "").is_ok());
+            assert_eq!(client.get("/other").expect_err("no right").api_code, ETCD_API_UNAUTHORIZED);
+        }
+        let (seed, dir) = (Seed::choose("calls of a narrow user"), "/app/calls");
+        let client = config(&cluster.endpoints()).resend_sets(false).build();
+        let workload = Workload::new(dir, seed, PlainSets::SentOnce);
+        let run = linearizable::during(&client, &workload, dir, |progress| {
+            drive(cluster, &client, schedule(seed, ALL), progress);
+        });
+        assert_linearizable(&run.history);
+        assert_in_order(dir, &run);
+    });
+    watch_check::under_all_faults(cluster, config, "/app/watched");
+}
