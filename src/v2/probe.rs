@@ -53,9 +53,10 @@ pub async fn read_with_quorum(
     let mut request = keys::request::keys_request(&caller.config().keys, &operation, None)?;
     let (started, mut remaining) = (clock::read(), timeout);
     for path in known.candidates(&request.path) {
+        // Before the read, so that a probe which runs out of time is continued by the next.
+        *known.permitted.lock() = Some(path.clone());
         request.path = path;
         if let Some(index) = read_index(caller, endpoint, &request, remaining).await? {
-            *known.permitted.lock() = Some(request.path);
             return Ok(Some(index));
         }
         remaining = timeout.saturating_sub(clock::since(started));

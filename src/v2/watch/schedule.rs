@@ -166,6 +166,11 @@ impl CheckSchedule {
         self.events >= SERVER_QUEUE_EVENTS
     }
 
+    /// How long a watch that has fallen behind can safely wait for its check.
+    pub fn time_left_in_history(&self) -> Duration {
+        self.time_for_events.unwrap_or_default()
+    }
+
     /// True if the store advances so fast that events soon drop out of its history.
     pub fn is_store_busy(&self) -> bool {
         self.time_for_events.is_some_and(|time| time < HISTORY_WAIT.saturating_mul(3))

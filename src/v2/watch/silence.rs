@@ -138,7 +138,8 @@ impl SilenceMonitor<'_> {
             let has_password = self.caller.cluster.credentials_at(endpoint).is_some();
             // With this limit, a client's only watch is never held up for longer than its usual interval.
             let max_pause = if has_password { idle_timeout.mul_f64(SILENCE_SHARE) } else { Duration::ZERO };
-            schedule.queue_history_check(index, need, self.state.history_checks.clone().wait(need, max_pause));
+            let turn = self.state.history_checks.clone().wait(need, max_pause, schedule.time_left_in_history());
+            schedule.queue_history_check(index, need, turn);
         }
         Ok(None)
     }

@@ -51,7 +51,14 @@ impl Default for Turns {
 
 impl Turns {
     /// Waits for the watches that asked earlier, and then for a pause of at most `max_pause`.
-    pub async fn wait(self: Arc<Self>, need: Need, max_pause: Duration) -> Turn {
+    /// An urgent check leaves the queue after `time_left`, because lost history is worse than load.
+    pub async fn wait(self: Arc<Self>, need: Need, max_pause: Duration, time_left: Duration) -> Turn {
+        let limit = if need == Need::Urgent { time_left } else { Duration::MAX };
+        _ = clock::timeout(limit, self.pace(need, max_pause)).await;
+        self.running.clone().acquire_owned().await.ok()
+    }
+
+    async fn pace(&self, need: Need, max_pause: Duration) {
         let (queue, responses_per_pause) = match need {
             Need::Routine => (&self.routine, 15),
             Need::Urgent => (&self.urgent, 2),
@@ -65,9 +72,7 @@ impl Turns {
                 rest => clock::sleep(rest).await,
             }
         }
-        let turn = self.running.clone().acquire_owned().await.ok();
         *last_start = Some(clock::read());
-        turn
     }
 
     /// How long the last check waited for the head of its response.
@@ -77,5 +82,24 @@ impl Turns {
 
     pub fn record_response_time(&self, time: Duration) {
         *self.response_time.lock() = time;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_urgent_check_leaves_a_queue_that_stands_still() {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+        let turns = Arc::new(Turns::default());
+        let _held = [&turns.routine, &turns.urgent].map(|queue| queue.try_lock().expect("it is free"));
+        let gets_turn = |need, limit| {
+            runtime.block_on(async {
+                clock::timeout(limit, turns.clone().wait(need, Duration::MAX, Duration::ZERO)).await.is_ok()
+            })
+        };
+        assert!(gets_turn(Need::Urgent, Duration::from_secs(30)));
+        assert!(!gets_turn(Need::Routine, Duration::from_millis(20)));
     }
 }
