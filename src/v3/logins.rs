@@ -19,7 +19,7 @@ use super::probes::probe_read;
 use super::wire::messages::RangeResponse;
 use super::wire::method;
 use crate::cluster::attempt::Failed;
-use crate::cluster::endpoint::Server;
+use crate::cluster::endpoint::{Endpoint, Server};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
@@ -156,8 +156,10 @@ impl EndpointAttempt<'_> {
         let now = clock::now();
         let is_same_cluster = login.cluster == self.api.cluster().identity.id();
         if login.trusted_until.is_none_or(|until| until <= now || !is_same_cluster)
-            && login.silence.has_reached(MAX_SILENCE, sent_at, now)
             && let Some(credentials) = self.credentials
+            // Otherwise the attempts at a frozen member could take every turn.
+            && !self.api.state.logins.is_running_at(self.endpoint, now)
+            && login.silence.has_reached(MAX_SILENCE, sent_at, now)
             && let Next::Start(exchange) =
                 self.api.state.logins.next(credentials, &self.endpoint.server(), Some(login), true)
         {
@@ -225,6 +227,12 @@ impl Logins {
         .next(server, outdated, is_background);
         users.extend(new);
         next
+    }
+
+    fn is_running_at(&self, endpoint: &Endpoint, now: Instant) -> bool {
+        let is_running =
+            |exchange: &Arc<Exchange>| exchange.server == endpoint.server() && exchange.is_worth_waiting_for(now);
+        self.users.lock().iter().flat_map(|user| &user.exchanges).any(is_running)
     }
 
     /// Stores the result of an exchange, unless another was faster.

@@ -183,8 +183,9 @@ impl Lookup {
             true => LeaseLifetime { is_gone: true, ..known.estimate(answer.lease).unwrap_or(answer) },
             false => answer,
         };
-        let answers =
-            memory::collect(self.answers.into_inner().into_values().map(as_it_was), LEASES).unwrap_or_default();
+        let answers = self.answers.into_inner();
+        let answers = self.leases.iter().filter_map(|lease| answers.get(lease).copied());
+        let answers = memory::collect(answers.map(as_it_was), LEASES).unwrap_or_default();
         let lifetimes = Lifetimes(answers).merge(Lifetimes::default());
         known.remember(&lifetimes);
         lifetimes.with_estimates(known, self.leases.into_iter())
