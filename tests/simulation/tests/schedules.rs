@@ -28,6 +28,14 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_burst_meets_a_limit_of_one_stream_on_a_long_link,
+    a_burst_without_a_quorum_meets_a_limit_of_one_stream,
+    a_holder_is_asked_for_while_the_cluster_is_rebuilt,
+    a_rebuilt_cluster_holds_a_token_while_a_member_is_frozen,
+    a_registration_writes_at_a_lagging_member,
+    connecting_to_a_name_takes_longer_than_a_share,
+    connections_to_a_name_age_on_a_long_link,
+    the_refusal_of_a_password_arrives_long_after_it_was_set_back,
     a_new_client_logs_in_at_the_isolated_address_of_a_name,
     a_mirror_on_a_long_link_stays_old_after_a_large_state,
     a_new_leader_ends_a_short_session_on_a_slow_link,
