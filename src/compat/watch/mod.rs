@@ -151,7 +151,11 @@ impl CompatWatch {
             let error = self.loss_error(lost).unwrap_or(error);
             return if self.options.resync { self.resync(&error).await } else { Err(error) };
         }
-        let Some(refused) = self.watch.details.refused.take() else { return Err(error) };
+        let Some(refused) = self.watch.details.refused.take() else {
+            // The user may have more rights after an outage, and the narrow range lacks some events.
+            self.is_restricted = false;
+            return Err(error);
+        };
         self.is_restricted = !self.is_restricted && is_auth_failure(&refused.0);
         if !self.is_restricted {
             return Err(refused::watch_error(&refused.0, &refused.1));
