@@ -22,7 +22,7 @@ struct AttemptState {
     uploaded_before: u64,
     /// When a request that prepares the main one was last answered.
     prepared_at: Option<Instant>,
-    /// The answer to a request on a shared connection cannot be missed before this time.
+    /// Until this time the attempt does not count as slow, even if its share has passed.
     due_at: Option<Instant>,
 }
 

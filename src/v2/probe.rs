@@ -19,7 +19,7 @@ use crate::types::keys::{GetOptions, Operation};
 #[derive(Default)]
 pub struct ProbeKeys {
     /// Is tried first, because a refusal costs etcd a password hash and a line in its log.
-    permitted: Mutex<Option<String>>,
+    preferred: Mutex<Option<String>>,
     offered: Mutex<Option<Arc<str>>>,
 }
 
@@ -31,7 +31,7 @@ impl ProbeKeys {
 
     /// The offered key itself comes last: it may be large, but a right without `*` covers nothing else.
     fn candidates(&self, usual: &str) -> Vec<String> {
-        let mut paths = vec![self.permitted.lock().clone().unwrap_or_else(|| usual.to_owned())];
+        let mut paths = vec![self.preferred.lock().clone().unwrap_or_else(|| usual.to_owned())];
         if let Some(offered) = self.offered.lock().as_deref() {
             paths.extend([format!("{}{ABSENT_KEY}", offered.trim_end_matches('/')), offered.to_owned()]);
         }
@@ -54,14 +54,14 @@ pub async fn read_with_quorum(
     let (started, mut remaining) = (clock::read(), timeout);
     for path in known.candidates(&request.path) {
         // Before the read, so that a probe which runs out of time is continued by the next.
-        *known.permitted.lock() = Some(path.clone());
+        *known.preferred.lock() = Some(path.clone());
         request.path = path;
         if let Some(index) = read_index(caller, endpoint, &request, remaining).await? {
             return Ok(Some(index));
         }
         remaining = timeout.saturating_sub(clock::since(started));
     }
-    *known.permitted.lock() = None;
+    *known.preferred.lock() = None;
     Ok(None)
 }
 

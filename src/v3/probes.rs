@@ -184,7 +184,7 @@ async fn read(
     }
 }
 
-/// Returns None if the server reports no id.
+/// Asks by a watch, which needs neither a login nor a quorum.
 pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Reported, ConnectionError> {
     let message = encode(&probe(FIRST_ID, ABSENT_KEY.into()))?;
     let request = GrpcRequest { is_streaming: true, ..GrpcRequest::read(method::WATCH, message, None) };

@@ -185,8 +185,9 @@ impl Lookup {
         };
         let answers = self.answers.into_inner();
         let answers = self.leases.iter().filter_map(|lease| answers.get(lease).copied());
-        let answers = memory::collect(answers.map(as_it_was), LEASES).unwrap_or_default();
-        let lifetimes = Lifetimes(answers).merge(Lifetimes::default());
+        let mut answers = memory::collect(answers.map(as_it_was), LEASES).unwrap_or_default();
+        answers.sort_unstable_by_key(|answer| answer.lease);
+        let lifetimes = Lifetimes(answers);
         known.remember(&lifetimes);
         lifetimes.with_estimates(known, self.leases.into_iter())
     }
@@ -200,6 +201,7 @@ fn half_of_time_left(attempt: EndpointAttempt<'_>) -> Duration {
 #[derive(Default)]
 pub struct KnownLeases {
     ttls: Mutex<HashMap<i64, (i64, Instant)>>,
+    /// Leases share these by the remainder of their id, so that nothing has to be removed.
     turns: [tokio::sync::Mutex<()>; 32],
 }
 

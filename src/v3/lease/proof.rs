@@ -39,7 +39,7 @@ pub enum TermQuery {
     Members,
     /// Has no keys, so that every user may send it, and passes through Raft's log because it is nested.
     Transaction,
-    /// Proves something only if the member that answers is the whole cluster. The others all wait for the disk.
+    /// Proves something only if the member that answers is the whole cluster. Unlike the other proofs, it needs no disk.
     SoleMember,
 }
 
