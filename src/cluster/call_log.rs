@@ -279,7 +279,11 @@ impl<'a> CallLog<'a> {
         for visit in self.visits.iter().filter(|visit| !visit.running.is_empty() && visit.due_at().is_none()) {
             if let Some(trouble) = Symptom::from_silence(visit.waited()) {
                 visit.endpoint.health().record_failure(trouble);
-                visit.leave_address();
+                // Once every address has been silent, ending the open connections would only add to their number.
+                match visit.untried_addresses() {
+                    0 => visit.route.iter().for_each(Route::avoid),
+                    _ => visit.leave_address(),
+                }
             }
         }
     }

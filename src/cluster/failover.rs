@@ -176,7 +176,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     fn resend(&mut self) -> Option<NextAttempt<'r>> {
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
         // Without a deadline, the call can wait for etcd to report the lost request.
-        if !self.call_log.effect().may_resend() || remaining.is_none_or(|left| left < MIN_RETRY_TIME) {
+        if remaining.is_none_or(|left| left < MIN_RETRY_TIME) {
             return None;
         }
         let (number, endpoint, progress) = self.call_log.begin_resend()?;
@@ -194,9 +194,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     fn set_share(&mut self, start: Instant, end: Option<Instant>) {
         self.share = end;
         self.share_length = end.map_or(Duration::ZERO, |end| end.saturating_duration_since(start));
-        // If the share lasts until the deadline, the deadline ends the wait and no check is needed.
-        let ends_first = |share: &Instant| self.limits.deadline.is_none_or(|deadline| *share < deadline);
-        let check_by = self.share.filter(|share| !self.call_log.effect().may_resend() && ends_first(share));
+        let check_by = self.share.filter(|_| !self.call_log.effect().may_resend());
         self.alive_check = check_by.and_then(|share| {
             let timeout = share.saturating_duration_since(start) / 2;
             start.checked_add(timeout).map(|at| ScheduledCheck { at, timeout })
@@ -219,6 +217,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             has_next_endpoint: self.choices() > 0,
             is_unresolved: self.unresolved.is_some(),
             needs_leader: false,
+            expects_large_response: false,
             opened_by: None,
         }
     }
@@ -294,6 +293,12 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     /// A write that was sent and must not be resent keeps waiting unless its endpoint is dead. The check determines
     /// that by the end of the share, unless that is too soon for a healthy member.
     fn on_check_due(&mut self, timeout: Duration) -> OnTimeout<'r> {
+        if self.share.zip(self.limits.deadline).is_some_and(|(share, deadline)| share >= deadline) {
+            // The deadline ends the wait. But a request that prepares the write may hang on a connection that has died.
+            let is_preparing = |newest| self.call_log.is_unsent(newest) && self.call_log.has_watchdog(newest);
+            let second = self.newest.is_some_and(is_preparing).then(|| self.resend()).flatten();
+            return second.map_or(OnTimeout::Wait, OnTimeout::Start);
+        }
         match self.newest.filter(|newest| !self.call_log.is_unsent(*newest)) {
             Some(newest) => self.check_alive(newest, timeout.max(MIN_CHECK_TIMEOUT)),
             None => {

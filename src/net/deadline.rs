@@ -34,6 +34,8 @@ pub struct Budget {
     pub is_unresolved: bool,
     /// Whether a member without a leader should refuse the request, and not wait for one.
     pub needs_leader: bool,
+    /// Whether other calls should avoid the connection even before the response has announced its size.
+    pub expects_large_response: bool,
     /// A connection that was opened later does not get the request: see `new_connection_refusal`.
     pub opened_by: Option<Instant>,
 }

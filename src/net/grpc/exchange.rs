@@ -64,7 +64,9 @@ impl Sender<'_> {
         progress: &Progress,
     ) -> Result<Result<Bytes, Refusal>, Failure> {
         let started = clock::now();
-        let is_large = request.message.len() > MAX_SMALL_REQUEST;
+        let is_upload = request.message.len() > MAX_SMALL_REQUEST;
+        let (is_large, expects_large_response) =
+            (is_upload || budget.expects_large_response, budget.expects_large_response);
         let failed = |error| failure(error, progress);
         progress.next_request();
         let mut _permit = None;
@@ -90,8 +92,12 @@ impl Sender<'_> {
             let (now, round_trip) = (clock::now(), channel.round_trip());
             progress.start_queued(now + round_trip + round_trip / 4);
             let time_left = budget.deadline.map(|deadline| deadline.saturating_duration_since(now));
-            let uploaded_before = is_large.then(|| channel.uploaded());
-            let call = Call::start(channel, GrpcRequest { time_left, ..request.clone() }, self.max_body);
+            let uploaded_before = is_upload.then(|| channel.uploaded());
+            let call = Call::start(
+                channel,
+                GrpcRequest { time_left, expects_large_response, ..request.clone() },
+                self.max_body,
+            );
             let mut tracked = TrackedCall { call, progress, has_head: false, uploaded_before };
             if let Some(limit) = budget.header_limit(started)
                 && within(Some(limit), tracked.wait(Until::Head)).await.is_err()
@@ -128,6 +134,12 @@ impl Sender<'_> {
             if cause.is_http_response() {
                 // A new connection may reach another proxy.
                 tracked.call.channel().retire();
+            }
+            // The only endpoint may be a balancer, whose next connection leads to another member.
+            let is_cut = matches!(cause, ConnectionError::Socket(_)) && self.own_cluster.endpoint_count() == 1;
+            if is_cut && may_repeat && stale_connections == 0 {
+                stale_connections += 1;
+                continue;
             }
             if tracked.has_head {
                 return Err(Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")));

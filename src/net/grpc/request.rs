@@ -31,6 +31,8 @@ pub struct GrpcRequest {
     pub needs_leader: bool,
     /// Whether many such requests, from all clients, can keep a server too busy to answer a PING.
     pub is_costly: bool,
+    /// See `Budget::expects_large_response`.
+    pub expects_large_response: bool,
     pub traceparent: Option<Arc<String>>,
     /// How long the call still waits for the response.
     pub time_left: Option<Duration>,
@@ -53,6 +55,7 @@ impl GrpcRequest {
             is_streaming: false,
             needs_leader: false,
             is_costly: false,
+            expects_large_response: false,
             traceparent: None,
             time_left: None,
         }

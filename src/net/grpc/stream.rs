@@ -76,7 +76,7 @@ impl Stream {
             announced: 0,
             body: Vec::new(),
             pieces: VecDeque::new(),
-            is_large: request.message.len() > MAX_SMALL_REQUEST,
+            is_large: request.message.len() > MAX_SMALL_REQUEST || request.expects_large_response,
             ending: None,
             waker: None,
             is_returning: false,

@@ -99,6 +99,12 @@ impl Cursor {
         if self.limit() > 1 { self.size.max_response() } else { usize::MAX }
     }
 
+    /// Whether the response to `request` will probably hold up the other calls on its connection.
+    pub(super) fn expects_large_page(&self) -> bool {
+        let left = self.count.unwrap_or(0).unsigned_abs().saturating_sub(self.read);
+        self.size.is_large(self.limit().min(left))
+    }
+
     /// Moves past the response to `request`. Returns its page, unless that would be empty.
     pub(super) fn accept(&mut self, mut response: KvResponse) -> Result<Option<KvResponse>> {
         // A large allocation has been checked already.

@@ -26,6 +26,7 @@ use super::{Api, kv, refusal};
 use crate::cluster::attempt::Failed;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
+use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::context::within;
@@ -76,7 +77,8 @@ async fn fetch(api: &Api, cursor: &mut Cursor, thirds: u32, arrived: &AtomicU64)
         // A member that has asked the quorum cannot lag, so its refusal holds for all.
         let (may_lag, max_response) = (cursor.has_started() && query.serializable, cursor.max_response());
         arrived.store(0, Ordering::Relaxed);
-        let result = api.run(&PageRequest { request, range: &range, may_lag, max_response, arrived }).await;
+        let is_large = cursor.expects_large_page();
+        let result = api.run(&PageRequest { request, range: &range, may_lag, max_response, is_large, arrived }).await;
         match result.and_then(Box::<KvResponse>::try_from) {
             Ok(response)
                 if cursor.cluster_id != 0 && ![0, cursor.cluster_id].contains(&response.responder.cluster_id) =>
@@ -128,6 +130,7 @@ struct PageRequest<'a> {
     range: &'a KeyRange<'a>,
     may_lag: bool,
     max_response: usize,
+    is_large: bool,
     arrived: &'a AtomicU64,
 }
 
@@ -167,7 +170,8 @@ impl Procedure for PageRequest<'_> {
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let _arrival = Arrival(attempt.progress, self.arrived);
-            match self.request.send_limited(attempt, self.max_response).await {
+            let budget = &Budget { expects_large_response: self.is_large, ..*attempt.budget };
+            match self.request.send_limited(EndpointAttempt { budget, ..attempt }, self.max_response).await {
                 Ok(response) if !self.is_page(&response) => {
                     let why = malformed("its keys are not the next ones of the range");
                     let limit = attempt.api.config().max_body;

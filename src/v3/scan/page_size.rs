@@ -75,6 +75,11 @@ impl PageSize {
         usize::try_from(2 * self.wanted_bytes).unwrap_or(usize::MAX).max(SHARED_WINDOW as usize)
     }
 
+    /// Whether so many keys like the last ones make a large response.
+    pub fn is_large(&self, keys: u64) -> bool {
+        keys.saturating_mul(self.bytes_per_key) > SHARED_WINDOW.into()
+    }
+
     pub fn record(&mut self, keys: u64, bytes: usize) {
         self.bytes_per_key = bytes as u64 / keys.max(1) + size_of::<Entry>() as u64;
         self.ceiling = self.ceiling.max(self.growth.saturating_mul(keys));

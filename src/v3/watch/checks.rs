@@ -108,7 +108,7 @@ impl Checks {
         if let Some(check) = &self.running {
             return Some(check.next);
         }
-        let others = [self.overdue_at(stream), self.next_probe(stream).filter(|_| needs_probes)];
+        let others = [self.overdue_at(stream), self.next_probe(stream).filter(|_| needs_probes || stream.is_alone())];
         self.idle_timeout.map(|_| others.into_iter().flatten().fold(self.next_check(stream), Instant::min))
     }
 
@@ -119,18 +119,23 @@ impl Checks {
     }
 
     fn next_probe(&self, stream: &Stream) -> Option<Instant> {
-        stream.waiting_since().is_none().then(|| stream.last_message_at() + self.max_silence())
+        stream.waiting_since().is_none().then(|| stream.last_message_at() + self.stream_silence(stream))
+    }
+
+    /// The silence of the stream before a probe, and after it. Without a read beside it, both must fit into the idle timeout.
+    fn stream_silence(&self, stream: &Stream) -> Duration {
+        if stream.is_alone() { self.max_silence() / 2 } else { self.max_silence() }
     }
 
     /// When the stream has owed a response for too long, although its member has shown that it is alive.
     fn overdue_at(&self, stream: &Stream) -> Option<Instant> {
         let since = stream.waiting_since().filter(|since| self.proved_at >= *since)?;
-        Some(clock::wait_start(since) + self.patience())
+        Some(clock::wait_start(since) + self.patience(stream))
     }
 
     /// A member that prepares one huge response is silent too, and starts again on the next stream.
-    fn patience(&self) -> Duration {
-        self.max_silence().max(MIN_CHECK_TIMEOUT).saturating_mul(1 << self.silent_streams.min(4))
+    fn patience(&self, stream: &Stream) -> Duration {
+        self.stream_silence(stream).max(MIN_CHECK_TIMEOUT).saturating_mul(1 << self.silent_streams.min(4))
     }
 
     pub fn on_timer(&mut self, api: &Api, stream: &mut Stream) -> Result<(), StreamEnd> {
@@ -141,8 +146,12 @@ impl Checks {
         if self.overdue_at(stream).is_some_and(|at| now >= at) {
             return self.on_overdue(stream);
         }
-        if stream.waiting_since().is_none() && clock::since(stream.opened_at) > self.patience() {
-            self.silent_streams = 0;
+        if stream.waiting_since().is_none() {
+            // Only what arrives after the probe excuses a late response.
+            stream.has_message_grown();
+            if clock::since(stream.opened_at) > self.patience(stream) {
+                self.silent_streams = 0;
+            }
         }
         // etcd logs warnings for each probe with an expired token, and a report of progress shows as much.
         let has_report =

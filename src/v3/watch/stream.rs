@@ -29,6 +29,7 @@ use crate::net::grpc::call::Next;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::message::HEAD_LEN;
 use crate::net::grpc::status::Refusal;
+use crate::net::grpc::stream::MAX_SMALL_REQUEST;
 use crate::rt::clock;
 use crate::types::kv::options::{Front, Reports};
 use crate::v3::wire::decode;
@@ -37,6 +38,9 @@ use crate::v3::wire::messages::WatchResponse;
 
 /// The watch id of a response that applies to all watches on the stream.
 const ALL_WATCHES: i64 = -1;
+
+/// A move to a new stream connects, creates the watches and compares their history.
+const ROUND_TRIPS_OF_MOVE: u32 = 10;
 
 pub struct Stream {
     pub open: OpenStream,
@@ -58,7 +62,7 @@ pub struct Stream {
     rounds: Rounds,
     last_round_at: Instant,
     last_report_at: Instant,
-    /// Whether the connection has taken further requests after this stream. Otherwise the next would be no better.
+    /// False if the GOAWAY has come so soon that the next connection would be no better.
     heeds_go_away: bool,
     /// Whether the last message was a fragment that the next continues.
     is_between_fragments: bool,
@@ -244,12 +248,28 @@ impl Stream {
     }
 
     /// Whether the server has asked the client to leave, and no response is under way.
-    pub fn can_leave(&self) -> bool {
+    pub fn can_leave(&mut self) -> bool {
+        let channel = self.open.grpc.channel();
+        if !channel.is_going_away() {
+            return false;
+        }
+        // On a long link, the watches would spend much of their time between connections that age quickly.
+        let move_time = ROUND_TRIPS_OF_MOVE * channel.round_trip();
+        self.heeds_go_away &= move_time < STABLE_AFTER || clock::since(self.opened_at) >= 10 * move_time;
         self.heeds_go_away
-            && self.open.grpc.channel().is_going_away()
             && self.open.grpc.incoming.is_empty()
             && !self.is_between_fragments
             && self.unanswered_watchers().next().is_none()
+    }
+
+    /// Whether a large message arrives for a watch that was cancelled. New watches would wait behind all of it.
+    pub fn is_clogged(&self) -> bool {
+        self.registered.is_empty() && self.open.grpc.incoming.buffered().len() > MAX_SMALL_REQUEST
+    }
+
+    /// Whether the reads about the stream take another connection, and so prove nothing about this one.
+    pub fn is_alone(&self) -> bool {
+        self.open.grpc.channel().free_streams() == 0
     }
 
     /// Whether no watch waits for its history.

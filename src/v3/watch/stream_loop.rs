@@ -172,6 +172,9 @@ impl<'a> StreamLoop<'a> {
             if let Poll::Ready(received) = pin!(stream.next(limit)).poll(context) {
                 return Poll::Ready(Event::Received(received));
             }
+            if stream.is_clogged() {
+                return Poll::Ready(Event::Leave);
+            }
             if stream.can_leave() && (has_had_time || stream.is_synced()) {
                 reach(Branch::StreamLeavesAtGoAway);
                 return Poll::Ready(Event::Leave);

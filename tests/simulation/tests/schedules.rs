@@ -28,6 +28,16 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_commit_waits_behind_the_page_of_a_mirror,
+    a_burst_reaches_only_one_address_of_a_name_that_takes_one_stream,
+    a_write_is_prepared_on_a_silent_connection_to_its_only_endpoint,
+    a_new_watch_waits_behind_the_history_of_cancelled_ones,
+    a_reset_behind_a_balancer_cuts_the_first_login,
+    a_reset_behind_a_balancer_cuts_a_page,
+    a_change_waits_while_connections_age_on_a_long_link,
+    a_quiet_mirror_moves_between_ageing_connections_on_a_long_link,
+    a_mirror_moves_between_ageing_connections_on_a_long_link,
+    a_stream_that_is_alone_on_its_connection_falls_silent,
     a_burst_meets_a_limit_of_one_stream_on_a_long_link,
     a_burst_without_a_quorum_meets_a_limit_of_one_stream,
     a_holder_is_asked_for_while_the_cluster_is_rebuilt,
