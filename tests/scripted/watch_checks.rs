@@ -4,10 +4,12 @@ use std::collections::HashSet;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use etcd_client::capi::client::log::ETCD_LOG_WARN;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config, Watch, Watcher};
 use etcd_test_support::{Gate, Place, Reply, Request, ScriptedServer, wait_until};
 
+use crate::log::Journal;
 use crate::watching::*;
 
 fn is_history_check(request: &Request) -> bool {
@@ -91,7 +93,8 @@ fn watchers_with_a_password_take_turns_at_a_pace_that_follows_the_server() {
         index += u64::from(is_check(request));
         if is_watch(request) { stream(index, &[]) } else { alive(index) }
     });
-    let client = Config::new(&[server.endpoint()]).credentials("app", "secret").build();
+    let journal = Journal::new();
+    let client = journal.on(Config::new(&[server.endpoint()]), ETCD_LOG_WARN).credentials("app", "secret").build();
     let watchers: Vec<_> =
         (0..40).map(|key| client.watch(&format!("/{key}"), &after(30)).expect("a watcher")).collect();
     wait_until("four watchers have checked the history", || {
@@ -102,6 +105,10 @@ fn watchers_with_a_password_take_turns_at_a_pace_that_follows_the_server() {
     // A pause lasts 15 responses. The first one is left out, because it begins before its request has arrived.
     assert!(checks[3].0 - checks[0].0 >= 2 * 15 * HASHING, "{checks:?}");
     assert_eq!(checks.iter().map(|(_, key)| key).collect::<HashSet<_>>().len(), 4, "{checks:?}");
+    wait_until("a warning says that the checks are late", || {
+        assert_quiet(&watchers);
+        journal.lines().iter().any(|(_, line)| line.contains("Use one recursive watcher"))
+    });
 }
 
 #[test]

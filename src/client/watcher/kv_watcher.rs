@@ -260,7 +260,7 @@ impl SharedInbox {
             Ok(Update::Created(revision)) => self.lock().on_created(revision),
             Ok(Update::Events(events)) => self.lock().add(events),
             Ok(Update::Progress(revision)) => return self.lock().advance(revision),
-            Ok(Update::Unconfirmed(_) | Update::Replaced | Update::Interrupted) => return,
+            Ok(Update::Unconfirmed(_) | Update::Replaced | Update::Interrupted | Update::TooSlow) => return,
             Err(error) => self.lock().fail(error, is_final),
         }
         self.wakes_readers.notify_waiters();

@@ -9,7 +9,7 @@ use super::call::KeysCall;
 use super::lease::{Lease, release};
 use crate::common::mutex::Mutex;
 use crate::common::{error, memory};
-use crate::net::deadline::Budget;
+use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME};
 use crate::rt::{clock, future};
 use crate::types::response::{Builder, Expiration, Lifetime};
 use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
@@ -19,8 +19,8 @@ use crate::v3::wire::method;
 /// etcd reports one lease per request. This many requests run concurrently, which the usual limits on streams allow.
 const MAX_CONCURRENT: usize = 96;
 
-/// A call stops waiting for its lookup when no answer has come for this long, and an applied write after half of it.
-const PATIENCE: Duration = Duration::from_secs(1);
+/// How long a write that has been applied waits for the lookup of its previous node.
+const PATIENCE_AFTER_WRITE: Duration = Duration::from_millis(500);
 
 /// With more leases than this, the client forgets them and starts again.
 const MAX_KNOWN: usize = 1 << 14;
@@ -55,7 +55,7 @@ impl Lifetimes {
         self.find(lease).is_some_and(|known| known.is_gone)
     }
 
-    /// Fetches the lifetimes of these keys' leases, in at most half of the call's time. Fails only without memory.
+    /// Fetches the lifetimes of these keys' leases, for as long as answers keep coming. Fails only without memory.
     pub async fn fetch(call: KeysCall<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
         let lookup = Lookup::new(keys.map(|key| key.lease))?;
         if !lookup.is_complete() {
@@ -68,7 +68,8 @@ impl Lifetimes {
     pub async fn fetch_and_release(call: KeysCall<'_>, lease: i64, was_deleted: bool) -> Lifetimes {
         let request = LeaseTimeToLiveRequest { id: lease, keys: true };
         let asking = call.attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request);
-        let Ok(Ok(response)) = clock::timeout((PATIENCE / 2).min(half_of_time_left(call.attempt)), asking).await else {
+        let Ok(Ok(response)) = clock::timeout(PATIENCE_AFTER_WRITE.min(half_of_time_left(call.attempt)), asking).await
+        else {
             return Lifetimes::default().with_estimates(&call.state.known_leases, std::iter::once(lease));
         };
         release(call.attempt, &call.state.spare_leases, &response, was_deleted);
@@ -163,16 +164,19 @@ impl Lookup {
 
     async fn ask_while_answered(&self, attempt: EndpointAttempt<'_>) {
         let budget = Budget { needs_leader: true, ..*attempt.budget };
-        let (mut asking, mut left) =
-            (pin!(self.ask(EndpointAttempt { budget: &budget, ..attempt })), half_of_time_left(attempt));
-        while !left.is_zero() {
-            let (answered, wait) = (self.answers.lock().len(), PATIENCE.min(left));
+        let mut asking = pin!(self.ask(EndpointAttempt { budget: &budget, ..attempt }));
+        // A little of the time is left for the response.
+        let shortest = (half_of_time_left(attempt) / 10).min(MIN_RETRY_TIME);
+        loop {
+            let (answered, wait) = (self.answers.lock().len(), half_of_time_left(attempt).min(MAX_SHARE));
+            if wait <= shortest {
+                return;
+            }
             // The call has its data, so a second copy of it at another member would gain nothing.
             attempt.progress.set_due_at(clock::read() + 2 * wait);
             if clock::timeout(wait, asking.as_mut()).await.is_ok() || self.answers.lock().len() == answered {
                 return;
             }
-            left -= wait;
         }
     }
 

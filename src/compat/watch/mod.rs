@@ -90,7 +90,7 @@ impl CompatWatch {
             let mut delivered = self.watch.position();
             let result = match self.watch.next().await {
                 Ok(Update::Events(batch)) => self.on_batch(batch, &mut delivered).await,
-                Ok(Update::Interrupted) => {
+                Ok(Update::TooSlow) => {
                     // Wait for the reader, or the new subscription would overflow at once.
                     self.events.emptied().await;
                     Ok(())

@@ -73,7 +73,7 @@ async fn follow(replica: &Replica, watch: &mut KvWatch) -> ControlFlow<()> {
                 }
                 is_replaced = false;
             }
-            Ok(Update::Interrupted) => snapshots.publish(&|next| next.link = Link::Connecting),
+            Ok(Update::Interrupted | Update::TooSlow) => snapshots.publish(&|next| next.link = Link::Connecting),
             Ok(Update::Replaced) => {
                 is_replaced = true;
                 snapshots.publish(&|next| next.link = Link::Connecting);

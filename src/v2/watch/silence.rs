@@ -138,7 +138,15 @@ impl SilenceMonitor<'_> {
             let has_password = self.caller.cluster.credentials_at(endpoint).is_some();
             // With this limit, a client's only watch is never held up for longer than its usual interval.
             let max_pause = if has_password { idle_timeout.mul_f64(SILENCE_SHARE) } else { Duration::ZERO };
-            let turn = self.state.history_checks.clone().wait(need, max_pause, schedule.time_left_in_history());
+            let (turns, time_left) = (self.state.history_checks.clone(), schedule.time_left_in_history());
+            let (log, queued_at) = (self.caller.config().log.clone(), clock::read());
+            let turn = async move {
+                let turn = turns.clone().wait(need, max_pause, time_left).await;
+                if has_password && clock::since(queued_at) > idle_timeout / 2 {
+                    turns.warn_of_delay(&log, clock::since(queued_at));
+                }
+                turn
+            };
             schedule.queue_history_check(index, need, turn);
         }
         Ok(None)

@@ -2,13 +2,17 @@
 //! takes it about a tenth of a second. So the watches of a client with a password share a fixed part of etcd's time,
 //! however many they are.
 
+use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 
+use crate::common::log::{Level, Log};
 use crate::common::mutex::Mutex;
-use crate::rt::clock;
+use crate::rt::future::{First, first};
+use crate::rt::{self, clock};
 
 /// Each running check has its own connection, for about a second.
 const MAX_RUNNING: usize = 64;
@@ -36,6 +40,7 @@ pub struct Turns {
     urgent: Queue,
     running: Arc<Semaphore>,
     response_time: Mutex<Duration>,
+    has_warned: AtomicBool,
 }
 
 impl Default for Turns {
@@ -45,6 +50,7 @@ impl Default for Turns {
             urgent: Queue::default(),
             running: Arc::new(Semaphore::new(MAX_RUNNING)),
             response_time: Mutex::new(USUAL_HASH_TIME),
+            has_warned: AtomicBool::new(false),
         }
     }
 }
@@ -53,9 +59,29 @@ impl Turns {
     /// Waits for the watches that asked earlier, and then for a pause of at most `max_pause`.
     /// An urgent check leaves the queue after `time_left`, because lost history is worse than load.
     pub async fn wait(self: Arc<Self>, need: Need, max_pause: Duration, time_left: Duration) -> Turn {
-        let limit = if need == Need::Urgent { time_left } else { Duration::MAX };
-        _ = clock::timeout(limit, self.pace(need, max_pause)).await;
+        if !max_pause.is_zero() {
+            let (mut paced, wait) = oneshot::channel::<()>();
+            let turns = self.clone();
+            // A task of its own, so that the queue moves on while the watch is busy with its member.
+            rt::spawn(async move {
+                let has_turn = first(pin!(turns.pace(need, max_pause)), pin!(paced.closed())).await == First::Left(());
+                has_turn.then(|| paced.send(()));
+            });
+            _ = clock::timeout(if need == Need::Urgent { time_left } else { Duration::MAX }, wait).await;
+        }
         self.running.clone().acquire_owned().await.ok()
+    }
+
+    /// Says once that a check has waited too long to find a missed event within the watch's idle timeout.
+    pub fn warn_of_delay(&self, log: &Log, waited: Duration) {
+        if !self.has_warned.swap(true, Ordering::Relaxed) {
+            let text = format!(
+                "quiet watchers wait {} s for their checks, because etcd hashes the password for each; an event that a dead \
+                 connection holds back is found that much later. Use one recursive watcher, or the v3 API",
+                waited.as_secs()
+            );
+            log.write(Level::Warn, &text);
+        }
     }
 
     async fn pace(&self, need: Need, max_pause: Duration) {
@@ -101,5 +127,18 @@ mod tests {
         };
         assert!(gets_turn(Need::Urgent, Duration::from_secs(30)));
         assert!(!gets_turn(Need::Routine, Duration::from_millis(20)));
+    }
+
+    #[test]
+    fn a_watch_that_is_busy_elsewhere_holds_up_no_other() {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+        let turns = Arc::new(Turns::default());
+        let wait = || turns.clone().wait(Need::Routine, Duration::from_millis(50), Duration::ZERO);
+        runtime.block_on(async {
+            wait().await;
+            let mut busy = pin!(wait());
+            assert!(clock::timeout(Duration::ZERO, busy.as_mut()).await.is_err());
+            assert!(clock::timeout(Duration::from_secs(30), wait()).await.is_ok());
+        });
     }
 }

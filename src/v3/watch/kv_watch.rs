@@ -52,8 +52,10 @@ pub enum Update {
     Unconfirmed(Moment),
     /// The cluster is another one, or an older copy. A state follows.
     Replaced,
-    /// With `Reports::Currency`, the stream has broken. With `Front::Keys`, the reader was too slow for it.
+    /// The stream has broken. Only with `Reports::Currency`.
     Interrupted,
+    /// The reader was too slow for the stream, and should catch up before it asks again. Only with `Front::Keys`.
+    TooSlow,
 }
 
 /// What the keys API needs to word events and errors as v2 does.
@@ -78,6 +80,8 @@ pub struct KvWatch {
     /// An update of the subscription that waits for reads. It is kept here so that `next` can be cancelled.
     unchecked: Option<SubscriptionUpdate>,
     continuity: Continuity,
+    /// The keys that `continuity` knows, until a watch has been created after `retry`. etcd may refuse the new range.
+    former_range: Option<KeyRange<'static>>,
     /// From the last `SubscriptionUpdate::Unconfirmed`, unless events have followed.
     is_stuck: bool,
     /// The position from which `skip_history` was last tried.
@@ -107,6 +111,7 @@ impl KvWatch {
             subscription: None,
             unchecked: None,
             continuity: Continuity::new(),
+            former_range: None,
             is_stuck: false,
             skipped_from: 0,
             skips_history: false,
@@ -127,10 +132,12 @@ impl KvWatch {
         if matches!(self.details.lost, Some(Lost::OtherCluster)) && self.continuity.is_other_cluster(id) {
             (self.final_error, self.details.lost) = (None, None);
         }
-        if (&range.key, &range.end, position) != (&self.history.range.key, &self.history.range.end, self.position()) {
+        if position != self.position() {
             self.continuity.forget_keys();
         }
-        (self.history.range, self.settings.after_revision, self.register_at) = (range, position, clock::read());
+        let former = std::mem::replace(&mut self.history.range, range);
+        self.former_range.get_or_insert(former);
+        (self.settings.after_revision, self.register_at) = (position, clock::read());
     }
 
     /// Lets a watch that has lost its history go on after a state that the caller has read.
@@ -287,6 +294,13 @@ impl KvWatch {
 
     async fn on_created(&mut self, creation: Creation) -> Result<Option<Update>> {
         let (continuity, history, position) = (&mut self.continuity, &self.history, self.settings.after_revision);
+        if self
+            .former_range
+            .take()
+            .is_some_and(|former| former.key != history.range.key || former.end != history.range.end)
+        {
+            continuity.forget_keys();
+        }
         if position == 0 {
             self.settings.after_revision =
                 if creation.revision > 0 { creation.revision } else { history.current_revision().await? };
@@ -367,7 +381,7 @@ impl KvWatch {
         let was_stable = clock::since(self.register_at) >= STABLE_AFTER;
         self.release();
         match ending {
-            SubscriptionEnd::TooSlow if self.settings.front == Front::Keys => return Ok(Some(Update::Interrupted)),
+            SubscriptionEnd::TooSlow if self.settings.front == Front::Keys => return Ok(Some(Update::TooSlow)),
             SubscriptionEnd::TooSlow => reach(Branch::WatcherIsTooSlow),
             SubscriptionEnd::Interrupted => {
                 self.continuity.was_interrupted = true;

@@ -25,6 +25,9 @@ const GRANTED_PREFIXES: [&str; 13] = [
     "new/",
 ];
 
+/// Of this directory of the keys API, the user has rights on the contents alone.
+const CONTENTS_ONLY: &str = "/contents";
+
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rules {
     /// Whether the user may use only the prefixes of the loads. It has no effect on a cluster without users.
@@ -40,7 +43,8 @@ impl Call {
     pub(super) fn check_range(&self, key: &Bytes, end: &Bytes) -> Result<()> {
         let covers = |granted: KeyRange| granted.contains(key) && **end != [0] && *end <= granted.end;
         let is_narrow = self.etcd.rules.get().has_narrow_rights && self.has_auth();
-        let is_granted = !is_narrow || GRANTED_PREFIXES.into_iter().map(KeyRange::prefix).any(covers);
+        let is_granted =
+            !is_narrow || (key != CONTENTS_ONLY && GRANTED_PREFIXES.into_iter().map(KeyRange::prefix).any(covers));
         if is_granted { Ok(()) } else { Err(Refusal::PERMISSION_DENIED) }
     }
 

@@ -1,17 +1,19 @@
 //! The keys API over v3.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use etcd_test_checker::{Answer, Call, Operation, Seeded};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, Response, Set, Watch};
+use etcd_test_harness::{Context, Failure, Response, Set, Watch, Watcher};
 use etcd_test_load::keys_calls;
 
 use super::program::{Limit, Program};
+use crate::etcd::KeyRange;
 use crate::etcd::messages::KeyValue;
 use crate::properties::watches::stored_summary;
 use crate::properties::{Check, Exception, calls};
-use crate::schedule::{LOAD_ENDS_AT, Limits};
+use crate::schedule::{Fault, Kind, LOAD_ENDS_AT, Limits};
 use crate::{machine, world};
 
 /// The directory of the keys whose history is checked, and which the watchers follow.
@@ -94,6 +96,49 @@ fn due(program: &Program, after: i64) -> Vec<KeyValue> {
 }
 
 pub(super) fn watch(program: &Program) {
+    let replaces = |fault: &Fault| matches!(fault.kind, Kind::Restore { .. } | Kind::Rebuild { .. });
+    match program.load.seed % 2 == 1 && program.shared.schedule.faults.iter().any(replaces) {
+        true => keep_a_copy(program),
+        false => follow_events(program),
+    }
+}
+
+/// A watcher with `resync` must end up with the keys of the store, whatever has replaced its cluster.
+fn keep_a_copy(program: &Program) {
+    let options = Watch { after_index: 1, recursive: true, resync: true, ..Watch::default() };
+    let (watcher, mut copy) = (program.client.watch(DIRECTORY, &options).expect("a watcher"), BTreeMap::new());
+    program.shared.effort.borrow_mut().long_lived += 1;
+    while program.is_running() || copy != stored_files(program) {
+        if program.has_run_out(LOAD_ENDS_AT) {
+            let why = format!("a watcher of the keys API has {copy:?}, and etcd {:?}", stored_files(program));
+            return program.report_late(Check::State, &why);
+        }
+        let Some(Response { action, node, .. }) = next_event(program, &watcher).and_then(Result::ok) else { continue };
+        match node {
+            node if action == "resync" => {
+                copy = node.into_iter().flat_map(|node| node.children).map(|file| (file.key, file.value)).collect();
+            }
+            Some(node) if action.to_lowercase().contains("delete") => _ = copy.remove(&node.key),
+            node => copy.extend(node.map(|node| (node.key, node.value))),
+        }
+    }
+}
+
+fn stored_files(program: &Program) -> BTreeMap<String, String> {
+    let (store, range) = (program.etcd().store(), KeyRange::prefix(&format!("{DIRECTORY}/")));
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    let files = store.range(&range, store.revision).filter(|stored| !stored.key.ends_with(b"/"));
+    files.map(|file| (text(&file.key), text(&file.value))).collect()
+}
+
+/// None if nothing comes for a second.
+fn next_event(program: &Program, watcher: &Watcher) -> Option<Result<Response, Failure>> {
+    let (calls, limit) = (&program.shared.open_calls, Some(Duration::from_secs(1)));
+    let next = calls.watch(program.judge(), &program.load, "keys next", limit, || watcher.next_within(1000));
+    Some(next).filter(|next| !next.as_ref().is_err_and(|failure| failure.status == ETCD_ERR_DEADLINE_EXCEEDED))
+}
+
+fn follow_events(program: &Program) {
     let open = |after: i64| {
         program
             .client
@@ -106,20 +151,17 @@ pub(super) fn watch(program: &Program) {
         if program.has_run_out(LOAD_ENDS_AT) {
             return program.report_late(Check::WatcherBehind, &format!("a watcher of the keys API is at {position}"));
         }
-        let (limit, asked_at) = (Some(Duration::from_secs(1)), machine::now());
-        let next = program
-            .shared
-            .open_calls
-            .watch(program.judge(), &program.load, "keys next", limit, || watcher.next_within(1000));
-        match next {
-            // The keys API has no way to continue in another history.
+        let asked_at = machine::now();
+        match next_event(program, &watcher) {
+            // Without `resync`, the keys API has no way to continue in another history.
             _ if cluster != program.etcd().current() => {
                 program.judge().except(Exception::RevisionOfReplacedCluster);
                 (position, cluster) = (program.etcd().store().revision, program.etcd().current());
                 watcher = open(position);
             }
-            Ok(event) => position = check_event(program, position, &event),
-            Err(failure) if failure.api_code == ETCD_API_EVENT_INDEX_CLEARED => {
+            None => {}
+            Some(Ok(event)) => position = check_event(program, position, &event),
+            Some(Err(failure)) if failure.api_code == ETCD_API_EVENT_INDEX_CLEARED => {
                 if program.etcd().store().compacted <= position {
                     program.report(Check::FalseLoss, format_args!("at {position}: {}", failure.message));
                 }
@@ -127,8 +169,7 @@ pub(super) fn watch(program: &Program) {
                 watcher = open(position);
                 world::sleep(Duration::from_millis(100));
             }
-            Err(failure) if failure.status == ETCD_ERR_DEADLINE_EXCEEDED => {}
-            Err(failure) => program.check_failure("a watcher of the keys API", &failure, asked_at, 0),
+            Some(Err(failure)) => program.check_failure("a watcher of the keys API", &failure, asked_at, 0),
         }
     }
 }

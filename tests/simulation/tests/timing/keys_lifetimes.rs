@@ -29,14 +29,14 @@ fn without_a_leader_a_get_has_the_last_known_remainder_or_one_second() {
 }
 
 #[test]
-fn a_lookup_without_an_answer_costs_a_second() {
+fn a_lookup_without_an_answer_costs_half_of_the_time() {
     on_cluster(|world| {
         let client = client_of(world, &[0, 1, 2]);
         announce(&client, "/services/announced");
         world.etcd.intercept(|request| if &*request.method == "LeaseTimeToLive" { Ignore } else { Serve });
-        assert_eq!(timed(|| ttls(&client)), (vec![599], ms(1000)));
+        assert_eq!(timed(|| ttls(&client)), (vec![598], ms(2500)));
         let previous = client.set("/services/announced", "for good").expect("a set").prev_node;
-        assert_eq!(previous.expect("the former value").ttl, 599);
+        assert_eq!(previous.expect("the former value").ttl, 597);
     });
 }
 
@@ -49,6 +49,21 @@ fn three_thousand_keys_are_listed_with_their_ttls_at_a_round_trip_of_30_ms() {
         assert_eq!(ttls.iter().filter(|ttl| **ttl > 590).count(), 3000);
         assert!(took < ms(2000), "{took:?}");
     });
+}
+
+#[test]
+fn a_listing_that_needs_most_of_its_time_has_true_ttls() {
+    for (keys, each_way) in [(3000, ms(35)), (1, ms(600))] {
+        on_cluster(move |world| {
+            as_other_client(world, move |other| {
+                (0..keys).for_each(|number| announce(other, &format!("/services/{number}")))
+            });
+            let client = client_of(world, &[0]);
+            client.get("/").expect("a first call");
+            let _far = Condition::Delay { host: CLIENT, each_way }.impose();
+            assert_eq!(ttls(&client).iter().filter(|ttl| **ttl > 500).count(), keys);
+        });
+    }
 }
 
 #[test]

@@ -37,6 +37,25 @@ fn a_user_with_narrow_rights_learns_of_a_restore() {
 }
 
 #[test]
+fn a_user_with_rights_on_the_contents_alone_learns_of_a_restore_that_has_passed_the_index() {
+    let rules = Rules { has_narrow_rights: true, ..Rules::default() };
+    simulate(Setup { has_users: true, rules, ..Setup::default() }, |world| {
+        change(world, &["/contents/a"]);
+        let (client, copied_at) = (client_of(world, &[1]), now() - ms(50));
+        let watcher = client.watch("/contents", &recursive(true)).expect("a watcher");
+        change(world, &["/contents/b"]);
+        assert_eq!(drain(&watcher), ["create /contents/a", "create /contents/b"]);
+        let away = Condition::Partition(vec![CLIENT]).impose();
+        network::reset_connections(CLIENT);
+        assert_eq!(watcher.next_within(60_000).expect_err("an outage").status, ETCD_ERR_CLUSTER);
+        restore(world, copied_at, &["/x", "/x", "/x"]);
+        away.lift();
+        let mut results = (0..20).map(|_| watcher.next_within(3000));
+        assert_eq!(results.find_map(Result::ok).expect("the state").action, "resync");
+    });
+}
+
+#[test]
 fn a_restored_cluster_that_has_passed_the_index_causes_a_resync_also_beside_a_namespace() {
     on_cluster(|world| {
         change(world, &["/d/a"]);
