@@ -99,9 +99,9 @@ impl<'a> CallLog<'a> {
         (VisitNumber(self.visits.len().saturating_sub(1)), progress)
     }
 
-    /// Registers a second attempt at the first pending endpoint that has had only one.
-    pub fn begin_resend(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
-        let number = self.visits.iter().position(Visit::can_resend)?;
+    /// Registers a second attempt at the first pending endpoint that has had only one, beginning at `from`.
+    pub fn begin_resend(&mut self, from: VisitNumber) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+        let number = from.0 + self.visits.get(from.0..)?.iter().position(Visit::can_resend)?;
         self.visits.get_mut(number)?.was_resent = true;
         self.begin_again(number)
     }
@@ -373,7 +373,7 @@ mod tests {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
         let mut call_log = CallLog::new(Effect::IdempotentWrite);
         let (number, first) = call_log.begin(&endpoint, Instant::now());
-        let (_, _, second) = call_log.begin_resend().expect("it owes its answer");
+        let (_, _, second) = call_log.begin_resend(number).expect("it owes its answer");
         call_log.record_end(number, &first);
         call_log.record_failure(number, Error::new(Status::Io, "reset"), true);
         call_log.record_end(number, &second);
@@ -390,10 +390,10 @@ mod tests {
         let mut call_log = CallLog::new(Effect::Read);
         let (number, first) = call_log.begin(&endpoint, Instant::now());
         assert_eq!(call_log.resendable_count(), 1);
-        assert!(call_log.begin_resend().is_some() && call_log.begin_resend().is_none());
+        assert!(call_log.begin_resend(number).is_some() && call_log.begin_resend(number).is_none());
         let (other, progress) = call_log.begin(&endpoint, Instant::now());
         call_log.record_end(other, &progress);
-        assert!(call_log.begin_resend().is_none());
+        assert!(call_log.begin_resend(number).is_none());
         assert_eq!(call_log.running().next(), Some(number));
         call_log.record_cancel(number);
         assert!(call_log.running().next().is_none() && call_log.newest_running().is_none());

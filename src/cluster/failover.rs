@@ -173,13 +173,13 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     /// Registers a second attempt at a pending endpoint, because etcd may have lost the first request.
-    fn resend(&mut self) -> Option<NextAttempt<'r>> {
+    fn resend(&mut self, from: VisitNumber) -> Option<NextAttempt<'r>> {
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
         // Without a deadline, the call can wait for etcd to report the lost request.
         if remaining.is_none_or(|left| left < MIN_RETRY_TIME) {
             return None;
         }
-        let (number, endpoint, progress) = self.call_log.begin_resend()?;
+        let (number, endpoint, progress) = self.call_log.begin_resend(from)?;
         reach(Branch::CallIsResentToSlowMember);
         self.received = self.call_log.received(number);
         self.start_share(number, clock::now(), self.call_log.resendable_count().saturating_add(1), false);
@@ -295,8 +295,9 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     fn on_check_due(&mut self, timeout: Duration) -> OnTimeout<'r> {
         if self.share.zip(self.limits.deadline).is_some_and(|(share, deadline)| share >= deadline) {
             // The deadline ends the wait. But a request that prepares the write may hang on a connection that has died.
-            let is_preparing = |newest| self.call_log.is_unsent(newest) && self.call_log.has_watchdog(newest);
-            let second = self.newest.is_some_and(is_preparing).then(|| self.resend()).flatten();
+            let is_preparing =
+                |newest: &VisitNumber| self.call_log.is_unsent(*newest) && self.call_log.has_watchdog(*newest);
+            let second = self.newest.filter(is_preparing).and_then(|newest| self.resend(newest));
             return second.map_or(OnTimeout::Wait, OnTimeout::Start);
         }
         match self.newest.filter(|newest| !self.call_log.is_unsent(*newest)) {
@@ -352,7 +353,9 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
                 None => self.check_alive_if_no_deadline(),
             };
         }
-        if let Some(next) = self.next_attempt().or_else(|| self.resend()).or_else(|| self.go_back()) {
+        if let Some(next) =
+            self.next_attempt().or_else(|| self.resend(VisitNumber::default())).or_else(|| self.go_back())
+        {
             reach(Branch::CallIsHedged);
             return OnTimeout::Start(next);
         }
