@@ -231,12 +231,20 @@ impl Keeper {
                     }
                     Poll::Ready(Err(why)) => self.fail(position, why),
                 },
-                Link::Open { stream, .. } => match stream.poll_answer(&self.api, context) {
+                Link::Open { number, stream } => match stream.poll_answer(&self.api, context) {
                     Poll::Pending => continue,
+                    // If every answer is this slow, only the later renewal on a newer stream can still come in time.
+                    Poll::Ready(Ok(Some((lease, term))))
+                        if is_due_again(&term) && *number < lease.sent_on.load(Ordering::Relaxed) =>
+                    {
+                        stream.send(&lease);
+                        self.accept(&lease, term);
+                    }
                     Poll::Ready(Ok(Some((lease, term)))) => {
                         if stream.waiting_since().is_none_or(|since| clock::uptime() < since + lease.term().ttl / 3) {
                             self.keep_only(position);
                         }
+                        lease.sent_on.store(0, Ordering::Relaxed);
                         self.accept(&lease, term);
                     }
                     Poll::Ready(Ok(None)) => {
@@ -259,7 +267,6 @@ impl Keeper {
     }
 
     fn accept(&mut self, lease: &Lease, term: Term) {
-        lease.sent_on.store(0, Ordering::Relaxed);
         if term.ttl.is_zero() {
             lease.set_gone();
         } else if term.sent_at >= lease.term().sent_at {
@@ -295,6 +302,10 @@ impl Keeper {
         self.pause = Pause::AfterFailure { since: clock::uptime(), length: self.pauses.next_pause(), spread };
         self.next_pass = Duration::ZERO;
     }
+}
+
+fn is_due_again(term: &Term) -> bool {
+    !term.ttl.is_zero() && due_at(term) <= clock::uptime()
 }
 
 fn due_at(term: &Term) -> Duration {

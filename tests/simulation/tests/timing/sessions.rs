@@ -235,3 +235,18 @@ fn only_a_sole_member_proves_a_renewal_while_reads_wait_for_the_disk() {
         });
     }
 }
+
+/// On a slow disk, etcd holds all renewals until its next commit has ended.
+#[test]
+fn a_session_lives_while_renewals_are_answered_only_twice_in_its_ttl() {
+    simulate(Setup { members: 1, ..Setup::default() }, |world| {
+        let (session, began) = (session(&client_of(world, &[0])), now());
+        let until_commit = move || ms(15_000 - ((now() - began).as_millis() as u64 + 6000) % 15_000);
+        world
+            .etcd
+            .intercept(move |request| if Asked::of(request) == Renew { ServeAfter(until_commit()) } else { Serve });
+        sleep(ms(300_000));
+        assert!(session.left_ms() > 0);
+        assert!(streams(world).len() < 100, "{} renewals", streams(world).len());
+    });
+}
