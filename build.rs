@@ -89,6 +89,7 @@ const SECTIONS: &[&str] = &[
     "refusal_codes",
     "version",
     "client/config",
+    "client/settings",
     "client/log",
     "client/tls",
     "border/context",

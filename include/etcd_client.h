@@ -1565,7 +1565,9 @@ ETCD_API void etcd_config_free(struct etcd_config *config);
  * its interface, as in http://[fe80::1%25eth0]:2379. The relative path of a socket refers to the working directory at
  * the time of this call, unless the absolute path would be too long for a socket, at about 100 bytes.
  *
- * A path in the URL is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
+ * A path and a query apply only over v2. Over v3 they are ignored, and the client logs a warning.
+ *
+ * The path is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
  * rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep
  * secrets out of the query, because it appears in messages and logs. user:password@ never appears there and is sent
  * only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
@@ -1599,7 +1601,7 @@ etcd_status etcd_config_set_credentials(struct etcd_config *config,
  *
  * The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change
  * of users or roles (ETCD_API_AUTH_OLD_REVISION); the keys API reports ETCD_API_UNAUTHORIZED. Calls and new or
- * reconnecting watchers then fail, and sessions can be lost.
+ * reconnecting watchers then fail, and sessions can be lost, until etcd_client_set_token gives the client a new one.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the token has a character other than visible ASCII.
  * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -1847,6 +1849,51 @@ ETCD_API etcd_status etcd_config_set_refuse_isolated(struct etcd_config *config,
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
 ETCD_API etcd_status etcd_config_set_resend_sets(struct etcd_config *config, int on);
+
+/**
+ * Sets a setting by its name, from text, as a configuration file has it: "request_timeout" and "3s". value_len may be
+ * ETCD_STRLEN. Both texts are copied. etcd_config_names lists the names, and docs/guide/settings.md explains them.
+ *
+ * A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case, spaces,
+ * quotes, a line end, a trailing comma and a comment that begins with " #" change nothing. But a password, token,
+ * namespace, prefix or path is taken exactly as it is, and the client logs a warning if it has such things around it.
+ *
+ * A setting that is set again is replaced, except that ca_file, ca_pem and headers add to their earlier values. The name
+ * "headers.NAME" sets one header, whatever its value contains.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has the nearest known one; or the
+ * value is invalid, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
+ * decides where the client connects, as whom, or which keys it uses, etcd_client_new fails too, unless a later call
+ * replaces it.
+ * ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API
+etcd_status etcd_config_set(struct etcd_config *config,
+                            const char *name,
+                            const char *value,
+                            size_t value_len,
+                            struct etcd_error **error);
+
+/**
+ * Lists the names that etcd_config_set takes. The caller frees the list with etcd_strings_free. May be called from any
+ * thread.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: names is NULL.
+ * ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API etcd_status etcd_config_names(struct etcd_strings **names, struct etcd_error **error);
+
+/**
+ * Gets the settings that a client would have, for a log or a report of a fault: one line of "name = value" for each that
+ * has a value, defaults included. Passwords, tokens, PEM text and the values of headers appear as ***, and URLs have no
+ * credentials. The caller frees the text with etcd_string_free.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config or text is NULL.
+ */
+ETCD_API
+etcd_status etcd_config_describe(const struct etcd_config *config,
+                                 char **text,
+                                 struct etcd_error **error);
 
 /**
  * Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is
@@ -2258,6 +2305,19 @@ etcd_status etcd_client_set_credentials(struct etcd_client *client,
                                         struct etcd_error **error);
 
 /**
+ * Replaces the token of a running client, or its user name and password, with the rules of etcd_config_set_token. Call it
+ * before the old token expires. Sessions, locks and watchers go on, as after etcd_client_set_credentials. NULL or empty
+ * means no credentials. The token is copied. May be called from any thread and inside callbacks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or the token has a character other than visible ASCII. Nothing was changed.
+ * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_client_set_token(struct etcd_client *client,
+                                  const char *token,
+                                  struct etcd_error **error);
+
+/**
  * Returns the timeout of calls with a NULL context, in milliseconds, as after etcd_config_read_env. Returns 0 if there is
  * none, and if client is NULL. May be called from any thread.
  */
@@ -2354,7 +2414,8 @@ ETCD_API etcd_status etcd_client_stop_auto_sync(struct etcd_client *client);
  * ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
  * ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
  * ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
- * are read as by etcd_env_variable.
+ * are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token of a client that has no user name, neither from
+ * a variable, nor from its program, nor in a URL.
  *
  * `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
  * Each replaces its variable, and its value is taken as it is.
@@ -2369,6 +2430,17 @@ ETCD_API
 etcd_status etcd_config_read_env(struct etcd_config *config,
                                  const struct etcd_strings *flags,
                                  struct etcd_error **error);
+
+/**
+ * Like etcd_config_read_env without flags, but keeps every setting that the program has set, and does not read its
+ * variable. Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a
+ * password from ETCDCTL_PASSWORD with username.
+ *
+ * Statuses as for etcd_config_read_env.
+ */
+ETCD_API
+etcd_status etcd_config_fill_from_env(struct etcd_config *config,
+                                      struct etcd_error **error);
 
 /**
  * Creates a client from the defaults and the variables of etcd_config_read_env. The caller frees it with

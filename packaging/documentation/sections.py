@@ -26,7 +26,7 @@ SECTIONS = [
     ),
     Section(
         "etcd_config_new", "Configuration", "endpoints, credentials, time limits and the log of a client",
-        files="client/config.rs client/log.rs", names="etcd_drop_fn",
+        files="client/config.rs client/settings.rs client/log.rs", names="etcd_drop_fn",
     ),
     Section("etcd_config_read_env", "The environment", "settings from etcdctl's variables", files="client/environment.rs"),
     Section("etcd_config_add_ca_file", "TLS", "certificates and the authorities that are trusted", files="client/tls.rs"),

@@ -2,6 +2,16 @@ use super::*;
 use crate::common::secrets::Credentials;
 
 fn read_from(variables: &[(&str, &str)], flags: &[&str]) -> Result<Config> {
+    apply(Config::default(), variables, flags, false)
+}
+
+fn filled(set: &[(&str, &str)], variables: &[(&str, &str)]) -> Config {
+    let mut config = Config::default();
+    set.iter().for_each(|(name, value)| settings::set(&mut config, name, value.as_bytes()).unwrap());
+    apply(config, variables, &[], true).unwrap()
+}
+
+fn apply(mut config: Config, variables: &[(&str, &str)], flags: &[&str], keeps_settings: bool) -> Result<Config> {
     let lookup = |wanted: &str| {
         variables
             .iter()
@@ -9,8 +19,7 @@ fn read_from(variables: &[(&str, &str)], flags: &[&str]) -> Result<Config> {
             .map(|(_, value)| (*value).to_owned())
             .ok_or(VarError::NotPresent)
     };
-    let mut config = Config::default();
-    Source { flags, lookup: &lookup }.apply(&mut config)?;
+    Source { flags, lookup: &lookup, keeps_settings }.apply(&mut config)?;
     config.complete().map(|()| config)
 }
 
@@ -89,4 +98,24 @@ fn a_bad_value_names_its_variable_and_shows_no_password() {
     }
     let error = read_from(&[], &["--pasword=hush"]).err().unwrap();
     assert_eq!(error.message(), "flags: '--pasword' is unknown, or lacks its =VALUE");
+}
+
+#[test]
+fn a_token_displaces_no_login() {
+    let (token, ann) = (("ETCDCTL_AUTH_JWT_TOKEN", "\"a.b\"\r"), Some(Credentials::new("ann", "p")));
+    assert!(read_from(&[token], &[]).unwrap().credentials == Some(Credentials::from_token("a.b")));
+    assert!(read_from(&[token, ("ETCDCTL_USER", "ann:p")], &[]).unwrap().credentials == ann);
+    assert!(filled(&[("username", "ann"), ("password", "p")], &[token]).credentials == ann);
+    assert!(read_from(&[token, ("ETCD_ENDPOINTS", "http://ann:p@a:1")], &[]).unwrap().credentials.is_none());
+}
+
+#[test]
+fn filling_reads_no_variable_of_a_setting_that_was_set_and_completes_a_login() {
+    let set = [("endpoints", "http://a:1"), ("request_timeout", "5s"), ("insecure_skip_verify", "false")];
+    let bad = ["ETCDCTL_ENDPOINTS", "ETCDCTL_COMMAND_TIMEOUT", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY"].map(|name| (name, "?"));
+    let config = filled(&set, &[&bad[..], &[("ETCDCTL_DIAL_TIMEOUT", "2s")]].concat());
+    assert_eq!([config.request_timeout, config.connect_timeout], [5, 2].map(|seconds| Some(Duration::from_secs(seconds))));
+    let variables = [("ETCDCTL_USER", "bob"), ("ETCDCTL_PASSWORD", "b")];
+    assert!(filled(&[("username", "ann")], &variables).credentials == Some(Credentials::new("ann", "b")));
+    assert!(filled(&[("password", "a")], &variables).credentials == Some(Credentials::new("bob", "a")));
 }

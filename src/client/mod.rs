@@ -8,7 +8,8 @@
 //! Start reading at `call.rs`, which has the two ways to run a call. `admission.rs` limits how many run at once, and
 //! `dispatcher.rs` chooses between v2 and v3. `Client::close` is the shutdown, and `cleanup.rs` removes from etcd what
 //! the application has given up. `sync.rs` and `auto_sync.rs` update the endpoints from the member list, and
-//! `discovery.rs` finds them in DNS. `environment.rs` reads etcdctl's variables. Watches begin in `watcher/mod.rs`.
+//! `discovery.rs` finds them in DNS. `settings/` sets a setting by its name, and `environment.rs` reads etcdctl's
+//! variables. Watches begin in `watcher/mod.rs`.
 #![forbid(unsafe_code)]
 
 pub mod admission;
@@ -26,6 +27,7 @@ mod members;
 mod monitoring;
 mod probe;
 mod reachability;
+pub mod settings;
 mod snapshot;
 mod sync;
 pub mod turns;
@@ -45,6 +47,7 @@ use crate::common::error;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
 use crate::common::metrics::Metrics;
+use crate::common::secrets::Credentials;
 use crate::common::status::Status;
 use crate::net::pool::Pool;
 use crate::rt::background::Background;
@@ -170,13 +173,23 @@ impl Client {
     /// Later requests and streams use these credentials. `v3/stream.rs` says what becomes of the open ones.
     pub fn set_credentials(&self, username: &str, password: &str) -> Result<()> {
         self.ensure_open()?;
-        let new = config::credentials(username, password)?;
+        self.replace_credentials(config::credentials(username, password)?);
+        Ok(())
+    }
+
+    /// Like `set_credentials`.
+    pub fn set_token(&self, token: &str) -> Result<()> {
+        self.ensure_open()?;
+        self.replace_credentials(config::token(token)?);
+        Ok(())
+    }
+
+    fn replace_credentials(&self, new: Option<Credentials>) {
         if let Some(former) =
             self.cluster.replace_credentials(new.clone()).filter(|former| Some(former) != new.as_ref())
         {
             self.state.v3.logins.forget(&former);
         }
-        Ok(())
     }
 
     /// Registers a blocking call. `close` waits until the guard is dropped.

@@ -1,11 +1,13 @@
 //! The configuration of a client: its defaults and its validation. The protocol is decided once, because v2 and v3 are
 //! separate stores.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
 
 use super::endpoint::Endpoint;
+use super::given::Given;
 use super::trace::Hook;
 use crate::common::error::{Error, Result};
 use crate::common::language::Language;
@@ -13,6 +15,7 @@ use crate::common::log::Log;
 use crate::common::secrets::Credentials;
 use crate::net::cluster_id::ClusterId;
 use crate::net::dialer::Dial;
+use crate::net::extra_headers::ExtraHeaders;
 use crate::net::proxy::ProxySetting;
 use crate::net::tls::TlsSettings;
 use crate::net::url::Url;
@@ -22,6 +25,8 @@ use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
 /// Keeps a broken server from exhausting memory. etcd's own responses are far smaller.
 const DEFAULT_MAX_BODY: usize = 256 << 20;
+
+pub const MIRROR_AGES: RangeInclusive<Duration> = Duration::from_secs(5)..=Duration::from_secs(3600);
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum SelectionMode {
@@ -36,9 +41,14 @@ pub enum SelectionMode {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Setting {
     Endpoint,
+    ClusterId,
+    Headers,
     Credentials,
+    Password,
+    Token,
     Authority,
     ClientCertificate,
+    ClientKey,
     ServerName,
     Proxy,
     KeysPrefix,
@@ -49,13 +59,13 @@ pub enum Setting {
 }
 
 impl Setting {
-    /// The prefix of an error about this setting. An error about a URL or a variable needs none.
+    /// The prefix of an error about this setting. Some errors name their subject themselves.
     fn error_prefix(self) -> &'static str {
         match self {
-            Setting::Endpoint | Setting::Environment => "",
-            Setting::Credentials => "credentials: ",
+            Setting::Endpoint | Setting::Environment | Setting::ClusterId | Setting::Headers => "",
+            Setting::Credentials | Setting::Password | Setting::Token => "credentials: ",
             Setting::Authority => "certificate authority: ",
-            Setting::ClientCertificate => "client certificate: ",
+            Setting::ClientCertificate | Setting::ClientKey => "client certificate: ",
             Setting::ServerName => "server name: ",
             Setting::Proxy => "proxy: ",
             Setting::KeysPrefix => "keys prefix: ",
@@ -73,6 +83,7 @@ pub struct Config {
     pub default_endpoint: &'static str,
     /// The settings whose latest value was rejected.
     rejected: Vec<(Setting, Error)>,
+    pub given: Given,
     /// The cluster takes them, because they can change later: see `Cluster::credentials`.
     pub credentials: Option<Credentials>,
     /// Applies to calls without a context. None means no limit.
@@ -93,6 +104,7 @@ pub struct Config {
     /// Whether the metrics count each operation apart.
     pub has_operation_label: bool,
     pub proxy: ProxySetting,
+    pub headers: ExtraHeaders,
     /// Takes the place of name resolution and of the proxy.
     pub dialer: Option<Dial>,
     pub tls: TlsSettings,
@@ -111,6 +123,7 @@ impl Default for Config {
             endpoints: Vec::new(),
             default_endpoint: "http://127.0.0.1:2379",
             rejected: Vec::new(),
+            given: Given::default(),
             credentials: None,
             request_timeout: Some(Duration::from_secs(5)),
             header_timeout: None,
@@ -127,6 +140,7 @@ impl Default for Config {
             hook: None,
             has_operation_label: false,
             proxy: ProxySetting::Environment,
+            headers: ExtraHeaders::default(),
             dialer: None,
             tls: TlsSettings::default(),
             protocol: Protocol::Auto,
@@ -152,9 +166,15 @@ impl Config {
 
     /// Notes an attempt to change a setting. Any TLS setting, even an invalid one, shows that TLS is intended.
     pub fn note_tls_intent(&mut self, setting: Setting) {
-        if matches!(setting, Setting::Authority | Setting::ClientCertificate | Setting::ServerName) {
+        if matches!(setting, Setting::Authority | Setting::ClientCertificate | Setting::ClientKey | Setting::ServerName) {
             self.tls.mark_configured();
         }
+    }
+
+    /// For a change that shows that TLS is intended.
+    pub fn tls_settings(&mut self) -> &mut TlsSettings {
+        self.tls.mark_configured();
+        &mut self.tls
     }
 
     /// Adds a comma-separated list of URLs. Adds none if one is invalid.
@@ -177,12 +197,48 @@ impl Config {
         if self.endpoints.is_empty() {
             self.add_endpoints(self.default_endpoint)?;
         }
+        self.complete_certificate()?;
+        let has_login = self.credentials.is_some() || self.endpoints.iter().any(|url| url.own_credentials().is_some());
+        if let Some(fallback) = self.given.fallback_token.as_deref().filter(|_| !has_login) {
+            self.credentials = token(fallback)
+                .map_err(|error| error.with_message(error.message().replacen("token", "ETCDCTL_AUTH_JWT_TOKEN", 1)))?;
+        }
         let endpoints = std::mem::take(&mut self.endpoints);
         if endpoints.iter().any(|endpoint| endpoint.origin().scheme.is_encrypted()) {
             self.tls.mark_configured();
         }
         self.endpoints =
             endpoints.into_iter().map(|endpoint| self.resolve_url("url", endpoint)).collect::<Result<_>>()?;
+        Ok(())
+    }
+
+    /// A certificate in memory waits until here, because its key and the key's password may be set after it.
+    fn complete_certificate(&mut self) -> Result<()> {
+        match (&self.given.cert_pem, &self.given.key_pem) {
+            (Some(cert), key) => self.tls.set_client_cert_pem(cert, key.as_ref().unwrap_or(cert)).map_err(|error| {
+                error.with_message(format!("{}{}", Setting::ClientCertificate.error_prefix(), error.message()))
+            }),
+            (None, Some(_)) => Err(Error::invalid_argument("key_pem", "belongs to a certificate; set cert_pem too")),
+            _ if self.given.key_file.is_some() && self.given.cert_file.is_none() => {
+                Err(Error::invalid_argument("key_file", "belongs to a certificate; set cert_file too"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    pub fn set_cert_file(&mut self, path: &str) -> Result<()> {
+        self.tls.set_client_cert_files(Some(path), self.given.key_file.as_deref())?;
+        self.given.cert_file = Some(path.to_owned());
+        Ok(())
+    }
+
+    pub fn set_key_file(&mut self, path: &str) -> Result<()> {
+        match &self.given.cert_file {
+            Some(cert) => self.tls.set_client_cert_files(Some(cert), Some(path))?,
+            // Only to check the path.
+            None => TlsSettings::default().set_client_cert_files(Some(path), None)?,
+        }
+        self.given.key_file = Some(path.to_owned());
         Ok(())
     }
 
@@ -210,16 +266,30 @@ impl Config {
 
     pub fn set_credentials(&mut self, username: &str, password: &str) -> Result<()> {
         self.credentials = credentials(username, password)?;
+        (self.given.username, self.given.password) = (Some(username.to_owned()), Some(password.to_owned()));
+        self.given.fallback_token = None;
+        Ok(())
+    }
+
+    /// An empty name ends a login, but leaves a token.
+    pub fn set_username(&mut self, username: &str) -> Result<()> {
+        let login = credentials(username, self.given.password.as_deref().unwrap_or_default())?;
+        self.credentials = login.or(self.credentials.take().filter(|former| former.token().is_some()));
+        (self.given.username, self.given.fallback_token) = (Some(username.to_owned()), None);
+        Ok(())
+    }
+
+    pub fn set_password(&mut self, password: &str) -> Result<()> {
+        self.given.password = Some(password.to_owned());
+        if let Some(login) = self.credentials.as_ref().filter(|login| login.token().is_none()) {
+            self.credentials = credentials(login.username(), password)?;
+        }
         Ok(())
     }
 
     /// An empty token means none.
-    pub fn set_token(&mut self, token: &str) -> Result<()> {
-        if !token.bytes().all(|byte| byte.is_ascii_graphic()) {
-            let why = "has a space, a line break or a character outside ASCII; give the token alone";
-            return Err(Error::invalid_argument("token", why));
-        }
-        self.credentials = (!token.is_empty()).then(|| Credentials::from_token(token));
+    pub fn set_token(&mut self, text: &str) -> Result<()> {
+        (self.credentials, self.given.fallback_token) = (token(text)?, None);
         Ok(())
     }
 
@@ -232,7 +302,7 @@ impl Config {
     }
 
     pub fn set_max_mirror_age(&mut self, ms: i64) -> Result<()> {
-        if !(5000..=3_600_000).contains(&ms) {
+        if !u64::try_from(ms).is_ok_and(|ms| MIRROR_AGES.contains(&Duration::from_millis(ms))) {
             return Err(Error::invalid_argument("ms", format_args!("is {ms}, but must be from 5000 to 3600000")));
         }
         self.max_mirror_age = Duration::from_millis(ms.unsigned_abs());
@@ -256,6 +326,15 @@ pub fn credentials(username: &str, password: &str) -> Result<Option<Credentials>
         return Err(Error::invalid_argument("username", "has a colon, which Basic authentication cannot carry"));
     }
     Ok((!username.is_empty()).then(|| Credentials::new(username, password)))
+}
+
+/// An empty token means none.
+pub fn token(token: &str) -> Result<Option<Credentials>> {
+    if !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+        let why = "has a space, a line break or a character outside ASCII; give the token alone";
+        return Err(Error::invalid_argument("token", why));
+    }
+    Ok((!token.is_empty()).then(|| Credentials::from_token(token)))
 }
 
 fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Url>> {

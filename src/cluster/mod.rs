@@ -19,6 +19,7 @@ pub mod caller;
 pub mod config;
 pub mod endpoint;
 pub mod failover;
+pub mod given;
 pub mod member_check;
 mod nearest;
 pub mod retry;
@@ -29,7 +30,7 @@ pub mod unavailable;
 pub mod watch;
 
 use std::collections::HashSet;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use self::config::{Config, Decision};
@@ -37,7 +38,7 @@ use self::endpoint::Endpoint;
 use self::member_check::Probe;
 use self::ring::Ring;
 use crate::common::error::Result;
-use crate::common::log::Log;
+use crate::common::log::{Level, Log};
 use crate::common::metrics::Metrics;
 use crate::common::secrets::{Credentials, Secrets};
 use crate::net::cluster_check::{ClusterIdQuery, OwnCluster};
@@ -63,6 +64,8 @@ pub struct Cluster {
     pub protocol: Decision,
     /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
     pub supports_refresh: AtomicBool,
+    /// Whether an endpoint has a path or a query, and no warning has said that v3 ignores it.
+    has_unreported_path: AtomicBool,
     pub ring: Ring,
     pub identity: Identity,
     pub connector: Connector,
@@ -91,7 +94,9 @@ impl Cluster {
             .chain(in_urls)
             .chain(proxies.credentials())
             .for_each(|user| secrets.add_credentials(user));
+        config.headers.iter().for_each(|(_, value)| secrets.add(value));
         config.log = with_clock_update(config.log.translated(config.log_language).redacted(&secrets));
+        std::mem::take(&mut config.given).warn_of_suspicions(&config.log);
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect())?;
         let tls = Tls::new(config.tls.clone(), config.log.clone())?;
         let metrics = Arc::new(Metrics::new(config.has_operation_label));
@@ -100,9 +105,10 @@ impl Cluster {
             receipt_range: config.receipts.as_ref().map(|prefix| prefix.in_store(&config.namespace)).transpose()?,
             protocol: Decision::new(config.protocol),
             supports_refresh: AtomicBool::new(false),
+            has_unreported_path: AtomicBool::new(config.endpoints.iter().any(Url::has_path_or_query)),
             ring,
             identity: Identity::new(config.cluster_id),
-            connector: Connector::new(proxies, config.dialer.clone(), tls, metrics.clone(), cluster_id_query),
+            connector: Connector::new(proxies, config.dialer.clone(), config.headers.clone(), tls, metrics.clone(), cluster_id_query),
             metrics,
             secrets,
             closed: Closing::default(),
@@ -124,10 +130,28 @@ impl Cluster {
 
     /// Returns the former ones.
     pub fn replace_credentials(&self, new: Option<Credentials>) -> Option<Credentials> {
-        new.iter().for_each(|new| self.secrets.add_credentials(new));
+        // Tokens are replaced again and again, so only the recent ones are remembered.
+        new.iter().for_each(|new| match new.token() {
+            Some(token) => self.secrets.add_temporary(token),
+            None => self.secrets.add_credentials(new),
+        });
         let former = std::mem::replace(&mut *self.credentials.write().unwrap_or_else(PoisonError::into_inner), new);
         self.identity.changed.notify_waiters();
         former
+    }
+
+    /// Call this before v3 is used. A path that was meant as a namespace would otherwise be dropped without a word.
+    pub fn warn_of_paths(&self) {
+        if self.has_unreported_path.load(Ordering::Relaxed) && self.has_unreported_path.swap(false, Ordering::Relaxed) {
+            for endpoint in self.ring.current().list().iter().filter(|endpoint| endpoint.has_path_or_query()) {
+                let text = format!(
+                    "the path and query of {} apply only to the v2 API, and this client uses v3; for a prefix of keys, \
+                     use the setting namespace or v3_root",
+                    endpoint.url()
+                );
+                self.config.log.write(Level::Warn, &text);
+            }
+        }
     }
 
     /// Other servers may be another cluster, so the client then chooses anew.
@@ -135,6 +159,7 @@ impl Cluster {
         let servers =
             || -> HashSet<_> { self.ring.current().list().iter().map(|endpoint| endpoint.origin().clone()).collect() };
         let before = servers();
+        self.has_unreported_path.store(list.iter().any(|endpoint| endpoint.has_path_or_query()), Ordering::Relaxed);
         self.ring.replace(list)?;
         if servers() != before {
             self.identity.decide_anew();
@@ -182,7 +207,6 @@ fn with_clock_update(log: Log) -> Log {
 #[cfg(unix)]
 mod tests {
     use super::*;
-    use crate::common::log::Level;
 
     #[test]
     fn the_time_that_the_hook_takes_is_not_taken_from_what_follows() {

@@ -29,3 +29,4 @@ pub mod secrets;
 pub mod silence;
 pub mod simulation;
 pub mod status;
+pub mod text;

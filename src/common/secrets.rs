@@ -44,6 +44,11 @@ impl Secrets {
         index.add(&fragments(credentials.authorization().trim_start_matches("Basic ")));
     }
 
+    /// Registers a secret for the lifetime of the client.
+    pub fn add(&self, secret: &str) {
+        self.0.lock().add(&fragments(secret));
+    }
+
     /// Registers a secret until `MAX_RECENT` newer ones have been added.
     pub fn add_temporary(&self, secret: &str) {
         let (mut index, fragments) = (self.0.lock(), fragments(secret));

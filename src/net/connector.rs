@@ -13,6 +13,7 @@ use tokio::net::UnixStream;
 use super::cluster_check::ClusterIdQuery;
 use super::dialer::{Dial, Dialed, Dialer};
 use super::dns::addresses::{Addresses, Resolver, race};
+use super::extra_headers::ExtraHeaders;
 use super::http1::connection::Connection;
 use super::message::Failure;
 use super::proxy;
@@ -48,6 +49,7 @@ pub struct Connector {
     resolver: Resolver,
     proxies: Proxies,
     dialer: Option<Dialer>,
+    pub(super) headers: ExtraHeaders,
     tls: Tls,
     probe: TlsProbe,
     metrics: Arc<Metrics>,
@@ -60,6 +62,7 @@ impl Connector {
     pub fn new(
         proxies: Proxies,
         dial: Option<Dial>,
+        headers: ExtraHeaders,
         tls: Tls,
         metrics: Arc<Metrics>,
         cluster_id_query: &'static dyn ClusterIdQuery,
@@ -67,7 +70,7 @@ impl Connector {
         let (resolver, probe, is_proxy_without_members) = Default::default();
         let proxies = if dial.is_some() { Proxies::default() } else { proxies };
         let dialer = dial.map(Dialer::new);
-        Connector { resolver, proxies, dialer, tls, probe, metrics, cluster_id_query, is_proxy_without_members }
+        Connector { resolver, proxies, dialer, headers, tls, probe, metrics, cluster_id_query, is_proxy_without_members }
     }
 
     /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.

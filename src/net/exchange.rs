@@ -12,6 +12,7 @@ use super::cluster_id::ClusterId;
 use super::connector;
 use super::connector::Connector;
 use super::deadline::{Budget, Limit, Reason};
+use super::extra_headers::ExtraHeaders;
 use super::http1::connection::Connection;
 use super::http1::head::Head;
 use super::http1::{ConnectionError, MAX_HEAD_BYTES, MAX_HEADERS};
@@ -39,6 +40,12 @@ pub struct Sender<'a> {
 }
 
 impl Sender<'_> {
+    /// Like credentials, the application's headers go only to its endpoints, and not wherever a redirect leads.
+    pub(super) fn headers_for(&self, target: &Target) -> &ExtraHeaders {
+        let headers = &self.connector.headers;
+        if headers.is_empty() || self.own_cluster.has_endpoint(&target.origin) { headers } else { ExtraHeaders::NONE }
+    }
+
     /// Sends a request and reads the whole response.
     pub async fn send(
         &self,
@@ -89,7 +96,7 @@ impl Sender<'_> {
             }
             let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
             progress.start_sending(connection.byte_counts());
-            connection.prepare(request, target, via.as_ref()).map_err(|error| failure(error, progress))?;
+            connection.prepare(request, target, via.as_ref(), self.headers_for(target)).map_err(|error| failure(error, progress))?;
             let (error, timed_out) = match self.head(&mut connection, target, budget, started).await {
                 // A server says this as it closes an idle connection, and it has crossed the request.
                 Ok(head)

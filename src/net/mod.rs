@@ -20,6 +20,7 @@ pub mod deadline;
 pub mod dialer;
 pub mod dns;
 pub mod exchange;
+pub mod extra_headers;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 pub mod grpc;

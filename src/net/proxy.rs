@@ -14,6 +14,7 @@ use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
+use crate::common::text;
 
 /// The configured proxy.
 #[derive(Clone, Default)]
@@ -25,6 +26,15 @@ pub enum ProxySetting {
 }
 
 impl ProxySetting {
+    /// Without credentials. Empty if the environment decides.
+    pub fn shown(&self) -> String {
+        match self {
+            ProxySetting::Environment => String::new(),
+            ProxySetting::None => "none".to_owned(),
+            ProxySetting::Url(url) => without_userinfo(url),
+        }
+    }
+
     pub fn from_url(url: Option<&str>) -> Result<ProxySetting> {
         let Some(url) = url else { return Ok(ProxySetting::None) };
         if ["https://", "socks4://", "socks4a://", "socks5://", "socks5h://"].iter().any(|other| url.starts_with(other))
@@ -83,7 +93,7 @@ impl Proxies {
 
     /// Reads the same variables as Go, plus ALL_PROXY. The upper-case name wins unless its value is empty.
     fn from_environment(variable: impl Fn(&str) -> Option<String>) -> Proxies {
-        let non_empty = |name: &str| variable(name).filter(|value| !value.is_empty());
+        let non_empty = |name: &str| variable(name).map(|value| text::word(&value).to_owned()).filter(|value| !value.is_empty());
         // In a CGI program, HTTP_PROXY holds the Proxy header that the web server's client sent.
         if non_empty("REQUEST_METHOD").is_some() {
             return Proxies::default();

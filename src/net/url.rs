@@ -1,7 +1,8 @@
 //! The base URL of an endpoint, parsed once.
 
+use std::borrow::Cow;
 use std::fmt;
-use std::net::Ipv6Addr;
+use std::net::{Ipv4Addr, Ipv6Addr};
 use std::sync::Arc;
 
 use http::uri::{Authority, Uri};
@@ -166,6 +167,7 @@ impl Url {
     }
 
     fn parse_tcp(scheme: Scheme, rest: &str) -> Result<Url, String> {
+        let rest = &*without_brackets_around_ipv4(rest);
         let (zone, without_zone) = split_zone(rest).unzip();
         let url = format!("{}://{}", scheme.name(), without_zone.as_deref().unwrap_or(rest));
         let uri: Uri = url.parse().map_err(|error| format!("is not a URL ({error}); write it as http://host:port"))?;
@@ -256,6 +258,10 @@ impl Url {
         Some(format!("'{url}': ends in {api}, which the library adds by itself; write it as {corrected}"))
     }
 
+    pub fn has_path_or_query(&self) -> bool {
+        !self.path.is_empty() || !self.query.is_empty()
+    }
+
     /// Whether both URLs name the same endpoint, however they are spelled.
     pub fn is_same_endpoint(&self, other: &Url) -> bool {
         (&self.origin, &self.path, &self.query) == (&other.origin, &other.path, &other.query)
@@ -295,6 +301,15 @@ impl Url {
         );
         merged
     }
+}
+
+/// Older etcdctl accepts `[127.0.0.1]:2379`, and many instructions for backups write it so.
+fn without_brackets_around_ipv4(rest: &str) -> Cow<'_, str> {
+    let bracketed = rest.strip_prefix('[').and_then(|rest| rest.split_once(']'));
+    let is_ipv4 = |(host, after): &(&str, &str)| {
+        host.parse::<Ipv4Addr>().is_ok() && (after.is_empty() || after.starts_with([':', '/', '?']))
+    };
+    bracketed.filter(is_ipv4).map_or(rest.into(), |(host, after)| format!("{host}{after}").into())
 }
 
 /// Splits off an IPv6 zone, written `[fe80::1%25eth0]` (RFC 6874) or, commonly, `[fe80::1%eth0]`. Returns the zone and

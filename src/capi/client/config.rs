@@ -80,7 +80,9 @@ pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
 /// its interface, as in http://[fe80::1%25eth0]:2379. The relative path of a socket refers to the working directory at
 /// the time of this call, unless the absolute path would be too long for a socket, at about 100 bytes.
 ///
-/// A path in the URL is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
+/// A path and a query apply only over v2. Over v3 they are ignored, and the client logs a warning.
+///
+/// The path is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
 /// rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep
 /// secrets out of the query, because it appears in messages and logs. user:password@ never appears there and is sent
 /// only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
@@ -123,7 +125,7 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
 ///
 /// The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change
 /// of users or roles (ETCD_API_AUTH_OLD_REVISION); the keys API reports ETCD_API_UNAUTHORIZED. Calls and new or
-/// reconnecting watchers then fail, and sessions can be lost.
+/// reconnecting watchers then fail, and sessions can be lost, until etcd_client_set_token gives the client a new one.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the token has a character other than visible ASCII.
 /// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -138,7 +140,11 @@ pub unsafe extern "C" fn etcd_config_set_token(config: *mut etcd_config, token: 
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_request_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
-    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.request_timeout = timeout))
+    change(config, |config| {
+        config.request_timeout = config::timeout_from_ms("ms", ms)?;
+        config.given.record("request_timeout", None);
+        Ok(())
+    })
 }
 
 /// Sets how long one attempt at one endpoint may take until the response headers arrive, in milliseconds. It covers
@@ -164,7 +170,11 @@ pub unsafe extern "C" fn etcd_config_set_header_timeout_ms(config: *mut etcd_con
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_connect_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
-    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.connect_timeout = timeout))
+    change(config, |config| {
+        config.connect_timeout = config::timeout_from_ms("ms", ms)?;
+        config.given.record("connect_timeout", None);
+        Ok(())
+    })
 }
 
 /// Sets the age, in milliseconds, below which a connected mirror stays: see etcd_mirror_age_ms. A higher one costs etcd

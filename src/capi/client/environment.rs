@@ -21,7 +21,8 @@ use crate::ffi::{out, strings};
 /// ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
 /// ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
 /// ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
-/// are read as by etcd_env_variable.
+/// are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token of a client that has no user name, neither from
+/// a variable, nor from its program, nor in a URL.
 ///
 /// `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
 /// Each replaces its variable, and its value is taken as it is.
@@ -41,6 +42,16 @@ pub unsafe extern "C" fn etcd_config_read_env(
         let flags = if flags.is_null() { Vec::new() } else { string_list::texts("flags", flags)? };
         environment::read(guard::required_mut("config", config)?, &flags)
     })
+}
+
+/// Like etcd_config_read_env without flags, but keeps every setting that the program has set, and does not read its
+/// variable. Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a
+/// password from ETCDCTL_PASSWORD with username.
+///
+/// Statuses as for etcd_config_read_env.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_fill_from_env(config: *mut etcd_config, error: *mut *mut etcd_error) -> etcd_status {
+    guard::fallible(error, || environment::fill(guard::required_mut("config", config)?))
 }
 
 /// Creates a client from the defaults and the variables of etcd_config_read_env. The caller frees it with

@@ -2,8 +2,8 @@
 //!
 //! Main types: `etcd_client` and `etcd_config`.
 //!
-//! Start reading at `config.rs`, `tls.rs` and `environment.rs` for the settings. `discovery.rs` finds endpoints in DNS.
-//! `monitoring.rs` reports on the servers and on the client itself, and `hook.rs` on each call.
+//! Start reading at `config.rs`, `tls.rs`, `settings.rs` and `environment.rs` for the settings.
+//! `discovery.rs` finds endpoints in DNS. `monitoring.rs` reports on the servers and on the client itself, and `hook.rs` on each call.
 //! `dialer.rs` lets the application open the connections.
 
 pub mod config;
@@ -13,6 +13,7 @@ pub mod environment;
 pub mod hook;
 pub mod log;
 pub mod monitoring;
+pub mod settings;
 pub mod tls;
 
 use std::ffi::c_char;
@@ -184,6 +185,23 @@ pub unsafe extern "C" fn etcd_client_set_credentials(
     call::with(client, ptr::null(), error, |owner, _| {
         let username = strings::optional_text("username", username)?.unwrap_or_default();
         owner.client.set_credentials(username, strings::optional_text("password", password)?.unwrap_or_default())
+    })
+}
+
+/// Replaces the token of a running client, or its user name and password, with the rules of etcd_config_set_token. Call it
+/// before the old token expires. Sessions, locks and watchers go on, as after etcd_client_set_credentials. NULL or empty
+/// means no credentials. The token is copied. May be called from any thread and inside callbacks.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or the token has a character other than visible ASCII. Nothing was changed.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_set_token(
+    client: *mut etcd_client,
+    token: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(client, ptr::null(), error, |owner, _| {
+        owner.client.set_token(strings::optional_text("token", token)?.unwrap_or_default())
     })
 }
 

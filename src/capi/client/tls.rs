@@ -74,6 +74,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
 ) -> etcd_status {
     let body = |config: &mut Config| {
         let paths = (strings::optional_text("cert_path", cert_path)?, strings::optional_text("key_path", key_path)?);
+        config.given.forget_certificate();
         config.tls.set_client_cert_files(paths.0, paths.1)
     };
     change_critical(config, Setting::ClientCertificate, true, body)
@@ -96,6 +97,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
 ) -> etcd_status {
     let body = |config: &mut Config| {
         let (cert, key) = (strings::bytes("cert", cert, cert_len)?, strings::bytes("key", key, key_len)?);
+        config.given.forget_certificate();
         config.tls.set_client_cert_pem(cert, key)
     };
     change_critical(config, Setting::ClientCertificate, true, body)
@@ -122,6 +124,7 @@ pub unsafe extern "C" fn etcd_config_set_insecure_skip_verify(config: *mut etcd_
     let body = |config: &mut Config| {
         config.tls.mark_configured();
         config.tls.set_insecure_skip_verify(on != 0);
+        config.given.record("insecure_skip_verify", None);
         Ok(())
     };
     change(config, body)

@@ -9,6 +9,7 @@ use http::HeaderValue;
 
 use super::http2::hpack::HeaderEncoder;
 use crate::common::error::Effect;
+use crate::net::extra_headers::ExtraHeaders;
 
 /// The newest API that the library speaks. etcd only counts its requests by it.
 const API_VERSION: &str = "3.7";
@@ -38,10 +39,11 @@ pub struct GrpcRequest {
     pub time_left: Option<Duration>,
 }
 
-/// The server, as the headers of a request name it.
+/// The server, as the headers of a request name it, and the headers that the application adds for it.
 pub struct Authority {
     pub host: Arc<str>,
     pub is_encrypted: bool,
+    pub headers: ExtraHeaders,
 }
 
 impl GrpcRequest {
@@ -75,6 +77,7 @@ impl GrpcRequest {
         if self.needs_leader {
             encoder.add("hasleader", "true");
         }
+        authority.headers.iter().for_each(|(name, value)| encoder.add_secret(name, value.as_bytes()));
         if let Some(traceparent) = &self.traceparent {
             // It differs for each call, so like a secret it stays out of the table of headers.
             encoder.add_secret("traceparent", traceparent.as_bytes());

@@ -17,6 +17,7 @@ use super::{ConnectionError, head};
 use crate::common::error::{Error, Result};
 use crate::net::cluster_id::ClusterId;
 use crate::net::dns::addresses::Route;
+use crate::net::extra_headers::ExtraHeaders;
 use crate::net::message::{Request, Target};
 use crate::net::permits::Permit;
 use crate::net::proxy::Via;
@@ -96,10 +97,10 @@ impl Connection {
     }
 
     /// Serializes the request. Nothing is written until `send`.
-    pub fn prepare(&mut self, request: &Request, target: &Target, via: Option<&Via>) -> Result<()> {
+    pub fn prepare(&mut self, request: &Request, target: &Target, via: Option<&Via>, headers: &ExtraHeaders) -> Result<()> {
         let outgoing = &mut self.outgoing;
         outgoing.buffer.clear();
-        write_head(&mut outgoing.buffer, request, target, via)?;
+        write_head(&mut outgoing.buffer, request, target, via, headers)?;
         outgoing.body = Bytes::new();
         match request.body.len() <= MAX_INLINE_BODY {
             true => outgoing.buffer.extend_from_slice(&request.body),
@@ -299,7 +300,7 @@ const MAX_TARGET_BYTES: usize = (u16::MAX - 1) as usize;
 const USER_AGENT: &str = concat!("\r\nUser-Agent: libetcd_client/", env!("CARGO_PKG_VERSION"));
 
 /// Appends the request's head to `outgoing`. `via` is the forwarding proxy, if any, which needs the absolute URL.
-fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: Option<&Via>) -> Result<()> {
+fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: Option<&Via>, headers: &ExtraHeaders) -> Result<()> {
     if target.path_and_query.len() > MAX_TARGET_BYTES {
         let why = format_args!(
             "gives a request that HTTP cannot carry: its target has {} bytes",
@@ -316,6 +317,7 @@ fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: O
     if let Some(content_type) = request.content_type {
         push(&["\r\nContent-Type: ", content_type]);
     }
+    headers.iter().for_each(|(name, value)| push(&["\r\n", name, ": ", value]));
     if let Some(traceparent) = &target.traceparent {
         push(&["\r\ntraceparent: ", traceparent]);
     }

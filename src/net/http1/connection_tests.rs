@@ -81,7 +81,7 @@ fn read(pieces: &[&[u8]], closes: bool, mode: ReadMode) -> Outcome {
 
 async fn read_with_connection(ours: UnixStream, is_streaming: bool) -> Outcome {
     let mut connection = Box::new(Connection::new(Stream::Plain(ours.into())));
-    connection.prepare(&get(), &target(), None).expect("a request");
+    connection.prepare(&get(), &target(), None, &Default::default()).expect("a request");
     let head = match connection.send(true).await {
         Ok(head) => head,
         Err(error) => return (Err(head_error(&target(), &error).status()), false),
@@ -248,7 +248,7 @@ fn a_connection_whose_body_was_not_read_to_its_end_carries_nothing_more() {
             let response = format!("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n{body}");
             theirs.write_all(response.as_bytes()).await.expect("written");
             let mut connection = Box::new(Connection::new(Stream::Plain(ours.into())));
-            connection.prepare(&get(), &target(), None).expect("a request");
+            connection.prepare(&get(), &target(), None, &Default::default()).expect("a request");
             let head = connection.send(true).await.expect("a head");
             let mut streaming = StreamingResponse::new(head, connection, None, true);
             assert!(streaming.next_piece(&target()).await.expect("a piece").is_some());
@@ -298,7 +298,7 @@ fn an_answer_that_comes_before_the_request_has_gone_out_is_heard() {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
         let mut connection = Connection::new(Stream::Plain(ours.into()));
         let request = Request { body: vec![b'x'; 8 << 20].into(), method: http::Method::PUT, ..get() };
-        connection.prepare(&request, &target(), None).expect("a request");
+        connection.prepare(&request, &target(), None, &Default::default()).expect("a request");
         let refusing = tokio::spawn(async move {
             let _ = theirs.read(&mut [0; 1024]).await;
             theirs.write_all(b"HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n").await
@@ -338,7 +338,7 @@ fn an_answer_is_heard_though_the_write_meets_the_reset_behind_it() {
         let sending = async {
             let socket = LaneSocket::connect_tcp(address).await.expect("connected");
             let mut connection = Connection::new(Stream::Plain(socket.into()));
-            connection.prepare(&request, &target(), None).expect("a request");
+            connection.prepare(&request, &target(), None, &Default::default()).expect("a request");
             connection.send(true).await.map(|head| head.http_status)
         };
         match driver.block_on(|| sending, Some(&mut |_| {})) {
@@ -365,7 +365,7 @@ fn a_connection_that_rests_holds_nothing_of_its_last_request() {
     let mut connection = runtime.block_on(async move {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
         let mut connection = Connection::new(Stream::Plain(ours.into()));
-        connection.prepare(&request, &target(), None).expect("a request");
+        connection.prepare(&request, &target(), None, &Default::default()).expect("a request");
         let serving = tokio::spawn(async move {
             theirs.read_exact(&mut vec![0; 1 << 20]).await.expect("a request");
             let written = theirs.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n").await;
@@ -398,7 +398,7 @@ fn an_answer_that_is_kept_takes_no_more_memory_than_it_needs() {
             let body = "x".repeat(length);
             let response = format!("HTTP/1.1 200 OK\r\nContent-Length: {length}\r\n\r\n{body}");
             theirs.write_all(response.as_bytes()).await.expect("written");
-            connection.prepare(&get(), &target, None).expect("a request");
+            connection.prepare(&get(), &target, None, &Default::default()).expect("a request");
             let head = connection.send(true).await.expect("a head");
             let streaming = StreamingResponse::new(head, connection, None, false);
             let response = streaming.complete(&pool, &target, 1 << 20).await.expect("an answer").detached();

@@ -142,6 +142,10 @@ impl ReceiptPrefix {
         Namespace::new(prefix).map(ReceiptPrefix)
     }
 
+    pub fn prefix(&self) -> &[u8] {
+        self.0.prefix()
+    }
+
     pub fn in_store(&self, namespace: &Namespace) -> Result<ReceiptRange> {
         let start = [namespace.prefix(), self.0.prefix(), RECEIPT_FOLDER].concat();
         let end = prefix_end(&start)?;

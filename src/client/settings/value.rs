@@ -1,0 +1,111 @@
+//! The text that a setting was given, read as what its row needs.
+
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use crate::common::error::{Error, Result, one_line};
+use crate::common::text;
+use crate::net::url::Url;
+
+/// As for any string of the C API.
+const MAX_TEXT_LEN: usize = 64 << 10;
+const MAX_SHOWN_LEN: usize = 40;
+
+pub struct Value<'a> {
+    pub name: &'static str,
+    /// Completes "must be".
+    pub accepts: &'static str,
+    pub bytes: &'a [u8],
+}
+
+impl Value<'_> {
+    /// Exactly as it was given.
+    pub fn text(&self) -> Result<&str> {
+        let why = match str::from_utf8(self.bytes) {
+            Ok(text) if text.len() > MAX_TEXT_LEN => "is longer than 64 KiB",
+            Ok(text) if text.contains('\0') => "has a NUL byte",
+            Ok(text) => return Ok(text),
+            Err(_) => "is not UTF-8",
+        };
+        Err(Error::invalid_argument(self.name, why))
+    }
+
+    /// None if it is empty.
+    pub fn word(&self) -> Result<Option<&str>> {
+        Ok(Some(text::word(self.text()?)).filter(|word| !word.is_empty()))
+    }
+
+    /// A message could not show why the file is missing, so a line end is refused here.
+    pub fn path(&self) -> Result<&str> {
+        match self.text()? {
+            path if path.ends_with(['\r', '\n']) && !path.contains("-----BEGIN") => {
+                Err(Error::invalid_argument(self.name, "ends with a carriage return or a line feed; remove that"))
+            }
+            path => Ok(path),
+        }
+    }
+
+    pub fn flag(&self) -> Result<bool> {
+        self.read(text::flag)
+    }
+
+    /// None for 0, which means no limit.
+    pub fn timeout(&self) -> Result<Option<Duration>> {
+        self.read(text::duration).map(|timeout| Some(timeout).filter(|timeout| !timeout.is_zero()))
+    }
+
+    pub fn duration(&self, range: RangeInclusive<Duration>) -> Result<Duration> {
+        self.read(|text| text::duration(text).filter(|duration| range.contains(duration)))
+    }
+
+    pub fn choice<T: Copy>(&self, choices: &[(&str, T)]) -> Result<T> {
+        self.read(|text| choices.iter().find(|(name, _)| name.eq_ignore_ascii_case(text)).map(|(_, value)| *value))
+    }
+
+    /// Its error shows the value, so no secret is read this way.
+    pub fn read<T>(&self, parse: impl FnOnce(&str) -> Option<T>) -> Result<T> {
+        let word = text::word(self.text()?);
+        parse(word).ok_or_else(|| {
+            let shown: String = word.chars().take(MAX_SHOWN_LEN).collect();
+            Error::invalid_argument(self.name, format_args!("is '{}', but must be {}", one_line(&shown), self.accepts))
+        })
+    }
+
+    /// What a file may have left around the value.
+    pub fn decoration(&self) -> Option<&'static str> {
+        match str::from_utf8(self.bytes).ok()? {
+            text if text.ends_with(['\r', '\n']) => Some("ends with a carriage return or a line feed"),
+            text if text.trim() != text => Some("begins or ends with a space"),
+            text if text::unquoted(text).is_some() => Some("has quotes around it"),
+            text if text.ends_with(',') => Some("ends with a comma"),
+            _ => None,
+        }
+    }
+}
+
+/// Reads a list of endpoints in any form that etcdctl, JSON or YAML has.
+pub fn endpoints(list: &str) -> Result<Vec<Url>> {
+    let entries: Vec<String> = text::entries(list).map(with_full_scheme).collect();
+    if entries.is_empty() {
+        return Err(Error::invalid_argument("url", "gives no endpoint"));
+    }
+    // The path of a socket may have spaces.
+    let urls = Url::parse_list(&entries.join(",")).or_else(|why| Url::parse_list(text::word(list)).map_err(|_| why));
+    urls.map_err(|why| Error::invalid_argument("url", why))
+}
+
+/// Completes `:2379` and `unix:/path`.
+fn with_full_scheme(entry: &str) -> String {
+    match entry.split_once(':') {
+        Some(("", port)) => format!("localhost:{port}"),
+        // With only digits, a port was meant.
+        Some((scheme, path))
+            if ["unix", "unixs"].iter().any(|known| known.eq_ignore_ascii_case(scheme))
+                && !path.starts_with("//")
+                && !path.bytes().all(|byte| byte.is_ascii_digit()) =>
+        {
+            format!("{scheme}://{path}")
+        }
+        _ => entry.to_owned(),
+    }
+}

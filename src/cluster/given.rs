@@ -1,0 +1,41 @@
+//! What a program has set by name. Some settings come in pairs, whose halves may be given in any order.
+
+use crate::common::log::{Level, Log};
+
+#[derive(Clone, Default)]
+pub struct Given {
+    /// Each with what is suspicious about its value.
+    names: Vec<(&'static str, Option<&'static str>)>,
+    pub username: Option<String>,
+    pub password: Option<String>,
+    pub cert_file: Option<String>,
+    pub key_file: Option<String>,
+    pub cert_pem: Option<Vec<u8>>,
+    pub key_pem: Option<Vec<u8>>,
+    /// From ETCDCTL_AUTH_JWT_TOKEN. It applies only if there is no other login.
+    pub fallback_token: Option<String>,
+}
+
+impl Given {
+    pub fn record(&mut self, name: &'static str, suspicion: Option<&'static str>) {
+        self.names.retain(|(other, _)| *other != name);
+        self.names.push((name, suspicion));
+    }
+
+    pub fn has(&self, name: &str) -> bool {
+        self.names.iter().any(|(other, _)| *other == name)
+    }
+
+    /// For a setter that replaces the whole client certificate.
+    pub fn forget_certificate(&mut self) {
+        (self.cert_file, self.key_file, self.cert_pem, self.key_pem) = Default::default();
+    }
+
+    pub fn warn_of_suspicions(&self, log: &Log) {
+        for (name, suspicion) in &self.names {
+            if let Some(suspicion) = suspicion {
+                log.write(Level::Warn, &format!("the setting {name} {suspicion}, which counts as part of its value"));
+            }
+        }
+    }
+}
