@@ -200,6 +200,49 @@ fn connections_that_are_open_survive_a_change_of_the_files() {
     assert_eq!(server.connections(), 1);
 }
 
+fn named_pipe(files: &TlsFiles, name: &str) -> String {
+    let path = files.directory().join(name).display().to_string();
+    assert!(std::process::Command::new("mkfifo").arg(&path).status().expect("mkfifo").success());
+    path
+}
+
+#[test]
+fn a_key_from_a_named_pipe_is_read_once_and_serves_after_a_reload() {
+    let (files, journal) = (TlsFiles::new(), Journal::new());
+    let server = closing(files.authority(), Some(files.authority()));
+    let pipe = named_pipe(&files, "pipe");
+    let (path, key) = (pipe.clone(), files.client().key.clone());
+    std::thread::spawn(move || fs::write(path, key));
+    let config = Config::new(&[]).endpoints(&[server.https()]).ca_file(&files.ca_path());
+    let client = journal.on(config.client_cert_files(&files.client_paths().0, Some(&pipe)), ETCD_LOG_INFO).build();
+    let logs = |words: &str| {
+        wait_until(words, || {
+            client.get("/foo").expect("the key is still there");
+            journal.lines().iter().any(|line| line.1.contains(words))
+        });
+    };
+    files.write("ca.pem", &files.authority().pem().repeat(2));
+    logs("were read again");
+    fs::rename(named_pipe(&files, "another"), files.ca_path()).expect("renamed");
+    logs("is no longer a regular file");
+}
+
+#[test]
+fn a_second_certificate_that_is_passed_over_is_named_by_its_line() {
+    let files = TlsFiles::new();
+    let server = closing(files.authority(), None);
+    let first = files.authority().pem().trim_end();
+    let joined = format!("{first}{}", Authority::new("second").pem());
+    let path = files.write("joined.pem", &joined);
+    let config = || Config::new(&[]).endpoints(&[server.https()]);
+    for (config, source) in [(config().ca_file(&path), path.as_str()), (config().ca_pem(&joined), "text of the CA")] {
+        let journal = Journal::new();
+        journal.on(config, ETCD_LOG_WARN).build().get("/foo").expect("the first is trusted");
+        let words = format!("{source} is ignored: line {} has something before", first.lines().count());
+        assert!(matches!(&journal.lines()[..], [line] if line.1.contains(&words)), "{:?}", journal.lines());
+    }
+}
+
 // Kubernetes keeps a secret in a directory with a date, and turns one link to it.
 #[test]
 fn a_client_certificate_behind_a_link_that_is_turned_is_read_again() {

@@ -112,7 +112,7 @@ fn a_servers_issued_certificate_is_trusted_only_as_it_is(protocol: Protocol) {
     let intermediate = authority.intermediate("intermediate");
     get(intermediate.pem(), &intermediate.server(&LOCAL_NAMES)).expect("an issued authority may sign");
     let pretender = authority.pretender("a server that signs");
-    assert!(refusal(get(pretender.pem(), &pretender.server(&LOCAL_NAMES))).contains("unknown authority"));
+    assert!(refusal(get(pretender.pem(), &pretender.server(&LOCAL_NAMES))).contains("may not sign certificates"));
 }
 
 #[on_both_protocols]

@@ -9,14 +9,15 @@ use crate::cluster::config::{Config, Setting};
 use crate::ffi::strings;
 
 /// Trusts the certificate authorities in a PEM file. The file may also have a server's own certificate: exactly that one
-/// is then trusted, and its names and dates are still checked. One that names itself as its issuer also counts as an
-/// authority.
+/// is then trusted, and its names, dates and purpose are still checked. One that names itself as its issuer and lacks
+/// CA:TRUE also counts as an authority. An authority's own dates, purpose and limits are checked, as in Go.
 /// Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
 /// enables them.
 ///
 /// etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
 /// opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
-/// contents. A relative path refers to the working directory at the time of this call.
+/// contents. A connection waits at most 0.5 s for a reload. Anything but a regular file, such as a pipe, is read only
+/// once. A relative path refers to the working directory at the time of this call.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
 /// If no authority was accepted, etcd_client_new then fails and reports the reason.
@@ -60,9 +61,9 @@ pub unsafe extern "C" fn etcd_config_set_system_roots(config: *mut etcd_config, 
 
 /// Sets the PEM files of the client certificate, with its intermediates, and of its private key. The certificate is
 /// presented to servers that request one. If key_path is NULL, the key is read from cert_path. If both are NULL, no
-/// certificate is used. The key must be an unencrypted RSA, ECDSA (P-256, P-384, P-521) or Ed25519 key in PKCS#1, SEC1
-/// or PKCS#8 format. etcd_client_new reads the files, and changed files are reloaded as described for
-/// etcd_config_add_ca_file.
+/// certificate is used. The key must be an RSA (2048, 3072 or 4096 bits), ECDSA (P-256, P-384, P-521) or Ed25519 key in
+/// PKCS#1, SEC1 or PKCS#8 format. A key in PKCS#8 may be encrypted, with the setting "key_password" as its password.
+/// etcd_client_new reads the files, and changed files are reloaded as described for etcd_config_add_ca_file.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
 /// instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -80,11 +81,11 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
 }
 
 /// Like etcd_config_set_client_cert_files, but takes PEM text and copies it. Both lengths may be ETCD_STRLEN. The text
-/// is never logged.
+/// is never logged. An encrypted key is decrypted by this call, so set "key_password" before it.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB; or
-/// the key is encrypted, has an unsupported type, or does not match the certificate. etcd_client_new then fails and
-/// reports the reason, unless a later call replaces the setting.
+/// ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB;
+/// the key's password is missing or wrong; or the key has an unsupported type, or does not match the certificate.
+/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 /// ETCD_ERR_NO_MEMORY.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_client_cert_pem(

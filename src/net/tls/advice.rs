@@ -3,11 +3,12 @@
 use std::error::Error as StdError;
 use std::io;
 
-use rustls::pki_types::{ServerName, UnixTime};
+use rustls::pki_types::UnixTime;
 use rustls::{AlertDescription, CertificateError, Error as TlsError, InvalidMessage, PeerIncompatible};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
+use super::certificate::Refusal;
 use super::settings::{Identity, TlsSettings};
 use super::signatures::USABLE_KEYS;
 use crate::common::error::Error;
@@ -222,41 +223,21 @@ fn describe_certificate_failure(error: &CertificateError, settings: &TlsSettings
              RSA with fewer than 2048 bits"
                 .into()
         }
-        CertificateError::BadSignature => format!(
-            "{}, or it was forged, or signed with an RSA key of fewer than 2048 bits: its signature is not accepted",
-            unknown_authority(settings)
-        ),
+        CertificateError::BadSignature => {
+            format!("{}, or it was forged: its signature is not accepted", unknown_authority(settings))
+        }
         CertificateError::UnsupportedSignatureAlgorithmContext { signature_algorithm_id, .. }
         | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { signature_algorithm_id, .. } => {
             unusable_signature(signature_algorithm_id)
         }
-        CertificateError::ExpiredContext { time, not_after } => {
-            format!("the server's certificate expired on {}; the local clock says {}", date(*not_after), date(*time))
-        }
-        CertificateError::NotValidYetContext { time, not_before } => format!(
-            "the server's certificate is not valid before {}; the local clock says {}",
-            date(*not_before),
-            date(*time)
-        ),
-        CertificateError::NotValidForNameContext { expected, presented } => wrong_name(expected, presented),
-        CertificateError::InvalidPurposeContext { .. } => {
-            "the server's certificate is not meant for servers (its extended key usage says so)".into()
-        }
-        CertificateError::Other(cause) if cause.to_string().contains("CaUsedAsEndEntity") => {
-            "the server's certificate is one for signing others; if it is the right one, give it itself with \
-             «etcd_config_add_ca_file»"
-                .into()
-        }
-        CertificateError::Other(cause) if cause.to_string().contains("UnsupportedCertVersion") => {
-            format!("the server's certificate is one of X.509 version 1, which names no host: {ALT_NAME_ADVICE}")
-        }
+        CertificateError::Other(cause) if cause.0.is::<Refusal>() => cause.0.to_string(),
         other => format!("the server's certificate is not acceptable: {other}"),
     }
 }
 
-const ALT_NAME_ADVICE: &str = "make one with the server's names and addresses as subjectAltName";
+pub(super) const ALT_NAME_ADVICE: &str = "make one with the server's names and addresses as subjectAltName";
 
-fn unusable_signature(algorithm: &[u8]) -> String {
+pub(super) fn unusable_signature(algorithm: &[u8]) -> String {
     let how = if SHA1_ALGORITHMS.iter().any(|oid| algorithm.starts_with(oid)) {
         "with SHA-1, which is not safe any more".into()
     } else {
@@ -274,29 +255,7 @@ fn unknown_authority(settings: &TlsSettings) -> String {
     format!("the server's certificate is signed by an unknown authority ({trusted})")
 }
 
-fn wrong_name(expected: &ServerName<'_>, presented: &[String]) -> String {
-    let expected = expected.to_str();
-    if presented.is_empty() {
-        return format!(
-            "the server's certificate is not for '{expected}': it names no host, since its common name does not count; \
-             {ALT_NAME_ADVICE}"
-        );
-    }
-    let names: Vec<_> = presented.iter().map(|name| format!("'{}'", bare_name(name))).collect();
-    format!(
-        "the server's certificate is not for '{expected}': it is for {}; if that is the right server, say its name with \
-         «etcd_config_set_server_name»",
-        names.join(", ")
-    )
-}
-
-/// Strips the wrapper from a name that the verifier formats as `DnsName("a")` or `IpAddress(1.2.3.4)`.
-fn bare_name(name: &str) -> &str {
-    let inside = name.split_once('(').and_then(|(_, rest)| rest.strip_suffix(')')).unwrap_or(name);
-    inside.trim_matches('"')
-}
-
-fn date(time: UnixTime) -> String {
+pub(super) fn date(time: UnixTime) -> String {
     let seconds = i64::try_from(time.as_secs()).unwrap_or(i64::MAX);
     let date = OffsetDateTime::from_unix_timestamp(seconds).ok().and_then(|date| date.format(&Rfc3339).ok());
     date.unwrap_or_else(|| format!("{seconds} s after 1970"))

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use der::oid::db::rfc5912::ID_EC_PUBLIC_KEY;
 use p521::ecdsa::signature::hazmat::PrehashSigner;
 use ring::digest;
 use ring::rand::SystemRandom;
@@ -11,31 +12,36 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer, alg_id};
 use rustls::sign::{CertifiedKey, Signer, SigningKey};
 use rustls::{Error, SignatureAlgorithm, SignatureScheme};
 
-use super::der;
-use super::der::{INTEGER, OBJECT_IDENTIFIER, OCTET_STRING, SEQUENCE, Values};
-use super::signatures::USABLE_KEYS;
+use super::certificate::{PublicKey, first, values};
+
+/// ring signs with fewer keys of RSA than it verifies.
+const USABLE_KEYS: &str = "RSA of 2048, 3072 or 4096 bits with an exponent of at least 65537, ECDSA on P-256, P-384 or \
+                           P-521, and Ed25519";
 
 /// Fails unless the key matches the first certificate of the chain and its algorithm is supported.
 pub(super) fn certified_key(
     chain: &[CertificateDer<'static>],
     key: &PrivateKeyDer<'static>,
 ) -> Result<Arc<CertifiedKey>, String> {
-    let public_key = chain.first().and_then(der::public_key_of_certificate);
-    let parts = public_key.as_ref().and_then(der::public_key_parts);
-    let (Some(public_key), Some((algorithm, point))) = (&public_key, parts) else {
+    let Some(public_key) = chain.first().and_then(|certificate| PublicKey::of(certificate)) else {
         return Err("the certificate cannot be read; was it changed or cut off?".into());
     };
-    let unusable = || format!("the private key is of a kind that cannot be used: {USABLE_KEYS} can");
+    let unusable = || match public_key.rsa() {
+        Some((bits, exponent)) if ![2048, 3072, 4096].contains(&bits) || exponent < 65537 => format!(
+            "the certificate's key is RSA of {bits} bits with the exponent {exponent}, which cannot be used: {USABLE_KEYS} can"
+        ),
+        _ => format!("the private key is of a kind that cannot be used: {USABLE_KEYS} can"),
+    };
     let mismatch = || "the private key is not that of the certificate".to_owned();
     let key: Arc<dyn SigningKey> = match private_scalar(key) {
-        Some(scalar) => match EllipticKey::new(scalar, algorithm, point) {
+        Some(scalar) => match EllipticKey::new(scalar, &public_key) {
             Ok(key) => Arc::new(key),
             Err(KeyError::UnsupportedCurve) => return Err(unusable()),
             Err(KeyError::Mismatch) => return Err(mismatch()),
         },
         None => {
             let key = rustls::crypto::ring::sign::any_supported_type(key).map_err(|_| unusable())?;
-            if key.public_key().as_ref() != Some(public_key) {
+            if key.public_key().is_none_or(|own| Some(own) != public_key.encoded()) {
                 return Err(mismatch());
             }
             key
@@ -44,28 +50,21 @@ pub(super) fn certified_key(
     Ok(Arc::new(CertifiedKey::new(chain.to_vec(), key)))
 }
 
-/// From RFC 5480. Despite its name, it identifies private keys too.
-const ID_EC_PUBLIC_KEY: [u8; 7] = [0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01];
-
 /// Returns the private scalar, or None for other key types. The curve and the public key are optional in a private key
 /// (RFC 5915), so they are taken from the certificate.
 fn private_scalar<'a>(key: &'a PrivateKeyDer<'_>) -> Option<&'a [u8]> {
     let key = match key {
         PrivateKeyDer::Sec1(key) => key.secret_sec1_der(),
         PrivateKeyDer::Pkcs8(key) => {
-            let mut fields = Values::new(Values::new(key.secret_pkcs8_der()).take(SEQUENCE)?);
-            fields.take(INTEGER)?;
-            let algorithm_id = Values::new(fields.take(SEQUENCE)?).take(OBJECT_IDENTIFIER)?;
-            if algorithm_id != ID_EC_PUBLIC_KEY {
-                return None;
-            }
-            fields.take(OCTET_STRING)?
+            let info = first(key.secret_pkcs8_der())?.0.decode_as::<pkcs8::PrivateKeyInfoRef<'a>>().ok()?;
+            // Despite its name, this identifies private keys too (RFC 5480).
+            (info.algorithm.oid == ID_EC_PUBLIC_KEY).then(|| info.private_key.as_bytes())?
         }
         _ => return None,
     };
-    let mut fields = Values::new(Values::new(key).take(SEQUENCE)?);
-    fields.take(INTEGER)?;
-    fields.take(OCTET_STRING)
+    // The scalar follows the version. What comes after it may be a curve in a form that no crate reads.
+    let scalar = values(first(key)?.0.value()).nth(1)?;
+    scalar.decode_as::<&der::asn1::OctetStringRef>().ok().map(|scalar| scalar.as_bytes())
 }
 
 /// Why a private scalar cannot be used with a certificate.
@@ -90,8 +89,8 @@ enum KeyPair {
 }
 
 impl EllipticKey {
-    /// `algorithm_id` and `public_key` come from the certificate; see `public_key::parts`.
-    pub(super) fn new(scalar: &[u8], algorithm_id: &[u8], public_key: &[u8]) -> Result<Self, KeyError> {
+    fn new(scalar: &[u8], of_certificate: &PublicKey<'_>) -> Result<Self, KeyError> {
+        let (algorithm_id, public_key) = (of_certificate.algorithm.value(), of_certificate.bits.raw_bytes());
         let ring = |algorithm, scalar: &[u8]| {
             let pair =
                 EcdsaKeyPair::from_private_key_and_public_key(algorithm, scalar, public_key, &SystemRandom::new());
@@ -108,7 +107,7 @@ impl EllipticKey {
             let pair = key.filter(|key| key.verifying_key().to_sec1_point(false).as_bytes() == public_key);
             (pair.map(KeyPair::P521), SignatureScheme::ECDSA_NISTP521_SHA512)
         } else {
-            let is_elliptic = Values::new(algorithm_id).take(OBJECT_IDENTIFIER) == Some(&ID_EC_PUBLIC_KEY);
+            let is_elliptic = of_certificate.is_of_kind(ID_EC_PUBLIC_KEY);
             return Err(if is_elliptic { KeyError::UnsupportedCurve } else { KeyError::Mismatch });
         };
         Ok(EllipticKey { pair: Arc::new(pair.ok_or(KeyError::Mismatch)?), scheme })
@@ -164,6 +163,22 @@ impl Signer for EllipticKey {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_rsa_key_that_cannot_sign_is_refused_with_its_length_and_exponent() {
+        let cases = [
+            (
+                include_str!("../../../tests/lib/support/openssl/client-rsa-2560.pem"),
+                "2560 bits with the exponent 65537,",
+            ),
+            (include_str!("../../../tests/lib/support/openssl/client-rsa-e3.pem"), "2048 bits with the exponent 3,"),
+        ];
+        for (pem, cause) in cases {
+            let refused = crate::net::tls::TlsSettings::default().set_client_cert_pem(pem.as_bytes(), pem.as_bytes());
+            let error = refused.expect_err(cause);
+            assert!(error.message().contains(cause), "{error:?}");
+        }
+    }
 
     #[test]
     fn numbers_are_taken_with_too_few_and_too_many_zeros() {

@@ -1,18 +1,16 @@
-//! Reads and parses PEM certificates and keys, and detects changes to their files. Unusable input is rejected with
-//! advice on how to convert it. That advice is made of constants, so it cannot leak the input, which may be a key.
-
-use std::fs;
-use std::fs::File;
-use std::io::Read;
-use std::path::{Path, PathBuf};
-use std::time::SystemTime;
+//! Parses PEM certificates and keys. Unusable input is rejected with advice on how to convert it. That advice is made
+//! of constants, so it cannot leak the input, which may be a key.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use der::asn1::AnyRef;
+use der::oid::db::rfc5280::{ANY_EXTENDED_KEY_USAGE, ID_KP_SERVER_AUTH};
+use der::{Tag, Tagged};
 use rustls::pki_types::pem::{Error as PemError, PemObject};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
-use super::der;
+use super::certificate::{first, values};
+use super::encrypted_key;
 
 /// Far larger than any real PEM, but small enough that the parsing libraries cannot exhaust memory.
 pub(super) const MAX_BYTES: usize = 16 << 20;
@@ -51,12 +49,44 @@ pub(super) fn authorities(text: &[u8]) -> Result<Vec<CertificateDer<'static>>, S
     Ok(found)
 }
 
-/// The first private key in the text.
-pub(super) fn private_key(text: &[u8]) -> Result<PrivateKeyDer<'static>, &'static str> {
+/// Returns the number of the first line at which the parser passes over a certificate, and what is wrong there.
+pub(super) fn skipped_certificate(text: &[u8]) -> Option<(usize, &'static str)> {
+    let text = normalized(text).replace("\r\n", "\n");
+    let mut has_begun = false;
+    // A certificate that was commented out is left out on purpose.
+    for (number, line) in (1..).zip(text.split(['\n', '\r'])).filter(|(_, line)| !line.trim_start().starts_with('#')) {
+        match line.find("-----BEGIN CERTIFICATE") {
+            Some(0) => has_begun = true,
+            Some(_) if line.trim_start().starts_with(BEGIN) => {
+                return Some((number, "spaces before '-----BEGIN'; remove them"));
+            }
+            Some(_) => return Some((number, "something before '-----BEGIN'; put a line end between the two")),
+            None if line.contains("-----END CERTIFICATE-----") && !std::mem::take(&mut has_begun) => {
+                return Some((
+                    number,
+                    "the end of a certificate whose line '-----BEGIN' is damaged or missing; restore it",
+                ));
+            }
+            None => {}
+        }
+    }
+    None
+}
+
+/// The first private key in the text, or the encrypted one if there is one. Only that needs `password`.
+pub(super) fn private_key(text: &[u8], password: Option<&[u8]>) -> Result<PrivateKeyDer<'static>, &'static str> {
     let normalized = normalized(text);
-    if is_encrypted(&normalized) {
-        return Err("the private key is encrypted, and there is nobody to ask for its password; \
-                    decrypt it with openssl pkey and protect the file by its permissions");
+    if normalized.lines().any(|line| line.starts_with("Proc-Type:") && line.contains("ENCRYPTED")) {
+        return Err(
+            "the private key is encrypted in OpenSSL's old format, which key_password does not open; convert it \
+                    with openssl pkcs8 -topk8 -in FILE -out NEW",
+        );
+    }
+    if let Some(encrypted) = normalized.find(BEGIN_ENCRYPTED).and_then(|start| normalized.get(start..)) {
+        // The parser passes over this label, so it gets one that it knows.
+        let relabelled = encrypted.replace("ENCRYPTED PRIVATE KEY-----", "PRIVATE KEY-----");
+        let encrypted = PrivateKeyDer::from_pem_slice(relabelled.as_bytes()).map_err(|_| describe_malformed(text))?;
+        return encrypted_key::decrypt(encrypted.secret_der(), password);
     }
     match PrivateKeyDer::from_pem_slice(normalized.as_bytes()) {
         // The content determines the key's format, not the PEM label, as in Go and OpenSSL.
@@ -82,28 +112,22 @@ fn normalized(text: &[u8]) -> String {
 
 /// Strips the trust settings that `openssl x509 -trustout` appends to a certificate.
 fn without_trust(der: &[u8]) -> &[u8] {
-    let after = der::first(der).map_or(0, |certificate| certificate.rest.len());
+    let after = first(der).map_or(0, |(_, rest)| rest.len());
     der.get(..der.len().saturating_sub(after)).unwrap_or(der)
 }
 
 /// Whether the appended trust settings (X509_CERT_AUX) reject server authentication, or list trusted uses without it.
 fn is_distrusted_for_servers(der: &[u8]) -> bool {
-    /// The object identifiers of serverAuth and anyExtendedKeyUsage.
-    const SERVER_USES: [&[u8]; 2] = [&[0x2b, 6, 1, 5, 5, 7, 3, 1], &[0x55, 0x1d, 0x25, 0]];
-    let includes_servers = |mut uses: der::Values<'_>| {
-        std::iter::from_fn(|| uses.take(der::OBJECT_IDENTIFIER)).any(|found| SERVER_USES.contains(&found))
+    let includes_servers = |uses: AnyRef<'_>| {
+        values(uses.value())
+            .any(|id| [ID_KP_SERVER_AUTH, ANY_EXTENDED_KEY_USAGE].iter().any(|it| it.as_bytes() == id.value()))
     };
-    let Some(certificate) = der::first(der) else { return false };
-    let Some(settings) = der::Values::new(certificate.rest).take(der::SEQUENCE) else { return false };
-    let mut settings = der::Values::new(settings);
-    let trusted = settings.take(der::SEQUENCE).map(|uses| includes_servers(der::Values::new(uses)));
-    let rejected = settings.take(der::CONTEXT_0).map(|uses| includes_servers(der::Values::new(uses)));
-    trusted == Some(false) || rejected == Some(true)
-}
-
-fn is_encrypted(text: &str) -> bool {
-    let is_legacy = text.lines().any(|line| line.starts_with("Proc-Type:") && line.contains("ENCRYPTED"));
-    is_legacy || text.contains("-----BEGIN ENCRYPTED PRIVATE KEY-----")
+    let Some(settings) = values(der).nth(1) else { return false };
+    values(settings.value()).any(|uses| match uses.tag() {
+        Tag::Sequence => !includes_servers(uses),
+        Tag::ContextSpecific { number, .. } => number.value() == 0 && includes_servers(uses),
+        _ => false,
+    })
 }
 
 /// Returns None if no known mistake is found.
@@ -113,12 +137,14 @@ fn diagnose(text: &[u8]) -> Option<&'static str> {
 
 /// Whether a supposed path is really PEM, the base64 inside PEM, or base64-encoded PEM.
 pub(super) fn resembles_pem(text: &str) -> bool {
+    const INTEGER: u8 = 0x02;
+    const SEQUENCE: u8 = 0x30;
     let prefix = text.get(..8).and_then(|prefix| STANDARD.decode(prefix).ok()).unwrap_or_default();
     let is_der = matches!(
         *prefix,
-        [der::SEQUENCE, 0x82, _, _, der::INTEGER | der::SEQUENCE, ..]
-            | [der::SEQUENCE, 0x81, _, der::INTEGER | der::SEQUENCE, ..]
-            | [der::SEQUENCE, 0..=0x7f, der::INTEGER | der::SEQUENCE, ..]
+        [SEQUENCE, 0x82, _, _, INTEGER | SEQUENCE, ..]
+            | [SEQUENCE, 0x81, _, INTEGER | SEQUENCE, ..]
+            | [SEQUENCE, 0..=0x7f, INTEGER | SEQUENCE, ..]
     );
     // Encrypted data has no recognisable prefix.
     let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte);
@@ -133,24 +159,25 @@ fn diagnose_utf16(text: &[u8]) -> Option<&'static str> {
 }
 
 fn diagnose_der(text: &[u8]) -> Option<&'static str> {
-    let outer = der::first(text).filter(|outer| outer.tag == der::SEQUENCE && outer.rest.trim_ascii().is_empty())?;
-    let first = der::first(outer.content);
-    let second = first.as_ref().and_then(|first| der::first(first.rest));
-    let tags = (first.as_ref().map(|first| first.tag), second.map(|second| second.tag));
-    Some(match (tags, first.map_or(&[][..], |first| first.content)) {
-        ((Some(der::INTEGER), Some(der::SEQUENCE)), [3]) => {
+    let (outer, _) =
+        first(text).filter(|(outer, rest)| outer.tag() == Tag::Sequence && rest.trim_ascii().is_empty())?;
+    let tag = |position| values(outer.value()).nth(position).map(|value| value.tag());
+    let inner = values(outer.value()).next().map_or(&[][..], |value| value.value());
+    let begins_with_algorithm = first(inner).is_some_and(|(value, _)| value.tag() == Tag::ObjectIdentifier);
+    Some(match (tag(0), tag(1)) {
+        (Some(Tag::Integer), Some(Tag::Sequence)) if inner == [3] => {
             "is PKCS#12 (.p12, .pfx) and not PEM; convert it with openssl pkcs12 -nodes -in FILE -out FILE.pem"
         }
-        ((Some(der::INTEGER), _), _) => {
+        (Some(Tag::Integer), _) => {
             "is a private key in DER and not PEM; convert it with openssl pkey -inform der -in FILE -out FILE.pem"
         }
-        ((Some(der::OBJECT_IDENTIFIER), _), _) => {
+        (Some(Tag::ObjectIdentifier), _) => {
             "is PKCS#7 (.p7b) in DER and not PEM; convert it with openssl pkcs7 -inform der -print_certs -in FILE -out FILE.pem"
         }
-        ((Some(der::SEQUENCE), Some(der::BIT_STRING)), [der::OBJECT_IDENTIFIER, ..]) => {
+        (Some(Tag::Sequence), Some(Tag::BitString)) if begins_with_algorithm => {
             "is a public key in DER, where a certificate or a private key is needed"
         }
-        ((Some(der::SEQUENCE), _), [der::OBJECT_IDENTIFIER, ..]) => {
+        (Some(Tag::Sequence), _) if begins_with_algorithm => {
             "is an encrypted private key in DER and not PEM; convert it with openssl pkey -inform der -in FILE -out FILE.pem"
         }
         _ => "is DER and not PEM; convert it with openssl x509 -inform der -in FILE -out FILE.pem",
@@ -158,6 +185,7 @@ fn diagnose_der(text: &[u8]) -> Option<&'static str> {
 }
 
 const BEGIN: &str = "-----BEGIN ";
+const BEGIN_ENCRYPTED: &str = "-----BEGIN ENCRYPTED PRIVATE KEY-----";
 const END: &str = "-----END ";
 
 fn diagnose_lines(text: &str) -> Option<&'static str> {
@@ -206,44 +234,6 @@ fn diagnose_content(text: &str) -> Option<&'static str> {
     }
 }
 
-/// The limit keeps an endless file from exhausting memory.
-pub(super) fn read_file(path: &Path) -> Result<Vec<u8>, String> {
-    let shown = path.display();
-    let mut text = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(MAX_BYTES as u64 + 1).read_to_end(&mut text));
-    read.map_err(|error| format!("cannot read {shown}: {error}"))?;
-    if text.len() > MAX_BYTES { Err(format!("{shown} is larger than {MAX_BYTES} bytes")) } else { Ok(text) }
-}
-
-/// The metadata that reveals a change of content: modification time, size, device and inode. Symbolic links are
-/// followed, so a retargeted link also counts. Kubernetes updates its secrets that way.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Stamp {
-    modified: Option<SystemTime>,
-    size: u64,
-    file_id: (u64, u64),
-}
-
-/// Returns the stamp of each file, or None for a missing one.
-pub(super) fn stamps<'a>(paths: impl Iterator<Item = &'a PathBuf>) -> Vec<Option<Stamp>> {
-    paths.map(|path| fs::metadata(path).ok().map(|metadata| stamp(&metadata))).collect()
-}
-
-fn stamp(metadata: &fs::Metadata) -> Stamp {
-    Stamp { modified: metadata.modified().ok(), size: metadata.len(), file_id: file_id(metadata) }
-}
-
-#[cfg(unix)]
-fn file_id(metadata: &fs::Metadata) -> (u64, u64) {
-    use std::os::unix::fs::MetadataExt;
-    (metadata.dev(), metadata.ino())
-}
-
-#[cfg(not(unix))]
-fn file_id(_metadata: &fs::Metadata) -> (u64, u64) {
-    (0, 0)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -271,6 +261,21 @@ mod tests {
             assert!(diagnose(text).is_some_and(|why| why.contains(expected)), "{expected}: {:?}", diagnose(text));
         }
         assert_eq!(diagnose(KEY.as_bytes()), None);
+    }
+
+    #[test]
+    fn the_line_of_a_skipped_certificate_is_found() {
+        let one = KEY.replace("PRIVATE KEY", "CERTIFICATE");
+        let cases = [
+            (format!("{}{one}", one.trim_end()), Some(3)),
+            (format!("{one}  {one}").replace('\n', "\r\n"), Some(4)),
+            (format!("{one}{}", &one[1..]), Some(6)),
+            (format!("{one}subject=two\n\u{feff}{one}{KEY}"), None),
+            (format!("{one}# {}", one.replace('\n', "\n# ")), None),
+        ];
+        for (text, line) in cases {
+            assert_eq!(skipped_certificate(text.as_bytes()).map(|(line, _)| line), line, "{text}");
+        }
     }
 
     #[test]

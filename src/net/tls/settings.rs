@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 
-use super::{client_certificate, pem};
+use super::files::{Files, Reading};
+use super::{client_certificate, material, pem};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::redacted_url::redact_private_key;
+use crate::common::status::Status;
 
 #[derive(Clone, Default)]
 pub struct TlsSettings {
@@ -18,6 +20,10 @@ pub struct TlsSettings {
     pub(super) identity: Option<Identity>,
     pub(super) server_name: Option<ServerName<'static>>,
     pub(super) skip_verify: bool,
+    pub(super) key_password: Option<Arc<[u8]>>,
+    pub(super) files: Files,
+    /// What was passed over in the PEM texts of authorities, for the log of each client.
+    pub(super) warnings: Vec<String>,
     is_configured: bool,
 }
 
@@ -32,7 +38,7 @@ pub(super) enum Authorities {
 #[derive(Clone)]
 pub(super) enum Identity {
     Files { chain: PathBuf, key: PathBuf },
-    Pem { chain: Vec<CertificateDer<'static>>, key: Arc<PrivateKeyDer<'static>> },
+    Pem { chain: Vec<CertificateDer<'static>>, key: Arc<PrivateKeyDer<'static>>, warning: Option<String> },
 }
 
 impl TlsSettings {
@@ -45,6 +51,7 @@ impl TlsSettings {
         check_size("pem", text)?;
         let certificates = pem::authorities(text).map_err(|why| Error::invalid_argument("pem", why))?;
         self.authorities.push(Authorities::Pem(certificates.into()));
+        self.warnings.extend(material::warning("the PEM text of the CA", text));
         Ok(())
     }
 
@@ -73,15 +80,52 @@ impl TlsSettings {
         Ok(())
     }
 
+    /// An encrypted key is decrypted at once, so its password must be set before.
     pub fn set_client_cert_pem(&mut self, chain: &[u8], key: &[u8]) -> Result<()> {
         check_size("cert", chain)?;
         check_size("key", key)?;
+        let warning = material::warning("the PEM text of the client certificate", chain);
         let chain = pem::certificates(chain).map_err(|why| Error::invalid_argument("cert", why))?;
-        let key = pem::private_key(key).map_err(|why| Error::invalid_argument("key", why))?;
+        let key =
+            pem::private_key(key, self.key_password.as_deref()).map_err(|why| Error::invalid_argument("key", why))?;
         let (chain, key) = (chain, Arc::new(key));
         client_certificate::certified_key(&chain, &key).map_err(|why| Error::invalid_argument("key", why))?;
-        self.identity = Some(Identity::Pem { chain, key });
+        self.identity = Some(Identity::Pem { chain, key, warning });
         Ok(())
+    }
+
+    /// Sets the password for every later loading of an encrypted key. A key that is not encrypted ignores it.
+    pub fn set_key_password(&mut self, password: Option<&[u8]>) {
+        self.key_password = password.map(Arc::from);
+    }
+
+    /// Loads the authorities as a client would. What a pipe gives stays available to all clones.
+    pub fn check_authorities(&self) -> Result<()> {
+        let loaded = material::load_authorities(self, Reading::First, &mut Vec::new());
+        loaded.map(drop).map_err(|why| Error::new(Status::Tls, why))
+    }
+
+    /// Like `check_authorities`, for the client's certificate and key.
+    pub fn check_identity(&self) -> Result<()> {
+        let loaded = material::load_identity(self, Reading::First, &mut Vec::new());
+        loaded.map(drop).map_err(|why| Error::new(Status::Tls, why))
+    }
+
+    /// The value in force of a setting, or "" if it has none. A PEM text or a password is shown only as being set.
+    pub fn shown(&self, name: &str) -> String {
+        let if_set = |is_set: bool| if is_set { "set" } else { "" }.to_owned();
+        match (name, &self.identity) {
+            ("ca_file", _) => self.ca_files().map(|path| path.to_string_lossy()).collect::<Vec<_>>().join(", "),
+            ("ca_pem", _) => if_set(self.authorities.iter().any(|it| matches!(it, Authorities::Pem(_)))),
+            ("cert_file", Some(Identity::Files { chain, .. })) => chain.display().to_string(),
+            ("key_file", Some(Identity::Files { key, .. })) => key.display().to_string(),
+            ("cert_pem" | "key_pem", identity) => if_set(matches!(identity, Some(Identity::Pem { .. }))),
+            ("key_password", _) => if_set(self.key_password.is_some()),
+            ("server_name", _) => self.server_name.as_ref().map(|name| name.to_str().into_owned()).unwrap_or_default(),
+            ("system_roots", _) => self.system_roots.unwrap_or(self.authorities.is_empty()).to_string(),
+            ("insecure_skip_verify", _) => self.skip_verify.to_string(),
+            _ => String::new(),
+        }
     }
 
     pub fn set_server_name(&mut self, name: Option<&str>) -> Result<()> {
@@ -113,17 +157,20 @@ impl TlsSettings {
         !self.skip_verify && self.system_roots.unwrap_or(self.authorities.is_empty())
     }
 
-    /// Every file that a connection depends on.
-    pub(super) fn files(&self) -> impl Iterator<Item = &PathBuf> {
-        let authorities = self.authorities.iter().filter_map(|authorities| match authorities {
+    fn ca_files(&self) -> impl Iterator<Item = &PathBuf> {
+        self.authorities.iter().filter_map(|authorities| match authorities {
             Authorities::File(path) => Some(path),
             Authorities::Pem(_) => None,
-        });
+        })
+    }
+
+    /// Every file that a connection depends on.
+    pub(super) fn paths(&self) -> impl Iterator<Item = &PathBuf> {
         let identity = match &self.identity {
             Some(Identity::Files { chain, key }) => vec![chain, key],
             _ => Vec::new(),
         };
-        authorities.chain(identity)
+        self.ca_files().chain(identity)
     }
 
     /// The cURL options for an equivalent connection. Certificates given as PEM text cannot be expressed and are
@@ -133,14 +180,8 @@ impl TlsSettings {
         let mut add = |option: &str, path: &PathBuf| {
             options.push_str(&format!(" {option} {}", quoted(&path.to_string_lossy())));
         };
-        if !self.skip_verify {
-            let file = self.authorities.iter().find_map(|authorities| match authorities {
-                Authorities::File(path) => Some(path),
-                Authorities::Pem(_) => None,
-            });
-            if let Some(path) = file {
-                add("--cacert", path);
-            }
+        if let Some(path) = self.ca_files().next().filter(|_| !self.skip_verify) {
+            add("--cacert", path);
         }
         if let Some(Identity::Files { chain, key }) = &self.identity {
             add("--cert", chain);
@@ -174,4 +215,55 @@ fn checked_path(argument: &str, path: &str) -> Result<PathBuf> {
         return Err(Error::invalid_argument(argument, why));
     }
     Ok(std::path::absolute(path).unwrap_or_else(|_| path.into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const CLIENT: &[u8] = include_bytes!("../../../tests/lib/support/openssl/client-p256-pkcs8.pem");
+
+    #[test]
+    fn the_values_in_force_are_shown_without_secrets() {
+        let mut settings = TlsSettings::default();
+        let names = "ca_file ca_pem cert_file key_file cert_pem key_pem key_password server_name system_roots insecure_skip_verify";
+        let shown = |settings: &TlsSettings| names.split(' ').map(|name| settings.shown(name)).collect::<Vec<_>>();
+        assert_eq!(shown(&settings), ["", "", "", "", "", "", "", "", "true", "false"]);
+        settings.add_ca_pem(CLIENT).expect("a certificate");
+        settings.set_client_cert_pem(CLIENT, CLIENT).expect("a pair");
+        settings.set_key_password(Some(b"hush"));
+        settings.set_server_name(Some("etcd")).expect("a name");
+        settings.set_insecure_skip_verify(true);
+        assert_eq!(shown(&settings), ["", "set", "", "", "set", "set", "set", "etcd", "false", "true"]);
+        let [a, b] = ["a", "b"].map(|name| std::path::absolute(name).expect("a path").display().to_string());
+        settings.add_ca_file(&a).and_then(|()| settings.add_ca_file(&b)).expect("paths");
+        settings.set_client_cert_files(Some(&a), Some(&b)).expect("paths");
+        assert_eq!(shown(&settings)[..6], [&format!("{a}, {b}"), "set", &a, &b, "", ""]);
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn a_check_leaves_the_contents_of_a_pipe_to_every_clone() {
+        use std::io::Write;
+        use std::os::fd::AsRawFd;
+
+        let pipes = [(); 2].map(|()| {
+            let (reader, mut writer) = std::io::pipe().expect("a pipe");
+            writer.write_all(CLIENT).expect("written");
+            reader
+        });
+        let [authority, identity] = pipes.each_ref().map(|pipe| format!("/dev/fd/{}", pipe.as_raw_fd()));
+        let mut settings = TlsSettings::default();
+        settings.add_ca_file(&authority).expect("a path");
+        settings.set_client_cert_files(Some(&identity), None).expect("a path");
+        let earlier = settings.clone();
+        settings.check_authorities().and_then(|()| settings.check_identity()).expect("read");
+        drop(pipes);
+        assert!(crate::net::tls::Tls::new(earlier, Default::default()).is_ok());
+
+        settings.add_ca_file("/no/such/ca.pem").expect("a path");
+        assert!(settings.check_authorities().is_err() && settings.check_identity().is_ok());
+        settings.set_client_cert_files(Some("/no/such/client.pem"), None).expect("a path");
+        assert!(settings.check_identity().is_err());
+    }
 }

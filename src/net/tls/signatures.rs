@@ -17,7 +17,7 @@ use webpki::ring::{
     RSA_PSS_2048_8192_SHA384_LEGACY_KEY, RSA_PSS_2048_8192_SHA512_LEGACY_KEY,
 };
 
-/// The key types supported for servers, authorities and clients, as listed in error messages.
+/// The key types supported for servers and authorities, as listed in error messages.
 pub(super) const USABLE_KEYS: &str = "RSA of 2048 to 8192 bits, ECDSA on P-256, P-384 or P-521, and Ed25519";
 
 /// The cryptography provider for all connections.
@@ -125,13 +125,13 @@ fn verify_p521(public_key: &[u8], hash: &[u8], signature: &[u8]) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use rustls::client::danger::ServerCertVerifier;
+    use rustls::client::verify_server_cert_signed_by_trust_anchor;
     use rustls::pki_types::pem::PemObject;
-    use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+    use rustls::pki_types::{CertificateDer, UnixTime};
+    use rustls::server::ParsedCertificate;
     use rustls::{CertificateError, RootCertStore};
 
     use super::*;
-    use crate::net::tls::verify::ChainVerifier;
 
     #[test]
     fn what_openssl_signs_on_each_curve_with_each_hash_is_verified() {
@@ -143,10 +143,8 @@ mod tests {
         let verdict = |certificate: &CertificateDer<'static>, authority: &CertificateDer<'static>| {
             let mut roots = RootCertStore::empty();
             roots.add(authority.clone()).expect("an authority");
-            let algorithms = provider().signature_verification_algorithms;
-            let verifier = ChainVerifier { roots, ca_certificates: Vec::new(), algorithms };
-            let name = ServerName::try_from("localhost").expect("a name");
-            verifier.verify_server_cert(certificate, &[], &name, &[], UnixTime::now()).map(drop)
+            let certificate = ParsedCertificate::try_from(certificate).expect("a certificate");
+            verify_server_cert_signed_by_trust_anchor(&certificate, &roots, &[], UnixTime::now(), ALGORITHMS.all)
         };
         for pem in signed {
             let certificates: Vec<_> =

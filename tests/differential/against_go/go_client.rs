@@ -51,6 +51,12 @@ impl GoClient {
         GoClient::start_driver(&DRIVER, "tests/lib/go/v3/driver", "go-clientv3-driver")
     }
 
+    /// Like `start`, for the program that serves certificates and judges them by crypto/tls.
+    pub(crate) fn start_certificates() -> Option<GoClient> {
+        static DRIVER: OnceLock<Option<PathBuf>> = OnceLock::new();
+        GoClient::start_driver(&DRIVER, "tests/lib/go/v3/certificates", "go-certificates")
+    }
+
     fn start_driver(built: &OnceLock<Option<PathBuf>>, directory: &str, name: &str) -> Option<GoClient> {
         let driver = built.get_or_init(|| build(directory, name).inspect_err(|why| say_loudly(why)).ok());
         let is_required = std::env::var_os("ETCD_DIFFERENTIAL_REQUIRED").is_some();

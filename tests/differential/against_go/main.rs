@@ -9,6 +9,7 @@
 mod admin;
 mod admin_random;
 mod answer;
+mod certificates;
 mod differences;
 mod fixed;
 mod generator;
