@@ -9,11 +9,11 @@ use tokio_util::sync::CancellationToken;
 use super::Client;
 use super::call::Call;
 use super::dispatcher::Dispatcher;
+use crate::cluster::state_log::{StateLog, Trouble};
 use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
-use crate::common::log::Level;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::context::{Context, within};
@@ -106,7 +106,7 @@ fn positive_interval(ms: i64) -> Result<Duration> {
 
 async fn sync_forever(dispatcher: Dispatcher, interval: Duration) {
     let cluster = dispatcher.cluster();
-    let log = &cluster.config.log;
+    let (log, state_log) = (&cluster.config.log, StateLog::default());
     // Jitter keeps many clients from retrying at the same moment.
     let mut retries = pauses::RECHECK.up_to(interval);
     while !cluster.closed.is_closed() {
@@ -119,12 +119,17 @@ async fn sync_forever(dispatcher: Dispatcher, interval: Duration) {
         let pause = match result {
             Ok(()) => {
                 retries.reset();
+                state_log.recover(log, format_args!("auto-sync works again"));
                 interval
             }
             Err(error) => {
                 let retry = retries.next_pause();
                 let ms = retry.as_millis();
-                log.write(Level::Warn, &format!("auto-sync failed and tries again in {ms} ms: {}", error.message()));
+                state_log.fail(
+                    log,
+                    Trouble::of(&error),
+                    format_args!("auto-sync failed and tries again in {ms} ms: {error}"),
+                );
                 retry
             }
         };

@@ -16,6 +16,7 @@ use crate::types::key_path::ABSENT_KEY;
 use crate::types::keys::{GetOptions, KeysSettings, Operation, OwnedOperation};
 use crate::types::response::Response;
 use crate::types::value::{Kind, Output, Value};
+use crate::v2::keys::response::{DENIED, denial};
 use crate::{compat, v2};
 
 /// The longest key in a call that detects the protocol. A plain etcd resets requests whose first line exceeds 4096
@@ -64,8 +65,11 @@ impl Client {
         let call = if self.protocol() == Protocol::V2 {
             let request = v2::keys::request::for_cluster(&self.cluster, operation)?;
             Call::new(is_write, |Dispatcher { caller, .. }| async move {
-                let (destination, effect) = (caller.all_endpoints(), request.effect);
-                Ok(KeysResult::Unparsed(v2::call::run_at(&caller, destination, &request).await?, effect))
+                let answered = v2::call::run_at(&caller, caller.all_endpoints(), &request).await?;
+                if answered.response.http_status == DENIED {
+                    return Err(denial(&caller.cluster, &request, answered));
+                }
+                Ok(KeysResult::Unparsed(answered, request.effect))
             })
         } else {
             let operation = operation.try_to_owned()?;
@@ -126,7 +130,10 @@ fn run_over_v2(caller: Caller, operation: Arc<OwnedOperation>) -> Boxed<Value> {
     Box::pin(async move {
         let request = v2::keys::request::for_cluster(&caller.cluster, &operation.borrowed())?;
         let effect = request.effect;
-        let answered = v2::call::run(&caller, request).await?;
+        let answered = v2::call::run_at(&caller, caller.all_endpoints(), &request).await?;
+        if answered.response.http_status == DENIED {
+            return Err(denial(&caller.cluster, &request, answered));
+        }
         // Decoded immediately, because the response decides the client's protocol.
         Ok(Value::Response(Box::new(v2::keys::response::decode_call(answered, effect)?)))
     })

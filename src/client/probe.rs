@@ -104,6 +104,10 @@ fn may_lack_v2(error: &Error) -> bool {
 }
 
 impl Probe for MemberProbe {
+    fn find_peer_port<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint) -> BoxFuture<'a, Option<Error>> {
+        Box::pin(v2::not_served::find_peer_port(caller.sender(), endpoint))
+    }
+
     fn read_with_quorum<'a>(
         &'a self,
         caller: &'a Caller,

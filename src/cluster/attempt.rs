@@ -10,12 +10,12 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
+use super::Cluster;
 use super::call_log::{CallLog, VisitNumber};
 use super::endpoint::{Endpoint, Proof};
 use super::failover::{Alive, AttemptResult, Failover, Limits, NextAttempt, OnResult, OnTimeout};
 use super::ring::Round;
 use crate::common::error::{Effect, Error, Result};
-use crate::common::log::Log;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::message::Failure;
@@ -96,13 +96,13 @@ pub trait Attempt: Sync {
     }
 }
 
-/// Tries endpoints until one responds. Returns the response and that endpoint.
+/// Tries endpoints until one responds. Returns the response and that endpoint. `cluster` logs which of them fail.
 pub async fn run_attempts<'r, A: Attempt>(
     attempt: &A,
     round: &mut Round<'r>,
     limits: &Limits,
     call_log: &mut CallLog<'r>,
-    log: &Log,
+    cluster: Option<&Cluster>,
 ) -> Result<(A::Response, Arc<Endpoint>)> {
     let run_attempt = |(number, endpoint, progress): NextAttempt<'r>, budget: Budget| async move {
         let result = attempt.run(endpoint, &budget, &progress).await;
@@ -118,7 +118,7 @@ pub async fn run_attempts<'r, A: Attempt>(
         })
     };
     let mut alive_check: Option<(VisitNumber, _)> = None;
-    let mut failover = Failover::new(attempt, round, limits, call_log, log);
+    let mut failover = Failover::new(attempt, round, limits, call_log, cluster);
     let mut next_attempt = failover.next_attempt();
     loop {
         if let Some(next_attempt) = next_attempt.take() {

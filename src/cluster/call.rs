@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
+use super::Cluster;
 use super::attempt::{Attempt, run_attempts};
 use super::call_log::CallLog;
 use super::caller::{Caller, interruption};
@@ -16,6 +17,7 @@ use super::member_check::start_due_checks;
 use super::nearest::Race;
 use super::retry::{Retries, may_be_starting};
 use super::ring::{Endpoints, Round};
+use super::unavailable::describe_others;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
@@ -147,13 +149,13 @@ async fn run_round<A: Attempt>(
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
-        return Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, false));
+        return Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, None));
     }
     faults::here(Site::Call, info.fault_text);
     start_due_checks(caller, endpoints);
     let race = (config.selection_mode == SelectionMode::Nearest).then(|| Race::start(caller, endpoints)).flatten();
     let result = {
-        let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, &config.log));
+        let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, Some(&caller.cluster)));
         std::future::poll_fn(|waker| {
             // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
             if let Poll::Ready(result) = attempts.as_mut().poll(waker) {
@@ -185,8 +187,8 @@ async fn run_round<A: Attempt>(
             if status == Status::Canceled && !info.is_lengthy {
                 call_log.mark_cancelled();
             }
-            let stalled = deadline.is_some_and(clock::detect_stall);
-            Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, !stalled))
+            let blame = Some(&*caller.cluster).filter(|_| !deadline.is_some_and(clock::detect_stall));
+            Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, blame))
         }
     }
 }
@@ -230,28 +232,35 @@ fn describe_interruption(status: Status, started: Instant, context: Option<&Cont
             let what = context.map_or("the context", Context::cancelled_subject);
             format!("{what} was cancelled after {after} ms")
         }
-        Status::LeaseLost => format!("the session or lock of the context was lost after {after} ms"),
+        Status::LeaseLost => {
+            let cause = context.and_then(Context::loss).map(|loss| format!("{}, so ", loss.cause()));
+            format!("{}the session or lock of the context was lost after {after} ms", cause.unwrap_or_default())
+        }
         Status::Closed => format!("the client was closed after {after} ms"),
         _ => format!("the deadline passed after {after} ms"),
     }
 }
 
-/// Builds the error of an interrupted call. With `blame_endpoints`, an expired deadline counts against the endpoints
-/// that have not responded.
+/// Builds the error of an interrupted call. With `blame`, an expired deadline counts against those of its endpoints that
+/// have not responded.
 fn interrupted(
     status: Status,
     why: String,
     round: &Round<'_>,
     mut call_log: CallLog<'_>,
-    blame_endpoints: bool,
+    blame: Option<&Cluster>,
 ) -> Error {
     let outcome = call_log.outcome();
     let newest = call_log.newest_running();
-    if status == Status::DeadlineExceeded && blame_endpoints {
+    if let Some(cluster) = blame.filter(|_| status == Status::DeadlineExceeded) {
         call_log.mark_silent_endpoints();
-        if let Some((endpoint, _)) = &newest {
+        if let Some((endpoint, activity)) = &newest {
             // The endpoint used up the time of this call; the next call starts elsewhere.
             round.pin_after(endpoint);
+            if endpoint.health().has_failed() {
+                let silence = Error::new(Status::Timeout, format!("{why}, while {activity}"));
+                cluster.log_failure(endpoint, &silence, round.left() == 0);
+            }
         }
     }
     let entry = if status == Status::DeadlineExceeded { Status::Timeout } else { status };
@@ -262,10 +271,7 @@ fn interrupted(
     let Some((endpoint, activity)) = newest else {
         return Error::new(status, format!("{why}; nothing was sent")).with_outcome(outcome).with_list(list);
     };
-    let failed = match list.len() {
-        0 | 1 => String::new(),
-        count => format!(" (without success before: {})", count.saturating_sub(1)),
-    };
+    let failed = describe_others(&list, endpoint.url());
     Error::new(status, format!("{why}, while {activity} of {}{failed}", endpoint.url()))
         .at(endpoint.url())
         .with_outcome(outcome)

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use super::state_log::StateLog;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
@@ -71,6 +72,10 @@ impl Endpoint {
 
     pub fn health(&self) -> &Health {
         &self.health
+    }
+
+    pub(super) fn state_log(&self) -> &StateLog {
+        &self.health.state_log
     }
 
     pub fn last_check(&self) -> &LastCheck {
@@ -177,6 +182,7 @@ pub struct Health {
     is_unhealthy: AtomicBool,
     unhealthy: Mutex<Option<Unhealthy>>,
     of_cancelled_calls: Silence,
+    state_log: StateLog,
 }
 
 #[derive(Debug)]
@@ -278,7 +284,6 @@ mod tests {
     use crate::cluster::failover::Limits;
     use crate::cluster::ring::Endpoints;
     use crate::common::error::Effect;
-    use crate::common::log::Log;
     use crate::net::deadline::Budget;
     use crate::net::progress::Progress;
     use crate::net::url::Url;
@@ -374,9 +379,7 @@ mod tests {
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout: None, max_share: None };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
         let (mut round, mut call_log) = (endpoints.round(), CallLog::new(Effect::Read));
-        runtime
-            .block_on(run_attempts(&Succeeds, &mut round, &limits, &mut call_log, &Log::default()))
-            .expect("a response");
+        runtime.block_on(run_attempts(&Succeeds, &mut round, &limits, &mut call_log, None)).expect("a response");
         assert_eq!(endpoint.health().pause(), None);
     }
 }

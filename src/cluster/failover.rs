@@ -8,6 +8,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::Cluster;
 use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
 use super::endpoint::{Endpoint, Symptom};
@@ -15,8 +16,6 @@ use super::ring::Round;
 use super::unavailable::cluster_unavailable;
 use super::watch::MIN_CHECK_TIMEOUT;
 use crate::common::error::{Error, Result};
-use crate::common::log::{Level, Log};
-
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE, MAX_WAIT, MIN_RETRY_TIME, fair_share};
@@ -78,7 +77,7 @@ pub struct Failover<'a, 'r, A> {
     round: &'a mut Round<'r>,
     limits: &'a Limits,
     call_log: &'a mut CallLog<'r>,
-    log: &'a Log,
+    cluster: Option<&'a Cluster>,
     /// The endpoint tried last, until it fails or its share expires.
     newest: Option<VisitNumber>,
     /// The bytes received from `newest` when its share began.
@@ -107,7 +106,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         round: &'a mut Round<'r>,
         limits: &'a Limits,
         call_log: &'a mut CallLog<'r>,
-        log: &'a Log,
+        cluster: Option<&'a Cluster>,
     ) -> Failover<'a, 'r, A> {
         let (newest, share, share_length, alive_check, quiet) = Default::default();
         Failover {
@@ -115,7 +114,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             round,
             limits,
             call_log,
-            log,
+            cluster,
             newest,
             received: 0,
             unresolved: None,
@@ -230,6 +229,12 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         let failed = match result {
             Ok(response) => {
                 endpoint.health().record_response(self.attempt.proof(&response));
+                // A member that is cut off still answers plain reads.
+                if let Some(cluster) = self.cluster
+                    && !endpoint.health().has_failed()
+                {
+                    cluster.log_response(endpoint);
+                }
                 self.round.pin(endpoint);
                 return Ok(OnResult::Answered(response, endpoint));
             }
@@ -386,7 +391,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         for other in others {
             let error = self.call_log.no_response_error(other, "another endpoint was quicker");
             self.call_log.record_cancel(other);
-            self.record_failure(other, error, false);
+            self.call_log.record_failure(other, error, false);
         }
         self.received = 0;
         self.restart_share(number);
@@ -475,18 +480,17 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     /// Records the failure of an attempt.
     fn record_failure(&mut self, number: VisitNumber, error: Error, sent: bool) {
-        if self.log.is_enabled(Level::Warn)
-            && let Some(endpoint) = self.call_log.endpoint(number)
-        {
-            self.log.write(Level::Warn, &format!("endpoint {} failed: {}", endpoint.url(), error.message()));
-        }
+        self.log_failure(number, &error, self.round.left() == 0 && self.call_log.running().next().is_none());
         self.call_log.record_failure(number, error, sent);
     }
 
     fn log_slow(&self, number: VisitNumber) {
-        if self.log.is_enabled(Level::Warn) {
-            let error = self.call_log.no_response_error(number, "its share of the deadline passed");
-            self.log.write(Level::Warn, &format!("endpoint is overtaken: {}", error.message()));
+        self.log_failure(number, &self.call_log.no_response_error(number, "its share of the deadline passed"), false);
+    }
+
+    fn log_failure(&self, number: VisitNumber, error: &Error, is_last: bool) {
+        if let Some((cluster, endpoint)) = self.cluster.zip(self.call_log.endpoint(number)) {
+            cluster.log_failure(endpoint, error, is_last);
         }
     }
 }

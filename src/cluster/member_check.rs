@@ -7,13 +7,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::attempt::Failed;
 use super::caller::Caller;
 use super::endpoint::{Check, Endpoint, Proof, Symptom};
 use super::ring::Endpoints;
 use crate::common::error::Error;
 use crate::common::faults;
 use crate::common::faults::Site;
-use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::net::dns::addresses::Route;
@@ -45,6 +45,26 @@ pub trait Probe: Send + Sync {
         endpoint: &'a Endpoint,
         timeout: Duration,
     ) -> BoxFuture<'a, Result<(), Error>>;
+
+    /// Returns the error that says so if the endpoint is a member's peer port.
+    fn find_peer_port<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint) -> BoxFuture<'a, Option<Error>>;
+}
+
+/// The time for a request that only improves a message.
+const DIAGNOSIS_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// A server that speaks HTTP and no gRPC is most often etcd's peer port, which can name the right one.
+pub async fn explain_missing_grpc(caller: &Caller, endpoint: &Endpoint, budget: &Budget, failed: Failed) -> Failed {
+    let Failed::NotSent(error) = &failed else { return failed };
+    if error.status() != Status::ApiNotServed || error.grpc_code() != 0 {
+        return failed;
+    }
+    let left = budget.share_end.or(budget.deadline).map(|end| end.saturating_duration_since(clock::read()) / 2);
+    let timeout = left.map_or(DIAGNOSIS_TIMEOUT, |left| left.min(DIAGNOSIS_TIMEOUT));
+    match clock::timeout(timeout, caller.cluster.probe.find_peer_port(&caller.unbounded(), endpoint)).await {
+        Ok(Some(found)) => Failed::NotSent(error.with_message(found.message().to_owned())),
+        _ => failed,
+    }
 }
 
 /// Checks that the member answers, without waiting for a permit that its unanswered requests may hold.
@@ -100,6 +120,10 @@ async fn run_probe(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> R
     let result = caller.cluster.probe.read_with_quorum(caller, endpoint, timeout).await;
     route.iter().filter(|_| result.is_err()).for_each(Route::leave);
     record_result(endpoint, started, result.as_ref().err());
+    match &result {
+        Ok(_) => caller.cluster.log_response(endpoint),
+        Err(error) => caller.cluster.log_failure(endpoint, error, false),
+    }
     result
 }
 
@@ -144,7 +168,5 @@ pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
 /// Checks the endpoint and updates its health.
 async fn recheck(caller: Caller, endpoint: Arc<Endpoint>) {
     faults::here(Site::Look, endpoint.url().as_bytes());
-    if check_without_lock(&caller, &endpoint, RECHECK_TIMEOUT).await.is_ok() {
-        caller.config().log.write(Level::Info, &format!("endpoint {} is good again", endpoint.url()));
-    }
+    drop(check_without_lock(&caller, &endpoint, RECHECK_TIMEOUT).await);
 }

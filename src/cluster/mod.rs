@@ -10,13 +10,17 @@
 //! and `member_check.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
 //! `nearest.rs` and `standings.rs` find the fastest endpoint. `trace.rs` has what a hook learns about a call. `watch.rs`
 //! has the parts that v2 and v3 watches share. `retry.rs` repeats a request after all endpoints have failed.
+//! `state_log.rs` decides which failures are logged, and `availability.rs` words those of the endpoints. `denial.rs` names
+//! the user and the key in a refusal.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
+mod availability;
 pub mod call;
 pub mod call_log;
 pub mod caller;
 pub mod config;
+mod denial;
 pub mod endpoint;
 pub mod failover;
 pub mod member_check;
@@ -24,6 +28,7 @@ mod nearest;
 pub mod retry;
 pub mod ring;
 mod standings;
+pub mod state_log;
 pub mod trace;
 pub mod unavailable;
 pub mod watch;
@@ -36,6 +41,7 @@ use self::config::{Config, Decision};
 use self::endpoint::Endpoint;
 use self::member_check::Probe;
 use self::ring::Ring;
+use self::state_log::StateLog;
 use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::common::metrics::Metrics;
@@ -64,6 +70,8 @@ pub struct Cluster {
     /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
     pub supports_refresh: AtomicBool,
     pub ring: Ring,
+    /// Whether the log has said that every endpoint has failed.
+    state_log: StateLog,
     pub identity: Identity,
     pub connector: Connector,
     pub metrics: Arc<Metrics>,
@@ -101,6 +109,7 @@ impl Cluster {
             protocol: Decision::new(config.protocol),
             supports_refresh: AtomicBool::new(false),
             ring,
+            state_log: StateLog::default(),
             identity: Identity::new(config.cluster_id),
             connector: Connector::new(proxies, config.dialer.clone(), tls, metrics.clone(), cluster_id_query),
             metrics,

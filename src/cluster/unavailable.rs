@@ -29,11 +29,37 @@ pub fn cluster_unavailable(list: Vec<Error>) -> Error {
     if let Some(error) = api_not_served(&list).or_else(|| refused_by_all(&list)) {
         return error.clone().with_list(list);
     }
-    let count = list.len();
-    let endpoints = if count == 1 { "the only endpoint".into() } else { format!("none of {count} endpoints") };
-    let verb = if count == 1 { "did not answer" } else { "answered" };
-    let text = format!("etcd cluster is unavailable or misconfigured: {endpoints} {verb}: {}", summarize(&list));
+    let has_answered = |error: &Error| error.http_status() != 0 || Cause::of(error) >= Cause::Misconfigured;
+    let endpoints = match list.len() {
+        1 => String::new(),
+        count if list.iter().any(has_answered) => format!(": none of {count} endpoints is usable"),
+        count => format!(": none of {count} endpoints answered"),
+    };
+    let text = format!("{} (etcd cluster is unavailable or misconfigured{endpoints})", summarize(&list));
     Error::new(Status::Cluster, text).with_list(list)
+}
+
+/// What became of the endpoints other than `url`, for the end of a message.
+pub fn describe_others(list: &[Error], url: &str) -> String {
+    let mut counts: Vec<(&str, usize)> = Vec::new();
+    for error in list.iter().filter(|error| error.endpoint() != Some(url)) {
+        let what = match error.status() {
+            Status::Connect if error.message().contains("refused") => "refused the connection",
+            Status::Connect => "could not be reached",
+            Status::Dns => "could not be resolved",
+            Status::Tls => "failed in TLS",
+            Status::Io => "broke the connection",
+            Status::NoLeader => "had no leader",
+            status if status == Status::Timeout || status.is_interruption() => "did not answer",
+            _ => "answered with an error",
+        };
+        match counts.iter_mut().find(|(known, _)| *known == what) {
+            Some((_, count)) => *count += 1,
+            None => counts.push((what, 1)),
+        }
+    }
+    let noun = |count| if count == 1 { "endpoint" } else { "endpoints" };
+    counts.into_iter().flat_map(|(what, count)| [format!("; {count} other {} ", noun(count)), what.into()]).collect()
 }
 
 /// Whether every endpoint has failed as a proxy does that reaches no member. An error with a gRPC code is etcd's own.
@@ -92,6 +118,29 @@ fn reason(error: &Error) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_cause_comes_first_and_a_server_that_has_answered_is_not_called_silent() {
+        let failed = |status| Error::new(status, "why");
+        assert_eq!(
+            cluster_unavailable(vec![failed(Status::Tls)]).message(),
+            "why (etcd cluster is unavailable or misconfigured)"
+        );
+        for (status, end) in [(Status::Tls, "2 endpoints is usable)"), (Status::Io, "2 endpoints answered)")] {
+            let error = cluster_unavailable(vec![failed(Status::Connect), failed(status)]);
+            assert!(error.message().starts_with("why; why (") && error.message().ends_with(end), "{error}");
+        }
+    }
+
+    #[test]
+    fn the_other_endpoints_are_counted_by_their_cause() {
+        let refused = |url| Error::new(Status::Connect, "Connection refused").at(url);
+        let silent = |url| Error::new(Status::Timeout, "late").at(url);
+        assert_eq!(
+            describe_others(&[refused("a"), silent("b"), refused("c"), silent("d")], "d"),
+            "; 2 other endpoints refused the connection; 1 other endpoint did not answer"
+        );
+    }
 
     #[test]
     fn hundreds_of_endpoints_take_a_few_words_and_each_reason_is_told() {

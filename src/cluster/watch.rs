@@ -216,11 +216,12 @@ impl Failures {
             endpoint.health().record_failure(Symptom::of(&error, Duration::ZERO));
         }
         endpoints.pin_after(endpoint);
-        self.record(error.at(endpoint.url()));
-        if self.list.len() < endpoints.list().len()
+        self.record(error.clone().at(endpoint.url()));
+        let goes_on = self.list.len() < endpoints.list().len()
             || self.tries_other_address(&endpoints)
-            || self.gives_second_chance()
-        {
+            || self.gives_second_chance();
+        cluster.log_failure(endpoint, &error, !goes_on);
+        if goes_on {
             return Ok(());
         }
         Err(cluster_unavailable(std::mem::take(self).list))

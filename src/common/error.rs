@@ -25,9 +25,35 @@ pub struct ServerError {
     pub index: u64,
 }
 
+/// Whether a terminal or a reader of logs could take the character for a command, or for the end of a line.
+pub fn breaks_line(character: char) -> bool {
+    character.is_control() || matches!(character, '\u{2028}' | '\u{2029}')
+}
+
 /// Replaces control characters with spaces, so that a message stays on one line when it quotes a server or a value.
 pub fn one_line(text: &str) -> String {
-    text.chars().map(|character| if character.is_control() { ' ' } else { character }).collect()
+    text.chars().map(|character| if breaks_line(character) { ' ' } else { character }).collect()
+}
+
+fn into_one_line(text: String) -> String {
+    let is_plain = text.bytes().fold(true, |is_plain, byte| is_plain & matches!(byte, b' '..=b'~'));
+    if is_plain || !text.contains(breaks_line) { text } else { one_line(&text) }
+}
+
+/// Shows a key or a name in quotes. What is not printable is escaped, and a long one is cut.
+pub struct Quoted<'a>(pub &'a [u8]);
+
+impl fmt::Display for Quoted<'_> {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        const MAX_BYTES: usize = 128;
+        let shown = self.0.get(..MAX_BYTES).unwrap_or(self.0);
+        formatter.write_str("'")?;
+        for chunk in shown.utf8_chunks() {
+            write!(formatter, "{}{}", chunk.valid().escape_debug(), chunk.invalid().escape_ascii())?;
+        }
+        formatter.write_str("'")?;
+        if shown.len() < self.0.len() { write!(formatter, "... ({} bytes)", self.0.len()) } else { Ok(()) }
+    }
 }
 
 /// An error of a call, or of one endpoint within a call's list.
@@ -58,7 +84,7 @@ impl Error {
     pub fn new(status: Status, message: impl Into<String>) -> Error {
         Error(Box::new(Parts {
             status,
-            message: message.into(),
+            message: into_one_line(message.into()),
             endpoint: None,
             http_status: 0,
             grpc_code: 0,
@@ -84,7 +110,7 @@ impl Error {
     /// Returns a copy with another message.
     pub fn with_message(&self, message: String) -> Error {
         let mut error = self.clone();
-        error.0.message = message;
+        error.0.message = into_one_line(message);
         error
     }
 
@@ -288,6 +314,18 @@ mod tests {
         let error =
             Error::new(Status::Io, "reset").with_outcome(Outcome::MaybeApplied).with_outcome(Outcome::NotApplied);
         assert_eq!(error.outcome(), Outcome::MaybeApplied);
+    }
+
+    #[test]
+    fn no_text_breaks_a_message() {
+        let error = Error::new(Status::Io, "a\r\nb\u{85}c\u{2028}é");
+        assert_eq!((error.message(), error.with_message("\x1b[2J".into()).message()), ("a  b c é", " [2J"));
+    }
+
+    #[test]
+    fn a_quoted_key_is_escaped_and_short() {
+        assert_eq!(Quoted(b"\xc3\xa9'\n\xff\xe2\x80\xa8").to_string(), r"'é\'\n\xff\u{2028}'");
+        assert_eq!(Quoted(&[b'k'; 999]).to_string(), format!("'{}'... (999 bytes)", "k".repeat(128)));
     }
 
     #[test]

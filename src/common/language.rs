@@ -35,7 +35,10 @@ impl Language {
         let mut text = start.to_owned();
         for part in parts {
             match part.split_once(CLOSE).and_then(|(name, rest)| Some([self.word_for(name)?, rest])) {
-                Some(pieces) => text.extend(pieces),
+                Some([word, rest]) => match without_repeated_flag(&text, word) {
+                    Some(len) => text.replace_range(len.., rest),
+                    None => text.extend([word, rest]),
+                },
                 None => text.extend([OPEN].into_iter().chain(part.chars())),
             }
         }
@@ -47,6 +50,13 @@ impl Language {
         let row = NAMES.iter().find(|[c_name, ..]| *c_name == option.unwrap_or(name))?;
         if self == Language::C { Some(name) } else { row.get(self as usize).copied() }
     }
+}
+
+/// `etcdc` has one flag where the others have a file or its text. Returns the length of `text` without its "or", if
+/// `word` would name that flag again.
+fn without_repeated_flag(text: &str, word: &str) -> Option<usize> {
+    let (before, flag) = (text.strip_suffix(" or ")?, word.strip_prefix("a file for ")?);
+    before.ends_with(flag).then_some(before.len())
 }
 
 /// Marks the name of an argument, if other languages call it something else.
@@ -175,6 +185,13 @@ mod tests {
         let words = Language::ALL.map(|language| language.translate("«etcd_config_add_ca_file»").into_owned());
         let c = "etcd_config_add_ca_file";
         assert_eq!(words, [c, "config::add_ca_file", "Config.CAFile", "ca_file=", "ca_file:", "--cacert"]);
+    }
+
+    #[test]
+    fn two_settings_with_one_flag_name_it_once() {
+        let message = "given with «etcd_config_add_ca_file» or «etcd_config_add_ca_pem» is";
+        assert_eq!(Language::Etcdc.translate(message), "given with --cacert is");
+        assert_eq!(Language::Ruby.translate(message), "given with ca_file: or ca_pem: is");
     }
 
     #[test]

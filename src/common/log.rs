@@ -1,7 +1,9 @@
-//! The log hook. Nothing is ever written to stdout or stderr, and no message holds credentials.
+//! The log hook. Nothing is ever written to stdout or stderr, and no message holds credentials or a line break.
 
+use std::fmt;
 use std::sync::Arc;
 
+use super::error::{breaks_line, one_line};
 use super::language::Language;
 use super::secrets::Secrets;
 
@@ -69,7 +71,14 @@ impl Log {
         if let Some((max_level, sink)) = &self.0
             && level <= *max_level
         {
-            sink(level, message);
+            if message.contains(breaks_line) { sink(level, &one_line(message)) } else { sink(level, message) }
+        }
+    }
+
+    /// Formats the message only if it is wanted.
+    pub fn debug(&self, message: fmt::Arguments<'_>) {
+        if self.is_enabled(Level::Debug) {
+            self.write(Level::Debug, &message.to_string());
         }
     }
 }
@@ -79,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_enabled_levels_are_written() {
+    fn only_enabled_levels_are_written_and_on_one_line() {
         let written = Arc::new(std::sync::Mutex::new(Vec::new()));
         let sink = written.clone();
         let log = Log::new(
@@ -87,7 +96,7 @@ mod tests {
             Arc::new(move |level, text: &str| sink.lock().expect("lock").push((level, text.to_owned()))),
         );
         log.write(Level::Info, "quiet");
-        log.write(Level::Error, "loud");
-        assert_eq!(*written.lock().expect("lock"), [(Level::Error, "loud".to_owned())]);
+        log.write(Level::Error, "very\nloud");
+        assert_eq!(*written.lock().expect("lock"), [(Level::Error, "very loud".to_owned())]);
     }
 }

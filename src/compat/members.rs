@@ -133,6 +133,10 @@ fn no_such_member(id: &str) -> V2Error {
 struct List;
 
 impl Procedure for List {
+    fn describe(&self) -> String {
+        "list the members".to_owned()
+    }
+
     fn refusal_status(&self) -> Status {
         Status::Members
     }

@@ -15,6 +15,7 @@ use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::Decode;
+use crate::v3::wire::describe;
 use crate::v3::{Api, refusal};
 
 /// The v2 equivalent of a v3 refusal.
@@ -77,6 +78,10 @@ struct UnaryProcedure<'a> {
 }
 
 impl Procedure for UnaryProcedure<'_> {
+    fn describe(&self) -> String {
+        describe::request(self.method, &self.message)
+    }
+
     fn effect(&self) -> Effect {
         self.effect
     }

@@ -7,9 +7,9 @@ use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::retry::{Cause, is_outage};
+use crate::cluster::state_log::{StateLog, Trouble, write_end};
 use crate::common::backoff::pauses;
-use crate::common::error::{Error, Outcome, Result};
-use crate::common::log::Level;
+use crate::common::error::{Error, Outcome, Quoted, Result};
 use crate::common::memory;
 use crate::common::status::Status;
 use crate::rt::clock;
@@ -64,12 +64,15 @@ impl KeepAlive {
         let (mut confirmed_at, mut due_at) = (clock::uptime(), Duration::ZERO);
         let (mut outcome, mut last_failure) = (Outcome::NotApplied, None);
         let mut patience = interval;
+        let (state_log, log, name) = (StateLog::default(), &cluster.config.log, Quoted(self.key.as_bytes()));
         loop {
             let pause = dispatcher.state.uptime_timers.sleep_until(due_at);
             unless_interrupted(context, &cluster.closed, pause).await.map_err(|error| error.with_outcome(outcome))?;
             let (sent_at, lost_at) = (clock::uptime(), confirmed_at + lifetime);
             if lost_at <= sent_at {
-                return Err(unconfirmed(confirmed_at, last_failure).with_outcome(outcome));
+                let error = unconfirmed(confirmed_at, last_failure);
+                write_end(log, format_args!("keep-alive {name}"), Some(error.message()));
+                return Err(error.with_outcome(outcome));
             }
             // It ends before the timeout only after a suspend.
             let key = Hold::until(lost_at + CHECK_INTERVAL);
@@ -78,13 +81,18 @@ impl KeepAlive {
                 Ok(sent_at) => {
                     (confirmed_at, outcome, last_failure) = (sent_at, Outcome::Applied, None);
                     retries.reset();
+                    state_log.recover(log, format_args!("keep-alive {name} refreshes its key again"));
                     due_at = sent_at + interval;
                     patience = interval.max(clock::uptime().saturating_sub(sent_at) * 5 / 4);
                 }
                 Err(error)
                     if error.status() == Status::DeadlineExceeded || Cause::of(&error) <= Cause::Misconfigured =>
                 {
-                    cluster.config.log.write(Level::Warn, &format!("a keep-alive could not refresh its key: {error}"));
+                    state_log.fail(
+                        log,
+                        Trouble::of(&error),
+                        format_args!("keep-alive {name} could not refresh its key: {error}"),
+                    );
                     (outcome, last_failure) = (outcome.max(error.outcome()), Some(error));
                     due_at = lost_at.min(clock::uptime() + retries.next_pause().min(interval / 2));
                 }

@@ -21,13 +21,16 @@ use crate::common::error::{Error, Outcome, Result};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::context::Context;
+use crate::rt::context::{Context, within};
 use crate::rt::future::BoxFuture;
-use crate::rt::hold::{End, Hold};
+use crate::rt::hold::{End, Hold, Loss};
 use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
 use crate::types::value::{Kind, Output, Value};
 use crate::v3::kv::NewLease;
 use crate::v3::lease::{Keeper, Lease, is_not_found, run_traced};
+
+/// A call that has failed waits this long to learn why the key of its lock is gone.
+pub const EXPLANATION_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Where the lease of a session comes from. A TTL of 0 selects the default.
 #[derive(Clone, Copy)]
@@ -50,7 +53,12 @@ impl Session {
     /// It counts as a read, because a failure leaves no lease behind. It leaves a connection on the background thread, which
     /// the renewals can use if they get no other.
     pub fn open_call(client: Arc<Client>, source: Source) -> Call<Arc<Session>> {
-        Call::read(move |dispatcher| Session::open(client, dispatcher, source)).native().without_lane()
+        let open = move |dispatcher| async move {
+            let session = Session::open(client, dispatcher, source).await?;
+            session.lease.log_start(&session.client.cluster.config.log);
+            Ok(session)
+        };
+        Call::read(open).native().without_lane()
     }
 
     pub async fn open(client: Arc<Client>, dispatcher: Dispatcher, source: Source) -> Result<Arc<Session>> {
@@ -148,10 +156,29 @@ impl Session {
     pub fn close(self: &Arc<Session>) -> Result<Closing> {
         let Some(end) = self.hold().end(End::Released) else { return Ok(Closing(self.clone())) };
         // etcd may still have a lease that counts as lost here.
-        if end == End::Lost {
+        if end.loss().is_some() {
             cleanup::revoke(&self.client, &self.lease);
         }
         Err(end.error())
+    }
+
+    /// For a session whose hold has been ended, and whose lease is still to be revoked.
+    pub fn closing(self: &Arc<Session>) -> Closing {
+        Closing(self.clone())
+    }
+
+    /// Finds out why the key of a lock is gone. The lease of a lock's own session is `closing`, and needs no extra request.
+    pub async fn explain_missing_key(&self, dispatcher: &Dispatcher, closing: Option<Closing>) -> Loss {
+        let dispatcher = dispatcher.with_context(within(None, Some(EXPLANATION_TIMEOUT)));
+        let result = match closing {
+            Some(closing) => Box::pin(closing.revoke(dispatcher)).await,
+            None => Box::pin(dispatcher.lease(LeaseCall::Get { id: self.lease(), with_keys: false })).await.map(drop),
+        };
+        match result {
+            Ok(()) => Loss::KeyDeleted,
+            Err(error) if is_not_found(&error) || error.status() == Status::LeaseLost => Loss::LeaseGone,
+            Err(_) => Loss::KeyGone,
+        }
     }
 
     /// Ends the session and makes sure that its lease is gone, even if it counts as lost.
@@ -197,7 +224,7 @@ impl Closing {
                 Ok(_) => Ok(()),
                 // An earlier copy has revoked it.
                 Err(error) if is_not_found(&error) && error.outcome() != Outcome::NotApplied => Ok(()),
-                Err(error) if is_not_found(&error) => Err(End::Lost.error()),
+                Err(error) if is_not_found(&error) => Err(End::Lost(Loss::LeaseGone).error()),
                 Err(error) => return Err(error),
             };
         self.0.lease.set_gone();

@@ -19,7 +19,7 @@ use super::clock;
 use super::clock::CHECK_INTERVAL;
 use super::context_end::Listeners;
 use super::future::first;
-use super::hold::{Dependent, End, Hold};
+use super::hold::{Dependent, End, Hold, Loss};
 #[cfg(unix)]
 use super::poll_set;
 use crate::common::status::Status;
@@ -183,6 +183,11 @@ impl Context {
 
     fn with_ancestors(&self) -> impl Iterator<Item = &Node> {
         std::iter::successors(Some(&*self.0), |node| node.parent.as_ref().map(|parent| &*parent.0))
+    }
+
+    /// Why the session or lock that has ended the context was lost.
+    pub fn loss(&self) -> Option<Loss> {
+        self.with_ancestors().find_map(|node| node.hold.as_ref()?.loss())
     }
 
     pub fn has_hold(&self) -> bool {

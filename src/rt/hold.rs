@@ -17,18 +17,50 @@ use crate::common::status::Status;
 /// Why a hold has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
-    Lost,
+    Lost(Loss),
     /// The application released, closed or freed it, or closed the client.
     Released,
     /// The application left it to another process.
     Detached,
 }
 
+/// Why a session or lock was lost.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Loss {
+    Unrenewed,
+    LeaseGone,
+    KeyDeleted,
+    /// One of the two above. etcd's event is the same for both.
+    KeyGone,
+    Displaced,
+    UnansweredDelete,
+}
+
+impl Loss {
+    pub fn cause(self) -> &'static str {
+        match self {
+            Loss::Unrenewed => "no renewal of the lease was confirmed in time (an outage, or this process stood still)",
+            Loss::LeaseGone => "the lease was revoked, or has expired in etcd",
+            Loss::KeyDeleted => "the lock's key was deleted while its lease was alive",
+            Loss::KeyGone => "the lock's key was deleted, or its lease has ended",
+            Loss::Displaced => "a restore of the cluster has brought back an earlier holder",
+            Loss::UnansweredDelete => "a delete of a lock's key got no answer, and could still remove the next one",
+        }
+    }
+}
+
 impl End {
+    pub fn loss(self) -> Option<Loss> {
+        if let End::Lost(loss) = self { Some(loss) } else { None }
+    }
+
     /// The error of a call on what was held.
     pub fn error(self) -> Error {
         let (status, text) = match self {
-            End::Lost => (Status::LeaseLost, "the session or lock was lost; stop the work that it protects"),
+            End::Lost(loss) => {
+                let text = format!("{}, so the session or lock was lost; stop the work that it protects", loss.cause());
+                return Error::new(Status::LeaseLost, text);
+            }
             End::Released => (Status::LeaseLost, "the session or lock was closed or released before; get a new one"),
             End::Detached => (Status::Closed, "the session was detached; «etcd_session_resume» continues its lease"),
         };
@@ -36,7 +68,7 @@ impl End {
     }
 
     pub(super) fn context_status(self) -> Status {
-        if self == End::Lost { Status::LeaseLost } else { Status::Canceled }
+        if self.loss().is_some() { Status::LeaseLost } else { Status::Canceled }
     }
 }
 
@@ -118,6 +150,19 @@ impl Hold {
         self.0.active_state().err()
     }
 
+    /// None while it is active, and if the application has ended it.
+    pub fn loss(&self) -> Option<Loss> {
+        self.ended()?.loss()
+    }
+
+    /// Replaces `Loss::KeyGone` by the cause that has been found since.
+    pub fn explain_loss(&self, loss: Loss) {
+        let mut state = self.0.state.lock();
+        if state.end == Some(End::Lost(Loss::KeyGone)) {
+            state.end = Some(End::Lost(loss));
+        }
+    }
+
     pub fn check(&self) -> Result<()> {
         self.ended().map_or(Ok(()), |end| Err(end.error()))
     }
@@ -142,7 +187,11 @@ impl Node {
     fn active_state(&self) -> Result<MutexGuard<'_, State>, End> {
         let inherited = self.parent.as_ref().and_then(Hold::ended);
         let state = self.state.lock();
-        match state.end.or(inherited).or_else(|| (state.expires_at <= clock::uptime()).then_some(End::Lost)) {
+        match state
+            .end
+            .or(inherited)
+            .or_else(|| (state.expires_at <= clock::uptime()).then_some(End::Lost(Loss::Unrenewed)))
+        {
             None => Ok(state),
             Some(end) => {
                 finish(state, end);
@@ -161,7 +210,7 @@ impl Dependent for Node {
 
 impl Dependent for Metrics {
     fn end_with(&self, end: End) {
-        if end == End::Lost {
+        if end.loss().is_some() {
             self.lost_leases.add(1);
         }
     }
@@ -188,7 +237,7 @@ mod tests {
     fn an_expired_hold_cannot_be_extended_or_released() {
         let hold = Hold::until(clock::uptime());
         hold.extend(Duration::MAX);
-        assert_eq!((hold.end(End::Released), hold.left()), (Some(End::Lost), Duration::ZERO));
+        assert_eq!((hold.end(End::Released), hold.left()), (Some(End::Lost(Loss::Unrenewed)), Duration::ZERO));
     }
 
     #[test]
@@ -212,7 +261,7 @@ mod tests {
     fn a_child_ends_alone_and_keeps_its_end() {
         let session = Hold::until(Duration::MAX);
         let lock = session.child();
-        assert_eq!((lock.end(End::Released), session.end(End::Lost)), (None, None));
+        assert_eq!((lock.end(End::Released), session.end(End::Lost(Loss::LeaseGone))), (None, None));
         assert_eq!(lock.context(None).status(), Status::Canceled);
     }
 

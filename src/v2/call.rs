@@ -10,7 +10,7 @@ use crate::cluster::call;
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Boxed, Caller, Destination};
 use crate::cluster::endpoint::Endpoint;
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Quoted, Result};
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
 use crate::net::deadline::Budget;
@@ -41,9 +41,10 @@ pub fn run_and_decode<T: Send + 'static>(
 ) -> Boxed<T> {
     Box::pin(async move {
         let effect = request.effect;
-        let answered = run(&caller, request).await?;
+        let answered = run_at(&caller, caller.all_endpoints(), &request).await?;
         let result = decode(&answered.response, RequestInfo { endpoint: &answered.endpoint, effect });
-        result.map_err(|error| answered.annotate(error))
+        let operation = || format!("send {} {}", request.method, Quoted(request.path.as_bytes()));
+        result.map_err(|error| answered.annotate(caller.cluster.explain_denial(error, &operation)))
     })
 }
 

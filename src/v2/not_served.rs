@@ -135,6 +135,13 @@ pub fn peer_port_request() -> Request {
     Request::get(PEER_PATH)
 }
 
+/// Sends no credentials. The caller limits the time.
+pub async fn find_peer_port(sender: Sender<'_>, endpoint: &Endpoint) -> Option<Error> {
+    let target = endpoint.for_any_cluster().request_target(PEER_PATH.to_owned());
+    let response = sender.send(&peer_port_request(), &target, &Budget::default(), &Progress::default()).await.ok()?;
+    peer_port_error(&target, &response)
+}
+
 /// The error message lists no further members once it has this many client URLs.
 const MAX_LISTED_URLS: usize = 10;
 
@@ -150,9 +157,9 @@ pub fn peer_port_error(target: &Target, response: &HttpResponse) -> Option<Error
     }
     let origin = target.origin.to_string();
     let advice = match urls.is_empty() {
-        true => "that for clients is mostly 2379".to_owned(),
-        false => format!("clients are served at {}", redacted_url::list(&urls)),
+        true => "use its client port, which is mostly 2379".to_owned(),
+        false => format!("use its client URLs: {}", redacted_url::list(&urls)),
     };
-    let text = format!("{origin} is the port at which etcd's members talk to each other; {advice}");
+    let text = format!("{origin} is etcd's peer port, where its members talk to each other; {advice}");
     Some(Error::new(Status::InvalidResponse, text).at(&origin))
 }

@@ -97,7 +97,11 @@ impl Api {
         let Answered { response: answer, endpoint, outcome, errors } = Box::pin(running).await?;
         match answer {
             Ok(answer) => Ok(Answered { response: answer, endpoint, outcome, errors }),
-            Err(error) => Err(error.with_outcome(outcome).with_list(errors)),
+            Err(error) => Err(self
+                .cluster()
+                .explain_denial(error, &|| procedure.describe())
+                .with_outcome(outcome)
+                .with_list(errors)),
         }
     }
 }

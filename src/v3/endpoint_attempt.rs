@@ -15,6 +15,7 @@ use super::wire::{decode, method};
 use super::{Api, login, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::member_check::explain_missing_grpc;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
@@ -228,7 +229,10 @@ impl EndpointAttempt<'_> {
 
     async fn failed(&self, failure: Failure, effect: Effect) -> AttemptError {
         let explained = Box::pin(self.api.cluster().connector.explain_failure(failure, self.endpoint.origin())).await;
-        AttemptError::Failed(Failed::classify(explained, effect))
+        let failed = Failed::classify(explained, effect);
+        AttemptError::Failed(
+            boxed_cold(|| explain_missing_grpc(&self.api.caller, self.endpoint, self.budget, failed)).await,
+        )
     }
 
     /// The former cluster may have applied the request, and a restored one may have inherited that. Of the writes that

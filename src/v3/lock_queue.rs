@@ -47,6 +47,10 @@ impl LockQueue {
         }
     }
 
+    pub fn name(&self) -> &[u8] {
+        self.prefix.strip_suffix(b"/").unwrap_or(&self.prefix)
+    }
+
     pub fn range(&self) -> Result<KeyRange<'_>> {
         KeyRange::new(&self.prefix, RangeEnd::Prefix)
     }

@@ -28,6 +28,7 @@ use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::maintenance::{Alarm, Downgrade, KvHash, MemberStatus};
 use crate::types::value::Value;
+use crate::v3::wire::describe;
 
 /// The server that a maintenance call is for.
 pub struct Recipient {
@@ -82,6 +83,10 @@ struct Request {
 }
 
 impl Procedure for Request {
+    fn describe(&self) -> String {
+        describe::request(self.method, &self.message)
+    }
+
     fn effect(&self) -> Effect {
         self.effect
     }
@@ -181,6 +186,10 @@ pub struct MoveLeader {
 }
 
 impl Procedure for MoveLeader {
+    fn describe(&self) -> String {
+        "move the leadership".to_owned()
+    }
+
     fn effect(&self) -> Effect {
         Effect::OneShotWrite
     }

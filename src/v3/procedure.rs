@@ -31,6 +31,11 @@ pub trait Procedure: Send + Sync {
         b""
     }
 
+    /// What the user may not do if etcd denies the permission, such as "put 'k'".
+    fn describe(&self) -> String {
+        "make this call".to_owned()
+    }
+
     /// Whether the quorum has to agree on the response.
     fn needs_quorum(&self) -> bool {
         self.effect().is_write()

@@ -33,6 +33,10 @@ pub enum Received {
 pub struct Snapshot<'a>(pub &'a EventQueue<Received>);
 
 impl Procedure for Snapshot<'_> {
+    fn describe(&self) -> String {
+        "take a snapshot".to_owned()
+    }
+
     fn is_lengthy(&self) -> bool {
         true
     }

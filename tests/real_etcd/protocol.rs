@@ -34,7 +34,7 @@ fn the_port_at_which_members_talk_to_each_other_is_no_endpoint_whatever_it_answe
     let peer_port = server.peer_url().to_owned();
     let failure = Client::of(&peer_port).set("/a", "1").expect_err("the wrong port");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
-    assert!(failure.message.contains(&format!("clients are served at {}", server.endpoint())), "{}", failure.message);
+    assert!(failure.message.contains(&format!("use its client URLs: {}", server.endpoint())), "{}", failure.message);
     let both = [peer_port, server.endpoint()];
     assert_eq!(spoken(&Client::starting_at_first(|| Config::new(&both), &both[0])), ETCD_PROTOCOL_V3);
 }

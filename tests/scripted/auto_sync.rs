@@ -135,14 +135,15 @@ fn an_interval_that_is_not_positive_is_refused() {
 }
 
 #[on_both_protocols]
-fn in_the_background_failures_are_warnings_and_it_goes_on(protocol: Protocol) {
+fn in_the_background_failures_are_one_warning_and_it_goes_on(protocol: Protocol) {
     let up = Arc::new(AtomicBool::new(false));
     let (member, journal) = (member(protocol, &up), Journal::new());
     let client = journal.on(protocol.config(&[member.endpoint()]), ETCD_LOG_WARN).build();
     client.start_auto_sync(50).expect("started");
     let warnings =
         || journal.lines().iter().filter(|(_, line)| line.contains("auto-sync failed and tries again in")).count();
-    wait_until("several syncs have failed", || warnings() >= 3);
+    wait_for_lists(&member, 3);
+    assert_eq!(warnings(), 1, "repeats are counted");
     up.store(true, Ordering::SeqCst);
     let failed = member.lists();
     wait_for_lists(&member, failed + 3);

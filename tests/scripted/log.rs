@@ -1,10 +1,13 @@
 //! What is logged: at debug every attempt as a cURL command, at warn every endpoint that failed, never a secret.
 
 use std::ffi::{CStr, c_char, c_void};
+use std::io::{Read, Write};
+use std::net::TcpListener;
 use std::process::Command;
 use std::sync::{Arc, Mutex};
 
 use etcd_test_harness::capi::client::log::*;
+use etcd_test_harness::capi::status::ETCD_ERR_API_NOT_SERVED;
 use etcd_test_harness::{Client, Config, Set};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
@@ -154,6 +157,53 @@ fn warn_tells_every_endpoint_that_failed_and_why(protocol: Protocol) {
 }
 
 #[on_both_protocols]
+fn an_endpoint_gets_one_line_when_it_fails_and_one_when_it_is_back(protocol: Protocol) {
+    let member = protocol.member_in_turn([FailsInTwoLines, FailsInTwoLines, FailsInTwoLines, Answers]);
+    let journal = Journal::new();
+    let client = journal.on(protocol.config(&[member.endpoint()]), ETCD_LOG_INFO).build();
+    let failures = (0..10).take_while(|_| client.create("/a", "x").is_err()).count();
+    let [(ETCD_LOG_WARN, failed), (ETCD_LOG_INFO, back)] = &journal.lines()[..] else {
+        panic!("{:?}", journal.lines())
+    };
+    assert!(failures > 1 && failed.starts_with(&format!("endpoint {} failed: ", member.endpoint())), "{failed}");
+    assert!(back.starts_with(&format!("endpoint {} is good again (", member.endpoint())), "{back}");
+}
+
+#[test]
+fn a_denial_over_v2_names_the_user_the_operation_and_the_key() {
+    let denial = r#"{"errorCode":110,"message":"The request requires user authentication","cause":"x","index":0}"#;
+    let server = ScriptedServer::always(Reply::json(401, denial));
+    let client = Config::new(&[server.endpoint()]).credentials("bob", "hush").build();
+    let (set, get) = (client.set("/a", "v").expect_err("denied"), client.get("/b").expect_err("denied"));
+    assert!(set.message.contains("; user 'bob' may not set '/a'; "), "{set:?}");
+    assert!(get.message.contains("; user 'bob' may not get '/b'; "), "{get:?}");
+    let client = Config::new(&[server.endpoint().replace("//", "//hush:hush@")]).build();
+    let message = client.delete("/a").expect_err("denied").message;
+    assert!(message.contains("in the endpoint's URL may not delete '/a'") && !message.contains("hush"), "{message}");
+}
+
+#[test]
+fn a_call_over_grpc_at_the_peer_port_names_the_client_port() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a listener");
+    let url = format!("http://{}", listener.local_addr().expect("an address"));
+    std::thread::spawn(move || {
+        let members = r#"[{"peerURLs":["http://a:2380"],"clientURLs":["http://a:2379"]}]"#;
+        let mut open = Vec::new();
+        for mut stream in listener.incoming().flatten() {
+            _ = stream.read(&mut [0; 4096]);
+            _ = stream
+                .write_all(format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{members}", members.len()).as_bytes());
+            open.push(stream);
+        }
+    });
+    let client = Config::new(std::slice::from_ref(&url)).patient().build();
+    let failure = client.kv().get("k").expect_err("no gRPC");
+    assert_eq!(failure.status, ETCD_ERR_API_NOT_SERVED);
+    assert!(failure.message.starts_with(&format!("{url} is etcd's peer port")), "{failure:?}");
+    assert!(failure.message.contains("use its client URLs: http://a:2379"), "{failure:?}");
+}
+
+#[on_both_protocols]
 fn messages_and_logged_lines_are_one_line_whatever_the_server_says(protocol: Protocol) {
     let member = protocol.member(FailsInTwoLines);
     let journal = Journal::new();
@@ -181,7 +231,7 @@ fn a_level_has_itself_and_all_before_it(protocol: Protocol) {
     assert!(levels(ETCD_LOG_ERROR).is_empty());
     assert_eq!(levels(ETCD_LOG_WARN), [ETCD_LOG_WARN]);
     assert_eq!(levels(ETCD_LOG_INFO), [ETCD_LOG_WARN, ETCD_LOG_INFO]);
-    assert_eq!(levels(ETCD_LOG_DEBUG), [ETCD_LOG_DEBUG, ETCD_LOG_WARN, ETCD_LOG_INFO, ETCD_LOG_DEBUG]);
+    assert_eq!(levels(ETCD_LOG_DEBUG), [ETCD_LOG_DEBUG, ETCD_LOG_WARN, ETCD_LOG_INFO, ETCD_LOG_DEBUG, ETCD_LOG_INFO]);
 }
 
 #[test]

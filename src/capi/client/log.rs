@@ -29,11 +29,11 @@ pub type etcd_log_level = i32;
 
 /// Logs operations that the library could not perform.
 pub const ETCD_LOG_ERROR: etcd_log_level = 1;
-/// Logs endpoint failures.
+/// Logs when an endpoint, the cluster, a mirror or a registration begins to fail, and when a session or lock is lost.
 pub const ETCD_LOG_WARN: etcd_log_level = 2;
-/// Logs changes to the endpoints.
+/// Logs when a failure ends, with the number of its repeats, and changes to the endpoints.
 pub const ETCD_LOG_INFO: etcd_log_level = 3;
-/// Logs every attempt as a cURL command, without credentials.
+/// Logs every attempt and its failure, without credentials. An attempt over v2 is a cURL command.
 pub const ETCD_LOG_DEBUG: etcd_log_level = 4;
 
 /// Receives a log message: one line of UTF-8 without credentials, valid only during the callback. Runs on the calling

@@ -164,14 +164,14 @@ impl KvWatcher {
 
     fn interruption(&self, context: Option<&Context>, started: Instant) -> Error {
         let error = self.ensure_active(context, started).err();
-        error.unwrap_or_else(|| context_ended(Status::DeadlineExceeded, started))
+        error.unwrap_or_else(|| context_ended(Status::DeadlineExceeded, None, started))
     }
 
     /// The end of the watcher takes precedence over that of the context, and that over a waiting batch.
     fn ensure_active(&self, context: Option<&Context>, started: Instant) -> Result<()> {
         let status = context.map_or(Status::Ok, Context::status);
         self.ensure_open()?;
-        if status == Status::Ok { Ok(()) } else { Err(context_ended(status, started)) }
+        if status == Status::Ok { Ok(()) } else { Err(context_ended(status, context, started)) }
     }
 
     fn ensure_open(&self) -> Result<()> {
@@ -215,13 +215,15 @@ fn stopped() -> Error {
     Error::new(Status::Closed, "the watcher was stopped")
 }
 
-fn context_ended(status: Status, started: Instant) -> Error {
+fn context_ended(status: Status, context: Option<&Context>, started: Instant) -> Error {
+    let loss = context.filter(|_| status == Status::LeaseLost).and_then(Context::loss);
+    let cause = loss.map(|loss| format!("{}, so ", loss.cause())).unwrap_or_default();
     let what = match status {
         Status::DeadlineExceeded => "the deadline passed",
         Status::Canceled => "the context was cancelled",
         _ => "the lock or session of the context was lost",
     };
-    Error::new(status, format!("{what} after {} ms of waiting for a watch", clock::since(started).as_millis()))
+    Error::new(status, format!("{cause}{what} after {} ms of waiting for a watch", clock::since(started).as_millis()))
 }
 
 pub struct SharedInbox {

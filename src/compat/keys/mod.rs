@@ -29,7 +29,7 @@ use self::call::KeysCall;
 use self::tree_key::TreeKey;
 use super::State;
 use crate::cluster::call::unless_interrupted;
-use crate::common::error::{Effect, Outcome, Result};
+use crate::common::error::{Effect, Outcome, Quoted, Result};
 use crate::common::status::Status;
 use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
 use crate::types::value::Value;
@@ -100,6 +100,16 @@ impl<'s> KeysProcedure<'s> {
 }
 
 impl Procedure for KeysProcedure<'_> {
+    fn describe(&self) -> String {
+        let verb = match *self.operation {
+            OwnedOperation::Get { .. } => "get",
+            OwnedOperation::Set { .. } => "set",
+            OwnedOperation::CreateInOrder { .. } => "create a key in",
+            OwnedOperation::Delete { .. } => "delete",
+        };
+        format!("{verb} {}", Quoted(self.operation.key().as_bytes()))
+    }
+
     fn effect(&self) -> Effect {
         self.effect
     }

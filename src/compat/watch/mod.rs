@@ -22,7 +22,7 @@ use super::{State, keys};
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::watch::{Events, report};
 use crate::common::backoff::{Backoff, pauses};
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Quoted, Result};
 use crate::common::log::Level;
 use crate::common::memory;
 use crate::common::memory::over_limit_message;
@@ -158,7 +158,8 @@ impl CompatWatch {
         };
         self.is_restricted = !self.is_restricted && is_auth_failure(&refused.0);
         if !self.is_restricted {
-            return Err(refused::watch_error(&refused.0, &refused.1));
+            let error = refused::watch_error(&refused.0, &refused.1);
+            return Err(self.api.cluster().explain_denial(error, &|| format!("watch {}", Quoted(self.key.as_bytes()))));
         }
         self.retry_after(self.watch.position());
         Ok(())

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::OwnedSemaphorePermit;
+use tokio_util::sync::CancellationToken;
 
 use super::entry::{Entry, Stored, set_value};
 use super::requests::{Change, Changes, Place, found, permit, read_place, send_limited, send_traced, wait};
@@ -25,7 +26,7 @@ use crate::recipes::session::{Session, Source};
 use crate::rt::clock;
 use crate::rt::context::within;
 use crate::rt::future::{First, first};
-use crate::rt::hold::End;
+use crate::rt::hold::{End, Loss};
 use crate::types::kv::KvCall;
 use crate::types::kv::range::is_receipt;
 use crate::types::kv::response::KvResponse;
@@ -103,6 +104,7 @@ impl Acquisition {
                     handle,
                     hold,
                     entry,
+                    explained: CancellationToken::new(),
                 });
                 lock.watch_entry(&dispatcher, deletion);
                 Ok(OwnedLock(lock))
@@ -219,7 +221,10 @@ impl Candidate<'_> {
 
     /// The same request proves that the own entry still exists, and with it the lease.
     async fn read_place(&self, revision: i64) -> Result<Place> {
-        read_place(self.dispatcher, &self.lock_key.key, revision).await?.ok_or_else(entry_deleted)
+        match read_place(self.dispatcher, &self.lock_key.key, revision).await? {
+            Some(place) => Ok(place),
+            None => Err(entry_deleted(Box::pin(self.session.explain_missing_key(self.dispatcher, None)).await)),
+        }
     }
 }
 
@@ -236,11 +241,11 @@ async fn give_up(dispatcher: &Dispatcher, entry: Entry, own_session: Option<&Arc
 
 fn explain(session: &Session, error: Error) -> Error {
     if RefusalCode::LeaseNotFound.is_in(&error) {
-        session.hold().end(End::Lost);
+        session.hold().end(End::Lost(Loss::LeaseGone));
     }
     match session.handle_hold().ended() {
         None => error,
-        Some(End::Lost) => End::Lost.error().with_outcome(error.outcome()),
+        Some(end @ End::Lost(_)) => end.error().with_outcome(error.outcome()),
         Some(_) => Error::new(Status::Closed, "the session was freed, closed or detached during the call")
             .with_outcome(error.outcome()),
     }

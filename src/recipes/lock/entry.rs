@@ -19,7 +19,7 @@ use crate::common::simulation::{Branch, reach};
 use crate::recipes::request;
 use crate::recipes::session::{FormerKeys, Session};
 use crate::rt::clock;
-use crate::rt::hold::{End, Hold};
+use crate::rt::hold::{End, Hold, Loss};
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::options::WatchSettings;
@@ -109,7 +109,7 @@ impl Drop for Entry {
         self.remember_key();
         let until_removed = (self.turn.take(), self.removed.clone().drop_guard());
         // The entry of a closed session goes with its lease, and that of a detached one stays for its next process.
-        if self.stored != Stored::No && matches!(self.session.hold().ended(), None | Some(End::Lost)) {
+        if self.stored != Stored::No && matches!(self.session.hold().ended(), None | Some(End::Lost(_))) {
             let (remover, stored) = (self.remover(), self.stored);
             self.session.clean_up(Box::new(move |dispatcher| {
                 let _captured = &until_removed;
@@ -211,7 +211,7 @@ pub async fn set_value(
                 return Ok(found.entry.mod_revision);
             }
             Some(found) if found.entry.mod_revision != mod_revision => mod_revision = found.entry.mod_revision,
-            _ => return Err(super::entry_deleted().with_outcome(outcome)),
+            _ => return Err(super::entry_deleted(Loss::KeyGone).with_outcome(outcome)),
         }
     }
 }
@@ -239,7 +239,7 @@ struct LoseOnDrop<'a>(Option<&'a Hold>);
 impl Drop for LoseOnDrop<'_> {
     fn drop(&mut self) {
         if let Some(session) = self.0 {
-            session.end(End::Lost);
+            session.end(End::Lost(Loss::UnansweredDelete));
         }
     }
 }

@@ -13,21 +13,24 @@ mod requests;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
+use tokio_util::sync::CancellationToken;
+
 pub use self::acquire::{Acquisition, Owner};
 use self::entry::{Entry, Stored};
 use self::requests::{Change, Changes, read_place, read_until_answered, send, send_limited, wait};
 use super::request::with_timeout;
-use super::session::Session;
+use super::session::{EXPLANATION_TIMEOUT, Session};
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
-use crate::common::error::{Error, Result};
+use crate::cluster::state_log::write_end;
+use crate::common::error::{Error, Quoted, Result};
 use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
-use crate::rt::hold::{End, Hold};
+use crate::rt::hold::{End, Hold, Loss};
 use crate::types::kv::KvCall;
 use crate::types::kv::options::{WatchSettings, non_negative};
 use crate::types::kv::range::KeyRange;
@@ -52,12 +55,8 @@ pub struct Lock {
     /// Ends with `handle`, or when the lock is released or its entry deleted.
     hold: Hold,
     entry: Mutex<Option<Entry>>,
-}
-
-enum Loss {
-    Deleted,
-    /// A restore has brought an older entry back.
-    Displaced,
+    /// Cancelled when `hold` has ended and no more can be learned about the cause.
+    explained: CancellationToken,
 }
 
 /// The application's reference. Dropping it releases the lock in the background.
@@ -108,8 +107,11 @@ impl Lock {
         let mut entry = self.entry.lock();
         if let Some(end) = self.hold.end(End::Released) {
             drop(entry);
-            if end == End::Lost {
+            if end.loss().is_some() {
                 self.remove_in_background();
+            }
+            if end == End::Lost(Loss::KeyGone) && !self.explained.is_cancelled() {
+                return Ok(Call::read(move |_| async move { Err(self.explained_end(end).await.error()) }).native());
             }
             return Err(end.error());
         }
@@ -123,11 +125,14 @@ impl Lock {
         let call = Call::write(|dispatcher| async move {
             let (dispatcher, last) =
                 (self.until_freed(&dispatcher.with_shared_deadline()), self.mod_revision.load(Ordering::Relaxed));
-            let result = entry::set_value(&dispatcher, &self.lock_key.key, self.revision, last, &value).await;
+            let mut result = entry::set_value(&dispatcher, &self.lock_key.key, self.revision, last, &value).await;
             // The context of another lock can end the call with the same status.
             let is_interrupted = dispatcher.caller.context.is_some_and(|context| context.status() == Status::LeaseLost);
             if result.as_ref().is_err_and(|error| error.status() == Status::LeaseLost) && !is_interrupted {
-                self.lose(Loss::Deleted);
+                self.lose(Loss::KeyGone);
+                let loss = Box::pin(self.explained_end(End::Lost(Loss::KeyGone))).await.loss();
+                result =
+                    result.map_err(|error| entry_deleted(loss.unwrap_or(Loss::KeyGone)).with_outcome(error.outcome()));
             }
             self.mod_revision.store(result.map_err(|error| self.explain(error))?, Ordering::Relaxed);
             Ok(())
@@ -141,7 +146,7 @@ impl Lock {
 
     /// For the error of a request under `until_freed`.
     fn explain(&self, error: Error) -> Error {
-        if error.status() != Status::Canceled || matches!(self.handle.ended(), None | Some(End::Lost)) {
+        if error.status() != Status::Canceled || matches!(self.handle.ended(), None | Some(End::Lost(_))) {
             return error;
         }
         let text = "the lock was freed, or its session closed or detached, during the call";
@@ -150,6 +155,7 @@ impl Lock {
 
     /// Ends the lock when the store says that it is lost, and passes on the turn when the session ends.
     fn watch_entry(self: &Arc<Lock>, dispatcher: &Dispatcher, mut deletion: Box<Changes>) {
+        dispatcher.cluster().config.log.debug(format_args!("lock {} is held", self.name()));
         let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.hold.kept_context(None))));
         spawn(
             dispatcher,
@@ -161,8 +167,33 @@ impl Lock {
                     // Removing the entry now would take away the holder's time to stop its work.
                     lock.forget_entry();
                 }
+                Box::pin(lock.finish(&held)).await;
             }),
         );
+    }
+
+    fn name(&self) -> Quoted<'_> {
+        Quoted(self.lock_key.key.queue.name())
+    }
+
+    /// Runs when the lock has ended, so that the holder does not wait for the cause of a loss before it stops.
+    async fn finish(&self, dispatcher: &Dispatcher) {
+        let _explained = self.explained.clone().drop_guard();
+        let is_own_loss = matches!(self.hold.loss(), Some(Loss::KeyGone | Loss::Displaced));
+        let closing = (self.owns_session && is_own_loss).then(|| self.session.closing());
+        if self.hold.loss() == Some(Loss::KeyGone) {
+            let loss = self.session.explain_missing_key(dispatcher, closing).await;
+            self.hold.explain_loss(loss);
+            self.handle.explain_loss(loss);
+        }
+        let log = &dispatcher.cluster().config.log;
+        write_end(log, format_args!("lock {}", self.name()), self.hold.loss().map(Loss::cause));
+    }
+
+    /// Returns `end` with the cause that `finish` has found.
+    async fn explained_end(&self, end: End) -> End {
+        _ = clock::timeout(EXPLANATION_TIMEOUT, self.explained.cancelled()).await;
+        self.hold.ended().unwrap_or(end)
     }
 
     async fn wait_for_loss(&self, dispatcher: &Dispatcher, deletion: &mut Changes) -> Result<Loss> {
@@ -170,7 +201,7 @@ impl Lock {
         loop {
             wait(dispatcher, Box::pin(async { change = deletion.after(self.revision).await })).await?;
             if change == Change::Certain {
-                return Ok(Loss::Deleted);
+                return Ok(Loss::KeyGone);
             }
             if let Ok(Some(loss)) = Box::pin(self.read_loss(dispatcher)).await {
                 return Ok(loss);
@@ -181,23 +212,24 @@ impl Lock {
     async fn read_loss(&self, dispatcher: &Dispatcher) -> Result<Option<Loss>> {
         if self.has_waited {
             let place = read_place(dispatcher, &self.lock_key.key, self.revision).await?;
-            return Ok(place.map_or(Some(Loss::Deleted), |place| place.predecessor.map(|_| Loss::Displaced)));
+            return Ok(place.map_or(Some(Loss::KeyGone), |place| place.predecessor.map(|_| Loss::Displaced)));
         }
         let response = read_until_answered(dispatcher, &KvCall::Single(self.lock_key.key.get()?)).await?;
         let exists = response.root.entries.first().is_some_and(|entry| entry.create_revision == self.revision);
-        Ok((!exists).then_some(Loss::Deleted))
+        Ok((!exists).then_some(Loss::KeyGone))
     }
 
     fn lose(&self, loss: Loss) {
-        if self.hold.end(End::Lost).is_none() {
+        if self.hold.end(End::Lost(loss)).is_none() {
             if self.owns_session {
                 // Calls in progress must report the loss, and not the closing of the session.
-                self.handle.end(End::Lost);
+                self.handle.end(End::Lost(loss));
+                // `finish` revokes the lease, because the answer tells whether that had ended before.
+                self.session.hold().end(End::Released);
             }
-            self.close_own_session();
             match loss {
-                Loss::Deleted => self.forget_entry(),
                 Loss::Displaced => drop(self.entry.lock().take()),
+                _ => self.forget_entry(),
             }
         }
     }
@@ -207,7 +239,7 @@ impl Lock {
         drop(self.entry.lock().take());
         // etcd may still have a lease that counts as lost here, for a whole TTL after an election.
         if !self.owns_session
-            && self.session.hold().ended() == Some(End::Lost)
+            && self.session.hold().loss().is_some()
             && let Ok(turn) = self.lock_key.turn.clone().try_acquire_owned()
         {
             let mut entry = Entry::new(self.session.clone(), false, self.lock_key.clone(), turn);
@@ -240,13 +272,15 @@ impl Release {
             entry::delete(&lock.until_freed(&dispatcher), &lock.lock_key.key, lock.revision, lock.session.hold()).await;
         let was_held = deleted.map_err(|error| lock.explain(error))?;
         self.entry.take().into_iter().for_each(Entry::forget);
-        if lock.owns_session
-            && let Ok(closing) = lock.session.close()
-        {
+        let closing = lock.owns_session.then(|| lock.session.close().ok()).flatten();
+        if !was_held {
+            return Err(entry_deleted(Box::pin(lock.session.explain_missing_key(&dispatcher, closing)).await));
+        }
+        if let Some(closing) = closing {
             // The lock is free already, and a failed revocation continues in the background.
             _ = with_timeout(&dispatcher, |dispatcher| closing.revoke(dispatcher)).await;
         }
-        if was_held { Ok(()) } else { Err(entry_deleted()) }
+        Ok(())
     }
 }
 
@@ -262,8 +296,8 @@ fn spawn(dispatcher: &Dispatcher, task: BoxFuture<'static, ()>) {
 }
 
 #[cold]
-fn entry_deleted() -> Error {
-    Error::new(Status::LeaseLost, "the lock's key was deleted, or its lease has ended; acquire the lock again")
+fn entry_deleted(loss: Loss) -> Error {
+    Error::new(Status::LeaseLost, format!("{}; acquire the lock again", loss.cause()))
 }
 
 pub fn get_holder(name: &[u8]) -> Result<Call<Box<KvResponse>>> {

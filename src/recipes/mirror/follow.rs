@@ -17,7 +17,9 @@ use tokio::sync::Notify;
 use super::replica::Replica;
 use super::snapshot::{Link, Snapshot, Snapshots};
 use super::tree::{BYTES_PER_CHANGE, Copier, Tree, announce_allocation};
+use crate::cluster::state_log::Trouble;
 use crate::common::error::{Error, Result};
+use crate::common::log::Log;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
@@ -43,18 +45,18 @@ const PAUSE_WITHOUT_MEMORY: Duration = Duration::from_secs(1);
 const EVENTS_PER_TURN: usize = 2048;
 
 pub async fn run(replica: &Replica, api: &Api) {
-    let snapshots = &replica.snapshots;
+    let log = &api.config().log;
     let idle_timeout = Some(api.config().max_mirror_age.max(DEFAULT_IDLE_TIMEOUT));
     let settings = WatchSettings { state: true, idle_timeout, reports: Reports::Currency, ..WatchSettings::default() };
     loop {
         match KvWatch::new(api, &replica.range(), settings) {
             Ok(mut watch) => {
-                if follow(replica, &mut watch).await.is_break() {
+                if follow(replica, log, &mut watch).await.is_break() {
                     return;
                 }
             }
             Err(error) => {
-                report(snapshots, error);
+                report(replica, log, error);
                 clock::sleep(PAUSE_WITHOUT_MEMORY).await;
             }
         }
@@ -62,20 +64,25 @@ pub async fn run(replica: &Replica, api: &Api) {
 }
 
 /// Returns `Continue` if a new watch has to read the state again.
-async fn follow(replica: &Replica, watch: &mut KvWatch) -> ControlFlow<()> {
+async fn follow(replica: &Replica, log: &Log, watch: &mut KvWatch) -> ControlFlow<()> {
     let (snapshots, mut is_replaced) = (&replica.snapshots, false);
     while !watch.has_ended() {
         match watch.next().await {
             Ok(Update::Events(events)) => {
                 while let Err(error) = apply(snapshots, &events, is_replaced, watch.state_read_at()).await {
-                    report(snapshots, error);
+                    report(replica, log, error);
                     clock::sleep(PAUSE_WITHOUT_MEMORY).await;
                 }
                 is_replaced = false;
+                if !events.is_state {
+                    log_following(replica, log);
+                }
             }
             Ok(Update::Interrupted | Update::TooSlow) => snapshots.publish(&|next| next.link = Link::Connecting),
             Ok(Update::Replaced) => {
                 is_replaced = true;
+                let (name, cause) = (replica.name(), "the cluster was restored or replaced");
+                replica.state_log.fail(log, Trouble::Loss, format_args!("mirror {name} reads all keys again: {cause}"));
                 snapshots.publish(&|next| next.link = Link::Connecting);
             }
             // The watch has checked the history only up to its own position. An older copy of the cluster may lack
@@ -85,10 +92,13 @@ async fn follow(replica: &Replica, watch: &mut KvWatch) -> ControlFlow<()> {
                 snapshots.publish(&|next| next.link = Link::Connecting);
                 return ControlFlow::Continue(());
             }
-            Ok(Update::Created(revision) | Update::Progress(revision)) => snapshots.publish(&|next| {
-                next.set_commits(watch.commits());
-                (next.revision, next.link) = (next.revision.max(revision), Link::Following);
-            }),
+            Ok(Update::Created(revision) | Update::Progress(revision)) => {
+                snapshots.publish(&|next| {
+                    next.set_commits(watch.commits());
+                    (next.revision, next.link) = (next.revision.max(revision), Link::Following);
+                });
+                log_following(replica, log);
+            }
             Ok(Update::Unconfirmed(at)) => {
                 let latest = snapshots.latest();
                 if latest.compared > watch.position() {
@@ -98,13 +108,25 @@ async fn follow(replica: &Replica, watch: &mut KvWatch) -> ControlFlow<()> {
                     replica.demand.raise(0);
                 }
             }
-            Err(error) => report(snapshots, error),
+            Err(error) => report(replica, log, error),
         }
     }
     ControlFlow::Break(())
 }
 
-fn report(snapshots: &Snapshots, error: Error) {
+fn log_following(replica: &Replica, log: &Log) {
+    replica.state_log.recover(log, format_args!("mirror {} follows etcd now", replica.name()));
+}
+
+fn report(replica: &Replica, log: &Log, error: Error) {
+    let snapshots = &replica.snapshots;
+    if !matches!(error.status(), Status::Closed | Status::Canceled) {
+        let state = match snapshots.latest().revision {
+            0 => "has no keys yet".to_owned(),
+            revision => format!("is stuck at revision {revision}"),
+        };
+        replica.state_log.fail(log, Trouble::of(&error), format_args!("mirror {} {state}: {error}", replica.name()));
+    }
     let ends_waits = matches!(
         error.status(),
         Status::Api | Status::ApiNotServed | Status::Unsupported | Status::TooLarge | Status::NoMemory

@@ -9,7 +9,8 @@ use super::follow;
 use super::follow::Demand;
 use super::snapshot::{Snapshot, Snapshots, View};
 use super::tree::{Record, Tree};
-use crate::common::error::{Error, Result};
+use crate::cluster::state_log::StateLog;
+use crate::common::error::{Error, Quoted, Result};
 use crate::common::key_value::{Entry, KeyValue, Span};
 use crate::common::memory;
 use crate::common::status::Status;
@@ -26,6 +27,7 @@ pub struct Replica {
     end: Vec<u8>,
     pub snapshots: Snapshots,
     pub demand: Demand,
+    pub state_log: StateLog,
 }
 
 impl Replica {
@@ -35,7 +37,12 @@ impl Replica {
             end: KeyRange::new(prefix, RangeEnd::Prefix)?.end.into_owned(),
             snapshots: Snapshots::default(),
             demand: Demand::default(),
+            state_log: StateLog::default(),
         })
+    }
+
+    pub fn name(&self) -> Quoted<'_> {
+        Quoted(&self.prefix)
     }
 
     pub fn range(&self) -> KeyRange<'_> {

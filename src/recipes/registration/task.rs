@@ -3,6 +3,7 @@
 //!
 //! Every write but the first compares the mod revision, so that it never replaces what another program has written.
 
+use std::fmt::Display;
 use std::pin::pin;
 use std::sync::Arc;
 
@@ -12,10 +13,11 @@ use super::{Registration, closed, overwritten};
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::retry::{TRY_TIMEOUT, is_outage};
+use crate::cluster::state_log::{StateLog, Trouble};
 use crate::common::backoff::pauses;
-use crate::common::error::{Error, Outcome, Result};
+use crate::common::error::{Error, Outcome, Quoted, Result};
 use crate::common::key_value::KeyValue;
-use crate::common::log::Level;
+use crate::common::log::Log;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::recipes::request::Reconnects;
@@ -23,7 +25,7 @@ use crate::recipes::session::{Session, Source};
 use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{BoxFuture, first};
-use crate::rt::hold::End;
+use crate::rt::hold::{End, Loss};
 use crate::rt::wait_group::OwnedWaitGuard;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::options::{PutOptions, WatchSettings};
@@ -43,6 +45,12 @@ pub struct Task {
     /// Watches the key from `stored` on.
     watch: Option<KvWatch>,
     reconnects: Reconnects,
+    /// Whether etcd has the key.
+    state_log: StateLog,
+    /// Whether etcd accepts the watch. A user may be allowed to write the key and not to read it.
+    watch_log: StateLog,
+    /// The last lease whose loss was logged.
+    lost_lease: i64,
     _running: OwnedWaitGuard,
 }
 
@@ -62,7 +70,18 @@ impl Drop for Task {
 impl Task {
     pub fn new(registration: Arc<Registration>, dispatcher: Dispatcher, running: OwnedWaitGuard) -> Task {
         let reconnects = Reconnects::since(clock::uptime());
-        Task { registration, dispatcher, stored: None, watch: None, reconnects, _running: running }
+        let (stored, watch, state_log, watch_log, lost_lease) = Default::default();
+        Task {
+            registration,
+            dispatcher,
+            stored,
+            watch,
+            reconnects,
+            state_log,
+            watch_log,
+            lost_lease,
+            _running: running,
+        }
     }
 
     pub async fn run(mut self) {
@@ -107,6 +126,7 @@ impl Task {
     }
 
     fn confirm(&self, asked: u64) {
+        self.state_log.recover(self.log(), format_args!("registration {} is in etcd again", self.name()));
         let mut state = self.registration.state.lock();
         (state.confirmed, state.failure) = (asked, None);
         if state.sessions.len() == MAX_SESSIONS {
@@ -116,13 +136,32 @@ impl Task {
 
     fn report(&self, asked: u64, error: Error) {
         if !matches!(error.status(), Status::Canceled | Status::Closed) {
-            self.log(&error);
+            // `session` logs the loss of a lease.
+            if error.status() != Status::LeaseLost {
+                self.log_failure(Trouble::of(&error), "cannot confirm its key", &error);
+            }
             self.registration.state.lock().failure = Some((asked, error));
         }
     }
 
-    fn log(&self, error: &Error) {
-        self.dispatcher.cluster().config.log.write(Level::Warn, &format!("registration: {}", error.message()));
+    fn log(&self) -> &Log {
+        &self.dispatcher.cluster().config.log
+    }
+
+    fn name(&self) -> Quoted<'_> {
+        Quoted(&self.registration.key)
+    }
+
+    fn log_failure(&self, trouble: Trouble, state: &str, cause: &dyn Display) {
+        self.state_log.fail(self.log(), trouble, format_args!("registration {} {state}: {cause}", self.name()));
+    }
+
+    /// An outage is left to the lines of the endpoints, because the key stays for as long as its lease.
+    fn log_watch_failure(&self, error: &Error) {
+        if !is_outage(error) && !error.status().is_interruption() {
+            let (name, trouble) = (self.name(), Trouble::of(error));
+            self.watch_log.fail(self.log(), trouble, format_args!("registration {name} cannot watch its key: {error}"));
+        }
     }
 
     fn dispatcher_for(&self, context: &Context) -> Dispatcher {
@@ -147,7 +186,7 @@ impl Task {
                 Err(error) if error.status() == Status::Condition => self.observe(error.key_value().cloned())?,
                 Err(error) if is_not_found(&error) => {
                     reach(Branch::RegistrationLosesItsLease);
-                    session.hold().end(End::Lost);
+                    session.hold().end(End::Lost(Loss::LeaseGone));
                     return Err(Error::new(Status::LeaseLost, "its lease has ended, so it takes a new one"));
                 }
                 result => result?,
@@ -169,8 +208,12 @@ impl Task {
     async fn session(&mut self) -> Result<Arc<Session>> {
         let registration = &self.registration;
         let current = registration.state.lock().sessions.last().cloned();
-        if let Some(session) = current.filter(|session| session.hold().ended().is_none()) {
-            return Ok(session);
+        if let Some(session) = current {
+            let Some(end) = session.hold().ended() else { return Ok(session) };
+            if let Some(loss) = end.loss().filter(|_| self.lost_lease != session.lease()) {
+                self.lost_lease = session.lease();
+                self.log_failure(Trouble::Loss, "has lost its lease, and takes a new one", &loss.cause());
+            }
         }
         let dispatcher = self.dispatcher_for(&registration.active);
         let session = Box::pin(Session::open(
@@ -214,9 +257,12 @@ impl Task {
             found.clone().filter(|found| self.registration.state.lock().writes.is_overwritten_by(found))
         {
             let reason = overwritten(foreign);
-            self.log(&reason);
+            self.log_failure(Trouble::of(&reason), "has ended", &reason);
             self.registration.end(reason)?;
             return Err(closed());
+        }
+        if found.is_none() && self.stored.is_some() && !self.state_log.is_failing() {
+            self.log_failure(Trouble::MissingKey, "writes its key again", &"it is gone from etcd");
         }
         self.stored = found.map(|KeyValue { buffer, entry }| Stored {
             revision: entry.mod_revision,
@@ -231,10 +277,16 @@ impl Task {
         let events = loop {
             match self.next_update().await {
                 Ok(Update::Events(events)) => break events,
-                Ok(Update::Created(_)) if self.reconnects.on_created() => return,
+                Ok(Update::Created(_)) => {
+                    self.watch_log
+                        .recover(self.log(), format_args!("registration {} watches its key again", self.name()));
+                    if self.reconnects.on_created() {
+                        return;
+                    }
+                }
                 Ok(_) => {}
                 Err(error) => {
-                    self.log(&error);
+                    self.log_watch_failure(&error);
                     if self.watch.as_ref().is_none_or(KvWatch::has_ended) {
                         self.watch = None;
                         return clock::sleep(TRY_TIMEOUT).await;

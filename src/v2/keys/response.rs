@@ -3,16 +3,19 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use http::Method;
+
 use super::parser;
 use super::parser::ParseError;
+use crate::cluster::Cluster;
 use crate::cluster::call::Answered;
-use crate::common::error::{Effect, Error, Outcome, Result};
+use crate::common::error::{Effect, Error, Outcome, Quoted, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::status::Status;
 use crate::net::http1::head::parse_decimal;
 use crate::net::http1::headers::Name;
-use crate::net::message::HttpResponse;
+use crate::net::message::{HttpResponse, Request};
 use crate::types::response::Response;
 use crate::v2::failure;
 
@@ -81,6 +84,23 @@ pub fn decode_call(answered: Answered, effect: Effect) -> Result<Response> {
         Ok(response) => Ok(response.with_resent(answered.outcome != Outcome::NotApplied)),
         Err(error) => Err(answered.annotate(error)),
     }
+}
+
+/// The HTTP status with which etcd denies a permission.
+pub const DENIED: u16 = 401;
+
+/// The error for that status. It names the key, which the response does not have.
+#[cold]
+pub fn denial(cluster: &Cluster, request: &Request, answered: Answered) -> Error {
+    let verb = match request.method {
+        Method::GET => "get",
+        Method::PUT => "set",
+        Method::POST => "create a key in",
+        _ => "delete",
+    };
+    let path = request.path.strip_prefix(cluster.config.keys.prefix.as_str()).unwrap_or(&request.path);
+    let error = failure::refusal(&answered.response, &answered.endpoint, request.effect);
+    answered.annotate(cluster.explain_denial(error, &|| format!("{verb} {}", Quoted(path.as_bytes()))))
 }
 
 #[cfg(test)]

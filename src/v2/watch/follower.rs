@@ -18,7 +18,7 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
 use crate::cluster::watch::{EventSource, Events, Failures, Position, StaleEvent, report};
 use crate::common::backoff::{Backoff, pauses};
-use crate::common::error::{Effect, Error, Result};
+use crate::common::error::{Effect, Error, Quoted, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::log::Level;
@@ -255,7 +255,8 @@ impl HttpWatch {
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, max_share: None };
         let mut round = endpoints.round();
         let mut call_log = CallLog::new(Effect::Read);
-        let (opened, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut call_log, &config.log).await?;
+        let (opened, endpoint) =
+            run_attempts(&attempt, &mut round, &limits, &mut call_log, Some(&self.caller.cluster)).await?;
         Ok((opened, endpoint, call_log.take_errors(Status::Timeout, "")))
     }
 
@@ -397,12 +398,14 @@ impl HttpWatch {
     }
 
     fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
-        self.caller.config().log.write(Level::Warn, &format!("watch of {}: {}", self.key, error.message()));
         self.failures.fail_over(&self.caller.cluster, error, endpoint)
     }
 
     pub(super) async fn handle_refusal(&mut self, error: Error) -> Result<()> {
-        if is_history_cleared(&error) && self.options.resync { self.resync(&error).await } else { Err(error) }
+        if is_history_cleared(&error) && self.options.resync {
+            return self.resync(&error).await;
+        }
+        Err(self.caller.cluster.explain_denial(error, &|| format!("watch {}", Quoted(self.key.as_bytes()))))
     }
 
     /// Delivers the whole state and moves the position to its index.

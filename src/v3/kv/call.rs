@@ -18,6 +18,7 @@ use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{EndpointAttempt, decode_error};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::wire::decode::{DecodeError, index};
+use crate::v3::wire::describe;
 use crate::v3::wire::method;
 use crate::v3::{Api, endpoint_attempt};
 
@@ -41,6 +42,10 @@ pub fn record_native_call(api: &Api) {
 }
 
 impl Procedure for KvRequest {
+    fn describe(&self) -> String {
+        describe::request(self.method(), &self.message)
+    }
+
     fn effect(&self) -> Effect {
         self.effect
     }

@@ -64,6 +64,10 @@ impl Drop for Trace<'_> {
 }
 
 impl Procedure for Traced<'_> {
+    fn describe(&self) -> String {
+        self.call.describe()
+    }
+
     fn effect(&self) -> Effect {
         self.call.effect()
     }
@@ -91,6 +95,16 @@ pub(super) fn ttl(seconds: i64) -> Duration {
 }
 
 impl Procedure for LeaseCall {
+    fn describe(&self) -> String {
+        match self {
+            LeaseCall::Grant { .. } | LeaseCall::GrantOwn { .. } => "grant a lease".to_owned(),
+            LeaseCall::Revoke(id) | LeaseCall::Discard(id) => format!("revoke lease {id:x}"),
+            LeaseCall::KeepAlive(id) => format!("renew lease {id:x}"),
+            LeaseCall::Get { id, .. } => format!("read lease {id:x}"),
+            LeaseCall::List => "list the leases".to_owned(),
+        }
+    }
+
     fn effect(&self) -> Effect {
         match self {
             LeaseCall::Grant { .. } | LeaseCall::Revoke(_) => Effect::OneShotWrite,

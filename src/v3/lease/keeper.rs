@@ -14,8 +14,8 @@ use std::time::Duration;
 use super::registry::Lease;
 use super::stream::Renewals;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::state_log::{StateLog, Trouble};
 use crate::common::backoff::{Backoff, pauses};
-use crate::common::log::Level;
 use crate::common::random;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -53,6 +53,10 @@ pub struct Keeper {
     pauses: Backoff,
     /// A login that a member has rejected.
     outdated: Option<Arc<Login>>,
+    /// How many streams have failed since the last renewal.
+    failures: usize,
+    /// Whether etcd refuses renewals. Other failures are those of an endpoint.
+    state_log: StateLog,
     /// All times are by `uptime`.
     next_pass: Duration,
 }
@@ -107,6 +111,8 @@ impl Keeper {
             pause: Pause::AfterFailure { since: Duration::ZERO, length: Duration::ZERO, spread: 1.0 },
             pauses: pauses::LEASE,
             outdated: None,
+            failures: 0,
+            state_log: StateLog::default(),
             next_pass: Duration::ZERO,
         }
     }
@@ -145,7 +151,11 @@ impl Keeper {
     fn pass(&mut self, leases: &[Arc<Lease>]) {
         let (now, mut is_needed) = (clock::uptime(), false);
         self.next_pass = now + MAX_PASS_INTERVAL;
-        for lease in leases.iter().filter(|lease| lease.hold.ended().is_none()) {
+        for lease in leases {
+            if lease.hold.ended().is_some() {
+                lease.log_end(&self.api.config().log);
+                continue;
+            }
             is_needed = true;
             let term = lease.term();
             // Renewals that are almost due go along, so that many sessions share few passes and packets.
@@ -201,7 +211,7 @@ impl Keeper {
             // The oldest stays, because it answers first if all members are slow.
             self.members.remove(1);
         }
-        self.api.config().log.write(Level::Debug, &format!("renews leases at {}", endpoint.url()));
+        self.api.config().log.debug(format_args!("renews leases at {}", endpoint.url()));
         let opening = Box::pin(Renewals::open(self.api.clone(), endpoint.clone(), self.outdated.clone()));
         self.last_tried = Some(endpoint.clone());
         self.members.push(Member { endpoint, link: Link::Opening(opening) });
@@ -234,6 +244,7 @@ impl Keeper {
                 Link::Open { stream, .. } => match stream.poll_answer(&self.api, context) {
                     Poll::Pending => continue,
                     Poll::Ready(Ok(Some((lease, term)))) => {
+                        self.api.cluster().log_response(&member.endpoint);
                         if stream.waiting_since().is_none_or(|since| clock::uptime() < since + lease.term().ttl / 3) {
                             self.keep_only(position);
                         }
@@ -260,8 +271,11 @@ impl Keeper {
 
     fn accept(&mut self, lease: &Lease, term: Term) {
         lease.sent_on.store(0, Ordering::Relaxed);
+        self.failures = 0;
+        self.state_log.recover(&self.api.config().log, format_args!("leases are renewed again"));
         if term.ttl.is_zero() {
             lease.set_gone();
+            lease.log_end(&self.api.config().log);
         } else if term.sent_at >= lease.term().sent_at {
             lease.renew(term);
             self.plan_pass(due_at(&term).max(clock::uptime() + PASS_DELAY));
@@ -270,16 +284,19 @@ impl Keeper {
 
     fn fail(&mut self, position: usize, why: AttemptError) {
         let Member { endpoint, link } = self.members.remove(position);
-        let mut level = Level::Warn;
+        let (mut is_outdated, mut refused_id) = (false, None);
         if let (Link::Open { stream, .. }, AttemptError::Refused(refused)) = (&link, &why) {
             if stream.grpc().login.as_ref().is_some_and(|login| login.is_outdated(refused)) {
-                (self.outdated, level) = (stream.grpc().login.clone(), Level::Debug);
+                (self.outdated, is_outdated) = (stream.grpc().login.clone(), true);
             } else if let Some(lease) = &stream.refused {
                 // etcd ends the stream if the user may not renew one lease. That must not hold up the others.
                 self.api.state.leases.move_to_end(lease);
+                refused_id = Some(lease.id);
             }
         }
-        if !matches!(&why, AttemptError::Refused(refused) if refusal::classify(refused) == RefusalKind::Refused) {
+        let is_refused =
+            matches!(&why, AttemptError::Refused(refused) if refusal::classify(refused) == RefusalKind::Refused);
+        if !is_refused {
             link.leave_address();
         }
         let error = match why {
@@ -289,7 +306,18 @@ impl Keeper {
             AttemptError::Answered(error) => error,
             AttemptError::Failed(failed) => failed.into_error(),
         };
-        self.api.config().log.write(level, &format!("keep-alive stream: {}", error.message()));
+        let (cluster, log) = (self.api.cluster(), &self.api.config().log);
+        if is_outdated {
+            log.debug(format_args!("keep-alive stream: {error}"));
+        } else if is_refused {
+            let operation = || refused_id.map_or("renew leases".to_owned(), |id| format!("renew lease {id:x}"));
+            let error = cluster.explain_denial(error, &operation);
+            self.state_log.fail(log, Trouble::of(&error), format_args!("a lease cannot be renewed: {error}"));
+        } else {
+            self.failures = self.failures.saturating_add(1);
+            // One broken stream does not show that the only endpoint is down.
+            cluster.log_failure(&endpoint, &error, self.failures >= cluster.ring.current().list().len().max(2));
+        }
         self.last_tried.get_or_insert(endpoint);
         let spread = 0.5 + random::generator().f64() / 2.0;
         self.pause = Pause::AfterFailure { since: clock::uptime(), length: self.pauses.next_pause(), spread };

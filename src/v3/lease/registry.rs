@@ -8,12 +8,14 @@ use std::time::Duration;
 
 use tokio::sync::Notify;
 
+use crate::cluster::state_log::write_end;
 use crate::common::error::{Error, Result};
+use crate::common::log::Log;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
 use crate::rt::clock;
-use crate::rt::hold::{End, Hold};
+use crate::rt::hold::{End, Hold, Loss};
 use crate::types::lease::Term;
 
 pub struct Lease {
@@ -25,6 +27,8 @@ pub struct Lease {
     term: Mutex<Term>,
     is_gone: AtomicBool,
     is_being_revoked: AtomicBool,
+    /// Set until its end is logged. A lock or registration that has a session of its own speaks for it.
+    is_end_unlogged: AtomicBool,
     /// The number of the newest stream on which a renewal is unanswered, or 0.
     pub(super) sent_on: AtomicU64,
 }
@@ -38,6 +42,7 @@ impl Lease {
             term: Mutex::new(term),
             is_gone: AtomicBool::new(false),
             is_being_revoked: AtomicBool::new(false),
+            is_end_unlogged: AtomicBool::new(false),
             sent_on: AtomicU64::new(0),
         })
     }
@@ -54,7 +59,22 @@ impl Lease {
     /// Records that etcd no longer has the lease.
     pub fn set_gone(&self) {
         self.is_gone.store(true, Ordering::Relaxed);
-        self.hold.end(End::Lost);
+        self.hold.end(End::Lost(Loss::LeaseGone));
+    }
+
+    /// For the lease of a session that the application has opened.
+    pub fn log_start(&self, log: &Log) {
+        self.is_end_unlogged.store(true, Ordering::Relaxed);
+        log.debug(format_args!("session {:x} is open", self.id));
+    }
+
+    /// The keeper calls this, because whoever else ends a hold may have a lock that the log's callback needs.
+    pub(super) fn log_end(&self, log: &Log) {
+        if let Some(end) = self.hold.ended()
+            && self.is_end_unlogged.swap(false, Ordering::Relaxed)
+        {
+            write_end(log, format_args!("session {:x}", self.id), end.loss().map(Loss::cause));
+        }
     }
 
     pub fn is_gone(&self) -> bool {

@@ -320,9 +320,10 @@ impl<'a> Delivery<'a> {
         }
         let (prefix, url) = (String::from_utf8_lossy(&self.write.reserved.start), error.endpoint().unwrap_or_default());
         error.with_message(format!(
-            "permission denied at {url} for the receipts below '{}', so the write was not sent; grant the user \
+            "permission denied at {url} for the receipts below '{}', so the write was not sent; grant {} \
              readwrite on that prefix, or name another prefix for receipts",
-            one_line(&prefix)
+            one_line(&prefix),
+            self.api.cluster().describe_user(url)
         ))
     }
 

@@ -18,6 +18,7 @@ use crate::v3::features::Feature;
 use crate::v3::premise::Premise;
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::wire::decode::Decode;
+use crate::v3::wire::describe;
 use crate::v3::wire::messages::{TxnRequest, TxnResponse};
 use crate::v3::wire::method;
 
@@ -95,6 +96,10 @@ impl<'p> Request<'p> {
 }
 
 impl Procedure for Request<'_> {
+    fn describe(&self) -> String {
+        describe::request(self.method, &self.message)
+    }
+
     fn effect(&self) -> Effect {
         self.effect
     }

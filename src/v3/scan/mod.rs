@@ -155,6 +155,10 @@ impl PageRequest<'_> {
 }
 
 impl Procedure for PageRequest<'_> {
+    fn describe(&self) -> String {
+        self.request.describe()
+    }
+
     fn subject(&self) -> &[u8] {
         self.request.subject()
     }

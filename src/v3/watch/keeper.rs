@@ -13,6 +13,7 @@ use super::checks::response_timeout;
 use super::refusals::parse_refusal;
 use super::requests;
 use super::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, response_limit};
+use crate::cluster::member_check::explain_missing_grpc;
 use crate::common::backoff::pauses;
 
 use super::stream::Stream;
@@ -24,7 +25,6 @@ use crate::cluster::call_log::CallLog;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
 use crate::common::error::{Effect, Error};
-use crate::common::log::Level;
 use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -205,19 +205,20 @@ impl Keeper {
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, max_share: Some(HEDGE_AFTER) };
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
-        let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
+        let opened =
+            run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, Some(api.cluster())).await?;
         // Only now, because a login that has failed has replaced nothing.
         *self.setbacks.outdated.lock() = None;
         call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.setbacks.failures.record(error));
         Ok(opened)
     }
 
+    /// The next stream shows whether the endpoint has failed.
     fn log(&self, error: &Error) {
-        self.api.config().log.write(Level::Warn, &format!("watch stream: {}", error.message()));
+        self.api.config().log.debug(format_args!("watch stream: {error}"));
     }
 
     fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<(), Error> {
-        self.log(&error);
         self.setbacks.failures.fail_over(self.api.cluster(), error, endpoint)
     }
 }
@@ -270,7 +271,10 @@ impl Attempt for StreamAttempt<'_> {
         // Its failure is discarded, and so must its refusal be.
         let second = StreamAttempt { login_refusal: &OnceLock::new(), ..*self };
         let again = async { Box::pin(second.open(endpoint, budget, &Progress::default())).await };
-        hedge(self.open(endpoint, budget, progress), patience, again).await
+        match hedge(self.open(endpoint, budget, progress), patience, again).await {
+            Err(failed) => Err(Box::pin(explain_missing_grpc(&self.api.caller, endpoint, budget, failed)).await),
+            opened => opened,
+        }
     }
 }
 

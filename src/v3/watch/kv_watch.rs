@@ -413,7 +413,7 @@ impl KvWatch {
                 if let Some((_, text)) = refused.0.message.split_once(" desc = ") {
                     refusal.message = text.to_owned();
                 }
-                return Err(refusal::numbered_at(refusal, url, Status::Api));
+                return Err(self.history.explain_denial(refusal::numbered_at(refusal, url, Status::Api)));
             }
             SubscriptionEnd::Closed => {
                 let panic = self.history.api.cluster().poison.check().err();

@@ -7,9 +7,10 @@ use std::time::Duration;
 use tokio::sync::SemaphorePermit;
 
 use crate::cluster::unavailable::timeout_as_outage;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
+use crate::v3::wire::describe;
 
 use crate::rt::context::within;
 use crate::rt::future::{BoxFuture, hedge};
@@ -66,6 +67,11 @@ impl History {
             Front::Keys => Cow::default(),
             Front::Kv => Cow::Borrowed(&self.api.config().namespace),
         }
+    }
+
+    pub fn explain_denial(&self, error: Error) -> Error {
+        let Ok((key, end)) = self.namespace().in_store(&self.range) else { return error };
+        self.api.cluster().explain_denial(error, &|| format!("watch {}", describe::keys(&key, &end)))
     }
 
     /// Also returns the id of its cluster, or 0 if the server tells none.

@@ -216,7 +216,10 @@ impl<'a> StreamLoop<'a> {
                 let text = format!("the revision of the cluster at {} has fallen", self.stream.endpoint.url());
                 return Err(StreamEnd::Broken(Error::new(Status::InvalidResponse, text)));
             }
-            Event::Checked(Ok(response)) => self.checks.on_response(response, self.stream)?,
+            Event::Checked(Ok(response)) => {
+                self.checks.on_response(response, self.stream)?;
+                self.api.cluster().log_response(&self.stream.endpoint);
+            }
             Event::Timer => self.on_timer()?,
             Event::Leave => return Err(StreamEnd::Replaced),
         }

@@ -4,8 +4,10 @@
 //! message, in place).
 //!
 //! Start reading at `etcd.proto`, from which `messages.rs` is generated. `method.rs` has the paths of the calls.
+//! `describe.rs` puts a request into words.
 
 pub mod decode;
+pub mod describe;
 #[rustfmt::skip]
 #[allow(clippy::all, clippy::pedantic)]
 pub mod messages;

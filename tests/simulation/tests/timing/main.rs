@@ -12,6 +12,7 @@ mod holders;
 mod keys_lifetimes;
 mod keys_watchers;
 mod leases;
+mod log;
 mod logins;
 mod nearest;
 mod readiness;
