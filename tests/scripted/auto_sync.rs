@@ -142,11 +142,13 @@ fn in_the_background_failures_are_one_warning_and_it_goes_on(protocol: Protocol)
     client.start_auto_sync(50).expect("started");
     let warnings =
         || journal.lines().iter().filter(|(_, line)| line.contains("auto-sync failed and tries again in")).count();
-    wait_for_lists(&member, 3);
-    assert_eq!(warnings(), 1, "repeats are counted");
+    wait_until("a sync has failed", || warnings() > 0);
+    let requests_per_sync = member.lists();
+    wait_for_lists(&member, 3 * requests_per_sync);
     up.store(true, Ordering::SeqCst);
     let failed = member.lists();
     wait_for_lists(&member, failed + 3);
+    assert_eq!(warnings(), 1, "repeats are counted");
     client.get("/k").expect("calls go on meanwhile");
 }
 

@@ -1,4 +1,4 @@
-//! What is logged: at debug every attempt as a cURL command, at warn every endpoint that failed, never a secret.
+//! What is logged: at debug every attempt as a cURL command, at warn every endpoint that begins to fail, never a secret.
 
 use std::ffi::{CStr, c_char, c_void};
 use std::io::{Read, Write};

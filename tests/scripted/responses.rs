@@ -259,8 +259,8 @@ fn http_cluster_client_get_version_tells_what_is_wrong() {
         let server = ScriptedServer::always(reply);
         let failure = Client::of(&server.endpoint()).version().expect_err("no version");
         assert_eq!((failure.status, failure.http_status), (status, http_status), "{failure:?}");
-        // A server without this path may serve the call over gRPC.
-        let asked = if (status, http_status) == (ETCD_ERR_INVALID_RESPONSE, 404) { 2 } else { 1 };
+        // A server without this path may serve the call over gRPC, or be a peer port.
+        let asked = if (status, http_status) == (ETCD_ERR_INVALID_RESPONSE, 404) { 3 } else { 1 };
         assert_eq!((failure.outcome, server.requests().len()), (ETCD_NOT_APPLIED, asked));
         assert!(failure.message.contains(&server.endpoint()), "{}", failure.message);
     }

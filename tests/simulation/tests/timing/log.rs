@@ -194,7 +194,7 @@ fn a_denial_names_the_user_the_operation_and_the_key_and_no_value() {
                 client.kv().commit(&Txn::new().put("x", "hush").delete("y")).err(),
                 "run a transaction (put 'x', delete 'y')",
             ),
-            (client.set("/x", "hush").err(), "set '/x'"),
+            (client.set("/contents", "hush").err(), "set '/contents'"),
         ] {
             let message = failure.expect("a denial").message;
             assert!(message.starts_with("etcdserver: permission denied at ") && !message.contains("hush"), "{message}");
