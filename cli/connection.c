@@ -5,20 +5,26 @@
 #include "failure.h"
 #include "output.h"
 #include "password.h"
+#include "typed.h"
 
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* All clients come from one configuration, because a certificate in a pipe can be read only once. */
+static etcd_config *config;
+static pthread_mutex_t config_lock = PTHREAD_MUTEX_INITIALIZER;
 
 /* Failed endpoints are logged even if another one responded, because an operator needs to know. With a single endpoint the
  * call's error says it all, except for a watch: it continues after errors, so -v logs more. */
 static etcd_log_level log_level(const struct options *options)
 {
-    bool error_says_all = !has_several_endpoints(options) && strcmp(options->command, "watch") != 0;
+    bool error_says_all = !options->has_several_endpoints && strcmp(options->command, "watch") != 0;
 
     if (options->verbosity > 1) return ETCD_LOG_DEBUG;
     if (options->verbosity > 0) return error_says_all ? ETCD_LOG_ERROR : ETCD_LOG_INFO;
-    return has_several_endpoints(options) ? ETCD_LOG_WARN : ETCD_LOG_ERROR;
+    return options->has_several_endpoints ? ETCD_LOG_WARN : ETCD_LOG_ERROR;
 }
 
 static void print_log(void *user_data, etcd_log_level level, const char *message)
@@ -39,29 +45,79 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
     funlockfile(stderr);
 }
 
-static etcd_config *new_config(const struct options *options)
+/* Does not show the values, which may be secrets. */
+static void warn_of_unread_variables(const struct options *options)
 {
-    etcd_config *config = etcd_config_new();
+    const struct {
+        const char *name;
+        bool is_replaced;
+    } variables[] = {
+        {"ETCDCTL_ENDPOINTS", options->endpoints},
+        {"ETCDCTL_DISCOVERY_SRV", options->endpoints},
+        {"ETCDCTL_CACERT", options->ca_file},
+        {"ETCDCTL_CERT", options->certificate_file},
+        {"ETCDCTL_KEY", options->certificate_file},
+        {"ETCDCTL_INSECURE_TRANSPORT", options->ca_file},
+        {"ETCDCTL_INSECURE_SKIP_TLS_VERIFY", options->ca_file},
+        {"ETCDCTL_USER", options->user},
+        {"ETCDCTL_AUTH_JWT_TOKEN", options->user},
+    };
+    char names[256] = "", message[320];
 
-    must(etcd_config_set_request_timeout_ms(config, options->timeout_ms), "--timeout");
-    if (options->ca_file) must(etcd_config_add_ca_file(config, options->ca_file), "--cacert");
-    if (options->certificate_file)
-        must(etcd_config_set_client_cert_files(config, options->certificate_file, options->key_file), "--cert");
-    if (options->v3_root) must(etcd_config_set_v3_root(config, options->v3_root), "--v3-root");
-    return config;
+    for (size_t i = 0; i < sizeof variables / sizeof variables[0]; i++) {
+        char *value = NULL;
+        size_t length = strlen(names);
+        bool is_set = etcd_env_variable(variables[i].name, &value, NULL) != ETCD_OK || value;
+        bool is_in_use = value && options->endpoints_variable && strcmp(value, options->endpoints_variable) == 0;
+        if (is_set && !is_in_use && !variables[i].is_replaced)
+            snprintf(names + length, sizeof names - length, "%s%s", length ? ", " : "", variables[i].name);
+        etcd_string_free(value);
+    }
+    snprintf(message, sizeof message, "%s: not read without --from-env", names);
+    if (*names) print_log((void *)(uintptr_t)options, ETCD_LOG_WARN, message);
 }
 
-static void add_endpoints(etcd_config *config, const char *endpoints)
+/* `source` is the option or the variable that gave the value. */
+static void set(const char *name, const char *value, const char *source)
 {
-    etcd_client *none = NULL;
     etcd_error *error = NULL;
 
-    if (etcd_config_add_endpoint(config, endpoints) == ETCD_OK) return;
-    etcd_client_new(config, &none, &error); /* fails for lack of a valid endpoint, and reports why */
-    refuse_usage("endpoints: %s", message_of(error));
+    if (!value || etcd_config_set(config, name, value, ETCD_STRLEN, &error) == ETCD_OK) return;
+    must(error ? ETCD_OK : ETCD_ERR_NO_MEMORY, source);
+    const char *why = message_of(error);
+    size_t length = strlen(name);
+    if (strncmp(why, name, length) == 0 && strncmp(why + length, ": ", 2) == 0) why += length + 2;
+    refuse_usage("%s: %s", source, why);
 }
 
-static void add_user(etcd_config *config, const char *user)
+static void set_timeout(const struct options *options)
+{
+    const char *text = options->timeout_with_unit;
+
+    if (text && etcd_config_set(config, "request_timeout", text, ETCD_STRLEN, NULL) != ETCD_OK)
+        refuse_usage("--timeout: '%s' is not a number of seconds, such as 5 or 0.5, or a duration such as 500ms", text);
+    if (!text && (options->has_timeout || !options->from_env))
+        must(etcd_config_set_request_timeout_ms(config, options->timeout_ms), "--timeout");
+}
+
+static bool has_only_spaces_between_urls(const char *list)
+{
+    size_t length = find_word(&list);
+    return !memchr(list, ',', length) && memchr(list, ' ', length) && !strstr(list, " #");
+}
+
+static void set_endpoints(const struct options *options)
+{
+    const char *list = options->endpoints ? options->endpoints : options->endpoints_variable;
+
+    /* The strict form comes first, because only there is a space always a part of a socket's path. */
+    if (!list || etcd_config_add_endpoint(config, list) == ETCD_OK) return;
+    /* Scripts can rely on this refusal, which the option has had in every release. */
+    if (options->endpoints && has_only_spaces_between_urls(list)) refuse_usage("--endpoints: has a space; endpoints have commas between");
+    set("endpoints", list, options->endpoints ? "--endpoints" : "ETCD_ENDPOINTS");
+}
+
+static void add_user(const char *user)
 {
     /* Do not print the argument: other tools accept a password after the colon. */
     if (strchr(user, ':')) refuse_usage("--user: takes the name alone, without a colon; the password is asked for, or in ETCD_PASSWORD");
@@ -73,40 +129,67 @@ static void add_user(etcd_config *config, const char *user)
     if (!password) refuse_usage("--user: there is no terminal to ask for the password of '%s': set ETCD_PASSWORD", user);
     if (etcd_config_set_credentials(config, user, password) != ETCD_OK)
         refuse_usage("--user: name and password must be UTF-8; the password is asked for, or in ETCD_PASSWORD");
+    note_login_text("--user", user);
     if (asked) forget_password(asked);
+    else note_login_text("ETCD_PASSWORD", password);
 }
 
-etcd_client *connect_to_cluster(const struct options *options)
+static void check_setup(const struct options *options, etcd_status status, etcd_error **error)
 {
-    etcd_config *config = new_config(options);
+    if (status == ETCD_OK) return;
+    int code = report_failure(options, NULL, status, *error);
+    /* Nothing has been sent yet, so a TLS error means that the certificate files are unusable. */
+    exit(status == ETCD_ERR_TLS ? EXIT_USAGE : code);
+}
+
+etcd_client *connect_to_cluster(struct options *options)
+{
     etcd_client *client = NULL;
     etcd_error *error = NULL;
 
-    if (options->endpoints) add_endpoints(config, options->endpoints);
-    if (options->user) add_user(config, options->user);
-    must(etcd_config_set_log(config, log_level(options), print_log, (void *)(uintptr_t)options, NULL), "log");
+    config = etcd_config_new();
+    must(config ? ETCD_OK : ETCD_ERR_NO_MEMORY, "settings");
+    set_timeout(options);
+    set("ca_file", options->ca_file, "--cacert");
+    /* The key comes first, so that the certificate's file is never taken for it. */
+    set("key_file", options->key_file, "--key");
+    set("cert_file", options->certificate_file, "--cert");
+    set("v3_root", options->v3_root, "--v3-root");
+    set_endpoints(options);
+    if (!options->from_env) warn_of_unread_variables(options);
+    if (options->user) add_user(options->user);
+    if (options->from_env) check_setup(options, etcd_config_fill_from_env(config, &error), &error);
+
+    options->has_several_endpoints = setting_contains(config, "endpoints", ",");
+    must(etcd_config_set_log(config, log_level(options), print_log, options, NULL), "log");
     must(etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC), "log");
-    etcd_status status = etcd_client_new(config, &client, &error);
-    etcd_config_free(config);
-    if (status == ETCD_OK) return client;
-    /* Nothing has been sent yet, so a TLS error means that the certificate files are unusable. */
-    if (status == ETCD_ERR_TLS) {
-        print_failure(options, NULL, status, error);
-        etcd_error_free(error);
-        exit(EXIT_USAGE);
-    }
-    exit(report_failure(options, NULL, status, error));
+    check_setup(options, etcd_client_new(config, &client, &error), &error);
+    options->timeout_ms = etcd_client_request_timeout_ms(client);
+
+    /* From here on the configuration serves connect_to_member. */
+    must(etcd_config_set_credentials(config, NULL, NULL), "settings");
+    must(etcd_config_set_log(config, ETCD_LOG_ERROR, NULL, NULL, NULL), "log");
+    return client;
 }
 
-etcd_client *connect_to_member(const struct options *options, const etcd_strings *urls)
+etcd_client *connect_to_member(const etcd_strings *urls)
 {
-    etcd_config *config = new_config(options);
     etcd_client *client = NULL;
-    etcd_status status = ETCD_OK;
 
-    for (size_t i = 0; i < etcd_strings_len(urls) && status == ETCD_OK; i++)
+    pthread_mutex_lock(&config_lock);
+    /* The first URL replaces those of the previous client. */
+    etcd_status status = etcd_config_set(config, "endpoints", etcd_strings_get(urls, 0), ETCD_STRLEN, NULL);
+    for (size_t i = 1; i < etcd_strings_len(urls) && status == ETCD_OK; i++)
         status = etcd_config_add_endpoint(config, etcd_strings_get(urls, i));
     if (status == ETCD_OK) etcd_client_new(config, &client, NULL);
-    etcd_config_free(config);
+    pthread_mutex_unlock(&config_lock);
     return client;
+}
+
+void disconnect(etcd_client *client)
+{
+    /* Unlike free, close waits for the library's threads. The command has finished, so an error here is ignored. */
+    etcd_client_close(client, 5000, NULL);
+    etcd_client_free(client);
+    etcd_config_free(config);
 }

@@ -6,11 +6,14 @@
 
 #include <etcd_client.h>
 
-/* Returns a client for the whole cluster. Exits if the options are unusable. */
-etcd_client *connect_to_cluster(const struct options *options);
+/* Returns a client for the whole cluster, and completes the options with what the library has read. Exits if they are unusable. */
+etcd_client *connect_to_cluster(struct options *options);
 
-/* Returns a client for one member's advertised URLs, or NULL if they are unusable. It has no user or password: those URLs
+/* Ends the client of connect_to_cluster. */
+void disconnect(etcd_client *client);
+
+/* Returns a client for one member's advertised URLs, or NULL if they are unusable. It has no password or token: those URLs
  * may not be trustworthy, and the health checks need no login. */
-etcd_client *connect_to_member(const struct options *options, const etcd_strings *urls);
+etcd_client *connect_to_member(const etcd_strings *urls);
 
 #endif

@@ -1,6 +1,7 @@
 #include "failure.h"
 
 #include "output.h"
+#include "password.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -70,12 +71,13 @@ void print_failure(const struct options *options, const char *key, etcd_status s
     fputc('\n', stderr);
     if (etcd_error_api_code(error) == ETCD_API_NOT_FILE)
         fputs("  It is a directory: etcdc ls lists it, etcdc rm --dir or --recursive deletes it.\n", stderr);
+    if (exit_code_of(status, error) == EXIT_NOT_ALLOWED) print_login_hint("  ");
     if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED)
         fputs("  Nobody knows whether the write happened or will: etcdc get shows what is there now.\n", stderr);
     if (etcd_error_outcome(error) == ETCD_APPLIED)
         fputs("  The write happened; only its answer could not be used.\n", stderr);
     /* With a single endpoint, the message above already contains its error. */
-    for (size_t i = 0; options->verbosity > 0 && has_several_endpoints(options) && i < etcd_error_list_len(error); i++) {
+    for (size_t i = 0; options->verbosity > 0 && options->has_several_endpoints && i < etcd_error_list_len(error); i++) {
         fprintf(stderr, "  endpoint #%zu: ", i);
         escaped_text(stderr, message_of(etcd_error_list_get(error, i)));
         fputc('\n', stderr);

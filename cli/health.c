@@ -112,8 +112,8 @@ static int probe_members(const struct options *options, const etcd_context *limi
     if (!probes) return EXIT_OTHER;
     for (size_t i = 0; i < count; i++) {
         const etcd_member *member = etcd_members_get(members, i);
-        probes[i] = (struct probe){.options = options, .limit = limit, .id = etcd_member_id(member),
-                                   .name = etcd_member_name(member), .urls = etcd_member_client_urls(member), .members = members};
+        probes[i] = (struct probe){.limit = limit, .id = etcd_member_id(member), .name = etcd_member_name(member),
+                                   .urls = etcd_member_client_urls(member), .members = members};
     }
     int code = probe_all(options, probes, count, quorum);
     free(probes);
@@ -134,7 +134,7 @@ static int probe_endpoints(const struct options *options, const etcd_context *li
     for (size_t i = 0; probes && each && i < count; i++) {
         each[i] = etcd_strings_new();
         must(etcd_strings_add(each[i], etcd_strings_get(endpoints, i)), "endpoints");
-        probes[i] = (struct probe){.options = options, .limit = limit, .id = "", .name = "", .urls = each[i]};
+        probes[i] = (struct probe){.limit = limit, .id = "", .name = "", .urls = each[i]};
     }
     if (probes && each) code = probe_all(options, probes, count, NULL);
     for (size_t i = 0; each && i < count; i++) etcd_strings_free(each[i]);
@@ -166,7 +166,7 @@ int command_health(const struct options *options, etcd_client *client)
 {
     int64_t ms = options->timeout_ms;
     etcd_context *limit = ms > 0 ? etcd_context_with_timeout_ms(NULL, ms) : etcd_context_new(NULL);
-    etcd_context *half = ms > 0 ? etcd_context_with_timeout_ms(limit, (ms + 1) / 2) : etcd_context_new(limit);
+    etcd_context *half = ms > 0 ? etcd_context_with_timeout_ms(limit, ms - ms / 2) : etcd_context_new(limit);
 
     int code = ask_all(options, limit, half, client);
     etcd_context_free(half);

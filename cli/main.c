@@ -45,9 +45,8 @@ int main(int count, char **words)
 
     etcd_client *client = connect_to_cluster(&options);
     int code = command->run(&options, client);
-    /* Unlike free, close waits for the library's threads. The command has finished, so an error here is ignored. */
-    etcd_client_close(client, 5000, NULL);
-    etcd_client_free(client);
+    disconnect(client);
+    free_options(&options);
     int output = flush_output();
     return code == EXIT_OK ? output : code;
 }

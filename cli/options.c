@@ -6,6 +6,7 @@
 #include "failure.h"
 #include "help.h"
 #include "output.h"
+#include "typed.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -19,7 +20,7 @@
 enum { A_WORD = 1 };
 
 /* Codes of the options without a short form. Those from QUORUM on apply only to some commands. */
-enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, JSON, VERSION,
+enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, FROM_ENV, JSON, VERSION,
        QUORUM, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT };
 
 static const struct option known[] = {
@@ -30,6 +31,7 @@ static const struct option known[] = {
     {"key", required_argument, NULL, KEY},
     {"user", required_argument, NULL, USER},
     {"v3-root", required_argument, NULL, V3_ROOT},
+    {"from-env", no_argument, NULL, FROM_ENV},
     {"json", no_argument, NULL, JSON},
     {"verbose", no_argument, NULL, 'v'},
     {"help", no_argument, NULL, 'h'},
@@ -64,29 +66,34 @@ void refuse_usage(const char *format, ...)
     exit(EXIT_USAGE);
 }
 
-/* Accepts digits only; strtoull would also accept a sign and spaces. */
+/* Accepts digits only; strtoull would also accept a sign. */
 static uint64_t read_number(const char *name, const char *text, uint64_t least, uint64_t most)
 {
     char *end = NULL;
+    size_t length = find_word(&text);
     bool is_number = *text >= '0' && *text <= '9';
 
     errno = 0;
     unsigned long long number = strtoull(text, &end, 10);
-    if (!is_number || *end != '\0' || errno != 0 || number < least || number > most)
-        refuse_usage("--%s: '%s' is not a whole number from %llu to %llu", name, text, (unsigned long long)least,
+    if (!is_number || end != text + length || errno != 0 || number < least || number > most)
+        refuse_usage("--%s: '%.*s' is not a whole number from %llu to %llu", name, (int)length, text, (unsigned long long)least,
                      (unsigned long long)most);
     return number;
 }
 
-static int64_t read_timeout_ms(const char *text)
+/* The library wants a unit, so plain seconds are read here. It gets any other text. */
+static void read_timeout(struct options *options, const char *text)
 {
     char *end = NULL;
-    double seconds = strtod(text, &end);
+    const char *word = text;
+    size_t length = find_word(&word);
+    double seconds = strtod(word, &end);
+    bool is_seconds = length > 0 && end == word + length && isfinite(seconds) && seconds >= 0 && seconds <= 1e9;
 
-    if (end == text || *end != '\0' || !isfinite(seconds) || seconds < 0 || seconds > 1e9)
-        refuse_usage("--timeout: '%s' is not a number of seconds, such as 5 or 0.5", text);
+    options->has_timeout = true;
+    options->timeout_with_unit = is_seconds ? NULL : text;
     /* Round up: a short timeout must not become 0, which means no limit. */
-    return (int64_t)ceil(seconds * 1000);
+    if (is_seconds) options->timeout_ms = (int64_t)ceil(seconds * 1000);
 }
 
 /* An empty path or name usually comes from an unset variable, and etcd cannot compare with an empty previous value. */
@@ -96,10 +103,13 @@ static const char *read_text(const char *name, const char *text)
     return text;
 }
 
-static const char *from_environment(const char *name)
+static char *from_environment(const char *name)
 {
-    const char *text = getenv(name);
-    return text && *text ? text : NULL;
+    char *text = NULL;
+    etcd_error *error = NULL;
+
+    if (etcd_env_variable(name, &text, &error) != ETCD_OK) refuse_usage("%s", error ? message_of(error) : "there is not enough memory");
+    return text;
 }
 
 static void print_and_end(const char *text, const char *more)
@@ -121,12 +131,13 @@ static void take_option(struct options *options, int option, const char *argumen
 {
     switch (option) {
     case ENDPOINTS: options->endpoints = read_text("endpoints", argument); break;
-    case TIMEOUT: options->timeout_ms = read_timeout_ms(argument); options->has_timeout = true; break;
+    case TIMEOUT: read_timeout(options, argument); break;
     case CACERT: options->ca_file = read_text("cacert", argument); break;
     case CERT: options->certificate_file = read_text("cert", argument); break;
     case KEY: options->key_file = read_text("key", argument); break;
     case USER: options->user = read_text("user", argument); break;
     case V3_ROOT: options->v3_root = read_text("v3-root", argument); break;
+    case FROM_ENV: options->from_env = true; break;
     case JSON: options->json = true; break;
     case 'v': options->verbosity++; break;
     case 'h': print_and_end(help_text, exit_codes_text); break;
@@ -183,7 +194,8 @@ static void take_words(struct options *options, int count, char **words)
 /* Runs before the password prompt and before any connection. */
 static void refuse_contradictions(const struct options *options)
 {
-    if (options->key_file && !options->certificate_file) refuse_usage("--key belongs to a --cert, which is missing");
+    if (options->key_file && !options->certificate_file && !options->from_env)
+        refuse_usage("--key belongs to a --cert, which is missing");
     if (options->create && options->update) refuse_usage("--create and --update exclude each other");
     if (options->create && (options->prev_value || options->prev_index))
         refuse_usage("--create has no previous value to compare with");
@@ -194,14 +206,17 @@ void read_options(struct options *options, int count, char **words)
 {
     *options = (struct options){.timeout_ms = 5000};
     take_words(options, count, words);
-    if (!options->endpoints) options->endpoints = from_environment("ETCD_ENDPOINTS");
-    if (!options->user) options->user = from_environment("ETCD_USER");
     refuse_contradictions(options);
+    /* The library then reads the same variables as for a program, and ETCD_USER is not among them. */
+    if (options->from_env) return;
+    if (!options->endpoints) options->endpoints_variable = from_environment("ETCD_ENDPOINTS");
+    if (!options->user) options->user = options->user_variable = from_environment("ETCD_USER");
 }
 
-bool has_several_endpoints(const struct options *options)
+void free_options(struct options *options)
 {
-    return options->endpoints && strchr(options->endpoints, ',');
+    etcd_string_free(options->endpoints_variable);
+    etcd_string_free(options->user_variable);
 }
 
 void allow_only(const char *command, const char *allowed)

@@ -8,9 +8,10 @@
 struct options {
     /* For every command. NULL = not given. */
     const char *endpoints, *ca_file, *certificate_file, *key_file, *user, *v3_root;
-    int64_t timeout_ms; /* 0 = none */
-    bool has_timeout;
-    bool json;
+    char *endpoints_variable, *user_variable; /* owned; set if the variable stands in for its option */
+    const char *timeout_with_unit;            /* for the library to read */
+    int64_t timeout_ms;                       /* 0 = none */
+    bool has_timeout, has_several_endpoints, from_env, json;
     int verbosity;
 
     /* For some commands only. */
@@ -29,8 +30,7 @@ struct options {
 
 /* Fills `options`. Exits after --help and --version, and with EXIT_USAGE on a usage error. */
 void read_options(struct options *options, int count, char **words);
-
-bool has_several_endpoints(const struct options *options);
+void free_options(struct options *options);
 
 /* Exits with EXIT_USAGE if a command-specific option was given that is not in `allowed`. Each name in `allowed` has a
  * space before and after it. */

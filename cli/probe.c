@@ -33,7 +33,7 @@ static bool is_of_another_cluster(const struct probe *probe)
 static void *ask(void *argument)
 {
     struct probe *probe = argument;
-    etcd_client *client = connect_to_member(probe->options, probe->urls);
+    etcd_client *client = connect_to_member(probe->urls);
 
     if (client && etcd_client_version(client, probe->limit, &probe->version, &probe->error) == ETCD_OK) {
         probe->is_reachable = true;

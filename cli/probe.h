@@ -2,12 +2,9 @@
 #ifndef ETCDC_PROBE_H
 #define ETCDC_PROBE_H
 
-#include "options.h"
-
 #include <etcd_client.h>
 
 struct probe {
-    const struct options *options;
     const etcd_context *limit; /* deadline for all requests */
     const char *id, *name;     /* borrowed; "" if unknown */
     const etcd_strings *urls;  /* borrowed */

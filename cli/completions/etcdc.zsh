@@ -21,6 +21,7 @@ local -a specs=(
     '--key=[use this private key for the client certificate]:PEM file:_files'
     '--user=[authenticate as this user]:etcd user: '
     '--v3-root=[on etcd v3, work below this path]:key path: '
+    '--from-env[read the variables of etcdctl, as a program does]'
     '--json[print one JSON object on each line]'
     '*'{-v,--verbose}'[print indexes and failed endpoints; twice, every attempt]'
     '(- : *)'{-h,--help}'[print the usage]'

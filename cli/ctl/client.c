@@ -55,8 +55,9 @@ static etcd_strings *given_flags(void)
         if (*value == '\0' && flag != DISCOVERY_SRV_NAME) fail(library_flags[i].code, "%s needs a value", flag_source(settings, flag));
         add_flag(flags, flag, value);
     }
-    /* Hides the variable, because set_login reads it. */
+    /* These hide the variables, because make_config chooses the login by the rules of etcdctl. */
     add_flag(flags, USER, "");
+    add_flag(flags, TOKEN, "");
     return flags;
 }
 
@@ -109,14 +110,9 @@ char *completed_endpoint(const char *endpoint, bool has_tls)
 {
     const char *host_end = strrchr(endpoint, ']'), *colon = strchr(host_end ? host_end : endpoint, ':');
 
-    if (strstr(endpoint, "://")) return allocated(strdup(endpoint));
-    if (starts_with(endpoint, "unix:") || starts_with(endpoint, "unixs:")) {
-        const char *path = strchr(endpoint, ':') + 1;
-        /* With only digits it is a port, on a host of that name. */
-        if (path[strspn(path, "0123456789")] != '\0') return text_printf("%.*s//%s", (int)(path - endpoint), endpoint, path);
-    }
     /* The library refuses a host without a scheme or a port, for which etcdctl takes the port of the scheme. */
-    return colon ? allocated(strdup(endpoint)) : text_printf("%s://%s", has_tls ? "https" : "http", endpoint);
+    if (colon || strstr(endpoint, "://")) return allocated(strdup(endpoint));
+    return text_printf("%s://%s", has_tls ? "https" : "http", endpoint);
 }
 
 static bool has_tls_flags(void)
@@ -154,16 +150,43 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
     funlockfile(stderr);
 }
 
+static void set_max_response(etcd_config *created)
+{
+    const char *text = settings->flags[MAX_RECV_BYTES];
+
+    if (text && etcd_config_set(created, "max_response_bytes", text, ETCD_STRLEN, NULL) == ETCD_OK) return;
+    /* The library refuses 0, which in etcdctl means the default. */
+    int64_t bytes = flag_number(settings, MAX_RECV_BYTES, 0);
+    accept_flag(settings, MAX_RECV_BYTES, etcd_config_set_max_response_bytes(created, bytes ? bytes : INT32_MAX));
+}
+
 etcd_config *new_config(void)
 {
-    int64_t max_response = flag_number(settings, MAX_RECV_BYTES, 0);
     etcd_config *created = allocated(etcd_config_new());
 
     etcd_config_set_protocol(created, ETCD_PROTOCOL_V3);
-    accept_flag(settings, MAX_RECV_BYTES, etcd_config_set_max_response_bytes(created, max_response ? max_response : INT32_MAX));
+    set_max_response(created);
     etcd_config_set_log_language(created, ETCD_LANGUAGE_ETCDC);
     if (is_on(settings, DEBUG_LOG)) accept_flag(settings, DEBUG_LOG, etcd_config_set_log(created, ETCD_LOG_DEBUG, print_log, NULL, NULL));
     return created;
+}
+
+/* The message begins with `label`. */
+static void set(const char *name, const char *value, const char *label)
+{
+    etcd_error *error = NULL;
+
+    if (etcd_config_set(config, name, value, ETCD_STRLEN, &error) == ETCD_OK) return;
+    report(label, error);
+    exit(CTL_BAD_ARGUMENTS);
+}
+
+static void set_token(const char *token)
+{
+    char *label = text_printf("Error: %s", flag_source(settings, TOKEN));
+
+    set("token", token, label);
+    free(label);
 }
 
 static void make_config(void)
@@ -177,7 +200,7 @@ static void make_config(void)
     etcd_config_set_connect_timeout_ms(config, DIAL_TIMEOUT_MS);
     if (!settings->flags[DISCOVERY_SRV]) refuse_user_in_endpoint();
     read_flags(with_completed_endpoints(given_flags()));
-    if (token && *token) accept_flag(settings, TOKEN, etcd_config_set_token(config, token));
+    if (token && *token) set_token(token);
     else set_login(config, settings, USER, PASSWORD);
 }
 
@@ -201,15 +224,11 @@ etcd_client *client(void)
 
 etcd_client *client_of_endpoint(const char *endpoint)
 {
-    /* The shared client comes first. Its configuration is then changed, which keeps the password and a discovery's server name. */
+    /* The shared client comes first. Only the endpoints of its configuration change, so a certificate in a pipe is not read again. */
     client();
-    etcd_strings *flags = given_flags();
-    add_flag(flags, DISCOVERY_SRV, "");
-    add_flag(flags, CACERT, "");
     char *url = completed_endpoint(endpoint, has_tls_flags());
-    add_flag(flags, ENDPOINTS, url);
+    set("endpoints", url, "Error");
     free(url);
-    read_flags(flags);
     return new_client();
 }
 

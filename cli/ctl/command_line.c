@@ -2,6 +2,7 @@
 
 #include "command_line.h"
 
+#include "../typed.h"
 #include "errors.h"
 #include "text.h"
 
@@ -127,8 +128,11 @@ int leading_flags(int count, char **words)
 
 bool is_on(const struct command_line *line, enum flag flag)
 {
-    static const char *const values[] = {"false", "true", "f", "t", "0", "1", NULL};
-    return flag_choice(line, flag, values) % 2 == 1;
+    const char *value = line->flags[flag];
+    bool on = false;
+
+    if (value && !read_switch(value, &on)) fail(CTL_ERROR, "%s takes true or false, not '%s'", flag_source(line, flag), value);
+    return on;
 }
 
 bool is_off(const struct command_line *line, enum flag flag)
@@ -141,21 +145,22 @@ int flag_choice(const struct command_line *line, enum flag flag, const char *con
     const struct flag_description *known = &flag_descriptions[flag];
     const char *value = line->flags[flag];
 
-    if (!value || (known->value && *value == '\0')) return 0;
+    if (!value || *value == '\0') return 0;
+    size_t length = find_word(&value);
     for (int i = 0; choices[i]; i++)
-        if (strcasecmp(choices[i], value) == 0) return i;
-    if (!known->value) fail(CTL_ERROR, "%s takes true or false, not '%s'", flag_source(line, flag), value);
-    fail(CTL_BAD_FEATURE, "%s cannot be '%s': %s", flag_source(line, flag), value, known->help);
+        if (strlen(choices[i]) == length && strncasecmp(choices[i], value, length) == 0) return i;
+    fail(CTL_BAD_FEATURE, "%s cannot be '%.*s': %s", flag_source(line, flag), (int)length, value, known->help);
 }
 
 int64_t parse_number(const char *text, int base, const char *what, int code)
 {
     char *end = NULL;
+    size_t length = find_word(&text);
 
     errno = 0;
     long long number = strtoll(text, &end, base);
-    if (end == text || *end != '\0' || errno != 0)
-        fail(code, "%s: '%s' is not a %s number of 64 bits", what, text, base == 16 ? "hexadecimal" : "whole");
+    if (end == text || end != text + length || errno != 0)
+        fail(code, "%s: '%.*s' is not a %s number of 64 bits", what, (int)length, text, base == 16 ? "hexadecimal" : "whole");
     return number;
 }
 

@@ -39,6 +39,8 @@ void set_login(etcd_config *config, const struct command_line *line, enum flag u
     /* The name alone comes first, so that a failure is blamed on the right one. */
     accept_flag(line, user_flag, etcd_config_set_credentials(config, user, ""));
     accept_flag(line, source, etcd_config_set_credentials(config, user, password ? password : typed));
+    note_login_text(flag_source(line, user_flag), line->flags[user_flag]);
+    if (password && source == password_flag) note_login_text(flag_source(line, source), password);
     if (typed) forget_password(typed);
     free(user);
 }

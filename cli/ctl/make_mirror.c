@@ -45,7 +45,7 @@ static etcd_client *connect_to_destination(const struct command_line *line)
     /* A write that times out ends the mirror, so the default is generous. */
     etcd_config_set_request_timeout_ms(config, flags[COMMAND_TIMEOUT] ? etcd_client_request_timeout_ms(client()) : WRITE_TIMEOUT_MS);
     /* etcd_client_new explains the failures of these setters. Any TLS setter makes HOST:PORT mean https. */
-    etcd_config_add_endpoint(config, url);
+    etcd_config_set(config, "endpoints", url, ETCD_STRLEN, NULL);
     if (has_tls) etcd_config_set_insecure_skip_verify(config, 0);
     if (flags[DEST_CACERT]) etcd_config_add_ca_file(config, flags[DEST_CACERT]);
     if (flags[DEST_CERT]) etcd_config_set_client_cert_files(config, flags[DEST_CERT], flags[DEST_KEY]);

@@ -2,6 +2,7 @@
 
 #include "text.h"
 
+#include "../typed.h"
 #include "errors.h"
 
 #include <math.h>
@@ -58,12 +59,15 @@ void add_string(etcd_strings *list, const char *text)
 etcd_strings *split_list(const char *text)
 {
     static const char separators[] = ", \t\r\n\"'";
-    size_t length = strlen(text);
-    bool is_bracketed = text[0] == '[' && text[length - 1] == ']';
+    const char *comment = strstr(text, " #");
+    char *copy = allocated(strndup(text, comment ? (size_t)(comment - text) : strlen(text))), *rest = NULL;
+    const char *word = copy;
+    size_t length = find_word(&word);
+    char *items = copy + (word - copy);
     etcd_strings *list = etcd_strings_new();
-    char *copy = allocated(is_bracketed ? strndup(text + 1, length - 2) : strdup(text)), *rest = NULL;
 
-    for (char *item = strtok_r(copy, separators, &rest); item; item = strtok_r(NULL, separators, &rest)) add_string(list, item);
+    if (items[0] == '[' && items[length - 1] == ']') items[0] = items[length - 1] = ' ';
+    for (char *item = strtok_r(items, separators, &rest); item; item = strtok_r(NULL, separators, &rest)) add_string(list, item);
     free(copy);
     return list;
 }

@@ -11,7 +11,8 @@ char *text_size(uint64_t bytes);
 
 bool starts_with(const char *text, const char *prefix);
 
-/* Splits URLs that have commas or spaces between them, and may have the quotes and brackets of JSON. */
+/* Splits URLs that have commas or spaces between them, and may have the quotes and brackets of JSON. Unlike the library, it keeps
+ * their spelling, which commands print. */
 etcd_strings *split_list(const char *text);
 void add_string(etcd_strings *list, const char *text);
 

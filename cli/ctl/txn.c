@@ -12,11 +12,16 @@
 #include "quoting.h"
 #include "text.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define SPACE " \t\r\n"
+
+/* How many bytes after the transaction are searched for text. */
+enum { LOOK_AHEAD = 4096 };
 
 struct input {
     char *buffer, *rest;
@@ -49,6 +54,34 @@ static bool skip(struct input *input, const char *token)
     return true;
 }
 
+/* Returns the length of the character at `text` if Unicode counts it as a space, and otherwise 0. */
+static size_t space_length(const char *text)
+{
+    static const char *const spaces[] = {
+        "\xc2\x85", "\xc2\xa0", "\u1680", "\u2000", "\u2001", "\u2002", "\u2003", "\u2004", "\u2005", "\u2006",
+        "\u2007",   "\u2008",   "\u2009", "\u200a", "\u2028", "\u2029", "\u202f", "\u205f", "\u3000",
+    };
+
+    if ((unsigned char)*text < 0x80) return *text != '\0' && strchr(SPACE "\v\f", *text);
+    for (size_t i = 0; i < sizeof spaces / sizeof spaces[0]; i++)
+        if (starts_with(text, spaces[i])) return strlen(spaces[i]);
+    return 0;
+}
+
+/* Text that was copied from a web page often has no-break spaces around its lines, which etcdctl removes too. */
+static char *trimmed(char *line)
+{
+    while (space_length(line) > 0) line += space_length(line);
+    char *end = line;
+    for (char *next = line; *next != '\0';) {
+        size_t length = space_length(next);
+        if (length > 0) next += length;
+        else end = ++next;
+    }
+    *end = '\0';
+    return line;
+}
+
 /* Returns false for an empty line. Input that was cut short must not run as a smaller transaction. */
 static bool read_line(struct input *input)
 {
@@ -59,7 +92,26 @@ static bool read_line(struct input *input)
     if (strlen(input->buffer) != (size_t)length) refuse_line("text, with \"\\x00\" for a zero byte");
     input->rest = input->buffer;
     if (input->line_number == 1) skip(input, "\xef\xbb\xbf");
+    input->rest = trimmed(input->rest);
     return skip_space(input);
+}
+
+/* One empty line too many moves each list into the next, and the last out of the transaction. This does not wait for input, because
+ * the writer may be waiting for the result. */
+static void warn_of_trailing_text(const struct input *input)
+{
+    char ahead[LOOK_AHEAD + 1];
+    int mode = fcntl(STDIN_FILENO, F_GETFL);
+    off_t position = ftello(stdin);
+
+    if (isatty(STDIN_FILENO) || mode < 0 || fcntl(STDIN_FILENO, F_SETFL, mode | O_NONBLOCK) != 0) return;
+    ahead[fread(ahead, 1, LOOK_AHEAD, stdin)] = '\0';
+    fcntl(STDIN_FILENO, F_SETFL, mode);
+    /* The rest of a file stays for the script's next command. */
+    if (position >= 0) fseeko(stdin, position, SEEK_SET);
+    if (*trimmed(ahead) != '\0')
+        fprintf(stderr, "Warning: the text after line %zu is ignored: each empty line ends one of the three lists of the transaction\n",
+                input->line_number);
 }
 
 static etcd_kv_field read_field(struct input *input)
@@ -202,6 +254,7 @@ int ctl_txn(const struct command_line *line)
     prompt(line, "failure requests (get, put, del):");
     struct branch failure = read_branch(txn, &input);
     set_input_line(0, NULL);
+    warn_of_trailing_text(&input);
 
     check(etcd_kv_commit(client(), NULL, txn, &response, &error), &error);
     print_txn(response, etcd_kv_response_succeeded(response) ? success : failure);

@@ -47,6 +47,30 @@ for case in DIAL_TIMEOUT=5/1 INSECURE_TRANSPORT=perhaps/1 HEX=perhaps/1 MAX_RECV
         [[ $err != *secret* ]] || fail "the message has the password")
 done
 
+# Flags may have the same marks, and a switch takes the words of the library.
+ETCDCTL_INSECURE_SKIP_TLS_VERIFY=no ETCDCTL_HEX='Off,' etcdc ctl get a --print-value-only=$' YES\r'; expect_code 0; expect_out 1
+etcdc ctl get a -w $'"JSON",\r' --limit $'1\r' --max-recv-bytes '1 MiB'; expect_code 0; expect_out_has '"count":1'
+etcdc ctl get a --max-recv-bytes 1B; expect_code 1
+etcdc ctl get a --max-recv-bytes 0; expect_code 0
+for list in "[\"$endpoints\"],"$'\r' "$endpoints # ours"; do
+    etcdc ctl endpoint health --endpoints "$list"; expect_code 0; expect_out_has "$endpoints is healthy"
+done
+for scheme in '' http://; do
+    etcdc ctl endpoint health --endpoints "${scheme}[127.0.0.1]:${endpoints##*:}"; expect_code 0
+done
+
+# A transaction loses the spaces of Unicode around its lines, and says when text is left over.
+etcdc ctl txn <<<$'\u00a0\n\u3000put spaced v\u00a0w\u00a0\nput quoted "v\u00a0"\n\n\n \n'; expect_code 0; expect_err ""
+etcdc ctl get spaced --print-value-only; expect_out $'v\u00a0w'
+etcdc ctl get quoted --print-value-only; expect_out $'v\u00a0'
+etcdc ctl txn <<<$'ver("z") = "0"\n\n\nput k yes\n\nput k no\n'; expect_code 0; expect_out SUCCESS
+expect_err_has "Warning: the text after line 5 is ignored"
+# Looking for that text neither takes the rest of a file, nor waits for a writer that is still there.
+printf '\n\n\nrest\n' >"$SCRATCH/input"
+{ etcdc ctl txn; out=$(cat); } <"$SCRATCH/input"; expect_code 0; expect_out rest
+mkfifo "$SCRATCH/open"
+{ printf '\n\n\n' >&0; etcdc ctl txn; } <>"$SCRATCH/open"; expect_code 0; expect_err ""
+
 # A waiter that is interrupted leaves the queue, and a holder that loses its lock stops its program.
 "$ETCDC" ctl lock job --ttl 60 -- sh -c 'echo "$ETCD_LOCK_KEY"; exec sleep 600' >"$SCRATCH/held" 2>"$SCRATCH/holder" &
 holder=$!

@@ -87,3 +87,9 @@ ETCDCTL_USER='' ETCDCTL_AUTH_JWT_TOKEN=$(token_of root 'a b') etcdc ctl get k --
 ETCDCTL_AUTH_JWT_TOKEN=stale.1 etcdc ctl --user 'root:a b' get k --print-value-only; expect_out v
 etcdc ctl --auth-jwt-token secret.1 --debug get k; expect_code 1; expect_err_has "etcdserver: invalid auth token"
 [[ $err != *secret.1* ]] || fail "the message has the token"
+etcdc ctl --auth-jwt-token $'secret.1\r' get k; expect_code 128; expect_err_has "--auth-jwt-token"; expect_err_has "line break"
+ETCDCTL_USER='' ETCDCTL_AUTH_JWT_TOKEN=$(token_of root 'a b') etcdc ctl --auth-jwt-token '' get k; expect_code 1
+
+# A password is sent as it is, and a refusal says what is suspicious about it.
+ETCDCTL_USER='"root:a b"' etcdc ctl get k; expect_code 2; expect_err_has "ETCDCTL_USER has quotes around it"
+ETCDCTL_USER=root ETCDCTL_PASSWORD=$'a b\r' etcdc ctl get k; expect_code 2; expect_err_has "ETCDCTL_PASSWORD ends with a carriage return"

@@ -41,6 +41,8 @@ etcdc ctl put k v; expect_code 1; expect_err_has "certificate"
 ETCDCTL_CERT=client.pem ETCDCTL_KEY=client.key etcdc ctl put k v; expect_code 0
 etcdc ctl --cacert server.pem --cert both.pem get k; expect_code 0
 etcdc ctl --cert revoked.pem --key revoked.key put k v; expect_code 1; expect_err_has "certificate"; expect_err_has "context deadline exceeded"
+ETCDCTL_CERT=client.pem ETCDCTL_KEY=client.key etcdc --from-env health; expect_code 0; expect_out_has "1 of 1 members are healthy"
+ETCDCTL_CERT=client.pem ETCDCTL_KEY=other.key etcdc --from-env --key client.key get /k; expect_code 0; expect_out v
 
 # The destination of a mirror has its own certificates. This one copies within the cluster.
 export ETCDCTL_CERT=both.pem
@@ -50,3 +52,8 @@ pids[1]=$!
 has_copy() { [ "$("$ETCDC" ctl get copy --print-value-only)" = v ]; }
 wait_until has_copy
 kill_etcd 1
+
+# A pipe can be read only once, and the commands about health make a client for each member.
+etcdc --cacert <(cat ca.pem) --cert <(cat client.pem) --key <(cat client.key) health; expect_code 0
+etcdc ctl --cacert <(cat ca.pem) put a b; expect_code 0
+etcdc ctl --cacert <(cat ca.pem) --cert <(cat client.pem) --key <(cat client.key) endpoint health --cluster; expect_code 0

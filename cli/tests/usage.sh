@@ -31,6 +31,8 @@ wrong "--ttl: '1x' is not a whole number" set /a b --ttl 1x
 wrong "--prev-index: '18446744073709551616' is not" set /a b --prev-index 18446744073709551616
 wrong "--timeout: 'soon' is not a number of seconds" get /a --timeout soon
 wrong "--timeout: 'nan' is not a number of seconds" get /a --timeout nan
+wrong "--timeout: '5 min' is not a number of seconds" get /a --timeout '5 min'
+wrong "--cacert: ends with a carriage return" get /a --cacert $'ca.pem\r'
 wrong "--create and --update exclude each other" set /a b --create --update
 wrong "--create has no previous value" set /a b --create --prev-index 1
 wrong "--dir and --recursive exclude each other" rm /a --dir --recursive
