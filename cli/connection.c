@@ -151,7 +151,6 @@ etcd_client *connect_to_cluster(struct options *options)
     must(config ? ETCD_OK : ETCD_ERR_NO_MEMORY, "settings");
     set_timeout(options);
     set("ca_file", options->ca_file, "--cacert");
-    /* The key comes first, so that the certificate's file is never taken for it. */
     set("key_file", options->key_file, "--key");
     set("cert_file", options->certificate_file, "--cert");
     set("v3_root", options->v3_root, "--v3-root");
