@@ -15,13 +15,14 @@ use etcd_test_support::{
 };
 
 use crate::row::Row;
-use crate::workload::{BEYOND_THE_TTL, Failures, KEY, Settings, USUAL, Workload};
+use crate::workload::{BEYOND_THE_TTL, Failures, KEY, Part, Settings, USUAL, Workload};
 
 /// The longest come first.
 pub const ROWS: &[Row] = &[
     Row::promised("500-sessions-at-follower", many_sessions_at_a_follower),
     Row::promised("connection-age", large_history_over_ageing_connections),
-    Row::like_go("slow-disk", slow_disk),
+    Row::like_go("slow-disk", |program| slow_disk(program, Duration::from_millis(1500))),
+    Row::like_go("slower-disk-without-lock", slower_disk_without_lock),
     Row::like_go("defragmentation", defragmentation),
     Row::promised("dns-outage", |program| dns_outage(program, SERVER_FAILURE)),
     Row::promised("dns-outage-jwt", dns_outage_while_tokens_expire),
@@ -68,11 +69,18 @@ fn large_history_over_ageing_connections(program: &Path) -> Option<Failures> {
     Some(Workload::start(Command::new(program), &[link.endpoint()], PATIENT).finish_after(BEYOND_THE_TTL))
 }
 
-fn slow_disk(program: &Path) -> Option<Failures> {
+fn slow_disk(program: &Path, flush: Duration) -> Option<Failures> {
     let lab = Laboratory::start_with(1, etcd());
     let workload = start_in(&lab, program, PATIENT);
-    let _slow = lab.slow_disk(0, Duration::from_millis(2500)).ok()?;
+    let _slow = lab.slow_disk(0, flush).ok()?;
     Some(workload.finish_after(BEYOND_THE_TTL))
+}
+
+/// etcd holds a renewal for up to three flushes. With the third of the TTL before it, that is more than the lease lasts.
+fn slower_disk_without_lock(program: &Path) -> Option<Failures> {
+    let mut failures = slow_disk(program, Duration::from_millis(2500))?;
+    failures.remove(&Part::Lock);
+    Some(failures)
 }
 
 /// It ends before the 7 s after which etcd itself gives a write up.
