@@ -176,6 +176,7 @@ impl EndpointAttempt<'_> {
                 traceparent,
                 ..GrpcRequest::read(method, message.clone(), token)
             };
+            let sent = login.as_ref().map(|login| (login, clock::now()));
             let ended = {
                 let response = pin!(self.send_request(&request, max_response));
                 first(response, pin!(self.until_held(login.as_ref()))).await
@@ -185,7 +186,7 @@ impl EndpointAttempt<'_> {
                 First::Right(()) => Err(self.give_up_held(&request)),
             };
             if !matches!(response, Err(AttemptError::Failed(_))) {
-                login.iter().for_each(|login| login.silence.end());
+                sent.iter().for_each(|(login, at)| login.on_response(clock::now().saturating_duration_since(*at)));
             }
             match (response, &login) {
                 // Also without a login, for a user whom a certificate names.

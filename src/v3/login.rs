@@ -3,12 +3,13 @@
 //! asks for it.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use http::HeaderValue;
 
 use crate::common::silence::Silence;
 use crate::net::cluster_id::ClusterId;
+use crate::net::deadline::MIN_RETRY_TIME;
 use crate::net::grpc::status::{Code, Refusal};
 
 /// The result of a login.
@@ -22,6 +23,8 @@ pub struct Login {
     pub log_index: Option<u64>,
     /// A cluster that was slow to give the token is busy, so until then its silence says nothing about the token.
     pub trusted_until: Option<Instant>,
+    /// Whether a quick response has ended that trust. The login may have been slow only because of an outage.
+    pub has_had_quick_response: AtomicBool,
     /// The client's cluster at that time. The trust does not pass to another.
     pub cluster: Option<ClusterId>,
     /// Whoever gets a response to a request with the token ends it.
@@ -33,6 +36,22 @@ pub struct Login {
 impl Login {
     pub fn token(&self) -> Option<&HeaderValue> {
         self.token.as_ref()
+    }
+
+    /// Records that a request with the token was answered after this time.
+    pub fn on_response(&self, took: Duration) {
+        self.silence.end();
+        // Read first, so that the threads of a client do not all write to one cache line.
+        if took < MIN_RETRY_TIME && !self.has_had_quick_response.load(Ordering::Relaxed) {
+            self.has_had_quick_response.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// Whether a busy cluster explains that requests with the token get no response.
+    pub fn is_trusted(&self, now: Instant, cluster: Option<ClusterId>) -> bool {
+        self.trusted_until.is_some_and(|until| now < until)
+            && self.cluster == cluster
+            && !self.has_had_quick_response.load(Ordering::Relaxed)
     }
 
     /// etcd logs warnings for each use of an expired token, and a refusal for want of one serves a probe as well.

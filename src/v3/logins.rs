@@ -154,8 +154,7 @@ impl EndpointAttempt<'_> {
 
     fn replace_if_silent(&self, login: &Arc<Login>, sent_at: Instant) {
         let now = clock::now();
-        let is_same_cluster = login.cluster == self.api.cluster().identity.id();
-        if login.trusted_until.is_none_or(|until| until <= now || !is_same_cluster)
+        if !login.is_trusted(now, self.api.cluster().identity.id())
             && let Some(credentials) = self.credentials
             // Otherwise the attempts at a frozen member could take every turn.
             && !self.api.state.logins.is_running_at(self.endpoint, now)
