@@ -112,9 +112,13 @@ fn a_token_displaces_no_login() {
 #[test]
 fn filling_reads_no_variable_of_a_setting_that_was_set_and_completes_a_login() {
     let set = [("endpoints", "http://a:1"), ("request_timeout", "5s"), ("insecure_skip_verify", "false")];
-    let bad = ["ETCDCTL_ENDPOINTS", "ETCDCTL_COMMAND_TIMEOUT", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY"].map(|name| (name, "?"));
+    let bad =
+        ["ETCDCTL_ENDPOINTS", "ETCDCTL_COMMAND_TIMEOUT", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY"].map(|name| (name, "?"));
     let config = filled(&set, &[&bad[..], &[("ETCDCTL_DIAL_TIMEOUT", "2s")]].concat());
-    assert_eq!([config.request_timeout, config.connect_timeout], [5, 2].map(|seconds| Some(Duration::from_secs(seconds))));
+    assert_eq!(
+        [config.request_timeout, config.connect_timeout],
+        [5, 2].map(|seconds| Some(Duration::from_secs(seconds)))
+    );
     let variables = [("ETCDCTL_USER", "bob"), ("ETCDCTL_PASSWORD", "b")];
     assert!(filled(&[("username", "ann")], &variables).credentials == Some(Credentials::new("ann", "b")));
     assert!(filled(&[("password", "a")], &variables).credentials == Some(Credentials::new("bob", "a")));

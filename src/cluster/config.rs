@@ -166,7 +166,8 @@ impl Config {
 
     /// Notes an attempt to change a setting. Any TLS setting, even an invalid one, shows that TLS is intended.
     pub fn note_tls_intent(&mut self, setting: Setting) {
-        if matches!(setting, Setting::Authority | Setting::ClientCertificate | Setting::ClientKey | Setting::ServerName) {
+        if matches!(setting, Setting::Authority | Setting::ClientCertificate | Setting::ClientKey | Setting::ServerName)
+        {
             self.tls.mark_configured();
         }
     }

@@ -70,7 +70,17 @@ impl Connector {
         let (resolver, probe, is_proxy_without_members) = Default::default();
         let proxies = if dial.is_some() { Proxies::default() } else { proxies };
         let dialer = dial.map(Dialer::new);
-        Connector { resolver, proxies, dialer, headers, tls, probe, metrics, cluster_id_query, is_proxy_without_members }
+        Connector {
+            resolver,
+            proxies,
+            dialer,
+            headers,
+            tls,
+            probe,
+            metrics,
+            cluster_id_query,
+            is_proxy_without_members,
+        }
     }
 
     /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.

@@ -96,7 +96,9 @@ impl Sender<'_> {
             }
             let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
             progress.start_sending(connection.byte_counts());
-            connection.prepare(request, target, via.as_ref(), self.headers_for(target)).map_err(|error| failure(error, progress))?;
+            connection
+                .prepare(request, target, via.as_ref(), self.headers_for(target))
+                .map_err(|error| failure(error, progress))?;
             let (error, timed_out) = match self.head(&mut connection, target, budget, started).await {
                 // A server says this as it closes an idle connection, and it has crossed the request.
                 Ok(head)

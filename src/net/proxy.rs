@@ -93,7 +93,8 @@ impl Proxies {
 
     /// Reads the same variables as Go, plus ALL_PROXY. The upper-case name wins unless its value is empty.
     fn from_environment(variable: impl Fn(&str) -> Option<String>) -> Proxies {
-        let non_empty = |name: &str| variable(name).map(|value| text::word(&value).to_owned()).filter(|value| !value.is_empty());
+        let non_empty =
+            |name: &str| variable(name).map(|value| text::word(&value).to_owned()).filter(|value| !value.is_empty());
         // In a CGI program, HTTP_PROXY holds the Proxy header that the web server's client sent.
         if non_empty("REQUEST_METHOD").is_some() {
             return Proxies::default();
@@ -405,6 +406,9 @@ mod tests {
         let proxied = |proxy: &str| Ok(Some(proxy.to_owned()));
         for (variables, endpoint, expected) in [
             (&[("HTTP_PROXY", "http://a:1"), ("http_proxy", "http://b:1")][..], plain, proxied("http://a:1")),
+            (&[("HTTP_PROXY", "\r"), ("ALL_PROXY", "\"\"")], plain, Ok(None)),
+            (&[("HTTP_PROXY", "'http://a:1'\r")], plain, proxied("http://a:1")),
+            (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "\"etcd.example\"")], plain, Ok(None)),
             (&[("HTTP_PROXY", ""), ("http_proxy", "http://b:1")], plain, proxied("http://b:1")),
             (&[("HTTP_PROXY", "a:1")], plain, proxied("http://a:1")),
             (&[("HTTP_PROXY", "http://u:p@a")], plain, proxied("http://a:80")),

@@ -46,6 +46,7 @@ mod scans;
 mod secret_keys;
 mod secrets;
 mod sessions;
+mod settings;
 mod shared_connections;
 mod snapshots;
 mod stats;

@@ -50,7 +50,10 @@ pub unsafe extern "C" fn etcd_config_read_env(
 ///
 /// Statuses as for etcd_config_read_env.
 #[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_config_fill_from_env(config: *mut etcd_config, error: *mut *mut etcd_error) -> etcd_status {
+pub unsafe extern "C" fn etcd_config_fill_from_env(
+    config: *mut etcd_config,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
     guard::fallible(error, || environment::fill(guard::required_mut("config", config)?))
 }
 

@@ -24,7 +24,7 @@ use crate::ffi::{out, strings};
 /// ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has the nearest known one; or the
 /// value is invalid, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
 /// decides where the client connects, as whom, or which keys it uses, etcd_client_new fails too, unless a later call
-/// replaces it.
+/// replaces it, or other endpoints or CAs were accepted.
 /// ETCD_ERR_NO_MEMORY.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set(

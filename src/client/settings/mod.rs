@@ -52,9 +52,14 @@ pub fn describe(config: &Config) -> String {
     let config = if completed.complete().is_ok() { &completed } else { config };
     let line = |row: &Row| {
         let value = Some((row.get)(config)).filter(|value| !value.is_empty())?;
-        let escape = |letter: char| if letter.is_control() { letter.escape_default().collect() } else { letter.to_string() };
+        let escape =
+            |letter: char| if letter.is_control() { letter.escape_default().collect() } else { letter.to_string() };
         let is_secret = matches!(row.kind, Kind::Secret | Kind::Pem);
-        Some(format!("{} = {}\n", row.name, if is_secret { "***".into() } else { value.chars().map(escape).collect::<String>() }))
+        Some(format!(
+            "{} = {}\n",
+            row.name,
+            if is_secret { "***".into() } else { value.chars().map(escape).collect::<String>() }
+        ))
     };
     ROWS.iter().filter_map(line).collect()
 }
@@ -77,7 +82,10 @@ fn find(name: &str) -> Result<&'static Row> {
     let shown: String = name.chars().take_while(is_of_name).take(MAX_NAME_LEN).collect();
     let nearest = ROWS.iter().min_by_key(|row| distance(&spelled(&shown), row.name)).map_or("", |row| row.name);
     let rest = if shown.len() < name.len() { "..." } else { "" };
-    Err(Error::invalid_argument("name", format_args!("there is no setting '{shown}{rest}'; the nearest is '{nearest}'")))
+    Err(Error::invalid_argument(
+        "name",
+        format_args!("there is no setting '{shown}{rest}'; the nearest is '{nearest}'"),
+    ))
 }
 
 /// The letters to add, remove or replace. A name that contains the other is nearer than any that does not.

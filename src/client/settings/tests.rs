@@ -32,7 +32,8 @@ fn a_default_that_is_a_value_is_the_one_in_force() {
 
 #[test]
 fn typed_text_gives_the_same_as_clean_text() {
-    let is_cleaned = |row: &&Row| matches!(row.kind, Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice | Kind::List);
+    let is_cleaned =
+        |row: &&Row| matches!(row.kind, Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice | Kind::List);
     for row in ROWS.iter().filter(is_cleaned) {
         let (name, value) = (format!(" {}\t", row.name.to_uppercase().replace('_', "-")), row.example.to_uppercase());
         for typed in [format!(" {value}\r\n"), format!("\"{value}\","), format!("'{value}' # why")] {
@@ -52,8 +53,12 @@ fn a_password_or_prefix_is_never_altered() {
 
 #[test]
 fn a_refusal_has_the_range_or_the_nearest_name() {
-    assert_eq!(refusal("max_mirror_age", b"1s"), "max_mirror_age: is '1s', but must be a duration with a unit, from 5s to 1h");
-    for (typed, nearest) in [("request_timeout_ms", "request_timeout"), ("user", "username"), ("endpiont", "endpoints")] {
+    assert_eq!(
+        refusal("max_mirror_age", b"1s"),
+        "max_mirror_age: is '1s', but must be a duration with a unit, from 5s to 1h"
+    );
+    for (typed, nearest) in [("request_timeout_ms", "request_timeout"), ("user", "username"), ("endpiont", "endpoints")]
+    {
         assert_eq!(refusal(typed, b""), format!("name: there is no setting '{typed}'; the nearest is '{nearest}'"));
     }
 }
@@ -99,5 +104,7 @@ fn half_a_pair_or_a_refused_half_makes_no_client() {
 fn endpoints_may_be_written_as_for_etcdctl() {
     let text = describe(&with(&[("endpoints", "unix:/run/a unixs:b https://[127.0.0.1]:2 :3")]));
     assert!(text.starts_with("endpoints = unix:///run/a,unixs://b,https://127.0.0.1:2,https://localhost:3\n"));
-    assert!(describe(&with(&[("endpoints", "unix:///my sockets/a")])).starts_with("endpoints = unix:///my sockets/a\n"));
+    assert!(
+        describe(&with(&[("endpoints", "unix:///my sockets/a")])).starts_with("endpoints = unix:///my sockets/a\n")
+    );
 }

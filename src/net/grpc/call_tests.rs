@@ -26,7 +26,11 @@ fn run<T>(future: impl Future<Output = T>) -> T {
 
 async fn open(address: SocketAddr) -> Arc<Channel> {
     let stream = socket::Stream::Plain(TcpStream::connect(address).await.expect("connected").into());
-    Channel::new(socket::Socket::new(stream), Authority { host: "h".into(), is_encrypted: false, headers: Default::default() }, Sharing::Tasks)
+    Channel::new(
+        socket::Socket::new(stream),
+        Authority { host: "h".into(), is_encrypted: false, headers: Default::default() },
+        Sharing::Tasks,
+    )
 }
 
 /// Sends a write. Also returns whether it may have been processed.

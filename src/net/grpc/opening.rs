@@ -197,8 +197,11 @@ impl Sender<'_> {
     ) -> Result<Arc<Channel>, Error> {
         transport.share();
         let stream = self.connector.secure(&target.origin, transport, Alpn::Http2).await?;
-        let authority =
-            Authority { host: target.host_header.clone(), is_encrypted: target.origin.scheme.is_encrypted(), headers: self.headers_for(target).clone() };
+        let authority = Authority {
+            host: target.host_header.clone(),
+            is_encrypted: target.origin.scheme.is_encrypted(),
+            headers: self.headers_for(target).clone(),
+        };
         let channel = Channel::new(Socket::new(stream), authority, sharing);
         let exchanged = clock::timeout(SILENCE_LIMIT, channel.exchange_settings()).await;
         let exchanged = exchanged.unwrap_or(Err(ConnectionError::Silent(SILENCE_LIMIT)));

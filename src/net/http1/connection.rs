@@ -97,7 +97,13 @@ impl Connection {
     }
 
     /// Serializes the request. Nothing is written until `send`.
-    pub fn prepare(&mut self, request: &Request, target: &Target, via: Option<&Via>, headers: &ExtraHeaders) -> Result<()> {
+    pub fn prepare(
+        &mut self,
+        request: &Request,
+        target: &Target,
+        via: Option<&Via>,
+        headers: &ExtraHeaders,
+    ) -> Result<()> {
         let outgoing = &mut self.outgoing;
         outgoing.buffer.clear();
         write_head(&mut outgoing.buffer, request, target, via, headers)?;
@@ -300,7 +306,13 @@ const MAX_TARGET_BYTES: usize = (u16::MAX - 1) as usize;
 const USER_AGENT: &str = concat!("\r\nUser-Agent: libetcd_client/", env!("CARGO_PKG_VERSION"));
 
 /// Appends the request's head to `outgoing`. `via` is the forwarding proxy, if any, which needs the absolute URL.
-fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: Option<&Via>, headers: &ExtraHeaders) -> Result<()> {
+fn write_head(
+    outgoing: &mut Vec<u8>,
+    request: &Request,
+    target: &Target,
+    via: Option<&Via>,
+    headers: &ExtraHeaders,
+) -> Result<()> {
     if target.path_and_query.len() > MAX_TARGET_BYTES {
         let why = format_args!(
             "gives a request that HTTP cannot carry: its target has {} bytes",

@@ -185,6 +185,12 @@ impl Config {
         self.change(|config| unsafe { etcd_config_set_protocol(config, protocol) })
     }
 
+    pub fn set(self, name: &str, value: &str) -> Config {
+        let set = etcd_client::capi::client::settings::etcd_config_set;
+        // SAFETY: the configuration is alive, the strings live for the call.
+        self.change(|config| unsafe { set(config, c(name).as_ptr(), value.as_ptr().cast(), value.len(), null_mut()) })
+    }
+
     pub fn keys_prefix(self, prefix: &str) -> Config {
         // SAFETY: the configuration is alive, the string lives for the call.
         self.change(|config| unsafe { etcd_config_set_keys_prefix(config, c(prefix).as_ptr()) })
