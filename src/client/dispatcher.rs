@@ -69,7 +69,6 @@ impl Dispatcher {
     }
 
     pub fn into_v3(self) -> v3::Api {
-        self.cluster().warn_of_paths();
         v3::Api { state: self.state.v3.clone(), caller: self.caller }
     }
 

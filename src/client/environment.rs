@@ -172,7 +172,9 @@ impl Source<'_> {
         if self.switch("insecure-discovery")? == Some(false) {
             urls.retain(|url| url.starts_with("https://"));
             // DNS is not authenticated, so the certificate must name the domain that the user gave.
-            config.tls.set_server_name(Some(&domain.value)).map_err(|error| domain.blame(&error))?;
+            if !self.keeps_settings || config.tls.shown("server_name").is_empty() {
+                config.tls.set_server_name(Some(&domain.value)).map_err(|error| domain.blame(&error))?;
+            }
         }
         Ok(urls)
     }

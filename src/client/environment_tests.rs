@@ -103,7 +103,11 @@ fn a_bad_value_names_its_variable_and_shows_no_password() {
 #[test]
 fn a_token_displaces_no_login() {
     let (token, ann) = (("ETCDCTL_AUTH_JWT_TOKEN", "\"a.b\"\r"), Some(Credentials::new("ann", "p")));
-    assert!(read_from(&[token], &[]).unwrap().credentials == Some(Credentials::from_token("a.b")));
+    let alone = read_from(&[token], &[]).unwrap().credentials.unwrap();
+    assert_eq!((alone.token(), alone.authorization()), (Some("a.b"), ""));
+    let mut with_certificate = Config::default();
+    with_certificate.tls.set_client_cert_files(Some("client.pem"), None).unwrap();
+    assert!(apply(with_certificate, &[token], &[], false).unwrap().credentials.is_none());
     assert!(read_from(&[token, ("ETCDCTL_USER", "ann:p")], &[]).unwrap().credentials == ann);
     assert!(filled(&[("username", "ann"), ("password", "p")], &[token]).credentials == ann);
     assert!(read_from(&[token, ("ETCD_ENDPOINTS", "http://ann:p@a:1")], &[]).unwrap().credentials.is_none());

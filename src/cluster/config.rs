@@ -199,9 +199,13 @@ impl Config {
             self.add_endpoints(self.default_endpoint)?;
         }
         self.complete_certificate()?;
-        let has_login = self.credentials.is_some() || self.endpoints.iter().any(|url| url.own_credentials().is_some());
+        // With a client certificate, etcd takes the user from its name.
+        let has_login = self.credentials.is_some()
+            || self.tls.has_identity()
+            || self.endpoints.iter().any(|url| url.own_credentials().is_some());
         if let Some(fallback) = self.given.fallback_token.as_deref().filter(|_| !has_login) {
             self.credentials = token(fallback)
+                .map(|token| token.map(Credentials::unless_over_v2))
                 .map_err(|error| error.with_message(error.message().replacen("token", "ETCDCTL_AUTH_JWT_TOKEN", 1)))?;
         }
         let endpoints = std::mem::take(&mut self.endpoints);

@@ -155,6 +155,12 @@ impl Credentials {
         Credentials(Arc::new(Parts { username, secret, is_token: true, header: "Bearer".to_owned() }))
     }
 
+    /// For a token that the program has not asked for, which must not end its access to v2 as a guest.
+    pub fn unless_over_v2(self) -> Credentials {
+        let (username, secret) = (self.0.username.clone(), self.0.secret.clone());
+        Credentials(Arc::new(Parts { username, secret, is_token: self.0.is_token, header: String::new() }))
+    }
+
     pub fn token(&self) -> Option<&str> {
         self.0.is_token.then_some(&self.0.secret)
     }
@@ -167,7 +173,7 @@ impl Credentials {
         &self.0.secret
     }
 
-    /// The value of an `Authorization` header.
+    /// The value of an `Authorization` header. Empty if none is sent.
     pub fn authorization(&self) -> &str {
         &self.0.header
     }

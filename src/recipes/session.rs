@@ -169,7 +169,7 @@ impl Session {
 
     /// Finds out why the key of a lock is gone. The lease of a lock's own session is `closing`, and needs no extra request.
     pub async fn explain_missing_key(&self, dispatcher: &Dispatcher, closing: Option<Closing>) -> Loss {
-        let dispatcher = dispatcher.with_context(within(None, Some(EXPLANATION_TIMEOUT)));
+        let dispatcher = dispatcher.with_context(within(dispatcher.caller.context.as_ref(), Some(EXPLANATION_TIMEOUT)));
         let result = match closing {
             Some(closing) => Box::pin(closing.revoke(dispatcher)).await,
             None => Box::pin(dispatcher.lease(LeaseCall::Get { id: self.lease(), with_keys: false })).await.map(drop),

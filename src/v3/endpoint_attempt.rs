@@ -152,6 +152,7 @@ impl EndpointAttempt<'_> {
         effect: Effect,
         max_response: usize,
     ) -> Result<Bytes> {
+        self.api.cluster().warn_of_paths();
         let log = &self.api.config().log;
         if log.is_enabled(Level::Debug) {
             let bytes = message.len();

@@ -89,6 +89,7 @@ impl Stream {
         purpose: Purpose,
         outdated: Option<&Arc<Login>>,
     ) -> Result<Stream> {
+        attempt.api.cluster().warn_of_paths();
         let login = attempt.login(outdated).await?;
         let (target, log) = (grpc_target(attempt.endpoint, purpose.method), &attempt.api.config().log);
         if log.is_enabled(Level::Debug) {

@@ -26,7 +26,7 @@ fn headers_reach_the_endpoints_of_both_apis_and_no_stranger() {
     );
 
     let stranger = ScriptedServer::always(accepted());
-    let v2 = ScriptedServer::always(Reply::new(307).header("Location", format!("{}/x", stranger.endpoint())));
+    let v2 = ScriptedServer::always(Reply::new(307).header("Location", &format!("{}/x", stranger.endpoint())));
     with_headers(v2.endpoint()).build().get("/a").expect("followed");
     assert_eq!(v2.requests()[0].header("x-tenant"), Some("blue"));
     assert!(stranger.requests().iter().all(|request| request.header("x-tenant").is_none()));
@@ -54,7 +54,7 @@ fn a_path_gets_one_warning_and_only_over_v3() {
 #[test]
 fn a_password_with_a_line_end_gets_a_warning_that_does_not_show_it() {
     let journal = Journal::new();
-    journal.on(Config::new(&["http://127.0.0.1:1"]), ETCD_LOG_WARN).set("password", "hush\r").build();
+    journal.on(Config::new(&["http://127.0.0.1:1".into()]), ETCD_LOG_WARN).set("password", "hush\r").build();
     let expected = "the setting password ends with a carriage return or a line feed, which counts as part of its value";
     assert_eq!(warnings(&journal), [expected]);
 }

@@ -21,8 +21,8 @@ use crate::ffi::{out, strings};
 /// ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
 /// ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
 /// ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
-/// are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token of a client that has no user name, neither from
-/// a variable, nor from its program, nor in a URL.
+/// are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login:
+/// no user name, not even in a URL, and no client certificate.
 ///
 /// `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
 /// Each replaces its variable, and its value is taken as it is.

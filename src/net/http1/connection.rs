@@ -333,7 +333,8 @@ fn write_head(
     if let Some(traceparent) = &target.traceparent {
         push(&["\r\ntraceparent: ", traceparent]);
     }
-    if let Some(credentials) = &target.credentials {
+    if let Some(credentials) = target.credentials.as_ref().filter(|credentials| !credentials.authorization().is_empty())
+    {
         push(&["\r\nAuthorization: ", credentials.authorization()]);
     }
     if let Some(credentials) = via.and_then(|via| via.credentials.as_ref()) {

@@ -128,7 +128,7 @@ impl<'a> Certificate<'a> {
             return Err("a negative serial number".into());
         }
         if [fields.subject, fields.issuer].into_iter().any(has_forbidden_character) {
-            return Err("a subject or issuer with a character that a PrintableString must not have".into());
+            return Err("a subject or issuer with a character that its type of string must not have".into());
         }
         let extensions = fields.extensions.iter().flatten().map(|extension| extension.decode_as());
         let extensions: Vec<Extension<'a>> =
@@ -147,6 +147,26 @@ impl<'a> Certificate<'a> {
         {
             return Err("a malformed IP address".into());
         }
+        if names.iter().any(|name| matches!(name, GeneralName::UniformResourceIdentifier(uri) if !is_uri(uri.as_str())))
+        {
+            return Err("a malformed URI".into());
+        }
+        let is_known = |name: &GeneralName| {
+            use GeneralName::{DnsName, IpAddress, Rfc822Name, UniformResourceIdentifier};
+            matches!(name, DnsName(_) | IpAddress(_) | Rfc822Name(_) | UniformResourceIdentifier(_))
+        };
+        let has_critical_names = extensions.iter().any(|it| it.id == SubjectAltName::OID && it.is_critical);
+        if has_critical_names && !names.iter().any(is_known) {
+            return Err("a critical subjectAltName without a host, an address or a URI".into());
+        }
+        let name_constraints: Option<NameConstraints> = decoded(&extensions, NameConstraints::OID)?;
+        let subtrees = name_constraints.iter().flat_map(|all| [&all.permitted_subtrees, &all.excluded_subtrees]);
+        if subtrees.flatten().flatten().any(|subtree| match &subtree.base {
+            GeneralName::DnsName(name) => !is_domain(name.as_str().strip_prefix('.').unwrap_or(name.as_str())),
+            _ => false,
+        }) {
+            return Err("a malformed DNS name in its nameConstraints".into());
+        }
         let policies: Option<Vec<Vec<AnyRef<'a>>>> = decoded(&extensions, rfc5280::ID_CE_CERTIFICATE_POLICIES)?;
         let policies: Vec<_> = policies.iter().flatten().filter_map(|policy| Some(policy.first()?.value())).collect();
         if policies.iter().collect::<BTreeSet<_>>().len() < policies.len() {
@@ -163,7 +183,7 @@ impl<'a> Certificate<'a> {
             key_usage: decoded(&extensions, KeyUsage::OID)?,
             purposes: purposes.map_or(Vec::new(), |purposes| purposes.0),
             names,
-            name_constraints: decoded(&extensions, NameConstraints::OID)?,
+            name_constraints,
             policies,
             policy_constraints: decoded(&extensions, PolicyConstraints::OID)?,
             policy_mappings: decoded(&extensions, rfc5280::ID_CE_POLICY_MAPPINGS)?,
@@ -262,8 +282,27 @@ fn time(encoded: AnyRef<'_>) -> Option<UnixTime> {
 fn has_forbidden_character(name: AnyRef<'_>) -> bool {
     let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b" '()+,-./:=?*&".contains(byte);
     name.decode_as::<Name>().is_ok_and(|name| {
-        name.iter().any(|part| part.value.tag() == Tag::PrintableString && !part.value.value().iter().all(is_allowed))
+        name.iter().any(|part| match part.value.tag() {
+            Tag::PrintableString => !part.value.value().iter().all(is_allowed),
+            Tag::Utf8String => str::from_utf8(part.value.value()).is_err(),
+            _ => false,
+        })
     })
+}
+
+/// Go takes an empty name, but no empty label, not even the last.
+fn is_domain(name: &str) -> bool {
+    name.is_empty()
+        || name.split('.').all(|label| !label.is_empty() && label.bytes().all(|byte| byte.is_ascii_graphic()))
+}
+
+/// Finds the usual mistakes: an address without a scheme, and a host that is no domain.
+fn is_uri(uri: &str) -> bool {
+    let Some((scheme, rest)) = uri.split_once(':').filter(|(scheme, _)| !scheme.contains(['/', '?', '#'])) else {
+        return true;
+    };
+    let authority = rest.strip_prefix("//").and_then(|rest| rest.split(['/', '?', '#']).next()?.rsplit('@').next());
+    scheme.starts_with(|first: char| first.is_ascii_alphabetic()) && authority.is_none_or(is_domain)
 }
 
 /// The name that OpenSSL's configuration has for an extension, or else its number.
@@ -322,4 +361,15 @@ pub(super) fn first(encoded: &[u8]) -> Option<(AnyRef<'_>, &[u8])> {
 /// Returns consecutive DER values, up to the first that is malformed.
 pub(super) fn values(encoded: &[u8]) -> impl Iterator<Item = AnyRef<'_>> {
     std::iter::successors(first(encoded), |(_, rest)| first(rest)).map(|(value, _)| value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_that_go_cannot_parse_are_malformed() {
+        assert_eq!(["spiffe://a.test:1/x", "urn:a:b", "a/b:c", "file:///a"].map(is_uri), [true; 4]);
+        assert_eq!(["10.0.0.1:2379", "spiffe://a.test./x", "a://b..c"].map(is_uri), [false; 3]);
+    }
 }

@@ -22,6 +22,7 @@ use super::request::with_timeout;
 use super::session::{EXPLANATION_TIMEOUT, Session};
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
+use crate::cluster::call::unless_interrupted;
 use crate::cluster::state_log::write_end;
 use crate::common::error::{Error, Quoted, Result};
 use crate::common::memory;
@@ -110,9 +111,6 @@ impl Lock {
             if end.loss().is_some() {
                 self.remove_in_background();
             }
-            if end == End::Lost(Loss::KeyGone) && !self.explained.is_cancelled() {
-                return Ok(Call::read(move |_| async move { Err(self.explained_end(end).await.error()) }).native());
-            }
             return Err(end.error());
         }
         let release = Release { lock: self.clone(), entry: entry.take() };
@@ -123,16 +121,15 @@ impl Lock {
         self.hold.check()?;
         let value = memory::copy_bytes(value, "a value")?;
         let call = Call::write(|dispatcher| async move {
-            let (dispatcher, last) =
-                (self.until_freed(&dispatcher.with_shared_deadline()), self.mod_revision.load(Ordering::Relaxed));
+            let call = dispatcher.with_shared_deadline();
+            let (dispatcher, last) = (self.until_freed(&call), self.mod_revision.load(Ordering::Relaxed));
             let mut result = entry::set_value(&dispatcher, &self.lock_key.key, self.revision, last, &value).await;
             // The context of another lock can end the call with the same status.
             let is_interrupted = dispatcher.caller.context.is_some_and(|context| context.status() == Status::LeaseLost);
             if result.as_ref().is_err_and(|error| error.status() == Status::LeaseLost) && !is_interrupted {
                 self.lose(Loss::KeyGone);
-                let loss = Box::pin(self.explained_end(End::Lost(Loss::KeyGone))).await.loss();
-                result =
-                    result.map_err(|error| entry_deleted(loss.unwrap_or(Loss::KeyGone)).with_outcome(error.outcome()));
+                let loss = Box::pin(self.explained_loss(&call)).await;
+                result = result.map_err(|error| entry_deleted(loss).with_outcome(error.outcome()));
             }
             self.mod_revision.store(result.map_err(|error| self.explain(error))?, Ordering::Relaxed);
             Ok(())
@@ -167,7 +164,7 @@ impl Lock {
                     // Removing the entry now would take away the holder's time to stop its work.
                     lock.forget_entry();
                 }
-                Box::pin(lock.finish(&held)).await;
+                Box::pin(lock.finish(&held.with_context(None))).await;
             }),
         );
     }
@@ -190,10 +187,11 @@ impl Lock {
         write_end(log, format_args!("lock {}", self.name()), self.hold.loss().map(Loss::cause));
     }
 
-    /// Returns `end` with the cause that `finish` has found.
-    async fn explained_end(&self, end: End) -> End {
-        _ = clock::timeout(EXPLANATION_TIMEOUT, self.explained.cancelled()).await;
-        self.hold.ended().unwrap_or(end)
+    /// The cause that `finish` has found, if the call has the time to wait for it.
+    async fn explained_loss(&self, call: &Dispatcher) -> Loss {
+        let explained = clock::timeout(EXPLANATION_TIMEOUT, self.explained.cancelled());
+        _ = unless_interrupted(call.caller.context.as_ref(), &call.cluster().closed, explained).await;
+        self.hold.loss().unwrap_or(Loss::KeyGone)
     }
 
     async fn wait_for_loss(&self, dispatcher: &Dispatcher, deletion: &mut Changes) -> Result<Loss> {

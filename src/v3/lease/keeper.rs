@@ -247,7 +247,9 @@ impl Keeper {
                     Poll::Ready(Ok(Some((lease, term))))
                         if is_due_again(&term) && *number < lease.sent_on.load(Ordering::Relaxed) =>
                     {
-                        stream.send(&lease);
+                        if lease.hold.ended().is_none() {
+                            stream.send(&lease);
+                        }
                         self.accept(&lease, term);
                     }
                     Poll::Ready(Ok(Some((lease, term)))) => {

@@ -120,7 +120,7 @@ const SETS: &[(&str, Expected)] = &[
     ("anyPolicy that is mapped", Refused("anyPolicy in its policyMappings")),
 
     ("negative serial number", Refused("has a negative serial number")),
-    ("underscore in a PrintableString", Refused("a character that a PrintableString must not have")),
+    ("underscore in a PrintableString", Refused("a character that its type of string must not have")),
     ("extension twice", Refused("the extension 2.5.29.99 twice")),
 
     ("P-384, Ed25519 and RSA", Accepted),

@@ -186,7 +186,7 @@ impl Config {
     }
 
     pub fn set(self, name: &str, value: &str) -> Config {
-        let set = etcd_client::capi::client::settings::etcd_config_set;
+        let set = crate::capi::client::settings::etcd_config_set;
         // SAFETY: the configuration is alive, the strings live for the call.
         self.change(|config| unsafe { set(config, c(name).as_ptr(), value.as_ptr().cast(), value.len(), null_mut()) })
     }
