@@ -1,5 +1,7 @@
 """The generated files of the Python package."""
 
+from settings.table import words
+
 from . import api
 
 FOLDER = "bindings/python/libetcd_client"
@@ -32,6 +34,10 @@ VERSION = {version}
 SIZE_MAX = c_size_t(-1).value
 
 {groups}
+
+# The words that the library reads as true and as false.
+TRUE_WORDS = {true}
+FALSE_WORDS = {false}
 '''
 
 CODES = '''\
@@ -95,7 +101,8 @@ def ctype(c_type: str) -> str:
 def constants() -> str:
     groups = ["\n".join([f"# {title}", *lines]) for title, lines in api.assignments().items()]
     (version,) = api.constants(r"ETCD_CLIENT_(VERSION)")
-    return CONSTANTS.format(notice=api.NOTICE, version=version.value, groups="\n\n".join(groups))
+    true, false = (", ".join(f'"{word}"' for word in words(truth)) for truth in ("TRUE", "FALSE"))
+    return CONSTANTS.format(notice=api.NOTICE, version=version.value, groups="\n\n".join(groups), true=true, false=false)
 
 
 def codes() -> str:

@@ -2,6 +2,8 @@
 
 import textwrap
 
+from settings.table import words
+
 from . import api
 
 FOLDER = "bindings/ruby/lib/etcd_client"
@@ -40,6 +42,10 @@ module EtcdClient
     # The name of each value, at that index.
     OUTCOMES = %i[{outcomes}].freeze
     EVENT_TYPES = %i[{event_types}].freeze
+
+    # The words that the library reads as true and as false.
+    TRUE_WORDS = %w[{true}].freeze
+    FALSE_WORDS = %w[{false}].freeze
   end
   private_constant :Constants
 end
@@ -60,7 +66,7 @@ end
 # It has the parameters of a call that waits, but only registers a callback.
 NEVER_WAITS = {"etcd_client_on_reachability"}
 # They have neither a timeout nor a context, but may look up the endpoints in DNS.
-ALSO_WAIT = {"etcd_config_read_env", "etcd_client_from_env"}
+ALSO_WAIT = {"etcd_config_read_env", "etcd_config_fill_from_env", "etcd_client_from_env"}
 # JSON has no NUL, so its length is not needed.
 RETURNS_TEXT = {"etcd_response_json"}
 
@@ -116,6 +122,8 @@ def constants() -> str:
         groups="\n\n".join(groups),
         outcomes=names_by_value("outcome"),
         event_types=names_by_value("event_type"),
+        true=" ".join(words("TRUE")),
+        false=" ".join(words("FALSE")),
     )
 
 

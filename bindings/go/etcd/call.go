@@ -35,6 +35,8 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 		return statusError(ErrClosed)
 	}
 	defer c.calls.Done()
+	ctx, cancel := c.limited(ctx)
+	defer cancel()
 	carried := carry(ctx)
 	defer carried.free()
 	if ctx.Err() != nil {
@@ -86,6 +88,8 @@ func (c *Client) block(ctx context.Context, a *arguments, call func(cContext, cE
 		return statusError(ErrClosed)
 	}
 	defer c.calls.Done()
+	ctx, cancel := c.limited(ctx)
+	defer cancel()
 	return withHook(ctx, c.hook, func() error { return blockUntil(ctx, nil, call) })
 }
 

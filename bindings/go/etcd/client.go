@@ -4,6 +4,7 @@ package etcd
 import "C"
 
 import (
+	"math"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -20,6 +21,9 @@ type Client struct {
 
 	requests atomic.Int32 // the gets, puts, deletes and commits of KV that are in flight
 
+	description    string
+	requestTimeout time.Duration
+
 	closeTimeout          time.Duration
 	closeTimeoutIsDefault bool
 
@@ -29,23 +33,42 @@ type Client struct {
 }
 
 // New makes a client. It does not connect: that is for the first call. An endpoint without a scheme uses https.
-func New(config Config) (*Client, error) {
-	cConfig, err := config.c()
+func New(config Config) (*Client, error) { return open(config, false) }
+
+func open(config Config, fromEnv bool) (*Client, error) {
+	list, err := config.list(fromEnv)
 	if err != nil {
 		return nil, err
 	}
+	cConfig := C.etcd_config_new()
+	if cConfig == nil {
+		return nil, statusError(ErrNoMemory)
+	}
 	defer C.etcd_config_free(cConfig)
-	// Any TLS setter makes a bare host:port use https. Programs that rely on that must not fall back to plain text.
-	C.etcd_config_set_insecure_skip_verify(cConfig, flag(config.InsecureSkipVerify))
-	return newClient(config, cConfig)
+	if !fromEnv {
+		// Any TLS setter makes a bare host:port use https. Programs that rely on that must not fall back to plain text.
+		C.etcd_config_set_insecure_skip_verify(cConfig, 0)
+	}
+	if err = config.fill(cConfig, list); err == nil && fromEnv {
+		err = fillFromEnv(cConfig, list)
+	}
+	if err != nil {
+		return nil, err
+	}
+	_, hasRequestTimeout := list.last("request_timeout")
+	return newClient(config, cConfig, hasRequestTimeout)
 }
 
-func newClient(config Config, cConfig *C.etcd_config) (*Client, error) {
+func newClient(config Config, cConfig *C.etcd_config, hasRequestTimeout bool) (*Client, error) {
+	description, err := describe(cConfig, hasRequestTimeout)
+	if err != nil {
+		return nil, err
+	}
 	queue, err := newQueue()
 	if err != nil {
 		return nil, err
 	}
-	client := &Client{queue: queue, ended: make(chan struct{}), hook: config.Hook, closeTimeout: config.CloseTimeout}
+	client := &Client{queue: queue, ended: make(chan struct{}), hook: config.Hook, closeTimeout: config.CloseTimeout, description: description}
 	if client.closeTimeout <= 0 {
 		client.closeTimeout, client.closeTimeoutIsDefault = 5*time.Second, true
 	}
@@ -55,6 +78,10 @@ func newClient(config Config, cConfig *C.etcd_config) (*Client, error) {
 		queue.stop()
 		queue.free()
 		return nil, err
+	}
+	// A Duration cannot hold more, and such a limit is as good as none.
+	if ms := C.etcd_client_request_timeout_ms(client.c); hasRequestTimeout && ms <= math.MaxInt64/C.int64_t(time.Millisecond) {
+		client.requestTimeout = duration(ms)
 	}
 	go poll(queue, client.ended)
 	// In a goroutine, because all finalizers share one, which must not wait.
@@ -90,6 +117,19 @@ func (c *Client) SetCredentials(username, password string) error {
 		return C.etcd_client_set_credentials(c.c, cUsername, cPassword, cErr)
 	})
 }
+
+// SetToken replaces the token, or the user name and password; an empty one means none. Call it before the old token expires.
+// Sessions, locks and watchers go on.
+func (c *Client) SetToken(token string) error {
+	var a arguments
+	defer a.free()
+	cToken := a.text("token", token)
+	return c.direct(&a, func(cErr cError) C.etcd_status { return C.etcd_client_set_token(c.c, cToken, cErr) })
+}
+
+// DescribeSettings gives the settings with which the client was created, as lines of "name = value", with defaults and without
+// secrets.
+func (c *Client) DescribeSettings() string { return c.description }
 
 // Close ends the calls in flight and the watches with ErrClosed, and frees the client. Later calls fail with ErrClosed.
 // It releases sessions, locks and registrations, and tries that for at most Config.CloseTimeout. Closing twice is fine.

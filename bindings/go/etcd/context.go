@@ -15,6 +15,26 @@ type carried struct {
 	hasDeadline bool
 }
 
+type waitKey struct{}
+
+// Marks a call that may wait for as long as its context allows, such as for a lock or a change.
+func (c *Client) waiting(ctx context.Context) context.Context {
+	if c.requestTimeout == 0 {
+		return ctx
+	}
+	return context.WithValue(ctx, waitKey{}, c)
+}
+
+// Applies Config.RequestTimeout to a call without a deadline of its own.
+func (c *Client) limited(ctx context.Context) (context.Context, context.CancelFunc) {
+	if c.requestTimeout != 0 && ctx.Value(waitKey{}) != c {
+		if _, hasDeadline := ctx.Deadline(); !hasDeadline {
+			return context.WithTimeout(ctx, c.requestTimeout)
+		}
+	}
+	return ctx, func() {}
+}
+
 func carry(ctx context.Context) carried {
 	deadline, ok := ctx.Deadline()
 	if !ok {

@@ -46,12 +46,8 @@ func (n Node) String() string {
 const hidden = "***"
 
 func (config Config) withoutPasswords() Config {
-	if config.Password != "" {
-		config.Password = hidden
-	}
-	if config.Token != "" {
-		config.Token = hidden
-	}
+	config.hideSecretFields()
+	config.Settings = config.Settings.withoutSecrets()
 	config.Proxy = withoutLogin(config.Proxy)
 	config.Endpoints = append([]string(nil), config.Endpoints...)
 	for i, endpoint := range config.Endpoints {
@@ -63,7 +59,7 @@ func (config Config) withoutPasswords() Config {
 // MarshalJSON hides what String hides, because structured loggers call it.
 func (config Config) MarshalJSON() ([]byte, error) {
 	type fields Config // without this method
-	config.CAPEM, config.CertPEM, config.KeyPEM = nil, nil, nil
+	config.dropPEMFields()
 	return json.Marshal(fields(config.withoutPasswords()))
 }
 

@@ -58,7 +58,7 @@ func TestTheGuideHasEverySetting(t *testing.T) {
 	names := strings.Join(regexp.MustCompile("Go: `[^<|]*").FindAllString(page, -1), "")
 	for _, field := range reflect.VisibleFields(reflect.TypeOf(etcd.Config{})) {
 		if !strings.Contains(names, "`"+field.Name+"`") {
-			t.Errorf("docs/guide/settings.md lacks %s: add it to packaging/settings/rows.py", field.Name)
+			t.Errorf("docs/guide/settings.md lacks %s: run make generate", field.Name)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // The functions that the package does not call, without "etcd_", by reason.
 var notCalled = map[string]string{
-	"a context.Context does it":       "config_set_request_timeout_ms client_request_timeout_ms future_cancel",
+	"a context.Context does it":       "future_cancel",
 	"Go's poller waits for the queue": "future_wait future_is_ready queue_handle",
 	"results are copied":              "response_clone response_json kv_response_clone kv_events_clone",
 	"errors.Is does it":               "error_is_key_not_found error_is_canceled error_is_deadline error_is_cluster",
@@ -24,7 +24,13 @@ var notCalled = map[string]string{
 	"KVWatcher uses futures":          "kv_watcher_start",
 	"Transact runs the loop in Go":    "kv_update kv_transact kv_change_put kv_change_delete",
 	"FromEnv also takes a Config":     "client_from_env",
-	"FromEnv reads the variables":     "env_variable",
+	"FromEnv keeps the Config":        "config_read_env",
+	"etcd_config_set gives a reason": `config_add_endpoint config_add_ca_file config_add_ca_pem config_set_token config_set_proxy
+		config_set_request_timeout_ms config_set_connect_timeout_ms config_set_header_timeout_ms config_set_max_mirror_age_ms
+		config_set_keys_prefix config_set_v3_root config_set_selection_mode config_set_quorum_reads config_set_namespace
+		config_set_protocol config_set_refuse_isolated config_set_resend_sets config_set_new_keys_as_set config_set_wait_for_ready
+		config_set_cluster_id config_set_operation_label config_set_receipts config_set_max_response_bytes config_set_max_redirects
+		config_set_client_cert_files config_set_client_cert_pem config_set_system_roots config_set_server_name`,
 }
 
 // Finds the names of C functions, in their blocking or asynchronous form, outside comments.

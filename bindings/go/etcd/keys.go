@@ -86,7 +86,7 @@ func (c *Client) KeepKeyAlive(ctx context.Context, key, prevValue string, ttl ti
 	var a arguments
 	defer a.free()
 	cKey := a.text("key", key)
-	return c.run(ctx, &a, func(context cContext) cFuture {
+	return c.run(c.waiting(ctx), &a, func(context cContext) cFuture {
 		return C.etcd_keys_keep_alive_async(c.c, context, cKey, a.copy(prevValue), size(prevValue), milliseconds(ttl))
 	})
 }

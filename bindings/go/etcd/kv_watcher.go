@@ -83,7 +83,7 @@ func (w *KVWatcher) Ready(ctx context.Context) error {
 func (w *KVWatcher) Next(ctx context.Context) (*WatchResponse, error) {
 	var events *C.etcd_kv_events
 	err := w.use(func() error {
-		return w.client.do(ctx, func(context cContext) cFuture {
+		return w.client.do(w.client.waiting(ctx), func(context cContext) cFuture {
 			return C.etcd_kv_watcher_next_async(w.c, context)
 		}, func(future cFuture, cErr cError) C.etcd_status {
 			return C.etcd_future_take_kv_events(future, &events, cErr)

@@ -37,7 +37,7 @@ func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (l
 	cName, nameLen := a.bytes(name)
 	value, valueLen := a.bytes(options.Value)
 	ttl := a.ttl(options.TTL)
-	err = c.block(ctx, &a, func(context cContext, cErr cError) (status C.etcd_status) {
+	err = c.block(c.waiting(ctx), &a, func(context cContext, cErr cError) (status C.etcd_status) {
 		var cLock *C.etcd_lock
 		if options.NoWait {
 			status = C.etcd_client_try_lock(c.c, context, cName, nameLen, value, valueLen, ttl, &cLock, cErr)
@@ -155,7 +155,7 @@ func (c *Client) Observe(ctx context.Context, name string, known *KeyValue) (*Ke
 	}
 	var a arguments
 	defer a.free()
-	return firstKeyValue(c.keyValues(ctx, &a, func(context cContext) cFuture {
+	return firstKeyValue(c.keyValues(c.waiting(ctx), &a, func(context cContext) cFuture {
 		return C.etcd_lock_observe_async(c.c, context, a.copy(name), size(name), revision)
 	}))
 }

@@ -18,7 +18,10 @@ package etcd
 // }
 import "C"
 
-import "runtime/cgo"
+import (
+	"runtime/cgo"
+	"strconv"
+)
 
 // LogLevel says which messages Config.Log receives. Each level includes those before it.
 type LogLevel int32
@@ -29,6 +32,21 @@ const (
 	LogInfo  LogLevel = C.ETCD_LOG_INFO  // changes of endpoints
 	LogDebug LogLevel = C.ETCD_LOG_DEBUG // every attempt
 )
+
+// String gives "ERROR", "WARN", "INFO" or "DEBUG".
+func (level LogLevel) String() string {
+	switch level {
+	case LogError:
+		return "ERROR"
+	case LogWarn:
+		return "WARN"
+	case LogInfo:
+		return "INFO"
+	case LogDebug:
+		return "DEBUG"
+	}
+	return "LogLevel(" + strconv.Itoa(int(level)) + ")"
+}
 
 func setLog(config *C.etcd_config, level LogLevel, log func(LogLevel, string)) C.etcd_status {
 	if level == 0 {

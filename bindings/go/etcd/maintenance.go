@@ -63,7 +63,7 @@ func (c *Client) Defragment(ctx context.Context, endpoint string) error {
 	var a arguments
 	defer a.free()
 	cEndpoint := a.text("endpoint", endpoint)
-	return c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	return c.block(c.waiting(ctx), &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_maintenance_defragment(c.c, context, cEndpoint, cErr)
 	})
 }

@@ -76,7 +76,7 @@ func (s *Session) Detach() error {
 func (s *Session) Lock(ctx context.Context, name, value string) (*Lock, error) {
 	var a arguments
 	defer a.free()
-	return s.lock(ctx, func(context cContext) cFuture {
+	return s.lock(s.client.waiting(ctx), func(context cContext) cFuture {
 		return C.etcd_lock_acquire_async(s.c, context, a.copy(name), size(name), a.copy(value), size(value))
 	})
 }

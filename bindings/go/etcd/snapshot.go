@@ -38,7 +38,7 @@ func (c *Client) SaveSnapshot(ctx context.Context, endpoint, path string, progre
 		var a arguments
 		defer a.free()
 		cEndpoint, cPath := a.text("endpoint", endpoint), a.text("path", path)
-		err = c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+		err = c.block(c.waiting(ctx), &a, func(context cContext, cErr cError) C.etcd_status {
 			return C.save_snapshot(c.c, context, cEndpoint, cPath, C.uintptr_t(handle), cErr)
 		})
 	}()

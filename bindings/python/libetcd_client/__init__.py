@@ -6,7 +6,7 @@ the classes below it.
 
 from ._aio_watcher import AsyncWatcher
 from ._cluster import discover_srv
-from ._config import Settings
+from ._config import Settings, setting_names
 from ._constants import VERSION as _VERSION
 from ._library import lib as _lib
 from ._reachability import Reachability
@@ -159,6 +159,7 @@ __all__ = [
     "discover_srv",
     "library_version",
     "library_version_number",
+    "setting_names",
     "status_name",
 ]
 

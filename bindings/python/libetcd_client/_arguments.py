@@ -8,10 +8,13 @@ import math
 import numbers
 import operator
 import os
+import re
+import reprlib
 from datetime import timedelta
 from typing import Any, Iterable, Mapping, Optional, Protocol, Union
 
 from . import _constants
+from ._warnings import warn
 from .errors import InvalidArgument
 
 
@@ -28,6 +31,9 @@ AnyLease = Union[int, _HasLease]
 
 _GREATEST_INDEX = 2**64 - 1
 _GREATEST_MILLISECONDS = 2**63 - 1
+
+# A file can leave these around a word, and the library ignores them too.
+_AROUND_A_WORD = re.compile(r"""\A[\ufeff\s"']+|[\s"',]*(?:[ \t]#.*)?\Z""", re.DOTALL)
 
 _PREV_EXIST = {None: _constants.PREV_IGNORE, True: _constants.PREV_EXIST, False: _constants.PREV_NO_EXIST}
 
@@ -72,6 +78,7 @@ def sized(name: str, content: Value) -> tuple[bytes, int]:
 
 
 def end_of_range(prefix: bool, range_end: Optional[Value]) -> tuple[Optional[bytes], int]:
+    prefix = flag("prefix", prefix)
     if range_end is None:
         return None, _constants.PREFIX if prefix else 0
     if prefix:
@@ -108,16 +115,16 @@ def _utf_8(content: str) -> bytes:
         return content.encode("utf-8", "surrogatepass")
 
 
-def endpoints(content: Union[str, Iterable[str]]) -> list[bytes]:
-    """The URLs of an explicit choice, which an empty list is not: the library would take its default, a cluster of this machine."""
+def entries(name: str, content: Union[str, Iterable[str]]) -> list[bytes]:
+    """An empty list is no explicit choice: for the endpoints, the library would take its default, a cluster of this machine."""
     if isinstance(content, str):
-        return [text("endpoints", content)]
+        return [text(name, content)]
     if isinstance(content, bytes) or not isinstance(content, Iterable):
-        raise _wrong_type("endpoints", "a str or a list of them", content)
-    urls = [text("endpoints", url) for url in content]
-    if not urls:
-        raise InvalidArgument("endpoints: the list is empty; leave the argument out for the default")
-    return urls
+        raise _wrong_type(name, "a str or a list of them", content)
+    texts = [text(name, entry) for entry in content]
+    if not texts:
+        raise InvalidArgument(f"{name}: the list is empty; leave the argument out for the default")
+    return texts
 
 
 def index(name: str, number: int) -> int:
@@ -148,12 +155,31 @@ def milliseconds(name: str, seconds: Seconds) -> int:
     return whole
 
 
-def flag(on: object) -> bool:
-    """Whatever Python takes as true or false: a number would lose what does not fit into an int of C."""
-    return bool(on)
+def flag(name: str, on: object) -> bool:
+    """Reads the library's words for true and false. Anything else is what Python takes it for, with a warning."""
+    if on is None or type(on) is bool:
+        return bool(on)
+    meaning = _truth_of(on)
+    if meaning is None:
+        meaning = bool(on)
+        warn(f"{name}={reprlib.repr(on)} is neither true nor false, and counts as {meaning}; pass True or False")
+    return meaning
+
+
+def _truth_of(on: object) -> Optional[bool]:
+    if isinstance(on, (bytes, bytearray)):
+        on = on.decode(errors="replace")
+    if not isinstance(on, str):
+        return bool(on) if isinstance(on, int) and on in (0, 1) else None
+    word = _AROUND_A_WORD.sub("", on).lower()
+    return True if word in _constants.TRUE_WORDS else False if not word or word in _constants.FALSE_WORDS else None
 
 
 def prev_exist(wanted: Optional[bool]) -> int:
+    given: object = wanted
+    # An empty text must not become a condition.
+    if isinstance(given, str) and _AROUND_A_WORD.sub("", given) and (meaning := _truth_of(given)) is not None:
+        return _PREV_EXIST[meaning]
     if wanted is not None and not isinstance(wanted, bool):
         raise _wrong_type("prev_exist", "True, False or None", wanted)
     return _PREV_EXIST[wanted]

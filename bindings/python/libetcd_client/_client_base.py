@@ -5,10 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Callable, Optional, TypeVar, Union
 
 from . import hook
-from ._arguments import Seconds, milliseconds, optional_text, text
+from ._arguments import Seconds, flag, milliseconds, optional_text, text
 from ._calls import ClientPart, Core
-from ._config import Endpoints, Settings, new_config
-from ._environment import Environment
+from ._config import Endpoints, Environment, Settings, describe, new_config
 from ._help import spelled_out
 from ._invoke import invoke, new_strings, obtain_strings, obtain_text
 from ._library import lib
@@ -27,7 +26,8 @@ class ClientBase(ClientPart):
     def __init__(self, endpoints: Union[Endpoints, Environment], settings: Settings) -> None:
         callbacks = None if (function := settings.get("hook")) is None else hook.callbacks(function)
         config = new_config(endpoints, settings, callbacks)
-        super().__init__(Core(config, decode=bool(settings.get("decode")), callbacks=callbacks or settings.get("logger")))
+        decode = flag("decode", settings.get("decode"))
+        super().__init__(Core(config, decode=decode, callbacks=callbacks or settings.get("logger")))
 
     def __repr__(self) -> str:
         return f"<{type(self).__name__} {','.join(self.endpoints)}{' (closed)' if self._core.closed else ''}>"
@@ -71,6 +71,18 @@ class ClientBase(ClientPart):
         """
         login = text("user", user), text("password", password)
         self._core.change("credentials", lambda client: invoke(lib.etcd_client_set_credentials, client, *login))
+
+    def set_token(self, token: str) -> None:
+        """Replaces the token, or the user name and password, from any thread. Call it before the old token expires.
+
+        Sessions, locks and watchers go on. It sends nothing, so it is not awaited. An empty token means no credentials.
+        """
+        content = text("token", token)
+        self._core.change("credentials", lambda client: invoke(lib.etcd_client_set_token, client, content))
+
+    def describe_settings(self) -> str:
+        """The settings with which the client was created, as lines of `name = value`, with defaults and without secrets."""
+        return describe(self._core.config)
 
     def start_auto_sync(self, interval: Seconds) -> None:
         """Syncs now and every `interval` seconds, in the background."""

@@ -19,8 +19,9 @@ def add_member(
     self: ClientPart, peer_url: Texts, *, learner: bool = False, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[Member]:
     """Announces a member, which is started afterwards. A learner does not vote until it is promoted. `peer_url` may be a list."""
+    learner = flag("learner", learner)
     if not isinstance(peer_url, (str, bytes)) and isinstance(peer_url, Iterable):
-        arguments = new_strings("peer_url", peer_url), flag(learner)
+        arguments = new_strings("peer_url", peer_url), learner
         return self._request(lib.etcd_members_add_with_urls_async, lambda future: take_members(future)[0], context, timeout, *arguments)
     url = text("peer_url", peer_url)
     if not learner:

@@ -128,3 +128,7 @@ STRLEN = SIZE_MAX
 PREFIX = SIZE_MAX - 1
 MIRROR_MISSING = -1
 MIRROR_FAILED = -2
+
+# The words that the library reads as true and as false.
+TRUE_WORDS = "true", "t", "1", "yes", "y", "on"
+FALSE_WORDS = "false", "f", "0", "no", "n", "off"

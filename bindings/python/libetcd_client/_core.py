@@ -34,7 +34,7 @@ class Core:
     def __init__(self, config: Handle, *, decode: bool, callbacks: object) -> None:
         self.decode = decode
         self.closed = self.has_exited = False
-        self._config = config
+        self.config = config
         self._callbacks = callbacks  # C has only their addresses
         self._changes: dict[str, Change] = {}
         self._handles: dict[int, Handle] = {}
@@ -45,7 +45,7 @@ class Core:
             _with_callbacks.add(self)
 
     def __reduce__(self) -> NoReturn:
-        self._config.__reduce__()
+        self.config.__reduce__()
 
     @property
     def handle(self) -> Handle:
@@ -63,7 +63,7 @@ class Core:
         _exit.end_daemon_thread()
         if (scheduler := _scheduler.expected()) is not None:  # a mirror or a registration logs before the first wait
             _logging.deliver_with(scheduler)
-        handle = obtain(lib.etcd_client_new, self._config, free=lib.etcd_client_free)
+        handle = obtain(lib.etcd_client_new, self.config, free=lib.etcd_client_free)
         for change in list(self._changes.values()):
             change(handle)
         if self.closed:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, Literal, Mapping, Optional, TypedDict
 
 from . import _constants
-from ._arguments import AnyLease, Seconds, Value, choice, integer, sized
+from ._arguments import AnyLease, Seconds, Value, choice, flag, integer, sized
 from ._handle import Function, Handle
 from ._library import lib
 from ._setters import Setters, apply, as_flag, as_integer, as_lease, as_milliseconds
@@ -128,7 +128,7 @@ def get_options(options: GetOptions) -> Optional[Handle]:
     if not options:
         return None
     others: dict[str, Any] = dict(options)
-    sort, descending = others.pop("sort", None), bool(others.pop("descending", False))
+    sort, descending = others.pop("sort", None), flag("descending", others.pop("descending", False))
     handle = _new(lib.etcd_kv_get_options_new, lib.etcd_kv_get_options_free, _GET, others)
     if sort is not None or descending:
         lib.etcd_kv_get_options_set_sort(handle, choice("sort", sort or "key", FIELDS), descending)

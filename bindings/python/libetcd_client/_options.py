@@ -28,9 +28,9 @@ def _check(status: int, name: str) -> None:
 def get_options(recursive: bool, sort: bool, quorum: bool) -> Iterator[int]:
     options = lib.etcd_get_options_new()
     try:
-        check(lib.etcd_get_options_set_recursive(options, flag(recursive)))
-        check(lib.etcd_get_options_set_sort(options, flag(sort)))
-        check(lib.etcd_get_options_set_quorum(options, flag(quorum)))
+        check(lib.etcd_get_options_set_recursive(options, flag("recursive", recursive)))
+        check(lib.etcd_get_options_set_sort(options, flag("sort", sort)))
+        check(lib.etcd_get_options_set_quorum(options, flag("quorum", quorum)))
         yield options
     finally:
         lib.etcd_get_options_free(options)
@@ -56,11 +56,11 @@ def set_options(
             _check(lib.etcd_set_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), "ttl")
         check(lib.etcd_set_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
         check(lib.etcd_set_options_set_prev_exist(options, _arguments.prev_exist(prev_exist)))
-        check(lib.etcd_set_options_set_refresh(options, flag(refresh)))
-        check(lib.etcd_set_options_set_dir(options, flag(directory)))
-        check(lib.etcd_set_options_set_no_value_on_success(options, flag(no_value_on_success)))
+        check(lib.etcd_set_options_set_refresh(options, flag("refresh", refresh)))
+        check(lib.etcd_set_options_set_dir(options, flag("directory", directory)))
+        check(lib.etcd_set_options_set_no_value_on_success(options, flag("no_value_on_success", no_value_on_success)))
         if resend is not None:
-            check(lib.etcd_set_options_set_resend(options, flag(resend)))
+            check(lib.etcd_set_options_set_resend(options, flag("resend", resend)))
         yield options
     finally:
         lib.etcd_set_options_free(options)
@@ -74,8 +74,8 @@ def delete_options(prev_value: Optional[Value], prev_index: int, recursive: bool
             value = _arguments.value("prev_value", prev_value)
             _check(lib.etcd_delete_options_set_prev_value(options, value, len(value)), "prev_value")
         check(lib.etcd_delete_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
-        check(lib.etcd_delete_options_set_recursive(options, flag(recursive)))
-        check(lib.etcd_delete_options_set_dir(options, flag(directory)))
+        check(lib.etcd_delete_options_set_recursive(options, flag("recursive", recursive)))
+        check(lib.etcd_delete_options_set_dir(options, flag("directory", directory)))
         yield options
     finally:
         lib.etcd_delete_options_free(options)
@@ -99,10 +99,10 @@ def watcher_options(
     options = lib.etcd_watcher_options_new()
     try:
         check(lib.etcd_watcher_options_set_after_index(options, _arguments.index("after_index", after_index)))
-        check(lib.etcd_watcher_options_set_recursive(options, flag(recursive)))
-        check(lib.etcd_watcher_options_set_resync(options, flag(resync)))
+        check(lib.etcd_watcher_options_set_recursive(options, flag("recursive", recursive)))
+        check(lib.etcd_watcher_options_set_resync(options, flag("resync", resync)))
         if stream is not None:
-            check(lib.etcd_watcher_options_set_stream(options, flag(stream)))
+            check(lib.etcd_watcher_options_set_stream(options, flag("stream", stream)))
         if idle_timeout is not None:
             ms = _arguments.milliseconds("idle_timeout", idle_timeout)
             _check(lib.etcd_watcher_options_set_idle_timeout_ms(options, ms), "idle_timeout")

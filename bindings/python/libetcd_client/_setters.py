@@ -1,11 +1,11 @@
-"""Passes keyword arguments to the setters of a configuration or an options object."""
+"""Passes keyword arguments to the setters of an options object."""
 
 from __future__ import annotations
 
 from typing import Any, Callable, Mapping
 
 from . import _constants
-from ._arguments import AnyLease, FilePath, Seconds, integer, lease_id, milliseconds, path, text
+from ._arguments import AnyLease, Seconds, flag, integer, lease_id, milliseconds
 from ._handle import Function, Handle
 
 #: For each keyword: the setter, and a function that makes its arguments from the keyword and its value
@@ -20,8 +20,8 @@ def apply(handle: Handle, setters: Setters, name: str, value: object) -> int:
     return _constants.OK if value is None else int(setter(handle, *convert(name, value)))
 
 
-def as_flag(_name: str, on: object) -> tuple[bool]:
-    return (bool(on),)
+def as_flag(name: str, on: object) -> tuple[bool]:
+    return (flag(name, on),)
 
 
 def as_integer(name: str, number: int) -> tuple[int]:
@@ -34,11 +34,3 @@ def as_milliseconds(name: str, seconds: Seconds) -> tuple[int]:
 
 def as_lease(name: str, lease: AnyLease) -> tuple[int]:
     return (lease_id(name, lease),)
-
-
-def as_path(name: str, file: FilePath) -> tuple[bytes]:
-    return (path(name, file),)
-
-
-def as_text(name: str, content: str) -> tuple[bytes]:
-    return (text(name, content),)

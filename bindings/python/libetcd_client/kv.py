@@ -62,7 +62,7 @@ def _compact(
     self: ClientPart, revision: int, *, physical: bool = False, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     """Discards the history before a revision. With `physical`, waits until it is removed from the database."""
-    return self._command(lib.etcd_kv_compact, context, timeout, integer("revision", revision), flag(physical))
+    return self._command(lib.etcd_kv_compact, context, timeout, integer("revision", revision), flag("physical", physical))
 
 
 class _ScanBase(Owned):

@@ -6,7 +6,7 @@ from ctypes import byref, c_void_p
 from typing import AsyncIterator, Iterator, Optional
 
 from . import _scheduler
-from ._arguments import Seconds, Value, sized
+from ._arguments import Seconds, Value, flag, sized
 from ._calls import Call, Core, Owned, awaitable, blocking
 from ._changes import advise, through_outages, through_outages_async
 from ._doorbell import SLICE_MS
@@ -24,9 +24,9 @@ class _WatcherBase(Owned):
     _is_stopped = False
 
     def __init__(self, core: Core, key: Value, options: WatchOptions) -> None:
-        arguments = *sized("key", key), watch_options(options)
+        self._prev_kv = flag("prev_kv", options.get("prev_kv"))
+        arguments = *sized("key", key), watch_options({**options, "prev_kv": self._prev_kv})
         super().__init__(core, obtain(lib.etcd_kv_watcher_new, core.handle, *arguments, free=lib.etcd_kv_watcher_free))
-        self._prev_kv = bool(options.get("prev_kv"))
         self._kept: list[tuple[Batch, int]] = []  # a batch whose call was interrupted, and the revision before it
 
     @property

@@ -53,10 +53,10 @@ def _get(
     self: ClientPart, lease: AnyLease, *, keys: bool = False, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[LeaseInfo]:
     """Reads the TTLs of a lease, and with `keys` its keys."""
-    number = lease_id("lease", lease)
+    number, keys = lease_id("lease", lease), flag("keys", keys)
 
     def run(limit: Handle) -> LeaseInfo:
-        with obtain(lib.etcd_lease_get, self._handle, limit, number, flag(keys), free=lib.etcd_lease_info_free) as info:
+        with obtain(lib.etcd_lease_get, self._handle, limit, number, keys, free=lib.etcd_lease_info_free) as info:
             names = (bytes_of(lib.etcd_lease_info_key, info, index) for index in range(lib.etcd_lease_info_key_count(info)))
             found: Any = tuple(map(decoded, names) if self._core.decode else names)
             return LeaseInfo(number, lib.etcd_lease_info_ttl_ms(info) / 1000, lib.etcd_lease_info_granted_ttl_ms(info) / 1000, found)

@@ -6,7 +6,7 @@ from contextlib import contextmanager, suppress
 from ctypes import byref, c_int64, c_size_t, create_string_buffer
 from typing import TYPE_CHECKING, Any, AsyncIterator, ItemsView, Iterator, KeysView, Mapping, Optional, TypeVar, Union, ValuesView, overload
 
-from ._arguments import Seconds, Value, integer, sized
+from ._arguments import Seconds, Value, flag, integer, sized
 from ._calls import Call, Core, Owned, awaitable, blocking
 from ._constants import MIRROR_MISSING
 from ._handle import Handle
@@ -82,7 +82,7 @@ class _MirrorBase(Owned, Mapping[Any, Text]):
     def __init__(self, core: Core, prefix: Value, decode: Optional[bool]) -> None:
         self._prefix, size = sized("prefix", prefix)
         super().__init__(core, obtain(lib.etcd_mirror_new, core.handle, self._prefix, size, free=lib.etcd_mirror_free))
-        self._decode = core.decode if decode is None else bool(decode)
+        self._decode = core.decode if decode is None else flag("decode", decode)
         self._waits: list[Handle] = []  # the context of each one in progress
         self._rooms: list[tuple[Any, ...]] = []  # a lookup takes one out, so no thread or signal handler overwrites its value
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Literal, Optional
 
 from . import _constants
-from ._arguments import Value, choice, end_of_range, integer, sized
+from ._arguments import Value, choice, end_of_range, flag, integer, sized
 from ._handle import Function, Handle
 from ._help import spelled_out
 from ._kv_options import FIELDS, DeleteOptions, GetOptions, PutOptions, as_lock, delete_options, get_options, put_options
@@ -41,14 +41,14 @@ class Txn:
     ) -> Txn:
         """Compares a number of a key, or of every key in a range. The numbers of a missing key are 0."""
         comparison = choice("field", field, FIELDS), choice("operator", operator, _OPERATORS), integer("number", number)
-        if prefix or range_end is not None:
+        if (prefix := flag("prefix", prefix)) or range_end is not None:
             return self._add(lib.etcd_kv_txn_if_range, *sized("key", key), *end_of_range(prefix, range_end), *comparison)
         return self._add(lib.etcd_kv_txn_if, *sized("key", key), *comparison)
 
     def if_value(self, key: Value, operator: Operator, value: Value, *, prefix: bool = False, range_end: Optional[Value] = None) -> Txn:
         """Compares the value of a key, or of every key in a range. It never holds for a missing key or an empty range, even with "!="."""
         comparison = choice("operator", operator, _OPERATORS), *sized("value", value)
-        if prefix or range_end is not None:
+        if (prefix := flag("prefix", prefix)) or range_end is not None:
             return self._add(lib.etcd_kv_txn_if_range_value, *sized("key", key), *end_of_range(prefix, range_end), *comparison)
         return self._add(lib.etcd_kv_txn_if_value, *sized("key", key), *comparison)
 

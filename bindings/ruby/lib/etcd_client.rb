@@ -42,6 +42,7 @@ require_relative "etcd_client/membership"
 require_relative "etcd_client/monitoring"
 require_relative "etcd_client/auth"
 require_relative "etcd_client/maintenance"
+require_relative "etcd_client/settings"
 require_relative "etcd_client/config"
 require_relative "etcd_client/environment"
 require_relative "etcd_client/client"
@@ -60,6 +61,13 @@ module EtcdClient
   # How the loaded library was built, for a bug report.
   def self.build_info
     Native.etcd_build_info
+  end
+
+  # The names of the settings that take text.
+  def self.setting_names
+    place = Native.place
+    Error.check_call { |error| Native.etcd_config_names(place, error) }
+    Output.strings(place)
   end
 
   # The endpoints in the SRV records of a domain. `name_servers:`, such as "10.0.0.1:53", replace those of the system.

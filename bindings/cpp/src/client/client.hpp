@@ -9,14 +9,8 @@ public:
     /// Creates a client from a configuration, or with all defaults (etcd_client_new). Sends no request.
     static result<client> make(const config& config = etcd::config())
     {
-        if (config.endpoint_error().get() != nullptr) return config.endpoint_error();
+        if (config.reason_.status() != etcd::status::ok) return config.reason_;
         const auto create = [&](auto... out) { return etcd_client_new(config.get(), out...); };
-        const detail::refusal& refused = config.refused();
-        if (refused.status != ETCD_OK && config.get() != nullptr) {
-            // A setter returns only a status. Creating the client fails for the same reason, and supplies the message.
-            auto made = detail::call<client>(refused.call, create);
-            if (!made && made.error().status() == etcd::status(refused.status)) return made;
-        }
         return detail::call<client>("etcd_client_new", create, config);
     }
     /// Creates a client with default settings for a comma-separated list of endpoints.
@@ -36,6 +30,13 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_credentials), c(),
                                     detail::text(username, user_has_nul), detail::text(password, password_has_nul));
+    }
+
+    /// Replaces the token, or the user name and password. Call it before the old token expires. Sessions, locks and watchers
+    /// go on. An empty token means no credentials.
+    result<void> set_token(std::string_view token) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_token), c(), detail::text(token, token_has_nul));
     }
 
 #include "client/kv.inc"
@@ -88,6 +89,7 @@ private:
     static constexpr const char* id_has_nul = "member_id: it holds a NUL, which cannot be passed on";
     static constexpr const char* user_has_nul = "user: it holds a NUL, which cannot be passed on";
     static constexpr const char* password_has_nul = "password: it holds a NUL, which cannot be passed on";
+    static constexpr const char* token_has_nul = "token: it holds a NUL, which cannot be passed on";
     static constexpr const char* role_has_nul = "role: it holds a NUL, which cannot be passed on";
     static constexpr const char* path_has_nul = "path: it holds a NUL, which cannot be passed on";
     static constexpr const char* prefix_has_nul = "prefix: it holds a NUL, which cannot be passed on";

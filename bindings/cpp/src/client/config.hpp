@@ -8,8 +8,9 @@ using if_c_string = std::enable_if_t<std::is_scalar_v<Text> && std::is_convertib
 
 } // namespace detail
 
-/// A client configuration. It records the first rejected setting, and client::make returns that error, with the reason
-/// if the C API reports one.
+class client;
+
+/// A client configuration. It records the first rejected setting, and client::make returns that error.
 class config : public detail::options<etcd_config> {
 public:
     config() : options(detail::allocated(etcd_config_new())) {}
@@ -22,16 +23,54 @@ public:
     {
         config read;
         read.refuse("etcd_config_read_env", flags.refused());
-        read.noted("etcd_config_read_env", etcd_config_read_env(read.get(), flags.get(), nullptr));
+        etcd_error* reason = nullptr;
+        const etcd_status status = etcd_config_read_env(read.get(), flags.get(), &reason);
+        read.noted("etcd_config_read_env", status, reason);
         return read;
     }
+
+    /// Takes what was not set so far from those variables (etcd_config_fill_from_env). Call it after the setters.
+    config& fill_from_env() &
+    {
+        etcd_error* reason = nullptr;
+        const etcd_status status = etcd_config_fill_from_env(get(), &reason);
+        return noted("etcd_config_fill_from_env", status, reason);
+    }
+    config&& fill_from_env() && { return std::move(fill_from_env()); }
+
+    /// Sets a setting by its name, from text, as a configuration file has it: "request_timeout" and "3s" (etcd_config_set).
+    config& set(std::string_view name, std::string_view value) &
+    {
+        const detail::text c_name(name, has_nul);
+        if (c_name.refused().status != ETCD_OK) return refuse("etcd_config_set", c_name.refused());
+        return set_as("etcd_config_set", c_name.c_str(), value);
+    }
+    config&& set(std::string_view name, std::string_view value) && { return std::move(set(name, value)); }
+
+    /// The names that `set` takes.
+    static result<strings> names() { return detail::call_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_config_names)); }
+
+    /// The settings that a client would have, as lines of "name = value", with defaults and without secrets.
+    result<std::string> describe() const
+    {
+        if (reason_.status() != etcd::status::ok) return reason_;
+        char* lines = nullptr;
+        const auto described = detail::call<void>(
+            "etcd_config_describe", [&](auto... out) { return etcd_config_describe(get(), &lines, out...); }, *this);
+        if (!described) return described.error();
+        const std::unique_ptr<char, detail::freer> owned(lines);
+        return std::string(lines);
+    }
+
+#include "client/settings.inc"
 
     /// Adds an endpoint or a comma-separated list of endpoints. Default: http://127.0.0.1:2379.
     config& add_endpoint(std::string_view url) &
     {
-        const bool was_fine = refused().status == ETCD_OK;
-        pass("etcd_config_add_endpoint", etcd_config_add_endpoint, url);
-        if (was_fine && refused().status != ETCD_OK && refused().message == nullptr) endpoint_error_ = error_of(url);
+        pass("etcd_config_add_endpoint", etcd_config_add_endpoint, url).explain("endpoints", url);
+        if (awaits_reason_ && refused().status == ETCD_ERR_INVALID_ARGUMENT) {
+            reason_ = etcd::error(detail::refusal{ETCD_ERR_INVALID_ARGUMENT, only_by_name, "etcd_config_add_endpoint"});
+        }
         return *this;
     }
     config&& add_endpoint(std::string_view url) && { return std::move(add_endpoint(url)); }
@@ -52,7 +91,9 @@ public:
     /// Credentials for Basic authentication over v2, or for the login over v3. An empty user name means none.
     config& credentials(std::string_view username, std::string_view password) &
     {
-        return pass("etcd_config_set_credentials", etcd_config_set_credentials, username, password);
+        return pass("etcd_config_set_credentials", etcd_config_set_credentials, username, password)
+            .explain("username", username)
+            .explain("password", password);
     }
     config&& credentials(std::string_view username, std::string_view password) &&
     {
@@ -60,36 +101,11 @@ public:
     }
 
     /// A token for the v3 API, in place of credentials. The client cannot renew it. An empty one means none.
-    config& token(std::string_view text) & { return pass("etcd_config_set_token", etcd_config_set_token, text); }
+    config& token(std::string_view text) &
+    {
+        return pass("etcd_config_set_token", etcd_config_set_token, text).explain("token", text);
+    }
     config&& token(std::string_view text) && { return std::move(token(text)); }
-
-    /// The timeout for calls without a context; 0 = none. Default: 5 seconds.
-    config& request_timeout(duration time) &
-    {
-        return noted("etcd_config_set_request_timeout_ms", etcd_config_set_request_timeout_ms(get(), time.milliseconds()));
-    }
-    config&& request_timeout(duration time) && { return std::move(request_timeout(time)); }
-
-    /// The timeout for one attempt at one endpoint, until the response headers arrive; 0 = none.
-    config& header_timeout(duration time) &
-    {
-        return noted("etcd_config_set_header_timeout_ms", etcd_config_set_header_timeout_ms(get(), time.milliseconds()));
-    }
-    config&& header_timeout(duration time) && { return std::move(header_timeout(time)); }
-
-    /// The timeout for establishing a connection; 0 = none. Default: 30 seconds.
-    config& connect_timeout(duration time) &
-    {
-        return noted("etcd_config_set_connect_timeout_ms", etcd_config_set_connect_timeout_ms(get(), time.milliseconds()));
-    }
-    config&& connect_timeout(duration time) && { return std::move(connect_timeout(time)); }
-
-    /// The age below which a connected mirror stays; more costs etcd fewer requests. Default: 5 seconds.
-    config& max_mirror_age(duration time) &
-    {
-        return noted("etcd_config_set_max_mirror_age_ms", etcd_config_set_max_mirror_age_ms(get(), time.milliseconds()));
-    }
-    config&& max_mirror_age(duration time) && { return std::move(max_mirror_age(time)); }
 
     /// How the pinned endpoint is chosen.
     config& selection_mode(etcd::selection_mode mode) &
@@ -99,66 +115,9 @@ public:
     }
     config&& selection_mode(etcd::selection_mode mode) && { return std::move(selection_mode(mode)); }
 
-    /// The maximum number of redirects to follow per endpoint. Default: 10.
-    config& max_redirects(int most) &
-    {
-        return noted("etcd_config_set_max_redirects", etcd_config_set_max_redirects(get(), most));
-    }
-    config&& max_redirects(int most) && { return std::move(max_redirects(most)); }
-
-    /// The maximum size of a response, in bytes. Default: 256 MiB.
-    config& max_response_bytes(std::int64_t bytes) &
-    {
-        return noted("etcd_config_set_max_response_bytes", etcd_config_set_max_response_bytes(get(), bytes));
-    }
-    config&& max_response_bytes(std::int64_t bytes) && { return std::move(max_response_bytes(bytes)); }
-
-    /// The URL path that precedes every key. Default: "/v2/keys".
-    config& keys_prefix(std::string_view prefix) &
-    {
-        return pass("etcd_config_set_keys_prefix", etcd_config_set_keys_prefix, prefix);
-    }
-    config&& keys_prefix(std::string_view prefix) && { return std::move(keys_prefix(prefix)); }
-
-    /// The prefix under which this client stores its keys in etcd v3, such as "/team/app". Default: none.
-    config& v3_root(std::string_view root) & { return pass("etcd_config_set_v3_root", etcd_config_set_v3_root, root); }
-    config&& v3_root(std::string_view root) && { return std::move(v3_root(root)); }
-
-    /// Confines key-values, locks and mirrors to the keys that begin with this prefix, which the client adds and
-    /// removes (etcd_config_set_namespace). Default: none.
-    config& key_namespace(std::string_view prefix) &
-    {
-        return noted("etcd_config_set_namespace", etcd_config_set_namespace(get(), prefix.data(), prefix.size()));
-    }
-    config&& key_namespace(std::string_view prefix) && { return std::move(key_namespace(prefix)); }
-
-    /// Keeps a receipt for each write of the v3 API below this prefix, so that the write is safe to send again, and the
-    /// call knows whether it was applied. An empty prefix is rejected. Default: no receipts.
-    config& receipts(std::string_view prefix) &
-    {
-        // C would take the null pointer of an empty view for "no receipts".
-        return noted("etcd_config_set_receipts",
-                     etcd_config_set_receipts(get(), prefix.empty() ? "" : prefix.data(), prefix.size()));
-    }
-    config&& receipts(std::string_view prefix) && { return std::move(receipts(prefix)); }
-
-    /// Makes a call that no endpoint has taken try again until its deadline, as when the program starts before etcd.
-    config& wait_for_ready(bool on = true) &
-    {
-        return noted("etcd_config_set_wait_for_ready", etcd_config_set_wait_for_ready(get(), detail::flag(on)));
-    }
-    config&& wait_for_ready(bool on = true) && { return std::move(wait_for_ready(on)); }
-
     /// Keeps the client away from every server that reports another cluster id.
     config& cluster_id(std::uint64_t id) & { return noted("etcd_config_set_cluster_id", etcd_config_set_cluster_id(get(), id)); }
     config&& cluster_id(std::uint64_t id) && { return std::move(cluster_id(id)); }
-
-    /// Gives the metrics of calls the label "operation".
-    config& operation_label(bool on = true) &
-    {
-        return noted("etcd_config_set_operation_label", etcd_config_set_operation_label(get(), detail::flag(on)));
-    }
-    config&& operation_label(bool on = true) && { return std::move(operation_label(on)); }
 
     /// Calls `before(etcd::call_view)` and `after(etcd::call_view)` around each call. Either may be nullptr. If `before`
     /// returns something, such as a span, `after` gets a reference to it as a second argument, and it is then destroyed.
@@ -198,10 +157,6 @@ public:
     {
         return std::move(dialer(std::forward<Dial>(dial)));
     }
-
-    /// The HTTP proxy for all endpoints. By default it is read from the environment.
-    config& proxy(std::string_view url) & { return pass("etcd_config_set_proxy", etcd_config_set_proxy, url); }
-    config&& proxy(std::string_view url) && { return std::move(proxy(url)); }
 
     /// Disables the proxy, regardless of the environment.
     config& no_proxy() & { return noted("etcd_config_set_proxy", etcd_config_set_proxy(get(), nullptr)); }
@@ -251,28 +206,12 @@ public:
     }
     config&& protocol(etcd::protocol protocol) && { return std::move(this->protocol(protocol)); }
 
-    /// Trusts the certificate authorities in this PEM file, and no others; see system_roots.
-    config& add_ca_file(std::string_view path) & { return pass("etcd_config_add_ca_file", etcd_config_add_ca_file, path); }
-    config&& add_ca_file(std::string_view path) && { return std::move(add_ca_file(path)); }
-
-    /// Like add_ca_file, but takes PEM text.
-    config& add_ca_pem(std::string_view pem) &
-    {
-        return noted("etcd_config_add_ca_pem", etcd_config_add_ca_pem(get(), pem.data(), pem.size()));
-    }
-    config&& add_ca_pem(std::string_view pem) && { return std::move(add_ca_pem(pem)); }
-
-    /// Whether the system's certificate authorities are trusted. By default they are, unless a CA was added.
-    config& system_roots(bool on = true) &
-    {
-        return noted("etcd_config_set_system_roots", etcd_config_set_system_roots(get(), detail::flag(on)));
-    }
-    config&& system_roots(bool on = true) && { return std::move(system_roots(on)); }
-
     /// The PEM files of the client certificate and its key.
     config& client_cert_files(std::string_view certificate_path, std::string_view key_path) &
     {
-        return pass("etcd_config_set_client_cert_files", etcd_config_set_client_cert_files, certificate_path, key_path);
+        return pass("etcd_config_set_client_cert_files", etcd_config_set_client_cert_files, certificate_path, key_path)
+            .explain("cert_file", certificate_path)
+            .explain("key_file", key_path);
     }
     config&& client_cert_files(std::string_view certificate_path, std::string_view key_path) &&
     {
@@ -284,7 +223,8 @@ public:
     {
         return pass("etcd_config_set_client_cert_files",
                     [](etcd_config* settings, const char* text) { return etcd_config_set_client_cert_files(settings, text, nullptr); },
-                    path);
+                    path)
+            .explain("cert_file", path);
     }
     config&& client_cert_file(std::string_view path) && { return std::move(client_cert_file(path)); }
 
@@ -298,71 +238,44 @@ public:
     /// The client certificate and its key as PEM text.
     config& client_cert_pem(std::string_view certificate, std::string_view key) &
     {
-        return noted("etcd_config_set_client_cert_pem",
-                     etcd_config_set_client_cert_pem(get(), certificate.data(), certificate.size(), key.data(), key.size()));
+        // By name, they are checked when the client is created, so key_password may follow.
+        const char* const call = "etcd_config_set_client_cert_pem";
+        return set_as(call, "cert_pem", certificate).set_as(call, "key_pem", key);
     }
     config&& client_cert_pem(std::string_view certificate, std::string_view key) &&
     {
         return std::move(client_cert_pem(certificate, key));
     }
 
-    /// The name that server certificates must match, instead of each endpoint's host. "" selects that host.
-    config& server_name(std::string_view name) &
-    {
-        return pass("etcd_config_set_server_name", etcd_config_set_server_name, name);
-    }
-    config&& server_name(std::string_view name) && { return std::move(server_name(name)); }
-
-    /// Accepts any server certificate. Use this only for tests.
-    config& insecure_skip_verify(bool on = true) &
-    {
-        return noted("etcd_config_set_insecure_skip_verify",
-                     etcd_config_set_insecure_skip_verify(get(), detail::flag(on)));
-    }
-    config&& insecure_skip_verify(bool on = true) && { return std::move(insecure_skip_verify(on)); }
-
-    /// Makes gets quorum reads unless their options override it.
-    config& quorum_reads(bool on = true) &
-    {
-        return noted("etcd_config_set_quorum_reads", etcd_config_set_quorum_reads(get(), detail::flag(on)));
-    }
-    config&& quorum_reads(bool on = true) && { return std::move(quorum_reads(on)); }
-
-    /// Allows only members of the majority to serve non-quorum gets.
-    config& refuse_isolated(bool on = true) &
-    {
-        return noted("etcd_config_set_refuse_isolated", etcd_config_set_refuse_isolated(get(), detail::flag(on)));
-    }
-    config&& refuse_isolated(bool on = true) && { return std::move(refuse_isolated(on)); }
-
-    /// Whether unconditional sets may be retried on a second endpoint. Enabled by default.
-    config& resend_sets(bool on = true) &
-    {
-        return noted("etcd_config_set_resend_sets", etcd_config_set_resend_sets(get(), detail::flag(on)));
-    }
-    config&& resend_sets(bool on = true) && { return std::move(resend_sets(on)); }
-
-    /// Over v3, a watcher of the keys API reports a new key as `set`, and not as `create`.
-    config& new_keys_as_set(bool on = true) &
-    {
-        return noted("etcd_config_set_new_keys_as_set", etcd_config_set_new_keys_as_set(get(), detail::flag(on)));
-    }
-    config&& new_keys_as_set(bool on = true) && { return std::move(new_keys_as_set(on)); }
-
     /// The error for an invalid endpoint, if that was the first rejected setting.
-    const etcd::error& endpoint_error() const noexcept { return endpoint_error_; }
+    const etcd::error& endpoint_error() const noexcept
+    {
+        static const etcd::error none;
+        return std::string_view(reason_.call()) == "etcd_config_add_endpoint" ? reason_ : none;
+    }
 
 private:
-    /// etcd_client_new reports why a URL is invalid only if the configuration has no other endpoint.
-    etcd::error error_of(std::string_view url) const
+    friend class client;
+
+    /// `call` is the function that an error names.
+    config& set_as(const char* call, const char* name, std::string_view value)
     {
-        const config alone;
-        etcd_client* none = nullptr;
-        etcd_error* error = nullptr;
-        etcd_config_add_endpoint(alone.get(), std::string(url).c_str());
-        const etcd_status status = etcd_client_new(alone.get(), &none, &error);
-        etcd_client_free(none);
-        return etcd::error(status, error, refused().call);
+        etcd_error* reason = nullptr;
+        const etcd_status status = etcd_config_set(get(), name, value.empty() ? "" : value.data(), value.size(), &reason);
+        return noted(call, status, reason);
+    }
+
+    /// A typed setter returns only a status. If the last one was the first to fail, etcd_config_set tells why.
+    config& explain(const char* name, std::string_view value)
+    {
+        if (!awaits_reason_) return *this;
+        config scratch;
+        etcd_error* reason = nullptr;
+        if (etcd_config_set(scratch.get(), name, value.empty() ? "" : value.data(), value.size(), &reason) != ETCD_OK) {
+            reason_ = etcd::error(refused().status, reason, refused().call);
+            awaits_reason_ = false;
+        }
+        return *this;
     }
 
     template <class Function>
@@ -390,8 +303,13 @@ private:
                                                   new function(std::forward<Receive>(receive)), detail::drop<function>));
     }
 
-    config& noted(const char* call, etcd_status status) noexcept
+    /// Takes ownership of `reason`.
+    config& noted(const char* call, etcd_status status, etcd_error* reason = nullptr)
     {
+        const etcd::error failure(status, reason, call);
+        const bool is_first = status != ETCD_OK && refused().status == ETCD_OK;
+        if (is_first) reason_ = failure;
+        awaits_reason_ = is_first && reason == nullptr;
         note(call, status);
         return *this;
     }
@@ -414,13 +332,17 @@ private:
 
     config& refuse(const char* call, const detail::refusal& refusal) noexcept
     {
+        awaits_reason_ = false;
         note(call, refusal.status, refusal.message);
         return *this;
     }
 
     static constexpr const char* has_nul = "the text holds a NUL, which cannot be passed on";
+    static constexpr const char* only_by_name =
+        "endpoints: must be plain URLs with commas between them; set(\"endpoints\", ...) also takes spaces and quotes";
     static constexpr const char* endpoint_is_null =
         "endpoints: is NULL, as std::getenv returns for an unset variable; give a URL, or use client::from_env";
 
-    etcd::error endpoint_error_;
+    etcd::error reason_;
+    bool awaits_reason_ = false;
 };

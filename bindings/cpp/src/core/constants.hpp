@@ -1,4 +1,4 @@
-// --- The order of a sort, the names of statuses, and the library's version. ---
+// --- The order of a sort, the names of statuses and log levels, and the library's version. ---
 
 enum class sort_order { ascending, descending };
 
@@ -12,6 +12,24 @@ inline std::string_view status_name(status status) noexcept
 inline std::string_view status_text(status status) noexcept
 {
     return etcd_status_text(static_cast<etcd_status>(status));
+}
+
+/// "ERROR", "WARN", "INFO" or "DEBUG". Static.
+inline std::string_view log_level_name(log_level level) noexcept
+{
+    switch (level) {
+    case log_level::error: return "ERROR";
+    case log_level::warn: return "WARN";
+    case log_level::info: return "INFO";
+    case log_level::debug: return "DEBUG";
+    }
+    return "UNKNOWN";
+}
+
+template <class Traits>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& stream, log_level level)
+{
+    return stream << log_level_name(level).data();
 }
 
 /// The version of the loaded library, such as "0.1.0"; ETCD_CLIENT_VERSION is that of the header. Static.

@@ -15,6 +15,8 @@ module EtcdClient
     }.freeze
     ORDERS = { asc: 0, desc: 1 }.freeze
     PREFIX = Constants::PREFIX
+    # A file can leave these around a word, and the library ignores them too.
+    AROUND_A_WORD = /\A(?:\xEF\xBB\xBF)?[\s"']*|[\s"',]*(?:[ \t]#.*)?\z/mn
 
     # A text that ends at its NUL, so that one inside would cut it.
     def self.text(name, text)
@@ -62,13 +64,41 @@ module EtcdClient
       raise InvalidArgument, "#{name}: has to be a finite number of seconds, not #{seconds}"
     end
 
-    def self.flag(on)
-      on ? 1 : 0
+    # Reads the library's words for true and false. Anything else is true, as everywhere in Ruby, with a warning.
+    def self.on?(name, value)
+      return value == true if value == true || !value
+
+      word = word_of(value)
+      return false if word == "" || Constants::FALSE_WORDS.include?(word)
+
+      warn_of_flag(name, value) unless Constants::TRUE_WORDS.include?(word)
+      true
+    end
+
+    def self.flag(name, value)
+      on?(name, value) ? 1 : 0
     end
 
     def self.prev_exist(wanted)
-      PREV_EXIST.fetch(wanted) { raise wrong_type("prev_exist", "true, false or nil", wanted) }
+      PREV_EXIST.fetch(wanted) do
+        is_word = wanted.is_a?(String) && (Constants::TRUE_WORDS + Constants::FALSE_WORDS).include?(word_of(wanted))
+        is_word ? PREV_EXIST[on?("prev_exist", wanted)] : raise(wrong_type("prev_exist", "true, false or nil", wanted))
+      end
     end
+
+    def self.word_of(value)
+      case value
+      when String, Symbol, Integer then bytes("flag", value.to_s.scrub).gsub(AROUND_A_WORD, "").downcase
+      end
+    end
+
+    # It points at the application's line.
+    def self.warn_of_flag(name, value)
+      paths = caller_locations(0).map(&:path)
+      level = paths.index { |path| !path.start_with?(__dir__, "<internal:") && !path.end_with?("/forwardable.rb") }
+      warn "etcd_client: #{name}: #{value.inspect[0, 40]} is neither true nor false, and counts as true", uplevel: level
+    end
+    private_class_method :word_of, :warn_of_flag
 
     # Bytes and their length.
     def self.sized(name, value)
@@ -85,13 +115,6 @@ module EtcdClient
       list = Native.owned(Native.etcd_strings_new, :etcd_strings_free)
       [texts].flatten.each { |entry| Error.check(Native.etcd_strings_add(list, text(name, entry)), name) }
       list
-    end
-
-    def self.hexadecimal(name, digits)
-      digits = text(name, digits).b
-      raise InvalidArgument, "#{name}: has to be up to 16 hexadecimal digits, as in a response" unless digits.match?(/\A\h{1,16}\z/)
-
-      digits.to_i(16)
     end
 
     def self.integer(name, number, bits = 64)
@@ -123,6 +146,8 @@ module EtcdClient
 
     # The end of a range of keys, and its length.
     def self.range_end(prefix: false, from_key: false, range_end: nil)
+      prefix = on?("prefix", prefix)
+      from_key = on?("from_key", from_key)
       raise InvalidArgument, "prefix, from_key, range_end: give only one" if [prefix, from_key, range_end].count(&:itself) > 1
       return [nil, PREFIX] if prefix
 

@@ -33,17 +33,17 @@ module EtcdClient
     # Like open, with the settings of etcdctl's variables (ETCDCTL_ENDPOINTS, ETCDCTL_USER, ...) and of ETCD_ENDPOINTS. Arguments win
     # over them. The Error for a bad value names its variable. With ETCDCTL_DISCOVERY_SRV it waits for DNS.
     def self.from_env(*endpoints, **settings, &block)
-      self.open(**Environment.settings(endpoints, settings), &block)
+      self.open(*endpoints, **settings, Environment => true, &block)
     end
 
     # Endpoints are URLs, or lists of them; without an argument, the local one. A list that is given must not be empty.
-    # Settings: username:, password:, cert_file:, key_file:, cert_pem:, key_pem:, and those of Config::SETTERS.
+    # The settings are those of EtcdClient.setting_names. Their keys and values may be Strings, as from YAML; a number is seconds.
     # before_call: and after_call: are called with a Call, on the thread that makes the call or takes the value of its Future.
     # logger: gets the library's messages, at the level that it has now.
     def initialize(*endpoints, before_call: nil, after_call: nil, logger: nil, **settings)
       Log.check(logger)
       @hook = Hook.of(before_call, after_call)
-      @connection = Connection.new(Config.build(Config.urls(endpoints), @hook, **settings), logger)
+      @connection = Connection.new(Config.build(endpoints, @hook, settings), logger)
       @calls = Calls.new(@connection, Rational(Native.etcd_client_request_timeout_ms(@connection.pointer), 1000).nonzero?, @hook)
       @kv, @keys, @leases, @auth, @maintenance = [KV, Keys, Leases, Auth, Maintenance].map { |part| part.new(@calls) }
       @held = {}.compare_by_identity
@@ -66,6 +66,16 @@ module EtcdClient
       texts = Arguments.text("username", username), Arguments.text("password", password)
       @connection.change(:credentials) { |client, error| Native.etcd_client_set_credentials(client, *texts, error) }
     end
+
+    # Replaces the token, or the user name and password, from any thread; an empty one means none. Call it before the old token
+    # expires. Sessions, locks and watchers go on.
+    def set_token(token)
+      text = Arguments.text("token", token)
+      @connection.change(:credentials) { |client, error| Native.etcd_client_set_token(client, text, error) }
+    end
+
+    # The settings with which the client was created, as lines of "name = value", with defaults and without secrets.
+    def describe_settings = @connection.describe
 
     def members_async(timeout: nil, context: nil)
       Future.members(@calls.start(:etcd_members_list_async, timeout: timeout, context: context))

@@ -18,6 +18,9 @@ module EtcdClient
 
     def closed? = @closed
 
+    # The lock keeps a forked child from changing the log of the settings meanwhile.
+    def describe = @mutex.synchronize { Config.describe(@config) }
+
     # Changes a setting, here and in later children. The block gets an etcd_client and a place for an error, and returns a status.
     def change(setting, &apply)
       Error.check_call { |error| apply.call(pointer, error) }

@@ -135,6 +135,10 @@ module EtcdClient
     # The name of each value, at that index.
     OUTCOMES = %i[not_applied maybe_applied applied].freeze
     EVENT_TYPES = %i[put delete].freeze
+
+    # The words that the library reads as true and as false.
+    TRUE_WORDS = %w[true t 1 yes y on].freeze
+    FALSE_WORDS = %w[false f 0 no n off].freeze
   end
   private_constant :Constants
 end

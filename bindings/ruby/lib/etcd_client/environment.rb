@@ -1,39 +1,35 @@
 module EtcdClient
   # Combines the arguments of Client.from_env with etcdctl's variables, which the library reads.
   module Environment
-    # The flags of etcdctl that each setting replaces. An empty flag hides its variable, which then cannot fail or add a CA.
-    REPLACED = {
-      username: %w[user], ca_file: %w[cacert], ca_pem: %w[cacert], cert_pem: %w[cert key], request_timeout: %w[command-timeout],
-      connect_timeout: %w[dial-timeout], insecure_skip_verify: %w[insecure-skip-tls-verify], token: %w[user]
-    }.freeze
+    FILES = %i[cert_file key_file].freeze
 
     class << self
-      # The keywords for Client.new.
-      def settings(endpoints, given)
-        given = present(given)
-        flags = given.keys.flat_map { |name| REPLACED.fetch(name, []) }.map { |flag| "--#{flag}=" }
-        settings = given.except(:cert_file, :key_file).merge(etcdctl_flags: flags + endpoint_flags(endpoints) + pair_flags(given))
-        settings[:password] ||= variable("ETCDCTL_PASSWORD") || "" if given.key?(:username)
-        settings
+      # Applies the settings, and then the variables that none of them replaces.
+      def fill(config, given)
+        given = { password: variable("ETCDCTL_PASSWORD") || "" }.merge(given) if given.key?(:username)
+        Config.fill(config, given.except(*FILES))
+        # The other half of each of these may come from a variable.
+        halves(given).each { |name, value| Config.set(config, name, value) }
+        # It may wait for DNS.
+        Worker.aside { Error.check_call { |error| Native.etcd_config_fill_from_env(config, error) } }
+        restore(config, given)
       end
 
       private
 
-      # An empty token, as from an unset variable, replaces no login.
-      def present(given)
-        given.compact.reject { |name, value| name == :token && value == "" }
+      # An empty path only hides its variable.
+      def halves(given)
+        files = given.slice(*FILES)
+        files[:key_file] = files.fetch(:cert_file, "") if files[:key_file] == ""
+        files.reject { |_, path| path == "" }.merge(given.slice(:password))
       end
 
-      def endpoint_flags(endpoints)
-        urls = Config.urls(endpoints)
-        urls.empty? ? [] : ["--discovery-srv=", "--endpoints=#{urls.map { |url| Arguments.text('endpoint', url) }.join(',')}"]
-      end
+      # A secure discovery replaces the server name, and the library cannot tell an empty path from none.
+      def restore(config, given)
+        Config.set(config, :server_name, given[:server_name]) if given.key?(:server_name)
+        return unless given[:cert_file] == "" && !given.key?(:cert_pem) && variable("ETCDCTL_CERT")
 
-      # The other half of each of these may come from a variable.
-      def pair_flags(given)
-        { password: %i[password text], cert_file: %i[cert path], key_file: %i[key path] }.filter_map do |name, (flag, type)|
-          "--#{flag}=#{Arguments.send(type, name, given[name])}" if given.key?(name)
-        end
+        Error.check(Native.etcd_config_set_client_cert_files(config, nil, nil), "cert_file")
       end
 
       def variable(name)

@@ -492,9 +492,9 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
 
   # Those that may wait: Ruby's other threads have to run meanwhile.
   BLOCKING_FUNCTIONS = %i[
-    etcd_context_wait etcd_client_close etcd_client_sync etcd_client_auto_sync etcd_config_read_env etcd_client_from_env
-    etcd_client_version etcd_client_health etcd_client_stats etcd_discover_srv etcd_discover_srv_at etcd_keys_get etcd_keys_set
-    etcd_keys_create etcd_keys_update etcd_keys_create_in_order etcd_keys_delete etcd_keys_keep_alive etcd_watcher_next
+    etcd_context_wait etcd_client_close etcd_client_sync etcd_client_auto_sync etcd_config_read_env etcd_config_fill_from_env
+    etcd_client_from_env etcd_client_version etcd_client_health etcd_client_stats etcd_discover_srv etcd_discover_srv_at etcd_keys_get
+    etcd_keys_set etcd_keys_create etcd_keys_update etcd_keys_create_in_order etcd_keys_delete etcd_keys_keep_alive etcd_watcher_next
     etcd_watcher_stop etcd_members_list etcd_members_add etcd_members_add_learner etcd_members_add_with_urls etcd_members_promote
     etcd_members_remove etcd_members_update etcd_members_leader etcd_auth_enable etcd_auth_disable etcd_auth_status etcd_auth_revision
     etcd_auth_user_add etcd_auth_user_add_without_password etcd_auth_user_change_password etcd_auth_user_remove etcd_auth_user_get

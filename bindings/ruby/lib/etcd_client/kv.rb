@@ -80,7 +80,7 @@ module EtcdClient
 
     # Discards the history before a revision. physical: waits until it is gone from the disk.
     def compact(revision, physical: false, **limits)
-      @calls.run(:etcd_kv_compact, Arguments.integer("revision", revision), Arguments.flag(physical), **limits)
+      @calls.run(:etcd_kv_compact, Arguments.integer("revision", revision), Arguments.flag("physical", physical), **limits)
     end
 
     # Yields each KeyValue of a range of any size; see scan_pages.

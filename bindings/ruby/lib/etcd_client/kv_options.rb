@@ -56,7 +56,7 @@ module EtcdClient
       @kind = kind
       @settings = keywords.filter_map do |name, value|
         setter, type = kind.setters.fetch(name) { raise ArgumentError, "unknown keyword: #{name.inspect}" }
-        next value && [setter, 1] if type == :flag
+        next Arguments.on?(name, value) && [setter, 1] if type == :flag
 
         [setter, *Arguments.send(type, name, value)]
       end

@@ -43,8 +43,8 @@ module EtcdClient
     include Enumerable
 
     def initialize(calls, key, **options)
-      @prev_kv = options[:prev_kv]
-      KVOptions.new(KVOptions::WATCHER, options).with do |native|
+      @prev_kv = Arguments.on?("prev_kv", options[:prev_kv])
+      KVOptions.new(KVOptions::WATCHER, options.merge(prev_kv: @prev_kv)).with do |native|
         watcher = Output.object { |*places| Native.etcd_kv_watcher_new(calls.pointer, *Arguments.sized("key", key), native, *places) }
         @handle = Handle.new(watcher, :etcd_kv_watcher_free, "watcher")
         @calls = calls.on(@handle)

@@ -4,8 +4,9 @@ module EtcdClient
     # Returns the new Member, with one peer URL or an Array of them. A learner does not vote until it is promoted.
     # After Code::UNHEALTHY_CLUSTER nothing was changed: try again in a few seconds.
     def add_member(peer_url, learner: false, **limits)
+      learner = Arguments.on?("learner", learner)
       call = if peer_url.is_a?(Array)
-               [:etcd_members_add_with_urls, Arguments.strings("peer_url", peer_url), Arguments.flag(learner)]
+               [:etcd_members_add_with_urls, Arguments.strings("peer_url", peer_url), Arguments.flag("learner", learner)]
              else
                [learner ? :etcd_members_add_learner : :etcd_members_add, Arguments.text("peer_url", peer_url)]
              end

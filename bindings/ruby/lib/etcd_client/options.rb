@@ -11,9 +11,9 @@ module EtcdClient
     class << self
       def get(recursive: false, sort: false, quorum: false, &block)
         with(:etcd_get_options_new, :etcd_get_options_free, block) do |set|
-          set.call(:etcd_get_options_set_recursive, Arguments.flag(recursive))
-          set.call(:etcd_get_options_set_sort, Arguments.flag(sort))
-          set.call(:etcd_get_options_set_quorum, Arguments.flag(quorum))
+          set.call(:etcd_get_options_set_recursive, Arguments.flag("recursive", recursive))
+          set.call(:etcd_get_options_set_sort, Arguments.flag("sort", sort))
+          set.call(:etcd_get_options_set_quorum, Arguments.flag("quorum", quorum))
         end
       end
 
@@ -24,10 +24,10 @@ module EtcdClient
           set.call(:etcd_set_options_set_prev_index, Arguments.index("prev_index", prev_index))
           set.call(:etcd_set_options_set_prev_exist, Arguments.prev_exist(prev_exist))
           set.call(:etcd_set_options_set_ttl_ms, Arguments.milliseconds("ttl", ttl)) unless ttl.nil?
-          set.call(:etcd_set_options_set_refresh, Arguments.flag(refresh))
-          set.call(:etcd_set_options_set_dir, Arguments.flag(directory))
-          set.call(:etcd_set_options_set_no_value_on_success, Arguments.flag(no_value_on_success))
-          set.call(:etcd_set_options_set_resend, Arguments.flag(resend)) unless resend.nil?
+          set.call(:etcd_set_options_set_refresh, Arguments.flag("refresh", refresh))
+          set.call(:etcd_set_options_set_dir, Arguments.flag("directory", directory))
+          set.call(:etcd_set_options_set_no_value_on_success, Arguments.flag("no_value_on_success", no_value_on_success))
+          set.call(:etcd_set_options_set_resend, Arguments.flag("resend", resend)) unless resend.nil?
         end
       end
 
@@ -35,8 +35,8 @@ module EtcdClient
         with(:etcd_delete_options_new, :etcd_delete_options_free, block) do |set|
           set.call(:etcd_delete_options_set_prev_value, *Arguments.sized("prev_value", prev_value)) unless prev_value.nil?
           set.call(:etcd_delete_options_set_prev_index, Arguments.index("prev_index", prev_index))
-          set.call(:etcd_delete_options_set_recursive, Arguments.flag(recursive))
-          set.call(:etcd_delete_options_set_dir, Arguments.flag(directory))
+          set.call(:etcd_delete_options_set_recursive, Arguments.flag("recursive", recursive))
+          set.call(:etcd_delete_options_set_dir, Arguments.flag("directory", directory))
         end
       end
 
@@ -49,9 +49,9 @@ module EtcdClient
       def watcher(after_index: 0, recursive: false, resync: false, stream: nil, idle_timeout: nil, &block)
         with(:etcd_watcher_options_new, :etcd_watcher_options_free, block) do |set|
           set.call(:etcd_watcher_options_set_after_index, Arguments.index("after_index", after_index))
-          set.call(:etcd_watcher_options_set_recursive, Arguments.flag(recursive))
-          set.call(:etcd_watcher_options_set_resync, Arguments.flag(resync))
-          set.call(:etcd_watcher_options_set_stream, Arguments.flag(stream)) unless stream.nil?
+          set.call(:etcd_watcher_options_set_recursive, Arguments.flag("recursive", recursive))
+          set.call(:etcd_watcher_options_set_resync, Arguments.flag("resync", resync))
+          set.call(:etcd_watcher_options_set_stream, Arguments.flag("stream", stream)) unless stream.nil?
           set.call(:etcd_watcher_options_set_idle_timeout_ms, Arguments.milliseconds("idle_timeout", idle_timeout)) unless idle_timeout.nil?
         end
       end

@@ -9,6 +9,7 @@ from typing import Any, Literal, NoReturn
 from urllib.parse import urlsplit
 
 from ... import Context, Member, Response, ServerVersion, Settings
+from ..._arguments import flag
 from . import _hosts, _parameters, _writes
 from ._connection import Connection
 from ._errors import EtcdException, EtcdKeyNotFound
@@ -58,6 +59,7 @@ class Client:
         per_host_pool_size: int = 10,
         lock_prefix: str = "/_locks",
     ) -> None:
+        allow_redirect, allow_reconnect = flag("allow_redirect", allow_redirect), flag("allow_reconnect", allow_reconnect)
         discovered = [] if srv_domain is None else _hosts.discover(protocol, srv_domain)
         if (discovered or not isinstance(host, str)) and not allow_reconnect:
             raise EtcdException("several hosts, and those of srv_domain, need allow_reconnect=True")
@@ -79,7 +81,7 @@ class Client:
             request_timeout=read_timeout or 0,
             keys_prefix=self.key_endpoint,
             max_redirects=None if allow_redirect else 0,
-            resend_sets=bool(allow_reconnect),
+            resend_sets=allow_reconnect,
             new_keys_as_set=new_keys.as_set,
             proxy="",  # python-etcd does not look at HTTP_PROXY
         )
@@ -145,6 +147,7 @@ class Client:
         `ttl` is in whole seconds; over v3, that of a directory has no effect. The conditions are `prevValue`, `prevIndex` (0: none)
         and `prevExist`. With `refresh`, only the TTL changes. After EtcdConnectionFailed, the write may have happened.
         """
+        dir, append = flag("dir", dir), flag("append", append)
         if dir and value:
             raise EtcdException("Cannot create a directory with a value")
         if dir and append:
@@ -159,7 +162,7 @@ class Client:
         if "refresh" in kwdargs:
             options["refresh"] = _parameters.flag("refresh", kwdargs["refresh"])
         # etcd ignores `dir` in a compare-and-swap, where the library would ignore the comparison.
-        options["directory"] = bool(dir) and ("prev_value" not in options or options.get("prev_exist") is False)
+        options["directory"] = dir and ("prev_value" not in options or options.get("prev_exist") is False)
 
         if append:
             response = self._connection.accept(self._connection.call(lambda: self._native.keys.create_in_order(key, content, ttl=seconds)))
@@ -188,7 +191,7 @@ class Client:
 
     def delete(self, key: str, recursive: bool | None = None, dir: bool | None = None, **kwdargs: Any) -> EtcdResult:
         """Deletes a key, an empty directory (`dir`) or any directory (`recursive`). The conditions are `prevValue` and `prevIndex`."""
-        options = {**_comparisons(kwdargs), "recursive": bool(recursive), "directory": bool(dir)}
+        options = {**_comparisons(kwdargs), "recursive": flag("recursive", recursive), "directory": flag("dir", dir)}
         return result_of(_writes.delete_key(self._connection, _parameters.path(key), options))
 
     def pop(self, key: str, recursive: bool | None = None, dir: bool | None = None, **kwdargs: Any) -> EtcdResult:

@@ -7,6 +7,7 @@ from typing import Any
 
 from ... import InvalidArgument, KVResponse
 from ... import Txn as NativeTxn
+from ..._arguments import flag
 from ._responses import delete_response, header_of, put_response, range_response
 from .etcdrpc import Compare, ResponseOp, TxnResponse
 from .transactions import SIGNS, BaseCompare, Delete, Get, Operation, Put, Txn
@@ -18,7 +19,7 @@ _NUMBERS: Any = {Compare.VERSION: "version", Compare.CREATE: "create_revision", 
 
 def put_options(lease: Any, prev_kv: bool) -> Any:
     """libetcd_client refuses the lease 0 and warns of None, which both mean no lease here."""
-    options: dict[str, Any] = {"prev_kv": True} if prev_kv else {}
+    options: dict[str, Any] = {"prev_kv": True} if flag("prev_kv", prev_kv) else {}
     if lease_id := lease_to_id(lease):
         options["lease"] = lease_id
     return options

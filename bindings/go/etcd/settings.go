@@ -1,0 +1,175 @@
+//go:build cgo
+
+package etcd
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"sort"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Settings are settings by name and as text, such as "connect_timeout": "3s". SettingNames lists the names. The name
+// "headers.NAME" sets one header.
+type Settings map[string]string
+
+// UnmarshalJSON takes strings, and also booleans, numbers, arrays such as the endpoints, and objects such as the headers.
+// A null keeps the default.
+func (settings *Settings) UnmarshalJSON(data []byte) error {
+	var values map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber()
+	if err := decoder.Decode(&values); err != nil {
+		return err
+	}
+	if *settings == nil && values != nil {
+		*settings = Settings{}
+	}
+	settings.add("", values)
+	return nil
+}
+
+func (settings Settings) add(prefix string, values map[string]any) {
+	for name, value := range values {
+		switch value := value.(type) {
+		case nil:
+		case map[string]any:
+			settings.add(prefix+name+".", value)
+		case []any:
+			entries := make([]string, len(value))
+			for i, entry := range value {
+				entries[i] = fmt.Sprint(entry)
+			}
+			settings[prefix+name] = strings.Join(entries, ",")
+		default:
+			settings[prefix+name] = fmt.Sprint(value)
+		}
+	}
+}
+
+func (settings Settings) list() (list settingList) {
+	for name, value := range settings {
+		list = append(list, setting{name: name, value: value})
+	}
+	return list.sorted()
+}
+
+// An unknown name may be a misspelt "password", so its value is hidden too.
+func (settings Settings) withoutSecrets() Settings {
+	if settings == nil {
+		return nil
+	}
+	shown := Settings{}
+	for name, value := range settings {
+		if (setting{name: name}).row().isSecret {
+			value = hidden
+		}
+		shown[name] = withoutLogin(value)
+	}
+	return shown
+}
+
+type settingRow struct {
+	name     string
+	opening  string // It begins a message about the setting's field.
+	isSecret bool
+}
+
+type setting struct {
+	name, value string
+	isField     bool
+}
+
+// The place of a setting in settingRows. That of an unknown one is after the end.
+func (one setting) index() int {
+	name, _, _ := strings.Cut(strings.ToLower(strings.Trim(one.name, " \t\r\n\"',\ufeff")), ".")
+	name = strings.ReplaceAll(name, "-", "_")
+	for i, row := range settingRows {
+		if row.name == name {
+			return i
+		}
+	}
+	return len(settingRows)
+}
+
+func (one setting) row() settingRow {
+	if i := one.index(); i < len(settingRows) {
+		return settingRows[i]
+	}
+	return settingRow{isSecret: true}
+}
+
+// Its methods add a field, unless that has its zero value.
+type settingList []setting
+
+// A map has no order, but the order decides: a token replaces the login before it.
+func (list settingList) sorted() settingList {
+	sort.Slice(list, func(i, j int) bool {
+		first, second := list[i].index(), list[j].index()
+		return first < second || first == second && list[i].name < list[j].name
+	})
+	return list
+}
+
+// The setting of that name which is applied last.
+func (list settingList) last(name string) (found setting, ok bool) {
+	for _, one := range list {
+		if one.row().name == name {
+			found, ok = one, true
+		}
+	}
+	return found, ok
+}
+
+func (list *settingList) addIf(isSet bool, name, value string) {
+	if isSet {
+		*list = append(*list, setting{name: name, value: value, isField: true})
+	}
+}
+
+func (list *settingList) text(name, text string) { list.addIf(text != "", name, text) }
+
+func (list *settingList) flag(name string, on bool) { list.addIf(on, name, "true") }
+
+func (list *settingList) off(name string, off bool) { list.addIf(off, name, "false") }
+
+func (list *settingList) bytes(name string, data []byte) { list.addIf(data != nil, name, string(data)) }
+
+func (list *settingList) integer(name string, number int64) {
+	list.addIf(number != 0, name, strconv.FormatInt(number, 10))
+}
+
+func (list *settingList) duration(name string, d time.Duration) {
+	list.addIf(d != 0, name, fmt.Sprintf("%dms", milliseconds(d)))
+}
+
+func (list *settingList) list(name string, entries []string) {
+	list.addIf(len(entries) > 0, name, strings.Join(entries, ","))
+}
+
+func (list *settingList) headers(name string, headers map[string]string) {
+	for header, value := range headers {
+		list.addIf(true, name+"."+header, value)
+	}
+}
+
+func hideSecret(secret *string) {
+	if *secret != "" {
+		*secret = hidden
+	}
+}
+
+// It replaces the map, which the caller's Config shares.
+func hideHeaders(headers *map[string]string) {
+	if *headers == nil {
+		return
+	}
+	shown := map[string]string{}
+	for name := range *headers {
+		shown[name] = hidden
+	}
+	*headers = shown
+}

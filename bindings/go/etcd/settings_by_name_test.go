@@ -1,0 +1,132 @@
+package etcd_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/etcd/etcd"
+)
+
+func wantPart(t *testing.T, text, part string) {
+	t.Helper()
+	if !strings.Contains(text, part) {
+		t.Errorf("%q lacks %q", text, part)
+	}
+}
+
+func certificateSettings(t *testing.T) etcd.Settings {
+	t.Helper()
+	cert, key := tempPath(t, "cert.pem"), tempPath(t, "key.pem")
+	request := strings.Fields("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test")
+	wantError(t, exec.Command("openssl", append(request, "-out", cert, "-keyout", key)...).Run(), nil)
+	made := etcd.Settings{}
+	for name, path := range map[string]string{"ca": cert, "cert": cert, "key": key} {
+		made[name+"_file"], made[name+"_pem"] = path, string(try(os.ReadFile(path)).ok(t))
+	}
+	return made
+}
+
+func TestEveryRowTakesAGoodValueAndRefusesABadOne(t *testing.T) {
+	if _, err := os.Stat("client.go"); err != nil {
+		t.Skip("the tests run outside the source tree")
+	}
+	made := certificateSettings(t)
+	var names []string
+	for _, row := range strings.Split(string(try(os.ReadFile("../../settings.tsv")).ok(t)), "\n") {
+		if row == "" || row[0] == '#' {
+			continue
+		}
+		columns := strings.Split(row, "\t")
+		name, kind, good, bad, line := columns[0], columns[1], columns[2], columns[3], columns[4]
+		names = append(names, name)
+		t.Run(name, func(t *testing.T) {
+			settings := etcd.Settings{"username": "app", "cert_file": made["cert_file"], "key_file": made["key_file"]}
+			if kind == "Pem" {
+				settings = etcd.Settings{"cert_pem": made["cert_pem"], "key_pem": made["key_pem"]}
+			}
+			if settings[name] = good; made[name] != "" {
+				settings[name] = made[name]
+			}
+			if described := clientWith(t, etcd.Config{Settings: settings}).DescribeSettings(); line != "-" {
+				wantPart(t, described, line+"\n")
+			}
+			settings[name] = strings.NewReplacer("NUL", "a\x00b", "LONG", strings.Repeat("x", 70000)).Replace(bad)
+			refusal := try(etcd.New(etcd.Config{Settings: settings})).fails(t, etcd.ErrInvalidArgument)
+			wantPart(t, refusal.Message, strings.TrimSuffix(name, "_pem"))
+		})
+	}
+	wantEqual(t, names, etcd.SettingNames())
+}
+
+func TestJSONFillsTheSettings(t *testing.T) {
+	var config etcd.Config
+	text := `{"ConnectTimeout": 1, "Settings": {"endpoints": ["a:1", "b:2"], "connect_timeout": "3s", "resend_sets": false, "proxy": null,
+		"max_response_bytes": 10000000, "headers": {"x-key": "hush"}, "token": "hush", "username": "bob"}}`
+	wantError(t, json.Unmarshal([]byte(text), &config), nil)
+	described := clientWith(t, config).DescribeSettings()
+	for _, line := range []string{
+		"endpoints = https://a:1,https://b:2", "connect_timeout = 3s", "resend_sets = false", "max_response_bytes = 10000000",
+		"headers = x-key: ***", "token = ***", "request_timeout = 0",
+	} {
+		wantPart(t, described, line+"\n")
+	}
+}
+
+func TestSettingsAndHeadersArePrintedWithoutSecrets(t *testing.T) {
+	config := etcd.Config{KeyPassword: "hush", Headers: map[string]string{"x-key": "hush"}, Settings: etcd.Settings{
+		"Password": "hush", "pasword": "hush", "headers.x": "hush", "key_pem": "hush", "endpoints": "a:hush@b:1", "selection": "leader",
+	}}
+	for _, text := range []string{fmt.Sprint(config), string(try(json.Marshal(config)).ok(t))} {
+		wantPart(t, text, "leader")
+		wantEqual(t, strings.Contains(text, "hush"), false)
+	}
+	wantEqual(t, config.Headers["x-key"]+config.Settings["Password"], "hushhush")
+}
+
+func TestRequestsHaveTheHeadersAndTheExactUser(t *testing.T) {
+	url, requests := recordingServer(t)
+	config := etcd.Config{Endpoints: []string{url}, Protocol: 2, Username: ` "bob"`, Password: "p "}
+	config.Headers = map[string]string{"X-Tenant": "a, b: c"}
+	client := clientWith(t, config)
+	wantEqual(t, loginOf(t, client, requests), ` "bob":p `)
+	try(client.Get(testContext(t), "/a", nil)).ok(t)
+	wantEqual(t, receive(t, requests).Header.Get("X-Tenant"), "a, b: c")
+
+	wantError(t, client.SetToken("Bearer a.b.c"), etcd.ErrInvalidArgument)
+	wantError(t, client.SetToken(""), nil)
+	wantEqual(t, loginOf(t, client, requests), ":")
+}
+
+func TestTheRequestTimeoutLimitsOnlyACallWithoutADeadline(t *testing.T) {
+	url, _ := silentServer(t)
+	client := clientWith(t, etcd.Config{Endpoints: []string{url}, Settings: etcd.Settings{"request_timeout": "20ms"}})
+	try(client.KV().Get(context.Background(), "a")).fails(t, context.DeadlineExceeded)
+	try(client.Get(context.Background(), "/a", nil)).fails(t, context.DeadlineExceeded)
+
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
+	defer cancel()
+	try(client.KV().Get(ctx, "a")).fails(t, context.DeadlineExceeded)
+	wantEqual(t, time.Since(began) > 150*time.Millisecond, true)
+}
+
+func TestV3TheRequestTimeoutDoesNotEndTheWaitForALock(t *testing.T) {
+	config := v3Config(t)
+	held := try(clientWith(t, config).Lock(testContext(t), "job", nil)).ok(t)
+	config.RequestTimeout = time.Second
+	waiter := clientWith(t, config)
+	ended := inBackground(func() error { return try(waiter.Lock(context.Background(), "job", nil)).err })
+	time.Sleep(config.RequestTimeout * 3 / 2)
+	wantError(t, held.Unlock(testContext(t)), nil)
+	wantError(t, receive(t, ended), nil)
+}
+
+func TestALogLevelIsPrintedByName(t *testing.T) {
+	wantEqual(t, fmt.Sprint(etcd.LogError, etcd.LogWarn, etcd.LogInfo, etcd.LogDebug, etcd.LogLevel(9)), "ERROR WARN INFO DEBUG LogLevel(9)")
+}

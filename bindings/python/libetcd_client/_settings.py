@@ -1,0 +1,158 @@
+# Generated from src/client/settings/table.rs by `make generate`. Do not edit.
+"""The settings of a client."""
+
+import logging
+from collections.abc import Mapping
+from typing import Optional, TypedDict, Union
+
+from ._arguments import FilePath, Seconds, Value
+from .hook import Hook
+
+
+class Settings(TypedDict, total=False):
+    """The keyword arguments of a client. Each also takes text, as a file has it: "3s", "false". None keeps the default.
+
+    A time that is a number counts seconds, and may be a timedelta.
+
+    wait_for_ready        A call that no endpoint has accepted tries again until its deadline. Otherwise it fails when each
+                          endpoint has failed once. Default: false.
+    cluster_id            A server that reports another id, such as a member that has lost its data, gets no calls. Default:
+                          none.
+    selection             Which endpoint to use: a random one, the leader (after a sync of the endpoints), or the nearest by
+                          measured latency. Default: random.
+    proxy                 The HTTP proxy for all endpoints. Default: from HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY.
+    headers               Headers for every request to an endpoint, as a proxy may need. Each value adds to the earlier ones,
+                          and an empty one removes all. Default: none.
+    max_redirects         How many redirects to follow at each endpoint. Default: 10.
+    request_timeout       The limit of a call that has no context or timeout of its own. Default: 5s.
+    connect_timeout       The limit for one connection, including DNS, the proxy and TLS. Default: 30s.
+    header_timeout        The limit for one attempt at one endpoint, until the response begins. Default: 0.
+    max_response_bytes    The limit of one response or watch event. Default: 256MiB.
+    username              The user who logs in. It replaces a token. Default: none.
+    password              That user's password. Default: none.
+    token                 A token that was issued elsewhere, in place of the login. It works only over v3, and the client cannot
+                          renew it. Default: none.
+    ca_file               A PEM file with the CAs to trust, which is reloaded when it changes. Each value adds to the earlier
+                          ones. Default: none.
+    ca_pem                The CAs to trust. Each value adds to the earlier ones. Default: none.
+    system_roots          Whether the system's CAs are trusted. Default: true, unless a CA is given.
+    cert_file             A PEM file with the client's certificate, and perhaps its key, which is reloaded when it changes.
+                          Default: none.
+    key_file              A PEM file with the key of that certificate. Default: the file of the certificate.
+    cert_pem              The client's certificate, and perhaps its key. It is checked when the client is created. Default:
+                          none.
+    key_pem               The key of that certificate. Default: the text of the certificate.
+    key_password          The password of a key that is encrypted in PKCS#8. Default: none.
+    server_name           The name that a server's certificate must have. Default: the endpoint's host.
+    insecure_skip_verify  Accepts any server certificate. Use it only for tests. Default: false.
+    namespace             A prefix for all keys, including those of mirrors, locks and registrations. No separator is added.
+                          Default: none.
+    receipts              The key prefix for receipts, with which a write is safe to send again. Default: none.
+    max_mirror_age        How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
+    protocol              The API of etcd that serves the keys API, members, users and roles. With auto, it is v2 if the cluster
+                          serves that. Default: auto.
+    v3_root               The prefix below which the keys are stored over v3. Default: none.
+    keys_prefix           The URL path before every key over v2. Default: /v2/keys.
+    new_keys_as_set       Over v3, a watcher reports a new key as set, and not as create. Default: false.
+    quorum_reads          A get sees every acknowledged write. Default: false.
+    refuse_isolated       A get skips a member that has been cut off from the majority for 3 s. Default: false.
+    resend_sets           A plain set is retried after it may have reached a member, so it can be applied twice. Default: true.
+    operation_label       The metrics of calls get a label with the name of their operation. Default: false.
+    decode                Keys and values of the v3 API come out as str, not as bytes. Default: false.
+    logger                A logging.Logger, whose level is read when the client is made.
+    hook                  It runs before each call, and returns None or the function to run after it.
+    """
+
+    wait_for_ready: Union[bool, str, None]
+    cluster_id: Optional[str]
+    selection: Union[str, int, None]
+    proxy: Optional[str]
+    headers: Union[str, Mapping[str, str], None]
+    max_redirects: Union[int, str, None]
+    request_timeout: Union[Seconds, str, None]
+    connect_timeout: Union[Seconds, str, None]
+    header_timeout: Union[Seconds, str, None]
+    max_response_bytes: Union[int, str, None]
+    username: Optional[str]
+    password: Optional[str]
+    token: Optional[str]
+    ca_file: Optional[FilePath]
+    ca_pem: Optional[Value]
+    system_roots: Union[bool, str, None]
+    cert_file: Optional[FilePath]
+    key_file: Optional[FilePath]
+    cert_pem: Optional[Value]
+    key_pem: Optional[Value]
+    key_password: Optional[str]
+    server_name: Optional[str]
+    insecure_skip_verify: Union[bool, str, None]
+    namespace: Optional[Value]
+    receipts: Optional[Value]
+    max_mirror_age: Union[Seconds, str, None]
+    protocol: Union[str, int, None]
+    v3_root: Optional[str]
+    keys_prefix: Optional[str]
+    new_keys_as_set: Union[bool, str, None]
+    quorum_reads: Union[bool, str, None]
+    refuse_isolated: Union[bool, str, None]
+    resend_sets: Union[bool, str, None]
+    operation_label: Union[bool, str, None]
+    decode: Union[bool, str]
+    logger: Optional[logging.Logger]
+    hook: Optional[Hook]
+
+
+#: The kind of each plain setting, which decides how its value becomes text
+KINDS = {
+    "endpoints": "list",
+    "wait_for_ready": "flag",
+    "cluster_id": "text",
+    "selection": "choice",
+    "proxy": "text",
+    "headers": "headers",
+    "max_redirects": "integer",
+    "request_timeout": "duration",
+    "connect_timeout": "duration",
+    "header_timeout": "duration",
+    "max_response_bytes": "integer",
+    "username": "text",
+    "password": "secret",
+    "token": "secret",
+    "ca_file": "path",
+    "ca_pem": "pem",
+    "system_roots": "flag",
+    "cert_file": "path",
+    "key_file": "path",
+    "cert_pem": "pem",
+    "key_pem": "pem",
+    "key_password": "secret",
+    "server_name": "text",
+    "insecure_skip_verify": "flag",
+    "namespace": "bytes",
+    "receipts": "bytes",
+    "max_mirror_age": "duration",
+    "protocol": "choice",
+    "v3_root": "prefix",
+    "keys_prefix": "prefix",
+    "new_keys_as_set": "flag",
+    "quorum_reads": "flag",
+    "refuse_isolated": "flag",
+    "resend_sets": "flag",
+    "operation_label": "flag",
+}
+
+#: What each number must be
+RULES = {
+    "max_redirects": "has to be a whole number, or 0 to follow none",
+    "request_timeout": "must not be negative; 0 means no limit",
+    "connect_timeout": "must not be negative; 0 means no limit",
+    "header_timeout": "must not be negative; 0 means no limit",
+    "max_response_bytes": "has to be a number of bytes above 0, such as 1048576 or 64MiB",
+    "max_mirror_age": "has to be from 5s to 1h",
+}
+
+#: The openings of messages that released programs may look for, in place of the setting's name
+OPENINGS = {
+    "v3_root": "v3 root: root",
+    "cert_file": "client certificate: cert_path",
+}

@@ -1,0 +1,66 @@
+# Generated from src/client/settings/table.rs by `make generate`. Do not edit.
+# frozen_string_literal: true
+
+module EtcdClient
+  module Config
+    # The kind of each keyword, which decides how its value becomes text.
+    SETTERS = {
+      wait_for_ready: :flag,
+      cluster_id: :text,
+      selection: :choice,
+      proxy: :text,
+      headers: :headers,
+      max_redirects: :integer,
+      request_timeout: :duration,
+      connect_timeout: :duration,
+      header_timeout: :duration,
+      max_response_bytes: :integer,
+      username: :text,
+      password: :secret,
+      token: :secret,
+      ca_file: :path,
+      ca_pem: :pem,
+      system_roots: :flag,
+      cert_file: :path,
+      key_file: :path,
+      cert_pem: :pem,
+      key_pem: :pem,
+      key_password: :secret,
+      server_name: :text,
+      insecure_skip_verify: :flag,
+      namespace: :bytes,
+      receipts: :bytes,
+      max_mirror_age: :duration,
+      protocol: :choice,
+      v3_root: :prefix,
+      keys_prefix: :prefix,
+      new_keys_as_set: :flag,
+      quorum_reads: :flag,
+      refuse_isolated: :flag,
+      resend_sets: :flag,
+      operation_label: :flag,
+      selection_mode: :choice
+    }.freeze
+
+    # The name in the library of each keyword that has another.
+    ALIASES = {
+      selection_mode: :selection
+    }.freeze
+
+    # What each number must be.
+    RULES = {
+      max_redirects: "has to be a whole number, or 0 to follow none",
+      request_timeout: "must not be negative; 0 means no limit",
+      connect_timeout: "must not be negative; 0 means no limit",
+      header_timeout: "must not be negative; 0 means no limit",
+      max_response_bytes: "has to be a number of bytes above 0, such as 1048576 or 64MiB",
+      max_mirror_age: "has to be from 5s to 1h"
+    }.freeze
+
+    # The openings of messages that released programs may look for, in place of the setting's name.
+    OPENINGS = {
+      v3_root: "v3 root: root",
+      server_name: "server name: name"
+    }.freeze
+  end
+end

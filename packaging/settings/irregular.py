@@ -1,0 +1,188 @@
+"""What the table of settings cannot say: released names that follow no rule, and the settings that are no text.
+
+A new plain setting needs no entry here.
+"""
+
+from dataclasses import dataclass
+
+from .table import Row
+
+# Each value has its names with spaces between them. An empty one means that the language has only the name in the table.
+C_NAMES = {
+    "endpoints": "etcd_config_add_endpoint",
+    "selection": "etcd_config_set_selection_mode",
+    **dict.fromkeys(("username", "password"), "etcd_config_set_credentials"),
+    **dict.fromkeys(("cert_file", "key_file"), "etcd_config_set_client_cert_files"),
+    **dict.fromkeys(("cert_pem", "key_pem"), "etcd_config_set_client_cert_pem"),
+}
+CPP_NAMES = {"namespace": "key_namespace", "ca_file": "add_ca_file", "ca_pem": "add_ca_pem"}
+# These methods are in config.hpp, because their arguments or their meaning differ from the row's.
+CPP_BY_HAND = {
+    "endpoints": "add_endpoint",
+    "cluster_id": "cluster_id",
+    "selection": "selection_mode",
+    "protocol": "protocol",
+    "token": "token",
+    **dict.fromkeys(("username", "password"), "credentials"),
+    "cert_file": "client_cert_files client_cert_file",
+    "key_file": "client_cert_files",
+    **dict.fromkeys(("cert_pem", "key_pem"), "client_cert_pem"),
+}
+RUBY_ALIASES = {"selection_mode": "selection"}
+
+# Released programs may look for these openings of a message, in place of the setting's name.
+OPENINGS = {
+    "Python": {"v3_root": "v3 root: root", "cert_file": "client certificate: cert_path"},
+    "Ruby": {"v3_root": "v3 root: root", "server_name": "server name: name"},
+    "Go": {"v3_root": "v3 root: root", "proxy": "proxy: url", "connect_timeout": "connect timeout"},
+}
+
+
+@dataclass(frozen=True)
+class GoField:
+    name: str
+    type: str
+    comment: str = ""  # It replaces the row's.
+
+
+# These fields are applied in config.go, because their type or their meaning differs from the row's.
+GO_BY_HAND = {
+    "username": [GoField("Username", "string")],
+    "cluster_id": [GoField("ClusterID", "uint64")],
+    "protocol": [GoField("Protocol", "int", "2 or 3 for the keys API, members, users and roles. With 0, it is v2 if that is served.")],
+    "max_redirects": [GoField("MaxRedirects", "int", "How many redirects to follow at each endpoint. Default: 10. Negative: none.")],
+    "selection": [
+        GoField("SelectLeader", "bool", "Calls go to the leader, after a sync of the endpoints."),
+        GoField("SelectNearest", "bool", "The client measures the endpoints, and uses one that is clearly faster."),
+    ],
+}
+GO_COMMENTS = {
+    "request_timeout": "The limit of a call whose context has no deadline. Waiting for a lock or a change has none. Default: none.",
+    "system_roots": "The system's CAs are trusted beside CAFile and CAPEM.",
+}
+GO_SPELLINGS = {"ca": "CA", "pem": "PEM", "id": "ID", "tls": "TLS", "url": "URL", "dns": "DNS", "ttl": "TTL", "http": "HTTP"}
+
+# A literal without names depends on this order. Fields that are not listed follow in the order of the table.
+GO_ORDER = """
+    Endpoints Username Password ConnectTimeout HeaderTimeout MaxMirrorAge KeysPrefix V3Root QuorumReads SelectLeader Proxy CAFile
+    CertFile KeyFile ServerName CAPEM CertPEM KeyPEM SystemRoots InsecureSkipVerify Namespace Protocol MaxResponseBytes MaxRedirects
+    RefuseIsolated NoResendSets NewKeysAsSet CloseTimeout Log LogLevel Receipts WaitForReady SelectNearest OperationLabel Hook Token
+    ClusterID Dialer Settings RequestTimeout Headers KeyPassword
+"""
+
+GO_OTHER_FIELDS = [
+    GoField("CloseTimeout", "time.Duration", "The limit for Client.Close, and for the release in WithLock. Default: 5s."),
+    GoField(
+        "Log",
+        'func(level LogLevel, message string) `json:"-"`',
+        "Log receives the messages up to LogLevel, possibly several at once. The library waits for it, so it must return quickly and "
+        "must not use the client.",
+    ),
+    GoField("LogLevel", "LogLevel", "Default: LogWarn."),
+    GoField("Hook", 'Hook `json:"-"`', "Hook runs around each call, for tracing."),
+    GoField(
+        "Dialer",
+        'func(ctx context.Context, request DialRequest) (conn net.Conn, didTLS bool, err error) `json:"-"`',
+        "Dialer opens every connection, in place of the library's DNS and of any proxy. If request.TLS is set, the library runs TLS over "
+        "conn, unless didTLS says that conn is encrypted and its server verified. The client closes conn. The text of err becomes part of "
+        "the endpoint's ErrConnect.\n"
+        "Dialer may block, and runs in up to 64 goroutines at once, 16 for one endpoint. ctx ends when the client no longer waits for it, "
+        "and has none of a call's values. Neither calls nor Close wait beyond that. Dialer must not use the client.",
+    ),
+    GoField("Settings", "Settings", "Settings by name and as text, as a file has them. They are applied after the other fields."),
+]
+
+# The type and the explanation of each keyword.
+PYTHON_OTHER_KEYWORDS = {
+    "decode": ("Union[bool, str]", "Keys and values of the v3 API come out as str, not as bytes. Default: false."),
+    "logger": ("Optional[logging.Logger]", "A logging.Logger, whose level is read when the client is made."),
+    "hook": ("Optional[Hook]", "It runs before each call, and returns None or the function to run after it."),
+}
+
+
+@dataclass(frozen=True)
+class Other:
+    """A setting that is no text, for the page. A language that lacks it has no entry in `names`."""
+
+    subject: str
+    title: str
+    summary: str
+    names: dict[str, str]
+
+
+MONITORING = "Logging, tracing and metrics"
+OTHERS = [
+    Other(
+        "Endpoints",
+        "Dialer",
+        "Your function [opens the connections](production.md#tunnels-socks-and-your-own-tls), in place of DNS and the proxy.",
+        {"C": "etcd_config_set_dialer", "C++": "dialer", "Go": "Dialer"},
+    ),
+    Other(
+        "Timeouts and limits",
+        "Close timeout",
+        "For `Close`, and for the release in `WithLock`. Other languages pass a timeout to the close call. Default: 5s.",
+        {"Go": "CloseTimeout"},
+    ),
+    Other("The v3 API", "Text instead of bytes", "Keys and values are returned as `str`. Default: false.", {"Python": "decode"}),
+    Other(
+        MONITORING,
+        "Log",
+        "Receives the messages up to a level. Python and Ruby take the level from the logger; Go's default is `LogWarn`.",
+        {"C": "etcd_config_set_log etcd_config_set_log_on_queue", "C++": "log", "Python": "logger", "Ruby": "logger", "Go": "Log LogLevel"},
+    ),
+    Other(
+        MONITORING,
+        "Language of the log",
+        "Whose names the advice in log messages uses. Each package sets its own. Default: C.",
+        {"C": "etcd_config_set_log_language"},
+    ),
+    Other(
+        MONITORING,
+        "Hook",
+        "Runs [before and after each call](metrics.md#a-hook-around-each-call), for tracing.",
+        {"C": "etcd_config_set_hook", "C++": "hook", "Python": "hook", "Ruby": "before_call after_call", "Go": "Hook"},
+    ),
+]
+
+# What the page adds to a row, where a language differs or another page has more.
+REMARKS = {
+    "endpoints": "In Python and Ruby they are also the first argument of the client.",
+    "proxy": "C++ also has `no_proxy()`. Go's empty field keeps the default, so write `none` there.",
+    "headers": "Python, Ruby and Go also take a mapping. The name `headers.NAME` sets one header, whatever its value contains.",
+    "max_redirects": "In Go's field, a negative number follows none.",
+    "request_timeout": "Go has no default, and its variable has no effect there.",
+    "connect_timeout": "In Go's field, 0 keeps the default.",
+    "username": "A running client has `set_credentials`.",
+    "token": "A running client has `set_token`.",
+    "system_roots": "Go's field can only turn this on.",
+    "receipts": "See [Receipts](receipts.md).",
+    "max_mirror_age": "See [Mirrors](mirror.md).",
+    "resend_sets": "Go's field turns this off.",
+    "operation_label": "See [Metrics](metrics.md).",
+}
+
+# These have no setting.
+OTHER_VARIABLES = {
+    "ETCDCTL_INSECURE_TRANSPORT": "`false` makes an endpoint without a scheme use https.",
+    "ETCDCTL_DISCOVERY_SRV": "A domain whose SRV records replace the endpoints. Reading the environment then waits for DNS.",
+    "ETCDCTL_DISCOVERY_SRV_NAME": "A suffix for the service name in that lookup.",
+    "ETCDCTL_INSECURE_DISCOVERY": "`false` keeps only the https endpoints of that lookup, and their certificates must name the domain.",
+}
+
+
+def go_name(row: Row) -> str:
+    """A flag that is on by default gets a field that turns it off, because Go's zero value must keep the default."""
+    name = "".join(GO_SPELLINGS.get(word, word.capitalize()) for word in row.name.split("_"))
+    return f"No{name}" if (row.kind, row.default) == ("Flag", "true") else name
+
+
+def names(row: Row) -> dict[str, str]:
+    """The names of a plain setting in each language."""
+    return {
+        "C": C_NAMES.get(row.name, row.c_setter),
+        "C++": (CPP_NAMES | CPP_BY_HAND).get(row.name, row.name),
+        "Python": row.name,
+        "Ruby": " ".join([row.name, *(alias for alias, name in RUBY_ALIASES.items() if name == row.name)]),
+        "Go": " ".join(field.name for field in GO_BY_HAND.get(row.name, [])) or go_name(row),
+    }

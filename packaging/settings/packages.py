@@ -1,0 +1,279 @@
+"""The settings of each package, and the values with which its tests go through all of them."""
+
+import textwrap
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from . import irregular
+from .irregular import GoField
+from .table import NOTICE, TABLE, Row, rows
+
+
+@dataclass(frozen=True)
+class Kind:
+    """What a `Kind` of the table is in each language."""
+
+    python: str
+    go: str
+    go_method: str  # It belongs to `settingList`.
+    cpp: str
+    bad: str  # The library refuses it. The tests replace NUL and LONG.
+
+
+KINDS = {
+    "Flag": Kind("Union[bool, str, None]", "bool", "flag", "bool on = true", "perhaps"),
+    "Duration": Kind("Union[Seconds, str, None]", "time.Duration", "duration", "duration time", "soon"),
+    "Integer": Kind("Union[int, str, None]", "int64", "integer", "std::int64_t number", "many"),
+    "Choice": Kind("Union[str, int, None]", "string", "text", "std::string_view text", "other"),
+    "Text": Kind("Optional[str]", "string", "text", "std::string_view text", "NUL"),
+    "List": Kind("Union[str, Iterable[str], None]", "[]string", "list", "std::string_view text", "NUL"),
+    "Headers": Kind("Union[str, Mapping[str, str], None]", "map[string]string", "headers", "std::string_view text", "host: other"),
+    "Secret": Kind("Optional[str]", "string", "text", "std::string_view text", "NUL"),
+    "Path": Kind("Optional[FilePath]", "string", "text", "std::string_view path", "NUL"),
+    "Prefix": Kind("Optional[str]", "string", "text", "std::string_view prefix", "NUL"),
+    "Bytes": Kind("Optional[Value]", "string", "text", "std::string_view bytes", "LONG"),
+    "Pem": Kind("Optional[Value]", "[]byte", "bytes", "std::string_view pem", "nonsense"),
+}
+HIDDEN_KINDS = ("Secret", "Pem", "Headers")
+
+PYTHON = '''\
+# {notice}
+"""The settings of a client."""
+
+import logging
+from collections.abc import {collections}
+from typing import Optional, TypedDict, Union
+
+from ._arguments import FilePath, Seconds, Value
+from .hook import Hook
+
+
+class Settings(TypedDict, total=False):
+    """The keyword arguments of a client. Each also takes text, as a file has it: "3s", "false". None keeps the default.
+
+    A time that is a number counts seconds, and may be a timedelta.
+
+{explanations}
+    """
+
+{annotations}
+
+
+#: The kind of each plain setting, which decides how its value becomes text
+KINDS = {{
+{kinds}
+}}
+
+#: What each number must be
+RULES = {{
+{rules}
+}}
+
+#: The openings of messages that released programs may look for, in place of the setting's name
+OPENINGS = {{
+{openings}
+}}
+'''
+
+RUBY = """\
+# {notice}
+# frozen_string_literal: true
+
+module EtcdClient
+  module Config
+    # The kind of each keyword, which decides how its value becomes text.
+    SETTERS = {{
+{kinds}
+    }}.freeze
+
+    # The name in the library of each keyword that has another.
+    ALIASES = {{
+{aliases}
+    }}.freeze
+
+    # What each number must be.
+    RULES = {{
+{rules}
+    }}.freeze
+
+    # The openings of messages that released programs may look for, in place of the setting's name.
+    OPENINGS = {{
+{openings}
+    }}.freeze
+  end
+end
+"""
+
+GO = """\
+// Code generated from {table} by `make generate`. DO NOT EDIT.
+
+//go:build cgo
+
+package etcd
+
+import (
+\t"context"
+\t"net"
+\t"time"
+)
+
+// Config is how to reach a cluster. What is left empty has the library's default. fmt and encoding/json leave out its
+// secrets, but fmt cannot where it is an unexported field of another struct.
+type Config struct {{
+{fields}
+}}
+
+// The fields whose type and meaning are those of their setting.
+func (config *Config) regularSettings(list *settingList) {{
+{applied}
+}}
+
+func (config *Config) hideSecretFields() {{
+{hidden}
+}}
+
+func (config *Config) dropPEMFields() {{
+{dropped}
+}}
+
+// The settings in the order in which they are applied.
+var settingRows = []settingRow{{
+{rows}
+}}
+"""
+
+CPP = """\
+    /// {comment}
+    config& {method}({parameter}) &
+    {{
+        return set_as("{call}", "{name}", {text});
+    }}
+    config&& {method}({parameter}) && {{ return std::move({method}({argument})); }}
+"""
+
+
+def files() -> dict[str, str]:
+    if unknown := {row.kind for row in rows()} - set(KINDS):
+        raise SystemExit(f"The packages do not know the kind {unknown.pop()}. Add it to packaging/settings/packages.py.")
+    return {
+        "bindings/python/libetcd_client/_settings.py": python(),
+        "bindings/ruby/lib/etcd_client/settings.rb": ruby(),
+        "bindings/go/etcd/config_fields.go": go(),
+        "bindings/cpp/src/client/settings.inc": cpp(),
+        "bindings/settings.tsv": examples(),
+    }
+
+
+def keywords() -> list[Row]:
+    """Python and Ruby take the endpoints apart from the other settings."""
+    return [row for row in rows() if row.name != "endpoints"]
+
+
+def rules() -> dict[str, str]:
+    return {row.name: row.rule for row in rows() if row.rule}
+
+
+def wrapped(text: str, first: str, others: str) -> str:
+    return textwrap.fill(text, 128, initial_indent=first, subsequent_indent=others, break_on_hyphens=False)
+
+
+def python() -> str:
+    def entries(texts: Mapping[str, str]) -> str:
+        return "\n".join(f'    "{name}": "{text}",' for name, text in texts.items())
+
+    every = {row.name: (KINDS[row.kind].python, row.summary) for row in keywords()} | irregular.PYTHON_OTHER_KEYWORDS
+    width = max(map(len, every)) + 2
+    annotations = "\n".join(f"    {name}: {hint}" for name, (hint, _) in every.items())
+    return PYTHON.format(
+        notice=NOTICE,
+        collections=", ".join(name for name in ("Iterable", "Mapping") if name in annotations),
+        explanations="\n".join(wrapped(text, f"    {name:{width}}", " " * (4 + width)) for name, (_, text) in every.items()),
+        annotations=annotations,
+        kinds=entries({row.name: row.kind.lower() for row in rows()}),
+        rules=entries(rules()),
+        openings=entries(irregular.OPENINGS["Python"]),
+    )
+
+
+def ruby() -> str:
+    def entries(values: Mapping[str, str], form: str) -> str:
+        return ",\n".join(f"      {name}: {form.format(value)}" for name, value in values.items())
+
+    kinds = {row.name: row.kind.lower() for row in keywords()}
+    return RUBY.format(
+        notice=NOTICE,
+        kinds=entries(kinds | {alias: kinds[name] for alias, name in irregular.RUBY_ALIASES.items()}, ":{}"),
+        aliases=entries(irregular.RUBY_ALIASES, ":{}"),
+        rules=entries(rules(), '"{}"'),
+        openings=entries(irregular.OPENINGS["Ruby"], '"{}"'),
+    )
+
+
+def go() -> str:
+    regular = [row for row in rows() if row.name not in irregular.GO_BY_HAND]
+    fields = [field for row in rows() for field in go_fields(row)] + irregular.GO_OTHER_FIELDS
+    order = irregular.GO_ORDER.split()
+    fields.sort(key=lambda field: order.index(field.name) if field.name in order else len(order))
+    openings = irregular.OPENINGS["Go"]
+    return GO.format(
+        table=TABLE,
+        # With an empty line between the fields, gofmt aligns nothing.
+        fields="\n\n".join(f"{go_comment(field.comment)}\n\t{field.name} {field.type}" for field in fields),
+        applied=indented(f'list.{go_method(row)}("{row.name}", config.{irregular.go_name(row)})' for row in regular),
+        hidden=indented(
+            f"hide{row.kind}(&config.{irregular.go_name(row)})" for row in regular if row.kind in HIDDEN_KINDS and row.kind != "Pem"
+        ),
+        dropped=indented(f"config.{irregular.go_name(row)} = nil" for row in regular if row.kind == "Pem"),
+        rows=indented(
+            f'{{"{row.name}", "{openings.get(row.name, row.name)}", {str(row.kind in HIDDEN_KINDS).lower()}}},' for row in rows()
+        ),
+    )
+
+
+def go_fields(row: Row) -> list[GoField]:
+    if row.name in irregular.GO_BY_HAND:
+        return [GoField(field.name, field.type, field.comment or row.summary) for field in irregular.GO_BY_HAND[row.name]]
+    comment = f"It turns this off: {row.help}" if go_method(row) == "off" else row.summary
+    return [GoField(irregular.go_name(row), KINDS[row.kind].go, irregular.GO_COMMENTS.get(row.name, comment))]
+
+
+def go_method(row: Row) -> str:
+    return "off" if (row.kind, row.default) == ("Flag", "true") else KINDS[row.kind].go_method
+
+
+def go_comment(text: str) -> str:
+    return "\n\t//\n".join(wrapped(paragraph, "\t// ", "\t// ") for paragraph in text.split("\n"))
+
+
+def indented(lines: Iterable[str]) -> str:
+    return "\n".join(f"\t{line}" for line in lines)
+
+
+def cpp() -> str:
+    methods = [cpp_method(row) for row in rows() if row.name not in irregular.CPP_BY_HAND]
+    return "\n".join([f"    // {NOTICE}\n", *methods])
+
+
+def cpp_method(row: Row) -> str:
+    parameter = KINDS[row.kind].cpp
+    argument = parameter.partition(" = ")[0].split()[-1]
+    texts = {"Flag": 'on ? "true" : "false"', "Duration": 'std::to_string(time.milliseconds()) + "ms"', "Integer": "std::to_string(number)"}
+    return CPP.format(
+        comment=wrapped(row.summary, " " * 8, "    /// ").lstrip(),
+        method=irregular.CPP_NAMES.get(row.name, row.name),
+        parameter=parameter,
+        argument=argument,
+        call=row.c_setter or "etcd_config_set",
+        name=row.name,
+        text=texts.get(row.kind, argument),
+    )
+
+
+def examples() -> str:
+    """The last column is the line of a description. It is "-" for TLS, whose values the tests have to make."""
+    lines = [f"# {NOTICE}", "# For the packages' tests: name, kind, a good value, a bad value, and how the good one is described."]
+    for row in rows():
+        shown = {"Secret": "***", "Headers": f"{row.example.partition(':')[0]}: ***"}.get(row.kind, row.example)
+        described = "-" if row.subject == "TLS" else f"{row.name} = {shown}"
+        lines.append("\t".join([row.name, row.kind, row.example or "-", KINDS[row.kind].bad, described]))
+    return "\n".join(lines) + "\n"
