@@ -40,6 +40,9 @@ PYTHON = '''\
 # {notice}
 """The settings of a client."""
 
+# Python 3.9 evaluates these annotations for `help`, and does not know `X | Y`.
+# ruff: noqa: FA100
+
 import logging
 from collections.abc import {collections}
 from typing import Optional, TypedDict, Union

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import numbers
-from ctypes import byref, string_at
+from ctypes import string_at
 from typing import Any, Callable, Iterable, Mapping, NamedTuple, Optional, Union
 
 from . import _arguments, _constants

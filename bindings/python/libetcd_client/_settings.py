@@ -1,6 +1,9 @@
 # Generated from src/client/settings/table.rs by `make generate`. Do not edit.
 """The settings of a client."""
 
+# Python 3.9 evaluates these annotations for `help`, and does not know `X | Y`.
+# ruff: noqa: FA100
+
 import logging
 from collections.abc import Mapping
 from typing import Optional, TypedDict, Union
