@@ -1295,17 +1295,17 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
 #define ETCD_LOG_ERROR 1
 
 /**
- * Logs endpoint failures.
+ * Logs when an endpoint, the cluster, a mirror or a registration begins to fail, and when a session or lock is lost.
  */
 #define ETCD_LOG_WARN 2
 
 /**
- * Logs changes to the endpoints.
+ * Logs when a failure ends, with the number of its repeats, and changes to the endpoints.
  */
 #define ETCD_LOG_INFO 3
 
 /**
- * Logs every attempt as a cURL command, without credentials.
+ * Logs every attempt and its failure, without credentials. An attempt over v2 is a cURL command.
  */
 #define ETCD_LOG_DEBUG 4
 
@@ -1864,7 +1864,7 @@ ETCD_API etcd_status etcd_config_set_resend_sets(struct etcd_config *config, int
  * ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has the nearest known one; or the
  * value is invalid, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
  * decides where the client connects, as whom, or which keys it uses, etcd_client_new fails too, unless a later call
- * replaces it.
+ * replaces it, or other endpoints or CAs were accepted.
  * ETCD_ERR_NO_MEMORY.
  */
 ETCD_API
@@ -1936,14 +1936,15 @@ ETCD_API etcd_status etcd_config_set_log_language(struct etcd_config *config, et
 
 /**
  * Trusts the certificate authorities in a PEM file. The file may also have a server's own certificate: exactly that one
- * is then trusted, and its names and dates are still checked. One that names itself as its issuer also counts as an
- * authority.
+ * is then trusted, and its names, dates and purpose are still checked. One that names itself as its issuer and lacks
+ * CA:TRUE also counts as an authority. An authority's own dates, purpose and limits are checked, as in Go.
  * Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
  * enables them.
  *
  * etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
  * opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
- * contents. A relative path refers to the working directory at the time of this call.
+ * contents. A connection waits at most 0.5 s for a reload. Anything but a regular file, such as a pipe, is read only
+ * once. A relative path refers to the working directory at the time of this call.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
  * If no authority was accepted, etcd_client_new then fails and reports the reason.
@@ -1971,9 +1972,9 @@ ETCD_API etcd_status etcd_config_set_system_roots(struct etcd_config *config, in
 /**
  * Sets the PEM files of the client certificate, with its intermediates, and of its private key. The certificate is
  * presented to servers that request one. If key_path is NULL, the key is read from cert_path. If both are NULL, no
- * certificate is used. The key must be an unencrypted RSA, ECDSA (P-256, P-384, P-521) or Ed25519 key in PKCS#1, SEC1
- * or PKCS#8 format. etcd_client_new reads the files, and changed files are reloaded as described for
- * etcd_config_add_ca_file.
+ * certificate is used. The key must be an RSA (2048, 3072 or 4096 bits), ECDSA (P-256, P-384, P-521) or Ed25519 key in
+ * PKCS#1, SEC1 or PKCS#8 format. A key in PKCS#8 may be encrypted, with the setting "key_password" as its password.
+ * etcd_client_new reads the files, and changed files are reloaded as described for etcd_config_add_ca_file.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
  * instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -1985,11 +1986,11 @@ etcd_status etcd_config_set_client_cert_files(struct etcd_config *config,
 
 /**
  * Like etcd_config_set_client_cert_files, but takes PEM text and copies it. Both lengths may be ETCD_STRLEN. The text
- * is never logged.
+ * is never logged. An encrypted key is decrypted by this call, so set "key_password" before it.
  *
- * ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB; or
- * the key is encrypted, has an unsupported type, or does not match the certificate. etcd_client_new then fails and
- * reports the reason, unless a later call replaces the setting.
+ * ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB;
+ * the key's password is missing or wrong; or the key has an unsupported type, or does not match the certificate.
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  * ETCD_ERR_NO_MEMORY.
  */
 ETCD_API
@@ -2414,8 +2415,8 @@ ETCD_API etcd_status etcd_client_stop_auto_sync(struct etcd_client *client);
  * ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
  * ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
  * ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
- * are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token of a client that has no user name, neither from
- * a variable, nor from its program, nor in a URL.
+ * are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login:
+ * no user name, not even in a URL, and no client certificate.
  *
  * `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
  * Each replaces its variable, and its value is taken as it is.

@@ -2,6 +2,7 @@
 //! write.
 
 use std::pin::pin;
+use std::time::Duration;
 
 use bytes::Bytes;
 use http::HeaderValue;
@@ -39,6 +40,11 @@ const MAX_RACES: u32 = 5;
 
 /// How often a request is resent with a new token.
 pub const MAX_RENEWALS: u32 = 2;
+
+/// A token that an outage has held up for this long may have expired on its way, so its refusal does not count.
+const LATE_REFUSAL: Duration = Duration::from_secs(1);
+/// The limit that includes such tokens.
+const MAX_ALL_RENEWALS: u32 = 8;
 
 /// Why an attempt ends early.
 #[derive(Debug, Clone)]
@@ -160,8 +166,9 @@ impl EndpointAttempt<'_> {
         }
         self.choose_cluster(effect.is_write() || matches!(method, method::LEASE_GRANT | method::LEASE_KEEP_ALIVE))
             .await?;
+        let mut asked_at = self.credentials.map(|_| clock::now());
         let mut login = self.login(None).await?;
-        let (mut races, mut renewals) = (0, 0);
+        let (mut races, mut renewals, mut all_renewals) = (0, 0, 0);
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let is_streaming = method == method::LEASE_KEEP_ALIVE;
@@ -198,10 +205,11 @@ impl EndpointAttempt<'_> {
                     races += 1;
                 }
                 (Err(AttemptError::Refused(refusal)), Some(outdated))
-                    if renewals < MAX_RENEWALS && outdated.is_outdated(&refusal) =>
+                    if renewals < MAX_RENEWALS && all_renewals < MAX_ALL_RENEWALS && outdated.is_outdated(&refusal) =>
                 {
                     reach(Branch::TokenIsRenewed);
-                    renewals += 1;
+                    let is_late = asked_at.replace(clock::now()).is_some_and(|at| clock::since(at) >= LATE_REFUSAL);
+                    (renewals, all_renewals) = (renewals + u32::from(!is_late), all_renewals + 1);
                     login = self.login(Some(outdated)).await?;
                 }
                 (response, _) => return response,

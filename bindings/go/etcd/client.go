@@ -50,7 +50,7 @@ func open(config Config, fromEnv bool) (*Client, error) {
 		C.etcd_config_set_insecure_skip_verify(cConfig, 0)
 	}
 	if err = config.fill(cConfig, list); err == nil && fromEnv {
-		err = fillFromEnv(cConfig, list)
+		err = fillFromEnv(cConfig)
 	}
 	if err != nil {
 		return nil, err

@@ -20,13 +20,10 @@ func FromEnv(config Config) (*Client, error) {
 	return open(config, true)
 }
 
-func fillFromEnv(c *C.etcd_config, list settingList) error {
+func fillFromEnv(c *C.etcd_config) error {
 	var cErr *C.etcd_error
 	if status := C.etcd_config_fill_from_env(c, &cErr); status != C.ETCD_OK {
 		return failure(status, cErr)
-	}
-	if serverName, isSet := list.last("server_name"); isSet {
-		return serverName.apply(c) // A secure discovery has replaced it.
 	}
 	return nil
 }

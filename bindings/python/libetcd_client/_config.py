@@ -89,8 +89,6 @@ def _fill_with_environment(config: Handle, given: dict[str, Any]) -> None:
     beside_greenlets(lambda: invoke(lib.etcd_config_fill_from_env, config))  # it may ask DNS
     if hides_certificate and _variable("ETCDCTL_CERT"):
         check(lib.etcd_config_set_client_cert_files(config, None, None))
-    if "server_name" in given:  # A secure discovery has replaced it.
-        _set(config, "server_name", given["server_name"])
 
 
 def _variable(name: str) -> str:

@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    tokens_expire_while_a_partition_holds_their_logins,
     a_login_that_an_outage_has_slowed_is_trusted_after_a_rebuild,
     a_commit_waits_behind_the_page_of_a_mirror,
     a_burst_reaches_only_one_address_of_a_name_that_takes_one_stream,

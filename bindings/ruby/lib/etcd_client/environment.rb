@@ -24,9 +24,8 @@ module EtcdClient
         files.reject { |_, path| path == "" }.merge(given.slice(:password))
       end
 
-      # A secure discovery replaces the server name, and the library cannot tell an empty path from none.
+      # The library cannot tell an empty path from none.
       def restore(config, given)
-        Config.set(config, :server_name, given[:server_name]) if given.key?(:server_name)
         return unless given[:cert_file] == "" && !given.key?(:cert_pem) && variable("ETCDCTL_CERT")
 
         Error.check(Native.etcd_config_set_client_cert_files(config, nil, nil), "cert_file")
