@@ -157,7 +157,7 @@ etcd_client *connect_to_cluster(struct options *options)
     set_endpoints(options);
     if (!options->from_env) warn_of_unread_variables(options);
     if (options->user) add_user(options->user);
-    if (options->from_env) check_setup(options, etcd_config_fill_from_env(config, &error), &error);
+    if (options->from_env) check_setup(options, etcd_config_fill_from_env(config, NULL, &error), &error);
 
     options->has_several_endpoints = setting_contains(config, "endpoints", ",");
     must(etcd_config_set_log(config, log_level(options), print_log, options, NULL), "log");

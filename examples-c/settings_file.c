@@ -94,7 +94,7 @@ int main(int count, char **arguments)
     must(etcd_config_set_log(config, ETCD_LOG_WARN, print_log, NULL, NULL), "log", NULL);
     apply_file(config, count > 1 ? arguments[1] : "settings_file.conf");
     /* The variables of etcdctl give only what the file does not. */
-    must(etcd_config_fill_from_env(config, &error), "environment", &error);
+    must(etcd_config_fill_from_env(config, NULL, &error), "environment", &error);
 
     /* The description has no secrets, so it may go into any log. */
     must(etcd_config_describe(config, &settings, &error), "describe", &error);

@@ -2433,14 +2433,15 @@ etcd_status etcd_config_read_env(struct etcd_config *config,
                                  struct etcd_error **error);
 
 /**
- * Like etcd_config_read_env without flags, but keeps every setting that the program has set, and does not read its
- * variable. Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a
- * password from ETCDCTL_PASSWORD with username.
+ * Like etcd_config_read_env, but keeps every setting that the program has set, and does not read its variable or flag.
+ * Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a password
+ * from ETCDCTL_PASSWORD with username. `flags` may be NULL. An empty one, such as "--cert=", hides its variable.
  *
  * Statuses as for etcd_config_read_env.
  */
 ETCD_API
 etcd_status etcd_config_fill_from_env(struct etcd_config *config,
+                                      const struct etcd_strings *flags,
                                       struct etcd_error **error);
 
 /**

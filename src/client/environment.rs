@@ -34,8 +34,8 @@ pub fn read(config: &mut Config, flags: &[&str]) -> Result<()> {
 }
 
 /// Changes only the settings that the program has not set.
-pub fn fill(config: &mut Config) -> Result<()> {
-    let source = Source { flags: &[], lookup: &|name| std::env::var(name), keeps_settings: true };
+pub fn fill(config: &mut Config, flags: &[&str]) -> Result<()> {
+    let source = Source { flags, lookup: &|name| std::env::var(name), keeps_settings: true };
     config.apply(Setting::Environment, |config| source.apply(config))
 }
 

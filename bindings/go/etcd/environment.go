@@ -22,7 +22,7 @@ func FromEnv(config Config) (*Client, error) {
 
 func fillFromEnv(c *C.etcd_config) error {
 	var cErr *C.etcd_error
-	if status := C.etcd_config_fill_from_env(c, &cErr); status != C.ETCD_OK {
+	if status := C.etcd_config_fill_from_env(c, nil, &cErr); status != C.ETCD_OK {
 		return failure(status, cErr)
 	}
 	return nil

@@ -10,7 +10,7 @@ from typing import Any, Callable, Iterable, Mapping, NamedTuple, Optional, Union
 from . import _arguments, _constants
 from ._arguments import flag, integer, milliseconds, path, sized, text
 from ._handle import Handle
-from ._invoke import invoke, obtain, obtain_strings
+from ._invoke import invoke, new_strings, obtain, obtain_strings
 from ._library import lib
 from ._logging import as_logger
 from ._settings import KINDS, OPENINGS, RULES
@@ -20,6 +20,8 @@ from .errors import InvalidArgument, check
 
 #: URLs: one, several with commas between, or a list
 Endpoints = Union[str, Iterable[str]]
+
+_HIDING_FLAGS = {"cert_file": "--cert=", "key_file": "--key="}
 
 
 class Environment(NamedTuple):
@@ -82,13 +84,10 @@ def _fill_with_environment(config: Handle, given: dict[str, Any]) -> None:
     if "username" in given and "password" not in given:
         given["password"] = _variable("ETCDCTL_PASSWORD")
     # An empty path only hides its variable.
-    hides_certificate = given.get("cert_file") == "" and "cert_pem" not in given
-    if given.get("key_file") == "":
-        given["key_file"] = given.get("cert_file", "")
-    _fill(config, {name: value for name, value in given.items() if name not in ("cert_file", "key_file") or value != ""})
-    beside_greenlets(lambda: invoke(lib.etcd_config_fill_from_env, config))  # it may ask DNS
-    if hides_certificate and _variable("ETCDCTL_CERT"):
-        check(lib.etcd_config_set_client_cert_files(config, None, None))
+    hidden = {name: hiding for name, hiding in _HIDING_FLAGS.items() if given.get(name) in ("", b"")}
+    _fill(config, {name: value for name, value in given.items() if name not in hidden})
+    flags = new_strings("settings", list(hidden.values()))
+    beside_greenlets(lambda: invoke(lib.etcd_config_fill_from_env, config, flags))  # it may ask DNS
 
 
 def _variable(name: str) -> str:

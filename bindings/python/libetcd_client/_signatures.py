@@ -107,7 +107,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_client_start_auto_sync": (c_int32, c_void_p, c_int64, c_void_p),
     "etcd_client_stop_auto_sync": (c_int32, c_void_p),
     "etcd_config_read_env": (c_int32, c_void_p, c_void_p, c_void_p),
-    "etcd_config_fill_from_env": (c_int32, c_void_p, c_void_p),
+    "etcd_config_fill_from_env": (c_int32, c_void_p, c_void_p, c_void_p),
     "etcd_client_from_env": (c_int32, c_void_p, c_void_p),
     "etcd_env_variable": (c_int32, c_char_p, c_void_p, c_void_p),
     "etcd_client_version": (c_int32, c_void_p, c_void_p, c_void_p, c_void_p),

@@ -30,6 +30,11 @@ class SettingsTest < V3Test
     end
   end
 
+  def test_an_empty_path_hides_its_variable
+    variables = { "ETCDCTL_CERT" => "missing.pem", "ETCDCTL_KEY" => "missing.key", "ETCDCTL_ENDPOINTS" => "a:1" }
+    assert_equal ["http://a:1"], from_env(variables, cert_file: "", key_file: "").endpoints
+  end
+
   def test_a_name_and_a_password_may_come_from_different_places
     { { username: "bob" } => "bob:variable", { password: "given" } => "ann:given" }.each do |settings, login|
       server = silent_server

@@ -44,17 +44,21 @@ pub unsafe extern "C" fn etcd_config_read_env(
     })
 }
 
-/// Like etcd_config_read_env without flags, but keeps every setting that the program has set, and does not read its
-/// variable. Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a
-/// password from ETCDCTL_PASSWORD with username.
+/// Like etcd_config_read_env, but keeps every setting that the program has set, and does not read its variable or flag.
+/// Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a password
+/// from ETCDCTL_PASSWORD with username. `flags` may be NULL. An empty one, such as "--cert=", hides its variable.
 ///
 /// Statuses as for etcd_config_read_env.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_fill_from_env(
     config: *mut etcd_config,
+    flags: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    guard::fallible(error, || environment::fill(guard::required_mut("config", config)?))
+    guard::fallible(error, || {
+        let flags = if flags.is_null() { Vec::new() } else { string_list::texts("flags", flags)? };
+        environment::fill(guard::required_mut("config", config)?, &flags)
+    })
 }
 
 /// Creates a client from the defaults and the variables of etcd_config_read_env. The caller frees it with

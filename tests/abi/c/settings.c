@@ -116,18 +116,18 @@ static void test_filling_from_the_environment(void)
     setenv("ETCDCTL_DIAL_TIMEOUT", "7s", 1);
     setenv("ETCDCTL_COMMAND_TIMEOUT", "soon", 1);
     setenv("ETCDCTL_USER", "ann:secret", 1);
-    REFUSED("ETCDCTL_COMMAND_TIMEOUT", etcd_config_fill_from_env(config, &error));
+    REFUSED("ETCDCTL_COMMAND_TIMEOUT", etcd_config_fill_from_env(config, NULL, &error));
     etcd_config_free(config);
 
     /* A value that equals the default counts as set, and its variable is not even read. */
     config = etcd_config_new();
     FINE(etcd_config_set_request_timeout_ms(config, 5000));
     FINE(set(config, "username", "bob"));
-    FINE(etcd_config_fill_from_env(config, &error));
+    FINE(etcd_config_fill_from_env(config, NULL, &error));
     HARMLESS(describes(config, "request_timeout = 5s\n") && describes(config, "username = bob\n"));
     HARMLESS(describes(config, "connect_timeout = 7s\n") && describes(config, "endpoints = http://127.0.0.1:1\n"));
     FINE(set(config, "endpoints", "127.0.0.1:2"));
-    FINE(etcd_config_fill_from_env(config, &error));
+    FINE(etcd_config_fill_from_env(config, NULL, &error));
     HARMLESS(describes(config, "endpoints = http://127.0.0.1:2\n"));
     etcd_config_free(config);
 }

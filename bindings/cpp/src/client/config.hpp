@@ -33,7 +33,7 @@ public:
     config& fill_from_env() &
     {
         etcd_error* reason = nullptr;
-        const etcd_status status = etcd_config_fill_from_env(get(), &reason);
+        const etcd_status status = etcd_config_fill_from_env(get(), nullptr, &reason);
         return noted("etcd_config_fill_from_env", status, reason);
     }
     config&& fill_from_env() && { return std::move(fill_from_env()); }

@@ -1,35 +1,23 @@
 module EtcdClient
   # Combines the arguments of Client.from_env with etcdctl's variables, which the library reads.
   module Environment
-    FILES = %i[cert_file key_file].freeze
+    HIDING_FLAGS = { cert_file: "--cert=", key_file: "--key=" }.freeze
 
     class << self
       # Applies the settings, and then the variables that none of them replaces.
       def fill(config, given)
         given = { password: variable("ETCDCTL_PASSWORD") || "" }.merge(given) if given.key?(:username)
-        Config.fill(config, given.except(*FILES))
+        Config.fill(config, given.except(*HIDING_FLAGS.keys))
+        # An empty path only hides its variable.
+        hidden = HIDING_FLAGS.select { |name, _| given[name] == "" }
         # The other half of each of these may come from a variable.
-        halves(given).each { |name, value| Config.set(config, name, value) }
+        given.slice(*HIDING_FLAGS.keys, :password).except(*hidden.keys).each { |name, value| Config.set(config, name, value) }
+        flags = Arguments.strings("flags", hidden.values)
         # It may wait for DNS.
-        Worker.aside { Error.check_call { |error| Native.etcd_config_fill_from_env(config, error) } }
-        restore(config, given)
+        Worker.aside { Error.check_call { |error| Native.etcd_config_fill_from_env(config, flags, error) } }
       end
 
       private
-
-      # An empty path only hides its variable.
-      def halves(given)
-        files = given.slice(*FILES)
-        files[:key_file] = files.fetch(:cert_file, "") if files[:key_file] == ""
-        files.reject { |_, path| path == "" }.merge(given.slice(:password))
-      end
-
-      # The library cannot tell an empty path from none.
-      def restore(config, given)
-        return unless given[:cert_file] == "" && !given.key?(:cert_pem) && variable("ETCDCTL_CERT")
-
-        Error.check(Native.etcd_config_set_client_cert_files(config, nil, nil), "cert_file")
-      end
 
       def variable(name)
         text = Output.object { |*places| Native.etcd_env_variable(name, *places) }

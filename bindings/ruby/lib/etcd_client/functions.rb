@@ -92,7 +92,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_client_start_auto_sync: [%i[pointer int64 pointer], :int32],
     etcd_client_stop_auto_sync: [[:pointer], :int32],
     etcd_config_read_env: [%i[pointer pointer pointer], :int32],
-    etcd_config_fill_from_env: [%i[pointer pointer], :int32],
+    etcd_config_fill_from_env: [%i[pointer pointer pointer], :int32],
     etcd_client_from_env: [%i[pointer pointer], :int32],
     etcd_env_variable: [%i[string pointer pointer], :int32],
     etcd_client_version: [%i[pointer pointer pointer pointer], :int32],
