@@ -76,9 +76,9 @@ class ByName(V3Test):
             self.assertRaisesRegex(Error, "ETCDCTL_CERT", Client.from_env)
 
     def test_an_empty_path_hides_its_variable(self) -> None:
-        with mock.patch.dict(os.environ, ETCDCTL_CERT="missing.pem", ETCDCTL_KEY="missing.key"):
-            with Client.from_env(endpoints="a:1", cert_file="", key_file="") as client:
-                self.assertEqual(["http://a:1"], list(client.endpoints))
+        variables = mock.patch.dict(os.environ, ETCDCTL_CERT="missing.pem", ETCDCTL_KEY="missing.key")
+        with variables, Client.from_env(endpoints="a:1", cert_file="", key_file="") as client:
+            self.assertEqual(("http://a:1",), client.endpoints)
 
     def request_over_v2(self, prepare: Callable[[Client], None], **settings: Any) -> bytes:
         with socket.create_server(("127.0.0.1", 0)) as server, Context() as context:

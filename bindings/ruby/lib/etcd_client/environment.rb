@@ -10,14 +10,21 @@ module EtcdClient
         Config.fill(config, given.except(*HIDING_FLAGS.keys))
         # An empty path only hides its variable.
         hidden = HIDING_FLAGS.select { |name, _| given[name] == "" }
-        # The other half of each of these may come from a variable.
-        given.slice(*HIDING_FLAGS.keys, :password).except(*hidden.keys).each { |name, value| Config.set(config, name, value) }
-        flags = Arguments.strings("flags", hidden.values)
-        # It may wait for DNS.
-        Worker.aside { Error.check_call { |error| Native.etcd_config_fill_from_env(config, flags, error) } }
+        set_halves(config, given.except(*hidden.keys))
+        read(config, Arguments.strings("flags", hidden.values))
       end
 
       private
+
+      # The other half of each of these may come from a variable.
+      def set_halves(config, given)
+        given.slice(*HIDING_FLAGS.keys, :password).each { |name, value| Config.set(config, name, value) }
+      end
+
+      # It may wait for DNS.
+      def read(config, flags)
+        Worker.aside { Error.check_call { |error| Native.etcd_config_fill_from_env(config, flags, error) } }
+      end
 
       def variable(name)
         text = Output.object { |*places| Native.etcd_env_variable(name, *places) }
