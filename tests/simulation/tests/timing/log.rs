@@ -108,7 +108,7 @@ fn a_rolling_restart_is_no_outage_of_the_cluster() {
 fn a_deleted_key_is_told_from_a_revoked_lease() {
     let causes = [(false, "the lock's key was deleted while its lease was alive"), (true, "the lease was revoked")];
     for ((revokes, cause), is_shared) in causes.into_iter().flat_map(|cause| [(cause, false), (cause, true)]) {
-        // With a latency, the release begins before the cause is known.
+        // With a latency, the first release comes before the cause is known, and does not wait for it.
         simulate(Setup { latency_us: 5000, ..Setup::default() }, move |world| {
             let (client, take_lines) = logging_client(world);
             let session = client.session(None, TTL_MS).expect("a session");
@@ -126,10 +126,12 @@ fn a_deleted_key_is_told_from_a_revoked_lease() {
             while lock.status() != ETCD_ERR_LEASE_LOST {
                 sleep(ms(1));
             }
-            let message = why_lost(&lock);
-            assert!(message.starts_with(cause), "{message}");
+            let at_once = why_lost(&lock);
+            assert!(at_once.starts_with("the lock's key was deleted, or its lease has ended"), "{at_once}");
             other.join();
             sleep(ms(10_000));
+            let message = why_lost(&lock);
+            assert!(message.starts_with(cause), "{message}");
             let lines = take_lines();
             assert_told_once(&lines, &[&format!(r"lock 'a\nb' is lost: {cause}")]);
             if revokes && is_shared {
