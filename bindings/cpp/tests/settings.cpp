@@ -91,9 +91,8 @@ static void a_running_client_takes_a_token()
     client.close().value();
 }
 
-int main()
+static void every_row_is_checked_with_real_files()
 {
-    the_environment_fills_the_rest();
     std::string folder = "/tmp/etcd-settings.XXXXXX";
     if (mkdtemp(folder.data()) == nullptr) check::bail_out("no temporary folder");
     const std::string cert = folder + "/cert.pem", key = folder + "/key.pem";
@@ -102,11 +101,25 @@ int main()
     if (std::system((request + " -out " + cert + " -keyout " + key).c_str()) != 0) check::bail_out("openssl made no certificate");
     every_row_takes_a_good_value_and_refuses_a_bad_one(cert, key);
     for (const std::string& path : {cert, key, folder}) CHECK_EQUAL(0, std::remove(path.c_str()), "a file of the test is removed");
-    methods_give_reasons();
-    a_running_client_takes_a_token();
+}
 
+static void log_levels_have_names()
+{
     std::ostringstream levels;
     levels << etcd::log_level::error << ' ' << etcd::log_level::warn << ' ' << etcd::log_level::info << ' ' << etcd::log_level::debug;
     CHECK_EQUAL("ERROR WARN INFO DEBUG", levels.str(), "log levels are printed by name");
+}
+
+int main()
+{
+    for (const auto test : {
+             the_environment_fills_the_rest,
+             every_row_is_checked_with_real_files,
+             methods_give_reasons,
+             a_running_client_takes_a_token,
+             log_levels_have_names,
+         }) {
+        test();
+    }
     return check::done();
 }
