@@ -33,7 +33,9 @@ fn a_watcher_goes_back_to_an_endpoint_that_has_recovered() {
     for (while_down, afterwards) in [(3, 2), (0, 0)] {
         let sent = second.sent().len();
         first.block();
-        wait_until("the watch has moved", || String::from_utf8_lossy(&second.sent()[sent..]).contains("watched"));
+        // The first request with the key is the probe that opens the stream. Until it is answered, no endpoint has worked.
+        let requests = || String::from_utf8_lossy(&second.sent()[sent..]).matches("watched").count();
+        wait_until("the watch has moved", || requests() >= 2);
         pass_events(while_down);
         first.route_to(server.endpoint());
         pass_events(afterwards);
