@@ -36,6 +36,8 @@ struct Pipe {
     unread_bytes: usize,
     /// When a slow link has sent all earlier pieces.
     free_at: Duration,
+    /// When a timer wakes the writer that waits for a full window. One for each refused write would multiply them.
+    window_opens_at: Duration,
     /// Nobody will read what is written from now on.
     is_discarding: bool,
     reader: Arc<Waiter>,
@@ -165,10 +167,11 @@ impl Network {
         let Connection { ends, ref pipes } = self.connections[socket.connection];
         let pipe = &pipes[socket.end];
         if is_shared && pipe.in_flight().map(|(_, length)| length).sum::<usize>() >= SHARED_WINDOW {
-            pipe.in_flight()
-                .last()
-                .into_iter()
-                .for_each(|(arrival, _)| machine::wake_at(arrival, pipe.writer.clone().into()));
+            let opens_at = pipe.in_flight().last().map(|(arrival, _)| arrival);
+            if let Some(arrival) = opens_at.filter(|arrival| *arrival != pipe.window_opens_at) {
+                machine::wake_at(arrival, pipe.writer.clone().into());
+                self.connections[socket.connection].pipes[socket.end].window_opens_at = arrival;
+            }
             return Poll::Pending;
         }
         let (rate, room) = (self.rate(ends), BUFFER_SIZE - pipes[socket.end].unread_bytes);
