@@ -19,7 +19,7 @@ NOT_USED = {
     r"client_auto_sync": "start_auto_sync does it without occupying a thread",
     r"config_set_log_on_queue": "the library's threads can call Python",
     r"kv_(update|transact|change_put|change_delete)": "the loop is in Python, so that Ctrl-C, exceptions and coroutines work",
-    r"config_(add_\w+|set_(?!log|hook|dialer|credentials|client_cert_files)\w+)": "etcd_config_set does it, and gives a reason",
+    r"config_(add_\w+|set_(?!log|hook|dialer|credentials)\w+)": "etcd_config_set does it, and gives a reason",
     r"config_read_env": "etcd_config_fill_from_env keeps the arguments",
     r"config_set_dialer": "only C, C++ and Go have a dialer",
     r"client_from_env": "from_env also takes settings",
