@@ -3138,9 +3138,9 @@ struct etcd_future *etcd_keys_delete_async(struct etcd_client *client,
                                            const struct etcd_delete_options *options);
 
 /**
- * Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
- * etcd_response_free. A result, whether response or error, can be taken only once. The response is parsed on the
- * calling thread. Never blocks. May be called from any thread and inside callbacks.
+ * Takes the result of an asynchronous keys call or of etcd_watcher_next_async. `response` may be NULL; otherwise the
+ * caller frees it with etcd_response_free. A result, whether response or error, can be taken only once. The response is
+ * parsed on the calling thread. Never blocks. May be called from any thread and inside callbacks.
  *
  * Returns the status that the blocking version of the call would return, or one of those below. If the result of a
  * write cannot be taken, etcd_error_outcome reports that the write may have been applied.
@@ -3432,7 +3432,7 @@ etcd_status etcd_watcher_new(struct etcd_client *client,
  * next call.
  * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, before or during the wait, or the watcher was freed
  * during the wait. (As with any object, no call may start after the free: stop, join the readers, then free.)
- * ETCD_ERR_BUSY: another thread is waiting on this watcher, or etcd_watcher_start has registered a callback.
+ * ETCD_ERR_BUSY: another call is waiting on this watcher, or etcd_watcher_start has registered a callback.
  * ETCD_ERR_API: etcd refused the request. The code ETCD_API_EVENT_INDEX_CLEARED means that the next events were
  * discarded: read the current state and watch again from its index.
  * ETCD_ERR_CLUSTER: every endpoint failed in turn.
@@ -3447,6 +3447,16 @@ etcd_status etcd_watcher_next(struct etcd_watcher *watcher,
                               const struct etcd_context *context,
                               struct etcd_response **response,
                               struct etcd_error **error);
+
+/**
+ * Starts etcd_watcher_next asynchronously; see etcd_keys_get_async. A NULL context means no time limit.
+ * etcd_future_take_response gives the event. The caller frees the future with etcd_future_free. Stopping or freeing the
+ * watcher ends the call with ETCD_ERR_CLOSED.
+ *
+ * The next call may start once this future is ready, cancelled, or freed without a callback. An event that was not
+ * taken by then comes with that call, and this future has ETCD_ERR_ALREADY_TAKEN.
+ */
+ETCD_API struct etcd_future *etcd_watcher_next_async(struct etcd_watcher *watcher, const struct etcd_context *context);
 
 /**
  * Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as
@@ -3488,7 +3498,7 @@ ETCD_API void etcd_watcher_free(struct etcd_watcher *watcher);
  * `drop` may be NULL. It is called once with user_data: after the last callback, on the thread that runs callbacks; or
  * when this call fails; or when the queue is freed, which ends the watch.
  *
- * ETCD_ERR_BUSY: the watcher already has a callback, or another thread is waiting for its next event.
+ * ETCD_ERR_BUSY: the watcher already has a callback, or a call is waiting for its next event.
  * ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
  * ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
  * ETCD_ERR_INTERNAL: no thread could be started.
@@ -4666,9 +4676,9 @@ ETCD_API void *etcd_queue_handle(const struct etcd_queue *queue);
 ETCD_API int32_t etcd_queue_poll(struct etcd_queue *queue, int64_t timeout_ms, int32_t max);
 
 /**
- * Makes one etcd_queue_poll return: a call that is waiting, or else the next one. The descriptor is readable until
- * then. Call it once for each polling thread. NULL is ignored. May be called from any thread and inside callbacks, but
- * not from a signal handler, because it takes a lock.
+ * Makes one etcd_queue_poll return 0 instead of waiting: a call that is waiting, or else the next one that finds no
+ * callback. The descriptor is readable until then. Call it once for each polling thread. NULL is ignored. May be called
+ * from any thread and inside callbacks, but not from a signal handler, because it takes a lock.
  */
 ETCD_API void etcd_queue_wakeup(struct etcd_queue *queue);
 
@@ -5591,6 +5601,14 @@ etcd_status etcd_kv_watcher_ready(struct etcd_kv_watcher *watcher,
                                   struct etcd_error **error);
 
 /**
+ * Starts etcd_kv_watcher_ready asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
+ * frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_watcher_ready_async(struct etcd_kv_watcher *watcher,
+                                                const struct etcd_context *context);
+
+/**
  * Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
  * NULL context waits without a limit.
  *
@@ -6049,6 +6067,14 @@ etcd_status etcd_registration_wait(struct etcd_registration *registration,
                                    struct etcd_error **error);
 
 /**
+ * Starts etcd_registration_wait asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The
+ * caller frees the future with etcd_future_free.
+ */
+ETCD_API
+struct etcd_future *etcd_registration_wait_async(struct etcd_registration *registration,
+                                                 const struct etcd_context *context);
+
+/**
  * Changes the value, which is copied and written in the background. Of values that follow each other quickly, only the
  * last may be written. Never blocks; etcd_registration_wait waits for the write.
  *
@@ -6074,6 +6100,15 @@ ETCD_API
 etcd_status etcd_registration_close(struct etcd_registration *registration,
                                     const struct etcd_context *context,
                                     struct etcd_error **error);
+
+/**
+ * Starts etcd_registration_close asynchronously; see etcd_kv_get_async. The registration has ended when this function
+ * returns. Take the status with etcd_future_take. The caller frees the future with etcd_future_free. Freeing the
+ * registration ends the call with ETCD_ERR_CLOSED, but not the deletion of its key.
+ */
+ETCD_API
+struct etcd_future *etcd_registration_close_async(struct etcd_registration *registration,
+                                                  const struct etcd_context *context);
 
 /**
  * Frees a registration. Its key is deleted in the background, unless another program has overwritten it;
@@ -6178,6 +6213,18 @@ etcd_status etcd_client_lock(struct etcd_client *client,
                              struct etcd_error **error);
 
 /**
+ * Starts etcd_client_lock asynchronously; see etcd_lock_acquire_async. A NULL context means no time limit.
+ */
+ETCD_API
+struct etcd_future *etcd_client_lock_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           const char *name,
+                                           size_t name_len,
+                                           const char *value,
+                                           size_t value_len,
+                                           int64_t ttl_ms);
+
+/**
  * Like etcd_lock_try, with a new session as in etcd_client_lock. The caller frees the lock with etcd_lock_free.
  *
  * Statuses as for etcd_client_lock, and ETCD_ERR_LOCKED.
@@ -6194,8 +6241,21 @@ etcd_status etcd_client_try_lock(struct etcd_client *client,
                                  struct etcd_error **error);
 
 /**
- * Like etcd_future_take_response, for etcd_lock_acquire_async and etcd_lock_try_async. The caller frees the lock with
- * etcd_lock_free.
+ * Starts etcd_client_try_lock asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request
+ * timeout.
+ */
+ETCD_API
+struct etcd_future *etcd_client_try_lock_async(struct etcd_client *client,
+                                               const struct etcd_context *context,
+                                               const char *name,
+                                               size_t name_len,
+                                               const char *value,
+                                               size_t value_len,
+                                               int64_t ttl_ms);
+
+/**
+ * Like etcd_future_take_response, for etcd_lock_acquire_async, etcd_lock_try_async, etcd_client_lock_async and
+ * etcd_client_try_lock_async. The caller frees the lock with etcd_lock_free.
  *
  * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or:
  * ETCD_ERR_INVALID_ARGUMENT: future or lock is NULL, or the future has another kind of result, which is not consumed.
@@ -6421,6 +6481,15 @@ etcd_status etcd_mirror_wait(struct etcd_mirror *mirror,
                              struct etcd_error **error);
 
 /**
+ * Starts etcd_mirror_wait asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the status
+ * with etcd_future_take. The caller frees the future with etcd_future_free.
+ */
+ETCD_API
+struct etcd_future *etcd_mirror_wait_async(struct etcd_mirror *mirror,
+                                           const struct etcd_context *context,
+                                           int64_t revision);
+
+/**
  * Like etcd_kv_get, but from memory. The key includes the prefix. The response shows all changes up to its revision
  * and no later ones. `options` and `response` may be NULL. The caller frees the response with etcd_kv_response_free;
  * it may outlive the mirror. Does not block. May be called from many threads at once and inside callbacks.
@@ -6481,6 +6550,28 @@ etcd_status etcd_mirror_changed(struct etcd_mirror *mirror,
                                 struct etcd_error **error);
 
 /**
+ * Starts etcd_mirror_changed asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
+ * with etcd_future_take_revision. The caller frees the future with etcd_future_free. Until a result is taken, the state
+ * of a replaced cluster is still a change for the next call.
+ */
+ETCD_API
+struct etcd_future *etcd_mirror_changed_async(struct etcd_mirror *mirror,
+                                              const struct etcd_context *context,
+                                              int64_t known_revision);
+
+/**
+ * Like etcd_future_take_response, for etcd_mirror_changed_async. `revision` may be NULL. It receives the mirror's
+ * revision, or 0 after a failure.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or:
+ * ETCD_ERR_INVALID_ARGUMENT: future is NULL, or has another kind of result, which is not consumed.
+ */
+ETCD_API
+etcd_status etcd_future_take_revision(struct etcd_future *future,
+                                      int64_t *revision,
+                                      struct etcd_error **error);
+
+/**
  * Returns how often the mirror has taken the state of a cluster that was restored or replaced. Revisions from before
  * and after cannot be compared. Returns 0 for NULL and in a forked child. May be called from any thread.
  */
@@ -6496,7 +6587,7 @@ ETCD_API int64_t etcd_mirror_replacements(const struct etcd_mirror *mirror);
 ETCD_API int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
 
 /**
- * Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait or etcd_mirror_changed return
+ * Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait, etcd_mirror_changed or their futures return
  * ETCD_ERR_CLOSED; no other call on it may be running. NULL is ignored. May be called from any thread. In a forked
  * child, an inherited mirror is left untouched.
  */

@@ -71,6 +71,13 @@ impl<T> Call<T> {
         Call::new(true, body)
     }
 
+    /// The asynchronous form of a wait that sends no request itself. `body` gets the call's context.
+    pub fn wait<F: Future<Output = Result<T>> + Send + 'static>(
+        body: impl FnOnce(Option<Context>) -> F + Send + 'static,
+    ) -> Call<T> {
+        Call::read(|dispatcher| body(dispatcher.caller.context)).unlimited()
+    }
+
     pub fn in_queue(self, queue: Queue) -> Call<T> {
         Call { admission: Admission::Queued(queue), ..self }
     }

@@ -32,8 +32,8 @@ struct QueueState<T> {
     /// Each item with its weight.
     items: VecDeque<(T, usize)>,
     weight: usize,
-    /// The consumer is waiting for an item.
-    is_awaited: bool,
+    /// The waits for an item. One that was cancelled may overlap with the next.
+    waits: usize,
     /// No more items will be added.
     is_closed: bool,
 }
@@ -41,7 +41,7 @@ struct QueueState<T> {
 impl<T> Default for EventQueue<T> {
     fn default() -> EventQueue<T> {
         EventQueue {
-            state: Mutex::new(QueueState { items: VecDeque::new(), weight: 0, is_awaited: false, is_closed: false }),
+            state: Mutex::new(QueueState { items: VecDeque::new(), weight: 0, waits: 0, is_closed: false }),
             added: Notify::new(),
             taken: Notify::new(),
             awaited: Notify::new(),
@@ -64,7 +64,7 @@ impl<T> EventQueue<T> {
                 }
             }
             if item.is_none() {
-                self.added.notify_one();
+                self.added.notify_waiters();
                 return;
             }
             self.taken.notified().await;
@@ -80,7 +80,7 @@ impl<T> EventQueue<T> {
 
     /// Whether the consumer is waiting for an item.
     pub fn is_awaited(&self) -> bool {
-        self.state.lock().is_awaited
+        self.state.lock().waits > 0
     }
 
     /// Waits until the consumer is waiting for an item.
@@ -90,31 +90,44 @@ impl<T> EventQueue<T> {
         }
     }
 
-    /// Waits for the next item. Returns `None` once the queue is closed and empty. Only one thread may call this at a
-    /// time.
+    /// Waits for the next item. Returns `None` once the queue is closed and empty.
     pub async fn take(&self) -> Option<T> {
+        while self.filled(|_| false).await {
+            if let Some(item) = self.pop() {
+                return Some(item);
+            }
+        }
+        None
+    }
+
+    /// Waits until there is an item, and discards those before it that are `is_skipped`. Returns false once the queue is
+    /// closed and empty.
+    pub async fn filled(&self, is_skipped: impl Fn(&T) -> bool) -> bool {
         loop {
+            // Created first, so that it sees an item that follows the look at the queue.
+            let added = self.added.notified();
             {
                 let mut state = self.state.lock();
-                if let Some((item, weight)) = state.items.pop_front() {
-                    state.weight = state.weight.saturating_sub(weight);
-                    if state.items.is_empty() {
-                        // Release the memory that a burst needed.
-                        state.items = VecDeque::new();
-                    }
-                    drop(state);
+                while state.items.front().is_some_and(|(item, _)| is_skipped(item)) {
+                    state.pop();
                     self.taken.notify_one();
-                    return Some(item);
                 }
-                if state.is_closed {
-                    return None;
+                if !state.items.is_empty() || state.is_closed {
+                    return !state.items.is_empty();
                 }
-                state.is_awaited = true;
+                state.waits += 1;
             }
             let _guard = AwaitGuard(self);
             self.awaited.notify_one();
-            self.added.notified().await;
+            added.await;
         }
+    }
+
+    /// Takes the next item, if there is one.
+    pub fn pop(&self) -> Option<T> {
+        let item = self.state.lock().pop()?;
+        self.taken.notify_one();
+        Some(item)
     }
 
     /// Returns a taken item to the front of the queue.
@@ -123,13 +136,13 @@ impl<T> EventQueue<T> {
         state.items.push_front((item, weight));
         state.weight = state.weight.saturating_add(weight);
         drop(state);
-        self.added.notify_one();
+        self.added.notify_waiters();
     }
 
     /// Marks the end of the items. Queued ones can still be taken.
     pub fn close(&self) {
         self.state.lock().is_closed = true;
-        self.added.notify_one();
+        self.added.notify_waiters();
     }
 }
 
@@ -137,11 +150,21 @@ struct AwaitGuard<'a, T>(&'a EventQueue<T>);
 
 impl<T> Drop for AwaitGuard<'_, T> {
     fn drop(&mut self) {
-        self.0.state.lock().is_awaited = false;
+        self.0.state.lock().waits -= 1;
     }
 }
 
 impl<T> QueueState<T> {
+    fn pop(&mut self) -> Option<T> {
+        let (item, weight) = self.items.pop_front()?;
+        self.weight = self.weight.saturating_sub(weight);
+        if self.items.is_empty() {
+            // Release the memory that a burst needed.
+            self.items = VecDeque::new();
+        }
+        Some(item)
+    }
+
     fn has_room_for(&self, weight: usize) -> bool {
         let fits = self.items.len() < MAX_ITEMS && self.weight.saturating_add(weight) <= MAX_WEIGHT;
         fits || self.items.is_empty()

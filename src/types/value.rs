@@ -14,6 +14,15 @@ use super::role::RolePrefixes;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 
+/// Takes an event of the keys API, or gives it back with the reason.
+pub type ReceiveEvent<'a> = &'a dyn Fn(Response) -> std::result::Result<(), (Error, Response)>;
+
+/// The right to take the next event of a watcher of the keys API. Dropping it leaves the event to the next call.
+pub type EventClaim = Box<dyn FnOnce(ReceiveEvent<'_>) -> Result<()> + Send>;
+
+/// Gives the revision of a mirror's change. Only then does the change count as reported.
+pub type ChangeClaim = Box<dyn FnOnce() -> i64 + Send>;
+
 pub enum Value {
     /// A raw response. The thread that takes it parses it, to spare the background thread, which serves all
     /// connections.
@@ -23,7 +32,9 @@ pub enum Value {
     /// A v3 response that is not decoded yet.
     Message(Bytes),
     Kv(Box<KvResponse>),
+    Event(EventClaim),
     Events(Box<dyn EventsClaim>),
+    Change(ChangeClaim),
     /// A page of a scan, or its end.
     Page(PageClaim),
     Members(Vec<Member>),
@@ -71,6 +82,7 @@ pub enum Kind {
     Lease,
     Session,
     Lock,
+    Revision,
     Nothing,
 }
 
@@ -107,6 +119,7 @@ macro_rules! outputs {
 
 outputs! {
     Box<dyn EventsClaim> => Value::Events, Kind::KvEvents;
+    ChangeClaim => Value::Change, Kind::Revision;
     Box<KvResponse> => Value::Kv, Kind::KvResponse;
     PageClaim => Value::Page, Kind::KvResponse;
     bool => Value::Flag, Kind::Bool;

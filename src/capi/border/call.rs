@@ -89,6 +89,19 @@ pub(crate) unsafe fn start<H: Subject, T: Output + 'static>(
     })
 }
 
+/// Starts the asynchronous form of a wait. Like the blocking form, it is no call for hooks and metrics.
+pub(crate) unsafe fn start_wait<H: Subject, T: Output + 'static>(
+    subject: *mut H,
+    context: *const etcd_context,
+    prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
+) -> *mut etcd_future {
+    new_future(T::KIND, subject, context, |owner, object, context| {
+        let call = prepare(object)?;
+        let pending = call.pending(&owner.client, context);
+        owner.client.start(call, &pending).map(|()| (pending, None))
+    })
+}
+
 /// Makes the future of the call that `start` starts.
 pub(crate) unsafe fn new_future<H: Subject>(
     kind: Kind,

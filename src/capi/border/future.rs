@@ -53,6 +53,7 @@ fn take_function(kind: Kind) -> &'static str {
         Kind::Lease => "etcd_future_take_lease",
         Kind::Session => "etcd_future_take_session",
         Kind::Lock => "etcd_future_take_lock",
+        Kind::Revision => "etcd_future_take_revision",
         Kind::Nothing => "etcd_future_take",
     }
 }
@@ -277,6 +278,11 @@ pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut 
     take(future, None, error, |value, _| match value {
         // A malformed response is an error even if the caller discards it.
         Value::Unparsed(parse) => parse().map(drop),
+        Value::Event(claim) => claim(&|_| Ok(())),
+        Value::Change(claim) => {
+            claim();
+            Ok(())
+        }
         Value::Events(claim) => claim.take(&mut |_| Ok(())),
         Value::Page(claim) => claim.take(&|_| Ok(())),
         _ => Ok(()),

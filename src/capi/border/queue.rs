@@ -147,9 +147,9 @@ pub(crate) fn poll_timeout(timeout_ms: i64) -> PollTimeout {
     }
 }
 
-/// Makes one etcd_queue_poll return: a call that is waiting, or else the next one. The descriptor is readable until
-/// then. Call it once for each polling thread. NULL is ignored. May be called from any thread and inside callbacks, but
-/// not from a signal handler, because it takes a lock.
+/// Makes one etcd_queue_poll return 0 instead of waiting: a call that is waiting, or else the next one that finds no
+/// callback. The descriptor is readable until then. Call it once for each polling thread. NULL is ignored. May be called
+/// from any thread and inside callbacks, but not from a signal handler, because it takes a lock.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_wakeup(queue: *mut etcd_queue) {
     guard::infallible((), || {

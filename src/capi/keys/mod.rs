@@ -28,7 +28,7 @@ use crate::common::error::Result;
 use crate::ffi::{out, strings};
 use crate::recipes::keep_alive::KeepAlive;
 use crate::types::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operation, PrevExist, SetOptions};
-use crate::types::value::Kind;
+use crate::types::value::{Kind, Value};
 
 unsafe fn run(
     operation: &'static CStr,
@@ -332,9 +332,9 @@ pub unsafe extern "C" fn etcd_keys_delete_async(
     call::start(c"keys_delete", client, context, |owner| delete(&owner.client, key, options))
 }
 
-/// Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
-/// etcd_response_free. A result, whether response or error, can be taken only once. The response is parsed on the
-/// calling thread. Never blocks. May be called from any thread and inside callbacks.
+/// Takes the result of an asynchronous keys call or of etcd_watcher_next_async. `response` may be NULL; otherwise the
+/// caller frees it with etcd_response_free. A result, whether response or error, can be taken only once. The response is
+/// parsed on the calling thread. Never blocks. May be called from any thread and inside callbacks.
 ///
 /// Returns the status that the blocking version of the call would return, or one of those below. If the result of a
 /// write cannot be taken, etcd_error_outcome reports that the write may have been applied.
@@ -350,8 +350,9 @@ pub unsafe extern "C" fn etcd_future_take_response(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    future::take(future, Some(Kind::Response), error, |value, finished| {
-        response::put(response, value.into_response()?, finished)
+    future::take(future, Some(Kind::Response), error, |value, finished| match value {
+        Value::Event(claim) => claim(&|event| response::put_event(response, event)),
+        value => response::put(response, value.into_response()?, finished),
     })
 }
 

@@ -136,6 +136,17 @@ pub(crate) unsafe fn put(output: *mut *mut etcd_response, response: Response, fi
     })
 }
 
+/// Like `put`, but gives the event back if there is no memory for it.
+pub(crate) unsafe fn put_event(
+    output: *mut *mut etcd_response,
+    event: Response,
+) -> std::result::Result<(), (Error, Response)> {
+    if !output.is_null() {
+        out::put(output, handle::give(ResponseObject::new(event)?));
+    }
+    Ok(())
+}
+
 unsafe fn read<T>(response: *const etcd_response, otherwise: T, body: impl FnOnce(&ResponseObject) -> Option<T>) -> T {
     handle::borrow(response).and_then(|object| body(object)).unwrap_or(otherwise)
 }

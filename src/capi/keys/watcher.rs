@@ -4,11 +4,12 @@ use std::ffi::{c_char, c_int, c_void};
 use std::ptr;
 use std::sync::Arc;
 
-use super::response::{ResponseObject, etcd_response};
+use super::response::{ResponseObject, etcd_response, put_event};
 use crate::capi::border::call::Subject;
 use crate::capi::border::client_handle::ClientHandle;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::{ErrorText, etcd_error};
+use crate::capi::border::future::etcd_future;
 use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
 use crate::capi::border::{call, guard, queue};
 use crate::capi::client::etcd_client;
@@ -22,6 +23,7 @@ use crate::rt::callback;
 use crate::rt::callback::target::CallbackTarget;
 use crate::types::keys::WatchOptions;
 use crate::types::response::Response;
+use crate::types::value::Kind;
 
 /// A watch on one key or tree. May be used from many threads at once, but only one at a time can wait for an event. The
 /// client may be freed before the watcher.
@@ -203,7 +205,7 @@ pub unsafe extern "C" fn etcd_watcher_new(
 /// next call.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, before or during the wait, or the watcher was freed
 /// during the wait. (As with any object, no call may start after the free: stop, join the readers, then free.)
-/// ETCD_ERR_BUSY: another thread is waiting on this watcher, or etcd_watcher_start has registered a callback.
+/// ETCD_ERR_BUSY: another call is waiting on this watcher, or etcd_watcher_start has registered a callback.
 /// ETCD_ERR_API: etcd refused the request. The code ETCD_API_EVENT_INDEX_CLEARED means that the next events were
 /// discarded: read the current state and watch again from its index.
 /// ETCD_ERR_CLUSTER: every endpoint failed in turn.
@@ -220,15 +222,21 @@ pub unsafe extern "C" fn etcd_watcher_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    call::with(watcher, context, error, |watcher, context| {
-        let event = watcher.next(context)?;
-        out::put_with(response, || {
-            ResponseObject::new(event).map(handle::give).map_err(|(error, event)| {
-                watcher.put_back(event);
-                error
-            })
-        })
-    })
+    call::with(watcher, context, error, |watcher, context| watcher.next(context, &|event| put_event(response, event)))
+}
+
+/// Starts etcd_watcher_next asynchronously; see etcd_keys_get_async. A NULL context means no time limit.
+/// etcd_future_take_response gives the event. The caller frees the future with etcd_future_free. Stopping or freeing the
+/// watcher ends the call with ETCD_ERR_CLOSED.
+///
+/// The next call may start once this future is ready, cancelled, or freed without a callback. An event that was not
+/// taken by then comes with that call, and this future has ETCD_ERR_ALREADY_TAKEN.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_next_async(
+    watcher: *mut etcd_watcher,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::new_future(Kind::Response, watcher, context, |_, watcher, context| Ok((watcher.start_next(context)?, None)))
 }
 
 /// Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as
@@ -296,7 +304,7 @@ type WatchFunction =
 /// `drop` may be NULL. It is called once with user_data: after the last callback, on the thread that runs callbacks; or
 /// when this call fails; or when the queue is freed, which ends the watch.
 ///
-/// ETCD_ERR_BUSY: the watcher already has a callback, or another thread is waiting for its next event.
+/// ETCD_ERR_BUSY: the watcher already has a callback, or a call is waiting for its next event.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
 /// ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
 /// ETCD_ERR_INTERNAL: no thread could be started.

@@ -105,6 +105,16 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready(
     call::with(watcher, context, error, |watcher, context| watcher.ready(context))
 }
 
+/// Starts etcd_kv_watcher_ready asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
+/// frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_ready_async(
+    watcher: *mut etcd_kv_watcher,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start_wait(watcher, context, |watcher| Ok(watcher.ready_call()))
+}
+
 /// Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
 /// NULL context waits without a limit.
 ///

@@ -40,6 +40,10 @@ impl Request {
         let name = strings::bytes("name", self.name, self.name_len)?;
         Acquisition::prepare(owner, self.mode, name, strings::bytes("value", self.value, self.value_len)?)
     }
+
+    unsafe fn prepare_private(&self, owner: &ClientHandle, ttl_ms: i64) -> Result<Call<OwnedLock>> {
+        self.prepare(Owner::Private { client: owner.client.clone(), ttl_ms })
+    }
 }
 
 unsafe fn run<H: Subject>(
@@ -164,9 +168,22 @@ pub unsafe extern "C" fn etcd_client_lock(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
-    run(c"client_lock", client, context, lock, error, |owner| {
-        request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms })
-    })
+    run(c"client_lock", client, context, lock, error, |owner| request.prepare_private(&owner, ttl_ms))
+}
+
+/// Starts etcd_client_lock asynchronously; see etcd_lock_acquire_async. A NULL context means no time limit.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_lock_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    ttl_ms: i64,
+) -> *mut etcd_future {
+    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
+    call::start(c"client_lock", client, context, |owner| request.prepare_private(&owner, ttl_ms))
 }
 
 /// Like etcd_lock_try, with a new session as in etcd_client_lock. The caller frees the lock with etcd_lock_free.
@@ -185,13 +202,27 @@ pub unsafe extern "C" fn etcd_client_try_lock(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let request = Request { mode: Mode::Try, name, name_len, value, value_len };
-    run(c"client_try_lock", client, context, lock, error, |owner| {
-        request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms })
-    })
+    run(c"client_try_lock", client, context, lock, error, |owner| request.prepare_private(&owner, ttl_ms))
 }
 
-/// Like etcd_future_take_response, for etcd_lock_acquire_async and etcd_lock_try_async. The caller frees the lock with
-/// etcd_lock_free.
+/// Starts etcd_client_try_lock asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request
+/// timeout.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_try_lock_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    ttl_ms: i64,
+) -> *mut etcd_future {
+    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
+    call::start(c"client_try_lock", client, context, |owner| request.prepare_private(&owner, ttl_ms))
+}
+
+/// Like etcd_future_take_response, for etcd_lock_acquire_async, etcd_lock_try_async, etcd_client_lock_async and
+/// etcd_client_try_lock_async. The caller frees the lock with etcd_lock_free.
 ///
 /// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or:
 /// ETCD_ERR_INVALID_ARGUMENT: future or lock is NULL, or the future has another kind of result, which is not consumed.

@@ -8,7 +8,8 @@ use crate::capi::border::call::Subject;
 use crate::capi::border::client_handle::ClientHandle;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
-use crate::capi::border::{builder, call, guard};
+use crate::capi::border::future::etcd_future;
+use crate::capi::border::{builder, call, future, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::kv::get_options::etcd_kv_get_options;
 use crate::capi::kv::response;
@@ -20,6 +21,7 @@ use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
 use crate::recipes::mirror::Mirror;
 use crate::types::kv::response::LocalResponse;
+use crate::types::value::{ChangeClaim, Kind};
 
 /// A copy in memory of all keys below a prefix, which follows etcd. Keeps its client alive. May be used from many
 /// threads at once.
@@ -109,6 +111,17 @@ pub unsafe extern "C" fn etcd_mirror_wait(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     call::with(mirror, context, error, |mirror, context| mirror.wait(context, revision))
+}
+
+/// Starts etcd_mirror_wait asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the status
+/// with etcd_future_take. The caller frees the future with etcd_future_free.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_wait_async(
+    mirror: *mut etcd_mirror,
+    context: *const etcd_context,
+    revision: i64,
+) -> *mut etcd_future {
+    call::start_wait(mirror, context, |mirror| Ok(mirror.wait_call(revision)))
 }
 
 /// Like etcd_kv_get, but from memory. The key includes the prefix. The response shows all changes up to its revision
@@ -208,6 +221,35 @@ pub unsafe extern "C" fn etcd_mirror_changed(
     })
 }
 
+/// Starts etcd_mirror_changed asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
+/// with etcd_future_take_revision. The caller frees the future with etcd_future_free. Until a result is taken, the state
+/// of a replaced cluster is still a change for the next call.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_changed_async(
+    mirror: *mut etcd_mirror,
+    context: *const etcd_context,
+    known_revision: i64,
+) -> *mut etcd_future {
+    call::start_wait(mirror, context, |mirror| Ok(mirror.changed_call(known_revision)))
+}
+
+/// Like etcd_future_take_response, for etcd_mirror_changed_async. `revision` may be NULL. It receives the mirror's
+/// revision, or 0 after a failure.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or:
+/// ETCD_ERR_INVALID_ARGUMENT: future is NULL, or has another kind of result, which is not consumed.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_revision(
+    future: *mut etcd_future,
+    revision: *mut i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(revision, 0);
+    future::take(future, Some(Kind::Revision), error, |value, _| {
+        ChangeClaim::try_from(value).map(|claim| out::put(revision, claim()))
+    })
+}
+
 /// Returns how often the mirror has taken the state of a cluster that was restored or replaced. Revisions from before
 /// and after cannot be compared. Returns 0 for NULL and in a forked child. May be called from any thread.
 #[unsafe(no_mangle)]
@@ -225,7 +267,7 @@ pub unsafe extern "C" fn etcd_mirror_age_ms(mirror: *const etcd_mirror) -> i64 {
     inspect(mirror, -1, |mirror| Some(i64::try_from(mirror.age()?.as_millis()).unwrap_or(i64::MAX)))
 }
 
-/// Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait or etcd_mirror_changed return
+/// Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait, etcd_mirror_changed or their futures return
 /// ETCD_ERR_CLOSED; no other call on it may be running. NULL is ignored. May be called from any thread. In a forked
 /// child, an inherited mirror is left untouched.
 #[unsafe(no_mangle)]

@@ -8,6 +8,7 @@ use crate::capi::border::call::Subject;
 use crate::capi::border::client_handle::ClientHandle;
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
+use crate::capi::border::future::etcd_future;
 use crate::capi::border::{call, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
@@ -98,6 +99,16 @@ pub unsafe extern "C" fn etcd_registration_wait(
     call::with(registration, context, error, |registration, context| registration.wait(context))
 }
 
+/// Starts etcd_registration_wait asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The
+/// caller frees the future with etcd_future_free.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_registration_wait_async(
+    registration: *mut etcd_registration,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start_wait(registration, context, |registration| Ok(registration.wait_call()))
+}
+
 /// Changes the value, which is copied and written in the background. Of values that follow each other quickly, only the
 /// last may be written. Never blocks; etcd_registration_wait waits for the write.
 ///
@@ -131,6 +142,17 @@ pub unsafe extern "C" fn etcd_registration_close(
     // A call that may not block must leave the registration as it is.
     let prepare = |registration| callback::check_may_block().and_then(|()| Registration::close(registration));
     call::run(c"registration_close", registration, context, error, prepare, call::no_value)
+}
+
+/// Starts etcd_registration_close asynchronously; see etcd_kv_get_async. The registration has ended when this function
+/// returns. Take the status with etcd_future_take. The caller frees the future with etcd_future_free. Freeing the
+/// registration ends the call with ETCD_ERR_CLOSED, but not the deletion of its key.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_registration_close_async(
+    registration: *mut etcd_registration,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(c"registration_close", registration, context, Registration::close)
 }
 
 /// Frees a registration. Its key is deleted in the background, unless another program has overwritten it;

@@ -1,25 +1,17 @@
 //! What a native watcher has received and the application has not taken yet, and who may take it. It does no I/O.
 
 use std::collections::VecDeque;
-use std::sync::Weak;
 use std::time::Instant;
 
-use crate::client::call::PendingResult;
+use super::readers::{Reader, Readers};
 use crate::cluster::retry::may_be_starting;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::context::Context;
 use crate::types::kv::events::{Events, Receive};
 
 /// Above this many bytes, further batches wait in the watcher's subscription on the stream.
 const MAX_WEIGHT: usize = 256 << 10;
-
-pub enum Reader {
-    Thread,
-    Callback,
-    Future { cancel: Context, pending: Weak<PendingResult> },
-}
 
 #[derive(Default)]
 pub struct Inbox {
@@ -38,9 +30,7 @@ pub struct Inbox {
     failure: Option<Failure>,
     /// The number of failures so far.
     failures: u64,
-    /// The call that waits, with its number among the `calls`.
-    reader: Option<(u64, Reader)>,
-    calls: u64,
+    pub readers: Readers,
     /// The number of batches for which a future is ready.
     claims: usize,
     /// The claims of earlier calls are void.
@@ -95,34 +85,13 @@ impl Inbox {
 impl Inbox {
     /// Admits one reader at a time, and returns the number of its call.
     pub fn enter(&mut self, reader: Reader) -> Result<u64> {
-        match &self.reader {
-            None => {}
-            // The application cannot know when the call of a cancelled or freed future ends, so that call gives way.
-            Some((_, Reader::Future { cancel, pending }))
-                if cancel.status() != Status::Ok || pending.strong_count() <= 1 =>
-            {
-                cancel.cancel();
-            }
-            Some(_) => {
-                let text = "another call waits for the next events of this watcher, or a callback gets them";
-                return Err(Error::new(Status::Busy, text));
-            }
+        let is_future = matches!(reader, Reader::Future { .. });
+        let call = self.readers.enter(reader)?;
+        if !is_future {
+            (self.claims, self.first_valid_claim) = (0, call);
         }
-        self.calls += 1;
-        if !matches!(reader, Reader::Future { .. }) {
-            (self.claims, self.first_valid_claim) = (0, self.calls);
-        }
-        self.reader = Some((self.calls, reader));
         self.skip_old_outage();
-        Ok(self.calls)
-    }
-
-    pub fn is_reader(&self, call: u64) -> bool {
-        self.reader.as_ref().is_some_and(|(number, _)| *number == call)
-    }
-
-    pub fn leave(&mut self, call: u64) {
-        self.reader.take_if(|(number, _)| *number == call);
+        Ok(call)
     }
 
     /// The cluster may have recovered since an outage for which no call waited.
@@ -139,7 +108,7 @@ impl Inbox {
         }
         let failure = self.failure.as_mut().filter(|failure| failure.is_final || !failure.is_reported)?;
         failure.is_reported = true;
-        let waits = self.waits_for_ready && !matches!(self.reader, Some((_, Reader::Callback)));
+        let waits = self.waits_for_ready && !self.readers.is_callback();
         (!waits || !may_be_starting(&failure.error)).then(|| Err(failure.error.clone()))
     }
 
@@ -155,7 +124,7 @@ impl Inbox {
             return Some(Ok(()));
         }
         let failure = self.failure.as_mut().filter(|_| self.failures > known_failures)?;
-        failure.is_reported |= self.reader.is_none();
+        failure.is_reported |= self.readers.is_empty();
         (!self.waits_for_ready || !may_be_starting(&failure.error)).then(|| Err(failure.error.clone()))
     }
 
@@ -182,7 +151,7 @@ impl Inbox {
         let (weight, added_at) = (batch.weight(), *added_at);
         receive(batch)?;
         self.weight -= weight;
-        if matches!(self.reader, Some((_, Reader::Callback))) {
+        if self.readers.is_callback() {
             self.before_callback = Some(self.delivered);
         }
         // The state of a restored cluster has a lower revision.

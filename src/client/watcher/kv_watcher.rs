@@ -8,10 +8,11 @@ use std::time::Instant;
 
 use tokio::sync::Notify;
 
-use super::inbox::{Inbox, Reader};
+use super::inbox::Inbox;
 use super::lifecycle::Lifecycle;
 use super::push;
 use super::push::{Callback, Source};
+use super::readers::Reader;
 use crate::client::Client;
 use crate::client::call::{Call, PendingCall};
 use crate::common::error::{Error, Result};
@@ -21,6 +22,7 @@ use crate::common::status::Status;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::context::{Context, within};
 use crate::rt::future::{First, first};
+use crate::rt::park::Waiter;
 use crate::rt::{callback, clock, park};
 use crate::types::kv::events::{EventsClaim, Receive};
 use crate::types::kv::options::{Reports, WatchSettings, WatcherOptions, conflict};
@@ -45,7 +47,7 @@ struct ReadGuard {
 
 impl Drop for ReadGuard {
     fn drop(&mut self) {
-        self.shared.lock().leave(self.call);
+        self.shared.lock().readers.leave(self.call);
     }
 }
 
@@ -71,48 +73,49 @@ impl KvWatcher {
 
     /// Waits until etcd has the watch.
     pub fn ready(&self, context: Option<&Context>) -> Result<()> {
-        callback::check_may_block()?;
         let _entered = self.lifecycle.enter();
         let context = context.cloned().or_else(|| within(None, self.lifecycle.client.cluster.config.request_timeout));
+        park::block(|waiter| self.wait_until_created(waiter, context.as_ref()))
+    }
+
+    /// The asynchronous form of `ready`.
+    pub fn ready_call(self: Arc<Self>) -> Call<()> {
+        Call::wait(|context| async move { self.wait_until_created(Waiter::Task, context.as_ref()).await })
+            .on_background_thread()
+    }
+
+    async fn wait_until_created(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
         let known_failures = self.shared.lock().known_failures();
-        self.block(context.as_ref(), &|inbox| inbox.poll_created(known_failures))
+        self.wait(waiter, context, &|inbox| inbox.poll_created(known_failures)).await
     }
 
     /// Waits for the next batch, and passes it to `receive`.
     pub fn next(&self, context: Option<&Context>, receive: Receive<'_>) -> Result<()> {
+        // A call that may not block must not take the batch of a ready future.
         callback::check_may_block()?;
         let _entered = self.lifecycle.enter();
         let _reader = self.enter(Reader::Thread)?;
-        self.block(context, &Inbox::poll)?;
+        park::block(|waiter| self.wait(waiter, context, &Inbox::poll))?;
         self.take(receive)
     }
 
     /// Like `next`, but the result is a claim to the batch.
     pub fn start_next(self: Arc<Self>, context: Option<&Context>) -> Result<PendingCall> {
         let pending = PendingCall::new(Context::for_call(context, None), false);
-        // Until the task has its reference, another call would take a single one for a future that was freed.
-        let (_starting, context) = (pending.result.clone(), pending.context.clone());
-        let reader =
-            self.enter(Reader::Future { cancel: context.clone(), pending: Arc::downgrade(&pending.result) })?;
-        self.ensure_active(Some(&context), clock::read())?;
+        let _starting = pending.result.clone();
+        let reader = self.enter(Reader::future(&pending))?;
+        self.ensure_active(Some(&pending.context), clock::read())?;
         self.start_task()?;
         let client = self.lifecycle.client.clone();
-        client.start(Call::read(|_| self.claim(reader, context)).unlimited(), &pending)?;
+        client.start(Call::wait(|context| self.claim(reader, context)), &pending)?;
         Ok(pending)
     }
 
-    async fn claim(self: Arc<Self>, reader: ReadGuard, context: Context) -> Result<Value> {
-        let (started, call) = (clock::read(), reader.call);
-        let poll = |inbox: &mut Inbox| Some(inbox.is_reader(call).then(|| inbox.poll())??.map(|()| inbox.claim()));
-        let waiting = pin!(self.wait(Some(&context), &poll));
-        let result = match context.deadline() {
-            None => waiting.await,
-            Some(deadline) => match first(waiting, pin!(clock::sleep_until(deadline))).await {
-                First::Left(result) => result,
-                First::Right(()) => None,
-            },
-        };
-        result.unwrap_or_else(|| Err(self.interruption(Some(&context), started)))?;
+    async fn claim(self: Arc<Self>, reader: ReadGuard, context: Option<Context>) -> Result<Value> {
+        let call = reader.call;
+        let poll =
+            |inbox: &mut Inbox| Some(inbox.readers.is_latest(call).then(|| inbox.poll())??.map(|()| inbox.claim()));
+        self.wait(Waiter::Task, context.as_ref(), &poll).await?;
         Ok(Value::Events(Box::new(Claim { shared: self.shared.clone(), call: Some(call) })))
     }
 
@@ -146,19 +149,15 @@ impl KvWatcher {
         Ok(ReadGuard { shared: self.shared.clone(), call })
     }
 
-    fn block(&self, context: Option<&Context>, poll: PollInbox<'_>) -> Result<()> {
+    /// Starts the watch, and waits until `poll` has a result.
+    async fn wait(&self, waiter: Waiter, context: Option<&Context>, poll: PollInbox<'_>) -> Result<()> {
         let started = clock::read();
         self.ensure_active(context, started)?;
         self.start_task()?;
-        let result = park::wait_until(self.wait(context, poll), context.and_then(Context::deadline));
-        result.flatten().unwrap_or_else(|| Err(self.interruption(context, started)))
-    }
-
-    /// Returns None if the wait is interrupted.
-    async fn wait(&self, context: Option<&Context>, poll: PollInbox<'_>) -> Option<Result<()>> {
-        match first(pin!(self.lifecycle.interrupted(context)), pin!(self.shared.wait(poll))).await {
-            First::Left(()) => None,
-            First::Right(result) => Some(result),
+        let (interrupted, polled) = (pin!(self.lifecycle.interrupted(context)), pin!(self.shared.wait(poll)));
+        match waiter.until(first(interrupted, polled), context.and_then(Context::deadline)).await {
+            Some(First::Right(result)) => result,
+            Some(First::Left(())) | None => Err(self.interruption(context, started)),
         }
     }
 

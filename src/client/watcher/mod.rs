@@ -1,5 +1,5 @@
 //! The application's side of a watch. A task on the background thread follows the keys and queues events. One reader
-//! takes them, by a call or through a callback. This file has the watcher of the keys API, which also chooses the
+//! takes them, by a call, a future or a callback. This file has the watcher of the keys API, which also chooses the
 //! protocol.
 //!
 //! Main types: `Watcher` (the handle that reads and stops a watch), `WatchTask` (the task that fills its queue) and
@@ -12,28 +12,34 @@ mod inbox;
 pub mod kv_watcher;
 pub(super) mod lifecycle;
 pub(super) mod push;
+mod readers;
 
+use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use self::lifecycle::Lifecycle;
 use self::push::{Callback, Source};
+use self::readers::{Reader, Readers};
 use super::Client;
+use super::call::{Call, PendingCall};
 use super::dispatcher::Dispatcher;
 use crate::cluster::config::Protocol;
 use crate::cluster::retry::may_be_starting;
 use crate::cluster::watch::{Events, report};
 use crate::common::backoff::pauses;
 use crate::common::error::{Effect, Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::compat;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
+use crate::rt::park::Waiter;
 use crate::rt::{callback, clock, park};
 use crate::types::keys::WatchOptions;
 use crate::types::response::Response;
+use crate::types::value::{ReceiveEvent, Value};
 use crate::v2::watch::follower::HttpWatch;
 use crate::v2::watch::opening::WatchedKey;
 
@@ -43,7 +49,7 @@ pub struct Watcher {
     watched: WatchedKey,
     options: WatchOptions,
     events: Arc<Events>,
-    is_being_read: AtomicBool,
+    readers: Arc<Mutex<Readers>>,
 }
 
 impl Watcher {
@@ -51,53 +57,82 @@ impl Watcher {
     pub fn new(client: Arc<Client>, key: &str, options: WatchOptions) -> Result<Watcher> {
         let lifecycle = Lifecycle::new(client)?;
         let watched = WatchedKey::new(&lifecycle.client.cluster().config.keys.prefix, key, options.recursive)?;
-        let (events, is_being_read) = Default::default();
-        Ok(Watcher { lifecycle, key: key.to_owned(), watched, options, events, is_being_read })
+        let (events, readers) = Default::default();
+        Ok(Watcher { lifecycle, key: key.to_owned(), watched, options, events, readers })
     }
 
-    /// Waits for the next event. An error ends only this call; the next call resumes at the same position.
-    pub fn next(&self, context: Option<&Context>) -> Result<Response> {
+    /// Waits for the next event, and passes it to `receive`. An error ends only this call; the next call resumes at the
+    /// same position.
+    pub fn next(&self, context: Option<&Context>, receive: ReceiveEvent<'_>) -> Result<()> {
+        // A call that may not block must not take the event of a ready future.
         callback::check_may_block()?;
         let _entered = self.lifecycle.enter();
+        let reader = self.enter(Reader::Thread, context)?;
+        park::block(|waiter| self.wait(waiter, context))?;
+        self.take(reader.call, receive)
+    }
+
+    /// Like `next`, but the event stays in the queue until the result is taken.
+    pub fn start_next(self: Arc<Self>, context: Option<&Context>) -> Result<PendingCall> {
+        let pending = PendingCall::new(Context::for_call(context, None), false);
+        let _starting = pending.result.clone();
+        let reader = self.enter(Reader::future(&pending), Some(&pending.context))?;
+        let client = self.lifecycle.client.clone();
+        client.start(Call::wait(|context| self.claim(reader, context)), &pending)?;
+        Ok(pending)
+    }
+
+    async fn claim(self: Arc<Self>, reader: ReadGuard, context: Option<Context>) -> Result<Value> {
+        self.wait(Waiter::Task, context.as_ref()).await?;
+        let call = reader.call;
+        Ok(Value::Event(Box::new(move |receive| self.take(call, receive))))
+    }
+
+    fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard> {
+        self.ensure_active(context, clock::read())?;
+        let call = self.readers.lock().enter(reader)?;
+        Ok(ReadGuard { readers: self.readers.clone(), call })
+    }
+
+    /// Starts the watch, and waits until the queue begins with an event or an error for the reader.
+    async fn wait(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
         let started = clock::read();
-        self.ensure_active(context, started)?;
-        let _reader = ReadGuard::enter(&self.is_being_read)?;
+        let waits_for_ready = self.lifecycle.client.cluster.config.waits_for_ready;
+        let is_skipped = |event: &Result<Response>| waits_for_ready && event.as_ref().is_err_and(may_be_starting);
+        let mut filled = pin!(self.events.filled(is_skipped));
         // The wait begins before the task starts, because the task reports an outage only to a waiting reader.
-        let mut waiting = std::pin::pin!(self.wait(context));
-        let queued = park::poll_once(waiting.as_mut());
+        let mut has_event = park::poll_once(filled.as_mut());
         self.start_task()?;
-        match queued.or_else(|| park::wait_until(waiting.as_mut(), context.and_then(Context::deadline))) {
-            Some(Some(event)) => event,
-            None | Some(None) => {
-                self.ensure_active(context, started)?;
-                self.lifecycle.client.poison().check()?;
-                Err(Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key)))
-            }
+        if has_event.is_none() {
+            let interrupted = pin!(self.lifecycle.interrupted(context));
+            let ended = waiter.until(first(filled, interrupted), context.and_then(Context::deadline)).await;
+            has_event = Some(ended == Some(First::Left(true)));
         }
+        if has_event == Some(true) {
+            return Ok(());
+        }
+        self.ensure_active(context, started)?;
+        self.lifecycle.client.poison().check()?;
+        Err(Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key)))
+    }
+
+    /// Passes the first event of the queue to `receive`, or returns its first error.
+    fn take(&self, call: u64, receive: ReceiveEvent<'_>) -> Result<()> {
+        // Held to the end, so that no later call passes an event that is put back.
+        let readers = self.readers.lock();
+        let Some(event) = readers.is_latest(call).then(|| self.events.pop()).flatten() else {
+            return Err(Error::new(Status::AlreadyTaken, "a later call on the watcher gets this event"));
+        };
+        receive(event?).map_err(|(error, event)| {
+            self.put_back(event);
+            error
+        })
     }
 
     /// Puts back an event that the caller had no memory for. The next call returns it again.
-    pub fn put_back(&self, event: Response) {
+    fn put_back(&self, event: Response) {
         let weight = event.weight();
         self.events.put_back(Ok(event), weight);
-    }
-
-    /// Returns None if the wait is interrupted or the queue is closed.
-    async fn wait(&self, context: Option<&Context>) -> Option<Result<Response>> {
-        let mut interrupted = std::pin::pin!(self.lifecycle.interrupted(context));
-        let waits_for_ready = self.lifecycle.client.cluster.config.waits_for_ready;
-        let mut event = std::pin::pin!(async {
-            loop {
-                match self.events.take().await {
-                    Some(Err(outage)) if waits_for_ready && may_be_starting(&outage) => {}
-                    event => return event,
-                }
-            }
-        });
-        match first(event.as_mut(), interrupted.as_mut()).await {
-            First::Left(event) => event,
-            First::Right(()) => None,
-        }
     }
 
     /// Fails if the context, the client or the watcher has ended. A context error takes precedence, even over a queued
@@ -135,11 +170,11 @@ impl Watcher {
     ) -> Result<()> {
         // Either `close` waits for this call, or the call sees the close.
         let _running = self.lifecycle.client.enter()?;
-        self.ensure_active(None, clock::read())?;
-        let reader = ReadGuard::enter(&self.is_being_read)?;
+        let mut reader = self.enter(Reader::Callback, None)?;
         let reserved = target.reserve()?;
         self.start_task()?;
-        reader.hold_forever();
+        // No call has this number, so the callback stays the reader.
+        reader.call = 0;
         push::begin(self.clone(), target, reserved, callback);
         Ok(())
     }
@@ -162,29 +197,15 @@ impl Source for Watcher {
     }
 }
 
-/// Allows one reader at a time.
-struct ReadGuard<'a>(&'a AtomicBool);
-
-impl ReadGuard<'_> {
-    fn enter(is_being_read: &AtomicBool) -> Result<ReadGuard<'_>> {
-        match is_being_read.swap(true, Ordering::Acquire) {
-            false => Ok(ReadGuard(is_being_read)),
-            true => Err(Error::new(
-                Status::Busy,
-                "another thread waits for the next event of this watcher, or a callback gets them",
-            )),
-        }
-    }
-
-    /// Excludes other readers permanently.
-    fn hold_forever(self) {
-        std::mem::forget(self);
-    }
+/// Lets the next reader in when it is dropped.
+struct ReadGuard {
+    readers: Arc<Mutex<Readers>>,
+    call: u64,
 }
 
-impl Drop for ReadGuard<'_> {
+impl Drop for ReadGuard {
     fn drop(&mut self) {
-        self.0.store(false, Ordering::Release);
+        self.readers.lock().leave(self.call);
     }
 }
 

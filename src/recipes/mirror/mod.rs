@@ -21,14 +21,17 @@ use tokio_util::sync::CancellationToken;
 use self::replica::Replica;
 use self::snapshot::{Link, Snapshot};
 use crate::client::Client;
+use crate::client::call::Call;
 use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
-use crate::rt::{callback, clock, park};
+use crate::rt::park::Waiter;
+use crate::rt::{clock, park};
 use crate::types::kv::options::{GetOptions, non_negative};
 use crate::types::kv::response::LocalResponse;
+use crate::types::value::ChangeClaim;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::commits::Moment;
 
@@ -42,6 +45,11 @@ pub struct Mirror {
     stopped: CancellationToken,
     /// The replacements of the cluster for which `changed` has returned.
     known_replacements: AtomicUsize,
+}
+
+struct Change {
+    revision: i64,
+    replacements: usize,
 }
 
 impl Mirror {
@@ -92,18 +100,28 @@ impl Mirror {
         self.replica.snapshots.read(|view| view.snapshot.replacements)
     }
 
+    /// Waits until the mirror has all changes up to `revision`.
     pub fn wait(&self, context: Option<&Context>, revision: i64) -> Result<()> {
+        park::block(|waiter| self.wait_for_revision(waiter, context, revision))
+    }
+
+    /// The asynchronous form of `wait`.
+    pub fn wait_call(self: Arc<Self>, revision: i64) -> Call<()> {
+        Call::wait(move |context| async move { self.wait_for_revision(Waiter::Task, context.as_ref(), revision).await })
+    }
+
+    async fn wait_for_revision(&self, waiter: Waiter, context: Option<&Context>, revision: i64) -> Result<()> {
         if revision < CURRENT {
             return Err(Error::invalid_argument("revision", format_args!("is {revision}, but must be at least -1")));
         }
         if revision == CURRENT {
             let now = Some(Moment::now());
             self.replica.demand.raise(0);
-            return self.block(context, Some(0), &|snapshot| snapshot.current_at() >= now).map(drop);
+            return self.wait_for(waiter, context, Some(0), &|snapshot| snapshot.current_at() >= now).await.map(drop);
         }
         let (revision, replacements) = (revision.max(1), self.replica.snapshots.latest().replacements);
         let is_decided = |snapshot: &Snapshot| snapshot.revision >= revision || snapshot.replacements != replacements;
-        let reached = self.block(context, Some(revision), &is_decided)?.revision;
+        let reached = self.wait_for(waiter, context, Some(revision), &is_decided).await?.revision;
         if reached >= revision {
             return Ok(());
         }
@@ -117,25 +135,52 @@ impl Mirror {
 
     /// Waits for a change after `known_revision`, and returns the mirror's revision.
     pub fn changed(&self, context: Option<&Context>, known_revision: i64) -> Result<i64> {
-        non_negative("known_revision", known_revision)?;
         let known_replacements = self.known_replacements.load(Ordering::Acquire);
-        let snapshot = self.block(context, None, &|snapshot| {
+        park::block(|waiter| self.wait_for_change(waiter, context, known_revision, known_replacements))
+            .map(|change| self.report(change))
+    }
+
+    /// The asynchronous form of `changed`.
+    pub fn changed_call(self: Arc<Self>, known_revision: i64) -> Call<ChangeClaim> {
+        let known_replacements = self.known_replacements.load(Ordering::Acquire);
+        Call::wait(move |context| async move {
+            let change =
+                self.wait_for_change(Waiter::Task, context.as_ref(), known_revision, known_replacements).await?;
+            Ok(Box::new(move || self.report(change)) as ChangeClaim)
+        })
+    }
+
+    async fn wait_for_change(
+        &self,
+        waiter: Waiter,
+        context: Option<&Context>,
+        known_revision: i64,
+        known_replacements: usize,
+    ) -> Result<Change> {
+        non_negative("known_revision", known_revision)?;
+        let has_changed = |snapshot: &Snapshot| {
             let is_of_former_cluster = snapshot.replacements > 0 && known_revision > snapshot.revision;
             snapshot.last_change > known_revision || snapshot.replacements > known_replacements || is_of_former_cluster
-        })?;
-        self.known_replacements.fetch_max(snapshot.replacements, Ordering::AcqRel);
-        Ok(snapshot.revision)
+        };
+        let snapshot = self.wait_for(waiter, context, None, &has_changed).await?;
+        Ok(Change { revision: snapshot.revision, replacements: snapshot.replacements })
+    }
+
+    /// Notes that the application has heard of the change, and returns its revision.
+    fn report(&self, change: Change) -> i64 {
+        self.known_replacements.fetch_max(change.replacements, Ordering::AcqRel);
+        change.revision
     }
 
     /// Waits for a snapshot that meets `condition`, or for the next refusal. A confirmation helps if the store has
     /// reached the revision `wanted`.
-    fn block(
+    async fn wait_for(
         &self,
+        waiter: Waiter,
         context: Option<&Context>,
         wanted: Option<i64>,
         condition: &(dyn Fn(&Snapshot) -> bool + Sync),
     ) -> Result<Arc<Snapshot>> {
-        callback::check_may_block()?;
         let _running = self.client.enter()?;
         let (snapshots, started, mut pauses) = (&self.replica.snapshots, clock::read(), pauses::CALL);
         let refusals = snapshots.latest().refusals;
@@ -146,7 +191,8 @@ impl Mirror {
             let wanted = wanted.or_else(|| snapshots.latest().is_refused().then_some(0));
             let demand_at = wanted.map(|_| clock::read() + pauses.next_pause());
             let until = [demand_at, context.and_then(Context::deadline)].into_iter().flatten().min();
-            if let Some(First::Right(snapshot)) = park::wait_until(first(interrupted.as_mut(), over.as_mut()), until) {
+            if let Some(First::Right(snapshot)) = waiter.until(first(interrupted.as_mut(), over.as_mut()), until).await
+            {
                 return match &snapshot.refusal {
                     Some(refusal) if !condition(&snapshot) => Err(Error::clone(refusal)),
                     _ => Ok(snapshot),

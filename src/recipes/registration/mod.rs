@@ -31,7 +31,8 @@ use crate::common::status::Status;
 use crate::rt::context::Context;
 use crate::rt::future::first;
 use crate::rt::hold::End;
-use crate::rt::{callback, park};
+use crate::rt::park;
+use crate::rt::park::Waiter;
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::range::KeyRange;
@@ -74,6 +75,16 @@ impl State {
     fn check_active(&self) -> Result<()> {
         self.end.clone().map_or(Ok(()), Err)
     }
+
+    /// The result of a wait whose context has `status`, or None if it goes on.
+    fn answer(&self, request: u64, status: Status) -> Option<Result<()>> {
+        Some(match &self.failure {
+            _ if self.end.is_some() || self.confirmed >= request => self.check_active(),
+            Some((asked, error)) if *asked >= request && error.status() == Status::Api => Err(error.clone()),
+            failure if status != Status::Ok => Err(interrupted(status, failure.as_ref().map(|last| &last.1))),
+            _ => return None,
+        })
+    }
 }
 
 impl Registration {
@@ -114,22 +125,28 @@ impl Registration {
 
     /// Waits until etcd has confirmed the key and its value, at some moment during this call.
     pub fn wait(&self, context: Option<&Context>) -> Result<()> {
-        callback::check_may_block()?;
-        let _running = self.client.enter()?;
-        let (context, request) = (self.client.call_context(context), self.ask(None)?);
+        park::block(|waiter| async move {
+            let _running = self.client.enter()?;
+            self.wait_for_answer(waiter, self.client.call_context(context)).await
+        })
+    }
+
+    /// The asynchronous form of `wait`.
+    pub fn wait_call(self: Arc<Registration>) -> Call<()> {
+        let wait = |context: Option<Context>| async move {
+            self.wait_for_answer(Waiter::Task, context.unwrap_or_else(|| self.client.call_context(None))).await
+        };
+        Call::wait(wait).on_background_thread()
+    }
+
+    async fn wait_for_answer(&self, waiter: Waiter, context: Context) -> Result<()> {
+        let request = self.ask(None)?;
         loop {
             let (answered, status) = (pin!(self.answered.notified()), context.status());
-            let state = self.state.lock();
-            state.check_active()?;
-            match &state.failure {
-                _ if state.confirmed >= request => return Ok(()),
-                Some((asked, error)) if *asked >= request && error.status() == Status::Api => return Err(error.clone()),
-                failure if status != Status::Ok => {
-                    return Err(interrupted(status, failure.as_ref().map(|last| &last.1)));
-                }
-                _ => drop(state),
+            if let Some(answer) = self.state.lock().answer(request, status) {
+                return answer;
             }
-            park::wait_until(first(answered, pin!(context.cancelled())), context.deadline());
+            waiter.until(first(answered, pin!(context.cancelled())), context.deadline()).await;
         }
     }
 

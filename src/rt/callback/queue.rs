@@ -35,7 +35,6 @@ pub struct CallbackQueue<S> {
 pub struct Served {
     pub called: u64,
     pub had_jobs: bool,
-    pub was_woken: bool,
 }
 
 struct QueueState<S> {
@@ -43,7 +42,7 @@ struct QueueState<S> {
     /// Raised while a job or a wakeup is pending.
     signal: Option<S>,
     is_raised: bool,
-    /// Pending wakeups. Each makes one poll return.
+    /// Pending wakeups. Only a poll that finds no job uses one up, so a caller that polls until then uses up at most one.
     wakeups: usize,
     is_closed: bool,
     waiters: usize,
@@ -86,15 +85,12 @@ impl<S: Signal> CallbackQueue<S> {
 
     /// Runs jobs, including those pushed meanwhile, until `max_callbacks` callbacks have run or the queue is empty. If
     /// there is no job, waits for one up to `timeout`. Returns the number of callbacks that ran.
-    pub fn poll(&self, mut timeout: PollTimeout, max_callbacks: u64) -> u64 {
+    pub fn poll(&self, timeout: PollTimeout, max_callbacks: u64) -> u64 {
         loop {
             let served = self.serve(timeout, max_callbacks);
             // A job that only frees user data is not a callback, and a result of 0 must mean that none is pending.
             if served.called > 0 || !served.had_jobs {
                 return served.called;
-            }
-            if served.was_woken {
-                timeout = PollTimeout::Zero;
             }
         }
     }
@@ -103,7 +99,7 @@ impl<S: Signal> CallbackQueue<S> {
     pub fn serve(&self, timeout: PollTimeout, max_callbacks: u64) -> Served {
         let before = callback::called();
         let called = || callback::called().wrapping_sub(before);
-        let (mut state, was_woken) = self.wait_for_work(timeout);
+        let mut state = self.wait_for_work(timeout);
         let mut had_jobs = false;
         while called() < max_callbacks
             && let Some(job) = state.jobs.pop_front()
@@ -114,17 +110,20 @@ impl<S: Signal> CallbackQueue<S> {
             let _ = std::panic::catch_unwind(AssertUnwindSafe(job));
             if process_id() != self.process {
                 // The callback forked and this is the child, where the lock may be held forever.
-                return Served { called: called(), had_jobs: false, was_woken };
+                return Served { called: called(), had_jobs: false };
             }
             state = self.state.lock();
         }
+        if !had_jobs {
+            state.wakeups = state.wakeups.saturating_sub(1);
+        }
         // Update once at the end, or jobs that push jobs would toggle the signal repeatedly.
         state.update_signal();
-        Served { called: called(), had_jobs, was_woken }
+        Served { called: called(), had_jobs }
     }
 
-    /// Waits for a job, a wakeup or the timeout. Returns the lock and whether a wakeup was consumed.
-    fn wait_for_work(&self, timeout: PollTimeout) -> (MutexGuard<'_, QueueState<S>>, bool) {
+    /// Waits for a job, a wakeup or the timeout.
+    fn wait_for_work(&self, timeout: PollTimeout) -> MutexGuard<'_, QueueState<S>> {
         let mut state = self.state.lock();
         state.waiters += 1;
         match timeout {
@@ -137,9 +136,7 @@ impl<S: Signal> CallbackQueue<S> {
             }
         }
         state.waiters -= 1;
-        let was_woken = state.wakeups > 0;
-        state.wakeups = state.wakeups.saturating_sub(1);
-        (state, was_woken)
+        state
     }
 
     /// Makes one `poll` stop waiting: a current one if there is any, otherwise the next.
