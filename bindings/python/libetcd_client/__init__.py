@@ -4,7 +4,6 @@
 the classes below it.
 """
 
-from ._aio_watcher import AsyncWatcher
 from ._cluster import discover_srv
 from ._config import Settings, setting_names
 from ._constants import VERSION as _VERSION
@@ -67,7 +66,7 @@ from .response import Node, Response
 from .sessions import AsyncSession, Session
 from .stm import STM, AsyncSTM
 from .txn import Txn
-from .watcher import Watcher
+from .watcher import AsyncWatcher, Watcher
 
 __version__ = _VERSION
 

@@ -6,15 +6,17 @@ import functools
 from os import getpid
 from typing import TYPE_CHECKING, Any, Callable, Coroutine, Optional, TypeVar
 
+from . import _hooked
 from ._arguments import Seconds
-from ._core import Call as Call
 from ._core import Core as Core
 from ._handle import Function, Handle
 from ._help import name_methods, spelled_out
+from ._hook_notes import Notes
 from ._invoke import invoke
+from ._request import Call as Call
 from ._request import Request
 from ._threaded import Threaded
-from .context import Context, limited
+from .context import Context, limit_of
 from .errors import Forked
 
 if TYPE_CHECKING:
@@ -24,6 +26,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 S = TypeVar("S", bound="ClientPart")
+One = TypeVar("One", bound="Owned")
 
 
 class ClientPart:
@@ -42,20 +45,28 @@ class ClientPart:
         return self._core.handle
 
     def _request(
-        self, begin: Function, take: Callable[[int], T], context: Optional[Context], timeout: Optional[Seconds], *arguments: object
+        self, begin: Function, take: Callable[[Handle], T], context: Optional[Context], timeout: Optional[Seconds], *arguments: object
     ) -> Call[T]:
-        if context is None and timeout is None:
-            return Request(begin(self._handle, None, *arguments), take)
-        with limited(context, timeout) as limit:
-            return Request(begin(self._handle, limit, *arguments), take)
+        arguments = self._handle, None if context is None and timeout is None else limit_of(context, timeout), *arguments
+        if (hook := self._core.hook) is None or not _hooked.applies_to(begin.__name__):
+            return Request(begin, arguments, take)
+        notes = Notes()
+        return _hooked.Hooked(hook, begin.__name__, notes, Request(notes.around(begin), arguments, notes.around(take)))
 
-    def _threaded(self, function: Callable[[Handle], T], context: Optional[Context], timeout: Optional[Seconds]) -> Call[T]:
+    def _threaded(self, function: Function, run: Callable[[Handle], T], context: Optional[Context], timeout: Optional[Seconds]) -> Call[T]:
         """Applies the request timeout, which the library does only for calls without a context."""
-        return Threaded(function, context, self._core.request_timeout if context is None and timeout is None else timeout)
+        return self._unlimited(function, run, context, self._core.request_timeout if context is None and timeout is None else timeout)
+
+    def _unlimited(self, function: Function, run: Callable[[Handle], T], context: Optional[Context], timeout: Optional[Seconds]) -> Call[T]:
+        """For a `function` of the library that has no asynchronous form. `run` calls it, with the context that it gets."""
+        if (hook := self._core.hook) is None or not _hooked.applies_to(function.__name__):
+            return Threaded(run, context, timeout)
+        notes = Notes()
+        return _hooked.Hooked(hook, function.__name__, notes, Threaded(notes.around(run), context, timeout))
 
     def _command(self, function: Function, context: Optional[Context], timeout: Optional[Seconds], *arguments: object) -> Call[None]:
         """A threaded call without a result."""
-        return self._threaded(lambda limit: invoke(function, self._handle, limit, *arguments), context, timeout)
+        return self._threaded(function, lambda limit: invoke(function, self._handle, limit, *arguments), context, timeout)
 
 
 class Owned(ClientPart):
@@ -67,6 +78,10 @@ class Owned(ClientPart):
         super().__init__(core)
         self._own = handle
         self._process = getpid()
+
+    def __copy__(self: One) -> One:
+        """A copy would share the library's object, but not what this one knows about it."""
+        return self
 
     @property
     def _is_inherited(self) -> bool:
@@ -93,6 +108,6 @@ def blocking(operation: Callable[Concatenate[S, P], Call[T]]) -> Callable[Concat
 def awaitable(operation: Callable[Concatenate[S, P], Call[T]]) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]:
     @functools.wraps(operation)
     async def method(self: S, /, *arguments: P.args, **options: P.kwargs) -> T:
-        return await self._core.queue().result(operation(self, *arguments, **options))
+        return await self._core.wait_async(operation(self, *arguments, **options))
 
     return spelled_out(method)

@@ -5,10 +5,26 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from typing import TypeVar
 
-from . import _constants
-from .errors import Closed, EndpointError, Error
+from . import _constants, _scheduler
+from ._handle import Function, Handle, allocated
+from ._library import quick_lib
+from .context import Context
+from .errors import Closed, DeadlineExceeded, EndpointError, Error
 
 T = TypeVar("T")
+
+_MOMENT_MS = 10
+
+
+def within_a_moment(receive: Callable[..., bool], blocking_next: Function, watcher: Handle, context: Context | None) -> bool:
+    """Tries the blocking form first, for a busy watch: a future would wake the library's thread once more for each event."""
+    if _scheduler.current() is not None:
+        return False
+    limit = allocated(quick_lib.etcd_context_with_timeout_ms(None if context is None else context._handle, _MOMENT_MS))
+    try:
+        return receive(blocking_next, watcher, limit)
+    except DeadlineExceeded:
+        return False
 
 
 def _is_outage(error: Error) -> bool:

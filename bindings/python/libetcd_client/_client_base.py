@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Callable, Optional, TypeVar, Union
 
-from . import hook
+from . import _hooked
 from ._arguments import Seconds, flag, milliseconds, optional_text, text
 from ._calls import ClientPart, Core
 from ._config import Endpoints, Environment, Settings, describe, new_config
 from ._help import spelled_out
 from ._invoke import invoke, new_strings, obtain_strings, obtain_text
 from ._library import lib
+from ._logging import Log
 from .errors import DeadlineExceeded, check
 
 if TYPE_CHECKING:
@@ -24,10 +25,10 @@ _OF_KV = "put", "commit", "scan", "compact", "transact"
 
 class ClientBase(ClientPart):
     def __init__(self, endpoints: Union[Endpoints, Environment], settings: Settings) -> None:
-        callbacks = None if (function := settings.get("hook")) is None else hook.callbacks(function)
-        config = new_config(endpoints, settings, callbacks)
-        decode = flag("decode", settings.get("decode"))
-        super().__init__(Core(config, decode=decode, callbacks=callbacks or settings.get("logger")))
+        hook = None if (function := settings.get("hook")) is None else _hooked.checked(function)
+        log = None if (logger := settings.get("logger")) is None else Log(logger)
+        config = new_config(endpoints, settings, log)
+        super().__init__(Core(config, decode=flag("decode", settings.get("decode")), hook=hook, log=log))
 
     def __repr__(self) -> str:
         return f"<{type(self).__name__} {','.join(self.endpoints)}{' (closed)' if self._core.closed else ''}>"
@@ -97,10 +98,11 @@ class ClientBase(ClientPart):
         return obtain_text(lib.etcd_client_metrics, self._handle, optional_text("prefix", prefix))
 
     def _closing(self, timeout: Optional[Seconds]) -> Callable[[], None]:
-        """Marks the client as closed, and returns the part of closing that blocks."""
+        """Marks the client as closed, and returns the part of closing that blocks. That waits for an earlier one too."""
         limit = _DEFAULT_RELEASE_MS if timeout is None else max(1, milliseconds("timeout", timeout))  # 0 would be no limit
-        self._core.closed = True
-        handle = self._core.handle_if_open
+        core = self._core
+        core.closed = True
+        handle = core.handle_if_open
 
         def close() -> None:
             if handle is None:  # a child that has not used it
@@ -111,6 +113,7 @@ class ClientBase(ClientPart):
                 if timeout is not None:
                     return  # the client is closed anyway
                 invoke(lib.etcd_client_close, handle, 0)
-            self._core.forget_callbacks()
+            if core.log is not None:
+                core.log.finish(limit / 1000)
 
         return close

@@ -31,7 +31,7 @@ def add_member(
         with obtain(lib.etcd_members_add_learner, self._handle, limit, url, free=lib.etcd_members_free) as added:
             return copies_of(added)[0]
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_members_add_learner, run, context, timeout)
 
 
 def promote_member(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:

@@ -7,12 +7,12 @@ import numbers
 from ctypes import string_at
 from typing import Any, Callable, Iterable, Mapping, NamedTuple, Optional, Union
 
-from . import _arguments, _constants
+from . import _arguments, _constants, _hook_notes
 from ._arguments import flag, integer, milliseconds, path, sized, text
 from ._handle import Handle
 from ._invoke import invoke, new_strings, obtain, obtain_strings
 from ._library import lib
-from ._logging import as_logger
+from ._logging import Log
 from ._settings import KINDS, OPENINGS, RULES
 from ._settings import Settings as Settings
 from ._threaded import beside_greenlets
@@ -44,13 +44,13 @@ def describe(config: Handle) -> str:
         return string_at(lines).decode()
 
 
-def new_config(endpoints: Union[Endpoints, Environment], settings: Settings, hook_callbacks: Optional[Iterable[object]]) -> Handle:
-    config = Handle(lib.etcd_config_free, lib.etcd_config_new())
+def new_config(endpoints: Union[Endpoints, Environment], settings: Settings, log: Optional[Log]) -> Handle:
+    config: Handle = lib.etcd_config_new()
     check(lib.etcd_config_set_log_language(config, _constants.LANGUAGE_PYTHON))
-    if hook_callbacks is not None:
-        check(lib.etcd_config_set_hook(config, *hook_callbacks, None, None), about="hook")
-    if (logger := settings.get("logger")) is not None:
-        check(lib.etcd_config_set_log(config, *as_logger("logger", logger)), about="logger")
+    if settings.get("hook") is not None:
+        _hook_notes.install(config)
+    if log is not None:
+        log.attach(config)
     plain = {_known(config, name): value for name, value in settings.items() if name not in ("decode", "hook", "logger")}
     given = {name: value for name, value in plain.items() if value is not None}
     if isinstance(endpoints, Environment):

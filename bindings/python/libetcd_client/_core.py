@@ -5,24 +5,20 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 from os import getpid
-from typing import NoReturn, TypeVar, Union
+from typing import NoReturn, TypeVar
 
 from . import _exit, _logging, _scheduler
 from ._handle import Handle
 from ._invoke import obtain
 from ._library import lib
 from ._loop_queue import LoopQueue
-from ._request import Request, take_kv_response
-from ._threaded import Threaded
+from ._request import Call, take_kv_response
 from .errors import Closed, Error, check, decode_kv_of
+from .hook import Hook
 from .key_values import KVResponse
 
 T = TypeVar("T")
-Call = Union[Request[T], Threaded[T]]
 Change = Callable[[Handle], None]
-
-# A thread of the library that calls Python during the interpreter's shutdown would crash the process, so these stay until closed.
-_with_callbacks: set[Core] = set()
 
 
 class Core:
@@ -31,18 +27,16 @@ class Core:
     They need no lock, which a child could inherit while it is held.
     """
 
-    def __init__(self, config: Handle, *, decode: bool, callbacks: object) -> None:
+    def __init__(self, config: Handle, *, decode: bool, hook: Hook | None, log: _logging.Log | None) -> None:
         self.decode = decode
         self.closed = self.has_exited = False
         self.config = config
-        self._callbacks = callbacks  # C has only their addresses
+        self.hook, self.log = hook, log
         self._changes: dict[str, Change] = {}
         self._handles: dict[int, Handle] = {}
         self._queues: dict[int, LoopQueue] = {}
         self.request_timeout: float | None = lib.etcd_client_request_timeout_ms(self.handle) / 1000 or None
         _exit.register(self)
-        if callbacks is not None:
-            _with_callbacks.add(self)
 
     def __reduce__(self) -> NoReturn:
         self.config.__reduce__()
@@ -63,6 +57,8 @@ class Core:
         _exit.end_daemon_thread()
         if (scheduler := _scheduler.expected()) is not None:  # a mirror or a registration logs before the first wait
             _logging.deliver_with(scheduler)
+        if self.log is not None:
+            self.log.attach(self.config)
         handle = obtain(lib.etcd_client_new, self.config, free=lib.etcd_client_free)
         for change in list(self._changes.values()):
             change(handle)
@@ -82,22 +78,27 @@ class Core:
             decode_kv_of(error, self.decode)
             raise
 
-    def take_response(self, future: int) -> KVResponse:
+    async def wait_async(self, call: Call[T]) -> T:
+        try:
+            return await call.result_async(self.queue())
+        except Error as error:
+            decode_kv_of(error, self.decode)
+            raise
+
+    def take_response(self, future: Handle) -> KVResponse:
         return take_kv_response(future, self.decode)
 
-    def take_read(self, future: int) -> KVResponse:
+    def take_read(self, future: Handle) -> KVResponse:
         return take_kv_response(future, self.decode, is_read=True)
 
     def queue(self) -> LoopQueue:
-        """That of the running loop. Write `queue().result(begin())`, so that another loop is refused before the call begins."""
+        """That of the running loop. Refuses another loop than that of the first call."""
         loop = asyncio.get_running_loop()
         queue = self._queues.get(getpid())
         if queue is None:
             if self.closed:
                 check(Closed.status)
-            new = LoopQueue(loop, self.decode)
-            if (queue := self._queues.setdefault(getpid(), new)) is not new:
-                new.close()
+            queue = self._queues.setdefault(getpid(), LoopQueue(loop))
         if queue.loop is not loop:
             if self.closed:
                 check(Closed.status)
@@ -108,12 +109,8 @@ class Core:
     def queue_if_bound(self) -> LoopQueue | None:
         return self._queues.get(getpid())
 
-    def forget_callbacks(self) -> None:
-        _with_callbacks.discard(self)
-
     def close_at_exit(self, milliseconds: int) -> None:
-        """A `__del__` that runs later may open it again, unless the library would then call Python."""
+        """A `__del__` that runs later may open it again."""
         self.has_exited = True
-        self.closed |= self._callbacks is not None
         if (handle := self._handles.pop(getpid(), None)) is not None:
             lib.etcd_client_close(handle, milliseconds, None)

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from ctypes import c_void_p, cast
-
 from . import _logging, _scheduler
-from ._handle import Handle, allocated
+from ._callbacks import Endings
+from ._handle import Handle
 from ._library import lib
-from ._signatures import ContextFn, FutureFn
+from ._queues import new_queue
 from .errors import check
 
 # Python handles signals between two calls of C, so long waits are cut into slices: Ctrl-C takes a tenth of a second.
@@ -18,16 +17,13 @@ SLICE = SLICE_MS / 1000
 _GREEN_SLICE = 1
 _PAUSE_WITHOUT_DESCRIPTOR = 0.005
 
-# Callbacks that only have to be pending. This function ignores NULL, and unlike one in Python it cannot swallow Ctrl-C.
-_NOTHING = cast(lib.etcd_queue_wakeup, c_void_p)
-IGNORE_CONTEXT, _IGNORE_FUTURE = cast(_NOTHING, ContextFn), cast(_NOTHING, FutureFn)
-
 
 class Doorbell:
     """A queue of the library, because patching turns Python's own locks and events into ones for a single thread."""
 
     def __init__(self) -> None:
-        self._queue = Handle(lib.etcd_queue_free, allocated(lib.etcd_queue_new()))
+        self._queue = new_queue()
+        self._endings = Endings(self._queue)
         self._scheduler = _scheduler.current()
         if self._scheduler is not None:
             _logging.deliver_with(self._scheduler)
@@ -35,26 +31,26 @@ class Doorbell:
     def ring(self) -> None:
         lib.etcd_queue_wakeup(self._queue)
 
-    def ring_when_ready(self, future: int) -> None:
-        check(lib.etcd_future_on_ready(future, self._queue, _IGNORE_FUTURE, None, None))
+    def ring_when_ready(self, future: Handle) -> None:
+        self._endings.of_future(future, 0)
 
     def ring_at_end(self, context: Handle) -> None:
-        check(lib.etcd_context_on_end(context, self._queue, IGNORE_CONTEXT, None, None))
+        self._endings.of_context(context, 0)
 
     def wait(self) -> None:
         """Returns after a ring, or earlier: the caller checks its condition in a loop."""
         if self._scheduler is None:
-            self.poll(SLICE_MS)
+            self._poll(SLICE_MS)
             return
         descriptor = lib.etcd_queue_fd(self._queue)
         if descriptor < 0:  # on Windows, or if the process has none left
             self._scheduler.sleep(_PAUSE_WITHOUT_DESCRIPTOR)
         else:
             self._scheduler.wait_readable(descriptor, _GREEN_SLICE)
-        self.poll(0)
+        self._poll(0)
 
-    def poll(self, milliseconds: int) -> None:
-        """Raises in a forked child, and inside a callback of the library."""
+    def _poll(self, milliseconds: int) -> None:
+        """Raises in a forked child."""
         count = lib.etcd_queue_poll(self._queue, milliseconds, 0)
         if count < 0:
             check(-count)

@@ -129,26 +129,26 @@ def get_options(options: GetOptions) -> Optional[Handle]:
         return None
     others: dict[str, Any] = dict(options)
     sort, descending = others.pop("sort", None), flag("descending", others.pop("descending", False))
-    handle = _new(lib.etcd_kv_get_options_new, lib.etcd_kv_get_options_free, _GET, others)
+    handle = _new(lib.etcd_kv_get_options_new, _GET, others)
     if sort is not None or descending:
         lib.etcd_kv_get_options_set_sort(handle, choice("sort", sort or "key", FIELDS), descending)
     return handle
 
 
 def put_options(options: PutOptions) -> Optional[Handle]:
-    return _new(lib.etcd_kv_put_options_new, lib.etcd_kv_put_options_free, _PUT, options) if options else None
+    return _new(lib.etcd_kv_put_options_new, _PUT, options) if options else None
 
 
 def delete_options(options: DeleteOptions) -> Optional[Handle]:
-    return _new(lib.etcd_kv_delete_options_new, lib.etcd_kv_delete_options_free, _DELETE, options) if options else None
+    return _new(lib.etcd_kv_delete_options_new, _DELETE, options) if options else None
 
 
 def watch_options(options: WatchOptions) -> Handle:
-    return _new(lib.etcd_kv_watcher_options_new, lib.etcd_kv_watcher_options_free, _WATCHER, options)
+    return _new(lib.etcd_kv_watcher_options_new, _WATCHER, options)
 
 
-def _new(new: Function, free: Function, setters: Setters, options: Mapping[str, object]) -> Handle:
-    handle = Handle(free, new())
+def _new(new: Function, setters: Setters, options: Mapping[str, object]) -> Handle:
+    handle: Handle = new()
     for name, value in options.items():
         # The object remembers a setter that failed, and the call reports it with the reason.
         apply(handle, setters, name, guard(name, value))

@@ -1,33 +1,42 @@
-"""Delivers the results of requests to an asyncio loop. Callbacks run inside etcd_queue_poll, on the loop's thread."""
+"""Tells an asyncio loop when futures and contexts of the library have ended."""
 
 from __future__ import annotations
 
 import asyncio
 import itertools
+from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, TypeVar, Union
+from functools import partial
 
-from . import _interrupts
-from ._library import lib
+from ._callbacks import Endings
+from ._handle import Handle
+from ._library import lib, quick_lib
+from ._queues import new_queue, shared, wake_when_dropped
 from ._readiness import add_reader, remove_reader
-from ._request import Request
-from ._signatures import FutureFn
-from ._threaded import Threaded
-from .errors import Closed, Error, Outcome, check, decode_kv_of, of_status
-
-T = TypeVar("T")
+from .errors import Closed, Outcome, of_status
 
 
 class LoopQueue:
-    def __init__(self, loop: asyncio.AbstractEventLoop, decode: bool) -> None:
+    """It takes a descriptor, until it is closed or dropped."""
+
+    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
         self.loop = loop
-        self._decode = decode
         self._numbers = itertools.count(1)
-        self._waiting: dict[int, asyncio.Future[None]] = {}
-        # C has only its address: without this reference Python would free it.
-        self._on_ready = FutureFn(self._ready)
-        self._queue = lib.etcd_queue_new()
-        add_reader(self.loop, self._queue, self._poll)
+        self._reader = _Reader(self)
+
+    def when_ready(self, future: Handle) -> asyncio.Future[None]:
+        return self._when(self._reader.endings.of_future, future)
+
+    def when_ended(self, context: Handle) -> asyncio.Future[None]:
+        return self._when(self._reader.endings.of_context, context)
+
+    def _when(self, register: Callable[[Handle, int], None], subject: Handle) -> asyncio.Future[None]:
+        if not self._reader.queue:
+            raise of_status(Closed.status)
+        number, waiter = next(self._numbers), self.loop.create_future()
+        register(subject, number)
+        self._reader.waiting[number] = waiter  # in time, because only this loop polls
+        return waiter
 
     def close(self) -> None:
         """From any loop."""
@@ -35,52 +44,53 @@ class LoopQueue:
             with suppress(RuntimeError):  # it is closed, so none of its tasks can run again
                 self.loop.call_soon_threadsafe(self.close)
                 return
-            self._waiting.clear()
+            self._reader.waiting.clear()
+        self._reader.close()
+
+
+def queue_of(loop: asyncio.AbstractEventLoop) -> LoopQueue:
+    """The queue that a loop has for the waits that belong to no client."""
+    return shared(id(loop), partial(LoopQueue, loop))
+
+
+class _Reader:
+    """The part that the loop refers to, and so keeps alive."""
+
+    def __init__(self, owner: LoopQueue) -> None:
+        self.queue = new_queue()
+        self.endings = Endings(self.queue)
+        self.waiting: dict[int, asyncio.Future[None]] = {}
+        self._loop = owner.loop
+        self._owner = wake_when_dropped(owner, self.queue)
+        add_reader(self._loop, self.queue, self._read)
+
+    def _read(self) -> None:
+        try:
+            self._poll()
+            if self._owner() is None:
+                self.close()
+        except BaseException:
+            quick_lib.etcd_queue_wakeup(self.queue)  # so that the loop comes back for what a signal has left undone
+            raise
+
+    def _poll(self) -> int:
+        count = int(lib.etcd_queue_poll(self.queue, 0, 0))
+        for number in list(self.endings.numbers):
+            waiter = self.waiting.get(number)
+            if waiter is not None and not waiter.done():  # not cancelled
+                waiter.set_result(None)
+            self.waiting.pop(number, None)
+            del self.endings.numbers[number]
+        return count
+
+    def close(self) -> None:
         while self._poll() > 0:
             pass
-        remove_reader(self.loop, self._queue)
-        lib.etcd_queue_free(self._queue)
-        self._queue = None
-        for waiter in self._waiting.values():
+        for waiter in self.waiting.values():
             if not waiter.done():  # the call has outlasted the client's close
                 error = of_status(Closed.status)
                 error.outcome = Outcome.MAYBE_APPLIED
                 waiter.set_exception(error)
-
-    async def result(self, call: Union[Request[T], Threaded[T]]) -> T:
-        try:
-            return await (call.result_async() if isinstance(call, Threaded) else self._result(call))
-        except Error as error:
-            decode_kv_of(error, self._decode)
-            raise
-
-    async def _result(self, request: Request[T]) -> T:
-        number = next(self._numbers)  # a number, because an object's address in C would not keep it alive
-        waiter = self._waiting[number] = self.loop.create_future()
-        try:
-            if _interrupts.pending:
-                _interrupts.raise_pending()
-            if self._queue is None:
-                raise of_status(Closed.status)
-            check(lib.etcd_future_on_ready(request.future, self._queue, self._on_ready, number, None))
-            await waiter
-            return request.take()
-        except BaseException:
-            request.cancel()  # for a task that was cancelled
-            raise
-        finally:
-            request.free()
-            self._waiting.pop(number, None)
-            if _interrupts.pending:
-                _interrupts.raise_pending()
-
-    def _poll(self) -> int:
-        count = int(lib.etcd_queue_poll(self._queue, 0, 0))
-        if _interrupts.pending:  # from the hook of a cancelled call
-            _interrupts.raise_pending()
-        return count
-
-    def _ready(self, number: int, _future: Any) -> None:
-        waiter = self._waiting.get(number)
-        if waiter is not None and not waiter.done():  # not cancelled
-            waiter.set_result(None)
+        self.waiting.clear()
+        remove_reader(self._loop, self.queue)
+        self.queue.free()

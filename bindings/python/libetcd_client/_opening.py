@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import functools
+from ctypes import byref
 from types import GenericAlias
-from typing import TYPE_CHECKING, Any, AsyncContextManager, Callable, Coroutine, Generator, TypeVar
+from typing import TYPE_CHECKING, Any, AsyncContextManager, Callable, Coroutine, Generator, NamedTuple, Optional, TypeVar
 
-from ._calls import Call, Core, S, T
-from ._handle import Handle
+from ._arguments import Seconds
+from ._calls import Call, ClientPart, Core, S, T
+from ._handle import Function, Handle
 from ._help import spelled_out
+from ._invoke import invoke
+from .context import Context
 
 if TYPE_CHECKING:
     from typing_extensions import Concatenate
@@ -16,6 +20,25 @@ if TYPE_CHECKING:
     from ._calls import P
 
 M = TypeVar("M", bound=AsyncContextManager[Any])
+
+
+class Acquisition(NamedTuple):
+    """A call, and the place for what it brings. That is freed after an exception, whose traceback would keep a lock held."""
+
+    call: Call[None]
+    handle: Handle
+
+
+def acquisition(
+    part: ClientPart,
+    begin: Function,
+    take: Function,
+    handle: Handle,
+    context: Optional[Context],
+    timeout: Optional[Seconds],
+    *arguments: object,
+) -> Acquisition:
+    return Acquisition(part._request(begin, lambda future: invoke(take, future, byref(handle)), context, timeout, *arguments), handle)
 
 
 class Opening(Coroutine[Any, Any, M]):
@@ -37,29 +60,54 @@ class Opening(Coroutine[Any, Any, M]):
         return self._coroutine.__await__()
 
     async def __aenter__(self) -> M:
-        self._opened = await self._coroutine
-        await self._opened.__aenter__()
+        opened: Any = None
+        try:
+            self._opened = opened = await self._coroutine
+            await self._opened.__aenter__()
+        except BaseException:
+            if opened is not None:
+                opened._give_up()
+            raise
         return self._opened
 
     async def __aexit__(self, *exception: Any) -> None:
-        await self._opened.__aexit__(*exception)
+        try:
+            await self._opened.__aexit__(*exception)
+        except BaseException:
+            opened: Any = self._opened
+            opened._give_up()
+            raise
 
 
-def opens(kind: Callable[[Core, Handle], T], operation: Callable[Concatenate[S, P], Call[Handle]]) -> Callable[Concatenate[S, P], T]:
+def opens(kind: Callable[[Core, Handle], T], operation: Callable[Concatenate[S, P], Acquisition]) -> Callable[Concatenate[S, P], T]:
     @functools.wraps(operation)
     def method(self: S, /, *arguments: P.args, **options: P.kwargs) -> T:
-        return kind(self._core, self._core.wait(operation(self, *arguments, **options)))
+        call, handle = operation(self, *arguments, **options)
+        try:
+            self._core.wait(call)
+            opened = kind(self._core, handle)
+        except BaseException:
+            handle.free()
+            raise
+        return opened
 
     return spelled_out(method, kind)
 
 
 def opens_async(
-    kind: Callable[[Core, Handle], M], operation: Callable[Concatenate[S, P], Call[Handle]]
+    kind: Callable[[Core, Handle], M], operation: Callable[Concatenate[S, P], Acquisition]
 ) -> Callable[Concatenate[S, P], Opening[M]]:
     @functools.wraps(operation)
     def method(self: S, /, *arguments: P.args, **options: P.kwargs) -> Opening[M]:
         async def result() -> M:
-            return kind(self._core, await self._core.queue().result(operation(self, *arguments, **options)))
+            call, handle = operation(self, *arguments, **options)
+            try:
+                await self._core.wait_async(call)
+                opened = kind(self._core, handle)
+            except BaseException:
+                handle.free()
+                raise
+            return opened
 
         return Opening(result())
 

@@ -1,11 +1,11 @@
-"""The options of calls, which live until the call has begun."""
+"""The options of calls of the keys API."""
 from __future__ import annotations
 
-from contextlib import contextmanager
-from typing import Iterator, Optional
+from typing import Optional
 
 from . import _arguments
 from ._arguments import Seconds, Value, flag
+from ._handle import Handle
 from ._library import lib
 from ._warnings import guard
 from .errors import InvalidArgument, check
@@ -24,19 +24,14 @@ def _check(status: int, name: str) -> None:
     check(status, about=name)
 
 
-@contextmanager
-def get_options(recursive: bool, sort: bool, quorum: bool) -> Iterator[int]:
-    options = lib.etcd_get_options_new()
-    try:
-        check(lib.etcd_get_options_set_recursive(options, flag("recursive", recursive)))
-        check(lib.etcd_get_options_set_sort(options, flag("sort", sort)))
-        check(lib.etcd_get_options_set_quorum(options, flag("quorum", quorum)))
-        yield options
-    finally:
-        lib.etcd_get_options_free(options)
+def get_options(recursive: bool, sort: bool, quorum: bool) -> Handle:
+    options: Handle = lib.etcd_get_options_new()
+    check(lib.etcd_get_options_set_recursive(options, flag("recursive", recursive)))
+    check(lib.etcd_get_options_set_sort(options, flag("sort", sort)))
+    check(lib.etcd_get_options_set_quorum(options, flag("quorum", quorum)))
+    return options
 
 
-@contextmanager
 def set_options(
     prev_value: Optional[Value],
     prev_index: int,
@@ -46,66 +41,49 @@ def set_options(
     directory: bool,
     no_value_on_success: bool,
     resend: Optional[bool],
-) -> Iterator[int]:
-    options = lib.etcd_set_options_new()
-    try:
-        if (prev_value := guard("prev_value", prev_value)) is not None:
-            value = _arguments.value("prev_value", prev_value)
-            _check(lib.etcd_set_options_set_prev_value(options, value, len(value)), "prev_value")
-        if ttl is not None:
-            _check(lib.etcd_set_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), "ttl")
-        check(lib.etcd_set_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
-        check(lib.etcd_set_options_set_prev_exist(options, _arguments.prev_exist(prev_exist)))
-        check(lib.etcd_set_options_set_refresh(options, flag("refresh", refresh)))
-        check(lib.etcd_set_options_set_dir(options, flag("directory", directory)))
-        check(lib.etcd_set_options_set_no_value_on_success(options, flag("no_value_on_success", no_value_on_success)))
-        if resend is not None:
-            check(lib.etcd_set_options_set_resend(options, flag("resend", resend)))
-        yield options
-    finally:
-        lib.etcd_set_options_free(options)
+) -> Handle:
+    options: Handle = lib.etcd_set_options_new()
+    if (prev_value := guard("prev_value", prev_value)) is not None:
+        value = _arguments.value("prev_value", prev_value)
+        _check(lib.etcd_set_options_set_prev_value(options, value, len(value)), "prev_value")
+    if ttl is not None:
+        _check(lib.etcd_set_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), "ttl")
+    check(lib.etcd_set_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
+    check(lib.etcd_set_options_set_prev_exist(options, _arguments.prev_exist(prev_exist)))
+    check(lib.etcd_set_options_set_refresh(options, flag("refresh", refresh)))
+    check(lib.etcd_set_options_set_dir(options, flag("directory", directory)))
+    check(lib.etcd_set_options_set_no_value_on_success(options, flag("no_value_on_success", no_value_on_success)))
+    if resend is not None:
+        check(lib.etcd_set_options_set_resend(options, flag("resend", resend)))
+    return options
 
 
-@contextmanager
-def delete_options(prev_value: Optional[Value], prev_index: int, recursive: bool, directory: bool) -> Iterator[int]:
-    options = lib.etcd_delete_options_new()
-    try:
-        if (prev_value := guard("prev_value", prev_value)) is not None:
-            value = _arguments.value("prev_value", prev_value)
-            _check(lib.etcd_delete_options_set_prev_value(options, value, len(value)), "prev_value")
-        check(lib.etcd_delete_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
-        check(lib.etcd_delete_options_set_recursive(options, flag("recursive", recursive)))
-        check(lib.etcd_delete_options_set_dir(options, flag("directory", directory)))
-        yield options
-    finally:
-        lib.etcd_delete_options_free(options)
+def delete_options(prev_value: Optional[Value], prev_index: int, recursive: bool, directory: bool) -> Handle:
+    options: Handle = lib.etcd_delete_options_new()
+    if (prev_value := guard("prev_value", prev_value)) is not None:
+        value = _arguments.value("prev_value", prev_value)
+        _check(lib.etcd_delete_options_set_prev_value(options, value, len(value)), "prev_value")
+    check(lib.etcd_delete_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
+    check(lib.etcd_delete_options_set_recursive(options, flag("recursive", recursive)))
+    check(lib.etcd_delete_options_set_dir(options, flag("directory", directory)))
+    return options
 
 
-@contextmanager
-def create_in_order_options(ttl: Optional[Seconds]) -> Iterator[int]:
-    options = lib.etcd_create_in_order_options_new()
-    try:
-        if ttl is not None:
-            _check(lib.etcd_create_in_order_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), "ttl")
-        yield options
-    finally:
-        lib.etcd_create_in_order_options_free(options)
+def create_in_order_options(ttl: Optional[Seconds]) -> Handle:
+    options: Handle = lib.etcd_create_in_order_options_new()
+    if ttl is not None:
+        _check(lib.etcd_create_in_order_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), "ttl")
+    return options
 
 
-@contextmanager
-def watcher_options(
-    after_index: int, recursive: bool, resync: bool, stream: Optional[bool], idle_timeout: Optional[Seconds]
-) -> Iterator[int]:
-    options = lib.etcd_watcher_options_new()
-    try:
-        check(lib.etcd_watcher_options_set_after_index(options, _arguments.index("after_index", after_index)))
-        check(lib.etcd_watcher_options_set_recursive(options, flag("recursive", recursive)))
-        check(lib.etcd_watcher_options_set_resync(options, flag("resync", resync)))
-        if stream is not None:
-            check(lib.etcd_watcher_options_set_stream(options, flag("stream", stream)))
-        if idle_timeout is not None:
-            ms = _arguments.milliseconds("idle_timeout", idle_timeout)
-            _check(lib.etcd_watcher_options_set_idle_timeout_ms(options, ms), "idle_timeout")
-        yield options
-    finally:
-        lib.etcd_watcher_options_free(options)
+def watcher_options(after_index: int, recursive: bool, resync: bool, stream: Optional[bool], idle_timeout: Optional[Seconds]) -> Handle:
+    options: Handle = lib.etcd_watcher_options_new()
+    check(lib.etcd_watcher_options_set_after_index(options, _arguments.index("after_index", after_index)))
+    check(lib.etcd_watcher_options_set_recursive(options, flag("recursive", recursive)))
+    check(lib.etcd_watcher_options_set_resync(options, flag("resync", resync)))
+    if stream is not None:
+        check(lib.etcd_watcher_options_set_stream(options, flag("stream", stream)))
+    if idle_timeout is not None:
+        ms = _arguments.milliseconds("idle_timeout", idle_timeout)
+        _check(lib.etcd_watcher_options_set_idle_timeout_ms(options, ms), "idle_timeout")
+    return options

@@ -1,22 +1,26 @@
-"""Reports when the cluster becomes unreachable or reachable. A queue keeps the library's threads out of Python."""
+"""Reports when the cluster becomes unreachable or reachable. One courier copies the reports for the whole process."""
 
 from __future__ import annotations
 
 import asyncio
-from contextlib import closing
+from collections import deque
 from dataclasses import dataclass
-from typing import AsyncIterator, Generator, Iterator, Optional
+from typing import AsyncIterator, Iterator, Optional
 
 from . import _scheduler
 from ._arguments import Seconds, milliseconds
+from ._callbacks import Receiver, callback, to_receiver
 from ._calls import ClientPart
+from ._courier import Courier
 from ._doorbell import SLICE
-from ._handle import Handle, allocated
 from ._invoke import invoke
 from ._library import lib
+from ._queues import shared
 from ._signatures import ReachabilityFn
 from .context import Context
 from .errors import Error, Forked, copy_of
+
+_ON_CHANGE = callback(ReachabilityFn, to_receiver)
 
 
 @dataclass(frozen=True)
@@ -27,33 +31,36 @@ class Reachability:
 
 def reachability(self: ClientPart, interval: Seconds = 1, *, context: Optional[Context] = None) -> Iterator[Reachability]:
     """Probes every `interval` seconds and yields each change, until the context ends or the client is closed. The first is an outage."""
-    with closing(_poll(self, interval, context)) as changes:
-        for change in changes:
-            if change is None:
-                _scheduler.sleep(SLICE)
+    with Context(context) as own:
+        probes = _Probes(self, interval, own)
+        while probes.go_on():
+            if probes.changes:
+                yield probes.changes.popleft()
             else:
-                yield change
+                _scheduler.sleep(SLICE)
 
 
 async def reachability_async(self: ClientPart, interval: Seconds = 1, *, context: Optional[Context] = None) -> AsyncIterator[Reachability]:
     """As Client.reachability."""
-    with closing(_poll(self, interval, context)) as changes:
-        for change in changes:
-            if change is None:
-                await asyncio.sleep(SLICE)
+    with Context(context) as own:
+        probes = _Probes(self, interval, own)
+        while probes.go_on():
+            if probes.changes:
+                yield probes.changes.popleft()
             else:
-                yield change
+                await asyncio.sleep(SLICE)
 
 
-def _poll(client: ClientPart, interval: Seconds, parent: Optional[Context]) -> Generator[Optional[Reachability], None, None]:
-    """Never blocks: yields None while there is no change."""
-    changes: list[Reachability] = []
-    collect = ReachabilityFn(lambda _, reachable, reason: changes.append(Reachability(reachable, copy_of(reason) if reason else None)))
-    with Handle(lib.etcd_queue_free, allocated(lib.etcd_queue_new())) as queue, Context(parent) as context:
-        arguments = milliseconds("interval", interval), queue, collect, None, None
+class _Probes:
+    def __init__(self, client: ClientPart, interval: Seconds, context: Context) -> None:
+        changes: deque[Reachability] = deque()
+        self.changes, self._core, self._context = changes, client._core, context
+        self._courier = shared("reachability", Courier)
+        self._receiver = Receiver(lambda reachable, reason: changes.append(Reachability(reachable, copy_of(reason) if reason else None)))
+        arguments = milliseconds("interval", interval), self._courier.queue, _ON_CHANGE, self._receiver.number, None
         invoke(lib.etcd_client_on_reachability, client._handle, context._handle, *arguments)
-        while not client._core.closed and context.error is None:
-            lib.etcd_queue_poll(queue, 0, 1)
-            yield changes.pop() if changes else None
-        if isinstance(error := context.error, Forked):
+
+    def go_on(self) -> bool:
+        if isinstance(error := self._context.error, Forked):
             raise error
+        return error is None and not self._core.closed

@@ -9,6 +9,7 @@ from asyncio import AbstractEventLoop
 from ctypes.wintypes import BOOLEAN, HANDLE, LPHANDLE, LPVOID, ULONG
 from typing import Callable
 
+from ._handle import Handle
 from ._library import lib
 
 assert sys.platform == "win32"
@@ -24,7 +25,7 @@ _kernel32.UnregisterWaitEx.argtypes = HANDLE, HANDLE
 
 
 class _Reader:
-    def __init__(self, loop: AbstractEventLoop, queue: int, callback: Callable[[], object]) -> None:
+    def __init__(self, loop: AbstractEventLoop, queue: Handle, callback: Callable[[], object]) -> None:
         self._loop, self._queue, self._callback = loop, queue, callback
         self._wait = HANDLE()
 
@@ -56,19 +57,19 @@ class _Reader:
                 self.register()
 
 
-_readers: dict[int, _Reader] = {}
+_readers: dict[int | None, _Reader] = {}
 _on_signal = _WaitCallback(lambda queue, _timed_out: _readers[queue].wake_loop())
 
 
-def add_reader(loop: AbstractEventLoop, queue: int, callback: Callable[[], object]) -> None:
-    _readers[queue] = _Reader(loop, queue, callback)
-    _readers[queue].register()
+def add_reader(loop: AbstractEventLoop, queue: Handle, callback: Callable[[], object]) -> None:
+    _readers[queue.value] = _Reader(loop, queue, callback)
+    _readers[queue.value].register()
 
 
-def remove_reader(loop: AbstractEventLoop, queue: int) -> None:
-    if queue in _readers:
-        _readers[queue].unregister()
-        del _readers[queue]
+def remove_reader(loop: AbstractEventLoop, queue: Handle) -> None:
+    if queue.value in _readers:
+        _readers[queue.value].unregister()
+        del _readers[queue.value]
 
 
 @atexit.register

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import warnings
-from typing import TYPE_CHECKING, Any, Literal, Optional, overload
+from operator import attrgetter
+from typing import TYPE_CHECKING, Any, Callable, Literal, Optional, overload
 
 from . import _client_base, _cluster, _reachability, locks, sessions
-from ._aio_watcher import AsyncWatcher as AsyncWatcher
 from ._arguments import Seconds, Value
 from ._calls import awaitable
 from ._config import Endpoints, Settings
@@ -23,6 +23,7 @@ from .maintenance import AsyncMaintenance
 from .members import Member, ServerVersion
 from .mirror import AsyncMirror
 from .registration import AsyncRegistration
+from .watcher import AsyncWatcher as AsyncWatcher
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -73,9 +74,7 @@ class AsyncClient(_client_base.ClientBase, AsyncKeys):
 
     async def close(self, timeout: Optional[Seconds] = None) -> None:
         """As Client.close, from any loop."""
-        if self._core.closed:
-            return
-        close = self._closing(timeout)
+        close, self._when_dropped = self._closing(timeout), tuple
         try:
             await Threaded(lambda _: close(), None, None).result_async()
         finally:
@@ -88,23 +87,27 @@ class AsyncClient(_client_base.ClientBase, AsyncKeys):
     async def __aexit__(self, *_: object) -> None:
         await self.close()
 
-    def __del__(self) -> None:
+    def _warn(self) -> None:
         if hasattr(self, "_core") and not (self._core.closed or self._core.has_exited) and self._core.handle_if_open is not None:
             warnings.warn(f"{self!r} was not closed", ResourceWarning, source=self)
 
+    # A closed client runs no Python code when it is dropped, because that would discard Ctrl-C.
+    _when_dropped: Callable[..., object] = _warn
+    __del__ = property(attrgetter("_when_dropped"))
+
     async def members(self, *, timeout: Optional[Seconds] = None) -> list[Member]:
-        return await self._core.queue().result(Requests(self._handle).members(None, timeout))
+        return await self._core.wait_async(Requests(self).members(None, timeout))
 
     async def leader(self, *, timeout: Optional[Seconds] = None) -> Member:
-        return await self._core.queue().result(Requests(self._handle).leader(None, timeout))
+        return await self._core.wait_async(Requests(self).leader(None, timeout))
 
     async def server_version(self, *, timeout: Optional[Seconds] = None) -> ServerVersion:
-        return await self._core.queue().result(Requests(self._handle).server_version(None, timeout))
+        return await self._core.wait_async(Requests(self).server_version(None, timeout))
 
     async def is_healthy(self, endpoint: Optional[str] = None, *, timeout: Optional[Seconds] = None) -> bool:
         """As Client.is_healthy."""
-        return await self._core.queue().result(Requests(self._handle).is_healthy(endpoint, None, timeout))
+        return await self._core.wait_async(Requests(self).is_healthy(endpoint, None, timeout))
 
     async def sync(self, *, timeout: Optional[Seconds] = None) -> None:
         """Takes the endpoints that the cluster advertises."""
-        await self._core.queue().result(Requests(self._handle).sync(None, timeout))
+        await self._core.wait_async(Requests(self).sync(None, timeout))

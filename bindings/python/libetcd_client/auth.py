@@ -11,7 +11,7 @@ from ._arguments import Seconds, Value, choice, end_of_range, sized, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import Handle, bytes_of
 from ._invoke import Texts, invoke, new_strings, obtain, obtain_strings
-from ._library import lib
+from ._library import freed_by, lib
 from ._request import take_bool, take_nothing
 from .context import Context
 from .members import strings
@@ -53,7 +53,7 @@ def _revision(self: ClientPart, *, context: Optional[Context] = None, timeout: O
         invoke(lib.etcd_auth_revision, self._handle, limit, byref(revision))
         return revision.value
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_auth_revision, run, context, timeout)
 
 
 def _add_user(
@@ -148,7 +148,7 @@ def _role_ranges(
         with obtain(lib.etcd_auth_role_ranges, self._handle, limit, text("role", role), free=lib.etcd_ranges_free) as ranges:
             return [_copy_range(ranges, index) for index in range(lib.etcd_ranges_len(ranges))]
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_auth_role_ranges, run, context, timeout)
 
 
 def _grant_paths(
@@ -187,12 +187,12 @@ def _copy_range(ranges: Handle, index: int) -> RangePermission:
     return RangePermission(bytes_of(lib.etcd_ranges_key, ranges, index), bytes_of(lib.etcd_ranges_range_end, ranges, index), permission)
 
 
-def _take_strings(future: int) -> tuple[str, ...]:
+def _take_strings(future: Handle) -> tuple[str, ...]:
     return obtain_strings(lib.etcd_future_take_strings, future)
 
 
-def _take_paths(future: int) -> RolePaths:
-    with Handle(lib.etcd_strings_free) as read, Handle(lib.etcd_strings_free) as write:
+def _take_paths(future: Handle) -> RolePaths:
+    with freed_by(lib.etcd_strings_free)() as read, freed_by(lib.etcd_strings_free)() as write:
         invoke(lib.etcd_future_take_prefixes, future, byref(read), byref(write))
         return RolePaths(strings(read), strings(write))
 

@@ -77,7 +77,7 @@ class Client(_client_base.ClientBase, Keys):
         return Registration(self._core, key, value, ttl)
 
     def close(self, timeout: Optional[Seconds] = None) -> None:
-        """Ends the calls in flight and the watches, which raise Closed, as later ones do. Closing twice is fine.
+        """Ends the calls in flight and the watches, which raise Closed, as later ones do. A second close waits for the first.
 
         It releases locks, sessions and registrations. If that takes over `timeout` seconds (5), they are left to expire.
         Without a `timeout`, it then waits until the library's threads have exited.
@@ -91,13 +91,13 @@ class Client(_client_base.ClientBase, Keys):
         self.close()
 
     def members(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> list[Member]:
-        return Requests(self._handle).members(context, timeout).result()
+        return Requests(self).members(context, timeout).result()
 
     def leader(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Member:
-        return Requests(self._handle).leader(context, timeout).result()
+        return Requests(self).leader(context, timeout).result()
 
     def server_version(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> ServerVersion:
-        return Requests(self._handle).server_version(context, timeout).result()
+        return Requests(self).server_version(context, timeout).result()
 
     def is_healthy(
         self,
@@ -107,8 +107,8 @@ class Client(_client_base.ClientBase, Keys):
         timeout: Optional[Seconds] = None,
     ) -> bool:
         """Whether the member at an endpoint has a leader and can commit; None asks the first that answers."""
-        return Requests(self._handle).is_healthy(endpoint, context, timeout).result()
+        return Requests(self).is_healthy(endpoint, context, timeout).result()
 
     def sync(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> None:
         """Takes the endpoints that the cluster advertises."""
-        return Requests(self._handle).sync(context, timeout).result()
+        return Requests(self).sync(context, timeout).result()

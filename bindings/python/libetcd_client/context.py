@@ -2,15 +2,15 @@
 from __future__ import annotations
 
 import asyncio
-from contextlib import closing, contextmanager
-from typing import Iterator, Optional
+from contextlib import closing
+from typing import Optional
 
 from . import _constants, _scheduler, errors
 from ._arguments import Seconds, milliseconds
-from ._doorbell import IGNORE_CONTEXT, SLICE_MS, Doorbell
+from ._doorbell import SLICE_MS, Doorbell
 from ._handle import Function, Handle, allocated
-from ._library import lib
-from ._readiness import add_reader, remove_reader
+from ._library import lib, quick_lib
+from ._loop_queue import queue_of
 
 
 class Context:
@@ -18,12 +18,9 @@ class Context:
 
     def __init__(self, parent: Optional[Context] = None, *, timeout: Optional[Seconds] = None) -> None:
         above = None if parent is None else parent._handle
-        address = (
-            lib.etcd_context_new(above)
-            if timeout is None
-            else lib.etcd_context_with_timeout_ms(above, milliseconds("timeout", timeout))
+        self._handle: Handle = allocated(
+            lib.etcd_context_new(above) if timeout is None else lib.etcd_context_with_timeout_ms(above, milliseconds("timeout", timeout))
         )
-        self._handle: Handle = Handle(lib.etcd_context_free, allocated(address))
 
     def cancel(self) -> None:
         """Ends the calls with it, which raise Canceled. From any thread."""
@@ -50,16 +47,9 @@ class Context:
 
     async def wait_async(self, timeout: Optional[Seconds] = None) -> bool:
         """`wait` for asyncio."""
-        loop, ended = asyncio.get_running_loop(), asyncio.Event()
-        child = Context(self, timeout=timeout)
-        queue = allocated(lib.etcd_queue_new())
-        try:
-            errors.check(lib.etcd_context_on_end(child._handle, queue, IGNORE_CONTEXT, None, None))
-            add_reader(loop, queue, ended.set)
-            await ended.wait()
-        finally:
-            remove_reader(loop, queue)
-            lib.etcd_queue_free(queue)
+        queue = queue_of(asyncio.get_running_loop())
+        with Context(self, timeout=timeout) as child:
+            await queue.when_ended(child._handle)
         return self.error is not None
 
     def __enter__(self) -> Context:
@@ -72,19 +62,11 @@ class Context:
 def derived(new: Function, owner: Handle, parent: Optional[Context]) -> Context:
     """The context of a lock or a session."""
     context = Context.__new__(Context)
-    context._handle = Handle(lib.etcd_context_free, allocated(new(owner, None if parent is None else parent._handle)))
+    context._handle = allocated(new(owner, None if parent is None else parent._handle))
     return context
 
 
-@contextmanager
-def limited(context: Optional[Context], timeout: Optional[Seconds]) -> Iterator[object]:
-    """The context of one call; None where the client's request timeout is to hold. Calls that have begun keep it alive."""
+def limit_of(context: Optional[Context], timeout: Optional[Seconds]) -> Optional[Handle]:
+    """The context of one call; None where the library's default is to hold."""
     above = None if context is None else context._handle
-    if timeout is None:
-        yield above
-        return
-    handle = lib.etcd_context_with_timeout_ms(above, milliseconds("timeout", timeout))
-    try:
-        yield handle
-    finally:
-        lib.etcd_context_free(handle)
+    return above if timeout is None else allocated(quick_lib.etcd_context_with_timeout_ms(above, milliseconds("timeout", timeout)))

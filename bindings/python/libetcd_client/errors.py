@@ -2,10 +2,10 @@
 from __future__ import annotations
 
 import enum
-from ctypes import c_void_p
-from typing import Optional
+from typing import Optional, Union
 
 from . import _constants, _exit
+from ._handle import Handle
 from ._library import lib
 from .codes import Code
 from .key_values import KeyValue, copy_kv, decoded_kv
@@ -249,7 +249,7 @@ def of_status(status: int, about: str = "") -> Error:
     return error
 
 
-def copy_of(handle: Optional[int]) -> Error:
+def copy_of(handle: Union[int, Handle]) -> Error:
     """A copy of an etcd_error, which stays the caller's."""
     code = lib.etcd_error_api_code(handle)
     status = lib.etcd_error_status(handle)
@@ -284,14 +284,12 @@ def _text(text: Optional[bytes]) -> str:
     return "" if text is None else text.decode()
 
 
-def check(status: int, handle: Optional[c_void_p] = None, about: str = "") -> None:
+def check(status: int, handle: Optional[Handle] = None, about: str = "") -> None:
     """Raises what a function has told by its status and its error object, which is freed."""
     if status == _constants.OK:
         return
     _exit.end_daemon_thread()
-    if handle is None or not handle.value:
+    if not handle:
         raise of_status(status, about)
-    try:
-        raise copy_of(handle.value)
-    finally:
-        lib.etcd_error_free(handle)
+    with handle:
+        raise copy_of(handle)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from ._aio_watcher import AsyncWatcher
 from ._arguments import Seconds, Value, milliseconds, sized, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._library import lib
@@ -13,7 +12,7 @@ from ._warnings import OMITTED
 from .context import Context
 from .errors import Closed, check
 from .response import Response
-from .watcher import Watcher
+from .watcher import AsyncWatcher, Watcher
 
 
 def _keep_alive(
@@ -40,7 +39,7 @@ class Keys(ClientPart):
         timeout: Seconds | None = None,
     ) -> Response:
         """Reads a key or lists a directory."""
-        return Requests(self._handle).get(key, recursive, sort, quorum, context, timeout).result()
+        return Requests(self).get(key, recursive, sort, quorum, context, timeout).result()
 
     def set(
         self,
@@ -61,15 +60,15 @@ class Keys(ClientPart):
         """Sets a key to a value, or makes a directory, under conditions. `ttl` in seconds, rounded up to whole ones; with
         `refresh` it is renewed alone."""
         conditions = prev_value, prev_index, prev_exist, ttl, refresh, directory, no_value_on_success, resend
-        return Requests(self._handle).set(key, value, *conditions, context, timeout).result()
+        return Requests(self).set(key, value, *conditions, context, timeout).result()
 
     def create(self, key: str, value: Value, *, context: Context | None = None, timeout: Seconds | None = None) -> Response:
         """Sets a key that must not exist."""
-        return Requests(self._handle).create(key, value, context, timeout).result()
+        return Requests(self).create(key, value, context, timeout).result()
 
     def update(self, key: str, value: Value, *, context: Context | None = None, timeout: Seconds | None = None) -> Response:
         """Sets a key that has to exist."""
-        return Requests(self._handle).update(key, value, context, timeout).result()
+        return Requests(self).update(key, value, context, timeout).result()
 
     def create_in_order(
         self,
@@ -81,7 +80,7 @@ class Keys(ClientPart):
         timeout: Seconds | None = None,
     ) -> Response:
         """Creates a key below a directory, whose name is greater than that of every one before."""
-        return Requests(self._handle).create_in_order(directory, value, ttl, context, timeout).result()
+        return Requests(self).create_in_order(directory, value, ttl, context, timeout).result()
 
     def delete(
         self,
@@ -95,7 +94,7 @@ class Keys(ClientPart):
         timeout: Seconds | None = None,
     ) -> Response:
         """Deletes a key, an empty directory (`directory`), or one with all that is below it (`recursive`)."""
-        return Requests(self._handle).delete(key, prev_value, prev_index, recursive, directory, context, timeout).result()
+        return Requests(self).delete(key, prev_value, prev_index, recursive, directory, context, timeout).result()
 
     def watch(
         self,
@@ -126,7 +125,7 @@ class AsyncKeys(ClientPart):
         timeout: Seconds | None = None,
     ) -> Response:
         """Reads a key or lists a directory."""
-        return await self._core.queue().result(Requests(self._handle).get(key, recursive, sort, quorum, None, timeout))
+        return await self._core.wait_async(Requests(self).get(key, recursive, sort, quorum, None, timeout))
 
     async def set(
         self,
@@ -145,21 +144,21 @@ class AsyncKeys(ClientPart):
     ) -> Response:
         """As Keys.set."""
         conditions = prev_value, prev_index, prev_exist, ttl, refresh, directory, no_value_on_success, resend
-        return await self._core.queue().result(Requests(self._handle).set(key, value, *conditions, None, timeout))
+        return await self._core.wait_async(Requests(self).set(key, value, *conditions, None, timeout))
 
     async def create(self, key: str, value: Value, *, timeout: Seconds | None = None) -> Response:
         """Sets a key that must not exist."""
-        return await self._core.queue().result(Requests(self._handle).create(key, value, None, timeout))
+        return await self._core.wait_async(Requests(self).create(key, value, None, timeout))
 
     async def update(self, key: str, value: Value, *, timeout: Seconds | None = None) -> Response:
         """Sets a key that has to exist."""
-        return await self._core.queue().result(Requests(self._handle).update(key, value, None, timeout))
+        return await self._core.wait_async(Requests(self).update(key, value, None, timeout))
 
     async def create_in_order(
         self, directory: str, value: Value, *, ttl: Seconds | None = None, timeout: Seconds | None = None
     ) -> Response:
         """Creates a key below a directory, whose name is greater than that of every one before."""
-        return await self._core.queue().result(Requests(self._handle).create_in_order(directory, value, ttl, None, timeout))
+        return await self._core.wait_async(Requests(self).create_in_order(directory, value, ttl, None, timeout))
 
     async def delete(
         self,
@@ -173,7 +172,7 @@ class AsyncKeys(ClientPart):
     ) -> Response:
         """As Keys.delete."""
         conditions = prev_value, prev_index, recursive, directory
-        return await self._core.queue().result(Requests(self._handle).delete(key, *conditions, None, timeout))
+        return await self._core.wait_async(Requests(self).delete(key, *conditions, None, timeout))
 
     def watch(
         self,

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, AsyncIterator, Iterator, Optional
 
 from . import stm
 from ._arguments import Seconds, Value, flag, integer, sized
 from ._calls import Call, ClientPart, Owned, awaitable, blocking
+from ._handle import Handle
 from ._help import spelled_out
 from ._invoke import obtain
 from ._kv_options import DeleteOptions, GetOptions, PutOptions, WatchOptions, delete_options, get_options, put_options
-from ._library import lib
+from ._library import freed_by, lib
+from ._undelivered import Undelivered
 from ._warnings import OMITTED, guard
 from .context import Context
-from .key_values import KVResponse
+from .key_values import KVResponse, copy_response, responder_of
 from .kv_watcher import AsyncKVWatcher, KVWatcher
 from .locks import LockBase
 from .txn import Txn, build
@@ -65,6 +68,10 @@ def _compact(
     return self._command(lib.etcd_kv_compact, context, timeout, integer("revision", revision), flag("physical", physical))
 
 
+def _copy_page(decode: bool, page: Handle) -> KVResponse:
+    return copy_response(page, decode, False, responder_of(page))
+
+
 class _ScanBase(Owned):
     _noun = "scan"
 
@@ -74,26 +81,29 @@ class _ScanBase(Owned):
         arguments = *sized("key", key), get_options(options), integer("page_size", page_size)
         super().__init__(kv._core, obtain(lib.etcd_kv_scan_new, kv._handle, *arguments, free=lib.etcd_kv_scan_free))
         self._limits = context, timeout
+        self._pages = Undelivered(freed_by(lib.etcd_kv_response_free), partial(_copy_page, kv._core.decode))
 
-    def _page(self) -> Call[KVResponse]:
-        """The response is empty after the last page, and only then."""
-        return self._request(lib.etcd_kv_scan_next_async, self._core.take_response, *self._limits)
+    def _fetch(self) -> Call[bool]:
+        """Its result is false after the last page."""
+        return self._request(lib.etcd_kv_scan_next_async, partial(self._pages.receive, lib.etcd_future_take_kv_response), *self._limits)
 
 
 class _Scan(_ScanBase, Iterator[KVResponse]):
     def __next__(self) -> KVResponse:
-        page = self._page().result()
-        if len(page) == 0:
+        return self._pages.deliver(self._fetch_page)
+
+    def _fetch_page(self) -> None:
+        if not self._fetch().result():
             raise StopIteration
-        return page
 
 
 class _AsyncScan(_ScanBase, AsyncIterator[KVResponse]):
     async def __anext__(self) -> KVResponse:
-        page = await self._core.queue().result(self._page())
-        if len(page) == 0:
+        return await self._pages.deliver_async(self._fetch_page)
+
+    async def _fetch_page(self) -> None:
+        if not await self._core.wait_async(self._fetch()):
             raise StopAsyncIteration
-        return page
 
 
 class KV(ClientPart):

@@ -61,7 +61,7 @@ def _get(
             found: Any = tuple(map(decoded, names) if self._core.decode else names)
             return LeaseInfo(number, lib.etcd_lease_info_ttl_ms(info) / 1000, lib.etcd_lease_info_granted_ttl_ms(info) / 1000, found)
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_lease_get, run, context, timeout)
 
 
 def _list(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[list[int]]:
@@ -71,10 +71,10 @@ def _list(self: ClientPart, *, context: Optional[Context] = None, timeout: Optio
         with obtain(lib.etcd_lease_list, self._handle, limit, free=lib.etcd_leases_free) as leases:
             return [lib.etcd_leases_get(leases, index) for index in range(lib.etcd_leases_len(leases))]
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_lease_list, run, context, timeout)
 
 
-def _take_lease(future: int) -> Lease:
+def _take_lease(future: Handle) -> Lease:
     lease, ttl = c_int64(), c_int64()
     invoke(lib.etcd_future_take_lease, future, byref(lease), byref(ttl))
     return Lease(lease.value, ttl.value / 1000)

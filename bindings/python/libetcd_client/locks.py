@@ -2,30 +2,29 @@
 
 from __future__ import annotations
 
-import itertools
 from typing import Callable, Optional, cast
 
 from ._arguments import Seconds, Value, integer, milliseconds, sized
-from ._calls import Call, ClientPart, Core, Owned, awaitable, blocking
-from ._handle import Handle, bytes_of
-from ._held import leaving
-from ._invoke import obtain
-from ._library import lib
+from ._calls import Call, ClientPart, Core, awaitable, blocking
+from ._handle import Function, Handle, bytes_of
+from ._held import Held, HeldByTask, HeldByThread
+from ._library import freed_by, lib
+from ._opening import Acquisition, acquisition
 from ._packed import decoded
 from ._request import take_nothing
-from ._threaded import Threaded
 from .context import Context, derived
 from .errors import Busy, Closed, DeadlineExceeded, LeaseLost, check
 from .key_values import KeyValue
 
 
-class LockBase(Owned):
+class LockBase(Held):
     _noun = "lock"
-    _released = False
+    _losses = LeaseLost, Closed
+    _ending = lib.etcd_lock_release_async
 
     def __init__(self, core: Core, handle: Handle) -> None:
         super().__init__(core, handle)
-        self._entries = itertools.count()
+        self._block: dict[str, object] = {}  # the first `with` puts its mark here
 
     @property
     def key(self) -> bytes:
@@ -50,21 +49,23 @@ class LockBase(Owned):
         """A context that ends with LeaseLost when the lock is lost, and with Canceled when it is released."""
         return derived(lib.etcd_lock_context, self._handle, parent)
 
-    def _enter(self) -> None:
+    def _enter(self, mark: object) -> None:
         self.check()
-        if next(self._entries):
+        if self._block.setdefault("mark", mark) is not mark:
             raise Busy(f"lock {self.key!r}: another `with` block has this Lock already; each thread or task has to call lock() itself")
 
-    def _needs_release(self) -> bool:
-        detached = lib.etcd_lock_status(self._own) == Closed.status
-        return not (self._released or detached or self._is_inherited)
+    def _fail_to_enter(self, mark: object) -> None:
+        if self.is_held and self._block.setdefault("mark", mark) is mark:
+            self._give_up()
+
+    def _needs_end(self) -> bool:
+        is_detached = lib.etcd_lock_status(self._own) == Closed.status
+        return not is_detached and super()._needs_end()
 
 
 def _release(self: LockBase, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Gives the lock up, even if etcd cannot be reached. Raises LeaseLost if it was lost or released before."""
-    call = self._request(lib.etcd_lock_release_async, take_nothing, context, timeout)
-    self._released = True
-    return call
+    return self._end(context, timeout)
 
 
 def _set_value(self: LockBase, value: Value, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
@@ -72,7 +73,7 @@ def _set_value(self: LockBase, value: Value, *, context: Optional[Context] = Non
     return self._request(lib.etcd_lock_set_value_async, take_nothing, context, timeout, *sized("value", value))
 
 
-class Lock(LockBase):
+class Lock(LockBase, HeldByThread):
     """An acquired lock. The end of `with` releases it, and raises LeaseLost if it was lost. Garbage collection releases it too."""
 
     release = blocking(_release)
@@ -83,16 +84,16 @@ class Lock(LockBase):
         return self.context().wait(timeout)
 
     def __enter__(self) -> Lock:
-        self._enter()
+        mark: list[None] = []
+        try:
+            self._enter(mark)
+        except BaseException:
+            self._fail_to_enter(mark)
+            raise
         return self
 
-    def __exit__(self, exception: object, *_: object) -> None:
-        if self._needs_release():
-            with leaving(exception, LeaseLost, Closed):
-                self.release()
 
-
-class AsyncLock(LockBase):
+class AsyncLock(LockBase, HeldByTask):
     """Lock for asyncio."""
 
     release = awaitable(_release)
@@ -103,13 +104,13 @@ class AsyncLock(LockBase):
         return await self.context().wait_async(timeout)
 
     async def __aenter__(self) -> AsyncLock:
-        self._enter()
+        mark: list[None] = []
+        try:
+            self._enter(mark)
+        except BaseException:
+            self._fail_to_enter(mark)
+            raise
         return self
-
-    async def __aexit__(self, exception: object, *_: object) -> None:
-        if self._needs_release():
-            with leaving(exception, LeaseLost, Closed):
-                await self.release()
 
 
 def lock(
@@ -120,11 +121,10 @@ def lock(
     ttl: Seconds = 60,
     context: Optional[Context] = None,
     timeout: Optional[Seconds] = None,
-) -> Call[Handle]:
+) -> Acquisition:
     """Waits for a lock, by default without a limit. It renews itself, and is free `ttl` seconds after the process dies."""
     refuse_no_time(timeout)
-    arguments = *sized("name", name), *sized("value", value), milliseconds("ttl", ttl)
-    return Threaded(lambda limit: obtain(lib.etcd_client_lock, self._handle, limit, *arguments, free=lib.etcd_lock_free), context, timeout)
+    return acquire(self, lib.etcd_client_lock_async, name, value, context, timeout, milliseconds("ttl", ttl))
 
 
 def try_lock(
@@ -135,12 +135,16 @@ def try_lock(
     ttl: Seconds = 60,
     context: Optional[Context] = None,
     timeout: Optional[Seconds] = None,
-) -> Call[Handle]:
+) -> Acquisition:
     """As `lock`, but raises Locked if somebody holds it."""
-    arguments = *sized("name", name), *sized("value", value), milliseconds("ttl", ttl)
-    return self._threaded(
-        lambda limit: obtain(lib.etcd_client_try_lock, self._handle, limit, *arguments, free=lib.etcd_lock_free), context, timeout
-    )
+    return acquire(self, lib.etcd_client_try_lock_async, name, value, context, timeout, milliseconds("ttl", ttl))
+
+
+def acquire(
+    part: ClientPart, begin: Function, name: Value, value: Value, context: Optional[Context], timeout: Optional[Seconds], *more: object
+) -> Acquisition:
+    arguments = *sized("name", name), *sized("value", value), *more
+    return acquisition(part, begin, lib.etcd_future_take_lock, freed_by(lib.etcd_lock_free)(), context, timeout, *arguments)
 
 
 def lock_holder(
@@ -158,7 +162,7 @@ def observe_lock(
     return self._request(lib.etcd_lock_observe_async, _holder_of(self._core), context, timeout, *sized("name", name), revision)
 
 
-def _holder_of(core: Core) -> Callable[[int], Optional[KeyValue]]:
+def _holder_of(core: Core) -> Callable[[Handle], Optional[KeyValue]]:
     return lambda future: core.take_response(future).kv
 
 

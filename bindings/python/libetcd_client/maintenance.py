@@ -14,8 +14,7 @@ from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import Handle
 from ._invoke import invoke, obtain
 from ._library import lib
-from ._signatures import SnapshotFn
-from ._threaded import Threaded
+from ._progress import reporting
 from .context import Context
 from .members import strings
 
@@ -87,14 +86,13 @@ def _status(
                 errors=strings(lib.etcd_member_status_errors(status)),
             )
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_maintenance_status, run, context, timeout)
 
 
 def _defragment(self: ClientPart, endpoint: str, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Returns a member's free space to its file system. By default there is no limit."""
-    return Threaded(
-        lambda limit: invoke(lib.etcd_maintenance_defragment, self._handle, limit, text("endpoint", endpoint)), context, timeout
-    )
+    function, url = lib.etcd_maintenance_defragment, text("endpoint", endpoint)
+    return self._unlimited(function, lambda limit: invoke(function, self._handle, limit, url), context, timeout)
 
 
 def _hash_kv(
@@ -113,7 +111,7 @@ def _hash_kv(
         invoke(lib.etcd_maintenance_hash_kv, self._handle, limit, *arguments, byref(digest), byref(hashed), byref(compacted))
         return KVHash(digest.value, hashed.value, compacted.value)
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_maintenance_hash_kv, run, context, timeout)
 
 
 def _alarms(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[list[Alarm]]:
@@ -122,7 +120,7 @@ def _alarms(self: ClientPart, *, context: Optional[Context] = None, timeout: Opt
             indexes = range(lib.etcd_alarms_len(alarms))
             return [Alarm(lib.etcd_alarms_member_id(alarms, index).decode(), lib.etcd_alarms_type(alarms, index)) for index in indexes]
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_maintenance_alarms, run, context, timeout)
 
 
 def _disarm(
@@ -156,7 +154,7 @@ def _downgrade(
         with obtain(lib.etcd_maintenance_downgrade, self._handle, limit, *arguments, free=lib.etcd_string_free) as cluster_version:
             return string_at(cluster_version).decode()
 
-    return self._threaded(run, context, timeout)
+    return self._threaded(lib.etcd_maintenance_downgrade, run, context, timeout)
 
 
 def _snapshot(
@@ -170,28 +168,15 @@ def _snapshot(
 ) -> Call[None]:
     """Saves a member's database. The file is complete or absent. By default there is no limit.
 
-    `progress` gets the bytes received and remaining, possibly on another thread. If it raises, the call is cancelled and raises the same.
+    `progress` gets the bytes received and remaining, on another thread. If it raises, the call is cancelled and raises the same.
     """
     arguments = text("endpoint", endpoint), text("path", os.fspath(path))
 
     def run(limit: Handle) -> None:
-        failures: list[BaseException] = []
+        with reporting(progress, limit) as callback:
+            invoke(lib.etcd_maintenance_snapshot, self._handle, limit, *arguments, *callback)
 
-        def report(_user_data: object, received: int, remaining: int) -> None:
-            try:
-                if progress is not None and not failures:
-                    progress(received, remaining)
-            except BaseException as failure:  # ctypes would print and ignore it
-                failures.append(failure)
-                lib.etcd_context_cancel(limit)
-
-        try:
-            invoke(lib.etcd_maintenance_snapshot, self._handle, limit, *arguments, SnapshotFn(report), None)
-        finally:
-            if failures:
-                raise failures[0] from None
-
-    return Threaded(run, context, timeout)
+    return self._unlimited(lib.etcd_maintenance_snapshot, run, context, timeout)
 
 
 class Maintenance(ClientPart):

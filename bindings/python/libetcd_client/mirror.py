@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager, suppress
+import weakref
+from collections.abc import Callable
+from contextlib import suppress
 from ctypes import byref, c_int64, c_size_t, create_string_buffer
 from typing import TYPE_CHECKING, Any, AsyncIterator, ItemsView, Iterator, KeysView, Mapping, Optional, TypeVar, Union, ValuesView, overload
 
 from ._arguments import Seconds, Value, flag, integer, sized
 from ._calls import Call, Core, Owned, awaitable, blocking
-from ._constants import MIRROR_MISSING
-from ._handle import Handle
+from ._constants import ERR_API, ERR_API_NOT_SERVED, ERR_NO_MEMORY, ERR_TOO_LARGE, ERR_UNSUPPORTED, MIRROR_MISSING
+from ._handle import Function, Handle
 from ._help import spelled_out
 from ._invoke import invoke, obtain
 from ._kv_options import GetOptions, get_options
 from ._library import lib, quick_lib
-from ._threaded import Threaded
+from ._request import take_nothing
 from .context import Context
-from .errors import Canceled, Closed, of_status
+from .errors import Canceled, Closed, Error, of_status
 from .key_values import KVResponse, copy_response
 
 if TYPE_CHECKING:
@@ -28,6 +30,11 @@ else:
     Text = TypeVar("Text", bytes, str)
 
 D = TypeVar("D")
+
+# What ends a wait although the mirror keeps trying.
+_REFUSALS = ERR_API, ERR_API_NOT_SERVED, ERR_UNSUPPORTED, ERR_TOO_LARGE, ERR_NO_MEMORY
+# Each wait makes a refused mirror ask etcd again at once, and a login costs etcd much.
+_SECONDS_AFTER_REFUSAL = 1
 
 # A copy without declared arguments, because converting them would take half the time of a lookup. Sizes are passed ready-made.
 _copy_value = quick_lib[quick_lib.etcd_mirror_value.__name__]
@@ -83,7 +90,7 @@ class _MirrorBase(Owned, Mapping[Any, Text]):
         self._prefix, size = sized("prefix", prefix)
         super().__init__(core, obtain(lib.etcd_mirror_new, core.handle, self._prefix, size, free=lib.etcd_mirror_free))
         self._decode = core.decode if decode is None else flag("decode", decode)
-        self._waits: list[Handle] = []  # the context of each one in progress
+        self._waits: set[weakref.ref[Context]] = set()  # the context of each one in progress
         self._rooms: list[tuple[Any, ...]] = []  # a lookup takes one out, so no thread or signal handler overwrites its value
 
     @overload
@@ -174,9 +181,10 @@ class _MirrorBase(Owned, Mapping[Any, Text]):
     def close(self) -> None:
         """Frees the copy, from any thread: loops over `changes` end, and other calls raise Closed."""
         # Freeing must not race with a call. Each holds a reference to the handle, so the last one frees it.
-        self._own = Handle(lib.etcd_mirror_free)
-        for context in list(self._waits):
-            lib.etcd_context_cancel(context)
+        self._own = Handle()
+        for reference in list(self._waits):
+            if (context := reference()) is not None:
+                context.cancel()
 
     @property
     def _handle(self) -> Handle:
@@ -185,43 +193,49 @@ class _MirrorBase(Owned, Mapping[Any, Text]):
             raise of_status(Closed.status, "mirror")
         return handle
 
-    @contextmanager
-    def _waiting(self, context: Handle) -> Iterator[Handle]:
-        self._waits.append(context)  # first, so that either `close` sees the wait, or the wait sees the close
-        try:
-            yield self._handle
-        except Canceled:
-            if not self._own:
-                raise of_status(Closed.status, "mirror") from None
-            raise
-        finally:
-            self._waits.remove(context)
+    def _until_closed(self, parent: Optional[Context], timeout: Optional[Seconds]) -> Context:
+        """Call it before `_handle`, so that either `close` sees the wait, or the wait sees the close."""
+        context = Context(parent, timeout=timeout)
+        self._waits.add(weakref.ref(context, self._waits.discard))
+        return context
+
+    def _waiting(
+        self, begin: Function, take: Callable[[Handle], D], parent: Optional[Context], timeout: Optional[Seconds], revision: int
+    ) -> Call[D]:
+        context = self._until_closed(parent, timeout)
+
+        def take_unless_closed(future: Handle) -> D:
+            try:
+                return take(future)
+            except Canceled:
+                if not self._own:
+                    raise of_status(Closed.status, "mirror") from None
+                raise
+            finally:
+                context.cancel()  # this reference keeps it in `_waits` until now
+
+        return self._request(begin, take_unless_closed, context, None, revision)
 
 
 def _wait(
     self: _MirrorBase[Any], revision: Optional[int] = None, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[None]:
     """Waits until the mirror has a revision, by default without a limit. None: etcd's current one; 0: any."""
-
-    def run(limit: Handle) -> None:
-        with self._waiting(limit) as mirror:
-            invoke(lib.etcd_mirror_wait, mirror, limit, -1 if revision is None else integer("revision", revision))
-
-    return Threaded(run, context, timeout)
+    wanted = -1 if revision is None else integer("revision", revision)
+    return self._waiting(lib.etcd_mirror_wait_async, take_nothing, context, timeout, wanted)
 
 
 def _changed(
     self: _MirrorBase[Any], known_revision: int, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[int]:
     """Waits for a change after `known_revision`, by default without a limit. Returns the next call's `known_revision`."""
+    return self._waiting(lib.etcd_mirror_changed_async, _take_revision, context, timeout, integer("known_revision", known_revision))
 
-    def run(limit: Handle) -> int:
-        revision = c_int64()
-        with self._waiting(limit) as mirror:
-            invoke(lib.etcd_mirror_changed, mirror, limit, integer("known_revision", known_revision), byref(revision))
-        return revision.value
 
-    return Threaded(run, context, timeout)
+def _take_revision(future: Handle) -> int:
+    revision = c_int64()
+    invoke(lib.etcd_future_take_revision, future, byref(revision))
+    return revision.value
 
 
 class Mirror(_MirrorBase[Text]):
@@ -230,13 +244,23 @@ class Mirror(_MirrorBase[Text]):
     wait = blocking(_wait)
     changed = blocking(_changed)
 
-    def changes(self, *, context: Optional[Context] = None) -> Iterator[dict[Any, Text]]:
-        """Yields a copy now and after changes, until the mirror or its client is closed. It waits through outages."""
-        revision = 0
+    def changes(self, *, context: Optional[Context] = None, keep_going: bool = False) -> Iterator[dict[Any, Text]]:
+        """Yields a copy now and after changes, until the mirror or its client is closed. It waits through outages.
+
+        It raises a refusal of etcd, as of a password that has changed. With `keep_going` it does so only before the first state,
+        and later waits through refusals too, while `age` grows.
+        """
+        revision, keep_going = 0, flag("keep_going", keep_going)
         with suppress(Closed):
             while True:
-                revision = self.changed(revision, context=context)
-                yield self.copy()
+                try:
+                    revision = self.changed(revision, context=context)
+                except Error as error:
+                    if not (keep_going and revision and error.status in _REFUSALS):
+                        raise
+                    self._until_closed(context, None).wait(_SECONDS_AFTER_REFUSAL)
+                else:
+                    yield self.copy()
 
     def __enter__(self) -> Mirror[Text]:
         try:
@@ -256,13 +280,19 @@ class AsyncMirror(_MirrorBase[Text]):
     wait = awaitable(_wait)
     changed = awaitable(_changed)
 
-    async def changes(self, *, context: Optional[Context] = None) -> AsyncIterator[dict[Any, Text]]:
+    async def changes(self, *, context: Optional[Context] = None, keep_going: bool = False) -> AsyncIterator[dict[Any, Text]]:
         """As Mirror.changes."""
-        revision = 0
+        revision, keep_going = 0, flag("keep_going", keep_going)
         with suppress(Closed):
             while True:
-                revision = await self.changed(revision, context=context)
-                yield self.copy()
+                try:
+                    revision = await self.changed(revision, context=context)
+                except Error as error:
+                    if not (keep_going and revision and error.status in _REFUSALS):
+                        raise
+                    await self._until_closed(context, None).wait_async(_SECONDS_AFTER_REFUSAL)
+                else:
+                    yield self.copy()
 
     async def __aenter__(self) -> AsyncMirror[Text]:
         try:

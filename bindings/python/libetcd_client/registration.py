@@ -3,48 +3,61 @@
 from __future__ import annotations
 
 import warnings
-from typing import Optional
+from functools import partial
+from operator import attrgetter
+from os import getpid
+from typing import Callable, Optional
 
 from ._arguments import Seconds, Value, milliseconds, sized
-from ._calls import Call, Core, Owned, awaitable, blocking
-from ._held import leaving
+from ._calls import Call, Core, awaitable, blocking
+from ._held import Held, HeldByTask, HeldByThread
 from ._invoke import obtain
 from ._library import lib
+from ._request import take_nothing
 from .context import Context
 from .errors import ConditionFailed, check
 
 
-class _RegistrationBase(Owned):
+class _RegistrationBase(Held):
     _noun = "registration"
-    _unclosed_key: Optional[Value] = None
+    _losses = (ConditionFailed,)
+    _ending = lib.etcd_registration_close_async
 
     def __init__(self, core: Core, key: Value, value: Value, ttl: Seconds) -> None:
         arguments = *sized("key", key), *sized("value", value), milliseconds("ttl", ttl)
         super().__init__(core, obtain(lib.etcd_registration_new, core.handle, *arguments, free=lib.etcd_registration_free))
-        self._unclosed_key = key
+        self._when_dropped = partial(_warn, core, self._process, key)
 
-    def __del__(self) -> None:
-        if self._unclosed_key is not None and not (self._core.closed or self._core.has_exited or self._is_inherited):
-            advice = "keep the result of register(), and end it with close() or `with`"
-            warnings.warn(f"the registration of {self._unclosed_key!r} was dropped, which deletes its key; {advice}", ResourceWarning)
+    # A closed registration runs no Python code when it is dropped, because that would discard Ctrl-C.
+    _when_dropped: Callable[[], object] = tuple
+    __del__ = property(attrgetter("_when_dropped"))
+
+    def _mark_ended(self) -> None:
+        super()._mark_ended()
+        self._when_dropped = tuple
 
     def set_value(self, value: Value) -> None:
         """Writes another value in the background."""
         check(lib.etcd_registration_set_value(self._handle, *sized("value", value)), about="registration")
 
 
+def _warn(core: Core, process: int, key: Value) -> None:
+    if not (core.closed or core.has_exited) and process == getpid():
+        advice = "keep the result of register(), and end it with close() or `with`"
+        warnings.warn(f"the registration of {key!r} was dropped, which deletes its key; {advice}", ResourceWarning)
+
+
 def _wait(self: _RegistrationBase, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Waits until etcd has the key with the latest value."""
-    return self._command(lib.etcd_registration_wait, context, timeout)
+    return self._request(lib.etcd_registration_wait_async, take_nothing, context, timeout)
 
 
 def _close(self: _RegistrationBase, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Deletes the key."""
-    self._unclosed_key = None
-    return self._command(lib.etcd_registration_close, context, timeout)
+    return self._end(context, timeout)
 
 
-class Registration(_RegistrationBase):
+class Registration(_RegistrationBase, HeldByThread):
     """`with` waits for the key, and deletes it at the end. Garbage collection deletes it too.
 
     After another program has overwritten the key, it is left alone, and every method raises ConditionFailed.
@@ -61,12 +74,8 @@ class Registration(_RegistrationBase):
             raise
         return self
 
-    def __exit__(self, exception: object, *_: object) -> None:
-        with leaving(exception, ConditionFailed):
-            self.close()
 
-
-class AsyncRegistration(_RegistrationBase):
+class AsyncRegistration(_RegistrationBase, HeldByTask):
     """Registration for asyncio."""
 
     wait = awaitable(_wait)
@@ -79,7 +88,3 @@ class AsyncRegistration(_RegistrationBase):
             await self.__aexit__(exception)
             raise
         return self
-
-    async def __aexit__(self, exception: object, *_: object) -> None:
-        with leaving(exception, ConditionFailed):
-            await self.close()

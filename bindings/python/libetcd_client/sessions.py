@@ -4,22 +4,35 @@ from __future__ import annotations
 
 from typing import Optional
 
-from ._arguments import AnyLease, Seconds, Value, lease_id, milliseconds, sized
-from ._calls import Call, ClientPart, Owned, awaitable, blocking
-from ._handle import Handle
-from ._held import leaving
-from ._invoke import obtain
-from ._library import lib
-from ._opening import opens, opens_async
-from ._request import take_nothing
+from ._arguments import AnyLease, Seconds, Value, lease_id, milliseconds
+from ._calls import Call, ClientPart, awaitable, blocking
+from ._handle import handle_type
+from ._held import Held, HeldByTask, HeldByThread
+from ._library import freed_by, lib, quick_lib, with_argument
+from ._opening import Acquisition, acquisition, opens, opens_async
 from .context import Context, derived
 from .errors import Closed, LeaseLost, check
-from .locks import AsyncLock, Lock, refuse_no_time
+from .locks import AsyncLock, Lock, acquire, refuse_no_time
+
+# Freeing a session leaves its keys until the lease expires. But a new one that nobody has used has none, and one that is in a
+# `with` block is meant to be closed, so their handles revoke the lease. An interrupt then leaves none behind.
+_Expiring = freed_by(lib.etcd_session_free)
+_Revoking = handle_type(with_argument(lib.etcd_session_close_async, None), quick_lib.etcd_session_free)
 
 
-class _SessionBase(Owned):
+class _SessionBase(Held):
     _noun = "session"
-    _ended = False
+    _losses = LeaseLost, Closed
+    _ending = lib.etcd_session_close_async
+    _is_in_block = False
+
+    def _enter(self) -> None:
+        self._is_in_block = True
+        self._own.__class__ = _Revoking
+
+    def _use(self) -> None:
+        if not self._is_in_block:
+            self._own.__class__ = _Expiring
 
     @property
     def _lease_id(self) -> int:
@@ -29,6 +42,7 @@ class _SessionBase(Owned):
     @property
     def lease(self) -> int:
         """Keys that are put with it disappear with the session."""
+        self._use()
         return int(lib.etcd_session_lease(self._own))
 
     @property
@@ -48,32 +62,32 @@ class _SessionBase(Owned):
     def detach(self) -> None:
         """Stops the renewal and releases nothing, so that another process can resume the session."""
         check(lib.etcd_session_detach(self._handle), about="session")
-        self._ended = True
+        self._mark_ended()
 
 
 def _close(self: _SessionBase, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
     """Revokes the lease, which deletes its keys and frees its locks. Raises LeaseLost if it was lost or closed before."""
-    call = self._request(lib.etcd_session_close_async, take_nothing, context, timeout)
-    self._ended = True
-    return call
+    return self._end(context, timeout)
 
 
 def _lock(
     self: _SessionBase, name: Value, value: Value = b"", *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
-) -> Call[Handle]:
+) -> Acquisition:
     """Waits for a lock, by default without a limit. Threads and tasks that share the session exclude each other too."""
     refuse_no_time(timeout)
-    return self._request(lib.etcd_lock_acquire_async, _take_lock, context, timeout, *sized("name", name), *sized("value", value))
+    self._use()
+    return acquire(self, lib.etcd_lock_acquire_async, name, value, context, timeout)
 
 
 def _try_lock(
     self: _SessionBase, name: Value, value: Value = b"", *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
-) -> Call[Handle]:
+) -> Acquisition:
     """As `lock`, but raises Locked if somebody holds it."""
-    return self._request(lib.etcd_lock_try_async, _take_lock, context, timeout, *sized("name", name), *sized("value", value))
+    self._use()
+    return acquire(self, lib.etcd_lock_try_async, name, value, context, timeout)
 
 
-class Session(_SessionBase):
+class Session(_SessionBase, HeldByThread):
     """A lease that renews itself while this object lives. The end of `with` closes it, and raises LeaseLost if it was lost."""
 
     close = blocking(_close)
@@ -81,15 +95,15 @@ class Session(_SessionBase):
     try_lock = opens(Lock, _try_lock)
 
     def __enter__(self) -> Session:
+        try:
+            self._enter()
+        except BaseException:
+            self._give_up()
+            raise
         return self
 
-    def __exit__(self, exception: object, *_: object) -> None:
-        if not self._ended:
-            with leaving(exception, LeaseLost, Closed):
-                self.close()
 
-
-class AsyncSession(_SessionBase):
+class AsyncSession(_SessionBase, HeldByTask):
     """Session for asyncio."""
 
     close = awaitable(_close)
@@ -97,29 +111,23 @@ class AsyncSession(_SessionBase):
     try_lock = opens_async(AsyncLock, _try_lock)
 
     async def __aenter__(self) -> AsyncSession:
+        try:
+            self._enter()
+        except BaseException:
+            self._give_up()
+            raise
         return self
 
-    async def __aexit__(self, exception: object, *_: object) -> None:
-        if not self._ended:
-            with leaving(exception, LeaseLost, Closed):
-                await self.close()
 
-
-def session(self: ClientPart, ttl: Seconds = 60, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[Handle]:
+def session(self: ClientPart, ttl: Seconds = 60, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Acquisition:
     """Opens a session, which ends `ttl` seconds after the process dies."""
-    return self._request(lib.etcd_session_new_async, _take_session, context, timeout, milliseconds("ttl", ttl))
+    begin, take = lib.etcd_session_new_async, lib.etcd_future_take_session
+    return acquisition(self, begin, take, _Revoking(), context, timeout, milliseconds("ttl", ttl))
 
 
 def resume_session(
     self: ClientPart, lease: AnyLease, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
-) -> Call[Handle]:
+) -> Acquisition:
     """Makes a session of an existing lease, or raises LeaseNotFound."""
-    return self._request(lib.etcd_session_resume_async, _take_session, context, timeout, lease_id("lease", lease))
-
-
-def _take_session(future: int) -> Handle:
-    return obtain(lib.etcd_future_take_session, future, free=lib.etcd_session_free)
-
-
-def _take_lock(future: int) -> Handle:
-    return obtain(lib.etcd_future_take_lock, future, free=lib.etcd_lock_free)
+    begin, take = lib.etcd_session_resume_async, lib.etcd_future_take_session
+    return acquisition(self, begin, take, _Expiring(), context, timeout, lease_id("lease", lease))

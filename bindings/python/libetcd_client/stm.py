@@ -8,6 +8,7 @@ from typing import TypeVar, cast
 
 from ._arguments import AnyLease, Seconds, Value, sized
 from ._calls import Call, ClientPart, Owned
+from ._handle import Handle
 from ._invoke import obtain
 from ._kv_options import as_lock, put_options
 from ._library import lib
@@ -64,7 +65,7 @@ class _Run:
         loop = self._loop()
         return loop._request(lib.etcd_kv_stm_get_async, self._take, loop.context, None, *sized("key", key))
 
-    def _take(self, future: int) -> KeyValue | None:
+    def _take(self, future: Handle) -> KeyValue | None:
         try:
             return self._core.take_response(future).kv
         except ConditionFailed as conflict:
@@ -110,7 +111,7 @@ class AsyncSTM(_Run):
 
     async def get_kv(self, key: Value) -> KeyValue | None:
         """As STM.get_kv."""
-        return await self._core.queue().result(self._read(key))
+        return await self._core.wait_async(self._read(key))
 
 
 def transact(
@@ -157,7 +158,7 @@ async def transact_async(
         with stm:
             result = await _awaited(function(stm))
         try:
-            await self._core.queue().result(loop.commit())
+            await self._core.wait_async(loop.commit())
         except ConditionFailed:
             continue
         return result

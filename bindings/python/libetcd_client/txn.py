@@ -83,7 +83,7 @@ def build(txn: Txn, lock: Optional[LockBase] = None) -> Handle:
     """The result remembers a step that failed, and the commit reports it."""
     if not isinstance(txn, Txn):
         raise TypeError(f"txn: has to be a Txn, not {type(txn).__name__}")
-    handle = Handle(lib.etcd_kv_txn_free, lib.etcd_kv_txn_new())
+    handle: Handle = lib.etcd_kv_txn_new()
     if lock is not None:
         lib.etcd_kv_txn_set_lock(handle, *as_lock("lock", lock))
     for function, arguments in txn._steps:

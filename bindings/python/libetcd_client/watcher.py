@@ -1,39 +1,43 @@
-"""A watch whose events are waited for."""
+"""Watches of the keys API."""
 from __future__ import annotations
 
-import time
-from collections import deque
-from ctypes import byref, c_void_p
-from typing import ContextManager, Iterator, Optional
+import asyncio
+from functools import partial
+from typing import AsyncIterator, Iterator, Optional
 
-from . import _scheduler, response
+from . import response
 from ._arguments import Seconds, text
 from ._calls import Core, Owned
-from ._changes import advise, through_outages
-from ._doorbell import SLICE
-from ._handle import Handle
+from ._changes import advise, through_outages, through_outages_async, within_a_moment
+from ._handle import Handle, allocated
 from ._invoke import obtain
-from ._library import lib
-from ._threaded import Threaded
-from .context import Context, limited
-from .errors import Busy, Canceled, Closed, DeadlineExceeded, Error, LeaseLost, check
+from ._library import freed_by, lib
+from ._loop_queue import LoopQueue, queue_of
+from ._undelivered import Undelivered
+from .context import Context
+from .errors import Closed, Error, check
 
 
-class Watcher(Owned):
+class _WatcherBase(Owned):
+    _noun = "watcher"
+
+    def __init__(self, core: Core, key: str, options: Handle) -> None:
+        super().__init__(core, obtain(lib.etcd_watcher_new, core.handle, text("key", key), options, free=lib.etcd_watcher_free))
+        self._events = Undelivered(freed_by(lib.etcd_response_free), response.copy_of)
+
+    def stop(self) -> None:
+        """Ends the watch: a `next` that waits in another thread or task raises Closed, and so does every later one."""
+        if not self._is_inherited:
+            check(lib.etcd_watcher_stop(self._handle, 0))
+            self._events.is_withheld = True
+
+
+class Watcher(_WatcherBase):
     """`with client.keys.watch("/dir", recursive=True) as watcher: for event in watcher.changes():`.
 
     `next`, and a loop over the watcher itself, raise the errors of an outage too. No error ends the watch: `next`, or a new loop,
     goes on from where it was. Closed alone is for ever, and ends a loop.
     """
-
-    _noun = "watcher"
-
-    def __init__(self, core: Core, key: str, wanted: ContextManager[int]) -> None:
-        with wanted as options:
-            super().__init__(core, obtain(lib.etcd_watcher_new, core.handle, text("key", key), options, free=lib.etcd_watcher_free))
-        self._key = key
-        self._fetched: deque[response.Response] = deque()  # for a call that was interrupted meanwhile
-        self._fetching = _scheduler.new_lock()
 
     def changes(self, *, context: Optional[Context] = None) -> Iterator[response.Response]:
         """Yields the events until the watcher is stopped or its client closed. It waits through outages, and loses nothing."""
@@ -41,60 +45,15 @@ class Watcher(Owned):
 
     def next(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> response.Response:
         """Waits for the next event. After DeadlineExceeded or Canceled no event is lost: the next call gets it."""
-        self._check_process()
-        if self._fetched or _scheduler.current() is not None:
-            while not self._fetched:
-                Threaded(self._fetch, context, timeout).result()
-            return self._fetched.popleft()
-        if _scheduler.may_block():
-            return self._next(context, timeout)
-        began = time.perf_counter()  # monotonic() has steps of 16 ms on Windows
-        whole = Context(context, timeout=timeout)
-        while True:
-            try:
-                return self._next(whole, SLICE)
-            except (Canceled, DeadlineExceeded):
-                ended = whole.error
-                if isinstance(ended, LeaseLost):
-                    raise ended from None
-                if ended is not None:
-                    raise self._after(ended, time.perf_counter() - began) from None
+        watcher, receive = self._handle, self._events.receive
+        if timeout is not None:
+            context = Context(context, timeout=timeout)
 
-    def _fetch(self, limit: Handle) -> None:
-        """One thread at a time, which keeps the events in order."""
-        if not self._fetching.acquire(blocking=False):
-            check(Busy.status, about="watcher")
-        try:
-            self._fetched.append(self._receive(limit))
-        finally:
-            self._fetching.release()
+        def fetch() -> None:
+            if not within_a_moment(receive, lib.etcd_watcher_next, watcher, context):
+                self._request(lib.etcd_watcher_next_async, partial(receive, lib.etcd_future_take_response), context, None).result()
 
-    def _next(self, context: Optional[Context], timeout: Optional[Seconds]) -> response.Response:
-        with limited(context, timeout) as limit:
-            return self._receive(limit)
-
-    def _receive(self, limit: object) -> response.Response:
-        handle, error = c_void_p(), c_void_p()
-        try:
-            check(lib.etcd_watcher_next(self._handle, limit, byref(handle), byref(error)), error)
-            return response.copy_of(handle)
-        except BaseException:
-            if handle:  # Ctrl-C came during the wait
-                self._fetched.append(response.copy_of(handle))
-            raise
-        finally:
-            lib.etcd_response_free(handle)
-
-    def _after(self, ended: Error, seconds: float) -> Error:
-        """As the library says it, which has seen the last slice of the wait and not the whole."""
-        what = "the context was cancelled" if isinstance(ended, Canceled) else "the deadline passed"
-        return type(ended)(f"{what} after {int(seconds * 1000)} ms of waiting for an event of {self._key}")
-
-    def stop(self) -> None:
-        """Ends the watch: a `next` that waits in another thread raises Closed, and so does every later one."""
-        if not self._is_inherited:
-            check(lib.etcd_watcher_stop(self._handle, 0))
-            self._fetched.clear()
+        return self._events.deliver(fetch)
 
     def __enter__(self) -> Watcher:
         return self
@@ -106,6 +65,63 @@ class Watcher(Owned):
         while True:
             try:
                 event = self.next()
+            except Closed:
+                return
+            except Error as error:
+                advise(error)
+                raise
+            yield event
+
+
+class AsyncWatcher(_WatcherBase):
+    """`async with client.keys.watch("/dir", recursive=True) as watcher: async for event in watcher.changes():`.
+
+    Errors are as for Watcher. Events not yet awaited stay in the library, so that a slow reader does not fill the memory.
+    """
+
+    def __init__(self, core: Core, key: str, options: Handle) -> None:
+        super().__init__(core, key, options)
+        self._queue: Optional[LoopQueue] = None
+        # The library allows one wait, so all tasks share it. The first one begins the watch.
+        self._wait: Optional[tuple[Handle, Optional[asyncio.Future[None]]]] = allocated(lib.etcd_watcher_next_async(self._own, None)), None
+
+    async def next(self) -> response.Response:
+        """Waits for the next event, for any number of tasks: each event goes to one. When the task is cancelled no event is lost:
+        the next call gets it."""
+        self._check_process()
+        return await self._events.deliver_async(self._fetch)
+
+    async def _fetch(self) -> None:
+        """Returns without an event if another task has taken it."""
+        loop, wait = asyncio.get_running_loop(), self._wait
+        if wait is None or wait[1] is None or wait[1].get_loop() is not loop:
+            self._wait = None
+            if wait is not None:
+                wait[0].free()  # its event comes with the next wait
+            future = allocated(lib.etcd_watcher_next_async(self._own, None))
+            self._queue = queue_of(loop)
+            wait = self._wait = future, None if lib.etcd_future_is_ready(future) else self._queue.when_ready(future)
+        future, ready = wait
+        if ready is not None:
+            await asyncio.shield(ready)
+        if self._wait is wait:
+            self._wait = None
+            self._events.receive(lib.etcd_future_take_response, future)
+
+    def changes(self) -> AsyncIterator[response.Response]:
+        """As Watcher.changes."""
+        return through_outages_async(self.next)
+
+    async def __aenter__(self) -> AsyncWatcher:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        self.stop()
+
+    async def __aiter__(self) -> AsyncIterator[response.Response]:
+        while True:
+            try:
+                event = await self.next()
             except Closed:
                 return
             except Error as error:

@@ -12,18 +12,19 @@ NOT_USED = {
     r"error_is_(key_not_found|canceled|deadline|cluster)": "the class of the exception says it",
     r"error_detail(_in)?": "Error.endpoints has the list",
     r"error_message": "its advice names C functions",
-    r"response_(action|action_name|more_follow|index|cluster_id|node|prev_node)": "read from etcd_response_json",
-    r"node_(key|value|is_dir|created_index|modified_index|ttl|expiration|child_count|child)": "read from etcd_response_json",
+    r"response_action": "its name is used",
     r"kv_response_get|kv_events_(type|kv)": "read from the packed block",
     r"(response|kv_response|kv_events)_clone": "results are immutable copies",
+    r"call_(operation|status|error|set_data|data)": "the hook runs around the call, where Python knows all this",
     r"client_auto_sync": "start_auto_sync does it without occupying a thread",
-    r"config_set_log_on_queue": "the library's threads can call Python",
+    r"config_set_log": "a slow handler would stop the library's thread",
+    r"(config|context|queue|kv_txn|\w+_options)_free": "the result type of its constructor calls it",
     r"kv_(update|transact|change_put|change_delete)": "the loop is in Python, so that Ctrl-C, exceptions and coroutines work",
     r"config_(add_\w+|set_(?!log|hook|dialer|credentials)\w+)": "etcd_config_set does it, and gives a reason",
     r"config_read_env": "etcd_config_fill_from_env keeps the arguments",
     r"config_set_dialer": "only C, C++ and Go have a dialer",
     r"client_from_env": "from_env also takes settings",
-    r"kv_watcher_start": "a watcher is an iterator",
+    r"(kv_)?watcher_start": "a watcher is an iterator",
 }
 
 

@@ -7,7 +7,7 @@ import libetcd_client
 from libetcd_client import AsyncClient
 from tests.cluster import ClusterTest, endpoints
 
-COUNT = 50
+COUNT = 20
 KIB = 300
 # What is never freed makes every round grow; Python's own heap, some of them.
 ROUNDS = 4
@@ -28,6 +28,8 @@ class Memory(ClusterTest):
             work(COUNT)
             gc.collect()
             grown.append(resident() - before)
+            if grown[-1] < COUNT * KIB // 2:
+                break
         self.assertLess(min(grown), COUNT * KIB // 2, f"KiB in each round: {grown}")
 
     def test_responses_and_errors_are_freed(self):

@@ -24,6 +24,14 @@ def until(condition: Callable[[], object]) -> None:
         time.sleep(0.01)
 
 
+def resources() -> set[str]:
+    """The threads and the descriptors of this process."""
+    if not os.path.exists("/proc/self/task"):
+        raise unittest.SkipTest("there is no /proc here")
+    descriptors = [entry for entry in os.listdir("/proc/self/fd") if os.path.exists(f"/proc/self/fd/{entry}")]
+    return {*(f"thread {entry}" for entry in os.listdir("/proc/self/task")), *(f"descriptor {entry}" for entry in descriptors)}
+
+
 class V3Test(unittest.TestCase):
     def setUp(self) -> None:
         self.namespace = f"python-test-{uuid.uuid4()}/"

@@ -73,6 +73,12 @@ class Guards(V3Test):
             self.assertEqual((b"1", "1"), (watcher.next(timeout=WAIT).events[0].kv.value, keys.next(timeout=WAIT).node.value))
             self.assertGreaterEqual(watcher.revision, revision)
 
+    def test_a_copy_shares_its_state(self):
+        with self.client.lock("job") as lock, self.client.mirror("m") as mirror:
+            copy.copy(lock).release()
+            copy.copy(mirror).close()
+            self.assertRaises(Closed, mirror.get, "m")
+
     def test_a_dropped_registration_warns(self):
         with self.assertWarnsRegex(ResourceWarning, "register"):
             self.client.register("a", "1")

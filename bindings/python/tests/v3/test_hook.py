@@ -70,12 +70,27 @@ class Blocking(V3Test):
             self.assertEqual(message.encode(), self.kv.get("a").value)
         self.assertRaisesRegex(TypeError, "hook", self.new_client, hook=asyncio.sleep)
 
-    def test_a_hook_cannot_wait_for_a_call(self):
-        # With a server that answers, the call could end before its wait begins.
-        with SilentServer() as server, self.new_client(server.url) as silent, self.assertLogs("etcd_client") as logs:
-            self.new_client(hook=lambda call: silent.kv.get("a")).kv.put("a", "1")
-        self.assertIn("block", logs.output[0].splitlines()[-1])
-        self.assertEqual(b"1", self.kv.get("a").value)
+    def test_a_hook_can_make_a_call_which_has_no_hook(self):
+        def hook(call):
+            seen.append((call.operation, client.kv.get("a").value))
+            return lambda call: seen.append((call.attempts, client.kv.get("a").value))
+
+        seen, client = [], self.new_client(hook=hook)
+        client.kv.put("a", "1")
+        self.assertEqual([("kv_put", None), (1, b"1")], seen)
+
+    def test_the_hook_sees_the_calls_that_have_one_in_the_library(self):
+        hook = Recorder()
+        client, key = self.new_client(hook=hook), "/" + self.namespace + "a"
+        with client.register("r", "1"), client.mirror("") as mirror, client.kv.watch("a") as watcher, client.try_lock("job"):
+            client.kv.put("a", "1")
+            mirror.changed(0), watcher.next(timeout=WAIT), next(client.kv.scan("a"))
+        with client.keys.watch(key, after_index=self.client.keys.set(key, "0").index) as watcher:
+            self.client.keys.set(key, "1")
+            watcher.next(timeout=WAIT)
+        expected = ["client_try_lock", "kv_put", "kv_scan_next", "lock_release", "registration_close"]
+        self.assertEqual(expected, [call.operation for call in hook.calls])
+        self.assertEqual([True] * 3, [call.attempts > 0 and call.endpoint in client.endpoints for call in hook.calls[:3]])
 
     @unittest.skipIf(sys.platform == "win32", "it has no such timer")
     def test_no_interrupt_is_lost_on_the_way_into_the_hook(self):

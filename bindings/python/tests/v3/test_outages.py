@@ -1,4 +1,5 @@
 import asyncio
+from contextlib import ExitStack
 from unittest import mock
 from urllib.parse import urlsplit
 
@@ -73,8 +74,12 @@ class Outages(V3Test):
         self.assertEqual(b"1", asyncio.run(follow()).events[0].kv.value)
 
     def test_a_finished_block_does_not_fail_and_is_released_later(self):
-        with self.far.lock("job", ttl=600), self.far.session(600) as session, self.far.register("r", "1", ttl=600):
-            self.far.kv.put("s", "1", lease=session)
+        # The end of a block may take the whole request timeout, and its beginning must not fail for a short one.
+        far = self.new_client(self.relay.url, request_timeout=0.1)
+        with ExitStack() as blocks:
+            blocks.push(far.lock("job", ttl=600))
+            far.kv.put("s", "1", lease=blocks.push(far.session(600, timeout=WAIT)), timeout=WAIT)
+            blocks.push(far.register("r", "1", ttl=600)).wait(timeout=WAIT)
             self.relay.cut()
         self.assertEqual(3, self.kv.get("", prefix=True).count)
         self.relay.mend()
