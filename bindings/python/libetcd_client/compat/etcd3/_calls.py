@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from ... import Client
 from ._errors import Translating
+from ._outages import Outages
 
 
 class Calls:
     native: Client  #: the client of libetcd_client that does the work, for programs that move on to its API
     timeout: float | None  #: the limit of each call in seconds; None: no limit
     _errors: Translating
+    _outages: Outages

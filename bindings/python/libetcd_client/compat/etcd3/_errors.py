@@ -6,9 +6,21 @@ import enum
 import functools
 import importlib
 from collections.abc import Callable
-from typing import Any
+from typing import Any, cast
 
-from ... import Closed, ClusterError, DeadlineExceeded, EndpointError, Error, Forked, InvalidArgument, InvalidResponse, Unsupported
+from ... import (
+    Closed,
+    ClusterError,
+    Compacted,
+    DeadlineExceeded,
+    EndpointError,
+    Error,
+    Forked,
+    FutureRevision,
+    InvalidArgument,
+    InvalidResponse,
+    Unsupported,
+)
 from . import exceptions
 
 # In the order of gRPC's numbers.
@@ -80,6 +92,37 @@ def as_rpc_error(error: Error) -> Exception:
     if isinstance(error, Forked):
         return exceptions.Etcd3Exception(str(error))
     return _rpc_error(_code_of(error), error.api_message or str(error), str(error))
+
+
+def as_watch_lost(error: Error, *, for_callback: bool) -> exceptions.WatchLost:
+    """The outage as the original reports it, in a class that also says why the watch could not go on."""
+    compacted_revision = error.api_index + 1 if isinstance(error, Compacted) else None
+    return _watch_lost(str(error), not for_callback, for_callback or isinstance(error, FutureRevision), compacted_revision)
+
+
+def _watch_lost(reason: str, is_failed_connection: bool, is_rpc_error: bool, compacted_revision: int | None) -> exceptions.WatchLost:
+    lost: Any = _watch_lost_class(is_failed_connection, is_rpc_error, compacted_revision is not None)(reason)
+    lost._parts = reason, is_failed_connection, is_rpc_error, compacted_revision
+    if is_rpc_error:
+        lost._code, lost._details = _grpc_types()[1]["UNAVAILABLE"], reason
+    if compacted_revision is not None:
+        lost.compacted_revision = compacted_revision
+    return cast(exceptions.WatchLost, lost)
+
+
+@functools.cache
+def _watch_lost_class(is_failed_connection: bool, is_rpc_error: bool, is_compacted: bool) -> type:
+    bases: list[type] = [exceptions.WatchLost]
+    bases += [exceptions.ConnectionFailedError] if is_failed_connection else []
+    bases += [exceptions.RevisionCompactedError] if is_compacted else []
+    bases += [_grpc_types()[0]] if is_rpc_error else []
+    members = {
+        "__module__": exceptions.__name__,
+        "__init__": Exception.__init__,
+        "__str__": lambda lost: f"etcd connection failed, and the watch has ended: {lost.args[0]}",
+        "__reduce__": lambda lost: (_watch_lost, lost._parts),
+    }
+    return type("WatchLost", tuple(bases), members)
 
 
 def _code_of(error: Error) -> str:

@@ -21,6 +21,7 @@ class LeaseCalls(Calls):
     def revoke_lease(self, lease_id: int) -> None:
         """Ends a lease and deletes its keys. Raises RpcError if it has ended."""
         with self._errors:
+            self._outages.note_kept_or_revoked(lease_id)
             self.native.leases.revoke(lease_id, timeout=self.timeout)
 
     def refresh_lease(self, lease_id: int) -> Iterator[LeaseKeepAliveResponse]:
@@ -28,8 +29,13 @@ class LeaseCalls(Calls):
         with self._errors:
             try:
                 ttl = int(self.native.leases.keep_alive(lease_id, timeout=self.timeout).ttl)
+                self._outages.note_kept_or_revoked(lease_id)
             except LeaseNotFound:
                 ttl = 0
+                self._outages.note_lost(lease_id)
+            except (ConnectionError, TimeoutError):
+                self._outages.note_failed_renewal(lease_id)
+                raise
         yield LeaseKeepAliveResponse(ID=lease_id, TTL=ttl)
 
     def get_lease_info(self, lease_id: int) -> LeaseTimeToLiveResponse:

@@ -5,14 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
-from ... import Batch, Client, Compacted, Context, DeadlineExceeded, InvalidArgument
+from ... import Batch, Client, Closed, ClusterError, Compacted, Context, DeadlineExceeded, EndpointError, FutureRevision, InvalidArgument
 from ._commit import end_of
+from ._errors import as_watch_lost
+from ._outages import Outages
 from .etcdrpc import ResponseHeader, WatchCreateRequest, kv_pb2
 from .events import Event, new_event
 from .exceptions import RevisionCompactedError, WatchTimedOut
 from .utils import to_bytes
 
 PROGRESS_SECONDS = 600.0  # etcd's default for its own notifications, which libetcd_client does not pass on
+_FIRST_CHANGE = 2  # an empty store has revision 1, so no watcher stays before that
 _EVENT_TYPES = {"put": kv_pb2.Event.PUT, "delete": kv_pb2.Event.DELETE}
 
 
@@ -25,11 +28,12 @@ class WatchResponse:
 
 
 class Subscription:
-    """Exists once etcd has accepted the watch. Errors other than a timeout and a compaction are those of libetcd_client."""
+    """Exists once etcd has accepted the watch. Errors other than a timeout, a compaction and WatchLost are those of libetcd_client."""
 
     def __init__(
         self,
         client: Client,
+        outages: Outages,
         timeout: float | None,
         key: str | bytes,
         range_end: str | bytes | None = None,
@@ -37,9 +41,12 @@ class Subscription:
         progress_notify: bool = False,
         filters: Iterable[int] | None = None,
         prev_kv: bool = False,
+        *,
+        for_callback: bool = False,
     ) -> None:
         skipped = {WatchCreateRequest.FilterType.Name(number) for number in filters or ()}
-        self._progress_notify = progress_notify
+        self._outages, self._progress_notify, self._for_callback = outages, progress_notify, for_callback
+        self._start_revision, self._has_seen_outage = start_revision, False
         self._watcher = client.kv.watch(
             to_bytes(key),
             range_end=end_of(range_end),
@@ -62,14 +69,34 @@ class Subscription:
         is_progress_due = self._progress_notify and (timeout is None or timeout > PROGRESS_SECONDS)
         limit = PROGRESS_SECONDS if is_progress_due else timeout
         try:
-            batch = next(self._watcher.changes(context=None if limit is None else Context(timeout=limit)), None)
-        except Compacted as error:
-            raise RevisionCompactedError(error.api_index + 1) from error
+            return _response_of(self._next_batch(None if limit is None else Context(timeout=limit)))
+        except Closed:
+            return None
+        except (Compacted, FutureRevision, ClusterError, EndpointError) as error:
+            if isinstance(error, Compacted) and self._is_at_given_start():
+                raise RevisionCompactedError(error.api_index + 1) from error
+            raise as_watch_lost(error, for_callback=self._for_callback) from error
         except DeadlineExceeded as error:
             if is_progress_due:
                 return WatchResponse(ResponseHeader(revision=self._watcher.revision), [])
             raise WatchTimedOut(f"no event has come within {timeout} s") from error
-        return None if batch is None else _response_of(batch)
+
+    def _next_batch(self, limit: Context | None) -> Batch:
+        """It does not spin: the library pauses before it tries again."""
+        while True:
+            try:
+                return self._watcher.next(context=limit)
+            except (ClusterError, EndpointError):
+                self._has_seen_outage = True
+                if self._outages.end_watches:
+                    raise
+                self._outages.note_hidden()
+
+    def _is_at_given_start(self) -> bool:
+        """Then the program has asked for lost history itself. Told of an outage, it would ask for the same again and again."""
+        if self._has_seen_outage or not self._start_revision:
+            return False
+        return self._watcher.revision < max(self._start_revision, _FIRST_CHANGE)
 
     def __iter__(self) -> Iterator[WatchResponse]:
         try:

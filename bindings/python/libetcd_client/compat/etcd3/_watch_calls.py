@@ -22,7 +22,8 @@ class WatchCalls(Calls):
     """Every watch takes `range_end`, `start_revision` (inclusive), `prev_kv`, `filters` and `progress_notify`.
 
     No change is missed once the call has returned. If etcd has not accepted the watch within the client's `timeout`, the call raises
-    WatchTimedOut. From then on the watch waits through outages. If its history is compacted, it ends with RevisionCompactedError.
+    WatchTimedOut. From then on the watch waits through outages. If it cannot go on afterwards, it ends with WatchLost.
+    If `start_revision` is already compacted, it ends with a plain RevisionCompactedError.
     """
 
     watcher: Watcher
@@ -30,7 +31,7 @@ class WatchCalls(Calls):
     def watch_response(self, key: str | bytes, **kwargs: Any) -> tuple[Iterator[WatchResponse], Cancel]:
         """Returns an iterator of responses, and a function that ends it from any thread. Closing the client ends it too."""
         with self._errors:
-            subscription = Subscription(self.native, self.timeout, key, **kwargs)
+            subscription = Subscription(self.native, self._outages, self.timeout, key, **kwargs)
 
         def responses() -> Iterator[WatchResponse]:
             with self._errors:
@@ -54,7 +55,7 @@ class WatchCalls(Calls):
     def watch_once_response(self, key: str | bytes, timeout: float | None = None, **kwargs: Any) -> WatchResponse:
         """Waits for the first response. Raises WatchTimedOut after `timeout` seconds."""
         with self._errors:
-            subscription = Subscription(self.native, self.timeout, key, **kwargs)
+            subscription = Subscription(self.native, self._outages, self.timeout, key, **kwargs)
             try:
                 response = subscription.next(timeout)
             finally:

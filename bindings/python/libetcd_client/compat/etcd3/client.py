@@ -6,11 +6,13 @@ from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING
 
 from ... import Client, Txn
+from .._names import warn_of_original
 from ._cluster_calls import Alarm, ClusterCalls, Status
 from ._endpoints import Endpoint, File, GrpcOptions, common_settings, parse_endpoints, read_credentials
 from ._errors import Translating, as_etcd3_error, as_failover_error, as_rpc_error
 from ._key_calls import KeyCalls
 from ._lease_calls import LeaseCalls
+from ._outages import Outages
 from ._responses import KVMetadata
 from ._watch_calls import WatchCalls
 from .transactions import Transactions
@@ -58,6 +60,7 @@ class MultiEndpointEtcd3Client(KeyCalls, WatchCalls, LeaseCalls, ClusterCalls):
         password: str | bytes | None = None,
         failover: bool = False,
     ) -> None:
+        warn_of_original("etcd3")
         if (user is None) != (password is None):
             raise ValueError("only one of user and password is given; pass both, or neither")
         listed = list(endpoints or ())
@@ -70,7 +73,8 @@ class MultiEndpointEtcd3Client(KeyCalls, WatchCalls, LeaseCalls, ClusterCalls):
         urls = [endpoint.url for endpoint in self.endpoints.values()]
         self.native = Client(urls, protocol=3, request_timeout=0, username=_as_text(user), password=_as_text(password), **settings)
         self._errors = Translating(as_failover_error if failover else as_etcd3_error)
-        self.watcher = Watcher(self.native, self._errors, timeout)
+        self._outages = Outages(self.native)
+        self.watcher = Watcher(self.native, self._errors, self._outages, timeout)
         if user is not None:
             self._log_in()
 

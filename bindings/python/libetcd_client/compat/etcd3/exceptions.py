@@ -50,6 +50,14 @@ class RevisionCompactedError(Etcd3Exception):
         return f"etcd has compacted the history before revision {self.compacted_revision}; read the keys again, and watch from there"
 
 
+class WatchLost(Etcd3Exception):
+    """A watch cannot go on after an outage, and may have missed events. Read the keys, and watch again.
+
+    It is also what python-etcd3 reports for an outage: a ConnectionFailedError from an iterator, and an RpcError with the code
+    UNAVAILABLE for a callback. If etcd has compacted the missed events, it is a RevisionCompactedError too.
+    """
+
+
 class RpcError(Exception):
     """Stands for grpc.RpcError. Where grpc is installed, what the client raises is also one of those."""
 

@@ -11,6 +11,7 @@ from typing import Any
 
 from ... import Client
 from ._errors import Translating, as_rpc_error
+from ._outages import Outages
 from ._subscription import Subscription, WatchResponse
 from .exceptions import Etcd3Exception, RpcError
 
@@ -40,9 +41,11 @@ class Watcher:
     Each watch has its events in order. There is no order between watches.
     """
 
-    def __init__(self, client: Client, errors: Translating, timeout: float | None = None) -> None:
+    _callback_thread = None  # programs join the original's after `close`, if there is one
+
+    def __init__(self, client: Client, errors: Translating, outages: Outages, timeout: float | None = None) -> None:
         self.timeout = timeout  #: the seconds within which etcd has to accept a watch
-        self._client, self._errors = client, errors
+        self._client, self._errors, self._outages = client, errors, outages
         self._ids = itertools.count()
         self._subscriptions: dict[int, Subscription] = {}
         # By process ID, because a forked child may inherit a lock that is held.
@@ -59,17 +62,18 @@ class Watcher:
         prev_kv: bool = False,
     ) -> int:
         """As the client's `add_watch_callback`."""
+        options = range_end, start_revision, progress_notify, filters, prev_kv
         with self._errors:
-            subscription = Subscription(self._client, self.timeout, key, range_end, start_revision, progress_notify, filters, prev_kv)
+            subscription = Subscription(self._client, self._outages, self.timeout, key, *options, for_callback=True)
         watch_id = next(self._ids)
         thread = threading.Thread(target=self._follow, args=(watch_id, subscription, callback), name=f"etcd3_watch_{watch_id}", daemon=True)
-        self._subscriptions[watch_id] = subscription
         try:
+            self._subscriptions[watch_id] = subscription
             thread.start()
+            return watch_id
         except BaseException:
             self.cancel(watch_id)
             raise
-        return watch_id
 
     def cancel(self, watch_id: int) -> None:
         """Ends a watch, also inside a callback. It does not wait for a callback that is running. An unknown ID is no error."""
@@ -98,4 +102,5 @@ class Watcher:
             try:
                 callback(argument)
             except Exception:
-                _logger.exception("the callback of watch %d has raised an exception; the watch goes on", watch_id)
+                state = f"the watch has ended with {argument!r}" if isinstance(argument, Exception) else "the watch goes on"
+                _logger.exception("the callback of watch %d has raised an exception; %s", watch_id, state)
