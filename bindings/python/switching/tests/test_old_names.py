@@ -1,5 +1,6 @@
 """`install()` and `python -m libetcd_client.compat`, in processes that also have the originals."""
 
+import os
 import subprocess
 import sys
 
@@ -9,12 +10,12 @@ SHOW = "import etcd3, etcd; print(etcd3.__name__, etcd.__name__)"
 LAYERS = "libetcd_client.compat.etcd3 libetcd_client.compat.etcd\n"
 
 
-def python(*arguments, cwd=None):
-    return subprocess.run([sys.executable, *map(str, arguments)], capture_output=True, text=True, cwd=cwd, timeout=120, check=False)
+def python(*arguments, **options):
+    return subprocess.run([sys.executable, *map(str, arguments)], capture_output=True, text=True, timeout=120, check=False, **options)
 
 
-def output_of(*arguments, cwd=None):
-    result = python(*arguments, cwd=cwd)
+def output_of(*arguments, **options):
+    result = python(*arguments, **options)
     assert result.returncode == 0, result.stderr
     return result.stdout
 
@@ -79,8 +80,68 @@ def test_a_module_runs_with_only_the_named_layer(tmp_path):
 
 
 @pytest.mark.parametrize(
+    ("flags", "names"),
+    [([], "etcd3 etcd\n"), (["--children"], LAYERS), (["--children", "--only", "etcd"], "etcd3 libetcd_client.compat.etcd\n")],
+)
+def test_other_interpreters_get_the_layers_only_on_request(tmp_path, flags, names):
+    script = tmp_path / "parent.py"
+    script.write_text(f"""
+import multiprocessing, subprocess, sys
+if __name__ == "__main__":
+    subprocess.run([sys.executable, "-c", {SHOW!r}], check=True)
+    for method in {["spawn", "forkserver"] if flags == ["--children"] else []}:
+        child = multiprocessing.get_context(method).Process(target=exec, args=({SHOW!r}, {{}}))
+        child.start()
+        child.join()
+""")
+    assert output_of("-m", "libetcd_client.compat", *flags, script) == names * (3 if flags == ["--children"] else 1)
+
+
+def test_the_folder_alone_gives_one_set_of_classes_also_to_a_thread_that_imports_meanwhile():
+    folder = output_of("-m", "libetcd_client.compat", "--print-path").removesuffix("\n")
+    program = f"""
+import sys
+seen = set()
+sys.setprofile(lambda *_: seen.add(sys.modules.get("etcd3")))
+from etcd3.events import PutEvent
+sys.setprofile(None)
+import etcd.lock
+from libetcd_client.compat import etcd3 as ours3, etcd as ours
+assert (PutEvent, etcd.lock.Lock) == (ours3.events.PutEvent, ours.Lock)
+assert [module.client for module in seen - {{None}}] == [ours3.client] * 2
+{SHOW}
+"""
+    assert output_of("-c", program, env=os.environ | {"PYTHONPATH": os.pathsep.join([folder, os.environ["PYTHONPATH"]])}) == LAYERS
+
+
+def test_a_client_warns_if_its_original_is_imported_too():
+    program = """
+import sys, types, warnings
+from libetcd_client.compat import etcd as ours, etcd3 as ours3
+
+def count():
+    with warnings.catch_warnings(record=True) as caught:
+        ours3.client(), ours.Client()
+    print([(one.filename, str(one.message).split()[2]) for one in caught if one.category is RuntimeWarning])
+
+sys.modules["etcd"] = types.ModuleType("etcd")  # a module of the program
+count()
+del sys.modules["etcd"]
+from etcd import EtcdKeyNotFound
+from etcd3.events import PutEvent
+count()
+"""
+    assert output_of("-c", program) == "[]\n[('<string>', 'etcd3'), ('<string>', 'etcd')]\n"
+
+
+@pytest.mark.parametrize(
     ("arguments", "message"),
-    [([], "name a script"), (["missing.py"], "there is no script"), (["-m", "no.such"], "there is no module")],
+    [
+        ([], "name a script"),
+        (["missing.py"], "there is no script"),
+        (["-m", "no.such"], "there is no module"),
+        (["--print-path", "program.py"], "runs no program"),
+    ],
 )
 def test_a_missing_program_is_reported(arguments, message):
     result = python("-m", "libetcd_client.compat", *arguments)

@@ -35,13 +35,16 @@ class Connection:
             self._use(urls)
         except Error as error:
             raise_translated(error)
-        self.cluster_id = cluster_id
+        self.expect(cluster_id)
         self.seen_index = 0  #: one that the store has reached, so every write from now on gets a higher one
         self._given = urls
         self._patience = timeout or _PATIENCE_WITHOUT_TIMEOUT
         self._reconnects = reconnects
-        self._is_cluster_confirmed = False
         self._learn_at = float("inf")
+
+    def expect(self, cluster_id: str | None) -> None:
+        self.cluster_id = cluster_id
+        self._is_cluster_confirmed = not cluster_id
 
     def call(self, operation: Callable[[], T], timeout: float | None = None) -> T:
         """Makes a call of the library, and raises python-etcd's exceptions. A write that may have happened is not sent again."""
@@ -88,8 +91,8 @@ class Connection:
         return response
 
     def confirm_cluster(self, timeout: float | None = None, *, always: bool = False) -> None:
-        """Asks which cluster answers, if that may have changed. A watch would tell only with an event, which may never come."""
-        if self.cluster_id and (always or not self._is_cluster_confirmed):
+        """Asks whether a cluster answers and which, if that may have changed. A watch tells only with an event, which may never come."""
+        if always or not self._is_cluster_confirmed:
             with suppress(ApiError):  # the user may not read the root
                 self.accept(self.persist(lambda: self.native.keys.get("/", timeout=timeout), timeout=timeout))
             self._is_cluster_confirmed = True

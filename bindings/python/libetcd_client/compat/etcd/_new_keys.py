@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import logging
-import os
 import re
 
 from ... import Client, Response
+from .._variables import choice
 from ._errors import EtcdException
 
-_WORDS = {"": None, **dict.fromkeys(("true", "t", "1", "yes", "on"), True), **dict.fromkeys(("false", "f", "0", "no", "off"), False)}
 _IN_ORDER_NAME = re.compile(r"/[0-9]{20}$")
 _V3 = 3
 
@@ -20,10 +19,7 @@ class NewKeys:
     _has_warned = False
 
     def __init__(self) -> None:
-        word = os.environ.get("ETCD_NEW_KEYS_AS_SET", "").strip().strip("'\"").lower()
-        if word not in _WORDS:
-            raise EtcdException(f"ETCD_NEW_KEYS_AS_SET is {word!r}, but must be true or false")
-        self.as_set = _WORDS[word]
+        self.as_set = choice("ETCD_NEW_KEYS_AS_SET", EtcdException)
 
     def notice(self, client: Client, event: Response) -> Response:
         """Warns at the first event of the process that v2 might have called "set"."""

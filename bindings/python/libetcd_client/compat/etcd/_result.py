@@ -67,18 +67,33 @@ class EtcdResult:
         return type(other) is type(self) and all(getattr(self, name) == getattr(other, name) for name in _COMPARED)
 
     def __repr__(self) -> str:
-        return f"{type(self)}({vars(self)!r})"
+        try:
+            return f"{type(self)}({vars(self)!r})"
+        except RecursionError:  # a listing can have more levels than Python can print
+            return f"{type(self)}({vars(self) | {'_children': ...}!r})"
 
 
 def result_of(response: Response) -> EtcdResult:
     node, previous = response.node, response.prev_node
     result = EtcdResult(
         response.action,
-        None if node is None else _document(node, has_value=response.action not in REMOVALS),
-        None if previous is None else _document(previous),
+        None if node is None else _tree(node, has_value=response.action not in REMOVALS),
+        None if previous is None else _tree(previous),
     )
     result.etcd_index, result.raft_index = response.index, None
     return result
+
+
+def _tree(top: Node, has_value: bool = True) -> dict[str, Any]:
+    """Without recursion, because a key may have more levels than Python has frames."""
+    tree = _document(top, has_value)
+    waiting = [(top, tree)]
+    while waiting:
+        node, document = waiting.pop()
+        if node.nodes:
+            document["nodes"] = [_document(child) for child in node.nodes]
+            waiting.extend(zip(node.nodes, document["nodes"]))
+    return tree
 
 
 def _document(node: Node, has_value: bool = True) -> dict[str, Any]:
@@ -94,6 +109,4 @@ def _document(node: Node, has_value: bool = True) -> dict[str, Any]:
         document["ttl"] = node.ttl
     if node.expiration is not None:
         document["expiration"] = f"{node.expiration:%Y-%m-%dT%H:%M:%S.%f}Z"
-    if node.nodes:
-        document["nodes"] = [_document(child) for child in node.nodes]
     return document

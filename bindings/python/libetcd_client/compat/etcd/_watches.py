@@ -1,51 +1,64 @@
 """Watches that return one event each.
 
-Over v3, etcd takes up to 0.1 s to start a watch in the past, which is where a loop of them always is. So a watcher is kept after its
-event, and serves the next call for the same key.
+Over v3, etcd takes up to 0.1 s to start a watch in the past, which is where a loop of them always is. And only a watcher knows how far
+a quiet watch has come, which a compaction would otherwise end. So a watcher is kept after a call, and serves the next for the same key.
+
+The events of a v3 transaction share one index. The thread that got the first gets the others when it asks for the next index. That is
+noted apart from the watchers, as the last step of a call, so neither an interrupt nor the loss of a watcher skips one.
 """
 
 from __future__ import annotations
 
+import itertools
 import os
 import threading
 import time
+from collections import OrderedDict
 from collections.abc import Iterator
 from contextlib import suppress
+from typing import NamedTuple, NoReturn
 
 from ... import DeadlineExceeded, Error, InvalidResponse, Response
 from ._connection import Connection
-from ._errors import EtcdWatchTimedOut, raise_translated
+from ._errors import EtcdConnectionFailed, EtcdWatchTimedOut, raise_translated
 from ._new_keys import NewKeys
+from ._result import EtcdResult, result_of
 
 # A kept watcher goes on collecting events, and over v2 it has a connection of its own.
 MAX_KEPT = 32
 _MAX_IDLE_SECONDS = 60
+_MAX_UNFINISHED = 1024
+
+
+class _Subject(NamedTuple):
+    key: str
+    recursive: bool
+
+
+class _Place(NamedTuple):
+    """Where an event is. The index 0 is the present."""
+
+    at: int
+    number: int = 0  #: of the events before it that have the same index
 
 
 class _Cursor:
-    """A watcher, and the index from which it still has all events. At 0, it begins at the present."""
+    """A watcher, and the place from which it still has all events."""
 
-    def __init__(self, connection: Connection, key: str, recursive: bool, index: int) -> None:
+    def __init__(self, connection: Connection, subject: _Subject, index: int) -> None:
         # To the library "after 0" is the present, and no key is ever written at index 1.
-        self.watcher = connection.native.keys.watch(key, recursive=recursive, after_index=max(index - 1, 1) if index else 0)
-        self.subject = key, recursive
-        self.position = index
-        # A v3 transaction has several events with one index. The thread that got the first gets the others when it asks for the next index.
-        self.unfinished_for: int | None = None
+        self.watcher = connection.native.keys.watch(subject.key, recursive=subject.recursive, after_index=max(index - 1, 1) if index else 0)
+        self.subject = subject
+        self.place = _Place(index)
         self.kept_at = 0.0
 
-    def serves(self, index: int) -> bool:
-        return self.position <= index and self.unfinished_for in (None, threading.get_ident())
-
-    def next(self, index: int, deadline: float | None) -> Response:
+    def next(self, wanted: _Place, deadline: float | None) -> Response:
         while True:
             event = self.watcher.next(timeout=None if deadline is None else max(deadline - time.monotonic(), 0.001))
-            is_owed = self.unfinished_for is not None and index == self.position
-            changed_at = event.index if event.node is None else event.node.modified_index
-            is_wanted = is_owed or changed_at >= index
-            self.position = changed_at + 1
-            self.unfinished_for = threading.get_ident() if is_wanted and event.more_follow else None
-            if is_wanted:
+            index = event.index if event.node is None else event.node.modified_index
+            found = self.place if self.place.at == index else _Place(index)
+            self.place = _Place(index, found.number + 1) if event.more_follow else _Place(index + 1)
+            if found >= wanted:
                 return event
 
 
@@ -56,27 +69,23 @@ class _Shelf:
         self._mutex = threading.Lock()
         self.cursors: list[_Cursor] = []
 
-    def take(self, key: str, recursive: bool, index: int) -> _Cursor | None:
+    def take(self, subject: _Subject, wanted: _Place) -> _Cursor | None:
         """Takes the nearest, which leaves the others to the threads that are further behind."""
         with self._mutex:
-            fitting = [cursor for cursor in self.cursors if cursor.subject == (key, recursive) and cursor.serves(index)]
+            fitting = [cursor for cursor in self.cursors if cursor.subject == subject and cursor.place <= wanted]
             if not fitting:
                 return None
-            nearest = max(fitting, key=lambda cursor: (cursor.position, cursor.unfinished_for is not None))
+            nearest = max(fitting, key=lambda cursor: cursor.place)
             self.cursors.remove(nearest)
             return nearest
 
     def put(self, cursor: _Cursor) -> None:
         cursor.kept_at = now = time.monotonic()
         with self._mutex:
-            self.cursors.append(cursor)
-            # Those with events that only they can deliver are the last of the older ones to go.
-            finished = [one for one in self.cursors[:-1] if one.unfinished_for is None]
-            dropped = [one for one in finished if now - one.kept_at > _MAX_IDLE_SECONDS]
-            if not dropped and len(self.cursors) > MAX_KEPT:
-                dropped = (finished or self.cursors)[:1]
-            for one in dropped:
-                self.cursors.remove(one)
+            dropped = [one for one in self.cursors if now - one.kept_at > _MAX_IDLE_SECONDS]
+            if not dropped and len(self.cursors) >= MAX_KEPT:
+                dropped = self.cursors[:1]
+            self.cursors = [*(one for one in self.cursors if one not in dropped), cursor]
         for one in dropped:
             one.watcher.stop()
 
@@ -87,58 +96,110 @@ class Watches:
     def __init__(self, connection: Connection, new_keys: NewKeys) -> None:
         self._connection, self._new_keys = connection, new_keys
         self._shelves: dict[int, _Shelf] = {}  # by process, because watchers stay with the parent of a fork
+        # For a thread and a subject, the next event of the transaction of which it has had a part.
+        self._unfinished: OrderedDict[tuple[int, _Subject], _Place] = OrderedDict()
 
-    def one(self, key: str, recursive: bool, index: int, timeout: float | None, *, keep: bool = True) -> Response:
+    def one(self, key: str, recursive: bool, index: int, timeout: float | None, *, keep: bool = True) -> EtcdResult:
         """Waits for an event. Without `keep`, no further call for this key is expected."""
-        deadline = None if timeout is None else time.monotonic() + timeout
-        shelf = self._shelves.setdefault(os.getpid(), _Shelf()) if keep else None
+        subject = _Subject(key, recursive)
+        reader = threading.get_ident(), subject
+        shelf = self._shelf() if keep else None
         try:
-            self._connection.confirm_cluster(timeout)
-            if shelf is not None and index and (kept := shelf.take(key, recursive, index)) is not None:
-                try:
-                    return self._next(kept, index, deadline, shelf)
-                except DeadlineExceeded:
-                    raise
-                except Error:
-                    # It may tell of an outage that is over, or of lost history before the index. A new watcher knows better.
-                    self._connection.confirm_cluster(timeout)
-            return self._next(_Cursor(self._connection, key, recursive, index), index, deadline, shelf)
+            cursor, result = self._first(subject, self._wanted(reader, index), timeout, shelf)
         except DeadlineExceeded as error:
             raise EtcdWatchTimedOut(f"Watch timed out: no event of {key} has come within {timeout} s", cause=error) from None
         except Error as error:
-            raise_translated(error)
+            _raise_for_watch(error)
+        place = cursor.place
+        # A caller without an index may never ask for the next one, so only the rest of a transaction is kept for it.
+        _put_away(cursor, shelf if index or place.number else None)
+        self._note_delivery(reader, place)
+        return result
 
-    def all(self, key: str, recursive: bool, index: int) -> Iterator[Response]:
+    def all(self, key: str, recursive: bool, index: int) -> Iterator[EtcdResult]:
+        """Holds its watcher between the events."""
+        subject = _Subject(key, recursive)
+        reader = threading.get_ident(), subject
         try:
-            self._connection.confirm_cluster()
-            cursor = _Cursor(self._connection, key, recursive, index)
-            with cursor.watcher:
-                while True:
-                    yield self._receive(cursor, 0, None)
+            cursor, result = self._first(subject, self._wanted(reader, index), None, self._shelf())
+            while True:
+                try:
+                    self._note_delivery(reader, cursor.place)
+                    yield result
+                except BaseException:
+                    cursor.watcher.stop()
+                    raise
+                result = self._next(cursor, cursor.place, None, self._shelf())
         except Error as error:
-            raise_translated(error)
+            _raise_for_watch(error)
 
-    def _next(self, cursor: _Cursor, index: int, deadline: float | None, shelf: _Shelf | None) -> Response:
-        is_intact = False
-        try:
-            event = self._receive(cursor, index, deadline)
-            is_intact = True
-            return event
-        except DeadlineExceeded:
-            is_intact = True
-            raise
-        finally:
-            # A caller without an index may never ask for the next one, so only the rest of a transaction is kept for it.
-            if is_intact and shelf is not None and (index or cursor.unfinished_for is not None):
-                shelf.put(cursor)
-            else:
-                cursor.watcher.stop()
+    def _wanted(self, reader: tuple[int, _Subject], index: int) -> _Place:
+        rest = self._unfinished.get(reader)
+        return rest if rest is not None and rest.at + 1 == index else _Place(index)
 
-    def _receive(self, cursor: _Cursor, index: int, deadline: float | None) -> Response:
+    def _note_delivery(self, reader: tuple[int, _Subject], following: _Place) -> None:
+        """No call follows the change, because Python raises an interrupt at calls."""
+        if len(self._unfinished) > _MAX_UNFINISHED:
+            self._unfinished.popitem(last=False)
+        if following.number:
+            self._unfinished[reader] = following
+        elif reader in self._unfinished:
+            del self._unfinished[reader]
+
+    def _shelf(self) -> _Shelf:
+        return self._shelves.setdefault(os.getpid(), _Shelf())
+
+    def _first(self, subject: _Subject, wanted: _Place, timeout: float | None, shelf: _Shelf | None) -> tuple[_Cursor, EtcdResult]:
+        """The first event of a call, from a kept watcher or a new one."""
+        deadline = None if timeout is None else time.monotonic() + timeout
+        for failures in itertools.count():
+            self._connection.confirm_cluster(timeout)  # in an outage this raises, and the kept watcher stays for a later call
+            if shelf is None or (kept := shelf.take(subject, wanted)) is None:
+                break
+            if failures > 1:  # the first may tell of an outage that is over, but this watcher fails while etcd answers
+                kept.watcher.stop()
+                break
+            try:
+                return kept, self._next(kept, wanted, deadline, shelf)
+            except DeadlineExceeded:
+                raise
+            except ConnectionError:
+                continue
+            except Error as error:
+                if _is_store_replaced(error) and kept.place == wanted:  # a new watcher would wait in silence for the old store's index
+                    raise
+                break  # it may have lost only history from before the index
+        cursor = _Cursor(self._connection, subject, wanted.at)
+        return cursor, self._next(cursor, wanted, deadline, shelf)
+
+    def _next(self, cursor: _Cursor, wanted: _Place, deadline: float | None, shelf: _Shelf | None) -> EtcdResult:
+        """If it raises, the watcher is on the shelf or stopped."""
         try:
-            event = self._connection.accept(self._connection.persist(lambda: cursor.next(index, deadline)))
-        except InvalidResponse:  # that is how a watcher reports another cluster
-            with suppress(Error):
-                self._connection.confirm_cluster(always=True)
+            event = self._connection.accept(self._connection.persist(lambda: cursor.next(wanted, deadline)))
+            return result_of(self._new_keys.notice(self._connection.native, event))
+        except BaseException as error:
+            # After an interrupt, the watcher may have passed an event that its place has not.
+            is_intact = isinstance(error, Error) and isinstance(error, (DeadlineExceeded, ConnectionError))
+            _put_away(cursor, shelf if is_intact else None)
+            if _is_store_replaced(error):
+                with suppress(Error):
+                    self._connection.confirm_cluster(always=True)
             raise
-        return self._new_keys.notice(self._connection.native, event)
+
+
+def _put_away(cursor: _Cursor, shelf: _Shelf | None) -> None:
+    if shelf is not None and cursor.place.at:
+        shelf.put(cursor)
+    else:
+        cursor.watcher.stop()
+
+
+def _is_store_replaced(error: BaseException) -> bool:
+    """That is how a watcher reports another cluster, or a store whose index has gone back."""
+    return isinstance(error, InvalidResponse) and error.status_name == "ETCD_ERR_INVALID_RESPONSE"
+
+
+def _raise_for_watch(error: Error) -> NoReturn:
+    if _is_store_replaced(error):  # python-etcd would have reported the outage in which that happened
+        raise EtcdConnectionFailed(str(error), cause=error) from error
+    raise_translated(error)

@@ -10,10 +10,12 @@ from urllib.parse import urlsplit
 
 from ... import Context, Member, Response, ServerVersion, Settings
 from ..._arguments import flag
+from .._names import warn_of_original
 from . import _hosts, _parameters, _writes
 from ._connection import Connection
 from ._errors import EtcdException, EtcdKeyNotFound
 from ._new_keys import NewKeys
+from ._pool import NO_HTTP, Pool
 from ._result import EtcdResult, result_of
 from ._watches import Watches
 
@@ -59,6 +61,7 @@ class Client:
         per_host_pool_size: int = 10,
         lock_prefix: str = "/_locks",
     ) -> None:
+        warn_of_original("etcd")
         allow_redirect, allow_reconnect = flag("allow_redirect", allow_redirect), flag("allow_reconnect", allow_reconnect)
         discovered = [] if srv_domain is None else _hosts.discover(protocol, srv_domain)
         if (discovered or not isinstance(host, str)) and not allow_reconnect:
@@ -74,6 +77,7 @@ class Client:
         self._read_timeout, self._allow_redirect, self._lock_prefix = read_timeout, allow_redirect, lock_prefix
         self._username, self._password = username or None, password or None
         self._versions: ServerVersion | None = None
+        self._pool = Pool()
         new_keys = NewKeys()
         settings = Settings(
             username=self._username,
@@ -107,7 +111,7 @@ class Client:
         )
         if wait:
             limit = self._read_timeout if timeout is None else timeout
-            return result_of(self._watches.one(key, recursive, _wait_index(kwdargs.get("waitIndex")), limit or None))
+            return self._watches.one(key, recursive, _wait_index(kwdargs.get("waitIndex")), limit or None)
         unlimited = Context() if timeout == 0 else None
 
         def get() -> Response:
@@ -136,8 +140,7 @@ class Client:
     def eternal_watch(self, key: str, index: int | None = None, recursive: bool | None = None) -> Iterator[EtcdResult]:
         """Yields every change from `index` on, by default from the first `next` on."""
         is_recursive = recursive is not None and _parameters.flag("recursive", recursive)
-        for event in self._watches.all(_parameters.path(key), is_recursive, _wait_index(index or None)):
-            yield result_of(event)
+        yield from self._watches.all(_parameters.path(key), is_recursive, _wait_index(index or None))
 
     # Writing
 
@@ -289,7 +292,7 @@ class Client:
 
     @expected_cluster_id.setter
     def expected_cluster_id(self, cluster_id: str | None) -> None:
-        self._connection.cluster_id = cluster_id
+        self._connection.expect(cluster_id)
 
     @property
     def username(self) -> str | None:
@@ -313,17 +316,18 @@ class Client:
         self._connection.call(lambda: self._native.set_credentials(*login))
         self._username, self._password = username, password
 
+    @property
+    def http(self) -> Pool:
+        """Stands for urllib3's pool. Its `connection_pool_kw` has no effect, and its requests raise NotImplementedError."""
+        return self._pool
+
     # What is not offered
 
-    @property
-    def http(self) -> NoReturn:
-        raise NotImplementedError(_NO_HTTP)
-
     def api_execute(self, path: str, method: str, params: object = None, timeout: float | None = None) -> NoReturn:
-        raise NotImplementedError(_NO_HTTP)
+        raise NotImplementedError(NO_HTTP)
 
     def api_execute_json(self, path: str, method: str, params: object = None, timeout: float | None = None) -> NoReturn:
-        raise NotImplementedError(_NO_HTTP)
+        raise NotImplementedError(NO_HTTP)
 
     def get_lock(self, *args: object, **kwargs: object) -> NoReturn:
         raise NotImplementedError("etcd has had no lock module since 2.0; use etcd.Lock(client, name)")
@@ -331,9 +335,6 @@ class Client:
     @property
     def election(self) -> NoReturn:
         raise NotImplementedError("etcd has had no election module since 2.0; let the holder of an etcd.Lock be the leader")
-
-
-_NO_HTTP = "this client makes no HTTP requests for its caller, because etcd may speak only gRPC; use its methods, or libetcd_client.Client"
 
 
 def _wait_index(index: object) -> int:

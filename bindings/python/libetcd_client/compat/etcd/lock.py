@@ -75,29 +75,33 @@ class Lock:
         has ended during the wait. Then it has left the queue.
         """
         deadline = time.monotonic() + timeout if timeout and timeout > 0 else None
+        was_taken = self.is_taken
         try:
             if not self._renew(lock_ttl):
-                self.is_taken = False
+                self.is_taken = was_taken = False
                 self._enqueue(lock_ttl)
-            ahead = self._look_ahead()
+            ahead: tuple[str | None, int] | None = self._look_ahead()
             while blocking and ahead is not None:
                 ahead = self._wait(*ahead, deadline)
+            return self.is_taken
         except BaseException:
             # A key that nobody will release would stop all who come later.
-            if not self.is_taken:
+            if not (was_taken and self.is_taken):
                 with suppress(EtcdException, ValueError):
                     self.release()
             raise
-        return self.is_taken
 
     def release(self) -> None:
         """Gives up the lock, or the place in the queue. Raises ValueError if it never had one."""
-        self.is_taken = False
-        if self._sequence is None or self._may_have_copies:
-            for sequence in self._sequences_of(self._uuid):
-                self._sequence = sequence
-                self._delete_key()
-        self._delete_key()
+        try:
+            self._leave()
+        except (EtcdException, ValueError):
+            raise
+        except BaseException:
+            # An interrupt must not leave the key, which may have no TTL.
+            with suppress(EtcdException, ValueError):
+                self._leave()
+            raise
 
     def __enter__(self) -> Self:
         self.acquire(blocking=True, lock_ttl=None)
@@ -105,6 +109,14 @@ class Lock:
 
     def __exit__(self, type: object, value: object, traceback: object) -> None:
         self.release()
+
+    def _leave(self) -> None:
+        self.is_taken = False
+        if self._sequence is None or self._may_have_copies:
+            for sequence in self._sequences_of(self._uuid):
+                self._sequence = sequence
+                self._delete_key()
+        self._delete_key()
 
     def _renew(self, ttl: int | None) -> bool:
         """Whether its key is still there. Writing an expired key again would put it before the new holder's."""
@@ -143,18 +155,19 @@ class Lock:
         self._sequence = queue[place][0]
         return None if place == 0 else (f"{self.path}/{queue[place - 1][0]}", index)
 
-    def _wait(self, key: str, index: int, deadline: float | None) -> tuple[str, int] | None:
-        """Waits for a change of the key ahead, and looks again. An outage does not cost the place in the queue."""
+    def _wait(self, key: str | None, index: int, deadline: float | None) -> tuple[str | None, int] | None:
+        """Waits for a change of the key ahead, if it is known, and looks again. An outage does not cost the place in the queue."""
         left = None if deadline is None else deadline - time.monotonic()
         if left is not None and left <= 0:
             raise EtcdWatchTimedOut(f"the lock {self.path} was not free within the timeout; try again, or allow more time")
         try:
-            with suppress(EtcdEventIndexCleared, EtcdWatchTimedOut):
-                self.client._watches.one(_parameters.path(key), False, index + 1, left, keep=False)
+            if key is not None:
+                with suppress(EtcdEventIndexCleared, EtcdWatchTimedOut):
+                    self.client._watches.one(_parameters.path(key), False, index + 1, left, keep=False)
             return self._look_ahead()
         except EtcdConnectionFailed:
             time.sleep(_PAUSE_IN_OUTAGE)
-            return key, index
+            return None, 0  # etcd may come back without the queue, and then that key would never change
 
     def _queue(self) -> tuple[list[tuple[str, str]], int]:
         """The names of the keys with their UUIDs, in order. Without the quorum, a member might still show a key that has expired."""

@@ -77,6 +77,18 @@ def test_only_the_original_makes_http_requests_for_its_caller(side):
             side.client.api_execute("/version", "GET")
 
 
+def test_the_pool_takes_settings_but_only_that_of_the_original_requests(side):
+    pool = side.client.http
+    pool.connection_pool_kw["retries"] = 0
+    assert (pool.connection_pool_kw.pop("ssl_version", None), pool.connection_pool_kw["retries"], pool.clear()) == (None, 0, None)
+    assert side.client.write(side.key, "a").value == "a"
+    if not side.is_original:
+        with pytest.raises(NotImplementedError, match="no HTTP requests"):
+            pool.request("GET", f"{side.client.base_uri}/version")
+        with pytest.warns(RuntimeWarning, match="ca_certs has no effect"):
+            pool.connection_pool_kw.update(ca_certs="authority.pem")
+
+
 @pytest.mark.parametrize("call", ["read", "watch"])
 def test_another_cluster_is_reported_once(side, call):
     side.client.write(side.key, "a")
