@@ -46,6 +46,18 @@ static int64_t load(etcd_mirror *mirror)
     return revision;
 }
 
+/* A refusal may pass, such as one during a change of the password. The mirror keeps trying, with pauses. */
+static void wait_for_change(etcd_mirror *mirror, int64_t loaded)
+{
+    etcd_error *error = NULL;
+    etcd_status status;
+    while ((status = etcd_mirror_changed(mirror, NULL, loaded, NULL, &error)) == ETCD_ERR_API) {
+        fprintf(stderr, "the settings may be old: %s\n", etcd_error_message(error));
+        etcd_error_free(error);
+    }
+    must(status, "wait", &error);
+}
+
 int main(void)
 {
     etcd_client *client = NULL;
@@ -56,9 +68,13 @@ int main(void)
     must(etcd_client_from_env(&client, &error), "client", &error);
     deploy(client, "db1", "5432");
     must(etcd_mirror_new(client, CONFIG, ETCD_STRLEN, &mirror, &error), "mirror", &error);
+    /* Without a deadline, a wrong address or CA would keep the program from ever starting. */
+    etcd_context *start = etcd_context_with_timeout_ms(NULL, 10000);
+    must(etcd_mirror_wait(mirror, start, 0, &error), "first state", &error);
+    etcd_context_free(start);
     /* A server would run this loop in a thread, and end it by cancelling a context. */
     for (int round = 0; round < 3; round++) {
-        must(etcd_mirror_changed(mirror, NULL, loaded, NULL, &error), "wait", &error);
+        wait_for_change(mirror, loaded);
         loaded = load(mirror);
         if (round == 0) deploy(client, "db2", "6432");
         if (round == 1) deploy(client, "db3", NULL);

@@ -57,7 +57,9 @@ int main(void)
     etcd_mirror *table = NULL;
 
     must(etcd_mirror_new(client, SERVICES, ETCD_STRLEN, &table, &error), "mirror", &error);
-    must(etcd_mirror_wait(table, NULL, 0, &error), "first state", &error);
+    etcd_context *start = etcd_context_with_timeout_ms(NULL, 10000);
+    must(etcd_mirror_wait(table, start, 0, &error), "first state", &error);
+    etcd_context_free(start);
     route(table, SERVICES "web/", 0);
     route(table, SERVICES "web/", 1);
 

@@ -2794,6 +2794,10 @@ inline result<bool> take_result(etcd_future* future, taken<bool>)
 {
     return call_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_bool), future);
 }
+inline result<std::int64_t> take_result(etcd_future* future, taken<std::int64_t>)
+{
+    return call_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_revision), future);
+}
 inline result<std::string> take_result(etcd_future* future, taken<std::string>)
 {
     return call_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_string), future);
@@ -3078,6 +3082,10 @@ public:
     {
         return detail::call<response>("etcd_watcher_next",
                                       [&](auto... out) { return etcd_watcher_next(get(), context.get(), out...); });
+    }
+    future<response> next_async(const context& context = etcd::context()) const
+    {
+        return detail::begin_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_watcher_next_async), get(), context);
     }
 
     /// Calls `receive(const etcd::watch_event&)` for each event and error, in order, inside queue::poll on `queue`.
@@ -3519,6 +3527,10 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_wait), get(), context);
     }
+    future<void> wait_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_wait_async), get(), context);
+    }
 
     /// Changes the value in the background.
     result<void> set_value(bytes_view value) const
@@ -3531,6 +3543,12 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_close), get(), context);
     }
+    /// Keep the registration until the future is ready. Destroying it earlier ends the call with status::closed.
+    future<void> close_async(const etcd::context& context = {}) const&
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_close_async), get(), context);
+    }
+    future<void> close_async(const etcd::context& context = {}) const&& = delete;
 };
 
 // These C options record a rejected setting themselves, so the status of their setters is not needed.
@@ -4298,6 +4316,10 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_ready), get(), context);
     }
+    future<void> ready_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_ready_async), get(), context);
+    }
 
     /// Waits for the next batch, indefinitely if there is no context.
     result<kv_events> next(const etcd::context& context = {}) const
@@ -4423,15 +4445,24 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_wait), get(), context, revision);
     }
+    future<void> wait_async(std::int64_t revision = 0, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_wait_async), get(), context, revision);
+    }
 
     /// Waits until the mirror has all that was committed before this call.
     result<void> sync(const etcd::context& context = {}) const { return wait(-1, context); }
+    future<void> sync_async(const etcd::context& context = {}) const { return wait_async(-1, context); }
 
     /// Waits until a key has changed after `known_revision`, and returns the mirror's revision. 0 waits for the first
     /// state.
     result<std::int64_t> changed(std::int64_t known_revision, const etcd::context& context = {}) const
     {
         return detail::call_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_changed), get(), context, known_revision);
+    }
+    future<std::int64_t> changed_async(std::int64_t known_revision, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_changed_async), get(), context, known_revision);
     }
 
     /// Like kv_client::get, but from memory.
@@ -4856,6 +4887,12 @@ public:
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock), c(), context, name.data(), name.size(),
                                           options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
+    future<etcd::lock> lock_async(std::string_view name, const lock_options& options = {},
+                                  const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_async), c(), context, name.data(),
+                                           name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
+    }
 
     /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder.
     result<etcd::lock> try_lock(std::string_view name, const lock_options& options = {},
@@ -4863,6 +4900,12 @@ public:
     {
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock), c(), context, name.data(), name.size(),
                                           options.value_.data(), options.value_.size(), options.ttl_ms_);
+    }
+    future<etcd::lock> try_lock_async(std::string_view name, const lock_options& options = {},
+                                      const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock_async), c(), context, name.data(),
+                                           name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
 
     /// Locks, calls `job(const etcd::lock&)`, and unlocks, also if the job throws. Fails with status::lease_lost if the

@@ -123,6 +123,11 @@ impl<T> EventQueue<T> {
         }
     }
 
+    /// Whether there is a next item that is not `is_skipped`.
+    pub fn has_item(&self, is_skipped: impl Fn(&T) -> bool) -> bool {
+        self.state.lock().items.front().is_some_and(|(item, _)| !is_skipped(item))
+    }
+
     /// Takes the next item, if there is one.
     pub fn pop(&self) -> Option<T> {
         let item = self.state.lock().pop()?;

@@ -12,7 +12,7 @@
 //! reaches a lane through `lane/wakeup.rs`. `clock.rs` has timeouts and stall detection. `completion.rs` holds the
 //! result of an asynchronous call, `event_queue.rs` buffers watch events, and `callback/mod.rs` runs the application's
 //! callbacks. `poison.rs` disables a client after a panic. `context_end.rs` tells the application that a context has
-//! ended, and `hold.rs` ends contexts with a lease or a lock.
+//! ended, and `hold.rs` ends contexts with a lease or a lock. `waiter.rs` gives a wait its two forms.
 #![forbid(unsafe_code)]
 
 pub mod background;
@@ -24,6 +24,7 @@ pub mod context_end;
 pub mod event_queue;
 pub mod future;
 pub mod hold;
+mod inbox;
 pub mod lane;
 pub mod one_shot;
 pub mod park;
@@ -35,6 +36,7 @@ pub mod spawn;
 mod sync;
 pub mod thread;
 pub mod wait_group;
+pub mod waiter;
 mod waiting;
 
 pub use self::spawn::spawn;

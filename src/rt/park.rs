@@ -2,48 +2,13 @@
 //! cancellation or an event from another thread.
 
 use std::pin::{Pin, pin};
-use std::sync::{Arc, Condvar};
+use std::sync::Arc;
 use std::task::{Context, Poll, Wake, Waker};
 use std::time::Instant;
 
-use super::future::{First, first};
+use super::sync::{Condvar, Mutex};
 use super::waiting::wait_while;
-use super::{callback, clock};
-use crate::common::error::{Error, Result};
-use crate::common::mutex::Mutex;
 use crate::common::simulation;
-use crate::common::status::Status;
-
-/// Lets the blocking and the asynchronous form of a wait share one body, which awaits nothing but `Waiter::until`. The
-/// blocking form then needs neither a lane nor the background thread.
-#[derive(Clone, Copy)]
-pub enum Waiter {
-    /// The application's thread, inside `block`.
-    Thread,
-    /// A task on the background thread.
-    Task,
-}
-
-impl Waiter {
-    /// Returns the future's output, or `None` if `until` is reached first. Without `until`, waits indefinitely.
-    pub async fn until<F: Future>(self, future: F, until: Option<Instant>) -> Option<F::Output> {
-        match (self, until) {
-            (Waiter::Thread, _) => wait_until(future, until),
-            (Waiter::Task, None) => Some(future.await),
-            (Waiter::Task, Some(until)) => match first(pin!(future), pin!(clock::sleep_until(until))).await {
-                First::Left(output) => Some(output),
-                First::Right(()) => None,
-            },
-        }
-    }
-}
-
-/// Runs the blocking form of a wait.
-pub fn block<T, F: Future<Output = Result<T>>>(wait: impl FnOnce(Waiter) -> F) -> Result<T> {
-    callback::check_may_block()?;
-    poll_once(pin!(wait(Waiter::Thread)))
-        .unwrap_or_else(|| Err(Error::new(Status::Internal, "a blocking wait has no thread to wait on")))
-}
 
 /// Replaces `std::thread::park`, whose state is already destroyed in an exit handler or the destructor of a C++ global.
 struct Parker {

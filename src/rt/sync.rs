@@ -3,8 +3,9 @@
 pub use std::sync::Condvar;
 #[cfg(unix)]
 pub use std::sync::atomic::AtomicU8;
-#[cfg(unix)]
-pub use std::sync::atomic::Ordering;
+#[cfg(all(target_os = "linux", target_pointer_width = "64"))]
+pub use std::sync::atomic::AtomicU32;
+pub use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 pub use crate::common::mutex::{Mutex, MutexGuard};
 pub use crate::ffi::process::id as process_id;

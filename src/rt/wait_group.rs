@@ -1,11 +1,10 @@
 //! Counts running calls, so that other threads can wait until there are none.
 
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Condvar};
+use std::sync::Arc;
 use std::time::Instant;
 
+use super::sync::{AtomicBool, AtomicUsize, Condvar, Mutex, Ordering};
 use super::waiting::wait_while;
-use crate::common::mutex::Mutex;
 
 /// Counting is lock-free, because every call does it. All accesses are `SeqCst`, so either the last call sees the
 /// waiter or the waiter sees a count of zero.

@@ -1,6 +1,7 @@
 // A configuration that reloads itself. Settings that were written together are always loaded together.
 #include <etcd_client.hpp>
 
+#include <chrono>
 #include <cstdlib>
 #include <iostream>
 #include <string>
@@ -13,10 +14,18 @@ try {
     client.kv().commit(etcd::txn().put(host, "db1").put(port, "5432")).value();
 
     const auto mirror = client.mirror(prefix).value();
+    // Without a deadline, a wrong address or CA would keep the program from ever starting.
+    mirror.wait(0, etcd::context::with_timeout(std::chrono::seconds(10))).value();
     std::int64_t revision = 0;
     // A server would run this loop in a thread, and end it with a context or by closing the client.
     for (int round = 0; round < 3; round++) {
-        mirror.changed(revision).value();
+        auto changed = mirror.changed(revision);
+        // A refusal may pass, such as one during a change of the password. The mirror keeps trying, with pauses.
+        while (changed.error().status() == etcd::status::api) {
+            std::cerr << "the settings may be old: " << changed.error().message() << '\n';
+            changed = mirror.changed(revision);
+        }
+        changed.value();
         const auto settings = mirror.snapshot().value();
         revision = settings.revision();
         std::cout << "loaded";

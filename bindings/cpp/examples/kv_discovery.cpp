@@ -1,6 +1,7 @@
 // Service discovery with a local table: each request finds an instance without asking etcd, also during an outage.
 #include <etcd_client.hpp>
 
+#include <chrono>
 #include <cstdlib>
 #include <iostream>
 #include <string>
@@ -30,7 +31,7 @@ try {
     const auto second = start_instance(client, "web/2", "web2:80");
 
     const auto table = client.mirror(services).value();
-    table.wait().value();
+    table.wait(0, etcd::context::with_timeout(std::chrono::seconds(10))).value();
     route(table, "web", 0);
     route(table, "web", 1);
 

@@ -53,6 +53,8 @@ int main()
              watch_loops_end,
              watch_callbacks_get_batches,
              mirrors_read_like_maps,
+             waits_have_futures,
+             a_poll_uses_up_one_wakeup,
              leases_are_granted_and_resumed,
              locks_end_with_their_scope,
              lost_locks_are_reported,

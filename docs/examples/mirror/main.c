@@ -23,8 +23,10 @@ int main(void)
     if (status == ETCD_OK)
         status = etcd_kv_put(client, NULL, "settings/host", ETCD_STRLEN, "db1", ETCD_STRLEN, NULL, NULL, &error);
 
+    etcd_context *start = etcd_context_with_timeout_ms(NULL, 10000);
     if (status == ETCD_OK) status = etcd_mirror_new(client, "settings/", ETCD_STRLEN, &mirror, &error);
-    if (status == ETCD_OK) status = etcd_mirror_wait(mirror, NULL, 0, &error); /* for the first state */
+    if (status == ETCD_OK) status = etcd_mirror_wait(mirror, start, 0, &error); /* for the first state */
+    etcd_context_free(start);
     if (status == ETCD_OK) status = print_host(mirror, &error); /* calls etcd_mirror_get */
 
     if (status == ETCD_OK)

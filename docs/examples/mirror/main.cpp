@@ -1,6 +1,7 @@
 // Reads a setting from memory, before and after it changes.
 #include <etcd_client.hpp>
 
+#include <chrono>
 #include <iostream>
 
 int main()
@@ -9,7 +10,7 @@ try {
     client.kv().put("settings/host", "db1").value();
 
     const auto settings = client.mirror("settings/").value();
-    settings.wait().value(); // for the first state
+    settings.wait(0, etcd::context::with_timeout(std::chrono::seconds(10))).value(); // for the first state
     std::cout << "host: " << settings["settings/host"].value_or("none") << '\n';
 
     const auto written = client.kv().put("settings/host", "db2").value();

@@ -22,8 +22,8 @@ use crate::common::status::Status;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::context::{Context, within};
 use crate::rt::future::{First, first};
-use crate::rt::park::Waiter;
-use crate::rt::{callback, clock, park};
+use crate::rt::waiter::Waiter;
+use crate::rt::{callback, clock};
 use crate::types::kv::events::{EventsClaim, Receive};
 use crate::types::kv::options::{Reports, WatchSettings, WatcherOptions, conflict};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
@@ -75,7 +75,7 @@ impl KvWatcher {
     pub fn ready(&self, context: Option<&Context>) -> Result<()> {
         let _entered = self.lifecycle.enter();
         let context = context.cloned().or_else(|| within(None, self.lifecycle.client.cluster.config.request_timeout));
-        park::block(|waiter| self.wait_until_created(waiter, context.as_ref()))
+        Waiter::block(|waiter| self.wait_until_created(waiter, context.as_ref()))
     }
 
     /// The asynchronous form of `ready`.
@@ -95,7 +95,7 @@ impl KvWatcher {
         callback::check_may_block()?;
         let _entered = self.lifecycle.enter();
         let _reader = self.enter(Reader::Thread)?;
-        park::block(|waiter| self.wait(waiter, context, &Inbox::poll))?;
+        Waiter::block(|waiter| self.wait(waiter, context, &Inbox::poll))?;
         self.take(receive)
     }
 

@@ -35,7 +35,7 @@ use crate::compat;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
-use crate::rt::park::Waiter;
+use crate::rt::waiter::Waiter;
 use crate::rt::{callback, clock, park};
 use crate::types::keys::WatchOptions;
 use crate::types::response::Response;
@@ -68,7 +68,7 @@ impl Watcher {
         callback::check_may_block()?;
         let _entered = self.lifecycle.enter();
         let reader = self.enter(Reader::Thread, context)?;
-        park::block(|waiter| self.wait(waiter, context))?;
+        Waiter::block(|waiter| self.wait(waiter, context))?;
         self.take(reader.call, receive)
     }
 
@@ -77,15 +77,28 @@ impl Watcher {
         let pending = PendingCall::new(Context::for_call(context, None), false);
         let _starting = pending.result.clone();
         let reader = self.enter(Reader::future(&pending), Some(&pending.context))?;
+        // Otherwise each event of a backlog would cost two switches between threads.
+        if self.events.has_item(|event| self.is_skipped(event)) {
+            pending.result.complete(Ok(self.claim(reader)));
+            return Ok(pending);
+        }
         let client = self.lifecycle.client.clone();
-        client.start(Call::wait(|context| self.claim(reader, context)), &pending)?;
+        let wait = |context: Option<Context>| async move {
+            self.wait(Waiter::Task, context.as_ref()).await?;
+            Ok(self.claim(reader))
+        };
+        client.start(Call::wait(wait), &pending)?;
         Ok(pending)
     }
 
-    async fn claim(self: Arc<Self>, reader: ReadGuard, context: Option<Context>) -> Result<Value> {
-        self.wait(Waiter::Task, context.as_ref()).await?;
+    fn claim(self: Arc<Self>, reader: ReadGuard) -> Value {
         let call = reader.call;
-        Ok(Value::Event(Box::new(move |receive| self.take(call, receive))))
+        Value::Event(Box::new(move |receive| self.take(call, receive)))
+    }
+
+    /// Whether a call waits through this outage.
+    fn is_skipped(&self, event: &Result<Response>) -> bool {
+        self.lifecycle.client.cluster.config.waits_for_ready && event.as_ref().is_err_and(may_be_starting)
     }
 
     fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard> {
@@ -97,9 +110,7 @@ impl Watcher {
     /// Starts the watch, and waits until the queue begins with an event or an error for the reader.
     async fn wait(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
         let started = clock::read();
-        let waits_for_ready = self.lifecycle.client.cluster.config.waits_for_ready;
-        let is_skipped = |event: &Result<Response>| waits_for_ready && event.as_ref().is_err_and(may_be_starting);
-        let mut filled = pin!(self.events.filled(is_skipped));
+        let mut filled = pin!(self.events.filled(|event| self.is_skipped(event)));
         // The wait begins before the task starts, because the task reports an outage only to a waiting reader.
         let mut has_event = park::poll_once(filled.as_mut());
         self.start_task()?;

@@ -14,6 +14,7 @@ use super::message::{Malformed, MessageBuffer};
 use super::request::GrpcRequest;
 use super::status::Refusal;
 use super::stream::Stream;
+use crate::common::faults;
 use crate::rt::clock;
 
 /// How long a call relies on other threads before it looks at the socket itself. This is the delay that a stuck thread
@@ -42,7 +43,7 @@ impl Call {
         let now = clock::now();
         let (id, response_time) = channel.add(Stream::new(request, max_response), now);
         let interval = response_time.saturating_mul(RESPONSE_TIMES_BEFORE_TAKEOVER);
-        let interval = interval.clamp(MIN_TAKEOVER_INTERVAL, MAX_TAKEOVER_INTERVAL);
+        let interval = faults::takeover_interval(interval.clamp(MIN_TAKEOVER_INTERVAL, MAX_TAKEOVER_INTERVAL));
         let takeover_at = now.checked_add(interval).filter(|_| channel.sharing() == Sharing::Threads);
         Call { channel, id, started_at: now, takeover_at, may_be_processed: None }
     }
@@ -59,6 +60,7 @@ impl Call {
         let now = clock::now();
         let is_overdue = *takeover_at <= now;
         if is_overdue {
+            faults::on_takeover();
             *takeover_at = now + now.saturating_duration_since(self.started_at).min(MAX_TAKEOVER_INTERVAL);
         }
         let polled = self.channel.poll(self.id, context, is_overdue, is_ready);

@@ -25,10 +25,10 @@ use crate::client::call::Call;
 use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
-use crate::rt::park::Waiter;
-use crate::rt::{clock, park};
+use crate::rt::waiter::Waiter;
 use crate::types::kv::options::{GetOptions, non_negative};
 use crate::types::kv::response::LocalResponse;
 use crate::types::value::ChangeClaim;
@@ -102,7 +102,7 @@ impl Mirror {
 
     /// Waits until the mirror has all changes up to `revision`.
     pub fn wait(&self, context: Option<&Context>, revision: i64) -> Result<()> {
-        park::block(|waiter| self.wait_for_revision(waiter, context, revision))
+        Waiter::block(|waiter| self.wait_for_revision(waiter, context, revision))
     }
 
     /// The asynchronous form of `wait`.
@@ -136,7 +136,7 @@ impl Mirror {
     /// Waits for a change after `known_revision`, and returns the mirror's revision.
     pub fn changed(&self, context: Option<&Context>, known_revision: i64) -> Result<i64> {
         let known_replacements = self.known_replacements.load(Ordering::Acquire);
-        park::block(|waiter| self.wait_for_change(waiter, context, known_revision, known_replacements))
+        Waiter::block(|waiter| self.wait_for_change(waiter, context, known_revision, known_replacements))
             .map(|change| self.report(change))
     }
 

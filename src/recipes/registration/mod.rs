@@ -31,8 +31,7 @@ use crate::common::status::Status;
 use crate::rt::context::Context;
 use crate::rt::future::first;
 use crate::rt::hold::End;
-use crate::rt::park;
-use crate::rt::park::Waiter;
+use crate::rt::waiter::Waiter;
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::range::KeyRange;
@@ -125,7 +124,7 @@ impl Registration {
 
     /// Waits until etcd has confirmed the key and its value, at some moment during this call.
     pub fn wait(&self, context: Option<&Context>) -> Result<()> {
-        park::block(|waiter| async move {
+        Waiter::block(|waiter| async move {
             let _running = self.client.enter()?;
             self.wait_for_answer(waiter, self.client.call_context(context)).await
         })

@@ -8,8 +8,8 @@ use std::time::Instant;
 use super::deferred;
 use super::queue::{CallbackQueue, Job, PollTimeout};
 use crate::common::error::{Error, Result};
-use crate::common::mutex::Mutex;
 use crate::common::status::Status;
+use crate::rt::sync::Mutex;
 use crate::rt::thread::JoinableThread;
 
 #[derive(Default)]

@@ -2,10 +2,10 @@
 //! whose responses arrived together. With a call for each, the first woken thread would take the waker's processor.
 
 use std::cell::Cell;
-use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use crate::ffi::futex;
+use crate::rt::sync::{AtomicU32, Ordering};
 
 const GROUPS: usize = 8;
 const GROUP_SIZE: usize = u32::BITS as usize;
@@ -13,7 +13,7 @@ const GROUP_SIZE: usize = u32::BITS as usize;
 /// Counts the wakeups of each group, so that a thread does not go to sleep after its own.
 static WAKEUPS: [AtomicU32; GROUPS] = [const { AtomicU32::new(0) }; GROUPS];
 
-static SLEEPERS: AtomicUsize = AtomicUsize::new(0);
+static SLEEPERS: AtomicU32 = AtomicU32::new(0);
 
 thread_local! {
     /// The bits to wake in each group, while `together` runs.
@@ -28,7 +28,7 @@ pub struct Sleeper {
 
 impl Default for Sleeper {
     fn default() -> Sleeper {
-        let number = SLEEPERS.fetch_add(1, Ordering::Relaxed);
+        let number = SLEEPERS.fetch_add(1, Ordering::Relaxed) as usize;
         Sleeper { group: number / GROUP_SIZE % GROUPS, bit: 1 << (number % GROUP_SIZE) }
     }
 }

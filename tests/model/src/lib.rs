@@ -1,13 +1,39 @@
-//! Compiles the synchronization code of `src/rt`, unchanged, against loom's locks and atomics.
+//! Compiles the synchronization code of `src/rt`, unchanged, against loom's locks and atomics. The other files of this
+//! folder replace what that code imports.
 // Their unit tests belong to the library, and are compiled there.
 #![cfg(not(test))]
+
+// `deferred.rs` names tokio's runtime.
+extern crate self as tokio;
+
+#[macro_use]
+mod local;
+pub mod common;
+pub mod ffi;
+pub mod runtime;
+pub mod sync;
+pub mod thread;
 
 #[path = "../../../src/rt"]
 pub mod rt {
     pub mod completion;
+    pub mod inbox;
+    pub mod park;
+    pub mod wait_group;
     pub mod waiting;
 
+    pub use crate::{sync, thread};
+
+    /// A lane on 64-bit Linux.
     pub mod lane {
+        pub mod sleeper;
+        pub mod wakeup;
+    }
+
+    /// A lane on other systems.
+    #[path = "lane"]
+    #[expect(clippy::duplicate_mod, reason = "the same wakeup is checked with each sleeper")]
+    pub mod portable_lane {
         #[path = "sleeper_portable.rs"]
         pub mod sleeper;
         pub mod wakeup;
@@ -21,94 +47,37 @@ pub mod rt {
         }
     }
 
-    /// Replaces `src/rt/sync.rs`.
-    pub mod sync {
-        pub use loom::sync::atomic::{AtomicU8, Ordering};
-        pub use loom::sync::{Condvar, MutexGuard};
-        pub use std::process::id as process_id;
-
-        #[derive(Default)]
-        pub struct Mutex<T>(loom::sync::Mutex<T>);
-
-        impl<T> Mutex<T> {
-            pub fn new(value: T) -> Mutex<T> {
-                Mutex(loom::sync::Mutex::new(value))
-            }
-
-            pub fn lock(&self) -> MutexGuard<'_, T> {
-                self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
-            }
-        }
-    }
-
-    /// Replaces `src/rt/callback/mod.rs`, because loom's threads need loom's thread-local storage.
+    /// Replaces `src/rt/callback/mod.rs`, which needs the library's handling of panics.
     pub mod callback {
+        pub mod deferred;
         pub mod queue;
         pub mod task;
+        pub mod thread;
 
         use std::cell::Cell;
 
-        loom::thread_local! {
-            static CALLED: Cell<u64> = Cell::new(0);
+        thread_local! {
+            static CALLED: Cell<u64> = const { Cell::new(0) };
         }
 
         pub fn call<T>(callback: impl FnOnce() -> T) -> T {
-            CALLED.with(|called| called.set(called.get() + 1));
+            CALLED.set(CALLED.get() + 1);
             callback()
         }
 
         pub fn called() -> u64 {
-            CALLED.with(Cell::get)
+            CALLED.get()
         }
     }
 }
 
-/// Replaces `src/common`: no simulation runs here.
-pub mod common {
-    pub mod simulation {
-        pub trait Simulation {
-            fn wait_while(&self, condition: &mut dyn FnMut() -> bool, until: Option<std::time::Instant>);
-        }
-
-        pub fn current() -> Option<&'static dyn Simulation> {
-            None
-        }
-    }
-}
-
-/// Replaces `src/ffi` with a model of a readiness descriptor.
-pub mod ffi {
-    pub mod readiness {
-        use loom::sync::{Condvar, Mutex};
-
-        #[derive(Default)]
-        pub struct Readiness {
-            is_raised: Mutex<bool>,
-            raised: Condvar,
-        }
-
-        impl Readiness {
-            pub fn new() -> Option<Readiness> {
-                Some(Readiness::default())
-            }
-
-            /// Blocks until the descriptor is readable, which stands in for `poll`.
-            pub fn descriptor(&self) -> i32 {
-                let mut is_raised = self.is_raised.lock().expect("unpoisoned");
-                while !*is_raised {
-                    is_raised = self.raised.wait(is_raised).expect("unpoisoned");
-                }
-                0
-            }
-
-            pub fn raise(&self) {
-                *self.is_raised.lock().expect("unpoisoned") = true;
-                self.raised.notify_all();
-            }
-
-            pub fn lower(&self) {
-                *self.is_raised.lock().expect("unpoisoned") = false;
-            }
-        }
-    }
+/// Checks the interleavings in which threads are preempted up to `preemptions` times. More would add thousands of runs,
+/// but no new behaviour.
+pub fn check(preemptions: usize, test: impl Fn() + Send + Sync + 'static) {
+    let mut model = loom::model::Builder::new();
+    model.preemption_bound = Some(preemptions);
+    model.check(move || {
+        sync::create_statics();
+        test();
+    });
 }

@@ -168,3 +168,37 @@ fn two_wakeups_wake_two_threads() {
         assert!(!flag.0.load(Ordering::SeqCst));
     });
 }
+
+/// Polls as the C++ header does: one callback at a time, until there is none.
+fn poll_singly(queue: &Queue) {
+    let mut timeout = PollTimeout::Infinite;
+    while queue.poll(timeout, 1) > 0 {
+        timeout = PollTimeout::Zero;
+    }
+}
+
+#[test]
+fn a_thread_that_polls_one_callback_at_a_time_leaves_the_wakeup_of_another() {
+    etcd_test_model::check(3, || {
+        let ((queue, _), counts) = (queue(), Counts::new());
+        push(&queue, counts.job());
+        let pollers = [queue.clone(), queue.clone()].map(|queue| thread::spawn(move || poll_singly(&queue)));
+        queue.wakeup();
+        queue.wakeup();
+        pollers.into_iter().for_each(|poller| poller.join().expect("no panic"));
+        assert_eq!(counts.get(), (1, 1));
+    });
+}
+
+#[test]
+fn a_job_that_only_frees_user_data_uses_up_no_wakeup() {
+    etcd_test_model::check(3, || {
+        let (queue, _) = queue();
+        push(&queue, Box::new(|| {}));
+        let pollers =
+            [queue.clone(), queue.clone()].map(|queue| thread::spawn(move || queue.poll(PollTimeout::Infinite, 1)));
+        queue.wakeup();
+        queue.wakeup();
+        pollers.into_iter().for_each(|poller| assert_eq!(poller.join().expect("no panic"), 0));
+    });
+}

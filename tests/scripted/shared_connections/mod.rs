@@ -10,6 +10,7 @@ mod parallel;
 mod stopping;
 mod stream_limits;
 mod stuck_callers;
+mod wakeups;
 
 use std::sync::Barrier;
 use std::thread;

@@ -84,10 +84,14 @@ fn run_many(seeds: impl Iterator<Item = u64> + Send + 'static) -> bool {
     let (began, mut shown_at) = (Instant::now(), Instant::now());
     let show = |summary: &Summary| {
         let (seconds, failed) = (began.elapsed().as_secs_f64(), summary.failed_seeds());
+        // The seeds are named at once, so that a search that is cut off has still told them.
+        let last: Vec<String> = failed.iter().rev().take(5).map(|seed| format!(" {seed}")).collect();
         println!(
-            "{seconds:.0} s: {} schedules, {:.1} a second, {failed} failed",
+            "{seconds:.0} s: {} schedules, {:.1} a second, {} failed{}",
             summary.schedules,
-            summary.schedules as f64 / seconds
+            summary.schedules as f64 / seconds,
+            failed.len(),
+            last.concat()
         );
     };
     let summary = search::search(seeds, |summary| {

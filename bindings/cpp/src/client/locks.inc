@@ -6,6 +6,12 @@
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock), c(), context, name.data(), name.size(),
                                           options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
+    future<etcd::lock> lock_async(std::string_view name, const lock_options& options = {},
+                                  const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_async), c(), context, name.data(),
+                                           name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
+    }
 
     /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder.
     result<etcd::lock> try_lock(std::string_view name, const lock_options& options = {},
@@ -13,6 +19,12 @@
     {
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock), c(), context, name.data(), name.size(),
                                           options.value_.data(), options.value_.size(), options.ttl_ms_);
+    }
+    future<etcd::lock> try_lock_async(std::string_view name, const lock_options& options = {},
+                                      const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock_async), c(), context, name.data(),
+                                           name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
 
     /// Locks, calls `job(const etcd::lock&)`, and unlocks, also if the job throws. Fails with status::lease_lost if the

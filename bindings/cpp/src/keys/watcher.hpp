@@ -34,6 +34,10 @@ public:
         return detail::call<response>("etcd_watcher_next",
                                       [&](auto... out) { return etcd_watcher_next(get(), context.get(), out...); });
     }
+    future<response> next_async(const context& context = etcd::context()) const
+    {
+        return detail::begin_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_watcher_next_async), get(), context);
+    }
 
     /// Calls `receive(const etcd::watch_event&)` for each event and error, in order, inside queue::poll on `queue`.
     /// `receive` is destroyed after its last call, or when this call fails, or when the queue is destroyed, which ends

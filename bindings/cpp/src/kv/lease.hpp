@@ -148,6 +148,10 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_wait), get(), context);
     }
+    future<void> wait_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_wait_async), get(), context);
+    }
 
     /// Changes the value in the background.
     result<void> set_value(bytes_view value) const
@@ -160,4 +164,10 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_close), get(), context);
     }
+    /// Keep the registration until the future is ready. Destroying it earlier ends the call with status::closed.
+    future<void> close_async(const etcd::context& context = {}) const&
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_close_async), get(), context);
+    }
+    future<void> close_async(const etcd::context& context = {}) const&& = delete;
 };

@@ -58,15 +58,24 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_wait), get(), context, revision);
     }
+    future<void> wait_async(std::int64_t revision = 0, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_wait_async), get(), context, revision);
+    }
 
     /// Waits until the mirror has all that was committed before this call.
     result<void> sync(const etcd::context& context = {}) const { return wait(-1, context); }
+    future<void> sync_async(const etcd::context& context = {}) const { return wait_async(-1, context); }
 
     /// Waits until a key has changed after `known_revision`, and returns the mirror's revision. 0 waits for the first
     /// state.
     result<std::int64_t> changed(std::int64_t known_revision, const etcd::context& context = {}) const
     {
         return detail::call_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_changed), get(), context, known_revision);
+    }
+    future<std::int64_t> changed_async(std::int64_t known_revision, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_changed_async), get(), context, known_revision);
     }
 
     /// Like kv_client::get, but from memory.

@@ -103,6 +103,10 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_ready), get(), context);
     }
+    future<void> ready_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_ready_async), get(), context);
+    }
 
     /// Waits for the next batch, indefinitely if there is no context.
     result<kv_events> next(const etcd::context& context = {}) const

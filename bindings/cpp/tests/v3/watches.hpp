@@ -86,3 +86,42 @@ static void mirrors_read_like_maps(const etcd::client& client)
     for (const auto& [key, value] : snapshot) CHECK(snapshot[key] == value, "it finds each key");
     for (const auto key : {"", "m/b", "m/d", "n"}) CHECK(!snapshot[key], "and no other");
 }
+
+static void waits_have_futures(const etcd::client& client)
+{
+    const auto mirror = client.mirror("m/").value();
+    mirror.wait_async().await().value();
+    const auto change = mirror.changed_async(mirror.revision());
+    const auto watcher = client.kv().watch("m/a").value();
+    watcher.ready_async().await().value();
+    const auto registration = client.register_key("m/a", "1").value();
+    registration.wait_async().await().value();
+    const auto revision = watcher.next().value().revision();
+    CHECK(change.await().value() >= revision, "the watcher and the mirror have the registered key");
+    registration.close_async().await().value();
+    mirror.sync_async().await().value();
+    CHECK(!mirror.contains("m/a"), "it is gone after the close");
+
+    const auto keys = client.watch("/k", etcd::watcher_options().after_index(client.set("/k", "1").value().index())).value();
+    const auto next = keys.next_async();
+    client.set("/k", "2").value();
+    const auto event = next.await().value();
+    CHECK_EQUAL("2", event.node().value(), "the next event of the keys API");
+
+    const auto lock = client.lock_async("job", etcd::lock_options().value("me")).await().value();
+    const auto refused = client.try_lock_async("job").await().error();
+    CHECK(refused.status() == etcd::status::locked && refused.kv().value() == "me", "a try finds the holder");
+}
+
+static void a_poll_uses_up_one_wakeup(const etcd::client& client)
+{
+    const etcd::queue queue;
+    const auto ready = client.kv().get_async("a");
+    ready.wait().value();
+    ready.on_ready(queue, [](const etcd::result<etcd::kv_response>&) {}).value();
+    queue.wakeup();
+    queue.wakeup();
+    CHECK_EQUAL(1, queue.poll_or_wait().value(), "the first poll runs the callback");
+    const auto before = std::chrono::steady_clock::now();
+    CHECK(queue.poll_for(30s).value() == 0 && std::chrono::steady_clock::now() - before < 30s, "the second wakeup is left for the next");
+}

@@ -68,8 +68,8 @@ impl Summary {
         }
     }
 
-    pub fn failed_seeds(&self) -> usize {
-        self.failures.values().flatten().collect::<BTreeSet<_>>().len()
+    pub fn failed_seeds(&self) -> BTreeSet<u64> {
+        self.failures.values().flatten().copied().collect()
     }
 
     /// The pairs of faults that can meet, the rarest first.
