@@ -31,7 +31,7 @@ pub fn here(_site: Site, _subject: &[u8]) {}
 
 #[cfg(not(feature = "test-faults"))]
 #[inline(always)]
-pub fn takeover_interval(usual: std::time::Duration) -> std::time::Duration {
+pub fn postponed(usual: std::time::Duration) -> std::time::Duration {
     usual
 }
 
@@ -42,7 +42,7 @@ pub fn on_takeover() {}
 #[cfg(feature = "test-faults")]
 pub use armed::{here, panic_once};
 #[cfg(feature = "test-faults")]
-pub use takeovers::{count_takeovers, on_takeover, takeover_interval};
+pub use takeovers::{count_takeovers, on_takeover, postponed};
 
 #[cfg(feature = "test-faults")]
 mod takeovers {
@@ -54,7 +54,7 @@ mod takeovers {
         static COUNT: Cell<usize> = const { Cell::new(0) };
     }
 
-    /// Runs `calls`, and returns how often they took over their connection. Each call first relies on other threads for
+    /// Runs `calls`, and returns how often they took over their connection. No timer wakes a call within
     /// `interval`. If servers and threads need far less, each takeover finds work for which nobody was woken.
     pub fn count_takeovers(interval: Duration, calls: impl FnOnce()) -> usize {
         INTERVAL.set(Some(interval));
@@ -64,8 +64,8 @@ mod takeovers {
         COUNT.get()
     }
 
-    pub fn takeover_interval(usual: Duration) -> Duration {
-        INTERVAL.get().unwrap_or(usual)
+    pub fn postponed(usual: Duration) -> Duration {
+        usual.max(INTERVAL.get().unwrap_or_default())
     }
 
     pub fn on_takeover() {

@@ -43,7 +43,7 @@ impl Call {
         let now = clock::now();
         let (id, response_time) = channel.add(Stream::new(request, max_response), now);
         let interval = response_time.saturating_mul(RESPONSE_TIMES_BEFORE_TAKEOVER);
-        let interval = faults::takeover_interval(interval.clamp(MIN_TAKEOVER_INTERVAL, MAX_TAKEOVER_INTERVAL));
+        let interval = faults::postponed(interval.clamp(MIN_TAKEOVER_INTERVAL, MAX_TAKEOVER_INTERVAL));
         let takeover_at = now.checked_add(interval).filter(|_| channel.sharing() == Sharing::Threads);
         Call { channel, id, started_at: now, takeover_at, may_be_processed: None }
     }

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use super::admission::SLOW_AFTER;
 use super::wakeup::Wakeup;
+use crate::common::faults;
 use crate::common::simulation;
 use crate::ffi::poll;
 use crate::ffi::poll::{Interest, PollFd};
@@ -153,7 +154,7 @@ impl<'a> ActiveCall<'a> {
         let Some((mut interests, next_timer)) = taken else { return };
         let next = [next_timer, self.slow_at].into_iter().flatten().min();
         // The iteration may have taken a while, so the cached time is not good enough.
-        let timeout = || next.map(|next| next.saturating_duration_since(clock::read()));
+        let timeout = || next.map(|next| faults::postponed(next.saturating_duration_since(clock::read())));
         if interests.is_empty() {
             if wakeup.sleep(timeout()) {
                 self.tasks_suspended_at = None;
