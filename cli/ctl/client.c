@@ -3,6 +3,7 @@
 #include "client.h"
 
 #include "../output.h"
+#include "compat.h"
 #include "errors.h"
 #include "login.h"
 #include "text.h"
@@ -165,6 +166,7 @@ etcd_config *new_config(void)
     etcd_config *created = allocated(etcd_config_new());
 
     etcd_config_set_protocol(created, ETCD_PROTOCOL_V3);
+    etcd_config_set_wait_for_ready(created, waits_for_etcd());
     set_max_response(created);
     etcd_config_set_log_language(created, ETCD_LANGUAGE_ETCDC);
     if (is_on(settings, DEBUG_LOG)) accept_flag(settings, DEBUG_LOG, etcd_config_set_log(created, ETCD_LOG_DEBUG, print_log, NULL, NULL));

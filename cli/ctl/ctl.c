@@ -2,6 +2,7 @@
 
 #include "client.h"
 #include "commands.h"
+#include "compat.h"
 #include "errors.h"
 #include "format.h"
 #include "not_offered.h"
@@ -27,7 +28,7 @@ bool ctl_has_command(const char *word)
     return false;
 }
 
-static int run_command(const struct command *command, struct command_line *line)
+static int run_command(const struct command *command, struct command_line *line, bool is_named_etcdctl)
 {
     char *api = read_variable("ETCDCTL_API");
 
@@ -37,6 +38,7 @@ static int run_command(const struct command *command, struct command_line *line)
     accept_command(command, line);
     read_environment(line);
     choose_format(line);
+    choose_compat(line, is_named_etcdctl);
     /* Refused before the command, so that nothing is changed without being reported. */
     if (output.format == TABLE && command->run != ctl_member_list && strcmp(command->name, "endpoint") != 0)
         fail(CTL_BAD_FEATURE, "only 'member list' and the endpoint commands have -w table");
@@ -48,7 +50,7 @@ static int run_command(const struct command *command, struct command_line *line)
     return code;
 }
 
-static int run_line(struct command_line *line)
+static int run_line(struct command_line *line, bool is_named_etcdctl)
 {
     bool wants_help = line->count > 0 && strcmp(line->arguments[0].text, "help") == 0;
 
@@ -57,7 +59,7 @@ static int run_line(struct command_line *line)
     const struct command *command = find_command(line);
     const char *group = line->count > 0 ? line->arguments[0].text : NULL;
 
-    if (command && !wants_help && !is_on(line, HELP)) return run_command(command, line);
+    if (command && !wants_help && !is_on(line, HELP)) return run_command(command, line, is_named_etcdctl);
     if (!command && group && !ctl_has_command(group)) fail(CTL_ERROR, "unknown command '%s'; 'etcdc ctl --help' lists them", group);
     if (!command && line->count > 1)
         fail(CTL_ERROR, "%s has no command '%s'; 'etcdc ctl %s' lists them", group, line->arguments[1].text, group);
@@ -77,9 +79,9 @@ int ctl_main(int count, char **words, int position)
     for (int i = 1; i < count; i++)
         if (i != position) own[own_count++] = (struct word){words[i], strlen(words[i])};
 
-    refuse_if_not_offered(own_count, own);
+    leave_if_not_offered(own_count, own);
     struct command_line line = split_command_line(own_count, own);
-    int code = run_line(&line);
+    int code = run_line(&line, position == 0);
     free_command_line(&line);
     free(own);
     flush_or_fail();

@@ -4,6 +4,7 @@
 #include "../interruption.h"
 #include "client.h"
 #include "commands.h"
+#include "compat.h"
 #include "errors.h"
 #include "timing.h"
 
@@ -24,6 +25,15 @@ struct defragmentation {
 static int64_t given_timeout_ms(const struct command_line *line)
 {
     return line->flags[COMMAND_TIMEOUT] ? etcd_client_request_timeout_ms(client()) : 0;
+}
+
+/* A call that names its member never waits for it, so one that names none comes first. The next call reports any failure. */
+static void wait_for_member(etcd_client *member)
+{
+    etcd_member_status *status = NULL;
+
+    if (waits_for_etcd()) etcd_maintenance_status(member, NULL, NULL, &status, NULL);
+    etcd_member_status_free(status);
 }
 
 /* etcd reports nothing until it has finished, so only the time can be shown. */
@@ -59,6 +69,7 @@ int ctl_defrag(const struct command_line *line)
 
     for (size_t i = 0; i < etcd_strings_len(endpoints); i++) {
         etcd_client *member = client_of_endpoint(etcd_strings_get(endpoints, i));
+        wait_for_member(member);
         etcd_context *context = timeout_ms > 0 ? etcd_context_with_timeout_ms(NULL, timeout_ms) : etcd_context_new(NULL);
         struct defragmentation work = {etcd_strings_get(endpoints, i), i + 1, etcd_strings_len(endpoints), now_seconds(), context};
         etcd_error *error = NULL;
@@ -102,6 +113,7 @@ int ctl_snapshot_save(const struct command_line *line)
     etcd_error *error = NULL;
     double shown_at = 0;
 
+    wait_for_member(client());
     /* Unlike the snapshot, this request has a timeout, which a silent member needs. */
     check_as(CTL_INTERRUPTED, etcd_maintenance_status(client(), NULL, url, &member, &error), &error);
     /* A signal must not leave the temporary file behind. */

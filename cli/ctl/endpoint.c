@@ -2,6 +2,7 @@
 #include "alarm.h"
 #include "client.h"
 #include "commands.h"
+#include "compat.h"
 #include "errors.h"
 #include "format.h"
 #include "json.h"
@@ -13,6 +14,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* Those of etcdctl 3.4 and 3.5, for `endpoint status`. */
+static bool has_old_columns;
 
 /* Prints the result of one endpoint, or adds it to the table. Returns whether the endpoint is well. */
 typedef bool endpoint_function(const struct command_line *line, const char *endpoint, etcd_client *member, struct table *table);
@@ -158,17 +162,20 @@ static void add_status_row(struct table *table, const char *endpoint, const etcd
     add_cell(table, endpoint);
     add_cell(table, etcd_member_status_member_id(status));
     add_cell(table, etcd_member_status_version(status));
-    add_cell(table, etcd_member_status_storage_version(status));
+    if (!has_old_columns) add_cell(table, etcd_member_status_storage_version(status));
     take_cell(table, text_size(size));
-    take_cell(table, text_size(in_use));
-    take_cell(table, text_printf("%" PRIu64 "%%", in_use < size ? 100 - in_use * 100 / size : 0));
-    take_cell(table, text_size((uint64_t)etcd_member_status_db_quota(status)));
+    if (!has_old_columns) {
+        take_cell(table, text_size(in_use));
+        take_cell(table, text_printf("%" PRIu64 "%%", in_use < size ? 100 - in_use * 100 / size : 0));
+        take_cell(table, text_size((uint64_t)etcd_member_status_db_quota(status)));
+    }
     add_cell(table, bool_text(strcmp(etcd_member_status_member_id(status), etcd_member_status_leader_id(status)) == 0));
     add_cell(table, bool_text(etcd_member_status_is_learner(status)));
     take_cell(table, text_printf("%" PRIu64, etcd_member_status_raft_term(status)));
     take_cell(table, text_printf("%" PRIu64, etcd_member_status_raft_index(status)));
     take_cell(table, text_printf("%" PRIu64, etcd_member_status_raft_applied_index(status)));
     take_cell(table, text_joined(etcd_member_status_errors(status), ", "));
+    if (has_old_columns) return;
     add_cell(table, etcd_member_status_downgrade_version(status));
     add_cell(table, bool_text(etcd_member_status_is_downgrading(status)));
 }
@@ -192,7 +199,11 @@ int ctl_endpoint_status(const struct command_line *line)
     struct table table = {.titles = {"ENDPOINT", "ID", "VERSION", "STORAGE VERSION", "DB SIZE", "IN USE", "PERCENTAGE NOT IN USE", "QUOTA",
                                      "IS LEADER", "IS LEARNER", "RAFT TERM", "RAFT INDEX", "RAFT APPLIED INDEX", "ERRORS",
                                      "DOWNGRADE TARGET VERSION", "DOWNGRADE ENABLED"}};
-    return for_each_endpoint(line, ask_status, table);
+    struct table old_table = {.titles = {"ENDPOINT", "ID", "VERSION", "DB SIZE", "IS LEADER", "IS LEARNER", "RAFT TERM", "RAFT INDEX",
+                                         "RAFT APPLIED INDEX", "ERRORS"}};
+
+    has_old_columns = decide_on_old_status_columns();
+    return for_each_endpoint(line, ask_status, has_old_columns ? old_table : table);
 }
 
 static bool ask_hash(const struct command_line *line, const char *endpoint, etcd_client *member, struct table *table)

@@ -4,6 +4,7 @@
 
 #include "../output.h"
 #include "../password.h"
+#include "compat.h"
 #include "text.h"
 
 #include <stdarg.h>
@@ -120,6 +121,7 @@ void report(const char *label, etcd_error *error)
     print_line(label, text);
     free(text);
     if (etcd_error_api_code(error) == ETCD_API_AUTH_FAILED) print_login_hint("");
+    if (had_no_connection(error)) warn_of_unused_timeout();
     if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) fputs("The change may have happened: check before repeating it.\n", stderr);
     if (etcd_error_outcome(error) == ETCD_APPLIED) fputs("The change has happened.\n", stderr);
     etcd_error_free(error);

@@ -23,6 +23,7 @@ const struct flag_description flag_descriptions[FLAG_COUNT] = {
     [MAX_RECV_BYTES] = {"max-recv-bytes", 0, "N", "the limit for a response, in bytes or as in 64MiB; default 2 GiB"},
     [WRITE_OUT] = {"write-out", 'w', "FORMAT", "simple, json, fields, table or protobuf"},
     [HEX] = {"hex", 0, NULL, "print bytes and IDs in hexadecimal"},
+    [COMPAT] = {"compat", 0, "VERSION", "3.4 to 3.7, or none: wait for etcd, withhold stdin and print the status as that etcdctl does"},
     [DEBUG_LOG] = {"debug", 0, NULL, "log every attempt"},
     [HELP] = {"help", 'h', NULL, "describe the command"},
     [PREFIX] = {"prefix", 0, NULL, "all keys that begin with KEY"},

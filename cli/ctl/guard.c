@@ -5,6 +5,7 @@
 #include "../interruption.h"
 #include "errors.h"
 #include "process_tree.h"
+#include "program.h"
 #include "text.h"
 #include "timing.h"
 
@@ -158,7 +159,7 @@ static void open_pipe(int ends[2])
     }
 }
 
-struct guard start_guard(int count, const struct word *program)
+struct guard start_guard(int count, const struct word *program, bool has_stdin)
 {
     int orders[2], reports[2];
     sigset_t all, before;
@@ -172,6 +173,7 @@ struct guard start_guard(int count, const struct word *program)
     if (pid == 0) {
         close(orders[1]);
         close(reports[0]);
+        if (!has_stdin) withhold_stdin();
         run_guard(orders[0], reports[1], count, program);
         _exit(CTL_OK);
     }

@@ -31,8 +31,8 @@ struct guard {
     int orders, reports;
 };
 
-/* Must be called while there is only one thread. */
-struct guard start_guard(int count, const struct word *program);
+/* Must be called while there is only one thread. Without `has_stdin`, the program reads /dev/null. */
+struct guard start_guard(int count, const struct word *program, bool has_stdin);
 
 /* Waits until the guard has ended. One that has had no ORDER_START runs nothing. */
 void finish_guard(struct guard guard);

@@ -4,6 +4,7 @@
 #include "../interruption.h"
 #include "client.h"
 #include "commands.h"
+#include "compat.h"
 #include "errors.h"
 #include "kv_output.h"
 #include "locked_program.h"
@@ -95,7 +96,7 @@ int ctl_lock(const struct command_line *line)
     int64_t ttl_seconds = flag_number(line, TTL, LOCK_TTL_SECONDS);
     if (line->count == 1) return hold(name, NULL, ttl_seconds, NULL);
 
-    struct guard guard = start_guard(line->count - 1, line->arguments + 1);
+    struct guard guard = start_guard(line->count - 1, line->arguments + 1, decide_on_program_stdin());
     int code = hold(name, NULL, ttl_seconds, &guard);
     finish_guard(guard);
     return code;

@@ -4,7 +4,8 @@
 
 #include "command_line.h"
 
-/* Exits with that program's name if the words are such a command, whatever its flags. */
-void refuse_if_not_offered(int count, const struct word *words);
+/* Returns only if the words are no such command. The process becomes etcdutl if that has the command and is installed.
+ * Otherwise it exits with the other program's name, whatever the flags. */
+void leave_if_not_offered(int count, const struct word *words);
 
 #endif

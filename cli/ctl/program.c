@@ -58,3 +58,8 @@ int run_program(int count, const struct word *words, char **variables)
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR) continue;
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
+
+void withhold_stdin(void)
+{
+    if (!freopen("/dev/null", "r", stdin)) fail(CTL_IO, "cannot open /dev/null: %s", strerror(errno));
+}

@@ -5,6 +5,7 @@
 #include "../output.h"
 #include "client.h"
 #include "commands.h"
+#include "compat.h"
 #include "errors.h"
 #include "kv_options.h"
 #include "program.h"
@@ -181,7 +182,8 @@ static FILE *take_stdin(void)
     int copy = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
     FILE *input = copy < 0 ? NULL : fdopen(copy, "r");
 
-    if (!input || !freopen("/dev/null", "r", stdin)) fail(CTL_INVALID_INPUT, "watch -i cannot read stdin");
+    if (!input) fail(CTL_INVALID_INPUT, "watch -i cannot read stdin");
+    withhold_stdin();
     return input;
 }
 
@@ -219,6 +221,7 @@ int ctl_watch(const struct command_line *line)
     if (is_on(line, INTERACTIVE)) watch_interactively();
     char *problem = create_watcher(&watch);
     if (problem) fail(CTL_BAD_ARGUMENTS, "%s", problem);
+    if (line->literal_count > 0 && !decide_on_program_stdin()) withhold_stdin();
     follow(&watch, watch.notifies);
     etcd_kv_watcher_free(watch.watcher);
     return CTL_INTERRUPTED;

@@ -30,11 +30,6 @@ etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS
 etcdc ctl member remove abc; expect_code 1; expect_err_has "Error: etcdserver: member not found"; expect_err_has "; etcdc ctl member list shows"
 etcdc ctl user get nobody; expect_code 1; expect_err_has "Error: etcdserver: user name not found"; expect_err_has "; etcdc ctl user list shows"
 
-# What another program has to do names that program, whatever the flags.
-etcdc ctl snapshot restore backup --name m1 --data-dir=d; expect_code 1; expect_err_has "etcdutl snapshot restore"
-etcdc ctl -w table snapshot --skip-hash-check status backup; expect_code 1; expect_err_has "etcdutl snapshot status"
-etcdc ctl --data-dir d snapshot restore backup; expect_code 1; expect_err_has "etcdutl snapshot restore"
-etcdc ctl put snapshot restore; expect_code 0
 etcdc ctl txn <<<$'\nput a 2\nput a b c\n\n'; expect_code 128; expect_err_has "line 3 of the transaction: put takes KEY [VALUE]"
 
 # Variables are read as an env file leaves them, and a bad one is named.
