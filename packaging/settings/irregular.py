@@ -75,8 +75,8 @@ GO_OTHER_FIELDS = [
     GoField(
         "Log",
         'func(level LogLevel, message string) `json:"-"`',
-        "Log receives the messages up to LogLevel, possibly several at once. The library waits for it, so it must return quickly and "
-        "must not use the client.",
+        "Log receives the messages up to LogLevel, one at a time, on another goroutine. The library does not wait for it, and "
+        "discards messages while 1000 are waiting. It must not close the client.",
     ),
     GoField("LogLevel", "LogLevel", "Default: LogWarn."),
     GoField("Hook", 'Hook `json:"-"`', "Hook runs around each call, for tracing."),

@@ -15,9 +15,6 @@ type Watcher interface {
 	Next(context.Context) (*Response, error)
 }
 
-// Between two calls, an open watch can collect this many reports of an outage: in its goroutine, its queue and the library.
-const mostStaleFailures = 3
-
 // A watcher knows its position, so that its watch can be stopped between two calls and opened again.
 type watcher struct {
 	keys      *keysAPI
@@ -68,12 +65,13 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 }
 
 func (w *watcher) next(ctx context.Context, native *etcd.Client) (event *etcd.Response, err error) {
-	watch, maybeStale := idleWatches.take(w.ticket), mostStaleFailures
+	watch := idleWatches.take(w.ticket)
+	maybeStale := watch != nil // an open watch can keep one report of an outage between two calls
 	if watch == nil {
 		if watch, err = native.Watcher(w.key, &etcd.WatcherOptions{AfterIndex: w.afterIndex, Recursive: w.recursive}); err != nil {
 			return nil, err
 		}
-		w.repeats, maybeStale = w.delivered, 0
+		w.repeats = w.delivered
 	}
 	defer func() { w.ticket = idleWatches.put(watch) }()
 	for {
@@ -83,8 +81,8 @@ func (w *watcher) next(ctx context.Context, native *etcd.Client) (event *etcd.Re
 			if w.advance(event) {
 				return event, nil
 			}
-		case maybeStale > 0 && isUnavailable(err) && answers(ctx, native):
-			maybeStale-- // the original never sees an outage that was over before the call
+		case maybeStale && isUnavailable(err) && answers(ctx, native):
+			maybeStale = false // the original never sees an outage that was over before the call
 		default:
 			return nil, err
 		}

@@ -1,26 +1,9 @@
 package etcd
 
 // #include <etcd_client.h>
-//
-// // Exported by callbacks.go. A cgo.Handle is a number, of which only C can make a pointer and back.
-// void goFutureReady(uintptr_t handle);
-//
-// static void future_ready(void *user_data, etcd_future *future)
-// {
-//     (void)future;
-//     goFutureReady((uintptr_t)user_data);
-// }
-//
-// static etcd_status on_ready(etcd_future *future, etcd_queue *queue, uintptr_t handle)
-// {
-//     return etcd_future_on_ready(future, queue, future_ready, (void *)handle, NULL);
-// }
 import "C"
 
-import (
-	"context"
-	"runtime/cgo"
-)
+import "context"
 
 type (
 	cContext = *C.etcd_context
@@ -37,17 +20,21 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	defer c.calls.Done()
 	ctx, cancel := c.limited(ctx)
 	defer cancel()
+	defer c.log.await(ctx, logPatience)
+	turn := new(turn)
+	turn.begin()
+	defer turn.end()
 	carried := carry(ctx)
 	defer carried.free()
 	if ctx.Err() != nil {
 		carried.end(ctx) // before the call, so that nothing is sent
 	}
-	future := withHook(ctx, c.hook, func() cFuture { return begin(carried.c) })
+	future := withHook(ctx, c.hook, turn, func() cFuture { return begin(carried.c) })
 	if future == nil {
 		return statusError(ErrNoMemory)
 	}
 	defer C.etcd_future_free(future)
-	if err := c.wait(ctx, carried, future); err != nil {
+	if err := c.wait(ctx, turn, carried, future); err != nil {
 		return err
 	}
 	var cErr *C.etcd_error
@@ -66,7 +53,13 @@ func (c *Client) run(ctx context.Context, a *arguments, begin func(cContext) cFu
 func takeStatus(future cFuture, cErr cError) C.etcd_status { return C.etcd_future_take(future, cErr) }
 
 // Makes a call that does not wait.
-func (c *Client) direct(a *arguments, call func(cError) C.etcd_status) error {
+func (c *Client) direct(a *arguments, call func(cError) C.etcd_status) (err error) {
+	inTurn(func() { err = c.directNow(a, call) })
+	return err
+}
+
+// Like direct, for a read from memory, which needs no turn.
+func (c *Client) directNow(a *arguments, call func(cError) C.etcd_status) error {
 	if a.err != nil {
 		return a.err
 	}
@@ -79,8 +72,18 @@ func (c *Client) direct(a *arguments, call func(cError) C.etcd_status) error {
 	return failure(status, cErr)
 }
 
-// Makes a blocking call, which takes a thread.
-func (c *Client) block(ctx context.Context, a *arguments, call func(cContext, cError) C.etcd_status) error {
+// Makes a blocking call when there is a thread for it. Calls of the same kind wait for each other: see threadLimit.
+func (c *Client) block(ctx context.Context, kind string, a *arguments, call func(cContext, cError) C.etcd_status) error {
+	if a.err != nil {
+		return a.err
+	}
+	ctx, cancel := c.limited(ctx)
+	defer cancel()
+	return c.threads.run(ctx, kind, func() error { return c.blockNow(ctx, a, call) })
+}
+
+// Makes a blocking call, which takes a thread. The caller limits their number.
+func (c *Client) blockNow(ctx context.Context, a *arguments, call func(cContext, cError) C.etcd_status) error {
 	if a.err != nil {
 		return a.err
 	}
@@ -90,11 +93,12 @@ func (c *Client) block(ctx context.Context, a *arguments, call func(cContext, cE
 	defer c.calls.Done()
 	ctx, cancel := c.limited(ctx)
 	defer cancel()
-	return withHook(ctx, c.hook, func() error { return blockUntil(ctx, nil, call) })
+	defer c.log.await(ctx, logPatience)
+	return withHook(ctx, c.hook, nil, func() error { return blockUntil(ctx, call) })
 }
 
-// Makes a blocking call, and cancels it when ctx ends or stop is closed.
-func blockUntil(ctx context.Context, stop <-chan struct{}, call func(cContext, cError) C.etcd_status) error {
+// Makes a blocking call, and cancels it when ctx ends.
+func blockUntil(ctx context.Context, call func(cContext, cError) C.etcd_status) error {
 	carried := carry(ctx)
 	defer carried.free()
 	if ctx.Err() != nil {
@@ -102,20 +106,18 @@ func blockUntil(ctx context.Context, stop <-chan struct{}, call func(cContext, c
 	} else if ctx.Done() != nil {
 		defer afterContext(ctx, func() { carried.end(ctx) })()
 	}
-	if stop != nil {
-		defer afterClose(stop, func() { C.etcd_context_cancel(carried.c) })()
-	}
 	var cErr *C.etcd_error
 	status := call(carried.c, &cErr)
 	return explainCancellation(ctx, failure(status, cErr))
 }
 
-// Runs action in a goroutine when the channel is closed. Once forget has returned, action is not running and never will.
-func afterClose(channel <-chan struct{}, action func()) (forget func()) {
+// Runs action in a goroutine when ctx ends. Once forget has returned, action is not running and never will. after_context.go
+// replaces it.
+var afterContext = func(ctx context.Context, action func()) (forget func()) {
 	forgotten := make(chan struct{})
 	go func() {
 		select {
-		case <-channel:
+		case <-ctx.Done():
 			action()
 			<-forgotten
 		case <-forgotten:
@@ -124,20 +126,21 @@ func afterClose(channel <-chan struct{}, action func()) (forget func()) {
 	return func() { forgotten <- struct{}{} }
 }
 
-// The same for the end of a context. after_context.go replaces it.
-var afterContext = func(ctx context.Context, action func()) (forget func()) { return afterClose(ctx.Done(), action) }
-
-func (c *Client) wait(ctx context.Context, carried carried, future *C.etcd_future) error {
-	ready := make(chan struct{}, 1)
-	handle := cgo.NewHandle(ready)
-	if status := C.on_ready(future, c.queue.c, C.uintptr_t(handle)); status != C.ETCD_OK {
-		handle.Delete()
+// Gives up the turn while it waits.
+func (c *Client) wait(ctx context.Context, turn *turn, carried carried, future *C.etcd_future) error {
+	if C.etcd_future_is_ready(future) {
+		return nil
+	}
+	ready := make(chan struct{})
+	if status := c.onReady(future, func() { close(ready) }); status != C.ETCD_OK {
 		return statusError(Status(status))
 	}
+	turn.end()
+	defer turn.begin()
 	select {
 	case <-ready:
 	case <-ctx.Done():
-		carried.end(ctx)
+		inTurn(func() { carried.end(ctx) })
 		<-ready // at once; and the error tells whether a write may have happened
 	}
 	return nil

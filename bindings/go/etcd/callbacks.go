@@ -1,6 +1,7 @@
 package etcd
 
-// What C calls. In a file of their own, because a file with exported functions must not define any in C.
+// What C calls, through trampolines.go and hook.go. In a file of their own, because a file with exported functions must not define
+// any in C.
 
 // #include <etcd_client.h>
 import "C"
@@ -10,22 +11,8 @@ import (
 	"unsafe"
 )
 
-//export goFutureReady
-func goFutureReady(handle C.uintptr_t) {
-	ready := cgo.Handle(handle)
-	ready.Value().(chan struct{}) <- struct{}{} // has room for it
-	ready.Delete()
-}
-
-//export goWatchEvent
-func goWatchEvent(handle C.uintptr_t, response *C.etcd_response, err *C.etcd_error) {
-	watch := cgo.Handle(handle).Value().(*watch)
-	if err != nil {
-		watch.latest = event{err: copyError(err)}
-	} else {
-		watch.latest = event{response: copyResponse(response)}
-	}
-}
+//export goEnded
+func goEnded(handle C.uintptr_t) { cgo.Handle(handle).Value().(func())() }
 
 //export goReachability
 func goReachability(handle C.uintptr_t, reason *C.etcd_error) {
@@ -33,24 +20,17 @@ func goReachability(handle C.uintptr_t, reason *C.etcd_error) {
 	if reason != nil {
 		err = copyError(reason)
 	}
-	replaceUnread(cgo.Handle(handle).Value().(chan error), err)
+	cgo.Handle(handle).Value().(func(error))(err)
 }
 
 //export goSnapshotProgress
 func goSnapshotProgress(handle C.uintptr_t, received, remaining C.uint64_t) {
-	replaceUnread(cgo.Handle(handle).Value().(chan snapshotProgress), snapshotProgress{int64(received), int64(received + remaining)})
+	cgo.Handle(handle).Value().(func(snapshotProgress))(snapshotProgress{int64(received), int64(received + remaining)})
 }
 
 //export goLogMessage
 func goLogMessage(handle C.uintptr_t, level C.etcd_log_level, message *C.char) {
-	log := cgo.Handle(handle).Value().(func(LogLevel, string))
-	// In another goroutine, because a panic must not unwind through the library.
-	logged := make(chan struct{})
-	go func() {
-		defer close(logged)
-		log(LogLevel(level), C.GoString(message))
-	}()
-	<-logged
+	cgo.Handle(handle).Value().(func(LogLevel, string))(LogLevel(level), C.GoString(message))
 }
 
 //export goBeforeCall

@@ -4,6 +4,7 @@ package etcd
 import "C"
 
 import (
+	"context"
 	"math"
 	"runtime"
 	"sync"
@@ -18,8 +19,10 @@ type Client struct {
 	queue *queue
 	ended chan struct{} // closed by the goroutine that polls the queue
 	hook  Hook
+	log   *logger
 
 	requests atomic.Int32 // the gets, puts, deletes and commits of KV that are in flight
+	threads  *threadLimit
 
 	description    string
 	requestTimeout time.Duration
@@ -30,6 +33,7 @@ type Client struct {
 	lock   sync.Mutex
 	closed bool
 	calls  sync.WaitGroup
+	closer *closer
 }
 
 // New makes a client. It does not connect: that is for the first call. An endpoint without a scheme uses https.
@@ -40,6 +44,11 @@ func open(config Config, fromEnv bool) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	var log *logger
+	if config.Log != nil {
+		log = &logger{write: config.Log}
+		defer log.await(context.Background(), logPatience)
+	}
 	cConfig := C.etcd_config_new()
 	if cConfig == nil {
 		return nil, statusError(ErrNoMemory)
@@ -49,17 +58,17 @@ func open(config Config, fromEnv bool) (*Client, error) {
 		// Any TLS setter makes a bare host:port use https. Programs that rely on that must not fall back to plain text.
 		C.etcd_config_set_insecure_skip_verify(cConfig, 0)
 	}
-	if err = config.fill(cConfig, list); err == nil && fromEnv {
+	if err = config.fill(cConfig, list, log); err == nil && fromEnv {
 		err = fillFromEnv(cConfig)
 	}
 	if err != nil {
 		return nil, err
 	}
 	_, hasRequestTimeout := list.last("request_timeout")
-	return newClient(config, cConfig, hasRequestTimeout)
+	return newClient(config, cConfig, log, hasRequestTimeout)
 }
 
-func newClient(config Config, cConfig *C.etcd_config, hasRequestTimeout bool) (*Client, error) {
+func newClient(config Config, cConfig *C.etcd_config, log *logger, hasRequestTimeout bool) (*Client, error) {
 	description, err := describe(cConfig, hasRequestTimeout)
 	if err != nil {
 		return nil, err
@@ -68,7 +77,10 @@ func newClient(config Config, cConfig *C.etcd_config, hasRequestTimeout bool) (*
 	if err != nil {
 		return nil, err
 	}
-	client := &Client{queue: queue, ended: make(chan struct{}), hook: config.Hook, closeTimeout: config.CloseTimeout, description: description}
+	client := &Client{
+		queue: queue, ended: make(chan struct{}), hook: config.Hook, log: log, threads: newThreadLimit(),
+		description: description, closeTimeout: config.CloseTimeout, closer: newCloser(nil),
+	}
 	if client.closeTimeout <= 0 {
 		client.closeTimeout, client.closeTimeoutIsDefault = 5*time.Second, true
 	}
@@ -92,7 +104,7 @@ func newClient(config Config, cConfig *C.etcd_config, hasRequestTimeout bool) (*
 // Has no reference to the client, which would never be garbage otherwise.
 func poll(queue *queue, ended chan<- struct{}) {
 	defer close(ended)
-	for queue.run(0) == nil {
+	for queue.run() == nil {
 	}
 }
 
@@ -132,15 +144,21 @@ func (c *Client) SetToken(token string) error {
 func (c *Client) DescribeSettings() string { return c.description }
 
 // Close ends the calls in flight and the watches with ErrClosed, and frees the client. Later calls fail with ErrClosed.
-// It releases sessions, locks and registrations, and tries that for at most Config.CloseTimeout. Closing twice is fine.
+// It releases sessions, locks and registrations, and tries that for at most Config.CloseTimeout.
+// A further Close waits for the first, and returns nil.
 func (c *Client) Close() error {
+	return c.closer.run(context.Background(), func(isFirst bool) error {
+		if !isFirst {
+			return nil
+		}
+		return c.close()
+	})
+}
+
+func (c *Client) close() error {
 	c.lock.Lock()
-	already := c.closed
 	c.closed = true
 	c.lock.Unlock()
-	if already {
-		return nil
-	}
 	runtime.SetFinalizer(c, nil)
 	var cErr *C.etcd_error
 	status := C.etcd_client_close(c.c, milliseconds(c.closeTimeout), &cErr)
@@ -150,11 +168,12 @@ func (c *Client) Close() error {
 		cErr = nil
 		status = C.etcd_client_close(c.c, 0, &cErr)
 	}
-	// All futures have ended. Their callbacks run before the queue is freed, so every waiting goroutine returns.
+	// All futures end. Their callbacks run before the queue is freed, so every waiting goroutine returns.
 	c.calls.Wait()
 	c.queue.stop()
 	<-c.ended
 	c.queue.free()
 	C.etcd_client_free(c.c)
+	c.log.close(c.closeTimeout)
 	return failure(status, cErr)
 }

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"runtime"
 	"runtime/debug"
 	"runtime/pprof"
 	"sync"
 	"testing"
+	"time"
 
 	"example.org/etcd/etcd"
 )
@@ -92,16 +94,18 @@ func TestAForgottenClientIsClosed(t *testing.T) {
 	})
 }
 
-// A watch has a goroutine, which ends with it.
+// Over v2 a watch has a connection, which begins without a Next, and ends with the watch.
 func TestAForgottenWatcherIsStopped(t *testing.T) {
-	client := testClient(t)
-	before := runtime.NumGoroutine()
-	if _, err := client.Watcher(testKey(t), nil); err != nil {
-		t.Fatal(err)
-	}
+	url, connections := silentServer(t)
+	patient := &etcd.WatcherOptions{IdleTimeout: time.Hour}
+	watcher := try(clientWith(t, etcd.Config{Endpoints: []string{url}, Protocol: 2}).Watcher("/a", patient)).ok(t)
+	connection := receive(t, connections)
+	defer connection.Close()
+	runtime.KeepAlive(watcher)
+	hasEnded := inBackground(func() error { return try(io.Copy(io.Discard, connection)).err })
 	eventually(t, "the garbage collector has stopped the watch", func() bool {
 		runtime.GC()
-		return runtime.NumGoroutine() <= before
+		return len(hasEnded) > 0
 	})
 }
 

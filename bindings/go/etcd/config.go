@@ -59,7 +59,7 @@ func (config Config) list(fromEnv bool) (settingList, error) {
 	return append(list.sorted(), config.Settings.list()...), nil
 }
 
-func (config Config) fill(c *C.etcd_config, list settingList) error {
+func (config Config) fill(c *C.etcd_config, list settingList, log *logger) error {
 	for _, one := range list {
 		if err := one.apply(c); err != nil {
 			return err
@@ -77,8 +77,8 @@ func (config Config) fill(c *C.etcd_config, list settingList) error {
 	if config.Hook != nil {
 		set.by("hook", setHook(c))
 	}
-	if config.Log != nil {
-		set.by("log level", setLog(c, config.LogLevel, config.Log))
+	if log != nil {
+		set.by("log level", setLog(c, config.LogLevel, log))
 	}
 	return set.err()
 }

@@ -97,8 +97,8 @@ type Config struct {
 	// The limit for Client.Close, and for the release in WithLock. Default: 5s.
 	CloseTimeout time.Duration
 
-	// Log receives the messages up to LogLevel, possibly several at once. The library waits for it, so it must return quickly and
-	// must not use the client.
+	// Log receives the messages up to LogLevel, one at a time, on another goroutine. The library does not wait for it, and
+	// discards messages while 1000 are waiting. It must not close the client.
 	Log func(level LogLevel, message string) `json:"-"`
 
 	// Default: LogWarn.

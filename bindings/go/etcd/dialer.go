@@ -1,24 +1,6 @@
 package etcd
 
 // #include <etcd_client.h>
-//
-// int64_t goDial(uintptr_t handle, etcd_context *context, char *host, int32_t port, bool tls, char *protocol, bool *did_tls,
-//                char *message, size_t message_size);
-// void goDeleteHandle(uintptr_t handle);
-//
-// static int64_t call_dialer(void *user_data, const etcd_context *context, const char *host, int32_t port, bool tls,
-//                            const char *protocol, bool *did_tls, char *message, size_t message_size)
-// {
-//     return goDial((uintptr_t)user_data, (etcd_context *)context, (char *)host, port, tls, (char *)protocol, did_tls, message,
-//                   message_size);
-// }
-//
-// static void drop_dialer(void *user_data) { goDeleteHandle((uintptr_t)user_data); }
-//
-// static etcd_status set_dialer(etcd_config *config, uintptr_t handle)
-// {
-//     return etcd_config_set_dialer(config, call_dialer, (void *)handle, drop_dialer);
-// }
 import "C"
 
 import (
@@ -26,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"runtime/cgo"
 	"strconv"
 )
 
@@ -45,10 +26,6 @@ func newDialRequest(host string, port int, tls bool, protocol string) DialReques
 }
 
 type dialer func(context.Context, DialRequest) (net.Conn, bool, error)
-
-func setDialer(config *C.etcd_config, dial dialer) C.etcd_status {
-	return C.set_dialer(config, C.uintptr_t(cgo.NewHandle(dial)))
-}
 
 // Returns a socket for the library, which leads to the dialer's connection.
 func (dial dialer) socket(wanted *C.etcd_context, request DialRequest) (socket int64, didTLS bool, err error) {

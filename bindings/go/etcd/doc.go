@@ -7,7 +7,6 @@
 // a Status, for a Code and for context.Canceled and context.DeadlineExceeded.
 //
 // A goroutine that waits takes no thread: calls are futures of the library, which one goroutine resolves, woken by Go's own
-// poller. (On Windows, each client and each watcher takes one thread.) The exceptions take a thread while they wait: one request
-// of KV for each client, Client.Lock (but not Session.Lock), the start of a KV watch, mirrors, registrations, the inspection of
-// leases, and the administration of v3. No thread of the library calls Go, except for Config.Log.
+// poller. (On Windows, each client takes one thread.) The exceptions are one request of KV for each client, and at most 24 calls
+// that inspect leases or administer v3; further ones wait for their turn. The library's background thread runs no code of the program.
 package etcd

@@ -3,6 +3,8 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
+import "context"
+
 // FromEnv is like New, but takes what config leaves empty from the variables of etcdctl: ETCDCTL_ENDPOINTS (or else
 // ETCD_ENDPOINTS), ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER, ETCDCTL_PASSWORD, ETCDCTL_DIAL_TIMEOUT and the others of
 // etcd_config_read_env. The error for a bad value names its variable. With ETCDCTL_DISCOVERY_SRV, it waits for DNS.
@@ -21,11 +23,11 @@ func FromEnv(config Config) (*Client, error) {
 }
 
 func fillFromEnv(c *C.etcd_config) error {
-	var cErr *C.etcd_error
-	if status := C.etcd_config_fill_from_env(c, nil, &cErr); status != C.ETCD_OK {
+	return discoveryThreads.run(context.Background(), "environment", func() error {
+		var cErr *C.etcd_error
+		status := C.etcd_config_fill_from_env(c, nil, &cErr)
 		return failure(status, cErr)
-	}
-	return nil
+	})
 }
 
 func variable(name string) (string, error) {

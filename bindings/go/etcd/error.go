@@ -114,11 +114,14 @@ func failure(status C.etcd_status, err *C.etcd_error) error {
 }
 
 // The end of a context where no call of the library has told it.
-func contextError(ctx context.Context) error {
+func contextError(ctx context.Context) *Error {
+	status := ErrCanceled
 	if ctx.Err() == context.DeadlineExceeded {
-		return statusError(ErrDeadlineExceeded)
+		status = ErrDeadlineExceeded
 	}
-	return explainCancellation(ctx, statusError(ErrCanceled))
+	err := &Error{Status: status, Message: status.Error()}
+	explainCancellation(ctx, err)
+	return err
 }
 
 // The library sees only a cancellation when ctx ends because its lock or session was lost.

@@ -5,50 +5,75 @@ import "C"
 
 import (
 	"context"
-	"errors"
+	"runtime"
 	"sync"
 )
 
-// Keeps a C object from being freed while calls use it.
-type resource struct {
-	users  sync.RWMutex
-	once   sync.Once
-	closed chan struct{}
+// A handle owns a C object that outlives the function which made it. The object is freed once, by close or by the garbage collector,
+// and never while C uses it. A handle also keeps its client from being closed as garbage.
+type handle[P comparable] struct {
+	client *Client
+	free   func(P)
+
+	users   sync.RWMutex
+	pointer P // nil after close
 }
 
-func isClosed(channel <-chan struct{}) bool {
-	select {
-	case <-channel:
-		return true
-	default:
-		return false
-	}
+// Takes over a C object. free must not refer to what holds the handle, because the collector never finalizes a cycle.
+func own[P comparable](client *Client, pointer P, free func(P)) *handle[P] {
+	h := &handle[P]{client: client, free: free, pointer: pointer}
+	runtime.SetFinalizer(h, (*handle[P]).close)
+	return h
 }
 
-func (r *resource) use(call func() error) error {
-	r.users.RLock()
-	defer r.users.RUnlock()
-	if isClosed(r.closed) {
+// Returns the object, which stays valid until release, or nil after close.
+func (h *handle[P]) acquire() P {
+	h.users.RLock()
+	return h.pointer
+}
+
+func (h *handle[P]) release() { h.users.RUnlock() }
+
+func isNil[P comparable](pointer P) bool {
+	var none P
+	return pointer == none
+}
+
+// Passes the object to call, or fails with ErrClosed.
+func (h *handle[P]) use(call func(P) error) error {
+	pointer := h.acquire()
+	defer h.release()
+	if isNil(pointer) {
 		return statusError(ErrClosed)
 	}
-	return call()
+	return call(pointer)
 }
 
-// Makes a blocking call that close interrupts.
-func (r *resource) block(ctx context.Context, call func(cContext, cError) C.etcd_status) error {
-	err := r.use(func() error { return blockUntil(ctx, r.closed, call) })
-	if isClosed(r.closed) && errors.Is(err, ErrCanceled) {
-		return statusError(ErrClosed)
-	}
-	return err
-}
-
-// Calls free, only the first time, when all users have returned.
-func (r *resource) close(free func()) {
-	r.once.Do(func() {
-		close(r.closed)
-		r.users.Lock()
-		defer r.users.Unlock()
-		free()
+// Like Client.do, for a call of the object. It is not held during the wait, so close can free it, which ends the future.
+// After close, the library refuses the nil that begin gets, and no result is taken.
+func (h *handle[P]) do(ctx context.Context, begin func(P, cContext) cFuture, take func(cFuture, cError) C.etcd_status) error {
+	return h.client.do(ctx, func(context cContext) cFuture {
+		pointer := h.acquire()
+		defer h.release()
+		return begin(pointer, context)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		pointer := h.acquire()
+		defer h.release()
+		if isNil(pointer) {
+			return C.ETCD_ERR_CLOSED
+		}
+		return take(future, cErr)
 	})
+}
+
+// Returns when the object has been freed, by this call or by another.
+func (h *handle[P]) close() {
+	h.users.Lock()
+	defer h.users.Unlock()
+	if !isNil(h.pointer) {
+		runtime.SetFinalizer(h, nil)
+		h.free(h.pointer)
+		var none P
+		h.pointer = none
+	}
 }

@@ -10,18 +10,17 @@ import (
 
 // The functions that the package does not call, without "etcd_", by reason.
 var notCalled = map[string]string{
-	"a context.Context does it":       "future_cancel",
-	"Go's poller waits for the queue": "future_wait future_is_ready queue_handle",
+	"Go's poller waits for the queue": "future_wait queue_handle",
 	"results are copied":              "response_clone response_json kv_response_clone kv_events_clone",
 	"errors.Is does it":               "error_is_key_not_found error_is_canceled error_is_deadline error_is_cluster",
 	"Error.Endpoints has it":          "error_detail error_detail_in",
 	"its advice names C functions":    "error_message",
 	"kv_copy.go reads many at once":   "kv_response_packed kv_events_packed",
-	"any thread can call Go":          "config_set_log_on_queue",
+	"logger.go has the queue":         "config_set_log_on_queue",
 	"Response.Action has the name":    "response_action",
 	"StartAutoSync does it":           "client_auto_sync",
-	"Watcher uses a callback":         "watcher_next watcher_stop",
-	"KVWatcher uses futures":          "kv_watcher_start",
+	"watchers use futures":            "watcher_start kv_watcher_start",
+	"Stop frees the watcher":          "watcher_stop kv_watcher_stop",
 	"Transact runs the loop in Go":    "kv_update kv_transact kv_change_put kv_change_delete",
 	"FromEnv also takes a Config":     "client_from_env",
 	"FromEnv keeps the Config":        "config_read_env",

@@ -36,6 +36,8 @@ import (
 	"runtime/cgo"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
+	"time"
 )
 
 // Hook runs before each call that sends requests, with the context of that call. The function that it returns, which may be nil,
@@ -44,7 +46,7 @@ import (
 //
 // Both halves run on the caller's goroutine, so several may run at once. A panic is recovered and written to the standard logger,
 // and the call goes on. They must not close the client, or end the goroutine with runtime.Goexit, as testing.T.Fatal does. Their
-// own calls get no hook, and those that take a thread fail with ErrWouldDeadlock.
+// own calls get no hook, and those that take a thread fail with ErrWouldDeadlock. Each half takes a thread while it runs.
 type Hook func(ctx context.Context, call *Call) (after func())
 
 // Call is one call, as a Hook sees it. All fields but Operation are set when the call has ended.
@@ -83,11 +85,25 @@ func (call *Call) SetTraceparent(traceparent string) error {
 
 func setHook(config *C.etcd_config) C.etcd_status { return C.set_hook(config) }
 
+// The halves of hooks that are running.
+var runningHooks atomic.Int32
+
+// Whether this goroutine is in either half of a hook, of any client. The library knows that, and then refuses to poll a queue.
+func isInsideHook() bool {
+	if runningHooks.Load() == 0 {
+		return false
+	}
+	empty := C.etcd_queue_new()
+	defer C.etcd_queue_free(empty)
+	return C.etcd_queue_poll(empty, 0, 0) == -C.ETCD_ERR_WOULD_DEADLOCK
+}
+
 // A call from just before it starts until its hook has ended.
 type hookedCall struct {
 	Call
 	ctx   context.Context
 	hook  Hook
+	turn  *turn // nil in a blocking call
 	after func()
 }
 
@@ -96,14 +112,14 @@ type hookedCall struct {
 var startingCalls sync.Map
 
 // Returns the result of start, a C function that may run the first half of the hook.
-func withHook[T any](ctx context.Context, hook Hook, start func() T) T {
+func withHook[T any](ctx context.Context, hook Hook, turn *turn, start func() T) T {
 	if hook == nil {
 		return start()
 	}
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	thread := C.this_thread()
-	startingCalls.Store(thread, &hookedCall{ctx: ctx, hook: hook})
+	startingCalls.Store(thread, &hookedCall{ctx: ctx, hook: hook, turn: turn})
 	defer startingCalls.Delete(thread)
 	return start()
 }
@@ -142,6 +158,11 @@ func (call *hookedCall) end(c *C.etcd_call) {
 
 // A panic must not unwind through the library. Raised again later, it would hide from the caller whether a write was applied.
 func (call *hookedCall) recovering(half func()) {
+	runningHooks.Add(1)
+	defer runningHooks.Add(-1)
+	if call.turn != nil {
+		defer time.AfterFunc(hookPatience, call.turn.end).Stop()
+	}
 	returned := false // recover cannot tell panic(nil) from none
 	defer func() {
 		if value := recover(); !returned {

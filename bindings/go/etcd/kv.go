@@ -52,7 +52,7 @@ func (kv KV) Delete(ctx context.Context, key string, options ...OpOption) (*KVRe
 
 // Compact discards the history of the whole store before a revision. With physical, it waits until the member has removed it.
 func (kv KV) Compact(ctx context.Context, revision int64, physical bool) error {
-	return kv.client.block(ctx, &arguments{}, func(context cContext, cErr cError) C.etcd_status {
+	return kv.client.block(ctx, "Compact", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_kv_compact(kv.client.c, context, C.int64_t(revision), flag(physical), cErr)
 	})
 }
@@ -108,7 +108,7 @@ func (c *Client) request(ctx context.Context, a *arguments, block func(cContext,
 		return c.keyValues(ctx, a, begin)
 	}
 	var response *C.etcd_kv_response
-	err := c.block(ctx, a, func(context cContext, cErr cError) C.etcd_status { return block(context, &response, cErr) })
+	err := c.blockNow(ctx, a, func(context cContext, cErr cError) C.etcd_status { return block(context, &response, cErr) })
 	if errors.Is(err, ErrWouldDeadlock) { // inside a hook; nothing was sent
 		return c.keyValues(ctx, a, begin)
 	}

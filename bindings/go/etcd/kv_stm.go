@@ -60,9 +60,9 @@ func (kv KV) Transact(ctx context.Context, apply func(stm *STM) error, options .
 	if err != nil {
 		return nil, err
 	}
-	defer C.etcd_kv_stm_free(c)
+	defer inTurn(func() { C.etcd_kv_stm_free(c) })
 	for {
-		stm := &STM{resource: resource{closed: make(chan struct{})}, c: c, client: kv.client, ctx: ctx}
+		stm := &STM{handle: own(kv.client, c, func(*C.etcd_kv_stm) {}), ctx: ctx} // all runs share the object
 		if err := stm.run(apply); err != nil {
 			return nil, err
 		}
@@ -78,9 +78,7 @@ func (kv KV) Transact(ctx context.Context, apply func(stm *STM) error, options .
 //
 // After a failure of any of its methods, the run writes nothing, even if the function returns nil.
 type STM struct {
-	resource
-	c      *C.etcd_kv_stm
-	client *Client
+	handle *handle[*C.etcd_kv_stm]
 	ctx    context.Context
 
 	once    sync.Once
@@ -91,9 +89,9 @@ type STM struct {
 // whose revisions, version and lease are 0. Return its error from the function. That is ErrCondition if the revision was
 // compacted, and the function then runs again.
 func (s *STM) Get(key string) (found *KeyValue, err error) {
-	err = s.step(func(a *arguments) (err error) {
-		found, err = firstKeyValue(s.client.keyValues(s.ctx, a, func(context cContext) cFuture {
-			return C.etcd_kv_stm_get_async(s.c, context, a.copy(key), size(key))
+	err = s.step(func(stm *C.etcd_kv_stm, a *arguments) (err error) {
+		found, err = firstKeyValue(s.handle.client.keyValues(s.ctx, a, func(context cContext) cFuture {
+			return C.etcd_kv_stm_get_async(stm, context, a.copy(key), size(key))
 		}))
 		return err
 	})
@@ -103,10 +101,10 @@ func (s *STM) Get(key string) (found *KeyValue, err error) {
 // Put sets a key at the commit. The key keeps its lease, unless there is WithLease or WithTTL, or the run has deleted it before.
 // Transact reports invalid arguments.
 func (s *STM) Put(key, value string, options ...OpOption) {
-	s.step(func(a *arguments) error {
+	s.step(func(stm *C.etcd_kv_stm, a *arguments) error {
 		if cOptions := a.putOptions(options); a.err == nil {
 			// The library remembers a failure, and the commit reports it with its reason.
-			C.etcd_kv_stm_put(s.c, a.copy(key), size(key), a.copy(value), size(value), cOptions)
+			C.etcd_kv_stm_put(stm, a.copy(key), size(key), a.copy(value), size(value), cOptions)
 		}
 		return a.err
 	})
@@ -114,17 +112,17 @@ func (s *STM) Put(key, value string, options ...OpOption) {
 
 // Delete deletes a key at the commit. Transact reports an invalid key.
 func (s *STM) Delete(key string) {
-	s.step(func(a *arguments) error {
-		C.etcd_kv_stm_delete(s.c, a.copy(key), size(key))
+	s.step(func(stm *C.etcd_kv_stm, a *arguments) error {
+		C.etcd_kv_stm_delete(stm, a.copy(key), size(key))
 		return nil
 	})
 }
 
-func (s *STM) step(call func(*arguments) error) error {
-	return s.use(func() error {
+func (s *STM) step(call func(*C.etcd_kv_stm, *arguments) error) error {
+	return s.handle.use(func(stm *C.etcd_kv_stm) error {
 		var a arguments
 		defer a.free()
-		err := call(&a)
+		err := call(stm, &a)
 		if err != nil {
 			s.once.Do(func() { s.failure = err })
 		}
@@ -135,7 +133,7 @@ func (s *STM) step(call func(*arguments) error) error {
 // Returns nil if the commit is next.
 func (s *STM) run(apply func(*STM) error) error {
 	err := func() error {
-		defer s.close(func() {}) // a goroutine that outlives the run must not reach the next one, or freed memory
+		defer s.handle.close() // a goroutine that outlives the run must not reach the next one, or freed memory
 		return apply(s)
 	}()
 	switch {

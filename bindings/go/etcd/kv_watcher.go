@@ -3,10 +3,7 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import (
-	"context"
-	"runtime"
-)
+import "context"
 
 // EventType is the kind of a change.
 type EventType int32
@@ -44,11 +41,9 @@ func (r WatchResponse) Err() error { return r.err }
 
 // KVWatcher watches a key or range. Stop it; one that is forgotten is stopped when the garbage collector finds it.
 type KVWatcher struct {
-	resource
-	c            *C.etcd_kv_watcher
-	client       *Client
+	handle       *handle[*C.etcd_kv_watcher]
 	prevKV       bool
-	lastRevision int64 // set by Stop
+	lastRevision *int64 // set when the handle is closed
 }
 
 // Watcher makes a watcher. The watch begins with Ready or the first Next.
@@ -63,31 +58,32 @@ func (kv KV) Watcher(key string, options ...OpOption) (*KVWatcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &KVWatcher{resource: resource{closed: make(chan struct{})}, c: c, client: kv.client}
+	lastRevision := new(int64)
+	w := &KVWatcher{lastRevision: lastRevision, handle: own(kv.client, c, func(watcher *C.etcd_kv_watcher) {
+		*lastRevision = int64(C.etcd_kv_watcher_revision(watcher))
+		C.etcd_kv_watcher_free(watcher)
+	})}
 	for _, option := range options {
 		w.prevKV = w.prevKV || option.name == WithPrevKV().name
 	}
-	runtime.SetFinalizer(w, (*KVWatcher).Stop)
 	return w, nil
 }
 
 // Ready waits until etcd has accepted the watch, after which no change is missed.
 func (w *KVWatcher) Ready(ctx context.Context) error {
-	return w.block(ctx, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_kv_watcher_ready(w.c, context, cErr)
-	})
+	return w.handle.do(w.handle.client.waiting(ctx), func(watcher *C.etcd_kv_watcher, context cContext) cFuture {
+		return C.etcd_kv_watcher_ready_async(watcher, context)
+	}, takeStatus)
 }
 
 // Next waits for changes; a second call at the same time fails with ErrBusy. Compacted, FutureRevision and ErrClosed are final.
 // After other errors, the end of ctx among them, the next call continues without a gap.
 func (w *KVWatcher) Next(ctx context.Context) (*WatchResponse, error) {
 	var events *C.etcd_kv_events
-	err := w.use(func() error {
-		return w.client.do(w.client.waiting(ctx), func(context cContext) cFuture {
-			return C.etcd_kv_watcher_next_async(w.c, context)
-		}, func(future cFuture, cErr cError) C.etcd_status {
-			return C.etcd_future_take_kv_events(future, &events, cErr)
-		})
+	err := w.handle.do(w.handle.client.waiting(ctx), func(watcher *C.etcd_kv_watcher, context cContext) cFuture {
+		return C.etcd_kv_watcher_next_async(watcher, context)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_kv_events(future, &events, cErr)
 	})
 	if err != nil {
 		return nil, err
@@ -99,24 +95,13 @@ func (w *KVWatcher) Next(ctx context.Context) (*WatchResponse, error) {
 // Revision is that up to which all changes were delivered, also after Stop. Resume with WithRev(Revision() + 1).
 // It is 0 until the watch has begun.
 func (w *KVWatcher) Revision() int64 {
-	w.users.RLock()
-	defer w.users.RUnlock()
-	if w.c == nil {
-		return w.lastRevision
+	watcher := w.handle.acquire()
+	defer w.handle.release()
+	if watcher == nil {
+		return *w.lastRevision
 	}
-	return int64(C.etcd_kv_watcher_revision(w.c))
+	return int64(C.etcd_kv_watcher_revision(watcher))
 }
 
 // Stop ends the watch: waiting and later calls fail with ErrClosed. Stopping twice is fine.
-func (w *KVWatcher) Stop() {
-	w.users.RLock()
-	if w.c != nil {
-		C.etcd_kv_watcher_stop(w.c, 0) // ends the calls for which close waits
-	}
-	w.users.RUnlock()
-	w.close(func() {
-		w.lastRevision = int64(C.etcd_kv_watcher_revision(w.c))
-		C.etcd_kv_watcher_free(w.c)
-		w.c = nil
-	})
-}
+func (w *KVWatcher) Stop() { inTurn(w.handle.close) }

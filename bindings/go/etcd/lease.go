@@ -49,7 +49,7 @@ func (c *Client) Revoke(ctx context.Context, id LeaseID) error {
 // TimeToLive reads how long a lease lasts, or fails with LeaseNotFound.
 func (c *Client) TimeToLive(ctx context.Context, id LeaseID, withKeys bool) (*Lease, error) {
 	var info *C.etcd_lease_info
-	err := c.block(ctx, &arguments{}, func(context cContext, cErr cError) C.etcd_status {
+	err := c.block(ctx, "TimeToLive", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_lease_get(c.c, context, C.int64_t(id), flag(withKeys), &info, cErr)
 	})
 	if err != nil {
@@ -68,7 +68,7 @@ func (c *Client) TimeToLive(ctx context.Context, id LeaseID, withKeys bool) (*Le
 // Leases lists all leases, as the member that answers knows them.
 func (c *Client) Leases(ctx context.Context) ([]LeaseID, error) {
 	var list *C.etcd_leases
-	err := c.block(ctx, &arguments{}, func(context cContext, cErr cError) C.etcd_status {
+	err := c.block(ctx, "Leases", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_lease_list(c.c, context, &list, cErr)
 	})
 	if err != nil {

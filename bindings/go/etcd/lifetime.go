@@ -1,59 +1,46 @@
 package etcd
 
 // #include <etcd_client.h>
-//
-// void goFutureReady(uintptr_t handle);
-//
-// static void context_ended(void *user_data, const etcd_error *reason)
-// {
-//     (void)reason;
-//     goFutureReady((uintptr_t)user_data);
-// }
-//
-// static etcd_status on_end(etcd_context *context, etcd_queue *queue, uintptr_t handle)
-// {
-//     return etcd_context_on_end(context, queue, context_ended, (void *)handle, NULL);
-// }
 import "C"
 
 import (
 	"context"
-	"runtime"
-	"runtime/cgo"
 	"sync"
 )
 
 // The lifetime of a session or lock. A goroutine keeps it and its client reachable until it ends, so the garbage collector never
 // releases a lock. Only the collector frees the C objects, so an ended lock can still be asked, and used as a fence.
 type lifetime struct {
-	client  *Client
-	context *C.etcd_context
+	context *handle[cContext]
 	status  func() C.etcd_status
+	closer  *closer
 	ended   chan struct{}
+	ending  sync.Mutex // so that only one thread waits in contextErr
 }
 
-// Takes over the context, and the object that free frees, also if it fails. The caller has entered the client.
-func newLifetime(client *Client, context cContext, status func() C.etcd_status, free func()) (*lifetime, C.etcd_status) {
-	l := &lifetime{client, context, status, make(chan struct{})}
-	freeAll := func(l *lifetime) {
-		C.etcd_context_free(l.context)
-		free()
+// Follows an object whose context ends with it, and which owner also ends. It takes over the context, and closes the object if it
+// fails. The caller has entered the client.
+func newLifetime[P comparable](object *handle[P], owner *closer, context cContext, status func(P) C.etcd_status) (*lifetime, C.etcd_status) {
+	client := object.client
+	l := &lifetime{
+		context: own(client, context, func(context cContext) { C.etcd_context_free(context) }),
+		status: func() C.etcd_status {
+			defer object.release()
+			return status(object.acquire())
+		},
+		closer: newCloser(owner),
+		ended:  make(chan struct{}),
 	}
-	ready := make(chan struct{}, 1)
-	handle := cgo.NewHandle(ready)
-	if status := C.on_end(context, client.queue.c, C.uintptr_t(handle)); status != C.ETCD_OK {
-		handle.Delete()
-		freeAll(l)
+	ended := make(chan struct{})
+	if status := client.onEnd(context, func() { close(ended) }); status != C.ETCD_OK {
+		l.context.close()
+		object.close()
 		return nil, status
 	}
-	runtime.SetFinalizer(l, freeAll)
 	go func() {
 		select {
-		case <-ready:
+		case <-ended:
 		case <-client.ended:
-			if len(ready) == 0 {
-				handle.Delete() // the callback has not run, and no longer can
-			}
 		}
 		close(l.ended)
 	}()
@@ -62,10 +49,7 @@ func newLifetime(client *Client, context cContext, status func() C.etcd_status, 
 
 // Err is nil while the lock or session is held, and ErrLeaseLost after its loss or release, or ErrClosed after Session.Detach.
 // It reads the clock and sends nothing, so it is right even just after the process was paused.
-func (l *lifetime) Err() error {
-	defer runtime.KeepAlive(l)
-	return failure(l.status(), nil)
-}
+func (l *lifetime) Err() error { return failure(l.status(), nil) }
 
 // Done is closed soon after the lock or session has ended.
 func (l *lifetime) Done() <-chan struct{} { return l.ended }
@@ -92,12 +76,15 @@ func (l *lifetime) Context(parent context.Context) (ctx context.Context, cancel 
 }
 
 func (l *lifetime) contextErr() error {
-	defer runtime.KeepAlive(l)
+	held := l.context.acquire()
+	defer l.context.release()
 	if l.status() != C.ETCD_OK {
 		// Only the C context tells a loss from a release, and a thread of the library may be about to end it.
-		C.etcd_context_wait(l.context, -1)
+		l.ending.Lock()
+		C.etcd_context_wait(held, -1)
+		l.ending.Unlock()
 	}
-	switch status := Status(C.etcd_context_status(l.context)); status {
+	switch status := Status(C.etcd_context_status(held)); status {
 	case C.ETCD_OK:
 		return nil
 	case ErrCanceled:

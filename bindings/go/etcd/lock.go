@@ -6,7 +6,6 @@ import "C"
 import (
 	"context"
 	"errors"
-	"runtime"
 	"time"
 )
 
@@ -14,7 +13,7 @@ import (
 // its session or client is closed. It excludes those of clientv3's concurrency package and etcdctl. For any number of goroutines.
 type Lock struct {
 	*lifetime
-	c        *C.etcd_lock
+	handle   *handle[*C.etcd_lock]
 	key      string
 	revision int64
 }
@@ -33,20 +32,18 @@ func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (l
 		options = &LockOptions{}
 	}
 	var a arguments
-	defer a.free()
-	cName, nameLen := a.bytes(name)
-	value, valueLen := a.bytes(options.Value)
 	ttl := a.ttl(options.TTL)
-	err = c.block(c.waiting(ctx), &a, func(context cContext, cErr cError) (status C.etcd_status) {
-		var cLock *C.etcd_lock
+	if a.err != nil {
+		return nil, a.err
+	}
+	value := options.Value
+	err = c.do(c.waiting(ctx), func(context cContext) cFuture {
 		if options.NoWait {
-			status = C.etcd_client_try_lock(c.c, context, cName, nameLen, value, valueLen, ttl, &cLock, cErr)
-		} else {
-			status = C.etcd_client_lock(c.c, context, cName, nameLen, value, valueLen, ttl, &cLock, cErr)
+			return C.etcd_client_try_lock_async(c.c, context, borrow(name), size(name), borrow(value), size(value), ttl)
 		}
-		if status == C.ETCD_OK {
-			lock, status = newLock(c, cLock)
-		}
+		return C.etcd_client_lock_async(c.c, context, borrow(name), size(name), borrow(value), size(value), ttl)
+	}, func(future cFuture, cErr cError) (status C.etcd_status) {
+		lock, status = c.takeLock(future, c.closer, cErr)
 		return status
 	})
 	return lock, err
@@ -94,15 +91,22 @@ func (e lostDuringJob) Is(target error) bool {
 
 func (e lostDuringJob) As(target any) bool { return errors.As(e.job, target) }
 
-func newLock(client *Client, c *C.etcd_lock) (*Lock, C.etcd_status) {
-	lifetime, status := newLifetime(client, C.etcd_lock_context(c, nil),
-		func() C.etcd_status { return C.etcd_lock_status(c) }, func() { C.etcd_lock_free(c) })
-	if status != C.ETCD_OK {
+func (c *Client) takeLock(future cFuture, owner *closer, cErr cError) (*Lock, C.etcd_status) {
+	var lock *C.etcd_lock
+	if status := C.etcd_future_take_lock(future, &lock, cErr); status != C.ETCD_OK {
 		return nil, status
 	}
 	var length C.size_t
-	key := C.etcd_lock_key(c, &length)
-	return &Lock{lifetime, c, string(goBytes(key, length)), int64(C.etcd_lock_revision(c))}, status
+	key := C.etcd_lock_key(lock, &length)
+	l := &Lock{key: string(goBytes(key, length)), revision: int64(C.etcd_lock_revision(lock))}
+	l.handle = own(c, lock, func(lock *C.etcd_lock) { C.etcd_lock_free(lock) })
+	var status C.etcd_status
+	l.lifetime, status = newLifetime(l.handle, owner, C.etcd_lock_context(lock, nil),
+		func(lock *C.etcd_lock) C.etcd_status { return C.etcd_lock_status(lock) })
+	if status != C.ETCD_OK {
+		return nil, status
+	}
+	return l, status
 }
 
 // The C object, which stays valid until the arguments are freed.
@@ -111,8 +115,8 @@ func (a *arguments) lock(lock *Lock) *C.etcd_lock {
 		a.refuse("lock: is nil")
 		return nil
 	}
-	a.frees = append(a.frees, func() { runtime.KeepAlive(lock) })
-	return lock.c
+	a.frees = append(a.frees, lock.handle.release)
+	return lock.handle.acquire()
 }
 
 // Key is the key that stands for this holder.
@@ -123,18 +127,19 @@ func (l *Lock) Revision() int64 { return l.revision }
 
 // SetValue publishes another value, or fails with ErrLeaseLost.
 func (l *Lock) SetValue(ctx context.Context, value string) error {
-	var a arguments
-	defer a.free()
-	return l.client.run(ctx, &a, func(context cContext) cFuture {
-		return C.etcd_lock_set_value_async(a.lock(l), context, a.copy(value), size(value))
-	})
+	return l.handle.do(ctx, func(lock *C.etcd_lock, context cContext) cFuture {
+		return C.etcd_lock_set_value_async(lock, context, borrow(value), size(value))
+	}, takeStatus)
 }
 
 // Unlock releases the lock. If the call fails, as with a ctx that has ended, that happens in the background. ErrLeaseLost says
-// that the lock had been lost or released before.
+// that the lock had been lost or released before. It waits for an Unlock, or a Close of its session or client, that has begun.
 func (l *Lock) Unlock(ctx context.Context) error {
-	defer runtime.KeepAlive(l)
-	return l.client.do(ctx, func(context cContext) cFuture { return C.etcd_lock_release_async(l.c, context) }, takeStatus)
+	return l.closer.run(ctx, func(bool) error {
+		return l.handle.do(ctx, func(lock *C.etcd_lock, context cContext) cFuture {
+			return C.etcd_lock_release_async(lock, context)
+		}, takeStatus)
+	})
 }
 
 // Holder returns the key-value of a lock's holder, or nil if nobody holds it.

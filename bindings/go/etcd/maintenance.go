@@ -31,7 +31,7 @@ func (c *Client) Status(ctx context.Context, endpoint string) (*MemberStatus, er
 	defer a.free()
 	cEndpoint := a.optional("endpoint", endpoint)
 	var status *C.etcd_member_status
-	err := c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	err := c.block(ctx, "Status "+endpoint, &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_maintenance_status(c.c, context, cEndpoint, &status, cErr)
 	})
 	if err != nil {
@@ -63,7 +63,7 @@ func (c *Client) Defragment(ctx context.Context, endpoint string) error {
 	var a arguments
 	defer a.free()
 	cEndpoint := a.text("endpoint", endpoint)
-	return c.block(c.waiting(ctx), &a, func(context cContext, cErr cError) C.etcd_status {
+	return c.block(c.waiting(ctx), "Defragment "+endpoint, &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_maintenance_defragment(c.c, context, cEndpoint, cErr)
 	})
 }
@@ -73,7 +73,7 @@ func (c *Client) MoveLeader(ctx context.Context, id string) error {
 	var a arguments
 	defer a.free()
 	cID := a.text("id", id)
-	return c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	return c.block(ctx, "MoveLeader", &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_maintenance_move_leader(c.c, context, cID, cErr)
 	})
 }
@@ -93,7 +93,7 @@ func (c *Client) Downgrade(ctx context.Context, action DowngradeAction, version 
 	defer a.free()
 	cVersion := a.optional("version", version)
 	var clusterVersion *C.char
-	err := c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	err := c.block(ctx, "Downgrade", &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_maintenance_downgrade(c.c, context, C.etcd_downgrade_action(action), cVersion, &clusterVersion, cErr)
 	})
 	defer C.etcd_string_free(clusterVersion)
@@ -114,7 +114,7 @@ func (c *Client) HashKV(ctx context.Context, endpoint string, revision int64) (K
 	cEndpoint := a.optional("endpoint", endpoint)
 	var hash C.uint32_t
 	var hashed, compacted C.int64_t
-	err := c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	err := c.block(ctx, "HashKV "+endpoint, &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_maintenance_hash_kv(c.c, context, cEndpoint, C.int64_t(revision), &hash, &hashed, &compacted, cErr)
 	})
 	return KVHash{uint32(hash), int64(hashed), int64(compacted)}, err
@@ -137,7 +137,7 @@ type Alarm struct {
 // AlarmList lists the alarms of all members.
 func (c *Client) AlarmList(ctx context.Context) ([]Alarm, error) {
 	var list *C.etcd_alarms
-	err := c.block(ctx, &arguments{}, func(context cContext, cErr cError) C.etcd_status {
+	err := c.block(ctx, "AlarmList", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_maintenance_alarms(c.c, context, &list, cErr)
 	})
 	if err != nil {
@@ -156,7 +156,7 @@ func (c *Client) AlarmDisarm(ctx context.Context, alarm Alarm) error {
 	var a arguments
 	defer a.free()
 	cID := a.optional("member id", alarm.MemberID)
-	return c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	return c.block(ctx, "AlarmDisarm", &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_maintenance_disarm(c.c, context, cID, C.etcd_alarm_type(alarm.Type), cErr)
 	})
 }

@@ -55,7 +55,7 @@ func (c *Client) MemberAddAsLearner(ctx context.Context, peerURL string) (*Membe
 	defer a.free()
 	cURL := a.text("peer URL", peerURL)
 	var added *C.etcd_members
-	err := c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	err := c.block(ctx, "MemberAddAsLearner", &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_members_add_learner(c.c, context, cURL, &added, cErr)
 	})
 	if err != nil {
@@ -95,7 +95,7 @@ func (c *Client) MemberPromote(ctx context.Context, id string) error {
 	var a arguments
 	defer a.free()
 	cID := a.text("id", id)
-	return c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	return c.block(ctx, "MemberPromote", &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_members_promote(c.c, context, cID, cErr)
 	})
 }

@@ -5,7 +5,6 @@ import "C"
 
 import (
 	"context"
-	"runtime"
 	"time"
 	"unsafe"
 )
@@ -13,9 +12,7 @@ import (
 // Mirror is a copy in memory of all keys below a prefix. It follows etcd through failures and compactions, and is for any number
 // of goroutines. Close it; one that is forgotten is closed when the garbage collector finds it.
 type Mirror struct {
-	resource
-	c      *C.etcd_mirror // nil after Close, which the accessors accept
-	client *Client
+	handle *handle[*C.etcd_mirror] // the accessors accept the nil of a closed one
 	prefix string
 }
 
@@ -30,9 +27,7 @@ func (c *Client) Mirror(prefix string) (*Mirror, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Mirror{resource: resource{closed: make(chan struct{})}, c: mirror, client: c, prefix: prefix}
-	runtime.SetFinalizer(m, (*Mirror).Close)
-	return m, nil
+	return &Mirror{own(c, mirror, func(mirror *C.etcd_mirror) { C.etcd_mirror_free(mirror) }), prefix}, nil
 }
 
 // Sync waits until the mirror has all that was committed before this call.
@@ -40,9 +35,9 @@ func (m *Mirror) Sync(ctx context.Context) error { return m.Wait(ctx, -1) }
 
 // Wait waits until the mirror has a revision, such as that of your own write. 0 waits for the first state.
 func (m *Mirror) Wait(ctx context.Context, revision int64) error {
-	return m.block(ctx, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_mirror_wait(m.c, context, C.int64_t(revision), cErr)
-	})
+	return m.handle.do(m.handle.client.waiting(ctx), func(mirror *C.etcd_mirror, context cContext) cFuture {
+		return C.etcd_mirror_wait_async(mirror, context, C.int64_t(revision))
+	}, takeStatus)
 }
 
 // Get is KV.Get from memory; the key includes the prefix. It fails with ErrNotReady before the first state.
@@ -51,9 +46,9 @@ func (m *Mirror) Get(key string, options ...OpOption) (*KVResponse, error) {
 	defer a.free()
 	cOptions := a.getOptions(options)
 	var response *C.etcd_kv_response
-	err := m.use(func() error {
-		return m.client.direct(&a, func(cErr cError) C.etcd_status {
-			return C.etcd_mirror_get(m.c, borrow(key), size(key), cOptions, &response, cErr)
+	err := m.handle.use(func(mirror *C.etcd_mirror) error {
+		return m.handle.client.directNow(&a, func(cErr cError) C.etcd_status {
+			return C.etcd_mirror_get(mirror, borrow(key), size(key), cOptions, &response, cErr)
 		})
 	})
 	if err != nil {
@@ -65,14 +60,14 @@ func (m *Mirror) Get(key string, options ...OpOption) (*KVResponse, error) {
 
 // Value is a faster Get for the value of one key. It is nil if the key is missing, and not nil if its value is empty.
 func (m *Mirror) Value(key string) ([]byte, error) {
-	m.users.RLock()
+	mirror := m.handle.acquire()
 	var value []byte
-	length := C.etcd_mirror_value(m.c, borrow(key), size(key), nil, 0)
+	length := C.etcd_mirror_value(mirror, borrow(key), size(key), nil, 0)
 	for length > C.int64_t(len(value)) { // again if the value has grown meanwhile
 		value = make([]byte, length)
-		length = C.etcd_mirror_value(m.c, borrow(key), size(key), (*C.char)(unsafe.Pointer(&value[0])), C.size_t(length))
+		length = C.etcd_mirror_value(mirror, borrow(key), size(key), (*C.char)(unsafe.Pointer(&value[0])), C.size_t(length))
 	}
-	m.users.RUnlock()
+	m.handle.release()
 	switch {
 	case length > 0:
 		return value[:length], nil
@@ -103,41 +98,38 @@ func (m *Mirror) Map() (map[string]string, error) {
 
 // Changed waits until a key has changed after the known revision, and returns the revision for the next call. 0 waits for the
 // first state. Where several goroutines follow one mirror, each also compares Replacements before it waits.
+//
+// After an error the revision is 0, so keep the known one. A refusal by etcd, as of an old password, ends the wait but not the
+// mirror: call again, unless the error is ErrClosed. That call waits for a change or for the next refusal.
 func (m *Mirror) Changed(ctx context.Context, known int64) (int64, error) {
 	var revision C.int64_t
-	err := m.block(ctx, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_mirror_changed(m.c, context, C.int64_t(known), &revision, cErr)
+	err := m.handle.do(m.handle.client.waiting(ctx), func(mirror *C.etcd_mirror, context cContext) cFuture {
+		return C.etcd_mirror_changed_async(mirror, context, C.int64_t(known))
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_revision(future, &revision, cErr)
 	})
 	return int64(revision), err
 }
 
 // Revision is that up to which the mirror has all changes. It is 0 before the first state and after Close.
 func (m *Mirror) Revision() int64 {
-	m.users.RLock()
-	defer m.users.RUnlock()
-	return int64(C.etcd_mirror_revision(m.c))
+	defer m.handle.release()
+	return int64(C.etcd_mirror_revision(m.handle.acquire()))
 }
 
 // Replacements counts the states of a restored or replaced cluster, whose revisions cannot be compared with earlier ones.
 func (m *Mirror) Replacements() int64 {
-	m.users.RLock()
-	defer m.users.RUnlock()
-	return int64(C.etcd_mirror_replacements(m.c))
+	defer m.handle.release()
+	return int64(C.etcd_mirror_replacements(m.handle.acquire()))
 }
 
 // Age is the time since the mirror was last known to be current, which stays below 5 s while it is connected. ok is false before
 // the first state and after Close.
 func (m *Mirror) Age() (age time.Duration, ok bool) {
-	m.users.RLock()
-	defer m.users.RUnlock()
-	age = duration(C.etcd_mirror_age_ms(m.c))
+	defer m.handle.release()
+	age = duration(C.etcd_mirror_age_ms(m.handle.acquire()))
 	return age, age >= 0
 }
 
 // Close frees the mirror: waiting and later calls fail with ErrClosed. Closing twice is fine.
-func (m *Mirror) Close() {
-	m.close(func() {
-		C.etcd_mirror_free(m.c)
-		m.c = nil
-	})
-}
+func (m *Mirror) Close() { inTurn(m.handle.close) }

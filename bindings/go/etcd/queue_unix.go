@@ -50,10 +50,10 @@ func watchedFile(fd int) (*os.File, error) {
 	return os.NewFile(uintptr(copied), "etcd_queue"), nil // non-blocking, as the library made it: so Go polls it
 }
 
-// Waits for callbacks and runs some of them, at most max (0: all that wait), in this goroutine. Fails after stop.
-func (q *queue) run(max C.int32_t) (err error) {
+// Waits for callbacks and runs them in this goroutine. Fails after stop.
+func (q *queue) run() (err error) {
 	waited := q.conn.Read(func(uintptr) bool {
-		ran := C.etcd_queue_poll(q.c, 0, max)
+		ran := C.etcd_queue_poll(q.c, 0, 0)
 		if ran < 0 {
 			err = statusError(Status(-ran))
 		}

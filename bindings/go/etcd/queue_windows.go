@@ -24,10 +24,10 @@ func newQueue() (*queue, error) {
 	return &queue{c: c}, nil
 }
 
-// Waits for callbacks and runs some of them, at most max (0: all that wait), in this goroutine. Fails after stop.
-func (q *queue) run(max C.int32_t) error {
+// Waits for callbacks and runs them in this goroutine. Fails after stop.
+func (q *queue) run() error {
 	for !q.stopped.Load() {
-		switch ran := C.etcd_queue_poll(q.c, -1, max); {
+		switch ran := C.etcd_queue_poll(q.c, -1, 0); {
 		case ran < 0:
 			return statusError(Status(-ran))
 		case ran > 0:

@@ -51,7 +51,7 @@ func (c *Client) RoleGrantPermission(ctx context.Context, role, key, end string,
 	var a arguments
 	defer a.free()
 	cRole := a.text("role", role)
-	return c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	return c.block(ctx, "RoleGrantPermission", &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_auth_role_grant_range(c.c, context, cRole, a.copy(key), size(key), a.copy(end), size(end),
 			C.etcd_permission(permission), cErr)
 	})
@@ -62,7 +62,7 @@ func (c *Client) RoleRevokePermission(ctx context.Context, role, key, end string
 	var a arguments
 	defer a.free()
 	cRole := a.text("role", role)
-	return c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	return c.block(ctx, "RoleRevokePermission", &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_auth_role_revoke_range(c.c, context, cRole, a.copy(key), size(key), a.copy(end), size(end), cErr)
 	})
 }
@@ -73,7 +73,7 @@ func (c *Client) RolePermissions(ctx context.Context, role string) ([]Permission
 	defer a.free()
 	cRole := a.text("role", role)
 	var ranges *C.etcd_ranges
-	err := c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+	err := c.block(ctx, "RolePermissions", &a, func(context cContext, cErr cError) C.etcd_status {
 		return C.etcd_auth_role_ranges(c.c, context, cRole, &ranges, cErr)
 	})
 	if err != nil {

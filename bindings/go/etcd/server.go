@@ -5,6 +5,7 @@ import "C"
 
 import (
 	"context"
+	"fmt"
 	"time"
 )
 
@@ -124,6 +125,9 @@ func (c *Client) Stats(ctx context.Context, kind string) ([]byte, error) {
 	return goBytes(text, length), nil
 }
 
+// The lookups of SRV records belong to no client.
+var discoveryThreads = newThreadLimit()
+
 // DiscoverSRV finds endpoints in the SRV records of a domain. The service name may be empty. Without name servers, such as
 // "10.0.0.1:53", it asks those of the system.
 func DiscoverSRV(ctx context.Context, domain, serviceName string, nameServers ...string) ([]string, error) {
@@ -134,12 +138,13 @@ func DiscoverSRV(ctx context.Context, domain, serviceName string, nameServers ..
 		return nil, a.err
 	}
 	var list *C.etcd_strings
-	err := blockUntil(ctx, nil, func(context cContext, cErr cError) C.etcd_status {
+	lookUp := func(context cContext, cErr cError) C.etcd_status {
 		if len(nameServers) == 0 {
 			return C.etcd_discover_srv(context, cDomain, cService, &list, cErr)
 		}
 		return C.etcd_discover_srv_at(context, servers, cDomain, cService, &list, cErr)
-	})
+	}
+	err := discoveryThreads.run(ctx, fmt.Sprint(domain, nameServers), func() error { return blockUntil(ctx, lookUp) })
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import "C"
 
 import (
 	"context"
-	"runtime"
 	"time"
 )
 
@@ -13,8 +12,8 @@ import (
 // as lost before etcd can let it expire. For any number of goroutines.
 type Session struct {
 	*lifetime
-	c     *C.etcd_session
-	lease LeaseID
+	handle *handle[*C.etcd_session]
+	lease  LeaseID
 }
 
 // NewSession makes a session whose keys outlast the process by at most ttl; 0 means 60 s. ctx limits only this call.
@@ -38,9 +37,10 @@ func (c *Client) session(ctx context.Context, begin func(cContext) cFuture) (*Se
 		var session *C.etcd_session
 		status := C.etcd_future_take_session(future, &session, cErr)
 		if status == C.ETCD_OK {
-			s.c, s.lease = session, LeaseID(C.etcd_session_lease(session))
-			s.lifetime, status = newLifetime(c, C.etcd_session_context(session, nil),
-				func() C.etcd_status { return C.etcd_session_status(session) }, func() { C.etcd_session_free(session) })
+			s.handle = own(c, session, func(session *C.etcd_session) { C.etcd_session_free(session) })
+			s.lease = LeaseID(C.etcd_session_lease(session))
+			s.lifetime, status = newLifetime(s.handle, c.closer, C.etcd_session_context(session, nil),
+				func(session *C.etcd_session) C.etcd_status { return C.etcd_session_status(session) })
 		}
 		return status
 	})
@@ -55,49 +55,43 @@ func (s *Session) Lease() LeaseID { return s.lease }
 
 // Left is the time until the session counts as lost if no further renewal succeeds.
 func (s *Session) Left() time.Duration {
-	defer runtime.KeepAlive(s)
-	return duration(C.etcd_session_left_ms(s.c))
+	defer s.handle.release()
+	return duration(C.etcd_session_left_ms(s.handle.acquire()))
 }
 
 // Close revokes the lease, which deletes its keys and releases its locks. If the call fails, that happens in the background.
-// ErrLeaseLost says that the session had ended before.
+// ErrLeaseLost says that the session had ended before. It waits for a Close of the session or its client that has begun.
 func (s *Session) Close(ctx context.Context) error {
-	defer runtime.KeepAlive(s)
-	return s.client.do(ctx, func(context cContext) cFuture { return C.etcd_session_close_async(s.c, context) }, takeStatus)
+	return s.closer.run(ctx, func(bool) error {
+		return s.handle.do(ctx, func(session *C.etcd_session, context cContext) cFuture {
+			return C.etcd_session_close_async(session, context)
+		}, takeStatus)
+	})
 }
 
 // Detach stops the renewal, and leaves the lease with its keys and locks for ResumeSession.
 func (s *Session) Detach() error {
-	defer runtime.KeepAlive(s)
-	return failure(C.etcd_session_detach(s.c), nil)
+	defer s.handle.release()
+	return failure(C.etcd_session_detach(s.handle.acquire()), nil)
 }
 
 // Lock is like Client.Lock, on this session. The value may be empty. Goroutines that share a session exclude each other too.
 func (s *Session) Lock(ctx context.Context, name, value string) (*Lock, error) {
-	var a arguments
-	defer a.free()
-	return s.lock(s.client.waiting(ctx), func(context cContext) cFuture {
-		return C.etcd_lock_acquire_async(s.c, context, a.copy(name), size(name), a.copy(value), size(value))
+	return s.lock(s.handle.client.waiting(ctx), func(session *C.etcd_session, context cContext) cFuture {
+		return C.etcd_lock_acquire_async(session, context, borrow(name), size(name), borrow(value), size(value))
 	})
 }
 
 // TryLock is like Lock, but fails with ErrLocked if the lock is held.
 func (s *Session) TryLock(ctx context.Context, name, value string) (*Lock, error) {
-	var a arguments
-	defer a.free()
-	return s.lock(ctx, func(context cContext) cFuture {
-		return C.etcd_lock_try_async(s.c, context, a.copy(name), size(name), a.copy(value), size(value))
+	return s.lock(ctx, func(session *C.etcd_session, context cContext) cFuture {
+		return C.etcd_lock_try_async(session, context, borrow(name), size(name), borrow(value), size(value))
 	})
 }
 
-func (s *Session) lock(ctx context.Context, begin func(cContext) cFuture) (lock *Lock, err error) {
-	defer runtime.KeepAlive(s)
-	err = s.client.do(ctx, begin, func(future cFuture, cErr cError) C.etcd_status {
-		var c *C.etcd_lock
-		status := C.etcd_future_take_lock(future, &c, cErr)
-		if status == C.ETCD_OK {
-			lock, status = newLock(s.client, c)
-		}
+func (s *Session) lock(ctx context.Context, begin func(*C.etcd_session, cContext) cFuture) (lock *Lock, err error) {
+	err = s.handle.do(ctx, begin, func(future cFuture, cErr cError) (status C.etcd_status) {
+		lock, status = s.handle.client.takeLock(future, s.closer, cErr)
 		return status
 	})
 	return lock, err

@@ -1,25 +1,9 @@
 package etcd
 
 // #include <etcd_client.h>
-//
-// void goSnapshotProgress(uintptr_t handle, uint64_t received, uint64_t remaining);
-//
-// static void progress(void *user_data, uint64_t received, uint64_t remaining)
-// {
-//     goSnapshotProgress((uintptr_t)user_data, received, remaining);
-// }
-//
-// static etcd_status save_snapshot(etcd_client *client, etcd_context *context, char *endpoint, char *path, uintptr_t handle,
-//                                  etcd_error **error)
-// {
-//     return etcd_maintenance_snapshot(client, context, endpoint, path, progress, (void *)handle, error);
-// }
 import "C"
 
-import (
-	"context"
-	"runtime/cgo"
-)
+import "context"
 
 type snapshotProgress struct{ received, total int64 }
 
@@ -33,13 +17,11 @@ func (c *Client) SaveSnapshot(ctx context.Context, endpoint, path string, progre
 	var err error
 	go func() {
 		defer close(steps)
-		handle := cgo.NewHandle(steps)
-		defer handle.Delete()
 		var a arguments
 		defer a.free()
 		cEndpoint, cPath := a.text("endpoint", endpoint), a.text("path", path)
-		err = c.block(c.waiting(ctx), &a, func(context cContext, cErr cError) C.etcd_status {
-			return C.save_snapshot(c.c, context, cEndpoint, cPath, C.uintptr_t(handle), cErr)
+		err = c.block(c.waiting(ctx), "SaveSnapshot "+endpoint, &a, func(context cContext, cErr cError) C.etcd_status {
+			return c.saveSnapshot(context, cEndpoint, cPath, func(step snapshotProgress) { replaceUnread(steps, step) }, cErr)
 		})
 	}()
 	for step := range steps {

@@ -33,6 +33,8 @@ func (c *Client) Watch(ctx context.Context, key string, options *WatcherOptions)
 			case events <- Event{response, err}:
 			case <-ctx.Done():
 				return
+			case <-c.ended:
+				return
 			}
 		}
 	}()

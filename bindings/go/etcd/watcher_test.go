@@ -100,3 +100,20 @@ func TestClosingTheClientEndsItsWatches(t *testing.T) {
 	}
 	watcher.Stop()
 }
+
+func TestGoroutinesShareTheEventsOfAWatcher(t *testing.T) {
+	client, key, ctx := testClient(t), testKey(t), testContext(t)
+	watcher := try(client.Watcher(key, &etcd.WatcherOptions{AfterIndex: try(client.Set(ctx, key, "begin", nil)).ok(t).Index})).ok(t)
+	defer watcher.Stop()
+	const count = 20
+	events := make(chan attempt[*etcd.Response], count)
+	for i := 0; i < count; i++ {
+		go func() { events <- try(watcher.Next(ctx)) }()
+	}
+	seen := map[string]bool{}
+	for i := 0; i < count; i++ {
+		try(client.Set(ctx, key, fmt.Sprint(i), nil)).ok(t)
+		seen[receive[attempt[*etcd.Response]](t, events).ok(t).Node.Value] = true
+	}
+	wantEqual(t, len(seen), count)
+}
