@@ -24,6 +24,8 @@ struct AttemptState {
     prepared_at: Option<Instant>,
     /// Until this time the attempt does not count as slow, even if its share has passed.
     due_at: Option<Instant>,
+    /// Of the latest request before or after the main one.
+    auxiliary: Option<Arc<Progress>>,
 }
 
 /// Where the current request is.
@@ -46,6 +48,10 @@ enum Phase {
 }
 
 impl AttemptState {
+    fn running_auxiliary(&self) -> Option<&Progress> {
+        self.auxiliary.as_deref().filter(|_| self.phase == Phase::Auxiliary)
+    }
+
     fn is_sent(&self) -> bool {
         self.was_applied
             || self.sent_before
@@ -71,12 +77,15 @@ impl Progress {
     }
 
     pub fn is_connecting(&self) -> bool {
-        self.0.lock().phase == Phase::Connecting
+        let state = self.0.lock();
+        state.running_auxiliary().map_or(state.phase == Phase::Connecting, Progress::is_connecting)
     }
 
     /// When the answer is due, if the request has not yet had the time for a round trip.
     pub fn due_after(&self, now: Instant) -> Option<Instant> {
-        self.0.lock().due_at.filter(|due_at| now < *due_at)
+        let state = self.0.lock();
+        let own = state.due_at.filter(|due_at| now < *due_at);
+        own.max(state.running_auxiliary().and_then(|auxiliary| auxiliary.due_after(now)))
     }
 
     /// Whether a byte of the request may have reached the server.
@@ -115,9 +124,11 @@ impl Progress {
         matches!(state.mark, Some(Mark::Shared { .. })) || matches!(state.phase, Phase::Login | Phase::Auxiliary)
     }
 
-    /// Records that the attempt waits for a request before or after its main one.
-    pub fn start_auxiliary(&self) {
-        self.0.lock().phase = Phase::Auxiliary;
+    /// Records that the attempt waits for a request before or after its main one, and returns the progress of that.
+    pub fn start_auxiliary(&self) -> Arc<Progress> {
+        let mut state = self.0.lock();
+        state.phase = Phase::Auxiliary;
+        state.auxiliary.insert(Arc::default()).clone()
     }
 
     pub fn was_sent_before(&self) -> bool {

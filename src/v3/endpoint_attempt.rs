@@ -123,8 +123,8 @@ impl EndpointAttempt<'_> {
     pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
         // Here, so that the progress of the call shows the login.
         self.login(None).await?;
-        self.progress.start_auxiliary();
-        let auxiliary = EndpointAttempt { progress: &Progress::default(), ..*self };
+        let progress = self.progress.start_auxiliary();
+        let auxiliary = EndpointAttempt { progress: &progress, ..*self };
         let response = auxiliary.send_encoded(method, encode(request)?, Effect::Read).await.map_err(as_not_sent)?;
         self.progress.mark_prepared(clock::now());
         self.decode(method, response, Effect::Read)

@@ -169,9 +169,12 @@ impl State {
     /// Returns None if the call should connect itself. A large request wants a channel of its own.
     fn connect_to_await(&self, origin: &Origin, is_large_request: bool) -> Option<Arc<Connecting>> {
         let newest = self.connecting_to(origin).next_back().filter(|newest| clock::now() < newest.overdue_at)?;
-        // The list has one reference, and so has each call that will want a stream.
-        let has_room = !is_large_request && Arc::strong_count(newest) <= self.open.max_streams(origin);
-        (has_room || self.connecting_to(origin).count() >= MAX_BUSY_CHANNELS).then(|| newest.clone())
+        // The list has one reference, and so has each call that will want a stream. Overdue connections count too, or
+        // a server that cannot be reached would get as many again whenever one is overdue.
+        let calls: usize = self.connecting_to(origin).map(|connecting| Arc::strong_count(connecting) - 1).sum();
+        let connections = self.connecting_to(origin).count();
+        let has_room = !is_large_request && calls < connections.saturating_mul(self.open.max_streams(origin));
+        (has_room || connections >= MAX_BUSY_CHANNELS).then(|| newest.clone())
     }
 
     fn connecting_to(&self, origin: &Origin) -> impl DoubleEndedIterator<Item = &Arc<Connecting>> {
