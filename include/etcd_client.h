@@ -4676,9 +4676,17 @@ ETCD_API void *etcd_queue_handle(const struct etcd_queue *queue);
 ETCD_API int32_t etcd_queue_poll(struct etcd_queue *queue, int64_t timeout_ms, int32_t max);
 
 /**
- * Makes one etcd_queue_poll return 0 instead of waiting: a call that is waiting, or else the next one that finds no
- * callback. The descriptor is readable until then. Call it once for each polling thread. NULL is ignored. May be called
- * from any thread and inside callbacks, but not from a signal handler, because it takes a lock.
+ * Like etcd_queue_poll with a timeout of 0, but leaves a pending etcd_queue_wakeup to a poll. It is for a thread that
+ * runs callbacks one at a time after its poll has returned, and would otherwise take the wakeups of other threads.
+ *
+ * A negative result is a negated status, as for etcd_queue_poll.
+ */
+ETCD_API int32_t etcd_queue_run_pending(struct etcd_queue *queue, int32_t max);
+
+/**
+ * Makes one etcd_queue_poll return: a call that is waiting, or else the next one. The descriptor is readable until
+ * then. Call it once for each polling thread. NULL is ignored. May be called from any thread and inside callbacks, but
+ * not from a signal handler, because it takes a lock.
  */
 ETCD_API void etcd_queue_wakeup(struct etcd_queue *queue);
 

@@ -38,6 +38,7 @@ RESULTS = {
         "etcd_mirror_value": "== ETCD_MIRROR_FAILED",
         "etcd_queue_fd": "== -1",
         "etcd_queue_poll": f"== -{INVALID}",
+        "etcd_queue_run_pending": f"== -{INVALID}",
         "etcd_session_context": "== ETCD_ERR_LEASE_LOST",
     },
     FORKED: {
@@ -49,6 +50,7 @@ RESULTS = {
         "etcd_mirror_value": "== ETCD_MIRROR_FAILED",
         "etcd_queue_fd": "== -1",
         "etcd_queue_poll": f"== -{FORKED}",
+        "etcd_queue_run_pending": f"== -{FORKED}",
         "etcd_session_lease": "!= 0",
     },
 }

@@ -108,12 +108,9 @@ impl<T> EventQueue<T> {
             let added = self.added.notified();
             {
                 let mut state = self.state.lock();
-                while state.items.front().is_some_and(|(item, _)| is_skipped(item)) {
-                    state.pop();
-                    self.taken.notify_one();
-                }
-                if !state.items.is_empty() || state.is_closed {
-                    return !state.items.is_empty();
+                let has_item = self.skip_in(&mut state, &is_skipped);
+                if has_item || state.is_closed {
+                    return has_item;
                 }
                 state.waits += 1;
             }
@@ -123,9 +120,17 @@ impl<T> EventQueue<T> {
         }
     }
 
-    /// Whether there is a next item that is not `is_skipped`.
-    pub fn has_item(&self, is_skipped: impl Fn(&T) -> bool) -> bool {
-        self.state.lock().items.front().is_some_and(|(item, _)| !is_skipped(item))
+    /// Discards the first items while they are `is_skipped`, and returns whether one is left.
+    pub fn skip(&self, is_skipped: impl Fn(&T) -> bool) -> bool {
+        self.skip_in(&mut self.state.lock(), is_skipped)
+    }
+
+    fn skip_in(&self, state: &mut QueueState<T>, is_skipped: impl Fn(&T) -> bool) -> bool {
+        while state.items.front().is_some_and(|(item, _)| is_skipped(item)) {
+            state.pop();
+            self.taken.notify_one();
+        }
+        !state.items.is_empty()
     }
 
     /// Takes the next item, if there is one.

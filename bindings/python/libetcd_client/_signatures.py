@@ -320,6 +320,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_queue_free": (None, c_void_p),
     "etcd_queue_fd": (c_int32, c_void_p),
     "etcd_queue_poll": (c_int32, c_void_p, c_int64, c_int32),
+    "etcd_queue_run_pending": (c_int32, c_void_p, c_int32),
     "etcd_queue_wakeup": (None, c_void_p),
     "etcd_kv_get_options_new": (c_void_p,),
     "etcd_kv_get_options_free": (None, c_void_p),

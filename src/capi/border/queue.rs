@@ -125,13 +125,25 @@ pub unsafe extern "C" fn etcd_queue_handle(queue: *const etcd_queue) -> *mut c_v
 /// -ETCD_ERR_FORKED, -ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_poll(queue: *mut etcd_queue, timeout_ms: i64, max: i32) -> i32 {
+    run_callbacks(queue, max, |queue, most| queue.poll(poll_timeout(timeout_ms), most))
+}
+
+/// Like etcd_queue_poll with a timeout of 0, but leaves a pending etcd_queue_wakeup to a poll. It is for a thread that
+/// runs callbacks one at a time after its poll has returned, and would otherwise take the wakeups of other threads.
+///
+/// A negative result is a negated status, as for etcd_queue_poll.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_queue_run_pending(queue: *mut etcd_queue, max: i32) -> i32 {
+    run_callbacks(queue, max, HostQueue::run_pending)
+}
+
+unsafe fn run_callbacks(queue: *mut etcd_queue, max: i32, run: impl FnOnce(&HostQueue, u64) -> u64) -> i32 {
     let poll = || {
         // Cloned because a callback may free the queue.
         let queue = Arc::clone(guard::required("queue", queue.cast_const())?.unless_inherited()?);
         callback::check_may_block()?;
         let most = u64::try_from(max).ok().filter(|max| *max > 0).unwrap_or(DEFAULT_MAX_CALLBACKS);
-        let ran = queue.poll(poll_timeout(timeout_ms), most);
-        Ok(i32::try_from(ran).unwrap_or(i32::MAX))
+        Ok(i32::try_from(run(&queue, most)).unwrap_or(i32::MAX))
     };
     guard::infallible(Err(Error::new(Status::Panic, "")), poll).unwrap_or_else(|error| -error.status().number())
 }
@@ -147,9 +159,9 @@ pub(crate) fn poll_timeout(timeout_ms: i64) -> PollTimeout {
     }
 }
 
-/// Makes one etcd_queue_poll return 0 instead of waiting: a call that is waiting, or else the next one that finds no
-/// callback. The descriptor is readable until then. Call it once for each polling thread. NULL is ignored. May be called
-/// from any thread and inside callbacks, but not from a signal handler, because it takes a lock.
+/// Makes one etcd_queue_poll return: a call that is waiting, or else the next one. The descriptor is readable until
+/// then. Call it once for each polling thread. NULL is ignored. May be called from any thread and inside callbacks, but
+/// not from a signal handler, because it takes a lock.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_wakeup(queue: *mut etcd_queue) {
     guard::infallible((), || {

@@ -121,7 +121,7 @@ pub unsafe extern "C" fn etcd_mirror_wait_async(
     context: *const etcd_context,
     revision: i64,
 ) -> *mut etcd_future {
-    call::start_wait(mirror, context, |mirror| Ok(mirror.wait_call(revision)))
+    call::start_wait(mirror, context, |mirror| mirror.wait_call(revision))
 }
 
 /// Like etcd_kv_get, but from memory. The key includes the prefix. The response shows all changes up to its revision
@@ -230,7 +230,7 @@ pub unsafe extern "C" fn etcd_mirror_changed_async(
     context: *const etcd_context,
     known_revision: i64,
 ) -> *mut etcd_future {
-    call::start_wait(mirror, context, |mirror| Ok(mirror.changed_call(known_revision)))
+    call::start_wait(mirror, context, |mirror| mirror.changed_call(known_revision))
 }
 
 /// Like etcd_future_take_response, for etcd_mirror_changed_async. `revision` may be NULL. It receives the mirror's

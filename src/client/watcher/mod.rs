@@ -78,7 +78,7 @@ impl Watcher {
         let _starting = pending.result.clone();
         let reader = self.enter(Reader::future(&pending), Some(&pending.context))?;
         // Otherwise each event of a backlog would cost two switches between threads.
-        if self.events.has_item(|event| self.is_skipped(event)) {
+        if self.events.skip(|event| self.is_skipped(event)) {
             pending.result.complete(Ok(self.claim(reader)));
             return Ok(pending);
         }
@@ -104,6 +104,8 @@ impl Watcher {
     fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard> {
         self.ensure_active(context, clock::read())?;
         let call = self.readers.lock().enter(reader)?;
+        // The cluster may have recovered since an outage that was reported to a future which nobody took.
+        self.events.skip(|event| event.as_ref().is_err_and(|error| error.status() == Status::Cluster));
         Ok(ReadGuard { readers: self.readers.clone(), call })
     }
 

@@ -18,6 +18,7 @@ use super::replica::Replica;
 use super::snapshot::{Link, Snapshot, Snapshots};
 use super::tree::{BYTES_PER_CHANGE, Copier, Tree, announce_allocation};
 use crate::cluster::state_log::Trouble;
+use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
 use crate::common::log::Log;
 use crate::common::simulation::{Branch, reach};
@@ -223,6 +224,7 @@ impl Demand {
 }
 
 pub async fn confirm_on_demand(replica: &Replica, api: &Api) {
+    let mut pauses = pauses::CALL;
     loop {
         replica.demand.raised.notified().await;
         let wanted = replica.demand.revision.swap(NO_REVISION, Ordering::AcqRel);
@@ -244,6 +246,10 @@ pub async fn confirm_on_demand(replica: &Replica, api: &Api) {
         };
         if let Some(refusal) = result.err().filter(|error| error.status() == Status::Api).map(Arc::new) {
             replica.snapshots.publish(&|next| next.add_refusal(&refusal));
+            // A loop that outlasts refusals waits again at once, and each wait raises a demand.
+            clock::sleep(pauses.next_pause()).await;
+        } else if !replica.snapshots.latest().is_refused() {
+            pauses = pauses::CALL;
         }
     }
 }

@@ -102,18 +102,19 @@ impl Mirror {
 
     /// Waits until the mirror has all changes up to `revision`.
     pub fn wait(&self, context: Option<&Context>, revision: i64) -> Result<()> {
+        check_revision(revision)?;
         Waiter::block(|waiter| self.wait_for_revision(waiter, context, revision))
     }
 
     /// The asynchronous form of `wait`.
-    pub fn wait_call(self: Arc<Self>, revision: i64) -> Call<()> {
-        Call::wait(move |context| async move { self.wait_for_revision(Waiter::Task, context.as_ref(), revision).await })
+    pub fn wait_call(self: Arc<Self>, revision: i64) -> Result<Call<()>> {
+        check_revision(revision)?;
+        Ok(Call::wait(
+            move |context| async move { self.wait_for_revision(Waiter::Task, context.as_ref(), revision).await },
+        ))
     }
 
     async fn wait_for_revision(&self, waiter: Waiter, context: Option<&Context>, revision: i64) -> Result<()> {
-        if revision < CURRENT {
-            return Err(Error::invalid_argument("revision", format_args!("is {revision}, but must be at least -1")));
-        }
         if revision == CURRENT {
             let now = Some(Moment::now());
             self.replica.demand.raise(0);
@@ -135,19 +136,21 @@ impl Mirror {
 
     /// Waits for a change after `known_revision`, and returns the mirror's revision.
     pub fn changed(&self, context: Option<&Context>, known_revision: i64) -> Result<i64> {
+        non_negative("known_revision", known_revision)?;
         let known_replacements = self.known_replacements.load(Ordering::Acquire);
         Waiter::block(|waiter| self.wait_for_change(waiter, context, known_revision, known_replacements))
             .map(|change| self.report(change))
     }
 
     /// The asynchronous form of `changed`.
-    pub fn changed_call(self: Arc<Self>, known_revision: i64) -> Call<ChangeClaim> {
+    pub fn changed_call(self: Arc<Self>, known_revision: i64) -> Result<Call<ChangeClaim>> {
+        non_negative("known_revision", known_revision)?;
         let known_replacements = self.known_replacements.load(Ordering::Acquire);
-        Call::wait(move |context| async move {
+        Ok(Call::wait(move |context| async move {
             let change =
                 self.wait_for_change(Waiter::Task, context.as_ref(), known_revision, known_replacements).await?;
             Ok(Box::new(move || self.report(change)) as ChangeClaim)
-        })
+        }))
     }
 
     async fn wait_for_change(
@@ -157,7 +160,6 @@ impl Mirror {
         known_revision: i64,
         known_replacements: usize,
     ) -> Result<Change> {
-        non_negative("known_revision", known_revision)?;
         let has_changed = |snapshot: &Snapshot| {
             let is_of_former_cluster = snapshot.replacements > 0 && known_revision > snapshot.revision;
             snapshot.last_change > known_revision || snapshot.replacements > known_replacements || is_of_former_cluster
@@ -231,4 +233,11 @@ impl Mirror {
         };
         Err(Error::new(status, format!("{what} after {ms} ms of waiting for a mirror that {state}")).with_list(list))
     }
+}
+
+fn check_revision(revision: i64) -> Result<()> {
+    if revision < CURRENT {
+        return Err(Error::invalid_argument("revision", format_args!("is {revision}, but must be at least -1")));
+    }
+    Ok(())
 }

@@ -35,6 +35,7 @@ pub struct CallbackQueue<S> {
 pub struct Served {
     pub called: u64,
     pub had_jobs: bool,
+    pub was_woken: bool,
 }
 
 struct QueueState<S> {
@@ -42,7 +43,7 @@ struct QueueState<S> {
     /// Raised while a job or a wakeup is pending.
     signal: Option<S>,
     is_raised: bool,
-    /// Pending wakeups. Only a poll that finds no job uses one up, so a caller that polls until then uses up at most one.
+    /// Pending wakeups. Each makes one poll return.
     wakeups: usize,
     is_closed: bool,
     waiters: usize,
@@ -89,7 +90,7 @@ impl<S: Signal> CallbackQueue<S> {
         loop {
             let served = self.serve(timeout, max_callbacks);
             // A job that only frees user data is not a callback, and a result of 0 must mean that none is pending.
-            if served.called > 0 || !served.had_jobs {
+            if served.called > 0 || !served.had_jobs || served.was_woken {
                 return served.called;
             }
         }
@@ -97,9 +98,18 @@ impl<S: Signal> CallbackQueue<S> {
 
     /// One round of `poll`. Returns even if none of the jobs ran a callback.
     pub fn serve(&self, timeout: PollTimeout, max_callbacks: u64) -> Served {
+        let (state, was_woken) = self.wait_for_work(timeout);
+        Served { was_woken, ..self.run_jobs(state, max_callbacks) }
+    }
+
+    /// Like `poll`, but neither waits nor uses up a wakeup.
+    pub fn run_pending(&self, max_callbacks: u64) -> u64 {
+        self.run_jobs(self.state.lock(), max_callbacks).called
+    }
+
+    fn run_jobs<'a>(&'a self, mut state: MutexGuard<'a, QueueState<S>>, max_callbacks: u64) -> Served {
         let before = callback::called();
         let called = || callback::called().wrapping_sub(before);
-        let mut state = self.wait_for_work(timeout);
         let mut had_jobs = false;
         while called() < max_callbacks
             && let Some(job) = state.jobs.pop_front()
@@ -110,20 +120,17 @@ impl<S: Signal> CallbackQueue<S> {
             let _ = std::panic::catch_unwind(AssertUnwindSafe(job));
             if process_id() != self.process {
                 // The callback forked and this is the child, where the lock may be held forever.
-                return Served { called: called(), had_jobs: false };
+                return Served { called: called(), had_jobs: false, was_woken: false };
             }
             state = self.state.lock();
         }
-        if !had_jobs {
-            state.wakeups = state.wakeups.saturating_sub(1);
-        }
         // Update once at the end, or jobs that push jobs would toggle the signal repeatedly.
         state.update_signal();
-        Served { called: called(), had_jobs }
+        Served { called: called(), had_jobs, was_woken: false }
     }
 
-    /// Waits for a job, a wakeup or the timeout.
-    fn wait_for_work(&self, timeout: PollTimeout) -> MutexGuard<'_, QueueState<S>> {
+    /// Waits for a job, a wakeup or the timeout. Returns the lock and whether a wakeup was consumed.
+    fn wait_for_work(&self, timeout: PollTimeout) -> (MutexGuard<'_, QueueState<S>>, bool) {
         let mut state = self.state.lock();
         state.waiters += 1;
         match timeout {
@@ -136,7 +143,9 @@ impl<S: Signal> CallbackQueue<S> {
             }
         }
         state.waiters -= 1;
-        state
+        let was_woken = state.wakeups > 0;
+        state.wakeups = state.wakeups.saturating_sub(1);
+        (state, was_woken)
     }
 
     /// Makes one `poll` stop waiting: a current one if there is any, otherwise the next.

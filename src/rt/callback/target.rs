@@ -26,6 +26,10 @@ impl HostQueue {
         self.queue.poll(timeout, max_callbacks)
     }
 
+    pub fn run_pending(&self, max_callbacks: u64) -> u64 {
+        self.queue.run_pending(max_callbacks)
+    }
+
     /// Returns the job if the queue was freed.
     pub fn push(self: &Arc<Self>, job: Job) -> Result<(), Job> {
         self.queue.push(job).map(|()| deferred::wake_after_ready_tasks(self.clone().into()))

@@ -126,7 +126,7 @@ static void test_lock(etcd_client *client)
     HARMLESS(status_of(etcd_client_lock_async(client, NULL, name, ETCD_STRLEN, NULL, 0, -1)) == ETCD_ERR_INVALID_ARGUMENT);
     /* Its lease would outlast the wait below, so only the free can release it. */
     etcd_future *untaken = etcd_client_lock_async(client, NULL, name, ETCD_STRLEN, NULL, 0, 600000);
-    HARMLESS(!etcd_future_is_ready(untaken));
+    HARMLESS(etcd_future_wait(untaken, 200) == ETCD_ERR_NOT_READY);
     FINE(etcd_future_take_lock(first, &lock, &error));
     FINE(etcd_lock_release(lock, NULL, &error));
     etcd_future_free(when_ready(untaken));
@@ -237,7 +237,10 @@ static void test_what_ends_a_wait(void)
 
     stuck = begin_waits(&server, 200, NULL);
     check_waits(&stuck, 2, ETCD_ERR_DEADLINE_EXCEEDED, "the request timeout");
-    CHECK(!etcd_future_is_ready(stuck.waits[2]) && !etcd_future_is_ready(stuck.waits[3]), "a mirror's waits have no limit");
+    CHECK(etcd_future_wait(stuck.waits[2], 400) == ETCD_ERR_NOT_READY, "a mirror's wait has no limit");
+    CHECK(!etcd_future_is_ready(stuck.waits[3]) && !etcd_future_is_ready(stuck.waits[4]), "nor has a wait for changes");
+    /* Both have to get a session within the request timeout. */
+    for (int i = WAITS - 2; i < WAITS; i++) CHECK(etcd_future_take(when_ready(stuck.waits[i]), NULL) != ETCD_OK, "a lock fails");
     free_objects(&stuck);
     free_client(&stuck);
     server_stop(&server);

@@ -171,9 +171,8 @@ fn two_wakeups_wake_two_threads() {
 
 /// Polls as the C++ header does: one callback at a time, until there is none.
 fn poll_singly(queue: &Queue) {
-    let mut timeout = PollTimeout::Infinite;
-    while queue.poll(timeout, 1) > 0 {
-        timeout = PollTimeout::Zero;
+    if queue.poll(PollTimeout::Infinite, 1) > 0 {
+        while queue.run_pending(1) > 0 {}
     }
 }
 
@@ -191,7 +190,7 @@ fn a_thread_that_polls_one_callback_at_a_time_leaves_the_wakeup_of_another() {
 }
 
 #[test]
-fn a_job_that_only_frees_user_data_uses_up_no_wakeup() {
+fn a_job_that_only_frees_user_data_uses_up_no_second_wakeup() {
     etcd_test_model::check(3, || {
         let (queue, _) = queue();
         push(&queue, Box::new(|| {}));

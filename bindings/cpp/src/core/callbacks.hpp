@@ -116,7 +116,8 @@ private:
         int all = 0;
         // One at a time, so that nothing runs after a callback throws. A callback may also free the queue.
         while (all < most && !running.is_queue_freed) {
-            const int count = etcd_queue_poll(const_cast<etcd_queue*>(running.queue), all == 0 ? milliseconds : 0, 1);
+            auto* const polled = const_cast<etcd_queue*>(running.queue);
+            const int count = all == 0 ? etcd_queue_poll(polled, milliseconds, 1) : etcd_queue_run_pending(polled, 1);
             if (running.exception != nullptr) std::rethrow_exception(running.exception);
             if (count < 0) return etcd::error(-count, nullptr, "etcd_queue_poll");
             if (count == 0) break;

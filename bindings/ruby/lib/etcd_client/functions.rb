@@ -305,6 +305,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_queue_free: [[:pointer], :void],
     etcd_queue_fd: [[:pointer], :int32],
     etcd_queue_poll: [%i[pointer int64 int32], :int32],
+    etcd_queue_run_pending: [%i[pointer int32], :int32],
     etcd_queue_wakeup: [[:pointer], :void],
     etcd_kv_get_options_new: [[], :pointer],
     etcd_kv_get_options_free: [[:pointer], :void],

@@ -175,15 +175,8 @@ impl Channel {
     }
 
     pub fn availability(&self, is_large_request: bool, now: Instant) -> Availability {
-        let mut state = self.lock();
-        let (counts, mut is_silent) = (state.connection.counts(), state.is_silent_for(MAX_SILENCE, now));
-        // Nobody reads a connection without calls, so the answer to one that has given up may be waiting there.
-        if is_silent
-            && counts.waiting == 0
-            && state.socket.as_mut().is_some_and(|socket| matches!(socket.has_input(), Ok(true)))
-        {
-            (state.silent_since, is_silent) = (None, false);
-        }
+        let state = self.lock();
+        let (counts, is_silent) = (state.connection.counts(), state.is_silent_for(MAX_SILENCE, now));
         let is_left = self.route.as_ref().is_some_and(Route::is_left);
         if is_left
             || state.connection.is_retired()

@@ -3,7 +3,7 @@
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, KvGet};
 use etcd_test_simulation::etcd::Treatment::*;
-use etcd_test_simulation::machine::{now, sleep};
+use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{self, Condition, Direction};
 
 use crate::fixture::Asked::*;
@@ -113,21 +113,5 @@ fn a_call_that_is_connecting_takes_the_old_connection_when_that_answers() {
         sleep_until(ms(350));
         client.kv().get("k").expect("a get");
         assert_eq!((network::traffic(CLIENT).connects, now()), (2, ms(850)));
-    });
-}
-
-#[test]
-fn a_connection_that_has_answered_a_cancelled_call_is_kept() {
-    on_cluster(|world| {
-        let _distant = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
-        let client = client_of(world, &[0]);
-        client.kv().get("k").expect("a get");
-        let call = client.kv().get_async("k", &KvGet::default());
-        sleep(ms(100));
-        call.cancel();
-        assert_eq!(call.finish_kv().expect_err("cancelled").status, ETCD_ERR_CANCELED);
-        sleep(ms(1000));
-        let (read, took) = timed(|| client.kv().get("k"));
-        assert_eq!((read.is_ok(), took), (true, ms(400)));
     });
 }

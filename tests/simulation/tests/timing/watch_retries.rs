@@ -91,6 +91,19 @@ fn a_watch_that_is_refused_is_not_asked_for_in_a_hot_loop() {
 }
 
 #[test]
+fn a_loop_that_outlasts_the_refusals_of_a_mirror_does_not_spin() {
+    simulate(Setup { has_users: true, ..Setup::default() }, |world| {
+        let mirror = client_with(world, &[1], |config| config.anonymous()).kv().mirror("k").expect("a mirror");
+        let mut refusals = 0;
+        while now() < ms(10_000) {
+            assert_eq!(mirror.changed(None, 0).expect_err("no login").status, ETCD_ERR_API);
+            refusals += 1;
+        }
+        assert!((20..60).contains(&refusals), "{refusals}");
+    });
+}
+
+#[test]
 fn errors_do_not_pile_up_while_nobody_reads() {
     on_cluster(|world| {
         treat(world, |_, _| Refuse(Refusal::NO_LEADER));
