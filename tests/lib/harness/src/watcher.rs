@@ -3,7 +3,7 @@ use std::ptr::null_mut;
 use ::etcd_client::capi::keys::watcher::*;
 
 use crate::client::{Client, Context, outcome, raw};
-use crate::{Failure, Response, c};
+use crate::{Failure, Future, Response, c};
 
 /// Options of a watcher.
 #[derive(Debug, Clone, Copy)]
@@ -67,6 +67,11 @@ impl Watcher {
             assert!(response.is_null(), "a response together with an error");
         }
         outcome(status, error).map(|()| Response::take(response))
+    }
+
+    pub fn next_async(&self) -> Future {
+        // SAFETY: the watcher is alive.
+        Future::of(unsafe { etcd_watcher_next_async(self.0, raw(None)) })
     }
 
     /// The next event, or the failure after that many milliseconds.

@@ -104,6 +104,18 @@ fn a_loop_that_outlasts_the_refusals_of_a_mirror_does_not_spin() {
 }
 
 #[test]
+fn the_outage_of_a_future_that_nobody_took_is_not_reported_later() {
+    on_cluster(|world| {
+        treat(world, |_, _| Refuse(Refusal::NO_LEADER));
+        let watcher = watch(&client_of(world, &[1]));
+        watcher.next_async().completed();
+        treat(world, |_, _| Serve);
+        let revision = write(world, "next");
+        assert_eq!(index(watcher.next()), revision);
+    });
+}
+
+#[test]
 fn errors_do_not_pile_up_while_nobody_reads() {
     on_cluster(|world| {
         treat(world, |_, _| Refuse(Refusal::NO_LEADER));
