@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import warnings
+from ctypes import byref
 from functools import partial
 from operator import attrgetter
 from os import getpid
@@ -11,8 +12,8 @@ from typing import Callable, Optional
 from ._arguments import Seconds, Value, milliseconds, sized
 from ._calls import Call, Core, awaitable, blocking
 from ._held import Held, HeldByTask, HeldByThread
-from ._invoke import obtain
-from ._library import lib
+from ._invoke import invoke
+from ._library import freed_by, lib
 from ._request import take_nothing
 from .context import Context
 from .errors import ConditionFailed, check
@@ -25,8 +26,13 @@ class _RegistrationBase(Held):
 
     def __init__(self, core: Core, key: Value, value: Value, ttl: Seconds) -> None:
         arguments = *sized("key", key), *sized("value", value), milliseconds("ttl", ttl)
-        super().__init__(core, obtain(lib.etcd_registration_new, core.handle, *arguments, free=lib.etcd_registration_free))
-        self._when_dropped = partial(_warn, core, self._process, key)
+        super().__init__(core, freed_by(lib.etcd_registration_free)())
+        try:
+            invoke(lib.etcd_registration_new, core.handle, *arguments, byref(self._own))
+            self._when_dropped = partial(_warn, core, self._process, key)
+        except BaseException:
+            self._own.free()  # a traceback would keep the key in etcd
+            raise
 
     # A closed registration runs no Python code when it is dropped, because that would discard Ctrl-C.
     _when_dropped: Callable[[], object] = tuple

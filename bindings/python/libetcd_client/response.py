@@ -177,5 +177,5 @@ def _time(text: Optional[str]) -> Optional[datetime]:
     if not text:
         return None
     seconds, fraction = re.fullmatch(r"([^.Z]+)(?:\.(\d+))?Z", text).groups("0")  # type: ignore[union-attr]
-    moment = datetime.strptime(seconds, "%Y-%m-%dT%H:%M:%S").replace(tzinfo=timezone.utc)
+    moment = datetime.fromisoformat(seconds).replace(tzinfo=timezone.utc)  # strptime imports, which fails at exit
     return moment.replace(microsecond=int(fraction[:6].ljust(6, "0")))

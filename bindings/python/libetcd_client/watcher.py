@@ -73,6 +73,13 @@ class Watcher(_WatcherBase):
             yield event
 
 
+class _Wait:
+    """The library allows one at a time, so all tasks share it."""
+
+    future: Handle = freed_by(lib.etcd_future_free)()
+    ready: Optional[asyncio.Future[None]] = None
+
+
 class AsyncWatcher(_WatcherBase):
     """`async with client.keys.watch("/dir", recursive=True) as watcher: async for event in watcher.changes():`.
 
@@ -81,9 +88,9 @@ class AsyncWatcher(_WatcherBase):
 
     def __init__(self, core: Core, key: str, options: Handle) -> None:
         super().__init__(core, key, options)
-        self._queue: Optional[LoopQueue] = None
-        # The library allows one wait, so all tasks share it. The first one begins the watch.
-        self._wait: Optional[tuple[Handle, Optional[asyncio.Future[None]]]] = allocated(lib.etcd_watcher_next_async(self._own, None)), None
+        self._queue: Optional[LoopQueue] = None  # keeps it open between two waits
+        self._wait: Optional[_Wait] = None
+        self._begin_wait()  # and with it the watch
 
     async def next(self) -> response.Response:
         """Waits for the next event, for any number of tasks: each event goes to one. When the task is cancelled no event is lost:
@@ -94,19 +101,24 @@ class AsyncWatcher(_WatcherBase):
     async def _fetch(self) -> None:
         """Returns without an event if another task has taken it."""
         loop, wait = asyncio.get_running_loop(), self._wait
-        if wait is None or wait[1] is None or wait[1].get_loop() is not loop:
-            self._wait = None
-            if wait is not None:
-                wait[0].free()  # its event comes with the next wait
-            future = allocated(lib.etcd_watcher_next_async(self._own, None))
-            self._queue = queue_of(loop)
-            wait = self._wait = future, None if lib.etcd_future_is_ready(future) else self._queue.when_ready(future)
-        future, ready = wait
-        if ready is not None:
-            await asyncio.shield(ready)
+        if wait is None or wait.ready is None or wait.ready.get_loop() is not loop:
+            self._queue = queue = queue_of(loop)
+            wait = self._begin_wait()
+            if not lib.etcd_future_is_ready(wait.future):
+                wait.ready = queue.when_ready(wait.future)
+        if wait.ready is not None:
+            await asyncio.shield(wait.ready)
         if self._wait is wait:
             self._wait = None
-            self._events.receive(lib.etcd_future_take_response, future)
+            self._events.receive(lib.etcd_future_take_response, wait.future)
+
+    def _begin_wait(self) -> _Wait:
+        if self._wait is not None:
+            self._wait.future.free()  # its event comes with the next wait
+        wait = self._wait = _Wait()
+        wait.future = lib.etcd_watcher_next_async(self._own, None)
+        allocated(wait.future)
+        return wait
 
     def changes(self) -> AsyncIterator[response.Response]:
         """As Watcher.changes."""
