@@ -6,7 +6,6 @@ import weakref
 from _thread import LockType
 from collections import deque
 from collections.abc import Callable
-from contextlib import suppress
 from os import getpid
 
 from . import _exit, _scheduler
@@ -30,8 +29,11 @@ class Courier:
         self._thread: int | None = None
         _exit.register(self)
         arguments = wake_when_dropped(self, self.queue), self.queue, self._polling, self._flushes, deliver
-        with suppress(RuntimeError):  # Python starts no thread during its shutdown
+        try:
             self._thread = _scheduler.start_thread(lambda: _serve(*arguments), ())
+        except RuntimeError as error:
+            if "shutdown" not in str(error):  # a handler of atexit can still use a client, if without its log
+                raise
 
     def flush(self, seconds: float = -1) -> None:
         """Waits until everything that has happened so far is delivered. On the courier's own thread it returns at once."""

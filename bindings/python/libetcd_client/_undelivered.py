@@ -27,7 +27,7 @@ class Undelivered(Generic[T]):
         self._keys = itertools.count()
 
     def __bool__(self) -> bool:
-        return any(list(self._places.values()))
+        return bool(self._places) and any(list(self._places.values()))
 
     def receive(self, function: Function, *arguments: object) -> bool:
         """Calls a function whose last parameters receive a result and an error. Returns whether there was a result."""
