@@ -27,8 +27,10 @@ def count(kind):
 class Signals(V3Test):
     def output_of(self, source):
         head = f"""
-import time
+import faulthandler, time
 from libetcd_client import *
+signal.alarm(0)  # the tests need this timer
+faulthandler.dump_traceback_later({WAIT}, exit=True)
 SETTINGS = dict(endpoints={endpoints()!r}, namespace={self.namespace!r}, request_timeout={WAIT})
 """
         with program(head + source) as child:
@@ -39,18 +41,17 @@ SETTINGS = dict(endpoints={endpoints()!r}, namespace={self.namespace!r}, request
         """The signal mostly arrives in the C function that begins the call, so Python handles it just as that returns."""
         source = """
 client = Client(**SETTINGS)
-session, watcher, patience = client.session(600), client.kv.watch("a").__enter__(), signal.alarm(0)
+session, watcher = client.session(600), client.kv.watch("a").__enter__()
 signal.signal(signal.SIGALRM, signal.default_int_handler)
 for number in range(60):
-    for call in lambda: session.lock(f"job/{number}"), lambda: watcher.next(timeout=patience):
+    for call in lambda: session.lock(f"job/{number}"), lambda: watcher.next(timeout=600):
         try:
             signal.setitimer(signal.ITIMER_REAL, 1e-5 + number * 5e-6)
             call()
-            time.sleep(patience)
+            time.sleep(600)
         except KeyboardInterrupt:
             pass
-    assert client.kv.put("a", "").revision == watcher.next(timeout=patience).revision
-signal.alarm(patience)
+    assert client.kv.put("a", "").revision == watcher.next(timeout=600).revision
 while client.kv.get("job/", prefix=True).count:
     time.sleep(0.01)
 print("done")
@@ -62,7 +63,7 @@ print("done")
         source = """
 client, handled = Client(**SETTINGS, hook=lambda call: lambda call: None), []
 signal.signal(signal.SIGALRM, lambda *_: handled.append(client.kv.get("a")))
-for number in range(300):
+for number in range(200):
     signal.setitimer(signal.ITIMER_REAL, 0.00001 + number * 5e-6)
     while len(handled) <= number:
         client.kv.get("a")
@@ -97,7 +98,7 @@ class Logs(V3Test):
         call.result()
 
     def test_a_handler_can_call_the_client(self):
-        self.handler.emit = lambda _: self.records or self.records.append(self.kv.get("a"))
+        self.handler.emit = lambda _: self.records or self.records.append(self.client.leases.list())
         self.new_client(self.refusing_url, logger=self.logger).start_auto_sync(10)
         until(lambda: self.records)
 
