@@ -26,7 +26,7 @@ class _Current(ThreadLocal):  # type: ignore[misc]
     """Of the call that this thread is making. As an argument of a C function, it stands for the traceparent."""
 
     _as_parameter_: bytes | None = None
-    notes: deque[Any] = deque(maxlen=0)
+    notes: deque[Any] = deque(maxlen=0)  # noqa: RUF012 (it stays empty)
 
 
 _current = _Current()

@@ -9,6 +9,7 @@ import libetcd_client
 
 PACKAGE = os.path.dirname(libetcd_client.__file__)
 BLOCK_METHODS = "__enter__", "__exit__", "__aenter__", "__aexit__"
+FINALIZER = "_warn"  #: of what was dropped without a close; Python discards whatever a finalizer raises
 AWAIT_GOES_ON = "YIELD_FROM", "JUMP_BACKWARD_NO_INTERRUPT"
 
 
@@ -53,7 +54,7 @@ class Tracer:
         sys.settrace(None)
 
     def _on_call(self, frame, _event, _argument):
-        if self._left is not None and frame.f_code.co_filename.startswith(PACKAGE):
+        if self._left is not None and frame.f_code.co_filename.startswith(PACKAGE) and frame.f_code.co_name != FINALIZER:
             frame.f_trace = _FrameTrace(self._on_step)
             frame.f_trace_opcodes, frame.f_trace_lines = True, False
             self._previous[id(frame)] = "start"

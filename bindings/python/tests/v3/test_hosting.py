@@ -203,7 +203,8 @@ class ManyWaits(V3Test):
     def test_tasks_take_no_threads_and_few_descriptors(self):
         async def wait_in_each(url):
             client = AsyncClient(url, protocol=3, request_timeout=10 * WAIT)
-            mirror, watcher, registration, keys = client.mirror("a"), client.kv.watch("a"), client.register("a", "1"), client.keys.watch("/a")
+            mirror, registration = client.mirror("a"), client.register("a", "1")
+            watcher, keys = client.kv.watch("a"), client.keys.watch("/a")
             waits = {
                 "ready": watcher.ready,
                 "mirror.wait": mirror.wait,
@@ -266,5 +267,5 @@ class DeepListings(V3Test):
             replaced = self.client.keys.set(top + "-")
         self.assertEqual((expiring.action, expiring.cluster_id), (replaced.action, replaced.cluster_id))
         self.assertAlmostEqual(expiring.node.expiration.timestamp(), replaced.prev_node.expiration.timestamp(), delta=WAIT)
-        self.assertEqual(listing.node, eval(repr(listing.node), {"Node": Node}))  # noqa: S307
+        self.assertEqual(listing.node, eval(repr(listing.node), {"Node": Node}))
         self.assertEqual(["a", "b", "e"], [node.key[-1] for node in copy.deepcopy(listing.node).nodes])

@@ -345,7 +345,7 @@ class Blocking(Scenarios, V3Test):
         pass
 
     async def pause(self):
-        time.sleep(0.001)
+        time.sleep(0.001)  # noqa: ASYNC251 (there is no loop)
 
     async def block(self, opening, body=lambda _: None):
         with opening() as opened:
