@@ -4,24 +4,32 @@
 require_relative "etcd_client/native" unless defined?(EtcdClient::Native)
 require_relative "etcd_client/constants"
 require_relative "etcd_client/code"
+require_relative "etcd_client/interrupts"
+require_relative "etcd_client/turn"
+require_relative "etcd_client/slot"
+require_relative "etcd_client/handle"
 require_relative "etcd_client/error"
 require_relative "etcd_client/arguments"
 require_relative "etcd_client/context"
 require_relative "etcd_client/options"
+require_relative "etcd_client/deep_json"
+require_relative "etcd_client/node"
 require_relative "etcd_client/response"
 require_relative "etcd_client/member"
+require_relative "etcd_client/result"
+require_relative "etcd_client/pending_call"
 require_relative "etcd_client/future"
+require_relative "etcd_client/event_reader"
 require_relative "etcd_client/watcher"
 require_relative "etcd_client/output"
 require_relative "etcd_client/worker"
 require_relative "etcd_client/poller"
 require_relative "etcd_client/arrivals"
 require_relative "etcd_client/log"
-require_relative "etcd_client/handle"
 require_relative "etcd_client/connection"
+require_relative "etcd_client/witness"
 require_relative "etcd_client/hook"
 require_relative "etcd_client/trace"
-require_relative "etcd_client/traced_future"
 require_relative "etcd_client/calls"
 require_relative "etcd_client/part"
 require_relative "etcd_client/keys"
@@ -65,9 +73,7 @@ module EtcdClient
 
   # The names of the settings that take text.
   def self.setting_names
-    place = Native.place
-    Error.check_call { |error| Native.etcd_config_names(place, error) }
-    Output.strings(place)
+    Output.of(:etcd_config_names, free: :etcd_strings_free) { |names| Member.strings(names) }
   end
 
   # The endpoints in the SRV records of a domain. `name_servers:`, such as "10.0.0.1:53", replace those of the system.

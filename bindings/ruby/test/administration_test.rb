@@ -60,6 +60,37 @@ class AdministrationTest < V3Test
     assert_nil bob.kv["only for root"]
   ensure
     root&.disable
+    connect.auth.remove_user("root")
+  end
+
+  def test_a_loop_that_keeps_going_outlasts_a_changed_password
+    %w[root carol].each { |user| auth.add_user(user, "old") }
+    auth.enable
+    root = connect(username: "root", password: "old")
+    root.auth.grant_roles("carol", "root")
+    carol = connect(username: "carol", password: "old")
+    mirror = carol.kv.mirror("m/").wait
+    refusals = []
+    mirror.define_singleton_method(:wait_for_change) do |*arguments, **limits|
+      super(*arguments, **limits)
+    rescue EtcdClient::ApiError
+      refusals << Process.clock_gettime(Process::CLOCK_MONOTONIC) if Thread.current[:counted]
+      raise
+    end
+    plain = waiting_thread { mirror.each_state { nil } }
+    lasting = waiting_thread { mirror.each_state(keep_going: true).find { |state| (Thread.current[:counted] = true) && state["m/a"] } }
+    root.auth.change_password("carol", "new")
+    assert_raises(EtcdClient::ApiError) { mirror.wait(:current) }
+    assert_raises(EtcdClient::ApiError) { plain.join(PATIENCE) }
+    assert_raises(EtcdClient::ApiError) { patiently { carol.kv.mirror("m/").each_state(keep_going: true) { flunk } } }
+    eventually { refusals.size >= 2 }
+    assert_operator refusals[1] - refusals[0], :>=, 1
+    carol.set_credentials("carol", "new")
+    root.kv.put("m/a", "1")
+    assert_equal({ "m/a" => "1" }, patiently { lasting.value })
+  ensure
+    root&.auth&.disable
+    %w[root carol].each { |user| connect.auth.remove_user(user) }
   end
 
   def test_a_learner

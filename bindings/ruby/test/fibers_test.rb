@@ -97,13 +97,12 @@ class FibersTest < V3Test
 
   def test_a_fiber_that_is_stopped_loses_no_event
     watcher = v3.watch(key, after_index: v3.set(key, "begin").index)
-    before = Thread.list
+    witness = v3.watch(key, after_index: v3.get(key).index)
     scheduled do
       fiber = Fiber.schedule { assert_raises(Stop) { watcher.next } }
-      reader, = Thread.list - before - [Thread.current]
-      # No fiber runs meanwhile, so the event has been read when the fiber is stopped.
+      # No fiber runs meanwhile, so the event arrives before the fiber is stopped.
       v3.set(key, "1")
-      reader.join
+      witness.next
       fiber.raise(Stop)
     end
     assert_equal "1", watcher.next(timeout: PATIENCE).node.value

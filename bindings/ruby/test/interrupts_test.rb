@@ -1,3 +1,4 @@
+require "logger"
 require_relative "cluster"
 
 class InterruptsTest < V3Test
@@ -22,6 +23,45 @@ class InterruptsTest < V3Test
     [-> { context.ended? }, -> { mirror["m/a"] }, -> { mirror.get("m/a") }].each do |call|
       assert_operator (1..).find { |step| !interrupted_at(step) { call.call } }, :>, 1
     end
+  end
+
+  # Whether an interrupt would have to wait here. A new thread inherits the mask, and shows it without harm.
+  def masked?
+    probe = Thread.new do
+      Thread.current.report_on_exception = false
+      Thread.current.raise(Interruption)
+      true
+    rescue Interruption
+      false
+    end
+    probe.value
+  end
+
+  def test_no_code_of_the_application_runs_with_interrupts_masked
+    seen = Hash.new { |all, name| all[name] = [] }
+    note = ->(name) { seen[name] |= [masked?] }
+    text = Object.new.tap { |object| object.define_singleton_method(:to_str) { note.call(:argument) && "/a" } }
+    logger = Logger.new(nil).tap { |object| object.define_singleton_method(:debug?) { !note.call(:logger) } }
+    etcd = client(namespace: key, request_timeout: PATIENCE, logger: logger,
+                  before_call: ->(_) { note.call(:before) }, after_call: ->(_) { note.call(:after) })
+    etcd.set(key, text)
+    etcd.kv.get_async(text).free
+    etcd.leases.list
+    etcd.lock(text) { note.call(:block) }
+    etcd.kv.update(text) { note.call(:block) && nil }
+    etcd.kv.mirror(text) { note.call(:block) }
+    assert_equal(%i[argument logger before after block].to_h { |name| [name, [false]] }, seen)
+  end
+
+  def test_the_mask_of_the_application_holds_during_a_call
+    value = nil
+    assert_raises(Interruption) do
+      Thread.handle_interrupt(Interruption => :never) do
+        Thread.current.raise(Interruption)
+        value = v3.lock("job") { kv.put("a", "1") && kv["a"] }
+      end
+    end
+    assert_equal "1", value
   end
 
   def test_an_interrupt_ends_a_get_and_cancels_it

@@ -112,7 +112,7 @@ module EtcdClient
 
     # An etcd_strings, of one String or several.
     def self.strings(name, texts)
-      list = Native.owned(Native.etcd_strings_new, :etcd_strings_free)
+      list = Handle.of(:etcd_strings_free, "list") { Native.etcd_strings_new }
       [texts].flatten.each { |entry| Error.check(Native.etcd_strings_add(list, text(name, entry)), name) }
       list
     end

@@ -2,43 +2,69 @@ module EtcdClient
   # Calls the C functions whose first arguments are one object and a context.
   class Calls
     # `default_timeout` limits a `run` that has neither a timeout nor a context. The object is the Connection, or else a Handle.
-    def initialize(connection, default_timeout, hook, object = connection)
+    def initialize(connection, default_timeout, hook, object = connection, sheltered: false)
       # Kept in any case, because the client's log ends with it.
       @connection = connection
       @default_timeout = default_timeout
       @hook = hook
       @object = object
+      @sheltered = sheltered
     end
 
-    def pointer = @object.pointer
+    # The object's Handle.
+    def pointer = @object.checked
     def inspect = "#<#{self.class}>"
 
-    def on(handle)
-      Calls.new(@connection, @default_timeout, @hook, handle)
+    def on(handle) = Calls.new(@connection, @default_timeout, @hook, handle)
+    def unlimited = Calls.new(@connection, nil, @hook, @object)
+
+    # For a call that holds something in etcd: see PendingCall#start.
+    def sheltered = Calls.new(@connection, @default_timeout, @hook, @object, sheltered: true)
+
+    # Calls an asynchronous function that brings a Result, and returns a Future.
+    def start(result, function, *arguments, timeout: nil, context: nil)
+      call = PendingCall.new(result, @hook && Trace.new(@hook))
+      future = Future.new(call)
+      Interrupts.ensuring(-> { call.discard }, only_failure: true) { launch(call, function, arguments, timeout, context) }
+      future
+    ensure
+      call&.end_hook
     end
 
-    def unlimited
-      Calls.new(@connection, nil, @hook, @object)
-    end
-
-    # Calls an asynchronous function, and returns what Future.new takes.
-    def start(function, *arguments, timeout: nil, context: nil)
-      object = pointer
-      Context.limit(context, timeout) do |limit|
-        next Native.send(function, object, limit, *arguments) unless @hook
-
-        Trace.new(@hook).start { Native.send(function, object, limit, *arguments) }
+    # The same, but it waits and returns the value. However the caller leaves, the call has ended by then.
+    def finish(result, function, *arguments, timeout: nil, context: nil)
+      with_call(result) do |call|
+        launch(call, function, arguments, timeout, context)
+        call.value
       end
     end
 
-    # Whether a call that is waited for can do without a Future.
-    def bare? = !@hook && !Worker.scheduled?
+    # The same for a call of the client without limits, which the block makes.
+    def finish_directly(result)
+      client = @object.checked.contents.pointer
+      return with_call(result) { |call| call.start(false) { yield client } && call.value } if @hook || Fiber.scheduler
 
-    # Calls an asynchronous function and waits. The block gets the etcd_future, and takes what it has brought.
-    def finish(function, *arguments, timeout: nil, context: nil, &take)
-      return Future.finish_bare(take) { start(function, *arguments, timeout: timeout, context: context) } if bare?
+      call = PendingCall.new(result, nil)
+      Interrupts.ensuring(-> { call.discard }) { call.fill { yield client } && call.value }
+    end
 
-      Future.finish { Future.new(start(function, *arguments, timeout: timeout, context: context), &take) }
+    # Yields a PendingCall to launch. At the end of the block it is ended and freed. `salvage` gets it between the two.
+    def with_call(result, salvage = nil)
+      call = PendingCall.new(result, @hook && Trace.new(@hook))
+      Interrupts.ensuring(-> { call.discard(salvage) }) do
+        yield call
+      ensure
+        # So that other fibers run until the call of a stopped one has ended.
+        call.wind_down if Worker.scheduled?
+      end
+    ensure
+      call&.end_hook if @hook
+    end
+
+    def launch(call, function, arguments, timeout, context)
+      @object.checked.use do |object|
+        Context.limit(context, timeout) { |limit| call.start(@sheltered) { Native.send(function, object, limit, *arguments) } }
+      end
     end
 
     # Calls a blocking function, with a place for an output for each parameter of the block. After a success the block runs, even if

@@ -12,6 +12,9 @@ module EtcdClient
     include Membership
     include Monitoring
 
+    CLOSE_SECONDS = 5
+    private_constant :CLOSE_SECONDS
+
     # The parts of the API: a KV, Keys, Leases, Auth and Maintenance.
     attr_reader :kv, :keys, :leases, :auth, :maintenance
 
@@ -23,7 +26,7 @@ module EtcdClient
       client = new(...)
       return client unless block_given?
 
-      begin
+      Interrupts.ensuring(-> { client.send(:shut_down) }) do
         yield client
       ensure
         client.close
@@ -44,7 +47,7 @@ module EtcdClient
       Log.check(logger)
       @hook = Hook.of(before_call, after_call)
       @connection = Connection.new(Config.build(endpoints, @hook, settings), logger)
-      @calls = Calls.new(@connection, Rational(Native.etcd_client_request_timeout_ms(@connection.pointer), 1000).nonzero?, @hook)
+      @calls = Calls.new(@connection, Rational(Native.etcd_client_request_timeout_ms(@connection.checked), 1000).nonzero?, @hook)
       @kv, @keys, @leases, @auth, @maintenance = [KV, Keys, Leases, Auth, Maintenance].map { |part| part.new(@calls) }
       @held = {}.compare_by_identity
     end
@@ -53,7 +56,7 @@ module EtcdClient
     # It releases locks, sessions and registrations; if that takes more than `timeout:` seconds (5), they are left to expire.
     # Without a `timeout:`, it then waits until the library's threads have exited.
     def close(timeout: nil)
-      @connection.close(Arguments.milliseconds("timeout", timeout || 5), patient: !timeout)
+      @connection.close(Arguments.milliseconds("timeout", timeout || CLOSE_SECONDS), patient: !timeout)
       Trace.end_abandoned if @hook
       nil
     end
@@ -78,44 +81,46 @@ module EtcdClient
     def describe_settings = @connection.describe
 
     def members_async(timeout: nil, context: nil)
-      Future.members(@calls.start(:etcd_members_list_async, timeout: timeout, context: context))
+      @calls.start(Result::MEMBERS, :etcd_members_list_async, timeout: timeout, context: context)
     end
 
     def server_version_async(timeout: nil, context: nil)
-      Future.version(@calls.start(:etcd_client_version_async, timeout: timeout, context: context))
+      @calls.start(Result::VERSION, :etcd_client_version_async, timeout: timeout, context: context)
     end
 
     # Whether the member at an endpoint has a leader and can commit; nil asks the first that answers.
     def healthy_async(endpoint = nil, timeout: nil, context: nil)
-      endpoint = Arguments.text("endpoint", endpoint) unless endpoint.nil?
-      Future.bool(@calls.start(:etcd_client_health_async, endpoint, timeout: timeout, context: context))
+      endpoint = Arguments.optional_text("endpoint", endpoint)
+      @calls.start(Result::BOOL, :etcd_client_health_async, endpoint, timeout: timeout, context: context)
     end
 
     # Takes the endpoints that the cluster advertises.
     def sync_async(timeout: nil, context: nil)
-      Future.nothing(@calls.start(:etcd_client_sync_async, timeout: timeout, context: context))
+      @calls.start(Result::NOTHING, :etcd_client_sync_async, timeout: timeout, context: context)
     end
 
     # The same calls, waited for.
-    { members: :members_async, server_version: :server_version_async, healthy?: :healthy_async, sync: :sync_async }.each do |name, twin|
-      define_method(name) { |*arguments, **options| Future.finish { send(twin, *arguments, **options) } }
+    def members(**limits) = @calls.finish(Result::MEMBERS, :etcd_members_list_async, **limits)
+    def server_version(**limits) = @calls.finish(Result::VERSION, :etcd_client_version_async, **limits)
+    def sync(**limits) = @calls.finish(Result::NOTHING, :etcd_client_sync_async, **limits)
+
+    def healthy?(endpoint = nil, **limits)
+      @calls.finish(Result::BOOL, :etcd_client_health_async, Arguments.optional_text("endpoint", endpoint), **limits)
     end
 
     # The member that leads.
     def leader(timeout: nil, context: nil)
-      Future.finish { Future.members(@calls.start(:etcd_members_leader_async, timeout: timeout, context: context)) }.first
+      @calls.finish(Result::MEMBERS, :etcd_members_leader_async, timeout: timeout, context: context).first
     end
 
     # The API of etcd that the client speaks: 2 or 3, and 0 as long as no call has found out.
     def protocol
-      Native.etcd_client_protocol(@connection.pointer)
+      Native.etcd_client_protocol(@connection.checked)
     end
 
     # In the order in which they are tried.
     def endpoints
-      place = Native.place
-      Error.check_call { |error| Native.etcd_client_endpoints(@connection.pointer, place, error) }
-      Output.strings(place)
+      Output.of(:etcd_client_endpoints, @connection.checked, free: :etcd_strings_free) { |list| Member.strings(list) }
     end
 
     def endpoints=(urls)
@@ -141,6 +146,11 @@ module EtcdClient
     end
 
     private
+
+    # For a `close` that was interrupted before it began.
+    def shut_down
+      @connection.shut_down(CLOSE_SECONDS * 1000, patient: false) unless closed?
+    end
 
     # A method of KV does not exist here, but the error says where it is.
     def method_missing(name, *)

@@ -12,9 +12,9 @@ module EtcdClient
         urls
       end
 
-      # An owned etcd_config. If the settings have the key Environment, etcdctl's variables fill in the rest.
+      # The Handle of an etcd_config. If the settings have the key Environment, etcdctl's variables fill in the rest.
       def build(endpoints, hook, settings)
-        config = Native.owned(Native.etcd_config_new || raise(NoMemoryError, "no memory for the settings"), :etcd_config_free)
+        config = Handle.of(:etcd_config_free, "settings") { Native.etcd_config_new }
         Trace.install(config) if hook
         given = settings.except(Environment).transform_keys { |keyword| name_of(keyword) }
         set_endpoints(config, endpoints, given.delete(:endpoints))
@@ -22,16 +22,8 @@ module EtcdClient
         config
       end
 
-      # A new etcd_client.
-      def client(config)
-        Output.object { |*places| Native.etcd_client_new(config, *places) }
-      end
-
       def describe(config)
-        lines = Output.object { |*places| Native.etcd_config_describe(config, *places) }
-        Native.text(lines)
-      ensure
-        Native.etcd_string_free(lines)
+        Output.of(:etcd_config_describe, config, free: :etcd_string_free) { |lines| Native.text(lines) }
       end
 
       # The login comes first, so that a token replaces it. A key without its certificate is a TypeError.

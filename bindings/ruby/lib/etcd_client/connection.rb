@@ -1,41 +1,50 @@
 module EtcdClient
   # The etcd_client behind a Client. A forked child gets one of its own at its first use, from the same settings.
   class Connection
-    # `config` is an owned etcd_config. It has what was read from the environment, so a child does not read that again.
+    # `config` is the Handle of an etcd_config. It has what was read from the environment, so a child does not read that again.
     def initialize(config, logger)
       @config = config
       @logger = logger
       @changes = {}
       @closed = false
-      @mutex = Mutex.new
+      @turn = Turn.new
       open
     end
 
-    def pointer
-      @mutex.synchronize { open if inherited? } if inherited?
-      @pointer
+    # The Handle of this process.
+    def checked
+      @turn.take { open if inherited? } if inherited?
+      @handle
     end
 
     def closed? = @closed
 
     # The lock keeps a forked child from changing the log of the settings meanwhile.
-    def describe = @mutex.synchronize { Config.describe(@config) }
+    def describe = @turn.take { Config.describe(@config) }
 
     # Changes a setting, here and in later children. The block gets an etcd_client and a place for an error, and returns a status.
     def change(setting, &apply)
-      Error.check_call { |error| apply.call(pointer, error) }
-      # A copy, because another thread may be going through the old one.
-      @changes = @changes.merge(setting => apply)
+      client = checked
+      Interrupts.deferred do
+        Error.check_call { |error| apply.call(client, error) }
+        # A copy, because another thread may be going through the old one.
+        @changes = @changes.merge(setting => apply)
+      end
       nil
     end
 
     # With `patient`, it waits for the library's threads after the timeout too. What a child has inherited stays as it is.
     def close(timeout_ms, patient:)
-      Worker.aside do
-        shut_down(timeout_ms, patient) unless inherited?
+      Worker.aside { shut_down(timeout_ms, patient: patient) }
+      @log&.finish
+    end
+
+    # The part of `close` that releases what the client holds. It lets no other fiber run.
+    def shut_down(timeout_ms, patient:)
+      Interrupts.deferred do
+        close_client(timeout_ms, patient) unless inherited?
         @closed = true
       end
-      @log&.finish
     end
 
     private
@@ -43,9 +52,10 @@ module EtcdClient
     def inherited? = @process != Process.pid
 
     def open
-      Thread.handle_interrupt(Object => :never) do
-        @log = Log.new(@logger, @config) if @logger
-        @pointer = new_client
+      log = Log.new(@logger, @config) if @logger
+      Interrupts.deferred do
+        @log = log
+        @handle = new_client
         @log&.start_for(self) unless @closed
         # Last, because it lets other threads use the pointer.
         @process = Process.pid
@@ -53,7 +63,7 @@ module EtcdClient
     end
 
     def new_client
-      client = Native.owned(Config.client(@config), :etcd_client_free)
+      client = Handle.written(:etcd_client_free, "client") { |*places| Native.etcd_client_new(@config, *places) }
       if @closed
         Error.check_call { |error| Native.etcd_client_close(client, 0, error) }
       else
@@ -62,11 +72,11 @@ module EtcdClient
       client
     end
 
-    def shut_down(timeout_ms, patient)
-      Error.check_call { |error| Native.etcd_client_close(@pointer, timeout_ms, error) }
+    def close_client(timeout_ms, patient)
+      Error.check_call { |error| Native.etcd_client_close(@handle, timeout_ms, error) }
     rescue DeadlineExceeded
       # The client is closed all the same.
-      Error.check_call { |error| Native.etcd_client_close(@pointer, 0, error) } if patient
+      Error.check_call { |error| Native.etcd_client_close(@handle, 0, error) } if patient
     end
   end
   private_constant :Connection

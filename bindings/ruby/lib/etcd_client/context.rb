@@ -5,12 +5,8 @@ module EtcdClient
 
     def initialize(parent = nil, timeout: nil)
       above = Context.pointer_of(parent)
-      made = if timeout.nil?
-               Native.etcd_context_new(above)
-             else
-               Native.etcd_context_with_timeout_ms(above, Arguments.milliseconds("timeout", timeout))
-             end
-      adopt(made)
+      milliseconds = Arguments.milliseconds("timeout", timeout) unless timeout.nil?
+      adopt { milliseconds ? Native.etcd_context_with_timeout_ms(above, milliseconds) : Native.etcd_context_new(above) }
     end
 
     # Ends the calls with it, which raise Canceled.
@@ -31,16 +27,16 @@ module EtcdClient
     # Waits until it has ended, and returns true; or false after `timeout:` seconds.
     def wait(timeout: nil)
       if Worker.scheduled?
-        Worker.run(self, timeout) { |limit| wait_for(limit) }
+        wait_as_fiber(Context.new(self, timeout: timeout))
       else
         Context.limit(self, timeout) { |limit| wait_for(limit) }
       end
       ended?
     end
 
-    # Takes ownership of an etcd_context.
-    def self.take(pointer)
-      allocate.tap { |context| context.send(:adopt, pointer) }
+    # Owns the etcd_context that the block's function returns.
+    def self.take(&function)
+      allocate.tap { |context| context.send(:adopt, &function) }
     end
 
     def self.pointer_of(context)
@@ -48,20 +44,12 @@ module EtcdClient
     end
 
     # The context of one call; nil where the client's request timeout is to hold. Calls that have begun keep it alive.
-    def self.limit(context, timeout, &block)
-      limit_pointer(pointer_of(context), timeout, &block)
-    end
-
-    # The same below an etcd_context, or nil.
-    def self.limit_pointer(above, timeout)
+    def self.limit(context, timeout)
+      above = pointer_of(context)
       return yield above if timeout.nil?
 
-      begin
-        limited = Native.etcd_context_with_timeout_ms(above, Arguments.milliseconds("timeout", timeout))
-        yield limited
-      ensure
-        Native.etcd_context_free(limited) if limited
-      end
+      milliseconds = Arguments.milliseconds("timeout", timeout)
+      Slot.open(:etcd_context_free) { |slot| yield slot.fill { Native.etcd_context_with_timeout_ms(above, milliseconds) } }
     end
 
     private
@@ -70,10 +58,16 @@ module EtcdClient
       nil while Native.etcd_context_wait(limit, Future::SLICE_MS) == Future::NOT_READY
     end
 
-    def adopt(pointer)
-      raise NoMemoryError, "no memory for a context" if pointer.nil?
+    # Arrivals keeps `limit` until it has ended, so a stopped fiber cancels it.
+    def wait_as_fiber(limit)
+      Interrupts.ensuring(-> { limit.cancel }) do
+        Arrivals.wait(:etcd_context_on_end, limit.pointer) unless limit.ended?
+        wait_for(limit.pointer)
+      end
+    end
 
-      @pointer = Native.owned(pointer, :etcd_context_free)
+    def adopt(&function)
+      @pointer = Handle.of(:etcd_context_free, "context", &function)
     end
   end
 end

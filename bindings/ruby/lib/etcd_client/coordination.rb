@@ -8,12 +8,12 @@ module EtcdClient
     # Waits for a Lock, without a default timeout. Options: ttl:; value:, which a leader publishes. The end of the block raises
     # LeaseLost if the lock was lost, unless the block has raised something else.
     def lock(name, **options, &block)
-      acquire(@calls.unlimited, :etcd_client_lock, name, block, **options)
+      acquire(:etcd_client_lock_async, name, block, **options)
     end
 
     # Like lock, but raises Locked if somebody holds it.
     def try_lock(name, **options, &block)
-      acquire(@calls, :etcd_client_try_lock, name, block, **options)
+      acquire(:etcd_client_try_lock_async, name, block, **options)
     end
 
     # The KeyValue of a lock's holder, or nil.
@@ -38,36 +38,31 @@ module EtcdClient
     end
 
     def session(ttl: TTL, **limits, &block)
-      Session.open(@calls, @held, block) { |adopt| @calls.run(:etcd_session_new, Arguments.milliseconds("ttl", ttl), **limits, &adopt) }
+      Session.acquire(@calls, @held, block, :etcd_session_new_async, Arguments.milliseconds("ttl", ttl), **limits)
     end
 
     # A Session with a lease that exists, as after Session#detach.
     def resume_session(lease, **limits, &block)
-      Session.open(@calls, @held, block) { |adopt| @calls.run(:etcd_session_resume, Arguments.lease("lease", lease), **limits, &adopt) }
+      Session.acquire(@calls, @held, block, :etcd_session_resume_async, Arguments.lease("lease", lease), **limits)
     end
 
     # A Registration, which writes its key in the background.
     def register(key, value, ttl: TTL, &block)
       arguments = *Arguments.sized("key", key), *Arguments.sized("value", value), Arguments.milliseconds("ttl", ttl)
-      Registration.open(@calls, @held, block) do |adopt|
-        # It does not block, but an interrupt before `adopt` would leave the key in etcd.
-        Worker.run(nil, nil) do
-          place = Native.place
-          Error.check_call { |error| Native.etcd_registration_new(@calls.pointer, *arguments, place, error) }
-          adopt.call(place)
-        end
+      Registration.open(@calls, @held, block) do |slot|
+        Error.check_call { |error| Native.etcd_registration_new(@calls.pointer, *arguments, slot.place, error) }
       end
     end
 
     private
 
-    def acquire(calls, function, name, block, value: "", ttl: TTL, **limits)
+    def acquire(function, name, block, value: "", ttl: TTL, **limits)
       arguments = *Arguments.sized("name", name), *Arguments.sized("value", value), Arguments.milliseconds("ttl", ttl)
-      Lock.open(@calls, @held, block) { |adopt| calls.run(function, *arguments, **limits, &adopt) }
+      Lock.acquire(@calls, @held, block, function, *arguments, **limits)
     end
 
     def holder_from(function, *arguments, **limits)
-      Future.finish { Future.kv_response(@calls.start(function, *arguments, **limits)) }.first
+      @calls.finish(Result::KV_RESPONSE, function, *arguments, **limits).first
     end
   end
 end

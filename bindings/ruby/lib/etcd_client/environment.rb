@@ -27,10 +27,7 @@ module EtcdClient
       end
 
       def variable(name)
-        text = Output.object { |*places| Native.etcd_env_variable(name, *places) }
-        Native.text(text) if text
-      ensure
-        Native.etcd_string_free(text)
+        Output.of(:etcd_env_variable, name, free: :etcd_string_free) { |text| Native.text(text) if text }
       end
     end
   end

@@ -169,18 +169,14 @@ module EtcdClient
 
       # Calls with a place for an etcd_error, and raises what it tells.
       def check_call
-        place = Native.place
-        status = yield place
-        raise_from(status, place) unless status.zero?
+        Slot.open(:etcd_error_free) do |slot|
+          status = yield slot.place
+          raise from(slot, status) unless status.zero?
+        end
       end
 
-      # Raises the etcd_error in a place, and frees it.
-      def raise_from(status, place)
-        pointer = Native.object_in(place)
-        raise pointer ? copy_of(pointer) : of_status(status)
-      ensure
-        Native.etcd_error_free(pointer) if pointer
-      end
+      # A copy of the etcd_error in a Slot, which is empty if there was no memory for one.
+      def from(slot, status) = slot.pointer ? copy_of(slot.pointer) : of_status(status)
 
       private
 

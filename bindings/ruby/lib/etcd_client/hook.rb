@@ -34,6 +34,13 @@ module EtcdClient
       # Last, because it tells other threads that the call has ended.
       @status = Native.etcd_call_status(pointer)
     end
+
+    def end_unseen
+      return if @status
+
+      @error = Error.of_status(Constants::ERR_NOT_READY)
+      @status = @error.status
+    end
   end
 
   # Runs the application's before_call: and after_call:, so that neither can change the outcome of a call.
@@ -73,31 +80,30 @@ module EtcdClient
 
     private
 
-    # Interrupts wait, so that a Timeout of the caller is not taken for a failure of the hook.
     def run(name, call, &half)
-      Thread.handle_interrupt(Object => :never) do
-        outer = Thread.current[RUNNING]
+      outer = Thread.current[RUNNING]
+      Interrupts.ensuring(-> { Thread.current[RUNNING] = outer }) do
         Thread.current[RUNNING] = true
-        failure = failure_of(&half)
+        failure = failure_of(Witness.new, &half)
         warn "etcd_client: #{name} has failed for #{call.operation}, which does not affect the call: #{failure}" if failure
-      ensure
-        Thread.current[RUNNING] = outer
       end
     end
 
-    # Returns why the block did not end normally, or nil. Only the end of the program or of the thread passes.
-    def failure_of
+    # Returns why the block did not end normally, or nil. Only an interrupt and the end of the program or of the thread pass.
+    def failure_of(witness)
       jumped = true
       yield
       jumped = nil
     rescue Exception => e # rubocop:disable Lint/RescueException
       jumped = false
-      raise if e.is_a?(SystemExit) || e.is_a?(SignalException)
+      raise if e.is_a?(SystemExit) || e.is_a?(SignalException) || witness.sent?(e)
 
       e.full_message(highlight: false)
     ensure
       # Nothing but a return stops a throw.
-      return "it was left by throw, break or return" if jumped && Thread.current.status != "aborting" # rubocop:disable Lint/EnsureReturn
+      if jumped && Thread.current.status != "aborting" && !witness.any?
+        return "it was left by throw, break or return" # rubocop:disable Lint/EnsureReturn
+      end
     end
   end
   private_constant :Hook

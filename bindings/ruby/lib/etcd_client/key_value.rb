@@ -40,28 +40,11 @@ module EtcdClient
     # A KVResponse for each operation of a transaction that ran.
     attr_reader :parts
 
-    # Takes the etcd_kv_response of an etcd_future.
-    def self.of_future(future)
-      place = Native.place
-      error = Native.place
-      status = Native.etcd_future_take_kv_response(future, place, error)
-      status == Constants::OK ? Native.object_in(place) : Error.raise_from(status, error)
-    end
-
-    # A copy of an etcd_kv_response, which is freed; nil for nil.
-    def self.take(pointer)
-      new(pointer) if pointer
-    ensure
-      Native.etcd_kv_response_free(pointer)
-    end
-
-    # The same for the value of its first key alone, or nil.
-    def self.take_value(pointer)
+    # The value of the first key of an etcd_kv_response, or nil.
+    def self.value_of(pointer)
       found = Native.etcd_kv_response_get(pointer, 0) or return
       length = Native.place
       Output.copy(Native.etcd_kv_value(found, length), length)
-    ensure
-      Native.etcd_kv_response_free(pointer)
     end
 
     # A part gets the `responder` of its transaction.

@@ -4,49 +4,45 @@ module EtcdClient
     include Part
 
     NO_LOCK = Object.new.freeze
-    RESPONSE = ->(future) { KVResponse.of_future(future) }
-    private_constant :NO_LOCK, :RESPONSE
+    private_constant :NO_LOCK
 
     # Reads a key or a range; a missing key gives an empty KVResponse. Options: after_key:, limit:, revision:, serializable:,
     # keys_only:, count_only:; sort:, such as :value or [:mod_revision, :desc]; mod_revisions: and create_revisions:, which are Ranges.
     def get_async(key, **options)
-      start(:etcd_kv_get_async, KVOptions::GET, *Arguments.sized("key", key), **options)
+      call(:start, :etcd_kv_get_async, KVOptions::GET, *Arguments.sized("key", key), **options)
     end
 
     # Options: lease:, ttl:, prev_kv:, ignore_value:, ignore_lease:. With prev_revision: it raises ConditionFailed unless that is the
     # key's mod_revision (0: no such key). With lock: it raises LeaseLost unless etcd still has that lock.
     def put_async(key, value, **options)
-      start(:etcd_kv_put_async, KVOptions::PUT, *Arguments.sized("key", key), *Arguments.sized("value", value), **options)
+      call(:start, :etcd_kv_put_async, KVOptions::PUT, *Arguments.sized("key", key), *Arguments.sized("value", value), **options)
     end
 
     # Deletes a key or a range. Options: prev_kv:, prev_revision:, lock:.
     def delete_async(key, **options)
-      start(:etcd_kv_delete_async, KVOptions::DELETE, *Arguments.sized("key", key), **options)
+      call(:start, :etcd_kv_delete_async, KVOptions::DELETE, *Arguments.sized("key", key), **options)
     end
 
     # Runs a Transaction. With lock: neither branch runs unless etcd still has that lock.
-    def commit_async(transaction, lock: NO_LOCK, **limits)
-      Arguments.instance("transaction", transaction, Transaction).with do |txn|
-        Native.etcd_kv_txn_set_lock(txn, Arguments.lock("lock", lock)) unless lock.equal?(NO_LOCK)
-        Future.kv_response(@calls.start(:etcd_kv_commit_async, txn, **limits))
-      end
-    end
+    def commit_async(transaction, **options) = call_commit(:start, transaction, **options)
 
     def get(key, **options)
-      return KVResponse.take(look_up(key)) if options.empty? && @calls.bare?
+      return look_up(Result::KV_RESPONSE, key) if options.empty?
 
-      finish(:etcd_kv_get_async, KVOptions::GET, *Arguments.sized("key", key), **options)
+      call(:finish, :etcd_kv_get_async, KVOptions::GET, *Arguments.sized("key", key), **options)
     end
 
     def put(key, value, **options)
-      finish(:etcd_kv_put_async, KVOptions::PUT, *Arguments.sized("key", key), *Arguments.sized("value", value), **options)
+      return write(key, value) if options.empty?
+
+      call(:finish, :etcd_kv_put_async, KVOptions::PUT, *Arguments.sized("key", key), *Arguments.sized("value", value), **options)
     end
 
-    def delete(key, **options) = finish(:etcd_kv_delete_async, KVOptions::DELETE, *Arguments.sized("key", key), **options)
-    def commit(transaction, **options) = Future.finish { commit_async(transaction, **options) }
+    def delete(key, **options) = call(:finish, :etcd_kv_delete_async, KVOptions::DELETE, *Arguments.sized("key", key), **options)
+    def commit(transaction, **options) = call_commit(:finish, transaction, **options)
 
     # The value of a key, or nil.
-    def [](key) = @calls.bare? ? KVResponse.take_value(look_up(key)) : get(key).value
+    def [](key) = look_up(Result::KV_VALUE, key)
 
     # Commits the Transaction that the block builds.
     def transaction(**options, &block)
@@ -97,7 +93,7 @@ module EtcdClient
 
       scan = new_scan(key, **options.except(:timeout, :context))
       limits = options.slice(:timeout, :context)
-      while (page = Future.finish { Future.kv_response(@calls.on(scan).start(:etcd_kv_scan_next_async, **limits)) })
+      while (page = @calls.on(scan).finish(Result::KV_RESPONSE, :etcd_kv_scan_next_async, **limits))
         yield page
       end
     ensure
@@ -109,46 +105,49 @@ module EtcdClient
     # after a lost history.
     def watch(key, **options)
       watcher = KVWatcher.new(@calls, key, **options)
-      block_given? ? yield(watcher) : watcher
-    ensure
-      watcher&.stop if block_given?
+      block_given? ? Interrupts.ensuring(-> { watcher.stop }) { yield watcher } : watcher
     end
 
     # A Mirror of the keys with a prefix. A block gets it, and closes it at its end.
     def mirror(prefix)
       mirror = Mirror.new(@calls, prefix)
-      block_given? ? yield(mirror) : mirror
-    ensure
-      mirror&.close if block_given?
+      block_given? ? Interrupts.ensuring(-> { mirror.close }) { yield mirror } : mirror
     end
 
     private
 
-    def start(function, kind, *arguments, timeout: nil, context: nil, **options)
+    # `how` is the method of Calls: :start for a Future, or :finish for its value.
+    def call(how, function, kind, *arguments, timeout: nil, context: nil, **options)
       KVOptions.new(kind, options).with do |native|
-        Future.kv_response(@calls.start(function, *arguments, native, timeout: timeout, context: context))
+        @calls.send(how, Result::KV_RESPONSE, function, *arguments, native, timeout: timeout, context: context)
       end
     end
 
-    def finish(function, kind, *arguments, timeout: nil, context: nil, **options)
-      KVOptions.new(kind, options).with do |native|
-        @calls.finish(function, *arguments, native, timeout: timeout, context: context) do |future|
-          KVResponse.take(KVResponse.of_future(future))
-        end
+    def call_commit(how, transaction, lock: NO_LOCK, **limits)
+      Arguments.instance("transaction", transaction, Transaction).with do |txn|
+        Native.etcd_kv_txn_set_lock(txn, Arguments.lock("lock", lock)) unless lock.equal?(NO_LOCK)
+        @calls.send(how, Result::KV_RESPONSE, :etcd_kv_commit_async, txn, **limits)
       end
     end
 
-    # The etcd_kv_response for one key. This is the most frequent call, and the general way would add half to its cost.
-    def look_up(key)
-      key = Arguments.string("key", key)
-      client = @calls.pointer
-      Future.finish_bare(RESPONSE) { Native.etcd_kv_get_async(client, nil, key, key.bytesize, nil) }
+    # These two are the most frequent calls, and the general way would add half to their cost.
+    def look_up(result, key)
+      key = Arguments.bytes("key", key)
+      @calls.finish_directly(result) { |client| Native.etcd_kv_get_async(client, nil, key, key.bytesize, nil) }
+    end
+
+    def write(key, value)
+      key = Arguments.bytes("key", key)
+      value = Arguments.bytes("value", value)
+      @calls.finish_directly(Result::KV_RESPONSE) do |client|
+        Native.etcd_kv_put_async(client, nil, key, key.bytesize, value, value.bytesize, nil)
+      end
     end
 
     def new_scan(key, page_size: 0, **options)
       KVOptions.new(KVOptions::GET, options).with do |native|
         arguments = *Arguments.sized("key", key), native, Arguments.integer("page_size", page_size)
-        Handle.new(Output.object { |*places| Native.etcd_kv_scan_new(@calls.pointer, *arguments, *places) }, :etcd_kv_scan_free, "scan")
+        Handle.written(:etcd_kv_scan_free, "scan") { |*places| Native.etcd_kv_scan_new(@calls.pointer, *arguments, *places) }
       end
     end
   end

@@ -66,11 +66,11 @@ module EtcdClient
     def with
       return yield nil if @settings.empty?
 
-      options = Native.send(@kind.create)
-      @settings.each { |setter, *values| Native.send(setter, options, *values) }
-      yield options
-    ensure
-      Native.send(@kind.free, options) if options
+      Slot.open(@kind.free) do |slot|
+        options = slot.fill { Native.send(@kind.create) }
+        @settings.each { |setter, *values| Native.send(setter, options, *values) }
+        yield options
+      end
     end
   end
 end

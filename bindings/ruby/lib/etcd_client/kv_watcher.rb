@@ -15,13 +15,7 @@ module EtcdClient
 
     attr_reader :events, :revision
 
-    # A copy of an etcd_kv_events, which is freed.
-    def self.take(pointer, prev_kv)
-      new(pointer, prev_kv)
-    ensure
-      Native.etcd_kv_events_free(pointer)
-    end
-
+    # A copy of an etcd_kv_events.
     def initialize(pointer, prev_kv)
       @revision = Native.etcd_kv_events_revision(pointer)
       @state = Native.etcd_kv_events_is_state(pointer)
@@ -42,12 +36,16 @@ module EtcdClient
   class KVWatcher
     include Enumerable
 
+    FUNCTIONS = { next: :etcd_kv_watcher_next_async, stop: :etcd_kv_watcher_stop }.freeze
+    private_constant :FUNCTIONS
+
     def initialize(calls, key, **options)
-      @prev_kv = Arguments.on?("prev_kv", options[:prev_kv])
-      KVOptions.new(KVOptions::WATCHER, options.merge(prev_kv: @prev_kv)).with do |native|
-        watcher = Output.object { |*places| Native.etcd_kv_watcher_new(calls.pointer, *Arguments.sized("key", key), native, *places) }
-        @handle = Handle.new(watcher, :etcd_kv_watcher_free, "watcher")
-        @calls = calls.on(@handle)
+      prev_kv = Arguments.on?("prev_kv", options[:prev_kv])
+      KVOptions.new(KVOptions::WATCHER, options.merge(prev_kv: prev_kv)).with do |native|
+        arguments = calls.pointer, *Arguments.sized("key", key), native
+        handle = Handle.written(:etcd_kv_watcher_free, "watcher") { |*places| Native.etcd_kv_watcher_new(*arguments, *places) }
+        @calls = calls.on(handle)
+        @reader = EventReader.new(calls, handle, prev_kv ? Result::BATCH_WITH_PREV_KV : Result::BATCH, FUNCTIONS)
       end
     end
 
@@ -55,16 +53,12 @@ module EtcdClient
 
     # Waits until etcd has the watch: no later change is missed. Otherwise the watch begins when it is first read.
     def ready(**limits)
-      @calls.run(:etcd_kv_watcher_ready, **limits)
+      @calls.finish(Result::NOTHING, :etcd_kv_watcher_ready_async, **limits)
       self
     end
 
     # Waits for the next Batch, without a default timeout. None is lost when a timeout passes.
-    def next(**limits)
-      @calls.finish(:etcd_kv_watcher_next_async, **limits) do |future|
-        Batch.take(Output.object { |place, error| Native.etcd_future_take_kv_events(future, place, error) }, @prev_kv)
-      end
-    end
+    def next(timeout: nil, context: nil) = @reader.next(timeout: timeout, context: context)
 
     # Yields each Batch until the watch is stopped or the client closed. It keeps waiting while etcd cannot be reached.
     def each(context: nil)
@@ -78,24 +72,22 @@ module EtcdClient
 
     # All changes up to this revision were delivered.
     def revision
-      Native.etcd_kv_watcher_revision(@calls.pointer)
+      revision = Native.etcd_kv_watcher_revision(@calls.pointer)
+      batch = @reader.undelivered or return revision
+      batch.state? ? 0 : batch.first.kv.mod_revision - 1
     end
 
     # Ends the watch, from any thread. In a forked child it does nothing to an inherited one.
-    def stop
-      Worker.aside { Error.check(Native.etcd_kv_watcher_stop(@calls.pointer, 0)) } unless @handle.inherited?
-    end
+    def stop = @reader.stop
 
     private
 
     def next_unless_closed(context)
-      self.next(context: context)
+      @reader.next_unless_closed(context)
     rescue ClusterError => e
       # The library pauses before it tries again.
       retry if e.status_name == "ETCD_ERR_CLUSTER"
       raise
-    rescue Closed
-      nil
     end
   end
 end

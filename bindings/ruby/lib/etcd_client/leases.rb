@@ -7,23 +7,17 @@ module EtcdClient
     include Part
 
     # Without id:, etcd chooses one.
-    def grant_async(ttl:, id: 0, **limits)
-      Future.lease(@calls.start(:etcd_lease_grant_async, Arguments.milliseconds("ttl", ttl), Arguments.integer("id", id), **limits))
-    end
+    def grant_async(ttl:, id: 0, **limits) = @calls.start(*granting(ttl, id), **limits)
 
     # Renews it once.
-    def keep_alive_async(lease, **limits)
-      Future.lease(@calls.start(:etcd_lease_keep_alive_async, Arguments.lease("lease", lease), **limits))
-    end
+    def keep_alive_async(lease, **limits) = @calls.start(*renewing(lease), **limits)
 
     # Ends it, and deletes its keys.
-    def revoke_async(lease, **limits)
-      Future.nothing(@calls.start(:etcd_lease_revoke_async, Arguments.lease("lease", lease), **limits))
-    end
+    def revoke_async(lease, **limits) = @calls.start(*revoking(lease), **limits)
 
-    def grant(**options) = Future.finish { grant_async(**options) }
-    def keep_alive(lease, **limits) = Future.finish { keep_alive_async(lease, **limits) }
-    def revoke(lease, **limits) = Future.finish { revoke_async(lease, **limits) }
+    def grant(ttl:, id: 0, **limits) = @calls.finish(*granting(ttl, id), **limits)
+    def keep_alive(lease, **limits) = @calls.finish(*renewing(lease), **limits)
+    def revoke(lease, **limits) = @calls.finish(*revoking(lease), **limits)
 
     def get(lease, keys: false, **limits)
       id = Arguments.lease("lease", lease)
@@ -42,5 +36,11 @@ module EtcdClient
         Output.take(place, :etcd_leases_free) { |ids| Array.new(Native.etcd_leases_len(ids)) { |index| Native.etcd_leases_get(ids, index) } }
       end
     end
+
+    private
+
+    def granting(ttl, id) = [Result::LEASE, :etcd_lease_grant_async, Arguments.milliseconds("ttl", ttl), Arguments.integer("id", id)]
+    def renewing(lease) = [Result::LEASE, :etcd_lease_keep_alive_async, Arguments.lease("lease", lease)]
+    def revoking(lease) = [Result::NOTHING, :etcd_lease_revoke_async, Arguments.lease("lease", lease)]
   end
 end

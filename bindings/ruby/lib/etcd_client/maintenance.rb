@@ -89,9 +89,10 @@ module EtcdClient
     # received and remaining, and leaving it cancels a download that still runs.
     def snapshot(endpoint, path, timeout: nil, context: nil, &progress)
       arguments = Arguments.text("endpoint", endpoint), Arguments.path("path", path)
-      Worker.run(context, timeout, progress) do |limit, reports|
-        callback = Native.callback(%i[pointer uint64 uint64]) { |_, *bytes| reports << bytes } if progress
-        Error.check_call { |error| Native.etcd_maintenance_snapshot(@calls.pointer, limit, *arguments, callback, nil, error) }
+      client = @calls.pointer
+      Worker.run(context, timeout, progress) do |limit, worker|
+        callback = Native.callback(%i[pointer uint64 uint64]) { |_, *bytes| worker.report(*bytes) } if progress
+        Error.check_call { |error| Native.etcd_maintenance_snapshot(client, limit, *arguments, callback, nil, error) }
       end
     end
   end

@@ -3,8 +3,8 @@ module EtcdClient
   Member = Struct.new(:id, :name, :peer_urls, :client_urls, :learner, keyword_init: true) do
     alias_method :learner?, :learner
 
-    # Copies of an etcd_members, which is freed.
-    def self.take(pointer)
+    # Copies of an etcd_members.
+    def self.list(pointer)
       Array.new(Native.etcd_members_len(pointer)) do |index|
         member = Native.etcd_members_get(pointer, index)
         new(
@@ -12,8 +12,6 @@ module EtcdClient
           peer_urls: strings(Native.etcd_member_peer_urls(member)), client_urls: strings(Native.etcd_member_client_urls(member))
         ).freeze
       end
-    ensure
-      Native.etcd_members_free(pointer)
     end
 
     def self.strings(pointer)
@@ -23,10 +21,8 @@ module EtcdClient
 
   # The versions of a server and of its cluster.
   ServerVersion = Struct.new(:server, :cluster) do
-    def self.take(pointer)
+    def self.of(pointer)
       new(Native.etcd_server_version_server(pointer), Native.etcd_server_version_cluster(pointer)).freeze
-    ensure
-      Native.etcd_server_version_free(pointer)
     end
   end
 end

@@ -10,7 +10,7 @@ module EtcdClient
              else
                [learner ? :etcd_members_add_learner : :etcd_members_add, Arguments.text("peer_url", peer_url)]
              end
-      @calls.run(*call, **limits) { |place| Member.take(Native.object_in(place)).first }
+      @calls.run(*call, **limits) { |place| Output.take(place, :etcd_members_free) { |members| Member.list(members).first } }
     end
 
     def promote_member(id, **limits)

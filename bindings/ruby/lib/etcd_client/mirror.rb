@@ -6,40 +6,42 @@ module EtcdClient
 
     FIRST_CAPACITY = 1024
     NO_DEFAULT = Object.new.freeze
-    private_constant :FIRST_CAPACITY, :NO_DEFAULT
+    # The failures of a wait that can pass, because the mirror keeps trying.
+    REFUSALS = [Constants::ERR_API, Constants::ERR_API_NOT_SERVED, Constants::ERR_UNSUPPORTED, Constants::ERR_TOO_LARGE,
+                Constants::ERR_NO_MEMORY].freeze
+    # Each new wait asks etcd at once whether it still refuses.
+    SECONDS_AFTER_REFUSAL = 1
+    private_constant :FIRST_CAPACITY, :NO_DEFAULT, :REFUSALS, :SECONDS_AFTER_REFUSAL
 
     def initialize(calls, prefix)
       @prefix = Arguments.bytes("prefix", prefix)
-      mirror = Output.object { |*places| Native.etcd_mirror_new(calls.pointer, @prefix, @prefix.bytesize, *places) }
-      @handle = Handle.new(mirror, :etcd_mirror_free, "mirror")
+      arguments = calls.pointer, @prefix, @prefix.bytesize
+      @handle = Handle.written(:etcd_mirror_free, "mirror") { |*places| Native.etcd_mirror_new(*arguments, *places) }
       @calls = calls.on(@handle)
-      @pointer = @handle.pointer
-      @buffer = Native.buffer(@capacity = FIRST_CAPACITY)
-      @mutex = Mutex.new
-      # The contexts of the threads that wait inside C. The mirror is freed when it is closed and the last one has left.
-      @waits = {}.compare_by_identity
-      @closed = false
+      # A read takes a buffer from here while it runs, so that it needs no lock.
+      @buffers = []
     end
 
     # Waits until the mirror has a revision: 0 is any state, and :current all that etcd has now.
     def wait(revision = 0, **limits)
-      waiting(:etcd_mirror_wait, revision == :current ? -1 : Arguments.integer("revision", revision), **limits)
+      revision = revision == :current ? -1 : Arguments.integer("revision", revision)
+      @calls.finish(Result::NOTHING, :etcd_mirror_wait_async, revision, **limits)
       self
     end
 
     # Waits for a change after a revision (0: for the first state), and returns the revision to pass the next time.
     def wait_for_change(revision, **limits)
-      place = Native.place
-      waiting(:etcd_mirror_changed, Arguments.integer("revision", revision), place, **limits)
-      Output.number(place)
+      @calls.finish(Result::REVISION, :etcd_mirror_changed_async, Arguments.integer("revision", revision), **limits)
     end
 
     # Yields `to_h` for the first state and after changes, until the mirror or the client is closed. For one thread for each mirror.
-    def each_state(context: nil)
-      return to_enum(:each_state, context: context) unless block_given?
+    # With keep_going:, a refusal such as a changed password does not end it once the mirror has had a state.
+    def each_state(context: nil, keep_going: false)
+      return to_enum(:each_state, context: context, keep_going: keep_going) unless block_given?
 
+      keep_going = Arguments.on?("keep_going", keep_going)
       state = nil
-      yield state.to_h while (state = state_after(state ? state.revision : 0, context))
+      yield state.to_h while (state = state_after(state ? state.revision : 0, context, keep_going))
       self
     end
 
@@ -47,20 +49,20 @@ module EtcdClient
     def get(key, **options)
       key = Arguments.sized("key", key)
       KVOptions.new(KVOptions::GET, options).with do |native|
-        KVResponse.take(while_open { Output.object { |*places| Native.etcd_mirror_get(@pointer, *key, native, *places) } })
+        while_open { |mirror| Output.of(:etcd_mirror_get, mirror, *key, native, free: :etcd_kv_response_free) { KVResponse.new(_1) } }
       end
     end
 
     # The value of a key, or nil.
     def [](key)
       key = Arguments.string("key", key)
-      length = Constants::MIRROR_FAILED
-      # The mutex also guards the buffer.
-      value = @mutex.synchronize do
-        length = Native.etcd_mirror_value(@pointer, key, key.bytesize, @buffer, @capacity) unless @closed
-        Native.read(@buffer, length).force_encoding(Encoding::UTF_8) if length >= 0 && length <= @capacity
-      end
-      value || (second_try(key, length) unless length == Constants::MIRROR_MISSING)
+      buffer = @buffers.pop || Native.buffer(FIRST_CAPACITY)
+      capacity = buffer.size
+      length = @handle.use { |mirror| Native.etcd_mirror_value(mirror, key, key.bytesize, buffer, capacity) }
+      value = Native.read(buffer, length).force_encoding(Encoding::UTF_8) if length >= 0 && length <= capacity
+      @buffers << (length > capacity ? Native.buffer(length * 2) : buffer)
+      # For a value that did not fit into the buffer, and for a failure, of which only a get tells the reason.
+      value || (get(key).value unless length == Constants::MIRROR_MISSING)
     end
 
     # Like Hash#fetch: for a missing key it gives the block's value or the default, or else raises KeyError.
@@ -97,72 +99,45 @@ module EtcdClient
       self
     end
 
-    def inspect = "#<#{self.class} #{@prefix.inspect}#{' (closed)' if @closed}>"
+    def inspect = "#<#{self.class} #{@prefix.inspect}#{' (closed)' if @handle.freed?}>"
 
     def revision
-      while_open { Native.etcd_mirror_revision(@pointer) }
+      while_open { |mirror| Native.etcd_mirror_revision(mirror) }
     end
 
     # Counts the states of a restored or replaced cluster, whose revisions cannot be compared with earlier ones.
     def replacements
-      while_open { Native.etcd_mirror_replacements(@pointer) }
+      while_open { |mirror| Native.etcd_mirror_replacements(mirror) }
     end
 
     # The seconds since it was last known to be current; nil before the first state.
     def age
-      milliseconds = while_open { Native.etcd_mirror_age_ms(@pointer) }
+      milliseconds = while_open { |mirror| Native.etcd_mirror_age_ms(mirror) }
       milliseconds / 1000.0 unless milliseconds.negative?
     end
 
     # Waiting and later calls raise Closed. In a forked child it does nothing to an inherited mirror.
     def close
-      return if @handle.inherited?
-
-      @mutex.synchronize do
-        next if @closed
-
-        @closed = true
-        @waits.each_key { |limit| Native.etcd_context_cancel(limit) }
-        @handle.free if @waits.empty?
-      end
-      nil
+      @handle.free unless @handle.inherited?
     end
 
     private
 
     def all = get(@prefix, prefix: true)
+    def while_open(&block) = @handle.checked.use(&block)
 
-    # For a value that did not fit into the buffer, and for a failure, of which only a get tells the reason.
-    def second_try(key, length)
-      @mutex.synchronize { @buffer, @capacity = Native.buffer(length * 2), length * 2 if length > @capacity }
-      get(key).value
-    end
+    def state_after(revision, context, keep_going)
+      begin
+        wait_for_change(revision, context: context)
+      rescue Error => e
+        raise unless keep_going && REFUSALS.include?(e.status) && age
 
-    def state_after(revision, context)
-      wait_for_change(revision, context: context)
+        (context || Context.new).wait(timeout: SECONDS_AFTER_REFUSAL)
+        retry
+      end
       all
     rescue Closed
       nil
-    end
-
-    def while_open
-      @calls.pointer # raises Forked
-      @mutex.synchronize do
-        raise Closed, "the mirror is closed" if @closed
-
-        yield
-      end
-    end
-
-    def waiting(function, *arguments, timeout: nil, context: nil)
-      Worker.run(context, timeout) do |limit|
-        while_open { @waits[limit] = true }
-        Error.check_call { |error| Native.send(function, @pointer, limit, *arguments, error) }
-      rescue Canceled => e
-        while_open { raise e }
-      ensure
-        @mutex.synchronize { @handle.free if @waits.delete(limit) && @closed && @waits.empty? }
-      end
     end
   end
 end

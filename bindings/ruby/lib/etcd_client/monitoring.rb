@@ -3,14 +3,20 @@ module EtcdClient
   module Monitoring
     # The client's counters as text for Prometheus. Their names begin with `prefix:`.
     def metrics(prefix: "etcd_client")
-      text, length = Native.place, Native.place
-      Error.check_call { |error| Native.etcd_client_metrics(@calls.pointer, Arguments.text("prefix", prefix), text, length, error) }
-      Output.text(text, length)
+      arguments = @calls.pointer, Arguments.text("prefix", prefix)
+      length = Native.place
+      Slot.open(:etcd_string_free) do |text|
+        Error.check_call { |error| Native.etcd_client_metrics(*arguments, text.place, length, error) }
+        Output.copy(text.pointer, length)
+      end
     end
 
     # The statistics of etcd v2, as a Hash. `kind` is "self", "store" or "leader".
     def stats(kind, **limits)
-      JSON.parse(@calls.run(:etcd_client_stats, Arguments.text("kind", kind), **limits) { |text, length| Output.text(text, length) })
+      json = @calls.run(:etcd_client_stats, Arguments.text("kind", kind), **limits) do |place, length|
+        Output.take(place, :etcd_string_free) { |text| Output.copy(text, length) }
+      end
+      JSON.parse(json)
     end
 
     # Yields false and an Error when the cluster becomes unreachable, and true and nil when it is reachable again. It checks every
@@ -25,8 +31,7 @@ module EtcdClient
       until closed?
         raise limit.error if limit.ended?
 
-        polled = Worker.run(nil, nil) { Native.etcd_queue_poll(queue, Future::SLICE_MS, 0) }
-        Error.check(-polled) if polled.negative?
+        poll_reachability(queue, limit)
         yield(*changes.shift) until changes.empty?
       end
       self
@@ -37,11 +42,18 @@ module EtcdClient
     private
 
     def reachability_queue(limit, interval_ms, callback)
-      queue = Native.etcd_queue_new or raise NoMemoryError, "no memory for a queue"
-      queue = Native.owned(queue, :etcd_queue_free)
+      queue = Handle.of(:etcd_queue_free, "queue") { Native.etcd_queue_new }
       client = @calls.pointer
       Error.check_call { |error| Native.etcd_client_on_reachability(client, limit.pointer, interval_ms, queue, callback, nil, nil, error) }
       queue
+    end
+
+    # A fiber waits in Ruby, where others can run.
+    def poll_reachability(queue, limit)
+      scheduled = Worker.scheduled?
+      limit.wait(timeout: Future::SLICE_MS / 1000.0) if scheduled
+      polled = Worker.sheltered { Native.etcd_queue_poll(queue, scheduled ? 0 : Future::SLICE_MS, 0) }
+      Error.check(-polled) if polled.negative?
     end
   end
 end

@@ -40,6 +40,8 @@ module EtcdClient
       RUBY
     end
 
+    NULL = FFI::Pointer::NULL
+
     # nil for NULL.
     def self.present(pointer)
       pointer unless pointer.null?
@@ -76,18 +78,9 @@ module EtcdClient
       pointer.read_string.force_encoding(Encoding::UTF_8)
     end
 
-    # A C function without a result. Only a thread of Ruby may call it.
+    # A C function without a result, which stays valid while Ruby refers to it. Only a thread of Ruby may call it.
     def self.callback(types, &block)
       FFI::Function.new(:void, types, &block)
-    end
-
-    # A pointer that is freed by the garbage collector, or by Native.free.
-    def self.owned(pointer, free)
-      FFI::AutoPointer.new(pointer, C.method(free))
-    end
-
-    def self.free(owned)
-      owned.free
     end
   end
 end

@@ -37,27 +37,25 @@ module EtcdClient
       raise LoadError, Library.too_old(name)
     end.freeze
 
+    CONVERSIONS = { string: "result&.force_encoding(Encoding::UTF_8)", pointer: "result unless result.null?", bool: "result != 0" }.freeze
+
+    # From text, because a method with a fixed number of parameters costs half as much as a block with a list of them.
+    # The parameters keep their memory alive and in place during the call.
     FUNCTIONS.each do |name, (types, result)|
-      function = C[name]
-      pointers = types.each_index.select { |index| ADDRESSES.include?(types[index]) }
-      case result
-      when :string then define_singleton_method(name) { |*values| invoke(function, values, pointers)&.force_encoding(Encoding::UTF_8) }
-      when :pointer then define_singleton_method(name) { |*values| present(invoke(function, values, pointers)) }
-      when :bool then define_singleton_method(name) { |*values| invoke(function, values, pointers) != 0 }
-      else define_singleton_method(name) { |*values| invoke(function, values, pointers) }
-      end
+      values = Array.new(types.size) { |index| "value#{index}" }
+      strings = values.zip(types).filter_map { |value, type| "#{value} &&= Fiddle::Pointer[#{value}]" if type == :bytes }
+      arguments = values.zip(types).map { |value, type| ADDRESSES.include?(type) ? "#{value}.to_i" : value }
+      module_eval <<~RUBY, __FILE__, __LINE__ + 1
+        def self.#{name}(#{values.join(', ')})
+          #{strings.join('; ')}
+          result = C[:#{name}].call(#{arguments.join(', ')})
+          #{CONVERSIONS.fetch(result, 'result')}
+        end
+      RUBY
     end
 
-    # `pointers` are the indexes of the values that go as addresses. `values` keeps their memory alive and in place during the call.
-    def self.invoke(function, values, pointers)
-      arguments = values.dup
-      pointers.each do |index|
-        values[index] = Fiddle::Pointer[values[index]] if values[index].is_a?(String)
-        arguments[index] = values[index].to_i
-      end
-      function.call(*arguments)
-    end
-    private_class_method :invoke
+    NULL = Fiddle::NULL
+    ZEROS = ("\0" * 8).freeze
 
     # nil for NULL.
     def self.present(pointer)
@@ -66,7 +64,9 @@ module EtcdClient
 
     # A place of memory, zeroed, where a function puts an object, a number or a bool.
     def self.place
-      Fiddle::Pointer.malloc(Fiddle::SIZEOF_LONG_LONG, Fiddle::RUBY_FREE).tap { |place| place[0, place.size] = "\0" * place.size }
+      place = Fiddle::Pointer.malloc(8, Fiddle::RUBY_FREE)
+      place[0, 8] = ZEROS
+      place
     end
 
     # Memory for a function to copy bytes into.
@@ -95,20 +95,14 @@ module EtcdClient
       pointer.to_s.force_encoding(Encoding::UTF_8)
     end
 
-    # A C function without a result. Only a thread of Ruby may call it.
+    # A C function without a result, which stays valid while Ruby refers to it. Only a thread of Ruby may call it.
     def self.callback(types)
-      Fiddle::Closure::BlockCaller.new(TYPES[:void], TYPES.values_at(*types)) do |*values|
+      closure = Fiddle::Closure::BlockCaller.new(TYPES[:void], TYPES.values_at(*types)) do |*values|
         yield(*values.zip(types).map { |value, type| type == :bool ? value != 0 : value })
       end
-    end
-
-    # A pointer that is freed by the garbage collector, or by Native.free.
-    def self.owned(pointer, free)
-      Fiddle::Pointer.new(pointer.to_i, 0, C.fetch(free).to_i)
-    end
-
-    def self.free(owned)
-      owned.call_free
+      # C has the closure's address. GC.compact moves no key of a Hash that compares by identity.
+      closure.instance_variable_set(:@pin, {}.compare_by_identity.tap { |pin| pin[closure] = true })
+      closure
     end
   end
 end

@@ -60,11 +60,11 @@ module EtcdClient
 
       # Makes an options object, has it filled, gives it to the block, and frees it.
       def with(create, free, block)
-        options = Native.send(create)
-        yield ->(setter, *values) { check(Native.send(setter, options, *values), setter) }
-        block.call(options)
-      ensure
-        Native.send(free, options)
+        Slot.open(free) do |slot|
+          options = slot.fill { Native.send(create) }
+          yield ->(setter, *values) { check(Native.send(setter, options, *values), setter) }
+          block.call(options)
+        end
       end
 
       def check(status, setter)

@@ -2,19 +2,17 @@ module EtcdClient
   # Copies what C functions return into Ruby's values.
   module Output
     class << self
-      # Yields the places for an object and an error, and returns the object.
-      def object
-        place = Native.place
-        Error.check_call { |error| yield place, error }
-        Native.object_in(place)
+      # Calls a function with `arguments` and the places for an object and an error. Yields the object, and frees it with `free`.
+      def of(function, *arguments, free:)
+        Slot.open(free) do |slot|
+          Error.check_call { |error| Native.send(function, *arguments, slot.place, error) }
+          yield slot.pointer
+        end
       end
 
-      # Yields the object in a place, and frees it.
+      # Yields the object in a place, and frees it. Only for a Worker, where no interrupt can come before it.
       def take(place, free)
-        pointer = Native.object_in(place)
-        yield pointer
-      ensure
-        Native.send(free, pointer)
+        Slot.open(free, place) { |slot| yield slot.pointer }
       end
 
       # `type` is a directive of String#unpack.
@@ -31,10 +29,6 @@ module EtcdClient
       # The bytes at a pointer, or none for nil. `length` is the place with their number.
       def copy(pointer, length)
         (pointer ? Native.read(pointer, Native.size_in(length)) : +"").force_encoding(Encoding::UTF_8)
-      end
-
-      def text(place, length)
-        take(place, :etcd_string_free) { |text| Native.read(text, Native.size_in(length)).force_encoding(Encoding::UTF_8) }
       end
 
       def strings(place)

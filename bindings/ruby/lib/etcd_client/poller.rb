@@ -7,11 +7,8 @@ module EtcdClient
   class Poller
     # `types` are those of the callback's parameters.
     def initialize(types)
-      queue = Native.etcd_queue_new or raise NoMemoryError, "no memory for a queue"
-      @queue = Native.owned(queue, :etcd_queue_free)
+      @queue = Handle.of(:etcd_queue_free, "queue") { Native.etcd_queue_new }
       @callback = Native.callback(types) { |*values| note(*values) }
-      # The keys of such a Hash stay in place in GC.compact, which Fiddle's callbacks need.
-      @pinned = {}.compare_by_identity.tap { |pinned| pinned[@callback] = true }
       @thread = nil
       @stopped = false
     end
@@ -23,7 +20,7 @@ module EtcdClient
 
     def start(name)
       # The thread inherits this mask, so that no exception unwinds the library from a callback.
-      @thread = Thread.handle_interrupt(Object => :never) { Thread.new { serve } }
+      @thread = Interrupts.deferred { Thread.new { serve } }
       @thread.name = name
       # Puma warns of other threads that exist before it forks.
       @thread.thread_variable_set(:fork_safe, true)

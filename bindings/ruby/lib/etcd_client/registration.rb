@@ -3,12 +3,12 @@ module EtcdClient
   # overwritten the key, calls raise ConditionFailed.
   class Registration < Held
     NAME = "registration".freeze
-    CLOSE = :etcd_registration_close
+    CLOSE = :etcd_registration_close_async
     FREE = :etcd_registration_free
 
     # Waits until etcd has the key with the latest value.
     def wait(**limits)
-      @calls.run(:etcd_registration_wait, **limits)
+      @calls.finish(Result::NOTHING, :etcd_registration_wait_async, **limits)
       self
     end
 

@@ -3,7 +3,8 @@ module EtcdClient
   # been lost.
   class Session < Held
     NAME = "session".freeze
-    CLOSE = :etcd_session_close
+    TAKE = :etcd_future_take_session
+    CLOSE = :etcd_session_close_async
     FREE = :etcd_session_free
 
     def initialize(calls, owner)
@@ -12,38 +13,41 @@ module EtcdClient
     end
 
     # The id of its lease.
-    def lease = Native.etcd_session_lease(@pointer)
-    def alive? = Native.etcd_session_status(@pointer).zero?
+    def lease = Native.etcd_session_lease(@handle)
+    def alive? = Native.etcd_session_status(@handle).zero?
 
     # The seconds that it is certain to last if no further renewal succeeds.
-    def time_left = Native.etcd_session_left_ms(@pointer) / 1000.0
+    def time_left = Native.etcd_session_left_ms(@handle) / 1000.0
 
     # A Context that ends when the session is lost (LeaseLost) or closed (Canceled), or with `parent`.
     def context(parent = nil)
-      Context.take(Native.etcd_session_context(pointer, Context.pointer_of(parent)))
+      arguments = pointer, Context.pointer_of(parent)
+      Context.take { Native.etcd_session_context(*arguments) }
     end
 
     # Like Client#lock, with this session's lease.
     def lock(name, **options, &block)
-      acquire(@calls.unlimited, :etcd_lock_acquire, name, block, **options)
+      acquire(:etcd_lock_acquire_async, name, block, **options)
     end
 
     def try_lock(name, **options, &block)
-      acquire(@calls, :etcd_lock_try, name, block, **options)
+      acquire(:etcd_lock_try_async, name, block, **options)
     end
 
     # Stops the renewal and releases nothing. Returns the lease's id, for Client#resume_session in another process.
     def detach
-      Error.check(Native.etcd_session_detach(pointer))
-      forget
+      Interrupts.deferred do
+        Error.check(Native.etcd_session_detach(pointer))
+        forget
+      end
       lease
     end
 
     private
 
-    def acquire(calls, function, name, block, value: "", **limits)
+    def acquire(function, name, block, value: "", **limits)
       arguments = Arguments.sized("name", name) + Arguments.sized("value", value)
-      Lock.open(@calls, @locks, block) { |adopt| calls.run(function, *arguments, **limits, &adopt) }
+      Lock.acquire(@calls, @locks, block, function, *arguments, **limits)
     end
   end
 end

@@ -3,13 +3,14 @@ module EtcdClient
   # writes wait for the end of the block. After one of them has failed, the run writes nothing, even if the block rescues the Error.
   class STM
     PUT = KVOptions::Kind.new(KVOptions::PUT.create, KVOptions::PUT.free, KVOptions::PUT.setters.slice(:lease, :ttl)).freeze
-    private_constant :PUT
+    Run = Struct.new(:conflicts, :ended)
+    private_constant :PUT, :Run
 
     # Yields an STM and commits it, until there is no conflict. `lock` is an etcd_lock or nil.
     def self.repeat(calls, lock, context, &block)
-      pointer = Output.object { |*places| Native.etcd_kv_stm_new(calls.pointer, lock, *places) }
       # Only the garbage collector frees it, because the block may have left it to another thread.
-      calls = calls.on(Handle.new(pointer, :etcd_kv_stm_free, "transaction"))
+      handle = Handle.written(:etcd_kv_stm_free, "transaction") { |*places| Native.etcd_kv_stm_new(calls.pointer, lock, *places) }
+      calls = calls.on(handle)
       # Kernel#loop would swallow a StopIteration of the block.
       committed, result = new(calls, context).send(:run, &block) until committed
       result
@@ -18,8 +19,8 @@ module EtcdClient
     def initialize(calls, context)
       @calls = calls
       @context = context
-      @conflicts = []
-      @ended = false
+      # A copy of the STM shares it.
+      @run = Run.new([], false)
     end
 
     # The KeyValue of a key, or nil. After a put of the key it has the new value, and 0 for the revisions, the version and the lease.
@@ -28,7 +29,7 @@ module EtcdClient
       refuse_when_ended
       finish(:etcd_kv_stm_get_async, *key).first
     rescue ConditionFailed => e
-      @conflicts << e
+      @run.conflicts << e
       raise
     end
 
@@ -54,9 +55,9 @@ module EtcdClient
         result = yield self
       rescue ConditionFailed => e
         # After a conflict of a read, the commit begins the next run. That of any other call is the block's own failure.
-        raise unless @conflicts.any? { |conflict| conflict.equal?(e) }
+        raise unless @run.conflicts.any? { |conflict| conflict.equal?(e) }
       ensure
-        @ended = true
+        @run.ended = true
       end
       [commit, result]
     end
@@ -79,11 +80,11 @@ module EtcdClient
     end
 
     def finish(function, *arguments)
-      Future.finish { Future.kv_response(@calls.start(function, *arguments, context: @context)) }
+      @calls.finish(Result::KV_RESPONSE, function, *arguments, context: @context)
     end
 
     def refuse_when_ended
-      raise Closed, "the block of this STM has ended; use an STM only inside the block that gets it" if @ended
+      raise Closed, "the block of this STM has ended; use an STM only inside the block that gets it" if @run.ended
     end
   end
 end

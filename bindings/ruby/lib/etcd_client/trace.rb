@@ -5,20 +5,22 @@ module EtcdClient
   # call back runs on a Worker, where the callbacks only hand over to the calling thread. That runs the Hook as ordinary code.
   class Trace
     CURRENT = :etcd_client_trace
-    # The Traces whose Future was collected. A finalizer may not lock a Mutex, as most hooks do, so a later call ends them.
+    # The PendingCalls whose Future was collected. A finalizer may not lock a Mutex, as most hooks do, so a later call ends them.
     ABANDONED = Queue.new
-    CREATION = Mutex.new
+    # Pairs of callbacks, which last as long as the process. There is a second one only if two threads were the first at once.
+    CALLBACKS = [] # rubocop:disable Style/MutableConstant
 
     class << self
       # Sets the callbacks in an etcd_config.
       def install(config)
-        # They last as long as the process. The keys of such a Hash stay in place in GC.compact, which Fiddle's callbacks need.
-        CREATION.synchronize { @callbacks ||= %i[began ended].to_h { |name| [callback(name), name] }.compare_by_identity }
-        Error.check(Native.etcd_config_set_hook(config, *@callbacks.keys, nil, nil), "hook")
+        CALLBACKS << %i[began ended].map { |name| callback(name) } if CALLBACKS.empty?
+        Error.check(Native.etcd_config_set_hook(config, *CALLBACKS.first, nil, nil), "hook")
       end
 
+      def abandon(call) = ABANDONED << call
+
       def end_abandoned
-        ABANDONED.pop(true).tap(&:free).finish until ABANDONED.empty?
+        Interrupts.deferred { ABANDONED.pop(true).tap(&:free) }.end_hook until ABANDONED.empty?
       rescue ThreadError
         # Another thread has taken the last one.
       end
@@ -34,95 +36,65 @@ module EtcdClient
       @hook = hook.for_next_call
       Trace.end_abandoned if @hook.equal?(hook)
       @process = Process.pid
+      @call = nil
+      @announced = false
     end
 
     # Like Worker.run, for a block that calls a blocking function.
-    def run(context, timeout, &block)
-      on_worker(context, timeout, &block)
+    def run(context, timeout)
+      Worker.run(context, timeout, method(:announce)) { |limit, worker| as_current(worker) { yield limit } }
     ensure
       finish
     end
 
-    # The block returns an etcd_future. Returns this Trace for a Future, or the etcd_future if no callback is left to come.
-    def start
-      on_worker { @future = yield }
-      started = true
-      @call && !@call.status ? self : @future
-    ensure
-      free(cancel: true) unless started
-      finish
+    # The block calls an asynchronous function.
+    def start(&block) = Worker.briefly(method(:announce)) { |worker| as_current(worker, &block) }
+
+    # The block takes the result.
+    def ending(&block) = Worker.sheltered { as_current(nil, &block) }
+
+    # The block frees the future. While a fiber's callback still refers to that, the library reports no end.
+    def leaving(&block)
+      ending(&block)
+      @call&.send(:end_unseen)
     end
 
-    # Returns the etcd_future for a Future. It is not Native.owned, because freeing it calls back, which the garbage collector cannot.
-    def lend_to(future)
-      ObjectSpace.define_finalizer(future, method(:abandon))
-      @future
-    end
+    def unfinished? = @call && @process == Process.pid
 
-    # Runs the block, which takes the result. After that the etcd_future calls back no more, and is returned as Native.owned.
-    def take(&block)
-      on_worker(&block)
-      Native.owned(@future, :etcd_future_free).tap { @future = nil }
-    end
-
-    # Frees an etcd_future whose result was not taken.
-    def free(cancel: false)
-      Thread.handle_interrupt(Object => :never) do
-        future = @future or next
-        @future = nil
-        Native.etcd_future_cancel(future) if cancel
-        on_worker { Native.etcd_future_free(future) }
-      end
-    end
+    # Whether the library has yet to call back.
+    def running? = unfinished? && !@call&.status
 
     # Runs the second half of the hook, once, if the call has ended.
     def finish
-      Thread.handle_interrupt(Object => :never) do
-        call = @call
-        next unless call&.status && @process == Process.pid
+      return if !unfinished? || running?
 
-        @call = nil
-        @hook.after(call) if @announced
-      end
+      # The hook goes too: it may refer to the Future, whose finalizer keeps this Trace.
+      call, hook, @call, @hook = @call, @hook, nil, nil
+      hook.after(call) if call && @announced
     end
 
     private
 
-    def on_worker(context = nil, timeout = nil)
-      @caller_id = Thread.current.object_id
-      @resume = Queue.new
-      Worker.run(context, timeout, method(:announce), @resume) do |limit, reports|
-        @reports = reports
-        Thread.current[CURRENT] = self
-        yield limit
-      ensure
-        Thread.current[CURRENT] = nil
-      end
+    def as_current(worker)
+      @worker = worker
+      Thread.current[CURRENT] = self
+      yield
+    ensure
+      @worker = Thread.current[CURRENT] = nil
     end
 
     # On the calling thread, while the worker waits in `began` and so keeps the etcd_call valid.
     def announce(pointer)
-      Thread.handle_interrupt(Object => :never) do
-        @announced = true
-        @hook.before(@call, pointer)
-      end
-      @resume.close
+      @announced = true
+      @hook.before(@call, pointer)
     end
 
     def began(pointer)
       @call = Call.new(Native.etcd_call_operation(pointer))
-      # While Ruby exits there is no worker, and nobody to hand over to.
-      return if Thread.current.object_id == @caller_id
-
-      @reports << [pointer]
-      @resume.pop
+      @worker.report(pointer, wait: true)
     end
 
     def ended(pointer) = @call&.send(:copy_end, pointer)
-
-    def abandon(_id)
-      ABANDONED << self if @future
-    end
   end
   private_constant :Trace
 end

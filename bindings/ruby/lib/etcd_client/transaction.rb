@@ -50,13 +50,13 @@ module EtcdClient
 
     # Yields an etcd_kv_txn. It remembers a step that failed, and the commit reports that.
     def with
-      txn = Native.etcd_kv_txn_new
-      @steps.each do |function, arguments, last|
-        last ? last.with { |native| Native.send(function, txn, *arguments, native) } : Native.send(function, txn, *arguments)
+      Slot.open(:etcd_kv_txn_free) do |slot|
+        txn = slot.fill { Native.etcd_kv_txn_new }
+        @steps.each do |function, arguments, last|
+          last ? last.with { |native| Native.send(function, txn, *arguments, native) } : Native.send(function, txn, *arguments)
+        end
+        yield txn
       end
-      yield txn
-    ensure
-      Native.etcd_kv_txn_free(txn)
     end
 
     private

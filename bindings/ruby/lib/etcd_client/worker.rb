@@ -1,35 +1,20 @@
 module EtcdClient
-  # Runs a blocking C function on a thread of its own, because Ruby cannot interrupt a thread that is inside C.
-  module Worker
+  # Runs C functions on a thread that nothing interrupts: those that block, because Ruby cannot interrupt a thread inside C, and those
+  # that call back, because no exception may unwind the library. The thread has ended when the caller goes on, however it leaves.
+  class Worker
     class << self
-      # Yields an etcd_context and a queue on the new thread, and returns the block's value. `on_report` gets the queue's entries on
-      # the calling thread. If that thread is interrupted, it cancels the context and waits for the block. `resume` is a Queue
-      # on which the block may wait for `on_report`, and is closed then.
-      def run(context, timeout, on_report = nil, resume = nil)
+      # Yields an etcd_context and the Worker on the new thread, and returns the block's value. `on_report` gets the values of
+      # `report` on the calling thread. If that thread is interrupted, it cancels the context and waits for the block.
+      def run(context, timeout, on_report = nil)
         limit = Context.new(context, timeout: timeout)
-        reports = Queue.new
-        thread = value = failure = nil
-        # The thread inherits this mask, so that no exception unwinds the library from a callback.
-        Thread.handle_interrupt(Object => :never) do
-          thread = start do
-            value = yield limit.pointer, reports
-          rescue StandardError, NoMemoryError => e
-            failure = e
-          ensure
-            reports.close
-          end
-        end
-        while (report = reports.pop)
-          on_report.call(*report)
-        end
-        raise failure, failure.message, caller if failure
-
-        value
-      ensure
-        limit&.cancel
-        resume&.close
-        thread&.join
+        new(limit, on_report).run { |worker| yield limit.pointer, worker }
       end
+
+      # The same for a function that does not wait. Other fibers do not run meanwhile, or each of them could start a thread.
+      def briefly(on_report = nil, &work) = new(nil, on_report).run(&work)
+
+      # Runs a short step that not even a signal's handler may cut short. Ruby runs those on the main thread.
+      def sheltered(&step) = Thread.current == Thread.main ? briefly(&step) : Interrupts.deferred(&step)
 
       # Whether a fiber scheduler has other fibers to run while this one waits. It can do so only in a wait of Ruby's own.
       def scheduled? = Fiber.scheduler && !Fiber.blocking?
@@ -38,16 +23,76 @@ module EtcdClient
       def aside(&wait)
         scheduled? ? run(nil, nil) { wait.call } : wait.call
       end
+    end
 
-      private
+    # Without a `limit` to cancel, the work is brief.
+    def initialize(limit, on_report)
+      @limit = limit
+      @on_report = on_report
+      @caller = Thread.current
+      @reports = Queue.new
+      @answers = Queue.new
+      @thread = @value = @failure = nil
+    end
 
-      def start(&work)
-        Thread.new(&work)
-      rescue ThreadError
-        # Ruby starts no thread while it exits, but the blocks that it ends then still release their locks.
-        work.call
-        nil
+    def run(&work)
+      Interrupts.ensuring(-> { alone { finish } }) do
+        # The thread inherits this mask.
+        Interrupts.deferred { start(work) }
+        pass_reports
+      ensure
+        finish if @limit
+      end
+      raise @failure, @failure.message, caller if @failure
+
+      @value
+    end
+
+    # Passes values to `on_report`. With `wait`, it returns when that has returned, or the caller has left.
+    def report(*values, wait: false)
+      # While Ruby exits there is no worker, and nobody to hand over to.
+      return if Thread.current == @caller
+
+      @reports << [values, wait]
+      @answers.pop if wait
+    end
+
+    private
+
+    def start(work)
+      Thread.new do
+        # The thread notes itself, because a signal may keep the caller from getting the result of Thread.new.
+        @thread = Thread.current
+        perform(work) unless @answers.closed?
+      end
+    rescue ThreadError
+      # Ruby starts no thread while it exits, but the blocks that it ends then still release their locks.
+      perform(work)
+    end
+
+    def perform(work)
+      @value = work.call(self)
+    rescue StandardError, NoMemoryError => e
+      @failure = e
+    ensure
+      @reports.close
+    end
+
+    def pass_reports
+      while (report = @limit ? @reports.pop : alone { @reports.pop })
+        values, wait = report
+        @on_report.call(*values)
+        @answers << true if wait
       end
     end
+
+    def finish
+      @limit&.cancel
+      @answers.close
+      @thread&.join
+    end
+
+    # Waits without letting other fibers run.
+    def alone(&wait) = Worker.scheduled? ? Fiber.new(blocking: true, &wait).resume : wait.call
   end
 end

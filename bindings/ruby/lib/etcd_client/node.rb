@@ -1,0 +1,100 @@
+require "time"
+
+module EtcdClient
+  # A key or a directory. `value` is any text, NUL too, and empty for a directory and after a delete; where it is not UTF-8, which
+  # etcd v3 can hold, it has the same bytes all the same, and `value.valid_encoding?` is false. `ttl` the seconds that are
+  # left, 0 for none; `expiration` by the server's clock, or nil; `modified_index` what prev_index compares with.
+  Node = Struct.new(:key, :value, :directory, :created_index, :modified_index, :ttl, :expiration, :nodes, keyword_init: true)
+
+  # A listing can have 4,095 levels, which is more than the stack of a fiber. So nothing here recurses, as Struct's methods would.
+  class Node
+    # `pp` recurses too, and indents further than anyone can read.
+    PRETTY_LEVELS = 32
+    private_constant :PRETTY_LEVELS
+
+    class << self
+      def of(document)
+        top = without_children(document)
+        return top.tap { top.nodes.freeze }.freeze unless document.key?("nodes")
+
+        unfilled = [[top, document]]
+        fill(*unfilled.pop, unfilled) until unfilled.empty?
+        top
+      end
+
+      private
+
+      def fill(node, document, unfilled)
+        document["nodes"]&.each do |child|
+          node.nodes << (child.key?("nodes") ? without_children(child).tap { |inner| unfilled << [inner, child] } : of(child))
+        end
+        node.nodes.freeze
+        node.freeze
+      end
+
+      def without_children(document)
+        new(
+          key: text(document, "key"), value: text(document, "value"), directory: document.fetch("dir", false),
+          created_index: document.fetch("createdIndex", 0), modified_index: document.fetch("modifiedIndex", 0),
+          ttl: document.fetch("ttl", 0), expiration: document["expiration"]&.then { |time| Time.iso8601(time) }, nodes: []
+        )
+      end
+
+      # JSON has the bytes of what is no text under another name.
+      def text(document, name)
+        binary = document["#{name}Base64"]
+        binary ? binary.unpack1("m").force_encoding(Encoding::UTF_8) : document.fetch(name, "")
+      end
+    end
+
+    alias directory? directory
+
+    # Yields this node and all below it, each directory before its contents.
+    def walk
+      return to_enum(:walk) unless block_given?
+
+      waiting = [self]
+      while (node = waiting.pop)
+        yield node
+        waiting.concat(node.children.reverse)
+      end
+      self
+    end
+
+    def ==(other) = other.instance_of?(self.class) && rows == other.rows
+    def eql?(other) = other.instance_of?(self.class) && rows.eql?(other.rows)
+    def hash = rows.hash
+
+    def inspect
+      text = +""
+      waiting = [self]
+      while (part = waiting.pop)
+        part.is_a?(Node) ? waiting.concat(part.inspect_parts.reverse) : text << part
+      end
+      text
+    end
+    alias to_s inspect
+
+    def pretty_print(printer)
+      level = [self]
+      PRETTY_LEVELS.times { level = level.flat_map { |node| node.children } } # rubocop:disable Style/SymbolProc -- it is protected
+      level.empty? ? super : printer.text(inspect)
+    end
+
+    protected
+
+    # A Node that a program has made can have anything in `nodes`.
+    def children = nodes.is_a?(Array) && nodes.all?(Node) ? nodes : []
+
+    # The tree as a flat list: the fields of each node, with the number of its children in their place.
+    def rows = walk.map { |node| node.children.empty? ? node.to_a : [*node.to_a[...-1], node.children.size] }
+
+    # Texts, and the children between them.
+    def inspect_parts
+      opening = "#<struct #{self.class} #{to_h.except(:nodes).map { |name, field| "#{name}=#{field.inspect}" }.join(", ")}, nodes="
+      return ["#{opening}#{nodes.inspect}>"] if children.empty?
+
+      ["#{opening}[", *children.flat_map { |child| [", ", child] }.drop(1), "]>"]
+    end
+  end
+end

@@ -1,0 +1,57 @@
+require "fiber" unless Fiber.respond_to?(:current)
+
+module EtcdClient
+  # Tells an interrupt from a hook's own failure. Ruby does not, and a mask would pass to each thread that the hook starts.
+  # So a thread or fiber that runs a hook notes what is sent to it by `raise`, which Timeout uses too, and changes nothing else.
+  class Witness
+    # `delivered` is false until `raise` has returned.
+    Sent = Struct.new(:arguments, :delivered)
+
+    # Extends the thread or fiber.
+    module Notes
+      # One interrupt ends a hook, and only the hook's own timeouts can come between it and the end.
+      KEPT = 4
+
+      ruby2_keywords def raise(*arguments)
+        sent = Sent.new(arguments, false)
+        @etcd_client_sent = [*etcd_client_sent.last(KEPT - 1), sent]
+        super
+      ensure
+        sent&.delivered = true
+      end
+
+      private
+
+      def etcd_client_sent = @etcd_client_sent ||= []
+    end
+
+    # Begins to watch the current thread and fiber.
+    def initialize
+      @targets = Worker.scheduled? ? [Thread.current, Fiber.current] : [Thread.current]
+      @targets.each { |target| target.extend(Notes) unless target.is_a?(Notes) }
+      @earlier = all.select(&:delivered)
+    end
+
+    # Whether anything was sent since then. Before Ruby 3.3, a Timeout arrives as a throw.
+    def any? = !recent.empty?
+
+    def sent?(exception) = recent.any? { |sent| becomes?(*sent.arguments.first(2), exception: exception) }
+
+    private
+
+    def all = @targets.flat_map { |target| target.send(:etcd_client_sent) }
+    def recent = all.reject { |sent| @earlier.any? { |earlier| earlier.equal?(sent) } }
+
+    def becomes?(first = nil, message = nil, exception:)
+      case first
+      when Class then exception.is_a?(first)
+      # With a message, Ruby raises a copy. The copy's class is not enough for a Timeout, whose own block raises a new one.
+      when Exception then exception.equal?(first) || (message && exception.instance_of?(first.class) && !timeout?(first))
+      else exception.instance_of?(RuntimeError)
+      end
+    end
+
+    def timeout?(exception) = defined?(Timeout::Error) && exception.is_a?(Timeout::Error)
+  end
+  private_constant :Witness
+end

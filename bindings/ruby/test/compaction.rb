@@ -1,0 +1,3 @@
+# Moves Ruby's objects all the time while other tests run: `ruby -r ./test/compaction test/all.rb`.
+GC.auto_compact = true
+Thread.new { loop { sleep(1) && GC.verify_compaction_references(toward: :empty) } }

@@ -1,0 +1,77 @@
+class CallStepsTest < StepsTest
+  CALLS = {
+    get: ->(client, _) { client.kv["a"] },
+    put: ->(client, _) { client.kv.put("a", "1") },
+    range: ->(client, _) { client.kv.get("", prefix: true, timeout: PATIENCE) },
+    transaction: ->(client, _) { client.kv.transaction { |txn| txn.if("a", :version, :>, 0).transaction { _1.get("a", limit: 1) } } },
+    update: ->(client, _) { client.kv.update("a") { "1" } },
+    scan: ->(client, _) { client.kv.scan("", prefix: true).count },
+    keys: ->(client, key) { client.keys.set(key, "1") },
+    refused: ->(client, key) { client.keys.get("#{key}/missing") rescue EtcdClient::KeyNotFound === $! or raise }, # rubocop:disable Style
+    members: ->(client, _) { client.members },
+    blocking: ->(client, _) { client.maintenance.status },
+    local: ->(client, _) { [client.endpoints, client.metrics, client.describe_settings, client.endpoints = ENDPOINTS.split(",")] },
+    context: ->(_, _) { EtcdClient::Context.new(timeout: PATIENCE).tap(&:cancel).wait }
+  }.freeze
+
+  CALLS.each do |name, call|
+    define_method("test_#{name}") do
+      kv.put("a", "1")
+      in_each_way { |client| sweep(-> { call.call(client, key) }) { assert_equal "1", client.kv["a"], @place } }
+    end
+  end
+
+  %i[get blocking].each do |name|
+    define_method("test_#{name}_with_a_hook") do
+      in_each_way(before_call: ->(call) { call.data = 1 }, after_call: ->(call) { call.status_name }) do |client|
+        assert_silent { sweep(-> { CALLS[name].call(client, key) }) }
+      end
+    end
+  end
+
+  { future: {}, future_with_a_hook: { after_call: ->(_) {} } }.each do |name, settings|
+    define_method("test_a_#{name}_gives_its_value_again") do
+      kv.put("a", "1")
+      in_each_way([*WAYS, :fiber], **settings) do |client|
+        future = nil
+        sweep(-> { future.value }, before: -> { future = client.kv.get_async("a") }) { assert_equal "1", future.value.value, @place }
+        sweep(-> { client.kv.get_async("a").tap(&:cancel).free })
+        # It ends the hooks of the futures that were dropped.
+        sweep(-> { future = nil }) { GC.start }
+      end
+    end
+  end
+
+  def test_a_client_is_opened_and_closed
+    in_each_way do
+      settings = { namespace: key, request_timeout: PATIENCE, logger: Logger.new(nil) }
+      sweep(-> { EtcdClient::Client.open(ENDPOINTS, **settings) { |client| client.kv["a"] } })
+    end
+  end
+
+  def test_a_close_can_be_repeated
+    in_each_way do
+      client = nil
+      before = -> { (client = EtcdClient::Client.new(ENDPOINTS, namespace: key, request_timeout: PATIENCE)).lock("held") }
+      sweep(-> { client.close }, before: before) do
+        client.close
+        assert_predicate client, :closed?
+        assert_nothing_held
+      end
+    end
+  end
+
+  def test_a_snapshot_leaves_no_part
+    in_each_way do |client|
+      Dir.mktmpdir do |folder|
+        sweep(-> { client.maintenance.snapshot(ENDPOINTS[/[^,]+/], "#{folder}/db") { nil } }) { assert_empty Dir.children(folder) - ["db"] }
+      end
+    end
+  end
+
+  def test_reachability
+    in_each_way do
+      EtcdClient::Client.open(dead_endpoint) { |client| sweep(-> { client.each_reachability(interval: 0.001) { break } }) }
+    end
+  end
+end

@@ -1,0 +1,52 @@
+require_relative "../cluster"
+
+# Counts the C objects that the library has made and that were not freed. The header says which functions make one.
+module Ledger
+  HEADER = File.read(File.expand_path("../../../../include/etcd_client.h", __dir__), encoding: Encoding::UTF_8)
+  # Pairs of an address and a function. Appending is safe in any thread and in a finalizer.
+  MADE = [] # rubocop:disable Style/MutableConstant
+  FREED = [] # rubocop:disable Style/MutableConstant
+
+  # Yields, and returns a lambda that names the makers of the objects which were made since, and not freed exactly once.
+  def self.watch
+    first = MADE.size
+    yield
+    -> { unbalanced.filter_map { |address| MADE.drop(first).reverse.assoc(address)&.last }.tally }
+  end
+
+  def self.unbalanced
+    made = MADE.map(&:first).tally
+    freed = FREED.tally
+    made.keys.reject { |address| made[address] == freed[address] }
+  end
+
+  def self.count_frees(name)
+    define_method(name) do |object|
+      address = object.to_i
+      super(object).tap { FREED << address unless address.zero? }
+    end
+  end
+
+  def self.count_result(name)
+    define_method(name) { |*arguments| super(*arguments).tap { |object| MADE << [object.to_i, name] } }
+  end
+
+  def self.count_outputs(name, indexes)
+    define_method(name) do |*arguments|
+      super(*arguments)
+    ensure
+      # Without the gem's code, in which a Trial would interrupt.
+      addresses = arguments.values_at(*indexes).map { |place| (defined?(FFI) ? place.read_pointer : place.ptr).to_i }
+      addresses.each { |address| MADE << [address, name] unless address.zero? }
+    end
+  end
+
+  HEADER.scan(/^ETCD_API\s+([^(;]*?)(etcd_\w+)\(([^;]*)\);/) do |result, name, parameters|
+    outputs = parameters.split(",").each_with_index.filter_map { |parameter, index| index if parameter.include?("**") }
+    if name.end_with?("_free") then count_frees(name.to_sym)
+    elsif result.match?(/\Astruct \w+ \*/) then count_result(name.to_sym)
+    elsif outputs.any? then count_outputs(name.to_sym, outputs)
+    end
+  end
+  EtcdClient::Native.singleton_class.prepend(self)
+end
