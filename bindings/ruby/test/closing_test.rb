@@ -27,12 +27,17 @@ class ClosingTest < V3Test
     skip "no /proc here" unless File.exist?("/proc/self/task")
     with_program(<<~RUBY) { |output, process| assert_equal ["freed\n", true], [output.read, process.value.success?] }
       require "logger"
-      counts = -> { %w[task fd].map { |folder| Dir.children("/proc/self/\#{folder}").size } }
+      # By their name, because Ruby keeps the threads of the system for some seconds.
+      ours = -> { Dir["/proc/self/task/*/comm"].count { |file| (File.read(file) rescue "").start_with?("etcd-") } }
+      counts = -> { [ours.call, Thread.list.size, Dir.children("/proc/self/fd").size] }
       use = ->(**settings) { EtcdClient::Client.new(#{ENDPOINTS.dump}, request_timeout: #{PATIENCE}, **settings).tap { _1.kv["a"] } }
       all = [{}, { logger: Logger.new(nil) }, { after_call: ->(_) {} }]
       all.each { |settings| use.call(**settings).close }
       before = counts.call
+      GC.disable
       Thread.new { all.each { |settings| 3.times { use.call(**settings).kv.mirror("m/").wait } } }.join
+      puts "no threads were seen" if ours.call < 9
+      GC.enable
       GC.start || sleep(0.01) until counts.call.zip(before).all? { |now, limit| now <= limit }
       puts "freed"
     RUBY

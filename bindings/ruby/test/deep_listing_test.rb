@@ -8,12 +8,13 @@ class DeepListingTest < V3Test
   # A listing of one key, from a server of this test: etcd's own has 16 MB, because each level repeats the whole path.
   def listing(value)
     leaf = %({"key":"/k","value":#{value.to_json},"ttl":5,"expiration":"2030-01-02T03:04:05Z","modifiedIndex":7})
-    body = %({"action":"get","node":#{'{"key":"/d","dir":true,"nodes":[' * LEVELS}#{leaf}#{"]}" * LEVELS}})
+    body = %({"action":"get","node":#{'{"key":"/d","dir":true,"nodes":[' * LEVELS}#{leaf}#{']}' * LEVELS}})
     server = silent_server
     quiet_thread do
       connection = accept_from(server)
       connection.gets("\r\n\r\n")
-      connection.write("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Etcd-Index: 7\r\nContent-Length: #{body.bytesize}\r\n\r\n", body)
+      connection.write("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Etcd-Index: 7\r\n")
+      connection.write("Content-Length: #{body.bytesize}\r\n\r\n", body)
     end
     client("http://127.0.0.1:#{server.addr[1]}", protocol: 2, request_timeout: PATIENCE).get("/", recursive: true)
   end

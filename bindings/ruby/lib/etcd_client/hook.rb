@@ -96,14 +96,12 @@ module EtcdClient
       jumped = nil
     rescue Exception => e # rubocop:disable Lint/RescueException
       jumped = false
-      raise if e.is_a?(SystemExit) || e.is_a?(SignalException) || witness.sent?(e)
+      raise if witness.interrupt?(e)
 
       e.full_message(highlight: false)
     ensure
       # Nothing but a return stops a throw.
-      if jumped && Thread.current.status != "aborting" && !witness.any?
-        return "it was left by throw, break or return" # rubocop:disable Lint/EnsureReturn
-      end
+      return "it was left by throw, break or return" if jumped && !witness.jump? # rubocop:disable Lint/EnsureReturn
     end
   end
   private_constant :Hook

@@ -91,7 +91,7 @@ module EtcdClient
 
     # Texts, and the children between them.
     def inspect_parts
-      opening = "#<struct #{self.class} #{to_h.except(:nodes).map { |name, field| "#{name}=#{field.inspect}" }.join(", ")}, nodes="
+      opening = "#<struct #{self.class} #{to_h.except(:nodes).map { |name, field| "#{name}=#{field.inspect}" }.join(', ')}, nodes="
       return ["#{opening}#{nodes.inspect}>"] if children.empty?
 
       ["#{opening}[", *children.flat_map { |child| [", ", child] }.drop(1), "]>"]

@@ -69,7 +69,7 @@ module EtcdClient
       return if !unfinished? || running?
 
       # The hook goes too: it may refer to the Future, whose finalizer keeps this Trace.
-      call, hook, @call, @hook = @call, @hook, nil, nil
+      call, hook, @call, @hook = @call, @hook, nil, nil # rubocop:disable Style/ParallelAssignment -- so that one thread gets them
       hook.after(call) if call && @announced
     end
 

@@ -24,6 +24,8 @@ module EtcdClient
     def hold
       @thread = Thread.current
       yield
+    ensure
+      @thread = nil
     end
 
     def trapped?

@@ -4,8 +4,8 @@ module EtcdClient
   # Tells an interrupt from a hook's own failure. Ruby does not, and a mask would pass to each thread that the hook starts.
   # So a thread or fiber that runs a hook notes what is sent to it by `raise`, which Timeout uses too, and changes nothing else.
   class Witness
-    # `delivered` is false until `raise` has returned.
-    Sent = Struct.new(:arguments, :delivered)
+    # `queued` is false until `raise` has returned.
+    Sent = Struct.new(:arguments, :queued)
 
     # Extends the thread or fiber.
     module Notes
@@ -17,7 +17,7 @@ module EtcdClient
         @etcd_client_sent = [*etcd_client_sent.last(KEPT - 1), sent]
         super
       ensure
-        sent&.delivered = true
+        sent&.queued = true
       end
 
       private
@@ -29,13 +29,18 @@ module EtcdClient
     def initialize
       @targets = Worker.scheduled? ? [Thread.current, Fiber.current] : [Thread.current]
       @targets.each { |target| target.extend(Notes) unless target.is_a?(Notes) }
-      @earlier = all.select(&:delivered)
+      @earlier = all.select(&:queued)
     end
 
-    # Whether anything was sent since then. Before Ruby 3.3, a Timeout arrives as a throw.
-    def any? = !recent.empty?
+    # Whether an exception is the end of the program, or was sent since then.
+    def interrupt?(exception)
+      return true if exception.is_a?(SystemExit) || exception.is_a?(SignalException)
 
-    def sent?(exception) = recent.any? { |sent| becomes?(*sent.arguments.first(2), exception: exception) }
+      recent.any? { |sent| becomes?(*sent.arguments.first(2), exception: exception) }
+    end
+
+    # Whether leaving without an exception may be an interrupt: Thread#kill, or a Timeout, which older Rubies deliver by throw.
+    def jump? = Thread.current.status == "aborting" || recent.any?
 
     private
 

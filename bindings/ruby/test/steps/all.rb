@@ -16,29 +16,24 @@ class StepsTest < V3Test
 
   # Yields a client for each way to interrupt. Afterwards nothing that was made for it may be left.
   def in_each_way(ways = WAYS, **settings, &block)
-    kv["warm"]
-    wake_a_fiber
+    @hooked = client(after_call: ->(_) {})
     @leases = v3.leases.list
     ways.each do |how|
       @how = how
       # A signal's handler can come between a C function and the assignment of its result.
       next with_own_client(settings, &block) if how == :signal
 
-      # On a thread that ends, so that no stack refers to the objects.
-      leaks = Ledger.watch { quiet_thread { with_own_client(settings, &block) }.join }
-      assert_collected(leaks)
+      assert_collected(Ledger.watch { with_own_client(settings, &block) })
     end
   end
-
-  # The thread that wakes fibers has a queue for good, and its stack may refer to the last fiber.
-  def wake_a_fiber = Trial.new(:fiber, Float::INFINITY, distance: 0, handover: nil).run(-> { EtcdClient::Context.new.wait(timeout: 0.005) })
 
   def with_own_client(settings, &block)
     EtcdClient::Client.open(ENDPOINTS, namespace: key, request_timeout: PATIENCE, **settings, &block)
   end
 
   def assert_collected(leaks)
-    Timeout.timeout(4) { wake_a_fiber && GC.start until leaks.call.empty? }
+    # Closing a client with a hook frees the dropped futures of all such clients.
+    patiently { GC.start || @hooked.close || sleep(0.005) until leaks.call.empty? }
   rescue Timeout::Error
     flunk "#{@how}: not freed exactly once: #{leaks.call}"
   end
@@ -50,17 +45,17 @@ class StepsTest < V3Test
       before&.call
       trial = Trial.new(@how, step, distance: step.even? ? rand(1..3) : rand(1..150), handover: handover)
       trial.run(action)
-      @place = "#{@how} at #{trial.place || "no step"}"
-      assert trial.arrived?, "#{@place}: the interrupt was lost" if trial.sent?
+      @place = "#{@how} at #{trial.place}"
+      refute trial.lost?, "#{@place}: the interrupt was lost"
       yield if block_given?
-      break assert_operator(trial.gap || 0, :<=, LONGEST_GAP) unless trial.sent?
+      break assert_operator(trial.gap.to_i, :<=, LONGEST_GAP) unless trial.sent?
 
       step = trial.last_step + STRIDE
     end
   end
 
   def assert_nothing_held
-    Timeout.timeout(4) { sleep 0.002 until kv.get("held", prefix: true, count_only: true).count.zero? && (v3.leases.list - @leases).empty? }
+    patiently { sleep 0.002 until kv.get("held", prefix: true, count_only: true).count.zero? && (v3.leases.list - @leases).empty? }
     pass
   rescue Timeout::Error
     flunk "#{@place}: a key or a lease has stayed in etcd"

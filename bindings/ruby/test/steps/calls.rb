@@ -7,7 +7,11 @@ class CallStepsTest < StepsTest
     update: ->(client, _) { client.kv.update("a") { "1" } },
     scan: ->(client, _) { client.kv.scan("", prefix: true).count },
     keys: ->(client, key) { client.keys.set(key, "1") },
-    refused: ->(client, key) { client.keys.get("#{key}/missing") rescue EtcdClient::KeyNotFound === $! or raise }, # rubocop:disable Style
+    refused: lambda do |client, _|
+      client.kv.put("a", "2", prev_revision: 0)
+    rescue EtcdClient::ConditionFailed
+      nil
+    end,
     members: ->(client, _) { client.members },
     blocking: ->(client, _) { client.maintenance.status },
     local: ->(client, _) { [client.endpoints, client.metrics, client.describe_settings, client.endpoints = ENDPOINTS.split(",")] },
@@ -36,8 +40,6 @@ class CallStepsTest < StepsTest
         future = nil
         sweep(-> { future.value }, before: -> { future = client.kv.get_async("a") }) { assert_equal "1", future.value.value, @place }
         sweep(-> { client.kv.get_async("a").tap(&:cancel).free })
-        # It ends the hooks of the futures that were dropped.
-        sweep(-> { future = nil }) { GC.start }
       end
     end
   end
@@ -71,7 +73,7 @@ class CallStepsTest < StepsTest
 
   def test_reachability
     in_each_way do
-      EtcdClient::Client.open(dead_endpoint) { |client| sweep(-> { client.each_reachability(interval: 0.001) { break } }) }
+      EtcdClient::Client.open(dead_endpoint) { |client| sweep(-> { client.each_reachability(interval: 0.001).first }) }
     end
   end
 end

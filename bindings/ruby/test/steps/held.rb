@@ -1,6 +1,6 @@
 class HeldStepsTest < StepsTest
   BLOCKS = {
-    lock: ->(client) { client.lock("held", ttl: 600) { |lock| lock.context } },
+    lock: ->(client) { client.lock("held", ttl: 600, &:context) },
     try_lock: ->(client) { client.try_lock("held", ttl: 600) { |lock| lock.update("1") } },
     session: ->(client) { client.session(ttl: 600) { |session| session.lock("held") { nil } } },
     registration: ->(client) { client.register("held", "1", ttl: 600, &:wait) }

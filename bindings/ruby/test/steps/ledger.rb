@@ -7,7 +7,7 @@ module Ledger
   MADE = [] # rubocop:disable Style/MutableConstant
   FREED = [] # rubocop:disable Style/MutableConstant
 
-  # Yields, and returns a lambda that names the makers of the objects which were made since, and not freed exactly once.
+  # Yields, and returns a lambda that names the makers of the objects which were made since, and are neither freed once nor kept.
   def self.watch
     first = MADE.size
     yield
@@ -17,7 +17,9 @@ module Ledger
   def self.unbalanced
     made = MADE.map(&:first).tally
     freed = FREED.tally
-    made.keys.reject { |address| made[address] == freed[address] }
+    # A stale word on a stack can keep any Handle from the garbage collector, so those that still live count as owners.
+    kept = ObjectSpace.each_object(EtcdClient.const_get(:Handle)).map { |handle| handle.contents.to_i }.tally
+    made.keys.reject { |address| made[address] == freed.fetch(address, 0) + kept.fetch(address, 0) }
   end
 
   def self.count_frees(name)

@@ -50,7 +50,7 @@ class StreamStepsTest < StepsTest
   def test_the_block_of_a_mirror
     in_each_way do |client|
       mirror = nil
-      sweep(-> { client.kv.mirror("m/") { |made| (mirror = made).each_state { break } } }) do
+      sweep(-> { client.kv.mirror("m/") { |made| (mirror = made).each_state.first } }) do
         assert_raises(EtcdClient::Closed, @place) { mirror["m/a"] } if mirror
       end
     end

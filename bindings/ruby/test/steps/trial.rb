@@ -29,7 +29,7 @@ class Trial
   end
 
   def sent? = !@place.nil?
-  def arrived? = @killed ? !@survived : @raised
+  def lost? = sent? && (@killed ? @survived : !@raised)
 
   def run(action)
     return attempt(action) if @how == :signal
@@ -65,10 +65,15 @@ class Trial
     @steps += 1
     return after_first if sent?
 
-    @gap ||= 0 if point.method_id == @handover && %i[return c_return].include?(point.event)
+    @gap ||= 0 if handover?(point)
     return @gap += 1 if @gap
-    return if @steps < @step || finalizer?
 
+    send_first(point) unless @steps < @step || finalizer?
+  end
+
+  def handover?(point) = point.method_id == @handover && %i[return c_return].include?(point.event)
+
+  def send_first(point)
     @last_step = @steps
     @place = "step #{@steps}, #{point.event} #{point.method_id} in #{File.basename(point.path)}:#{point.lineno}"
     @how == :signal ? raise(CtrlC) : @thread.raise(Interruption)
