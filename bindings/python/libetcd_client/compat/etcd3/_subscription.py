@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
-from ... import Batch, Client, Closed, ClusterError, Compacted, Context, DeadlineExceeded, EndpointError, FutureRevision, InvalidArgument
+from ... import Batch, Client, Closed, Compacted, Context, DeadlineExceeded, EndpointError, Error, FutureRevision, InvalidArgument
 from ._commit import end_of
 from ._errors import as_watch_lost
 from ._outages import Outages
@@ -72,7 +72,7 @@ class Subscription:
             return _response_of(self._next_batch(None if limit is None else Context(timeout=limit)))
         except Closed:
             return None
-        except (Compacted, FutureRevision, ClusterError, EndpointError) as error:
+        except (Compacted, FutureRevision) as error:
             if isinstance(error, Compacted) and self._is_at_given_start():
                 raise RevisionCompactedError(error.api_index + 1) from error
             raise as_watch_lost(error, for_callback=self._for_callback) from error
@@ -86,10 +86,12 @@ class Subscription:
         while True:
             try:
                 return self._watcher.next(context=limit)
-            except (ClusterError, EndpointError):
-                self._has_seen_outage = True
-                if self._outages.end_watches:
+            except Error as error:
+                if not (isinstance(error, EndpointError) or error.status_name == "ETCD_ERR_CLUSTER"):
                     raise
+                if self._outages.end_watches:
+                    raise as_watch_lost(error, for_callback=self._for_callback) from error
+                self._has_seen_outage = True
                 self._outages.note_hidden()
 
     def _is_at_given_start(self) -> bool:
