@@ -108,5 +108,6 @@ def _document(node: Node, has_value: bool = True) -> dict[str, Any]:
     if node.ttl:
         document["ttl"] = node.ttl
     if node.expiration is not None:
-        document["expiration"] = f"{node.expiration:%Y-%m-%dT%H:%M:%S.%f}Z"
+        # strftime imports a module, which fails in a __del__ at exit.
+        document["expiration"] = node.expiration.isoformat(timespec="microseconds").replace("+00:00", "Z")
     return document
