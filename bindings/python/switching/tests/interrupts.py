@@ -1,5 +1,6 @@
 """Interrupts a call of a layer at each of its steps in turn."""
 
+import gc
 import itertools
 import sys
 from contextlib import suppress
@@ -30,11 +31,13 @@ def at_each_step(call, before=lambda: None):
 
         before()
         with suppress(KeyboardInterrupt):
+            gc.disable()  # a finalizer of somebody else's garbage would count as a step
             sys.setprofile(interrupt)
             try:
                 call()
             finally:
                 sys.setprofile(None)
+                gc.enable()
             has_ended = True
         if has_ended:
             assert 5 < next(steps) <= number, "the interrupt was swallowed, or no step was found"

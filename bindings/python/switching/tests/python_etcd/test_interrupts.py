@@ -6,12 +6,11 @@ from libetcd_client import Client, Txn
 
 
 def queue(side):
-    listing = side.client.read(side.root, recursive=True)
-    return [one.value for one in listing.leaves if not one.dir and one.key != side.key]
+    return [one.value for one in side.client.read(f"{side.client.lock_prefix}/job").leaves if not one.dir]
 
 
 def test_an_interrupted_acquire_leaves_no_key(v3_side):
-    v3_side.client.write(v3_side.key, "")
+    v3_side.client.write(f"{v3_side.client.lock_prefix}/job", None, dir=True)
     for _ in at_each_step(lambda: v3_side.etcd.Lock(v3_side.client, "job").acquire(lock_ttl=None)):
         assert queue(v3_side) == []
 
@@ -31,6 +30,7 @@ def test_an_interrupted_watch_skips_no_event_of_a_transaction(v3_side, is_eterna
 
     def begin_transaction():
         indexes.append(native.kv.commit(Txn().put(f"{root}/a", "a").put(f"{root}/b", "b").put(f"{root}/c", "c")).revision)
+        client.write(f"{root}/d", "what comes instead of a skipped event")
         assert watch(indexes[-1]) == "a"
 
     def ask_for_second():

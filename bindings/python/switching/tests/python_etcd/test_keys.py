@@ -194,3 +194,13 @@ def test_old_and_new_see_the_same_keys(old_and_new):
         assert reader.client.update(written)._prev_node.modifiedIndex == written.modifiedIndex
     trees = [one.client.read(writer.root, recursive=True, sorted=True) for one in old_and_new]
     assert trees[0]._children == trees[1]._children
+
+
+def test_a_listing_may_have_more_levels_than_python_has_frames(v3_side):
+    key = v3_side.root + "/d" * 4094
+    with Client(v3_side.server.url) as native:
+        native.kv.put(key, "deep")
+    listing = v3_side.client.read(v3_side.root, recursive=True)
+    assert [(leaf.key, leaf.value) for leaf in listing.leaves] == [(key, "deep")]
+    assert len(list(listing.get_subtree())) == 4095
+    assert v3_side.root in repr(listing)
