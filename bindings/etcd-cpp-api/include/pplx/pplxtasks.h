@@ -20,6 +20,10 @@
 #include <utility>
 #include <vector>
 
+// Programs get these only through this header.
+#include <cassert>
+#include <csignal>
+
 namespace pplx {
 // Keeps the symbols apart from cpprestsdk's, which another library of the process may use.
 inline namespace of_libetcd_client {

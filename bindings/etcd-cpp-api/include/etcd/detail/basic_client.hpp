@@ -108,7 +108,7 @@ public:
     /// Changes a key that exists, or gives ERROR_KEY_NOT_FOUND.
     Result modify(Text key, Text value, int64_t lease = 0)
     {
-        Txn if_exists = if_number(key, ETCD_KV_VERSION, ETCD_GREATER, 0);
+        Txn if_exists = if_number(key, c::kv_version, c::greater, 0);
         return on_keys(guarded_call(UPDATE_ACTION, std::move(if_exists), Operation::put(key, value, lease, true), key_not_found()));
     }
     /// Changes a key that has this value, or gives ERROR_COMPARE_FAILED.
@@ -225,7 +225,7 @@ private:
     Result on_keys(KvCall asked) { return Runner::run_on_keys(state_->new_call(), std::move(asked)); }
     Result briefly(const typename Runner::Work& work) { return Runner::run_brief(state_->new_call(), work); }
 
-    static Txn if_index(Text key, int64_t index) { return if_number(key, ETCD_KV_MOD_REVISION, ETCD_EQUAL, index); }
+    static Txn if_index(Text key, int64_t index) { return if_number(key, c::kv_mod_revision, c::equal, index); }
 
     Result swap_if(Txn guard, Text key, Text value, int64_t lease)
     {

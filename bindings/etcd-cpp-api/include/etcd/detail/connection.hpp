@@ -98,12 +98,12 @@ public:
         }
         const Owned<etcd_config> config(etcd_config_new());
         if (!config) {
-            unusable_ = failure_of(ETCD_ERR_NO_MEMORY, nullptr);
+            unusable_ = failure_of(c::err_no_memory, nullptr);
             return;
         }
         // etcd_client_new reports what a setter has refused, unless it is one endpoint of several.
         for (const std::string& address : addresses) etcd_config_add_endpoint(config.get(), endpoint_of(address, settings.tls).c_str());
-        etcd_config_set_protocol(config.get(), ETCD_PROTOCOL_V3);
+        etcd_config_set_protocol(config.get(), c::protocol_v3);
         etcd_config_set_request_timeout_ms(config.get(), 0);
         etcd_config_set_max_response_bytes(config.get(), INT32_MAX);
         if (!settings.user.empty() && !settings.password.empty())

@@ -30,11 +30,11 @@ inline int code_of_refusal(const etcd_error* error)
 {
     if (etcd_error_grpc_code(error) != 0) return etcd_error_grpc_code(error);
     switch (etcd_error_api_code(error)) {
-    case ETCD_API_COMPACTED:
-    case ETCD_API_FUTURE_REVISION: return ERROR_GRPC_OUT_OF_RANGE;
-    case ETCD_API_LEASE_NOT_FOUND:
-    case ETCD_API_MEMBER_NOT_FOUND: return ERROR_GRPC_NOT_FOUND;
-    case ETCD_API_PERMISSION_DENIED: return ERROR_GRPC_PERMISSION_DENIED;
+    case c::api_compacted:
+    case c::api_future_revision: return ERROR_GRPC_OUT_OF_RANGE;
+    case c::api_lease_not_found:
+    case c::api_member_not_found: return ERROR_GRPC_NOT_FOUND;
+    case c::api_permission_denied: return ERROR_GRPC_PERMISSION_DENIED;
     default: return ERROR_GRPC_UNKNOWN;
     }
 }
@@ -43,9 +43,9 @@ inline int code_of_refusal(const etcd_error* error)
 inline const char* text_of_refusal(const etcd_error* error)
 {
     switch (etcd_error_api_code(error)) {
-    case ETCD_API_MEMBER_NOT_FOUND: return "etcdserver: member not found";
-    case ETCD_API_MEMBER_EXISTS: return "etcdserver: member ID already exist";
-    case ETCD_API_PEER_URL_EXISTS: return "etcdserver: Peer URLs already exists";
+    case c::api_member_not_found: return "etcdserver: member not found";
+    case c::api_member_exists: return "etcdserver: member ID already exist";
+    case c::api_peer_url_exists: return "etcdserver: Peer URLs already exists";
     default: return etcd_error_api_message(error);
     }
 }
@@ -53,33 +53,33 @@ inline const char* text_of_refusal(const etcd_error* error)
 inline int code_of_status(etcd_status status)
 {
     switch (status) {
-    case ETCD_ERR_INVALID_ARGUMENT: return ERROR_GRPC_INVALID_ARGUMENT;
-    case ETCD_ERR_CANCELED: return ERROR_GRPC_CANCELLED;
-    case ETCD_ERR_DEADLINE_EXCEEDED: return ERROR_GRPC_DEADLINE_EXCEEDED;
-    case ETCD_ERR_CLOSED:
-    case ETCD_ERR_FORKED:
-    case ETCD_ERR_WOULD_DEADLOCK: return ERROR_GRPC_FAILED_PRECONDITION;
-    case ETCD_ERR_UNSUPPORTED:
-    case ETCD_ERR_API_NOT_SERVED: return ERROR_GRPC_UNIMPLEMENTED;
-    case ETCD_ERR_TOO_LARGE:
-    case ETCD_ERR_NO_MEMORY: return ERROR_GRPC_RESOURCE_EXHAUSTED;
-    default: return status >= ETCD_ERR_CLUSTER && status < ETCD_ERR_API ? ERROR_GRPC_UNAVAILABLE : ERROR_GRPC_INTERNAL;
+    case c::err_invalid_argument: return ERROR_GRPC_INVALID_ARGUMENT;
+    case c::err_canceled: return ERROR_GRPC_CANCELLED;
+    case c::err_deadline_exceeded: return ERROR_GRPC_DEADLINE_EXCEEDED;
+    case c::err_closed:
+    case c::err_forked:
+    case c::err_would_deadlock: return ERROR_GRPC_FAILED_PRECONDITION;
+    case c::err_unsupported:
+    case c::err_api_not_served: return ERROR_GRPC_UNIMPLEMENTED;
+    case c::err_too_large:
+    case c::err_no_memory: return ERROR_GRPC_RESOURCE_EXHAUSTED;
+    default: return status >= c::err_cluster && status < c::err_api ? ERROR_GRPC_UNAVAILABLE : ERROR_GRPC_INTERNAL;
     }
 }
 
 /// `error` may be null.
 inline Failure failure_of(etcd_status status, const etcd_error* error)
 {
-    if (status == ETCD_OK) return {};
-    const bool refused = status == ETCD_ERR_API || status == ETCD_ERR_AUTH || status == ETCD_ERR_MEMBERS;
+    if (status == c::ok) return {};
+    const bool refused = status == c::err_api || status == c::err_auth || status == c::err_members;
     const char* message = refused ? text_of_refusal(error) : nullptr;
     if (message == nullptr) message = error != nullptr ? etcd_error_message(error) : etcd_status_text(status);
 
     Failure failure(refused ? code_of_refusal(error) : code_of_status(status), message);
     failure.api_code = etcd_error_api_code(error);
     failure.api_index = etcd_error_api_index(error);
-    failure.is_outage = failure.code == ERROR_GRPC_UNAVAILABLE || failure.api_code == ETCD_API_TOO_MANY_REQUESTS;
-    failure.maybe_applied = etcd_error_outcome(error) != ETCD_NOT_APPLIED;
+    failure.is_outage = failure.code == ERROR_GRPC_UNAVAILABLE || failure.api_code == c::api_too_many_requests;
+    failure.maybe_applied = etcd_error_outcome(error) != c::not_applied;
     return failure;
 }
 

@@ -1,7 +1,7 @@
 // Owners for the objects of the C API.
 #pragma once
 
-#include <etcd_client.h>
+#include "c_api.hpp"
 
 #include <memory>
 

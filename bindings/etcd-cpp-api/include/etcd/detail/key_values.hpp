@@ -129,7 +129,7 @@ inline Txn if_number(const std::string& key, etcd_kv_field field, etcd_compare r
 inline Txn if_value(const std::string& key, const std::string& value)
 {
     Txn txn;
-    txn.compare_value(Range(key), ETCD_EQUAL, value);
+    txn.compare_value(Range(key), c::equal, value);
     return txn;
 }
 

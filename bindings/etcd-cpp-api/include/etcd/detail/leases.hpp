@@ -48,7 +48,7 @@ inline etcd::Response run_leasetimetolive(const Call& call, int64_t id)
     Owned<etcd_lease_info> info;
     const Failure failure = call.attempt(
         [&](etcd_error** error) { return etcd_lease_get(call.client(), call.context(), id, 0, Into<etcd_lease_info>(info), error); });
-    if (failure.api_code == ETCD_API_LEASE_NOT_FOUND) return call.respond(LEASETIMETOLIVE, Failure(), fields_of_lease(id, -1));
+    if (failure.api_code == c::api_lease_not_found) return call.respond(LEASETIMETOLIVE, Failure(), fields_of_lease(id, -1));
     if (failure) return call.respond(LEASETIMETOLIVE, failure);
     return call.respond(LEASETIMETOLIVE, Failure(), fields_of_lease(id, etcd_lease_info_ttl_ms(info.get()) / 1000));
 }

@@ -2,9 +2,8 @@
 // build it in any order.
 #pragma once
 
+#include "c_api.hpp"
 #include "compiler.hpp"
-
-#include <etcd_client.h>
 
 #include <memory>
 #include <string>
@@ -44,7 +43,7 @@ struct Comparison {
     etcd_kv_field field;
     etcd_compare relation;
     int64_t number;
-    /// For ETCD_KV_VALUE, instead of the number.
+    /// For c::kv_value, instead of the number.
     std::string value;
 };
 
@@ -109,7 +108,7 @@ struct Txn {
 
     void compare_value(Range range, etcd_compare relation, const std::string& value)
     {
-        comparisons.push_back(Comparison{std::move(range), ETCD_KV_VALUE, relation, 0, value});
+        comparisons.push_back(Comparison{std::move(range), c::kv_value, relation, 0, value});
     }
 
     std::vector<Comparison> comparisons;

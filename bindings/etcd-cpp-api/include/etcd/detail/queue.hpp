@@ -16,7 +16,7 @@ inline Operation get_first_of(const std::string& name) { return Operation::get(q
 /// Does nothing to a later entry with the same key.
 inline Txn if_entry_exists(const std::string& key, int64_t create_revision)
 {
-    return if_number(key, ETCD_KV_CREATE_REVISION, ETCD_EQUAL, create_revision);
+    return if_number(key, c::kv_create_revision, c::equal, create_revision);
 }
 
 inline Operation remove_entry(const std::string& key, int64_t create_revision)

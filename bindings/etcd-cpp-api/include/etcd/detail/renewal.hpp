@@ -38,7 +38,7 @@ public:
     /// Renews the lease now, unless the renewal has ended. Returns the failure that has ended it, if there is one.
     std::exception_ptr check(Milliseconds limit)
     {
-        if (is_inherited()) return exception_of(failure_of(ETCD_ERR_FORKED, nullptr));
+        if (is_inherited()) return exception_of(failure_of(c::err_forked, nullptr));
         int64_t ttl_ms = 0;
         const Failure failure = not_granted_ ? not_granted_ : renew(limit, ttl_ms);
         // Otherwise a program that checks often would lose its lease at each restart of etcd.
@@ -75,7 +75,7 @@ private:
                 next = sent + Milliseconds((std::min)(ttl_ms, lease_.ttl_ms) / 3);
                 continue;
             }
-            if (is_stopped() || failure.api_code == ETCD_API_LEASE_NOT_FOUND) return failure;
+            if (is_stopped() || failure.api_code == c::api_lease_not_found) return failure;
             if (persistence_ == Persistence::limited && (!may_pass(failure) || Clock::now() >= expiry)) return failure;
             // A refused login costs etcd much time.
             next = Clock::now() + Milliseconds(may_pass(failure) ? 200 : 1000);
@@ -124,7 +124,7 @@ private:
     /// Programs tell the two cases apart by the type.
     static std::exception_ptr exception_of(const Failure& failure)
     {
-        if (failure.api_code == ETCD_API_LEASE_NOT_FOUND)
+        if (failure.api_code == c::api_lease_not_found)
             return std::make_exception_ptr(std::out_of_range("Failed to refresh lease: it has expired or was revoked; grant a new one"));
         return std::make_exception_ptr(
             std::runtime_error("Failed to refresh lease: error code: " + std::to_string(failure.code) + ", message: " + failure.message));

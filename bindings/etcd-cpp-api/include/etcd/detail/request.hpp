@@ -16,7 +16,7 @@ inline Owned<etcd_kv_get_options> get_options_of(const Operation& get)
     if (get.max_create_revision > 0) etcd_kv_get_options_set_create_revisions(options.get(), 0, get.max_create_revision);
     if (get.keys_only) etcd_kv_get_options_set_keys_only(options.get(), 1);
     if (get.order != Operation::Order::by_key)
-        etcd_kv_get_options_set_sort(options.get(), ETCD_KV_CREATE_REVISION, get.order == Operation::Order::newest_first);
+        etcd_kv_get_options_set_sort(options.get(), c::kv_create_revision, get.order == Operation::Order::newest_first);
     return options;
 }
 
@@ -41,7 +41,7 @@ inline void add_comparison(etcd_kv_txn* txn, const Comparison& test)
 {
     const std::string &key = test.range.key, &end = test.range.end;
     const char* const end_or_null = end.empty() ? nullptr : end.data();
-    if (test.field != ETCD_KV_VALUE)
+    if (test.field != c::kv_value)
         etcd_kv_txn_if_range(txn, key.data(), key.size(), end_or_null, end.size(), test.field, test.relation, test.number);
     else
         etcd_kv_txn_if_range_value(txn, key.data(), key.size(), end_or_null, end.size(), test.relation, test.value.data(),

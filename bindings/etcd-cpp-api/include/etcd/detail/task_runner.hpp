@@ -19,12 +19,12 @@ public:
     {
         if (const Failure failure = check_keys(asked.operation)) return finished(call.respond(asked.action, failure));
         const Owned<etcd_future> future(start_operation(call, asked.operation));
-        if (!future) return finished(call.respond(asked.action, failure_of(ETCD_ERR_NO_MEMORY, nullptr)));
+        if (!future) return finished(call.respond(asked.action, failure_of(c::err_no_memory, nullptr)));
 
         const pplx::task_completion_event<etcd::Response> done;
         std::unique_ptr<Pending> pending(new Pending{call, std::move(asked), done, {false}});
         pending->is_handed_over.store(true);
-        if (etcd_future_on_ready(future.get(), nullptr, on_ready, pending.get(), nullptr) == ETCD_OK) {
+        if (etcd_future_on_ready(future.get(), nullptr, on_ready, pending.get(), nullptr) == c::ok) {
             static_cast<void>(pending.release());
         } else {
             // There is no thread for callbacks, as in a forked child. The request may be on its way, so its result is needed.

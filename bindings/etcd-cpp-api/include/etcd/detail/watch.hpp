@@ -58,7 +58,7 @@ public:
         fields.watch_id = id_;
         fields.index = batch.revision;
         fields.events = std::move(batch.events);
-        if (failure.api_code == ETCD_API_COMPACTED) {
+        if (failure.api_code == c::api_compacted) {
             fields.compact_revision = static_cast<int64_t>(failure.api_index) + 1;
             return call.respond(WATCH_ACTION, Failure(ERROR_GRPC_OUT_OF_RANGE, "required revision has been compacted"), std::move(fields));
         }
@@ -85,7 +85,7 @@ private:
         Batch batch;
         batch.revision = etcd_kv_events_revision(events);
         for (size_t index = 0; index < etcd_kv_events_len(events); ++index) {
-            const Type type = etcd_kv_events_type(events, index) == ETCD_EVENT_DELETE ? Type::DELETE_ : Type::PUT;
+            const Type type = etcd_kv_events_type(events, index) == c::event_delete ? Type::DELETE_ : Type::PUT;
             batch.events.emplace_back(type, value_of(etcd_kv_events_kv(events, index), -1),
                                       value_of(etcd_kv_events_prev_kv(events, index), -1));
         }

@@ -21,7 +21,7 @@ public:
     virtual ~Job() = default;
 
     bool is_inherited() const { return birthplace_.is_inherited(); }
-    bool is_stopped() const { return etcd_context_status(stop_.get()) != ETCD_OK; }
+    bool is_stopped() const { return etcd_context_status(stop_.get()) != c::ok; }
     void stop() { etcd_context_cancel(stop_.get()); }
 
     /// Waits until run() has returned, except inside it and in a forked child.

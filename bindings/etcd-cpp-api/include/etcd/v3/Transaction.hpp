@@ -8,7 +8,12 @@
 
 namespace etcdv3 {
 
-enum class CompareResult { EQUAL = ETCD_EQUAL, GREATER = ETCD_GREATER, LESS = ETCD_LESS, NOT_EQUAL = ETCD_NOT_EQUAL };
+enum class CompareResult {
+    EQUAL = detail::c::equal,
+    GREATER = detail::c::greater,
+    LESS = detail::c::less,
+    NOT_EQUAL = detail::c::not_equal
+};
 
 enum class CompareTarget { VERSION, CREATE, MOD, VALUE, LEASE };
 
@@ -43,19 +48,19 @@ public:
 
     void add_compare_version(const std::string& key, const CompareResult& result, const int64_t& version, const std::string& range_end = "")
     {
-        steps_.compare(Range(key, range_end), ETCD_KV_VERSION, static_cast<etcd_compare>(result), version);
+        steps_.compare(Range(key, range_end), c::kv_version, static_cast<etcd_compare>(result), version);
     }
     void add_compare_create(const std::string& key, const CompareResult& result, const int64_t& revision, const std::string& range_end = "")
     {
-        steps_.compare(Range(key, range_end), ETCD_KV_CREATE_REVISION, static_cast<etcd_compare>(result), revision);
+        steps_.compare(Range(key, range_end), c::kv_create_revision, static_cast<etcd_compare>(result), revision);
     }
     void add_compare_mod(const std::string& key, const CompareResult& result, const int64_t& revision, const std::string& range_end = "")
     {
-        steps_.compare(Range(key, range_end), ETCD_KV_MOD_REVISION, static_cast<etcd_compare>(result), revision);
+        steps_.compare(Range(key, range_end), c::kv_mod_revision, static_cast<etcd_compare>(result), revision);
     }
     void add_compare_lease(const std::string& key, const CompareResult& result, const int64_t& lease, const std::string& range_end = "")
     {
-        steps_.compare(Range(key, range_end), ETCD_KV_LEASE, static_cast<etcd_compare>(result), lease);
+        steps_.compare(Range(key, range_end), c::kv_lease, static_cast<etcd_compare>(result), lease);
     }
     void add_compare_value(const std::string& key, const CompareResult& result, const std::string& value, const std::string& range_end = "")
     {
