@@ -41,6 +41,22 @@ TEST(a_compaction_ends_a_watcher_but_no_observer)
     CHECK(OK(observer->WaitOnce()).value().as_string() == "3");
 }
 
+TEST(an_observer_follows_an_election_to_an_empty_etcd)
+{
+    Cluster cluster(1);
+    etcd::SyncClient client(cluster.urls());
+    wait_for_etcd(client);
+    for (const char* value : {"1", "2", "old"}) OK(client.put("election/1", value));
+    const auto observer = client.observe("election");
+    CHECK(OK(observer->WaitOnce()).value().as_string() == "old");
+
+    cluster.erase(0);
+    cluster.start(0);
+    wait_for_etcd(client);
+    OK(client.put("election/1", "new"));
+    CHECK(OK(observer->WaitOnce()).value().as_string() == "new");
+}
+
 TEST(members_are_listed_added_and_removed)
 {
     const Cluster cluster(1);

@@ -1,9 +1,11 @@
-// Lists the tests, or runs the one that is named. They are compiled as one file, because reading the headers is what takes the time.
+// Lists the tests, or runs the test or the program that is named. They are compiled as one file, because reading the headers is what
+// takes the time.
 #include "clusters.hpp"
 #include "connections.hpp"
 #include "keys.hpp"
 #include "leases.hpp"
 #include "locks.hpp"
+#include "outages.hpp"
 #include "tasks.hpp"
 #include "watches.hpp"
 
@@ -11,6 +13,10 @@ int main(int count, char** arguments)
 {
     if (count == 1) {
         for (const auto& test : tests()) std::cout << test.first << '\n';
+        return 0;
+    }
+    if (count == 4) {
+        programs::run(arguments[1], {arguments[2], std::stoi(arguments[3])});
         return 0;
     }
     const auto found = tests().find(arguments[1]);

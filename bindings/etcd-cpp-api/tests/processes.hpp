@@ -51,6 +51,8 @@ public:
         return line;
     }
 
+    void freeze() const { CHECK(id_ > 0 && kill(id_, SIGSTOP) == 0); }
+
     /// The signal 0 only waits. Returns whether the program has succeeded.
     bool end(int signal_number)
     {
@@ -101,22 +103,33 @@ public:
         return all;
     }
 
-    void start(int member)
+    void start(int member) { start(member, url(member)); }
+
+    void start(int member, const std::string& client_url)
     {
         std::string peers;
         for (int other = 0; other < size_; ++other) peers += (other == 0 ? "" : ",") + std::to_string(other) + "=" + peer_url(other);
         const char* const command = std::getenv("RUN_ETCD");
-        const std::string name = std::to_string(member), folder = std::to_string(getpid()) + "-" + name;
+        const std::string name = std::to_string(member), folder = folder_of(member);
         Words words{command != nullptr ? command : "etcd", "--name", name, "--data-dir", folder, "--initial-cluster", peers};
-        words.insert(words.end(), {"--listen-client-urls", url(member), "--advertise-client-urls", url(member)});
+        words.insert(words.end(), {"--listen-client-urls", client_url, "--advertise-client-urls", client_url});
         words.insert(words.end(), {"--listen-peer-urls", peer_url(member), "--initial-advertise-peer-urls", peer_url(member)});
         words.insert(words.end(), flags_.begin(), flags_.end());
         running_[member].reset(new Process(words, folder + ".log"));
     }
 
     void kill(int member) { running_.erase(member); }
+    void freeze(int member) const { running_.at(member)->freeze(); }
+
+    /// Kills the member, and removes its data.
+    void erase(int member)
+    {
+        kill(member);
+        CHECK(Process({"rm", "-r", folder_of(member)}).end(0));
+    }
 
 private:
+    static std::string folder_of(int member) { return std::to_string(getpid()) + "-" + std::to_string(member); }
     static std::string peer_url(int member) { return "http://" + own_address(9400 + member); }
 
     int size_;

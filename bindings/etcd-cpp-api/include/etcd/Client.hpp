@@ -8,6 +8,8 @@ namespace etcd {
 
 /// Each call starts at once, and returns a pplx::task of its Response. It goes on if the task or the client is destroyed.
 /// Calls in flight may be applied in any order. A copy shares the connection, the time limit and the locks.
+///
+/// The destructor of the last copy, and the exit of the process, wait for each write in flight until 5 seconds after its start.
 class Client : public etcdv3::detail::BasicClient<Client, etcdv3::detail::TaskRunner> {
     using Runner = etcdv3::detail::TaskRunner;
 

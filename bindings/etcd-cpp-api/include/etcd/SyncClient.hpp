@@ -24,6 +24,7 @@ struct BlockingRunner {
 
     static Result run_on_keys(const Call& call, KvCall&& asked) { return run_kv_call(call, asked); }
     static Result run_brief(const Call& call, const Work& work) { return work(call); }
+    static Result run_brief_write(const Call& call, const Work& work) { return work(call); }
     static Result run_waiting(const Call& call, const Work& work) { return work(call); }
     static Result finished(etcd::Response response) { return response; }
 };

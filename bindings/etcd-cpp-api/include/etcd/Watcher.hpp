@@ -22,7 +22,8 @@ namespace etcd {
 /// destroy the watcher. It must not throw. It gets an error when the watch ends by itself, because its history was compacted or etcd
 /// refuses it. It also gets one if the constructor could not reach etcd; the watcher then keeps trying.
 ///
-/// `wait_callback` is that of Wait.
+/// `wait_callback` is that of Wait. With ETCD_CPP_API_SHOW_OUTAGES=1 in the environment, a watcher that is waited for also ends when an
+/// outage has cost the process a lease or another watch at the same endpoints. An end by an outage then gives `callback` no error.
 class Watcher {
     using Addresses = etcdv3::detail::Addresses;
     using OnEnd = std::function<void(bool)>;
@@ -34,105 +35,106 @@ class Watcher {
 public:
     // `source` is a Client, a SyncClient, or addresses.
 
-    Watcher(const Source& source, Text key, OnResponse callback, bool recursive = false)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, Text key, OnResponse callback, bool recursive = false)
         : Watcher(source, Range(key, "", recursive), 0, std::move(callback), nullptr)
     {
     }
-    Watcher(const Source& source, Text key, int64_t from_index, OnResponse callback, bool recursive = false)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, Text key, int64_t from_index, OnResponse callback, bool recursive = false)
         : Watcher(source, Range(key, "", recursive), from_index, std::move(callback), nullptr)
     {
     }
-    Watcher(const Source& source, Text key, Text range_end, OnResponse callback)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, Text key, Text range_end, OnResponse callback)
         : Watcher(source, Range(key, range_end), 0, std::move(callback), nullptr)
     {
     }
-    Watcher(const Source& source, Text key, Text range_end, int64_t from_index, OnResponse callback)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, Text key, Text range_end, int64_t from_index, OnResponse callback)
         : Watcher(source, Range(key, range_end), from_index, std::move(callback), nullptr)
     {
     }
-    Watcher(const Source& source, Text key, OnResponse callback, OnEnd wait_callback, bool recursive = false)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, Text key, OnResponse callback, OnEnd wait_callback, bool recursive = false)
         : Watcher(source, Range(key, "", recursive), 0, std::move(callback), std::move(wait_callback))
     {
     }
-    Watcher(const Source& source, Text key, int64_t from_index, OnResponse callback, OnEnd wait_callback, bool recursive = false)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, Text key, int64_t from_index, OnResponse callback, OnEnd wait_callback,
+                             bool recursive = false)
         : Watcher(source, Range(key, "", recursive), from_index, std::move(callback), std::move(wait_callback))
     {
     }
-    Watcher(const Source& source, Text key, Text range_end, OnResponse callback, OnEnd wait_callback)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, Text key, Text range_end, OnResponse callback, OnEnd wait_callback)
         : Watcher(source, Range(key, range_end), 0, std::move(callback), std::move(wait_callback))
     {
     }
-    Watcher(const Source& source, Text key, Text range_end, int64_t from_index, OnResponse callback, OnEnd wait_callback)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, Text key, Text range_end, int64_t from_index, OnResponse callback, OnEnd wait_callback)
         : Watcher(source, Range(key, range_end), from_index, std::move(callback), std::move(wait_callback))
     {
     }
 
     // With a new connection that logs in.
 
-    Watcher(const Addresses& addresses, Text user, Text password, Text key, OnResponse callback, bool recursive = false,
-            int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text user, Text password, Text key, OnResponse callback, bool recursive = false,
+                             int /*auth_token_ttl*/ = 300)
         : Watcher(with_user(addresses, user, password), Range(key, "", recursive), 0, std::move(callback), nullptr)
     {
     }
-    Watcher(const Addresses& addresses, Text user, Text password, Text key, int64_t from_index, OnResponse callback, bool recursive = false,
-            int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text user, Text password, Text key, int64_t from_index, OnResponse callback,
+                             bool recursive = false, int /*auth_token_ttl*/ = 300)
         : Watcher(with_user(addresses, user, password), Range(key, "", recursive), from_index, std::move(callback), nullptr)
     {
     }
-    Watcher(const Addresses& addresses, Text user, Text password, Text key, Text range_end, OnResponse callback,
-            int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text user, Text password, Text key, Text range_end, OnResponse callback,
+                             int /*auth_token_ttl*/ = 300)
         : Watcher(with_user(addresses, user, password), Range(key, range_end), 0, std::move(callback), nullptr)
     {
     }
-    Watcher(const Addresses& addresses, Text user, Text password, Text key, Text range_end, int64_t from_index, OnResponse callback,
-            int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text user, Text password, Text key, Text range_end, int64_t from_index,
+                             OnResponse callback, int /*auth_token_ttl*/ = 300)
         : Watcher(with_user(addresses, user, password), Range(key, range_end), from_index, std::move(callback), nullptr)
     {
     }
-    Watcher(const Addresses& addresses, Text user, Text password, Text key, OnResponse callback, OnEnd wait_callback,
-            bool recursive = false, int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text user, Text password, Text key, OnResponse callback, OnEnd wait_callback,
+                             bool recursive = false, int /*auth_token_ttl*/ = 300)
         : Watcher(with_user(addresses, user, password), Range(key, "", recursive), 0, std::move(callback), std::move(wait_callback))
     {
     }
-    Watcher(const Addresses& addresses, Text user, Text password, Text key, int64_t from_index, OnResponse callback, OnEnd wait_callback,
-            bool recursive = false, int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text user, Text password, Text key, int64_t from_index, OnResponse callback,
+                             OnEnd wait_callback, bool recursive = false, int /*auth_token_ttl*/ = 300)
         : Watcher(with_user(addresses, user, password), Range(key, "", recursive), from_index, std::move(callback),
                   std::move(wait_callback))
     {
     }
-    Watcher(const Addresses& addresses, Text user, Text password, Text key, Text range_end, OnResponse callback, OnEnd wait_callback,
-            int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text user, Text password, Text key, Text range_end, OnResponse callback,
+                             OnEnd wait_callback, int /*auth_token_ttl*/ = 300)
         : Watcher(with_user(addresses, user, password), Range(key, range_end), 0, std::move(callback), std::move(wait_callback))
     {
     }
-    Watcher(const Addresses& addresses, Text user, Text password, Text key, Text range_end, int64_t from_index, OnResponse callback,
-            OnEnd wait_callback, int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text user, Text password, Text key, Text range_end, int64_t from_index,
+                             OnResponse callback, OnEnd wait_callback, int /*auth_token_ttl*/ = 300)
         : Watcher(with_user(addresses, user, password), Range(key, range_end), from_index, std::move(callback), std::move(wait_callback))
     {
     }
 
     // With a new connection that uses TLS.
 
-    Watcher(const Addresses& addresses, Text ca, Text cert, Text private_key, Text key, int64_t from_index, OnResponse callback,
-            bool recursive = false, Text target_name_override = "")
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text ca, Text cert, Text private_key, Text key, int64_t from_index,
+                             OnResponse callback, bool recursive = false, Text target_name_override = "")
         : Watcher(with_tls(addresses, ca, cert, private_key, target_name_override), Range(key, "", recursive), from_index,
                   std::move(callback), nullptr)
     {
     }
-    Watcher(const Addresses& addresses, Text ca, Text cert, Text private_key, Text key, Text range_end, int64_t from_index,
-            OnResponse callback, Text target_name_override = "")
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text ca, Text cert, Text private_key, Text key, Text range_end, int64_t from_index,
+                             OnResponse callback, Text target_name_override = "")
         : Watcher(with_tls(addresses, ca, cert, private_key, target_name_override), Range(key, range_end), from_index, std::move(callback),
                   nullptr)
     {
     }
-    Watcher(const Addresses& addresses, Text ca, Text cert, Text private_key, Text key, int64_t from_index, OnResponse callback,
-            OnEnd wait_callback, bool recursive = false, Text target_name_override = "")
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text ca, Text cert, Text private_key, Text key, int64_t from_index,
+                             OnResponse callback, OnEnd wait_callback, bool recursive = false, Text target_name_override = "")
         : Watcher(with_tls(addresses, ca, cert, private_key, target_name_override), Range(key, "", recursive), from_index,
                   std::move(callback), std::move(wait_callback))
     {
     }
-    Watcher(const Addresses& addresses, Text ca, Text cert, Text private_key, Text key, Text range_end, int64_t from_index,
-            OnResponse callback, OnEnd wait_callback, Text target_name_override = "")
+    ETCD_APIV3_LOCAL Watcher(const Addresses& addresses, Text ca, Text cert, Text private_key, Text key, Text range_end, int64_t from_index,
+                             OnResponse callback, OnEnd wait_callback, Text target_name_override = "")
         : Watcher(with_tls(addresses, ca, cert, private_key, target_name_override), Range(key, range_end), from_index, std::move(callback),
                   std::move(wait_callback))
     {
@@ -159,7 +161,7 @@ public:
     ETCD_APIV3_LOCAL bool Wait()
     {
         const auto job = worker_.job();
-        job->wait();
+        job->wait_for_end();
         return job->is_stopped();
     }
 
@@ -168,7 +170,7 @@ public:
     ETCD_APIV3_LOCAL bool Wait(std::function<void(bool)> wait_callback) { return worker_.job()->call_at_end(std::move(wait_callback)); }
 
 private:
-    Watcher(const Source& source, const Range& range, int64_t from_index, OnResponse callback, OnEnd wait_callback)
+    ETCD_APIV3_LOCAL Watcher(const Source& source, const Range& range, int64_t from_index, OnResponse callback, OnEnd wait_callback)
         : worker_(std::make_shared<etcdv3::detail::WatchJob>(source.new_call(), range, from_index, std::move(callback),
                                                              std::move(wait_callback)))
     {

@@ -150,7 +150,7 @@ public:
     }
     Result leaserevoke(int64_t lease)
     {
-        return briefly([lease](const Call& call) { return call.respond(LEASEREVOKE, revoke_lease(call, lease)); });
+        return write_briefly([lease](const Call& call) { return call.respond(LEASEREVOKE, revoke_lease(call, lease)); });
     }
     /// A lease that has ended is a success, with the TTL -1.
     Result leasetimetolive(int64_t lease)
@@ -165,11 +165,11 @@ public:
     /// Commas separate the URLs. members() has the new member.
     Result add_member(Text peer_urls, bool is_learner)
     {
-        return briefly([=](const Call& call) { return run_add_member(call, peer_urls, is_learner); });
+        return write_briefly([=](const Call& call) { return run_add_member(call, peer_urls, is_learner); });
     }
     Result remove_member(uint64_t id)
     {
-        return briefly([id](const Call& call) { return run_remove_member(call, id); });
+        return write_briefly([id](const Call& call) { return run_remove_member(call, id); });
     }
 
     // Locks, which exclude those of etcd-cpp-apiv3 and of etcdctl. A waiter keeps its place through an outage.
@@ -224,6 +224,7 @@ protected:
 private:
     Result on_keys(KvCall asked) { return Runner::run_on_keys(state_->new_call(), std::move(asked)); }
     Result briefly(const typename Runner::Work& work) { return Runner::run_brief(state_->new_call(), work); }
+    Result write_briefly(const typename Runner::Work& work) { return Runner::run_brief_write(state_->new_call(), work); }
 
     static Txn if_index(Text key, int64_t index) { return if_number(key, c::kv_mod_revision, c::equal, index); }
 

@@ -95,6 +95,7 @@ etcd_outcome etcd_error_outcome(const void*) ETCD_APIV3_SYMBOL("etcd_error_outco
 void etcd_error_free(void*) ETCD_APIV3_SYMBOL("etcd_error_free");
 etcd_status etcd_client_new(const void*, void*, void*) ETCD_APIV3_SYMBOL("etcd_client_new");
 void etcd_client_free(void*) ETCD_APIV3_SYMBOL("etcd_client_free");
+etcd_status etcd_client_endpoints(void*, void*, void*) ETCD_APIV3_SYMBOL("etcd_client_endpoints");
 etcd_status etcd_members_list(void*, const void*, void*, void*) ETCD_APIV3_SYMBOL("etcd_members_list");
 etcd_status etcd_members_add_with_urls(void*, const void*, const void*, int, void*, void*) ETCD_APIV3_SYMBOL("etcd_members_add_with_urls");
 etcd_status etcd_members_remove(void*, const void*, const char*, void*) ETCD_APIV3_SYMBOL("etcd_members_remove");
@@ -185,6 +186,7 @@ void etcd_kv_watcher_free(void*) ETCD_APIV3_SYMBOL("etcd_kv_watcher_free");
 void* etcd_kv_watcher_options_new() ETCD_APIV3_SYMBOL("etcd_kv_watcher_options_new");
 void etcd_kv_watcher_options_free(void*) ETCD_APIV3_SYMBOL("etcd_kv_watcher_options_free");
 etcd_status etcd_kv_watcher_options_set_range_end(void*, const char*, size_t) ETCD_APIV3_SYMBOL("etcd_kv_watcher_options_set_range_end");
+etcd_status etcd_kv_watcher_options_set_after_revision(void*, int64_t) ETCD_APIV3_SYMBOL("etcd_kv_watcher_options_set_after_revision");
 etcd_status etcd_kv_watcher_options_set_start_revision(void*, int64_t) ETCD_APIV3_SYMBOL("etcd_kv_watcher_options_set_start_revision");
 etcd_status etcd_kv_watcher_options_set_prev_kv(void*, int) ETCD_APIV3_SYMBOL("etcd_kv_watcher_options_set_prev_kv");
 int64_t etcd_kv_events_revision(const void*) ETCD_APIV3_SYMBOL("etcd_kv_events_revision");
@@ -276,6 +278,10 @@ inline etcd_status etcd_client_new(const etcd_config* config, etcd_client** clie
     return symbols::etcd_client_new(config, client, error);
 }
 inline void etcd_client_free(etcd_client* client) { return symbols::etcd_client_free(client); }
+inline etcd_status etcd_client_endpoints(etcd_client* client, etcd_strings** endpoints, etcd_error** error)
+{
+    return symbols::etcd_client_endpoints(client, endpoints, error);
+}
 inline etcd_status etcd_members_list(etcd_client* client, const etcd_context* context, etcd_members** members, etcd_error** error)
 {
     return symbols::etcd_members_list(client, context, members, error);
@@ -512,6 +518,10 @@ inline void etcd_kv_watcher_options_free(etcd_kv_watcher_options* options) { ret
 inline etcd_status etcd_kv_watcher_options_set_range_end(etcd_kv_watcher_options* options, const char* range_end, size_t range_end_len)
 {
     return symbols::etcd_kv_watcher_options_set_range_end(options, range_end, range_end_len);
+}
+inline etcd_status etcd_kv_watcher_options_set_after_revision(etcd_kv_watcher_options* options, int64_t revision)
+{
+    return symbols::etcd_kv_watcher_options_set_after_revision(options, revision);
 }
 inline etcd_status etcd_kv_watcher_options_set_start_revision(etcd_kv_watcher_options* options, int64_t revision)
 {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "locks.hpp"
+#include "writes_in_flight.hpp"
 
 #include <atomic>
 #include <type_traits>
@@ -30,6 +31,7 @@ private:
 
 struct ClientState {
     explicit ClientState(const Settings& settings) : connection(std::make_shared<Connection>(settings)) {}
+    ~ClientState() { WritesInFlight::wait_for(connection.get()); }
 
     Call new_call() const { return {connection, limit.get()}; }
 

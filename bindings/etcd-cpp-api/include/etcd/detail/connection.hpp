@@ -32,15 +32,20 @@ inline std::vector<std::string> addresses_in(const std::string& text)
     return addresses;
 }
 
+/// Not by tolower, which depends on the locale.
+inline std::string lower_case(std::string text)
+{
+    for (char& letter : text) {
+        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+    }
+    return text;
+}
+
 /// Uses TLS if the constructor or the scheme asks for it. Any unknown scheme counts as http.
 inline std::string endpoint_of(const std::string& address, bool tls)
 {
     const size_t mark = address.find("://");
-    std::string scheme = mark == std::string::npos ? "" : address.substr(0, mark);
-    // Not tolower, which depends on the locale.
-    for (char& letter : scheme) {
-        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-    }
+    const std::string scheme = mark == std::string::npos ? "" : lower_case(address.substr(0, mark));
     std::string place = mark == std::string::npos ? address : address.substr(mark + 3);
     if (scheme == "unix" || scheme == "unixs") return (tls ? "unixs" : scheme) + "://" + place;
 

@@ -76,7 +76,7 @@ private:
         }
         const int64_t revision = etcd_kv_response_revision(answer.get());
         note_leader(revision);
-        watch_.reset(new Watch(call, queue_of(name_), revision + 1));
+        watch_.reset(new Watch(call, queue_of(name_), After{revision}));
         return {};
     }
 

@@ -10,9 +10,14 @@ namespace etcd {
 ///
 /// A `lease_id` of 0 grants a lease of `ttl` seconds. If that fails, Lease() is -1, which etcd refuses, and Check() says why.
 ///
-/// The renewal fails with std::out_of_range when the lease is gone, and with std::runtime_error when etcd refuses, or is out of reach
-/// for the whole TTL. A failure is final. The handler gets it once, on the renewing thread or inside Check. It may block, and may
-/// cancel or destroy this object.
+/// With a handler, the renewal fails with std::out_of_range when the lease is gone, and with std::runtime_error when etcd refuses, or
+/// is out of reach for the whole TTL. A failure is final. The handler gets it once, on the renewing thread or inside Check. It may
+/// block, and may cancel or destroy this object.
+///
+/// Without a handler, the renewal goes on until etcd says that the lease is gone. Unless Check throws that, one line on stderr says it.
+///
+/// With ETCD_CPP_API_SHOW_OUTAGES=1 in the environment, a lease that is lost in an outage gives std::runtime_error. A handler also gets
+/// that when an outage has cost the process another lease or a watch at the same endpoints.
 class KeepAlive {
     using Addresses = etcdv3::detail::Addresses;
     using Handler = std::function<void(std::exception_ptr)>;
@@ -24,22 +29,23 @@ class KeepAlive {
 public:
     // `source` is a Client, a SyncClient, or addresses. The other forms take what a client's constructors take.
 
-    KeepAlive(const Source& source, int ttl, int64_t lease_id = 0) : KeepAlive(source, Handler(), ttl, lease_id) {}
-    KeepAlive(const Source& source, const Handler& handler, int ttl, int64_t lease_id = 0)
-        : limit_(source.limit), worker_(std::make_shared<Renewal>(source.new_call(), ttl, lease_id, handler, Renewal::Persistence::limited))
+    ETCD_APIV3_LOCAL KeepAlive(const Source& source, int ttl, int64_t lease_id = 0) : KeepAlive(source, Handler(), ttl, lease_id) {}
+    ETCD_APIV3_LOCAL KeepAlive(const Source& source, const Handler& handler, int ttl, int64_t lease_id = 0)
+        : limit_(source.limit), worker_(std::make_shared<Renewal>(source.new_call(), ttl, lease_id, handler, persistence_with(handler)))
     {
     }
-    KeepAlive(const Addresses& addresses, Text user, Text password, int ttl, int64_t lease_id = 0, int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL KeepAlive(const Addresses& addresses, Text user, Text password, int ttl, int64_t lease_id = 0,
+                               int /*auth_token_ttl*/ = 300)
         : KeepAlive(addresses, user, password, Handler(), ttl, lease_id)
     {
     }
-    KeepAlive(const Addresses& addresses, Text user, Text password, const Handler& handler, int ttl, int64_t lease_id = 0,
-              int /*auth_token_ttl*/ = 300)
+    ETCD_APIV3_LOCAL KeepAlive(const Addresses& addresses, Text user, Text password, const Handler& handler, int ttl, int64_t lease_id = 0,
+                               int /*auth_token_ttl*/ = 300)
         : KeepAlive(Source(Settings::with_user(addresses.text, user, password)), handler, ttl, lease_id)
     {
     }
-    KeepAlive(const Addresses& addresses, Text ca, Text cert, Text private_key, const Handler& handler, int ttl, int64_t lease_id = 0,
-              Text target_name_override = "")
+    ETCD_APIV3_LOCAL KeepAlive(const Addresses& addresses, Text ca, Text cert, Text private_key, const Handler& handler, int ttl,
+                               int64_t lease_id = 0, Text target_name_override = "")
         : KeepAlive(Source(Settings::with_tls(addresses.text, ca, cert, private_key, target_name_override)), handler, ttl, lease_id)
     {
     }
@@ -61,12 +67,14 @@ public:
 
     /// Renews the lease now, and throws if that or an earlier renewal has failed. After Cancel it sends nothing.
     /// An outage is no failure as long as the grant or the last renewal shows that the lease cannot have expired.
+    /// Without a handler, the renewal goes on after a longer outage or a refusal: call Cancel to give the lease up.
     /// In a program without exceptions, only the handler learns of a failure.
     ETCD_APIV3_LOCAL void Check()
     {
-        const std::exception_ptr failure = worker_.job()->check(limit_.get());
 #if ETCD_APIV3_EXCEPTIONS && !defined(_ETCD_NO_EXCEPTIONS)
-        if (failure) std::rethrow_exception(failure);
+        if (const std::exception_ptr failure = worker_.job()->check(limit_.get(), true)) std::rethrow_exception(failure);
+#else
+        worker_.job()->check(limit_.get(), false);
 #endif
     }
 
@@ -79,6 +87,12 @@ public:
     ETCD_APIV3_LOCAL std::chrono::microseconds get_grpc_timeout() const { return limit_.get(); }
 
 private:
+    /// Without a handler, nobody would take another lease.
+    ETCD_APIV3_LOCAL static Renewal::Persistence persistence_with(const Handler& handler)
+    {
+        return handler ? Renewal::Persistence::limited : Renewal::Persistence::until_lease_is_gone;
+    }
+
     etcdv3::detail::TimeLimit limit_;
     etcdv3::detail::Worker<Renewal> worker_;
 };

@@ -1,6 +1,9 @@
 // Tells a forked child from its parent. The child has none of the parent's threads, and a mutex that one of them held stays locked.
 #pragma once
 
+#include <atomic>
+#include <memory>
+
 #ifndef _WIN32
 #include <unistd.h>
 #endif
@@ -22,6 +25,19 @@ private:
 
     long process_ = this_process();
 };
+
+/// The one object of a class with a member `birthplace`. It is never destroyed, because threads may use it while the process exits.
+template <class Shared>
+Shared& of_this_process()
+{
+    static std::atomic<Shared*> current{nullptr};
+    Shared* shared = current.load();
+    while (shared == nullptr || shared->birthplace.is_inherited()) {
+        std::unique_ptr<Shared> fresh(new Shared);
+        if (current.compare_exchange_strong(shared, fresh.get())) return *fresh.release();
+    }
+    return *shared;
+}
 
 } // namespace detail
 } // namespace etcdv3

@@ -93,18 +93,23 @@ private:
         txn.success.back().max_create_revision = create_revision_ - 1;
         const Operation look_ahead = Operation::commit(std::move(txn));
 
-        for (;;) {
+        for (Clock::time_point seen_at = Clock::now();;) {
             Failure failure = send_operation(call, look_ahead, answer_);
             if (failure.is_outage) {
+                Outages::note(*call.connection());
                 call.pause();
                 continue;
             }
             if (failure) return failure;
-            if (!etcd_kv_response_succeeded(answer_.get())) return {ERROR_GRPC_UNKNOWN, "mutex: session is expired"};
+            if (!etcd_kv_response_succeeded(answer_.get())) {
+                if (Outages::show_if_since(*call.connection(), seen_at)) return Outages::failure();
+                return {ERROR_GRPC_UNKNOWN, "mutex: session is expired"};
+            }
             if (found_by(0) == nullptr) return {};
+            seen_at = Clock::now();
 
             // Any change of the entry ahead, and a lost history too, is a reason to look again.
-            Watch watch(call, Range(value_of(found_by(0)).key()), etcd_kv_response_revision(answer_.get()) + 1);
+            Watch watch(call, Range(value_of(found_by(0)).key()), After{etcd_kv_response_revision(answer_.get())});
             Batch batch;
             failure = watch.next(call, batch);
             if (failure && failure.code != ERROR_GRPC_OUT_OF_RANGE) return failure;

@@ -2,14 +2,17 @@
 #pragma once
 
 #include "leases.hpp"
+#include "outages.hpp"
 #include "worker.hpp"
 
+#include <cstdio>
 #include <exception>
 #include <functional>
 #include <stdexcept>
 
 namespace etcdv3 {
 namespace detail {
+inline namespace layout_2 {
 
 class Renewal final : public Job {
 public:
@@ -22,11 +25,13 @@ public:
     Renewal(const Call& call, int ttl_seconds, int64_t id, Handler handler, Persistence persistence)
         : connection_(call.connection()), handler_(std::move(handler)), persistence_(persistence), is_new_(id == 0)
     {
+        if (handler_) outages_.listen();
         lease_.id = id;
         lease_.ttl_ms = int64_t{1000} * (std::max)(ttl_seconds, 1);
         if (!is_new_) return;
         const Clock::time_point sent = Clock::now();
         not_granted_ = grant_lease(call, ttl_seconds, lease_);
+        if (may_pass(not_granted_)) Outages::note(*connection_);
         // With 0, the program's next put would make a key that never expires. etcd grants no negative id, so it refuses that put.
         if (not_granted_) lease_.id = -1;
         else confirmed_until_ = sent + Milliseconds(lease_.ttl_ms);
@@ -35,17 +40,19 @@ public:
     int64_t lease() const { return lease_.id; }
     const Failure& not_granted() const { return not_granted_; }
 
-    /// Renews the lease now, unless the renewal has ended. Returns the failure that has ended it, if there is one.
-    std::exception_ptr check(Milliseconds limit)
+    /// Renews the lease now, unless the renewal has ended. Returns the failure that has ended it, or else that of this request.
+    /// `will_throw` says that the program learns of it in that way.
+    std::exception_ptr check(Milliseconds limit, bool will_throw)
     {
         if (is_inherited()) return exception_of(failure_of(c::err_forked, nullptr));
         int64_t ttl_ms = 0;
         const Failure failure = not_granted_ ? not_granted_ : renew(limit, ttl_ms);
         // Otherwise a program that checks often would lose its lease at each restart of etcd.
         const bool lease_survives = may_pass(failure) && is_confirmed();
-        if (failure && !lease_survives) fail(failure);
+        const bool has_failed = failure && !lease_survives;
+        if (has_failed && (persistence_ == Persistence::limited || not_granted_ || is_gone(failure))) fail(failure, will_throw);
         const std::lock_guard<std::mutex> lock(state_mutex_);
-        return failure_;
+        return has_failed && !is_stopped() ? exception_of(failure) : failure_;
     }
 
 private:
@@ -54,8 +61,8 @@ private:
         const Clock::time_point began = Clock::now();
         const Failure failure = not_granted_ ? not_granted_ : keep_renewing();
         // A handler often makes the next KeepAlive. It must not do that in a tight loop, or before this one has been stored.
-        sleep_until(began + std::chrono::seconds(1));
-        fail(failure);
+        sleep_until(began + std::chrono::seconds(1), stop_context());
+        fail(failure, false);
     }
 
     Failure keep_renewing()
@@ -66,7 +73,7 @@ private:
         // Nobody knows how much is left of a lease that the program has brought.
         Clock::time_point next = Clock::now() + Milliseconds(is_new_ ? lease_.ttl_ms / 3 : 0);
         for (;;) {
-            sleep_until(next);
+            sleep_until(next, outages_.context());
             const Clock::time_point sent = Clock::now();
             int64_t ttl_ms = 0;
             Failure failure = renew((std::max)(std::chrono::duration_cast<Milliseconds>(expiry - sent), shortest), ttl_ms);
@@ -75,7 +82,7 @@ private:
                 next = sent + Milliseconds((std::min)(ttl_ms, lease_.ttl_ms) / 3);
                 continue;
             }
-            if (is_stopped() || failure.api_code == c::api_lease_not_found) return failure;
+            if (is_stopped() || is_gone(failure)) return failure;
             if (persistence_ == Persistence::limited && (!may_pass(failure) || Clock::now() >= expiry)) return failure;
             // A refused login costs etcd much time.
             next = Clock::now() + Milliseconds(may_pass(failure) ? 200 : 1000);
@@ -85,12 +92,15 @@ private:
     Failure renew(Milliseconds limit, int64_t& ttl_ms)
     {
         const Clock::time_point sent = Clock::now();
-        const Call call(connection_, limit, stop_context());
+        const Call call(connection_, limit, outages_.context());
         Failure failure = call.attempt(
             [&](etcd_error** error) { return etcd_lease_keep_alive(call.client(), call.context(), lease_.id, &ttl_ms, error); });
+        if (may_pass(failure)) Outages::note(*connection_);
+        if (failure) return failure;
         const std::lock_guard<std::mutex> lock(state_mutex_);
-        if (!failure) confirmed_until_ = (std::max)(confirmed_until_, sent + Milliseconds(ttl_ms));
-        return failure;
+        confirmed_at_ = Clock::now();
+        confirmed_until_ = (std::max)(confirmed_until_, sent + Milliseconds(ttl_ms));
+        return {};
     }
 
     bool is_confirmed()
@@ -100,31 +110,41 @@ private:
     }
 
     static bool may_pass(const Failure& failure) { return failure.is_outage || failure.code == ERROR_GRPC_DEADLINE_EXCEEDED; }
+    static bool is_gone(const Failure& failure) { return failure.api_code == c::api_lease_not_found; }
 
-    /// Returns early after stop().
-    void sleep_until(Clock::time_point time) const
+    /// Returns early when the context ends.
+    static void sleep_until(Clock::time_point time, const etcd_context* context)
     {
         const Milliseconds left = std::chrono::duration_cast<Milliseconds>(time - Clock::now());
-        if (left.count() > 0) etcd_context_wait(stop_context(), left.count());
+        if (left.count() > 0) etcd_context_wait(context, left.count());
     }
 
-    /// Ends the renewal and tells the handler, unless it has ended already.
-    void fail(const Failure& failure)
+    /// Ends the renewal and tells the handler or the user, unless it has ended already.
+    void fail(const Failure& failure, bool will_throw)
     {
-        const std::exception_ptr exception = exception_of(failure);
+        std::exception_ptr exception;
         {
             const std::lock_guard<std::mutex> lock(state_mutex_);
             if (is_stopped()) return;
-            failure_ = exception;
+            const bool is_shown = outages_.was_shown_an_outage() || Outages::show_if_since(*connection_, confirmed_at_);
+            failure_ = exception = exception_of(is_shown && !may_pass(failure) ? Outages::failure() : failure);
             stop();
         }
         if (handler_) handler_(exception);
+        else if (is_gone(failure) && !will_throw) warn_of_loss();
+    }
+
+    void warn_of_loss() const
+    {
+        const char* const advice = shows_outages() ? "" : " If the program does that when a Watcher ends, set ETCD_CPP_API_SHOW_OUTAGES=1.";
+        std::fprintf(stderr, "libetcd_client: the lease %s has expired or was revoked, so its keys are lost. Grant a new one.%s\n",
+                     hexadecimal(static_cast<uint64_t>(lease_.id)).c_str(), advice);
     }
 
     /// Programs tell the two cases apart by the type.
     static std::exception_ptr exception_of(const Failure& failure)
     {
-        if (failure.api_code == c::api_lease_not_found)
+        if (is_gone(failure))
             return std::make_exception_ptr(std::out_of_range("Failed to refresh lease: it has expired or was revoked; grant a new one"));
         return std::make_exception_ptr(
             std::runtime_error("Failed to refresh lease: error code: " + std::to_string(failure.code) + ", message: " + failure.message));
@@ -140,7 +160,11 @@ private:
     /// The lease cannot expire before this time.
     Clock::time_point confirmed_until_;
     std::exception_ptr failure_;
+    /// The time of the last renewal, or of this object's construction.
+    Clock::time_point confirmed_at_ = Clock::now();
+    Outages::Listener outages_{*connection_, stop_context()};
 };
 
+} // namespace layout_2
 } // namespace detail
 } // namespace etcdv3

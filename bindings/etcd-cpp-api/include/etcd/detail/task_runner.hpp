@@ -3,11 +3,13 @@
 
 #include "key_values.hpp"
 #include "thread_pool.hpp"
+#include "writes_in_flight.hpp"
 
 #include "pplx/pplxtasks.h"
 
 namespace etcdv3 {
 namespace detail {
+inline namespace layout_2 {
 
 class TaskRunner {
 public:
@@ -22,9 +24,10 @@ public:
         if (!future) return finished(call.respond(asked.action, failure_of(c::err_no_memory, nullptr)));
 
         const pplx::task_completion_event<etcd::Response> done;
-        std::unique_ptr<Pending> pending(new Pending{call, std::move(asked), done, {false}});
+        std::unique_ptr<Ticket> ticket(asked.operation.kind != Operation::Kind::get ? new Ticket(call) : nullptr);
+        std::unique_ptr<Pending> pending(new Pending{call, std::move(asked), done, std::move(ticket), {false}});
         pending->is_handed_over.store(true);
-        if (etcd_future_on_ready(future.get(), nullptr, on_ready, pending.get(), nullptr) == c::ok) {
+        if (etcd_future_on_ready(future.get(), nullptr, on_callback_thread, pending.get(), nullptr) == c::ok) {
             static_cast<void>(pending.release());
         } else {
             // There is no thread for callbacks, as in a forked child. The request may be on its way, so its result is needed.
@@ -38,6 +41,16 @@ public:
     static Result run_brief(const Call& call, const Work& work)
     {
         return in_pool<etcd::Response>([call, work] { return work(call); });
+    }
+
+    /// For a write without an asynchronous form.
+    static Result run_brief_write(const Call& call, const Work& work)
+    {
+        auto ticket = std::make_shared<std::unique_ptr<Ticket>>(std::unique_ptr<Ticket>(new Ticket(call)));
+        return in_pool<etcd::Response>([call, work, ticket] {
+            const std::unique_ptr<Ticket> until_answered = std::move(*ticket);
+            return work(call);
+        });
     }
 
     /// For a call that waits for other programs. It gets a thread of its own, so that no number of them holds up an unlock.
@@ -59,18 +72,29 @@ public:
     }
 
 private:
+    // A ticket ends before its task does, because a continuation may drop the last copy of the client.
+    using Ticket = WritesInFlight::Ticket;
+
     struct Pending {
         Call call;
         KvCall asked;
         pplx::task_completion_event<etcd::Response> done;
+        std::unique_ptr<Ticket> ticket;
         // The library orders the two threads, but a program's thread sanitizer cannot see into it.
         std::atomic<bool> is_handed_over;
     };
+
+    static void on_callback_thread(void* user_data, etcd_future* future) noexcept
+    {
+        WritesInFlight::this_thread_ends_writes() = true;
+        on_ready(user_data, future);
+    }
 
     static void on_ready(void* user_data, etcd_future* future) noexcept
     {
         const std::unique_ptr<Pending> pending(static_cast<Pending*>(user_data));
         static_cast<void>(pending->is_handed_over.load());
+        pending->ticket.reset();
         complete(pending->done, [&]() -> etcd::Response {
             Owned<etcd_kv_response> answer;
             const Failure failure = pending->call.attempt(
@@ -94,5 +118,6 @@ private:
     }
 };
 
+} // namespace layout_2
 } // namespace detail
 } // namespace etcdv3

@@ -20,7 +20,7 @@ public:
     /// Throws std::system_error if no thread can be started.
     static void post(std::function<void()> work)
     {
-        ThreadPool& pool = of_this_process();
+        ThreadPool& pool = of_this_process<ThreadPool>();
         const std::lock_guard<std::mutex> lock(pool.mutex_);
         if (pool.threads_ < max_threads) {
             std::thread(&ThreadPool::serve, &pool).detach();
@@ -29,21 +29,11 @@ public:
         pool.waiting_.push_back(std::move(work));
     }
 
+    const Birthplace birthplace{};
+
 private:
     // As many as cpprestsdk has, so that continuations which wait for each other there find room here.
     static constexpr int max_threads = 40;
-
-    /// A pool is never destroyed, because its threads may run while the process exits.
-    static ThreadPool& of_this_process()
-    {
-        static std::atomic<ThreadPool*> current{nullptr};
-        ThreadPool* pool = current.load();
-        while (pool == nullptr || pool->birthplace_.is_inherited()) {
-            std::unique_ptr<ThreadPool> fresh(new ThreadPool);
-            if (current.compare_exchange_strong(pool, fresh.get())) return *fresh.release();
-        }
-        return *pool;
-    }
 
     void serve()
     {
@@ -62,7 +52,6 @@ private:
         return work;
     }
 
-    const Birthplace birthplace_{};
     std::mutex mutex_;
     std::deque<std::function<void()>> waiting_;
     int threads_ = 0;

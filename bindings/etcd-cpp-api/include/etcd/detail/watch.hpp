@@ -2,6 +2,7 @@
 #pragma once
 
 #include "key_values.hpp"
+#include "outages.hpp"
 
 #include <atomic>
 
@@ -14,22 +15,17 @@ struct Batch {
     int64_t revision = 0;
 };
 
+/// The revision of a read. A cluster that has not reached it has been replaced, so the watch fails and does not wait for it.
+struct After {
+    int64_t revision;
+};
+
 /// A watcher of the C API. One thread at a time uses it.
 class Watch {
 public:
     /// Sends nothing. `from` is the first revision; one that is not positive means now.
-    Watch(const Call& call, const Range& range, int64_t from) : id_(next_id())
-    {
-        const Owned<etcd_kv_watcher_options> options(etcd_kv_watcher_options_new());
-        etcd_kv_watcher_options_set_prev_kv(options.get(), 1);
-        if (!range.is_one_key()) etcd_kv_watcher_options_set_range_end(options.get(), range.end.data(), range.end.size());
-        if (from > 0) etcd_kv_watcher_options_set_start_revision(options.get(), from);
-        // In a watch, etcd takes an empty key for the smallest one.
-        const std::string key = range.key.empty() ? std::string(1, '\0') : range.key;
-        refused_ = call.attempt([&](etcd_error** error) {
-            return etcd_kv_watcher_new(call.client(), key.data(), key.size(), options.get(), Into<etcd_kv_watcher>(watcher_), error);
-        });
-    }
+    Watch(const Call& call, const Range& range, int64_t from) : Watch(call, range, from, After{0}) {}
+    Watch(const Call& call, const Range& range, After read) : Watch(call, range, 0, read) {}
 
     /// Waits until etcd has the watch, so that no later change is missed.
     Failure establish(const Call& call)
@@ -47,7 +43,10 @@ public:
             return etcd_kv_watcher_next(watcher_.get(), call.context(), Into<etcd_kv_events>(events), error);
         };
         Failure failure = call.attempt(take);
-        while (failure.is_outage) failure = call.attempt(take);
+        while (failure.is_outage) {
+            Outages::note(*call.connection());
+            failure = call.attempt(take);
+        }
         batch = batch_of(events.get());
         return failure;
     }
@@ -73,6 +72,20 @@ public:
     }
 
 private:
+    Watch(const Call& call, const Range& range, int64_t from, After read) : id_(next_id())
+    {
+        const Owned<etcd_kv_watcher_options> options(etcd_kv_watcher_options_new());
+        etcd_kv_watcher_options_set_prev_kv(options.get(), 1);
+        if (!range.is_one_key()) etcd_kv_watcher_options_set_range_end(options.get(), range.end.data(), range.end.size());
+        if (from > 0) etcd_kv_watcher_options_set_start_revision(options.get(), from);
+        if (read.revision > 0) etcd_kv_watcher_options_set_after_revision(options.get(), read.revision);
+        // In a watch, etcd takes an empty key for the smallest one.
+        const std::string key = range.key.empty() ? std::string(1, '\0') : range.key;
+        refused_ = call.attempt([&](etcd_error** error) {
+            return etcd_kv_watcher_new(call.client(), key.data(), key.size(), options.get(), Into<etcd_kv_watcher>(watcher_), error);
+        });
+    }
+
     static int64_t next_id()
     {
         static std::atomic<int64_t> last{0};

@@ -4,10 +4,13 @@
 #include "watch.hpp"
 #include "worker.hpp"
 
+#include <cstdio>
+#include <exception>
 #include <functional>
 
 namespace etcdv3 {
 namespace detail {
+inline namespace layout_2 {
 
 class WatchJob final : public Job {
 public:
@@ -19,6 +22,14 @@ public:
         : connection_(call.connection()), watch_(new Watch(call, range, from)), not_established_(watch_->establish(call)),
           on_response_(std::move(on_response)), has_on_end_(on_end != nullptr), on_end_(std::move(on_end))
     {
+        if (has_on_end_) outages_.listen();
+    }
+
+    /// Like wait, for a program that wants to learn of the watch's end.
+    void wait_for_end()
+    {
+        outages_.listen();
+        wait();
     }
 
     /// Returns false if there is a function already.
@@ -29,6 +40,7 @@ public:
         if (has_on_end_) return false;
         has_on_end_ = on_end != nullptr;
         on_end_ = std::move(on_end);
+        if (has_on_end_) outages_.listen();
         if (is_over_) announce_end();
         return true;
     }
@@ -55,20 +67,40 @@ private:
             deliver(watch_->respond(new_call(), not_established_));
             if (!not_established_.is_outage && not_established_.code != ERROR_GRPC_DEADLINE_EXCEEDED) return;
         }
-        for (;;) {
+        for (Clock::time_point intact_at = Clock::now();;) {
             const Call call = new_call();
             Batch batch;
-            if (const Failure failure = watch_->next(call, batch)) return deliver(watch_->respond(call, failure));
+            if (const Failure failure = watch_->next(call, batch)) {
+                // etcd-cpp-apiv3 does not call the callback for an outage.
+                if (is_stopped() || outages_.was_shown_an_outage() || Outages::show_if_since(*connection_, intact_at)) return;
+                return deliver_last(call, failure);
+            }
+            intact_at = Clock::now();
             // Many callbacks look only at the first event, and would miss changes that arrive together after an outage.
             for (Batch& part : split_by_revision(std::move(batch))) deliver(watch_->respond(call, Failure(), std::move(part)));
         }
     }
 
-    Call new_call() const { return {connection_, Milliseconds(0), stop_context()}; }
+    Call new_call() const { return {connection_, Milliseconds(0), outages_.context()}; }
 
     void deliver(etcd::Response response) const
     {
         if (on_response_ && !is_stopped()) on_response_(std::move(response));
+    }
+
+    /// A callback that has never had an error from etcd-cpp-apiv3 may throw when it finds no value. That must not end the process.
+    void deliver_last(const Call& call, const Failure& failure) const
+    {
+#if ETCD_APIV3_EXCEPTIONS
+        try {
+            deliver(watch_->respond(call, failure));
+        } catch (const std::exception&) {
+            std::fprintf(stderr, "libetcd_client: a Watcher has ended, and its callback has thrown instead of checking is_ok(): %s\n",
+                         failure.message.c_str());
+        }
+#else
+        deliver(watch_->respond(call, failure));
+#endif
     }
 
     /// On a thread of its own, for which nobody waits: the function may need a mutex that the caller of Cancel holds.
@@ -89,7 +121,9 @@ private:
     OnEnd on_end_;
     bool is_over_ = false;
     bool was_cancelled_ = false;
+    Outages::Listener outages_{*connection_, stop_context()};
 };
 
+} // namespace layout_2
 } // namespace detail
 } // namespace etcdv3
