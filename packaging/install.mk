@@ -39,7 +39,11 @@ endif
 IN_PREFIX = sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|' -e '/^[a-z]*=/s/ /\\ /g'
 FILL_PC = sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|'
 # The linker knows the folders below /usr/lib, and a file in /usr/share must be the same for every architecture.
-OLD_NAME_LIBDIR = $(if $(filter /usr/lib/%-linux-gnu /usr/lib/%-linux-gnueabihf,$(LIBDIR)),/usr/lib,$(LIBDIR))
+IS_MULTIARCH = $(filter /usr/lib/%-linux-gnu /usr/lib/%-linux-gnueabihf,$(LIBDIR))
+OLD_NAME_LIBDIR = $(if $(IS_MULTIARCH),/usr/lib,$(LIBDIR))
+OLD_NAME_INPUT = $(if $(IS_MULTIARCH),-letcd_client,"$(FROM_OLD_NAME_TO_LIBDIR)/libetcd_client.so")
+# The way to LIBDIR from the old name's own folder of libraries. It is relative within the prefix, so that the tree can be moved.
+FROM_OLD_NAME_TO_LIBDIR = $(subst |,,$(subst |$(PREFIX)/,../../../../,|$(LIBDIR)))
 
 .PHONY: install
 install: $(SHARED) ## use: Install the library, etcdc and manuals to PREFIX (/usr/local)
@@ -50,7 +54,7 @@ install-built: install-library install-etcdc
 	@packaging/install-manuals '$(DESTDIR)$(MAN_DIR)'
 
 .PHONY: install-library
-install-library: install-apiv3
+install-library: install-apiv3 install-apiv3-libraries
 	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
 ifeq ($(KERNEL),Darwin)
 	@# Unchanged, because the linker has signed it.
@@ -81,15 +85,31 @@ endif
 .PHONY: install-apiv3
 install-apiv3:
 	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(OLD_NAME_DIR)'
+	@# Twice, because neither cargo-c nor an archive for Windows has symbolic links.
 	set -e; folders=$$(cd $(APIV3_HEADERS) && find * -type d); for folder in $$folders; do \
-		($(MKDIR) '$(DESTDIR)$(INCLUDEDIR)/etcd-cpp-api/'$$folder); \
-		install -m 644 $(APIV3_HEADERS)/$$folder/*.h* '$(DESTDIR)$(INCLUDEDIR)/etcd-cpp-api/'$$folder/; \
+		for top in '$(DESTDIR)$(INCLUDEDIR)/etcd-cpp-api' '$(DESTDIR)$(OLD_NAME_DIR)/include'; do \
+			($(MKDIR) "$$top/$$folder"); \
+			install -m 644 $(APIV3_HEADERS)/$$folder/*.h* "$$top/$$folder/"; \
+		done; \
 	done
 	$(FILL_PC) packaging/etcd_client_apiv3.pc.in | $(IN_PREFIX) >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client_apiv3.pc'
 	sed -e 's|^libdir=.*|libdir=$(OLD_NAME_LIBDIR)|' -e 's|^includedir=.*|includedir=$(INCLUDEDIR)|' $(PC_FOR_SYSTEM) \
 		packaging/etcd-cpp-api/etcd-cpp-api.pc | $(IN_PREFIX) >'$(DESTDIR)$(OLD_NAME_DIR)/etcd-cpp-api.pc'
 	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client_apiv3.pc' '$(DESTDIR)$(OLD_NAME_DIR)/etcd-cpp-api.pc'
-	install -m 644 packaging/etcd-cpp-api/*.cmake '$(DESTDIR)$(OLD_NAME_DIR)/'
+	install -m 644 packaging/etcd-cpp-api/*.cmake packaging/etcd-cpp-api/CMakeLists.txt '$(DESTDIR)$(OLD_NAME_DIR)/'
+
+# The linker scripts for -letcd-cpp-api, which Apple's linker cannot read. CMake gives a program their folder as its rpath, so the
+# loader finds the library there too.
+.PHONY: install-apiv3-libraries
+install-apiv3-libraries:
+ifneq ($(KERNEL),Darwin)
+	$(MKDIR) '$(DESTDIR)$(OLD_NAME_DIR)/lib'
+	set -e; for script in libetcd-cpp-api.so libetcd-cpp-api-core.so; do \
+		sed 's|"[^"]*"|$(OLD_NAME_INPUT)|' packaging/etcd-cpp-api/lib/$$script >'$(DESTDIR)$(OLD_NAME_DIR)/lib/'$$script; \
+		chmod 644 '$(DESTDIR)$(OLD_NAME_DIR)/lib/'$$script; \
+	done
+	$(if $(IS_MULTIARCH),,ln -sf '$(FROM_OLD_NAME_TO_LIBDIR)/$(SONAME)' '$(DESTDIR)$(OLD_NAME_DIR)/lib/$(SONAME)')
+endif
 
 # Compiled here, because its rpath depends on where it is installed.
 .PHONY: install-etcdc
