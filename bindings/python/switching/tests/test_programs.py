@@ -1,6 +1,6 @@
 """Whole programs through outages, on the originals and on the layers. The programs are in programs/.
 
-Each row of the table has its own servers, and all rows run at once.
+Each row of the table has its own servers, so the rows run in parallel.
 """
 
 import os
@@ -171,8 +171,9 @@ def run_row(row, folder):
 @pytest.fixture(scope="module")
 def rows(request, tmp_path_factory):
     selected = {item.callspec.params["row"] for item in request.session.items if item.module is request.module}
-    with ThreadPoolExecutor(len(TABLE)) as pool:
-        yield {row: pool.submit(run_row, row, tmp_path_factory.mktemp("row")) for row in selected}
+    # A row starts eight processes, so more rows than processors would only slow each other down.
+    with ThreadPoolExecutor(max(os.cpu_count(), 2)) as pool:
+        yield {row: pool.submit(run_row, row, tmp_path_factory.mktemp("row")) for row in TABLE if row in selected}
 
 
 @pytest.mark.parametrize("side", SIDES)

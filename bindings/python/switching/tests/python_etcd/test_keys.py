@@ -1,6 +1,7 @@
 """Reads, writes, their results and their refusals."""
 
 import pickle
+import sys
 import warnings
 from datetime import datetime, timedelta, timezone
 
@@ -197,10 +198,11 @@ def test_old_and_new_see_the_same_keys(old_and_new):
 
 
 def test_a_listing_may_have_more_levels_than_python_has_frames(v3_side):
-    key = v3_side.root + "/d" * 4094
+    levels = sys.getrecursionlimit() + 100
+    key = v3_side.root + "/d" * levels
     with Client(v3_side.server.url) as native:
         native.kv.put(key, "deep")
     listing = v3_side.client.read(v3_side.root, recursive=True)
     assert [(leaf.key, leaf.value) for leaf in listing.leaves] == [(key, "deep")]
-    assert len(list(listing.get_subtree())) == 4095
+    assert len(list(listing.get_subtree())) == levels + 1
     assert v3_side.root in repr(listing)
