@@ -83,8 +83,8 @@ class AdministrationTest < V3Test
     assert_raises(EtcdClient::ApiError) { mirror.wait(:current) }
     assert_raises(EtcdClient::ApiError) { plain.join(PATIENCE) }
     assert_raises(EtcdClient::ApiError) { patiently { carol.kv.mirror("m/").each_state(keep_going: true) { flunk } } }
-    eventually { refusals.size >= 2 }
-    assert_operator refusals[1] - refusals[0], :>=, 1
+    eventually { refusals.last - refusals.first > 1 if refusals.any? }
+    assert_operator refusals.size, :<, 30
     carol.set_credentials("carol", "new")
     root.kv.put("m/a", "1")
     assert_equal({ "m/a" => "1" }, patiently { lasting.value })

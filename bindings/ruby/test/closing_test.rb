@@ -8,6 +8,7 @@ class ClosingTest < V3Test
     first = quiet_thread { lock.release }
     eventually { gate.num_waiting == 1 }
     second = waiting_thread { [lock.release, kv.get("job", prefix: true).count] }
+    assert_raises(EtcdClient::DeadlineExceeded) { patiently { lock.release(timeout: 0.01) } }
     gate.close
     assert_equal([nil, [nil, 0]], patiently { [first.value, second.value] })
   end

@@ -10,6 +10,7 @@ class HeaderTest < Minitest::Test
     /\Aetcd_(watcher_start|kv_watcher_start)\z/ => "a thread waits instead",
     /\Aetcd_future_take_(string|strings|prefixes)\z/ => "the gem uses the blocking form of these calls",
     /\Aetcd_future_is_ready\z/ => "etcd_future_wait says it",
+    /\Aetcd_queue_run_pending\z/ => "one thread polls each queue",
     /\Aetcd_client_auto_sync\z/ => "start_auto_sync, or sync in a loop",
     /\Aetcd_kv_(update|transact|change_\w+)\z/ => "the gem runs the loop with an STM, so that no block runs inside C",
     /\Aetcd_call_(set_)?data\z/ => "Call#data keeps a Ruby object",

@@ -1,4 +1,5 @@
 require_relative "cluster"
+require_relative "scheduler"
 
 # A hook is ordinary code of its thread, so interrupts reach it and the threads that it starts.
 class HookInterruptsTest < V3Test
@@ -27,6 +28,27 @@ class HookInterruptsTest < V3Test
       p((Timeout.timeout(0.05) { get.call(->(_) { sleep }) } rescue $!.class))
     RUBY
     with_program(source) { |output, process| assert_equal ["nil\nnil\nTimeout::Error\n", true], [output.read, process.value.success?] }
+  end
+
+  def test_a_hook_s_own_timeout_with_a_class_does_not_end_the_call
+    slow = -> { Timeout.timeout(0.01, IOError) { sleep } }
+    assert_output(nil, /before_call has failed.*IOError/m) { assert_nil hooked(before_call: ->(_) { slow.call }).kv["a"] }
+    assert_nil hooked(before_call: ->(_) { assert_raises(IOError, &slow) }).kv["a"]
+  end
+
+  def test_an_interrupt_that_a_hook_rescues_arrives_all_the_same
+    traced = hooked(before_call: ->(_) { assert_raises(IOError) { Thread.new(Thread.current) { _1.raise(IOError) }.join && sleep } })
+    assert_raises(IOError) { traced.kv["a"] }
+  end
+
+  def test_the_end_of_a_task_passes_a_hook
+    stop = Class.new(Exception) # rubocop:disable Lint/InheritException
+    traced = hooked(before_call: ->(_) { raise stop })
+    thread = quiet_thread do
+      Fiber.set_scheduler(Scheduler.new)
+      Fiber.schedule { assert_raises(stop) { traced.kv["a"] } }
+    end
+    assert thread.join(PATIENCE)
   end
 
   def test_a_hook_that_fails_like_an_earlier_interrupt_does_not_end_the_call

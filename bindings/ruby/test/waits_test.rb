@@ -44,12 +44,15 @@ class WaitsTest < V3Test
       all = waits(**settings)
       context = EtcdClient::Context.new
       before = Thread.list
-      started = quiet_thread do
+      started = nil
+      fibers = quiet_thread do
         Fiber.set_scheduler(Scheduler.new)
         all.each { |wait| Fiber.schedule { assert_raises(EtcdClient::Canceled) { wait.call(context) } } }
-        (Thread.list - before - [Thread.current]).map(&:name).tap { context.cancel }
+        started = (Thread.list - before - [Thread.current]).map(&:name)
+        context.cancel
       end
-      assert_empty(started.join(PATIENCE).value - ["etcd_client fibers"])
+      assert fibers.join(PATIENCE)
+      assert_empty started - ["etcd_client fibers", "FFI Callback Dispatcher"]
     end
   end
 end

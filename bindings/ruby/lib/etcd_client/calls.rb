@@ -21,6 +21,9 @@ module EtcdClient
     # For a call that holds something in etcd: see PendingCall#start.
     def sheltered = Calls.new(@connection, @default_timeout, @hook, @object, sheltered: true)
 
+    # A Context with the limits that a call with these arguments has.
+    def limit(timeout, context) = Context.new(context, timeout: timeout || (@default_timeout unless context))
+
     # Calls an asynchronous function that brings a Result, and returns a Future.
     def start(result, function, *arguments, timeout: nil, context: nil)
       call = PendingCall.new(result, @hook && Trace.new(@hook))

@@ -1,9 +1,9 @@
 module EtcdClient
   # Reads the events of a watcher of either API. One that an interrupt keeps from its reader comes with the next call.
   class EventReader
-    LOST = "a signal's handler has interrupted this watcher just as it began to wait, so it could miss a change; make a new one".freeze
+    LOST = "this watcher could miss a change, because a signal's handler or a lack of memory has cut a wait short; make a new one".freeze
 
-    # `functions` has the C functions to read (:next) and to :stop, and `result` what the first brings.
+    # `functions` has the C functions for :next and :stop, and for the :position if there is one. `result` is what the first brings.
     def initialize(calls, handle, result, functions)
       @calls = calls.on(handle)
       @handle = handle
@@ -11,12 +11,14 @@ module EtcdClient
       @functions = functions
       @unread = []
       @stopped = @lost = false
+      @position_before = 0
     end
 
-    # The oldest event that the library has delivered and the application has not got, or nil.
-    def undelivered = @unread.first
+    # The library counts an event as delivered that the application may not have got.
+    def position = @unread.empty? ? Native.send(@functions.fetch(:position), @handle.checked) : @position_before
 
     def next(timeout: nil, context: nil)
+      @handle.checked if @stopped || !@unread.empty?
       raise Closed, @lost ? LOST : "the watcher was stopped" if @stopped
 
       receive(timeout, context) while @unread.empty?
@@ -43,22 +45,31 @@ module EtcdClient
 
     def receive(timeout, context)
       event = nil
-      salvage = lambda do |call|
-        next lose if call.lost?
-
-        keep(event ||= call.read) if call.succeeded?
-      end
-      @calls.with_call(@result, salvage) do |call|
+      @position_before = position if @functions.key?(:position)
+      # The event is assigned before it is kept, so that a second attempt keeps no copy of it.
+      @calls.with_call(@result, ->(call) { keep(event ||= read(call)) if brought?(call) }) do |call|
         @calls.launch(call, @functions.fetch(:next), [], timeout, context)
         event = call.value
       end
+    end
+
+    def brought?(call)
+      lose if call.lost?
+      call.succeeded? && !@lost
     end
 
     def keep(event)
       @unread << event unless @unread.last.equal?(event)
     end
 
-    # The future that nobody can free would take the next event with it.
+    def read(call)
+      call.read
+    rescue StandardError, NoMemoryError, SystemStackError
+      lose
+      raise
+    end
+
+    # Going on would skip an event.
     def lose
       @lost = true
       stop

@@ -32,6 +32,7 @@ module EtcdClient
     def close(timeout: nil, context: nil)
       return if !open? || @closing.held_below?
 
+      wait_for_first_close(@calls.limit(timeout, context)) if @closing.taken?
       @closing.take { close_once(timeout, context) if open? }
     end
 
@@ -56,6 +57,12 @@ module EtcdClient
       raise unless quietly
     rescue Error
       # The block's work is done, and the library keeps trying to remove the key.
+    end
+
+    # A Mutex cannot be waited for with a limit.
+    def wait_for_first_close(limit)
+      nil while @closing.taken? && !limit.wait(timeout: 0.005)
+      raise limit.error if @closing.taken? && limit.ended?
     end
 
     def close_once(timeout, context)

@@ -46,6 +46,8 @@ module EtcdClient
   # Runs the application's before_call: and after_call:, so that neither can change the outcome of a call.
   class Hook
     RUNNING = :etcd_client_hook
+    # In a backtrace, the frames above those of this file are the application's hook.
+    PATH = __FILE__.freeze
 
     # nil if there is neither.
     def self.of(before, after)
@@ -84,7 +86,9 @@ module EtcdClient
       outer = Thread.current[RUNNING]
       Interrupts.ensuring(-> { Thread.current[RUNNING] = outer }) do
         Thread.current[RUNNING] = true
-        failure = failure_of(Witness.new, &half)
+        witness = Witness.new
+        failure = failure_of(witness, &half)
+        witness.repeat
         warn "etcd_client: #{name} has failed for #{call.operation}, which does not affect the call: #{failure}" if failure
       end
     end

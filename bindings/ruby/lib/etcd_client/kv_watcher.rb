@@ -36,7 +36,7 @@ module EtcdClient
   class KVWatcher
     include Enumerable
 
-    FUNCTIONS = { next: :etcd_kv_watcher_next_async, stop: :etcd_kv_watcher_stop }.freeze
+    FUNCTIONS = { next: :etcd_kv_watcher_next_async, stop: :etcd_kv_watcher_stop, position: :etcd_kv_watcher_revision }.freeze
     private_constant :FUNCTIONS
 
     def initialize(calls, key, **options)
@@ -71,11 +71,7 @@ module EtcdClient
     end
 
     # All changes up to this revision were delivered.
-    def revision
-      revision = Native.etcd_kv_watcher_revision(@calls.pointer)
-      batch = @reader.undelivered or return revision
-      batch.state? ? 0 : batch.first.kv.mod_revision - 1
-    end
+    def revision = @reader.position
 
     # Ends the watch, from any thread. In a forked child it does nothing to an inherited one.
     def stop = @reader.stop

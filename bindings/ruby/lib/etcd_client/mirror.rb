@@ -9,9 +9,7 @@ module EtcdClient
     # The failures of a wait that can pass, because the mirror keeps trying.
     REFUSALS = [Constants::ERR_API, Constants::ERR_API_NOT_SERVED, Constants::ERR_UNSUPPORTED, Constants::ERR_TOO_LARGE,
                 Constants::ERR_NO_MEMORY].freeze
-    # Each new wait asks etcd at once whether it still refuses.
-    SECONDS_AFTER_REFUSAL = 1
-    private_constant :FIRST_CAPACITY, :NO_DEFAULT, :REFUSALS, :SECONDS_AFTER_REFUSAL
+    private_constant :FIRST_CAPACITY, :NO_DEFAULT, :REFUSALS
 
     def initialize(calls, prefix)
       @prefix = Arguments.bytes("prefix", prefix)
@@ -130,10 +128,8 @@ module EtcdClient
       begin
         wait_for_change(revision, context: context)
       rescue Error => e
-        raise unless keep_going && REFUSALS.include?(e.status) && age
-
-        (context || Context.new).wait(timeout: SECONDS_AFTER_REFUSAL)
-        retry
+        # The library pauses between refusals. There is an age once there has been a state.
+        keep_going && REFUSALS.include?(e.status) && age ? retry : raise
       end
       all
     rescue Closed

@@ -83,21 +83,30 @@ module EtcdClient
 
     private
 
+    # An interrupt may have come between an earlier take and the assignment of its status. A second take would clear the places.
     def take_now
-      # An interrupt may have come between an earlier take and the assignment, and a second one would clear the places.
       return if @taking && (@status = status_of_earlier_take)
 
       @taking = true
-      return @status = Native.send(@result.take, @pointer, @object.place, @error.place) if @object
-
-      @numbers = Array.new(@result.read.arity) { Native.place }
-      @status = Native.send(@result.take, @pointer, *@numbers, @error.place)
+      @status = @object ? Native.send(@result.take, @pointer, @object.place, @error.place) : take_numbers
     end
 
     def status_of_earlier_take
       return Native.etcd_error_status(@error) if @error.pointer
 
       Constants::OK if @object&.pointer
+    end
+
+    # Numbers can be 0, so only the library can tell that an earlier take has got them.
+    def take_numbers
+      earlier = @numbers
+      @numbers = Array.new(@result.read.arity) { Native.place }
+      status = Native.send(@result.take, @pointer, *@numbers, @error.place)
+      return status unless earlier && status == Constants::ERR_ALREADY_TAKEN
+
+      @numbers = earlier
+      @error.free
+      Constants::OK
     end
   end
   private_constant :PendingCall

@@ -6,6 +6,8 @@ module EtcdClient
       @thread = nil
     end
 
+    def taken? = @mutex.locked?
+
     # Whether its holder cannot go on until the caller has returned, as when a trap has interrupted it.
     def held_below? = @mutex.owned? || (@mutex.locked? && @thread == Thread.current && trapped?)
 

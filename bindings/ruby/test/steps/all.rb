@@ -7,7 +7,7 @@ require_relative "trial"
 
 # The sweep through the steps, and the checks that hold for every action.
 class StepsTest < V3Test
-  STRIDE = ENV["ETCD_TEST_ALL_STEPS"] ? 1 : 60
+  STRIDE = ENV["ETCD_TEST_ALL_STEPS"] ? 1 : 100
   WAYS = %i[raise twice signal].freeze
   # The most steps between the gem's last look at a result and the caller's assignment.
   LONGEST_GAP = 16

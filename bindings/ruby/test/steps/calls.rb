@@ -44,6 +44,13 @@ class CallStepsTest < StepsTest
     end
   end
 
+  def test_a_future_of_a_number_gives_it_again
+    in_each_way do |client|
+      future = nil
+      sweep(-> { future.value }, before: -> { future = client.healthy_async }) { assert future.value, @place }
+    end
+  end
+
   def test_a_client_is_opened_and_closed
     in_each_way do
       settings = { namespace: key, request_timeout: PATIENCE, logger: Logger.new(nil) }
