@@ -31,10 +31,8 @@ else:
 
 D = TypeVar("D")
 
-# What ends a wait although the mirror keeps trying.
+# What ends a wait although the mirror keeps trying. A loop over them does not spin, because the library pauses.
 _REFUSALS = ERR_API, ERR_API_NOT_SERVED, ERR_UNSUPPORTED, ERR_TOO_LARGE, ERR_NO_MEMORY
-# Each wait makes a refused mirror ask etcd again at once, and a login costs etcd much.
-_SECONDS_AFTER_REFUSAL = 1
 
 # A copy without declared arguments, because converting them would take half the time of a lookup. Sizes are passed ready-made.
 _copy_value = quick_lib[quick_lib.etcd_mirror_value.__name__]
@@ -193,16 +191,11 @@ class _MirrorBase(Owned, Mapping[Any, Text]):
             raise of_status(Closed.status, "mirror")
         return handle
 
-    def _until_closed(self, parent: Optional[Context], timeout: Optional[Seconds]) -> Context:
-        """Call it before `_handle`, so that either `close` sees the wait, or the wait sees the close."""
-        context = Context(parent, timeout=timeout)
-        self._waits.add(weakref.ref(context, self._waits.discard))
-        return context
-
     def _waiting(
         self, begin: Function, take: Callable[[Handle], D], parent: Optional[Context], timeout: Optional[Seconds], revision: int
     ) -> Call[D]:
-        context = self._until_closed(parent, timeout)
+        context = Context(parent, timeout=timeout)
+        self._waits.add(weakref.ref(context, self._waits.discard))  # first, so that `close` sees the wait, or the wait sees the close
 
         def take_unless_closed(future: Handle) -> D:
             try:
@@ -258,7 +251,6 @@ class Mirror(_MirrorBase[Text]):
                 except Error as error:
                     if not (keep_going and revision and error.status in _REFUSALS):
                         raise
-                    self._until_closed(context, None).wait(_SECONDS_AFTER_REFUSAL)
                 else:
                     yield self.copy()
 
@@ -290,7 +282,6 @@ class AsyncMirror(_MirrorBase[Text]):
                 except Error as error:
                     if not (keep_going and revision and error.status in _REFUSALS):
                         raise
-                    await self._until_closed(context, None).wait_async(_SECONDS_AFTER_REFUSAL)
                 else:
                     yield self.copy()
 

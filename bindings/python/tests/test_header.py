@@ -16,6 +16,7 @@ NOT_USED = {
     r"kv_response_get|kv_events_(type|kv)": "read from the packed block",
     r"(response|kv_response|kv_events)_clone": "results are immutable copies",
     r"call_(operation|status|error|set_data|data)": "the hook runs around the call, where Python knows all this",
+    r"queue_run_pending": "one thread or loop serves each queue, and its wakeups are for that one",
     r"client_auto_sync": "start_auto_sync does it without occupying a thread",
     r"config_set_log": "a slow handler would stop the library's thread",
     r"(config|context|queue|kv_txn|\w+_options)_free": "the result type of its constructor calls it",

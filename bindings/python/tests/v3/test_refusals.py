@@ -47,8 +47,8 @@ class Refusals(unittest.TestCase):
             until(lambda: not as_released.is_alive())
             self.assertRaisesRegex(ApiError, "password", as_released.result)
             self.assertRaisesRegex(ApiError, "password", follow, clients[0].mirror("a"), keep_going=True)  # it has had no state
-            until(lambda: all(wait.call_count > 3 for wait in waits) or not all(loop.is_alive() for loop in loops))
-            self.assertLessEqual(max(wait.call_count for wait in waits), 2 + time.monotonic() - began)
+            until(lambda: all(wait.call_count > 14 for wait in waits) or not all(loop.is_alive() for loop in loops))
+            self.assertLessEqual(max(wait.call_count for wait in waits), 10 + 4 * (time.monotonic() - began))
 
             for client in clients:
                 client.set_credentials("root", "new")
