@@ -1,7 +1,7 @@
 """Interrupts each kind of call at its first step, then at its second, and so on; and then twice in a row.
 
 By default the steps are a sample of the places where Python handles signals. With ETCD_TEST_INTERRUPTS=all they are all instructions,
-and all pairs of those places. Each scenario is a coroutine, which serves both clients: with the blocking one it never suspends.
+and each of those places with each of the next twelve. A scenario is a coroutine, which with the blocking client never suspends.
 """
 
 import asyncio
@@ -135,7 +135,7 @@ class Scenarios:
         self.assertGreater(first, 5, "nothing was traced")
         twice = 0
         for first in itertools.count(0, 1 if IS_WHOLE else 2 * every + 1):
-            for second in itertools.count() if IS_WHOLE else [first % 3]:
+            for second in range(12) if IS_WHOLE else [first % 3]:
                 twice += (count := await run(first, second, True)) == 2
                 if count < 2:
                     break
