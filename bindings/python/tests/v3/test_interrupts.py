@@ -117,6 +117,7 @@ class Scenarios:
                     gc.collect()
                 if check is not None:
                     await done(check())
+                await self.let_generators_end()
                 del caught
                 if handles is not None:
                     await self.until(lambda: gc.collect() is None or live_handles() <= handles, "a handle has leaked")
@@ -347,6 +348,9 @@ class Blocking(Scenarios, V3Test):
     def restart_watchdog(self, tracer):
         pass
 
+    async def let_generators_end(self):
+        pass
+
     async def pause(self):
         time.sleep(0.001)  # noqa: ASYNC251 (there is no loop)
 
@@ -379,7 +383,7 @@ class Asyncio(Scenarios, V3Test):
                 self.loop.run_until_complete(self.task)
             except Interrupt as interrupt:
                 self.arrived += numbers_in(interrupt)
-        self.loop.run_until_complete(asyncio.sleep(0.01))  # in which the loop closes the generators that were dropped
+        self.loop.run_until_complete(self.let_generators_end())
         self.loop.close()
         self.task.result()
 
@@ -387,6 +391,11 @@ class Asyncio(Scenarios, V3Test):
         if self.watchdog is not None:
             self.watchdog.cancel()
         self.watchdog = self.loop.call_later(2 * WAIT, lambda: self.task.cancel(f"a wake-up was lost at {tracer.places}"))
+
+    async def let_generators_end(self):
+        """The loop closes a dropped one in a task of its own, which the next interrupt is not meant for."""
+        await asyncio.sleep(0)
+        await asyncio.sleep(0)
 
     async def pause(self):
         await asyncio.sleep(0.001)
