@@ -153,8 +153,14 @@ class Watches:
         """The first event of a call, from a kept watcher or a new one."""
         deadline = None if timeout is None else time.monotonic() + timeout
         for failures in itertools.count():
-            self._connection.confirm_cluster(timeout)  # in an outage this raises, and the kept watcher stays for a later call
-            if shelf is None or (kept := shelf.take(subject, wanted)) is None:
+            kept = None if shelf is None else shelf.take(subject, wanted)
+            try:
+                self._connection.confirm_cluster(timeout)
+            except BaseException as error:
+                if kept is not None:  # through an outage it stays for a later call, and does not count as idle
+                    _put_away(kept, shelf if isinstance(error, Error) else None)
+                raise
+            if kept is None:
                 break
             if failures > 1:  # the first may tell of an outage that is over, but this watcher fails while etcd answers
                 kept.watcher.stop()

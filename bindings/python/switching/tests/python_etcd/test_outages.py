@@ -40,10 +40,13 @@ def test_a_quiet_watch_keeps_its_progress_through_an_outage(side, relay_to):
         wait_until(lambda: witness.revision >= reached)
     relay.cut()
     for watch in client.watch, lambda *arguments: next(client.eternal_watch(*arguments)):
+        client._watches._shelf().cursors[0].kept_at -= 3600  # the outage is long
         with pytest.raises(etcd.EtcdConnectionFailed) as caught:
             watch(side.key, index)
         assert caught.type is etcd.EtcdConnectionFailed
     relay.mend()
+    other = side.client.write(f"{side.root}/other", "")
+    client.watch(other.key, index=other.modifiedIndex)  # which drops the watchers that have long been idle
     side.client.write(side.key, "new")
     assert client.watch(side.key, index=index).value == "new"
 
