@@ -27,7 +27,7 @@ constexpr Row rows[] = {
     {"called_back", "true", {"/serves", "/serves", "ended ready /serves", "ended ready /serves", "ended ready /serves"}},
     {"handling", "", {"/serves", "outage ready /serves", "", "expired ready /serves", "expired ready"}},
     {"handling", "1", {"/serves", "outage ready /serves", "outage ready /serves", "outage ready /serves", "outage ready /serves"}},
-    {"checking", "", {"/serves", "outage /serves", "", "expired ready /serves", "expired ready"}},
+    {"checking", "", {"/serves", "outage /fails", "", "expired ready /serves", "expired ready"}},
     {"locking", "", {"", "", "", "code-2", "code-2"}},
     {"locking", "1", {"", "", "", "code-14", "code-14"}},
 };
@@ -95,8 +95,10 @@ struct Scene {
         wait_for_etcd(client);
         // An empty etcd must not catch up before each watcher has seen it.
         for (int count = 0; count < 20; ++count) OK(client.put("other", ""));
-        for (const Row& row : rows) all.emplace_back(row, cluster.urls(), ttl);
-        for (const Running& program : all) program.expect("");
+        for (const Row& row : rows) {
+            all.emplace_back(row, cluster.urls(), ttl);
+            all.back().expect("");
+        }
     }
 
     /// Lets `work` use etcd at an address that the programs do not know, as if their connections were cut.

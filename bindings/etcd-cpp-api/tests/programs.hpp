@@ -90,7 +90,7 @@ inline void handling(const Arguments& arguments)
     }
 }
 
-/// Takes a new lease when Check finds that the old one is gone, and only reports the first other failure.
+/// Takes a new lease when Check finds that the old one is gone, and gives its lease up after any other failure.
 inline void checking(const Arguments& arguments)
 {
     Service service(arguments);

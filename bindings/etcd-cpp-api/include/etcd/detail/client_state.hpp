@@ -30,7 +30,7 @@ private:
 };
 
 struct ClientState {
-    explicit ClientState(const Settings& settings) : connection(std::make_shared<Connection>(settings)) {}
+    explicit ClientState(const Settings& settings) : connection(std::make_shared<Connection>(settings)) { shows_outages(); }
     ~ClientState() { WritesInFlight::wait_for(connection.get()); }
 
     Call new_call() const { return {connection, limit.get()}; }

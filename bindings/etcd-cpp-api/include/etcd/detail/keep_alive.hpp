@@ -14,7 +14,7 @@ namespace etcd {
 /// is out of reach for the whole TTL. A failure is final. The handler gets it once, on the renewing thread or inside Check. It may
 /// block, and may cancel or destroy this object.
 ///
-/// Without a handler, the renewal goes on until etcd says that the lease is gone. Unless Check throws that, one line on stderr says it.
+/// Without a handler, the renewal goes on until etcd says that the lease is gone. One line on stderr then says so, unless Check has thrown.
 ///
 /// With ETCD_CPP_API_SHOW_OUTAGES=1 in the environment, a lease that is lost in an outage gives std::runtime_error. A handler also gets
 /// that when an outage has cost the process another lease or a watch at the same endpoints.
@@ -67,7 +67,7 @@ public:
 
     /// Renews the lease now, and throws if that or an earlier renewal has failed. After Cancel it sends nothing.
     /// An outage is no failure as long as the grant or the last renewal shows that the lease cannot have expired.
-    /// Without a handler, the renewal goes on after a longer outage or a refusal: call Cancel to give the lease up.
+    /// What it throws ends the renewal, also without a handler.
     /// In a program without exceptions, only the handler learns of a failure.
     ETCD_APIV3_LOCAL void Check()
     {

@@ -3,37 +3,44 @@
 #pragma once
 
 #include "members.hpp"
-#include "process.hpp"
+#include "worker.hpp"
 
-#include <atomic>
 #include <map>
 #include <mutex>
-#include <set>
 
 namespace etcdv3 {
 namespace detail {
 
-inline bool shows_outages()
+inline bool is_switched_on(const char* variable)
 {
-    const char* const value = std::getenv("ETCD_CPP_API_SHOW_OUTAGES");
+    const char* const value = std::getenv(variable);
     const std::string word = lower_case(value != nullptr ? value : "");
     return !word.empty() && word != "0" && word != "false" && word != "no" && word != "off";
 }
 
+/// The first client, Watcher or KeepAlive reads the variable, on the program's own thread, where that cannot race with its setenv.
+inline bool shows_outages()
+{
+    static const bool shows = is_switched_on("ETCD_CPP_API_SHOW_OUTAGES");
+    return shows;
+}
+
 /// When each cluster was last out of reach, and whom to show it. Connections with the same endpoints count as one cluster, because
 /// a Watcher or a KeepAlive often has a connection of its own. Without the variable it knows of no outage.
+///
+/// The functions find a listener by its job, because a job that older headers have made has none.
 class Outages {
 public:
-    /// The part of a Watcher or a KeepAlive by which it is shown an outage.
+    /// The part of a job by which it is shown an outage.
     class Listener {
     public:
-        Listener(const Connection& connection, const etcd_context* parent) : context_(etcd_context_new(parent))
+        Listener(const Job* job, const Connection& connection, const etcd_context* parent) : job_(job), context_(etcd_context_new(parent))
         {
             if (!shows_outages()) return;
             cluster_ = cluster_of(connection);
             outages_ = &of_this_process<Outages>();
             const std::lock_guard<std::mutex> lock(outages_->mutex_);
-            outages_->listeners_.insert(this);
+            outages_->listeners_[job_] = this;
         }
         Listener(const Listener&) = delete;
         Listener& operator=(const Listener&) = delete;
@@ -41,23 +48,22 @@ public:
         {
             if (outages_ == nullptr) return;
             const std::lock_guard<std::mutex> lock(outages_->mutex_);
-            outages_->listeners_.erase(this);
+            outages_->listeners_.erase(job_);
         }
 
-        /// Call it once the program would learn of the owner's end. Any other owner is more useful if it goes on.
-        void listen() { is_listening_ = true; }
-        bool was_shown_an_outage() const { return was_shown_; }
         /// It ends with `parent`, and when an outage is shown.
         const etcd_context* context() const { return context_.get(); }
 
     private:
         friend class Outages;
 
+        const Job* const job_;
         const Owned<etcd_context> context_;
-        const Clock::time_point made_ = Clock::now();
+        const Clock::time_point made_at_ = Clock::now();
+        Clock::time_point intact_at_ = made_at_;
         std::string cluster_;
         Outages* outages_ = nullptr;
-        std::atomic<bool> is_listening_{false}, was_shown_{false};
+        bool is_listening_ = false, was_shown_ = false;
     };
 
     /// The cluster is out of reach now.
@@ -69,21 +75,35 @@ public:
         outages.last_[cluster_of(connection)] = Clock::now();
     }
 
-    /// For what was intact at `intact_at`, and is lost now. If there was an outage in between, shows it to the cluster's listeners
-    /// that have lived through it, and returns true.
-    static bool show_if_since(const Connection& connection, Clock::time_point intact_at)
+    static bool happened_since(const Connection& connection, Clock::time_point time)
     {
         if (!shows_outages()) return false;
         Outages& outages = of_this_process<Outages>();
         const std::lock_guard<std::mutex> lock(outages.mutex_);
-        const auto last = outages.last_.find(cluster_of(connection));
-        if (last == outages.last_.end() || last->second < intact_at) return false;
-        for (Listener* const listener : outages.listeners_) {
-            if (!listener->is_listening_ || listener->cluster_ != last->first || listener->made_ > last->second) continue;
-            listener->was_shown_ = true;
-            etcd_context_cancel(listener->context_.get());
-        }
-        return true;
+        return outages.has_one_since(cluster_of(connection), time);
+    }
+
+    /// The program would learn of the job's end. Any other job is more useful if it goes on.
+    static void listen(const Job* job)
+    {
+        with_listener_of(job, [](Outages&, Listener& listener) { listener.is_listening_ = true; });
+    }
+
+    /// The job still has its lease or its history.
+    static void note_intact(const Job* job)
+    {
+        with_listener_of(job, [](Outages&, Listener& listener) { listener.intact_at_ = Clock::now(); });
+    }
+
+    /// For a job that has ended. Returns whether it was shown an outage, or has lost something in one, which the others are then shown.
+    static bool explain_loss(const Job* job)
+    {
+        bool is_by_outage = false;
+        with_listener_of(job, [&](Outages& outages, Listener& loser) {
+            is_by_outage = loser.was_shown_ || outages.has_one_since(loser.cluster_, loser.intact_at_);
+            if (is_by_outage && !loser.was_shown_) outages.show(loser.cluster_);
+        });
+        return is_by_outage;
     }
 
     /// What the program gets instead of the loss itself.
@@ -92,6 +112,33 @@ public:
     const Birthplace birthplace{};
 
 private:
+    template <class Function>
+    static void with_listener_of(const Job* job, const Function& function)
+    {
+        if (!shows_outages()) return;
+        Outages& outages = of_this_process<Outages>();
+        const std::lock_guard<std::mutex> lock(outages.mutex_);
+        const auto found = outages.listeners_.find(job);
+        if (found != outages.listeners_.end()) function(outages, *found->second);
+    }
+
+    bool has_one_since(const std::string& cluster, Clock::time_point time) const
+    {
+        const auto last = last_.find(cluster);
+        return last != last_.end() && last->second >= time;
+    }
+
+    /// Spares what was made after the outage, which may be the program's recovery.
+    void show(const std::string& cluster)
+    {
+        for (const auto& entry : listeners_) {
+            Listener& listener = *entry.second;
+            if (!listener.is_listening_ || listener.cluster_ != cluster || !has_one_since(cluster, listener.made_at_)) continue;
+            listener.was_shown_ = true;
+            etcd_context_cancel(listener.context_.get());
+        }
+    }
+
     static std::string cluster_of(const Connection& connection)
     {
         Owned<etcd_strings> listed;
@@ -105,7 +152,7 @@ private:
 
     std::mutex mutex_;
     std::map<std::string, Clock::time_point> last_;
-    std::set<Listener*> listeners_;
+    std::map<const Job*, Listener*> listeners_;
 };
 
 } // namespace detail

@@ -93,7 +93,7 @@ private:
         txn.success.back().max_create_revision = create_revision_ - 1;
         const Operation look_ahead = Operation::commit(std::move(txn));
 
-        for (Clock::time_point seen_at = Clock::now();;) {
+        for (const Clock::time_point began = Clock::now();;) {
             Failure failure = send_operation(call, look_ahead, answer_);
             if (failure.is_outage) {
                 Outages::note(*call.connection());
@@ -102,11 +102,10 @@ private:
             }
             if (failure) return failure;
             if (!etcd_kv_response_succeeded(answer_.get())) {
-                if (Outages::show_if_since(*call.connection(), seen_at)) return Outages::failure();
+                if (Outages::happened_since(*call.connection(), began)) return Outages::failure();
                 return {ERROR_GRPC_UNKNOWN, "mutex: session is expired"};
             }
             if (found_by(0) == nullptr) return {};
-            seen_at = Clock::now();
 
             // Any change of the entry ahead, and a lost history too, is a reason to look again.
             Watch watch(call, Range(value_of(found_by(0)).key()), After{etcd_kv_response_revision(answer_.get())});

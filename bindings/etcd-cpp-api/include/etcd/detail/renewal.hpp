@@ -25,7 +25,7 @@ public:
     Renewal(const Call& call, int ttl_seconds, int64_t id, Handler handler, Persistence persistence)
         : connection_(call.connection()), handler_(std::move(handler)), persistence_(persistence), is_new_(id == 0)
     {
-        if (handler_) outages_.listen();
+        if (handler_) Outages::listen(this);
         lease_.id = id;
         lease_.ttl_ms = int64_t{1000} * (std::max)(ttl_seconds, 1);
         if (!is_new_) return;
@@ -40,19 +40,18 @@ public:
     int64_t lease() const { return lease_.id; }
     const Failure& not_granted() const { return not_granted_; }
 
-    /// Renews the lease now, unless the renewal has ended. Returns the failure that has ended it, or else that of this request.
-    /// `will_throw` says that the program learns of it in that way.
+    /// Renews the lease now, unless the renewal has ended. Returns the failure that has ended it, if there is one.
+    /// With `will_throw`, the program learns of a failure and may give up what the lease stands for, so that ends any renewal.
     std::exception_ptr check(Milliseconds limit, bool will_throw)
     {
         if (is_inherited()) return exception_of(failure_of(c::err_forked, nullptr));
         int64_t ttl_ms = 0;
-        const Failure failure = not_granted_ ? not_granted_ : renew(limit, ttl_ms);
+        const Failure failure = not_granted_ ? not_granted_ : renew(Call(connection_, limit, stop_context()), ttl_ms);
         // Otherwise a program that checks often would lose its lease at each restart of etcd.
         const bool lease_survives = may_pass(failure) && is_confirmed();
-        const bool has_failed = failure && !lease_survives;
-        if (has_failed && (persistence_ == Persistence::limited || not_granted_ || is_gone(failure))) fail(failure, will_throw);
+        if (failure && !lease_survives && (will_throw || handler_)) fail(failure, will_throw);
         const std::lock_guard<std::mutex> lock(state_mutex_);
-        return has_failed && !is_stopped() ? exception_of(failure) : failure_;
+        return failure_;
     }
 
 private:
@@ -76,7 +75,8 @@ private:
             sleep_until(next, outages_.context());
             const Clock::time_point sent = Clock::now();
             int64_t ttl_ms = 0;
-            Failure failure = renew((std::max)(std::chrono::duration_cast<Milliseconds>(expiry - sent), shortest), ttl_ms);
+            const Milliseconds limit = (std::max)(std::chrono::duration_cast<Milliseconds>(expiry - sent), shortest);
+            Failure failure = renew(Call(connection_, limit, outages_.context()), ttl_ms);
             if (!failure) {
                 expiry = sent + Milliseconds(ttl_ms);
                 next = sent + Milliseconds((std::min)(ttl_ms, lease_.ttl_ms) / 3);
@@ -89,16 +89,15 @@ private:
         }
     }
 
-    Failure renew(Milliseconds limit, int64_t& ttl_ms)
+    Failure renew(const Call& call, int64_t& ttl_ms)
     {
         const Clock::time_point sent = Clock::now();
-        const Call call(connection_, limit, outages_.context());
         Failure failure = call.attempt(
             [&](etcd_error** error) { return etcd_lease_keep_alive(call.client(), call.context(), lease_.id, &ttl_ms, error); });
         if (may_pass(failure)) Outages::note(*connection_);
         if (failure) return failure;
+        Outages::note_intact(this);
         const std::lock_guard<std::mutex> lock(state_mutex_);
-        confirmed_at_ = Clock::now();
         confirmed_until_ = (std::max)(confirmed_until_, sent + Milliseconds(ttl_ms));
         return {};
     }
@@ -126,7 +125,7 @@ private:
         {
             const std::lock_guard<std::mutex> lock(state_mutex_);
             if (is_stopped()) return;
-            const bool is_shown = outages_.was_shown_an_outage() || Outages::show_if_since(*connection_, confirmed_at_);
+            const bool is_shown = Outages::explain_loss(this);
             failure_ = exception = exception_of(is_shown && !may_pass(failure) ? Outages::failure() : failure);
             stop();
         }
@@ -160,9 +159,7 @@ private:
     /// The lease cannot expire before this time.
     Clock::time_point confirmed_until_;
     std::exception_ptr failure_;
-    /// The time of the last renewal, or of this object's construction.
-    Clock::time_point confirmed_at_ = Clock::now();
-    Outages::Listener outages_{*connection_, stop_context()};
+    Outages::Listener outages_{this, *connection_, stop_context()};
 };
 
 } // namespace layout_2

@@ -22,13 +22,13 @@ public:
         : connection_(call.connection()), watch_(new Watch(call, range, from)), not_established_(watch_->establish(call)),
           on_response_(std::move(on_response)), has_on_end_(on_end != nullptr), on_end_(std::move(on_end))
     {
-        if (has_on_end_) outages_.listen();
+        if (has_on_end_) Outages::listen(this);
     }
 
     /// Like wait, for a program that wants to learn of the watch's end.
     void wait_for_end()
     {
-        outages_.listen();
+        Outages::listen(this);
         wait();
     }
 
@@ -40,7 +40,7 @@ public:
         if (has_on_end_) return false;
         has_on_end_ = on_end != nullptr;
         on_end_ = std::move(on_end);
-        if (has_on_end_) outages_.listen();
+        if (has_on_end_) Outages::listen(this);
         if (is_over_) announce_end();
         return true;
     }
@@ -67,15 +67,16 @@ private:
             deliver(watch_->respond(new_call(), not_established_));
             if (!not_established_.is_outage && not_established_.code != ERROR_GRPC_DEADLINE_EXCEEDED) return;
         }
-        for (Clock::time_point intact_at = Clock::now();;) {
+        for (;;) {
             const Call call = new_call();
             Batch batch;
             if (const Failure failure = watch_->next(call, batch)) {
+                const bool is_refusal = failure.code != ERROR_GRPC_OUT_OF_RANGE && failure.code != ERROR_GRPC_CANCELLED;
                 // etcd-cpp-apiv3 does not call the callback for an outage.
-                if (is_stopped() || outages_.was_shown_an_outage() || Outages::show_if_since(*connection_, intact_at)) return;
+                if (is_stopped() || (!is_refusal && Outages::explain_loss(this))) return;
                 return deliver_last(call, failure);
             }
-            intact_at = Clock::now();
+            Outages::note_intact(this);
             // Many callbacks look only at the first event, and would miss changes that arrive together after an outage.
             for (Batch& part : split_by_revision(std::move(batch))) deliver(watch_->respond(call, Failure(), std::move(part)));
         }
@@ -121,7 +122,7 @@ private:
     OnEnd on_end_;
     bool is_over_ = false;
     bool was_cancelled_ = false;
-    Outages::Listener outages_{*connection_, stop_context()};
+    Outages::Listener outages_{this, *connection_, stop_context()};
 };
 
 } // namespace layout_2
