@@ -90,8 +90,9 @@ def _export(folder: str) -> None:
     inherited = os.environ.get("PYTHONPATH")
     others = [entry for entry in inherited.split(os.pathsep) if entry != folder] if inherited else []
     os.environ["PYTHONPATH"] = os.pathsep.join([folder, *others])
-    # multiprocessing replaces the path of its children with this one.
-    sys.path[:] = [folder, *(entry for entry in sys.path if entry != folder)]
+    # multiprocessing replaces the path of its children with this one. Programs take its first entry for their own folder.
+    if folder not in sys.path[:2]:
+        sys.path.insert(1, folder)
 
 
 def replace_stand_in(name: str) -> None:

@@ -52,9 +52,13 @@ class _Cursor:
         self.place = _Place(index)
         self.kept_at = 0.0
 
+    def serves(self, wanted: _Place) -> bool:
+        """The rest of a transaction stays for whoever has had its start, because etcd may have compacted it since."""
+        return self.place == wanted if self.place.number else self.place <= wanted
+
     def next(self, wanted: _Place, deadline: float | None) -> Response:
         while True:
-            event = self.watcher.next(timeout=None if deadline is None else max(deadline - time.monotonic(), 0.001))
+            event = self.watcher.next(timeout=_time_left(deadline))
             index = event.index if event.node is None else event.node.modified_index
             found = self.place if self.place.at == index else _Place(index)
             self.place = _Place(index, found.number + 1) if event.more_follow else _Place(index + 1)
@@ -72,7 +76,7 @@ class _Shelf:
     def take(self, subject: _Subject, wanted: _Place) -> _Cursor | None:
         """Takes the nearest, which leaves the others to the threads that are further behind."""
         with self._mutex:
-            fitting = [cursor for cursor in self.cursors if cursor.subject == subject and cursor.place <= wanted]
+            fitting = [cursor for cursor in self.cursors if cursor.subject == subject and cursor.serves(wanted)]
             if not fitting:
                 return None
             nearest = max(fitting, key=lambda cursor: cursor.place)
@@ -82,9 +86,11 @@ class _Shelf:
     def put(self, cursor: _Cursor) -> None:
         cursor.kept_at = now = time.monotonic()
         with self._mutex:
-            dropped = [one for one in self.cursors if now - one.kept_at > _MAX_IDLE_SECONDS]
+            # Those with the rest of a transaction are the last to go.
+            finished = [one for one in self.cursors if not one.place.number]
+            dropped = [one for one in finished if now - one.kept_at > _MAX_IDLE_SECONDS]
             if not dropped and len(self.cursors) >= MAX_KEPT:
-                dropped = self.cursors[:1]
+                dropped = (finished or self.cursors)[:1]
             self.cursors = [*(one for one in self.cursors if one not in dropped), cursor]
         for one in dropped:
             one.watcher.stop()
@@ -155,7 +161,7 @@ class Watches:
         for failures in itertools.count():
             kept = None if shelf is None else shelf.take(subject, wanted)
             try:
-                self._connection.confirm_cluster(timeout)
+                self._connection.confirm_cluster(_time_left(deadline))
             except BaseException as error:
                 if kept is not None:  # through an outage it stays for a later call, and does not count as idle
                     _put_away(kept, shelf if isinstance(error, Error) else None)
@@ -189,8 +195,12 @@ class Watches:
             _put_away(cursor, shelf if is_intact else None)
             if _is_store_replaced(error):
                 with suppress(Error):
-                    self._connection.confirm_cluster(always=True)
+                    self._connection.confirm_cluster(_time_left(deadline), always=True)
             raise
+
+
+def _time_left(deadline: float | None) -> float | None:
+    return None if deadline is None else max(deadline - time.monotonic(), 0.001)
 
 
 def _put_away(cursor: _Cursor, shelf: _Shelf | None) -> None:
@@ -201,7 +211,7 @@ def _put_away(cursor: _Cursor, shelf: _Shelf | None) -> None:
 
 
 def _is_store_replaced(error: BaseException) -> bool:
-    """That is how a watcher reports another cluster, or a store whose index has gone back."""
+    """That is how a watcher reports another cluster, a store whose index has gone back, or a proxy that answers in etcd's place."""
     return isinstance(error, InvalidResponse) and error.status_name == "ETCD_ERR_INVALID_RESPONSE"
 
 

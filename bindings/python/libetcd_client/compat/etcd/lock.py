@@ -7,6 +7,7 @@ import uuid
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from ... import Context, Error
 from . import _parameters
 from ._errors import (
     EtcdConnectionFailed,
@@ -17,11 +18,13 @@ from ._errors import (
     EtcdWatchTimedOut,
     may_have_happened,
 )
+from ._result import result_of
 from .client import Client
 
 if TYPE_CHECKING:
     from typing_extensions import Self
 
+_CLEANUP_SECONDS = 5
 _MAX_APPENDS = 3
 _PAUSE_IN_OUTAGE = 0.5  # seconds
 
@@ -99,8 +102,7 @@ class Lock:
             raise
         except BaseException:
             # An interrupt must not leave the key, which may have no TTL.
-            with suppress(EtcdException, ValueError):
-                self._leave()
+            self._leave_briefly()
             raise
 
     def __enter__(self) -> Self:
@@ -117,6 +119,15 @@ class Lock:
                 self._sequence = sequence
                 self._delete_key()
         self._delete_key()
+
+    def _leave_briefly(self) -> None:
+        """Has a short limit of its own, because a frozen member would otherwise hold up Ctrl-C."""
+        self.is_taken = False
+        keys, path, limit = self.client._native.keys, _parameters.path(self.path), Context(timeout=_CLEANUP_SECONDS)
+        with suppress(Error):
+            for entry in result_of(keys.get(path, quorum=True, context=limit)).leaves:
+                if entry.value == self._uuid:
+                    keys.delete(entry.key, context=limit)
 
     def _renew(self, ttl: int | None) -> bool:
         """Whether its key is still there. Writing an expired key again would put it before the new holder's."""

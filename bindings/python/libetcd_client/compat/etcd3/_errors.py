@@ -106,7 +106,7 @@ def _watch_lost(reason: str, is_failed_connection: bool, is_rpc_error: bool, com
     if is_rpc_error:
         lost._code, lost._details = _grpc_types()[1]["UNAVAILABLE"], reason
     if compacted_revision is not None:
-        lost.compacted_revision = compacted_revision
+        lost.compacted_revision, lost.args = compacted_revision, (compacted_revision,)
     return cast(exceptions.WatchLost, lost)
 
 
@@ -119,7 +119,7 @@ def _watch_lost_class(is_failed_connection: bool, is_rpc_error: bool, is_compact
     members = {
         "__module__": exceptions.__name__,
         "__init__": Exception.__init__,
-        "__str__": lambda lost: f"etcd connection failed, and the watch has ended: {lost.args[0]}",
+        "__str__": lambda lost: f"etcd connection failed, and the watch has ended: {lost._parts[0]}",
         "__reduce__": lambda lost: (_watch_lost, lost._parts),
     }
     return type("WatchLost", tuple(bases), members)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import logging
 import threading
 import time
+import weakref
 from contextlib import suppress
 
 from ... import Client, Error, LeaseNotFound
@@ -60,19 +61,27 @@ class Outages:
     def _ask_if_needed(self) -> None:
         """Programs often stop renewing at the first failure, and then no call of theirs shows that the lease is gone."""
         if self._is_in_doubt() and not (self._asker and self._asker.is_alive()):
-            self._asker = threading.Thread(target=self._ask, name="etcd3_lease_check", daemon=True)
+            self._asker = threading.Thread(target=_keep_asking, args=(weakref.ref(self),), name="etcd3_lease_check", daemon=True)
             with suppress(RuntimeError):  # no thread starts while the interpreter exits
                 self._asker.start()
 
-    def _ask(self) -> None:
-        while self._is_in_doubt() and (lease_id := self._unrenewed) is not None:
-            try:
-                pause = self._client.leases.get(lease_id, timeout=_TIMEOUT).ttl
-            except LeaseNotFound:
-                self.note_lost(lease_id)
-                return
-            except (ConnectionError, TimeoutError):
-                pause = 0
-            except Error:  # such as a closed client
-                return
-            time.sleep(max(pause, _PAUSE))
+    def _ask(self) -> float | None:
+        """Returns the seconds until the next question, or None if there is none."""
+        if not self._is_in_doubt() or (lease_id := self._unrenewed) is None:
+            return None
+        try:
+            return max(self._client.leases.get(lease_id, timeout=_TIMEOUT).ttl, _PAUSE)
+        except LeaseNotFound:
+            self.note_lost(lease_id)
+        except (ConnectionError, TimeoutError):
+            return _PAUSE
+        except Error:  # such as a closed client
+            pass
+        return None
+
+
+def _keep_asking(reference: weakref.ref[Outages]) -> None:
+    """Lets go between its questions, so that a client which the program has dropped is freed."""
+    while (outages := reference()) is not None and (pause := outages._ask()) is not None:
+        del outages
+        time.sleep(pause)

@@ -51,7 +51,7 @@ class RevisionCompactedError(Etcd3Exception):
 
 
 class WatchLost(Etcd3Exception):
-    """A watch cannot go on after an outage, and may have missed events. Read the keys, and watch again.
+    """A watch cannot go on after an outage or behind a slow reader, and may have missed events. Read the keys, and watch again.
 
     It is also what python-etcd3 reports for an outage: a ConnectionFailedError from an iterator, and an RpcError with the code
     UNAVAILABLE for a callback. If etcd has compacted the missed events, it is a RevisionCompactedError too.

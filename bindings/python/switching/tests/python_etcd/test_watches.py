@@ -163,6 +163,17 @@ def test_index_1_is_the_beginning_until_the_history_is_lost(v3_side):
         v3_side.client.watch(v3_side.key, index=first)
 
 
+def test_the_rest_of_a_transaction_outlasts_another_reader_and_a_compaction(v3_side):
+    client, root = v3_side.client, v3_side.root
+    with Client(v3_side.server.url) as native:
+        index = native.kv.commit(Txn().put(f"{root}/a", "a").put(f"{root}/b", "b")).revision
+        client.write(v3_side.key, "c")
+        assert follow(client, root, index, 1) == ["a"]
+        assert in_background(follow, client, root, index + 1, 1).result(PATIENCE) == ["c"]
+        native.kv.compact(native.kv.put("elsewhere", "d").revision)
+    assert follow(client, root, index + 1, 1) == ["b"]
+
+
 @pytest.mark.filterwarnings("ignore:.*multi-threaded")
 def test_a_forked_child_and_its_parent_both_go_on(layer_side):
     client, key = layer_side.client, layer_side.key

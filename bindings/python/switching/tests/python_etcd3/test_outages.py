@@ -55,7 +55,7 @@ def test_a_compaction_in_an_outage_is_that_outage_and_a_compaction(connect_with,
         assert isinstance(of_callback, grpc.RpcError) and of_callback.code() == grpc.StatusCode.UNAVAILABLE
         assert isinstance(of_iterator, errors.ConnectionFailedError) and not isinstance(of_iterator, grpc.RpcError)
         for error in of_callback, of_iterator:
-            assert isinstance(error, errors.RevisionCompactedError) and [error.compacted_revision] == revisions
+            assert isinstance(error, errors.RevisionCompactedError) and [error.compacted_revision] == list(error.args) == revisions
             assert "compacted" in str(error)
 
 
