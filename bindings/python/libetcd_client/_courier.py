@@ -35,14 +35,18 @@ class Courier:
             if "shutdown" not in str(error):  # a handler of atexit can still use a client, if without its log
                 raise
 
-    def flush(self, seconds: float = -1) -> None:
-        """Waits until everything that has happened so far is delivered. On the courier's own thread it returns at once."""
+    def flush(self, seconds: float = -1, keeps_waiting: Callable[[], bool] = bool) -> None:
+        """Waits until everything that has happened so far is delivered. On the courier's own thread it returns at once.
+
+        After `seconds`, it waits as long again if `keeps_waiting` says so.
+        """
         if self._thread not in (None, _scheduler.thread_id()) and not _exit.has_begun():
             delivered = _scheduler.new_lock()
             delivered.acquire()
             self._flushes.append(delivered.release)
             lib.etcd_queue_wakeup(self.queue)
-            delivered.acquire(timeout=seconds)
+            while not delivered.acquire(timeout=seconds) and keeps_waiting():
+                pass
 
     def close_at_exit(self, milliseconds: int) -> None:
         """Python ends a thread that enters a callback during the shutdown, which would abort the process."""

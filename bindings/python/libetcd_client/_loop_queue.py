@@ -68,6 +68,7 @@ class _Reader:
         try:
             self._poll()
             if self._owner() is None:
+                self.waiting.clear()  # whoever awaits one of them refers to the owner, and asyncio logs an error that nobody gets
                 self.close()
         except BaseException:
             quick_lib.etcd_queue_wakeup(self.queue)  # so that the loop comes back for what a signal has left undone

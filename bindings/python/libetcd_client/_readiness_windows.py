@@ -62,14 +62,18 @@ _on_signal = _WaitCallback(lambda queue, _timed_out: _readers[queue].wake_loop()
 
 
 def add_reader(loop: AbstractEventLoop, queue: Handle, callback: Callable[[], object]) -> None:
+    # A loop that was closed before it heard that its queue was dropped cannot remove its reader.
+    for reader in list(_readers.values()):
+        if reader._loop.is_closed():
+            remove_reader(reader._loop, reader._queue)
     _readers[queue.value] = _Reader(loop, queue, callback)
     _readers[queue.value].register()
 
 
 def remove_reader(loop: AbstractEventLoop, queue: Handle) -> None:
-    if queue.value in _readers:
-        _readers[queue.value].unregister()
-        del _readers[queue.value]
+    if (reader := _readers.get(queue.value)) is not None:
+        reader.unregister()
+        _readers.pop(queue.value, None)
 
 
 @atexit.register

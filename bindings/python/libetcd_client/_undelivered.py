@@ -50,7 +50,7 @@ class Undelivered(Generic[T]):
             if oldest is not None:
                 key, result = oldest
                 try:
-                    del self._places[key]  # Python handles signals after a call, such as `pop`, but not after a statement
+                    del self._places[key]  # Python handles signals after a call, such as `pop`, but since 3.11 not after this
                 except KeyError:
                     continue
                 return result

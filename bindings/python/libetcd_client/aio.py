@@ -45,6 +45,8 @@ class AsyncClient(_client_base.ClientBase, AsyncKeys):
         if not hasattr(self, "keys"):  # a subclass may have its own
             self.keys = AsyncKeys(self._core)
 
+    _has_closed = False
+
     session = opens_async(sessions.AsyncSession, sessions.session)
     resume_session = opens_async(sessions.AsyncSession, sessions.resume_session)
     lock = opens_async(locks.AsyncLock, locks.lock)
@@ -74,9 +76,12 @@ class AsyncClient(_client_base.ClientBase, AsyncKeys):
 
     async def close(self, timeout: Optional[Seconds] = None) -> None:
         """As Client.close, from any loop."""
+        if self._has_closed:  # it needs no thread then, which a handler of atexit could not start
+            return
         close, self._when_dropped = self._closing(timeout), tuple
         try:
             await Threaded(lambda _: close(), None, None).result_async()
+            self._has_closed = True
         finally:
             if (queue := self._core.queue_if_bound) is not None:
                 queue.close()

@@ -173,7 +173,7 @@ def _snapshot(
     arguments = text("endpoint", endpoint), text("path", os.fspath(path))
 
     def run(limit: Handle) -> None:
-        with reporting(progress, limit) as callback:
+        with reporting(progress, limit, self._core) as callback:
             invoke(lib.etcd_maintenance_snapshot, self._handle, limit, *arguments, *callback)
 
     return self._unlimited(lib.etcd_maintenance_snapshot, run, context, timeout)

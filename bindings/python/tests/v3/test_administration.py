@@ -1,3 +1,4 @@
+import contextlib
 import tempfile
 from contextlib import ExitStack
 from pathlib import Path
@@ -52,6 +53,12 @@ class Administration(V3Test):
             self.client.maintenance.snapshot(self.url, path, progress=lambda *report: reports.append(report))
             self.assertEqual((path.stat().st_size, 0), reports[-1])
             self.assertRaises(ZeroDivisionError, self.client.maintenance.snapshot, self.url, path, progress=lambda *_: 1 / 0)
+
+    def test_the_progress_of_a_snapshot_may_close_the_client(self) -> None:
+        client = self.new_client(self.url)
+        with tempfile.TemporaryDirectory() as folder, contextlib.suppress(libetcd_client.Closed):
+            client.maintenance.snapshot(self.url, Path(folder, "snapshot"), progress=lambda _, left: left or client.close(), timeout=60)
+        self.assertRaises(libetcd_client.Closed, client.kv.get, "key")
 
     def test_a_learner_is_added_and_removed(self) -> None:
         with SilentServer() as peer:

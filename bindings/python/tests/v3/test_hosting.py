@@ -180,6 +180,20 @@ class Closing(V3Test):
         self.assertIsNone(self.client.lock_holder("job"))
         first.result()
 
+    def test_a_watcher_that_is_dropped_after_a_cancelled_wait_troubles_no_loop(self):
+        async def drop_watchers(url):
+            reports = []
+            asyncio.get_running_loop().set_exception_handler(lambda _, report: reports.append(report["message"]))
+            async with AsyncClient(url) as client:
+                for _ in range(30):
+                    with self.assertRaises(asyncio.TimeoutError):
+                        await asyncio.wait_for(client.keys.watch("/a").next(), 0.003)
+            gc.collect()
+            return reports
+
+        with SilentServer() as server:
+            self.assertEqual([], asyncio.run(drop_watchers(server.url)))
+
     def test_in_asyncio_too(self):
         async def close_twice():
             client = AsyncClient(self.relay.url, namespace=self.namespace, request_timeout=WAIT)
