@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Scripts that were written for etcdctl, under a link of that name: with ETCDCTL_COMPAT, and unchanged but for a warning without it.
-# shellcheck disable=SC1091,SC2154,SC2016 # the file below defines the variables; the programs expand their own
+# shellcheck disable=SC1091,SC2154,SC2034,SC2016 # the file below defines and reads the variables; the programs expand their own
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
 
