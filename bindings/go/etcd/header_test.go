@@ -10,7 +10,7 @@ import (
 
 // The functions that the package does not call, without "etcd_", by reason.
 var notCalled = map[string]string{
-	"Go's poller waits for the queue": "future_wait queue_handle",
+	"Go's poller waits for the queue": "future_wait queue_handle queue_run_pending",
 	"results are copied":              "response_clone response_json kv_response_clone kv_events_clone",
 	"errors.Is does it":               "error_is_key_not_found error_is_canceled error_is_deadline error_is_cluster",
 	"Error.Endpoints has it":          "error_detail error_detail_in",

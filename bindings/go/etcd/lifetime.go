@@ -20,7 +20,8 @@ type lifetime struct {
 
 // Follows an object whose context ends with it, and which owner also ends. It takes over the context, and closes the object if it
 // fails. The caller has entered the client.
-func newLifetime[P comparable](object *handle[P], owner *closer, context cContext, status func(P) C.etcd_status) (*lifetime, C.etcd_status) {
+func newLifetime[P comparable](object *handle[P], owner *closer, context cContext,
+	status func(P) C.etcd_status) (*lifetime, C.etcd_status) {
 	client := object.client
 	l := &lifetime{
 		context: own(client, context, func(context cContext) { C.etcd_context_free(context) }),
