@@ -20,8 +20,6 @@ module EtcdClient
     # Waits for the end of the call, and gives what it has brought or raises its Error. Other threads and fibers run meanwhile.
     def value
       unless_freed(nil) { receive } if @outcome.empty?
-      raise Closed, "the future was freed before its value was taken" if @outcome.empty?
-
       value, error = @outcome
       error ? raise(error) : value
     ensure
@@ -31,7 +29,7 @@ module EtcdClient
     # Ends the call, if it has not ended: `value` raises Canceled then.
     def cancel = unless_freed(nil) { @call.cancel }
 
-    # Frees the result without waiting for the garbage collector. A call that still runs goes on.
+    # Frees the result without waiting for the garbage collector. A call that still runs goes on, and `value` gives nil.
     def free
       @pointer.free
     ensure
