@@ -5512,6 +5512,28 @@ etcd_status etcd_lease_get(struct etcd_client *client,
                            struct etcd_error **error);
 
 /**
+ * Starts etcd_lease_get asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease_info. The
+ * caller frees the future with etcd_future_free.
+ */
+ETCD_API
+struct etcd_future *etcd_lease_get_async(struct etcd_client *client,
+                                         const struct etcd_context *context,
+                                         int64_t lease,
+                                         int keys);
+
+/**
+ * Like etcd_future_take_response, for etcd_lease_get_async. `info` may be NULL; otherwise the caller frees it with
+ * etcd_lease_info_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_lease_info(struct etcd_future *future,
+                                        struct etcd_lease_info **info,
+                                        struct etcd_error **error);
+
+/**
  * Lists the leases of the cluster as one member knows them, so the list can lag behind. `leases` may be NULL;
  * otherwise the caller frees it with etcd_leases_free. The context, threads and other statuses are as for
  * etcd_lease_grant.

@@ -17,7 +17,7 @@ void choose_compat(const struct command_line *line, bool is_named_etcdctl)
 {
     version = (enum version)flag_choice(line, COMPAT, versions);
     is_undecided = is_named_etcdctl && !line->flags[COMPAT];
-    has_timeout = line->flags[DIAL_TIMEOUT] || line->flags[COMMAND_TIMEOUT];
+    has_timeout = line->flags[COMMAND_TIMEOUT] != NULL;
 }
 
 /* After 2>&1, a script would take a warning for the result. */
@@ -44,6 +44,7 @@ bool waits_for_etcd(void)
 void warn_of_unused_timeout(void)
 {
     if (has_timeout) warn_if_undecided("unlike etcdctl, this program has not used the timeout to wait for etcd");
+    has_timeout = false; /* once is enough, however many endpoints fail */
 }
 
 bool decide_on_program_stdin(void)

@@ -59,6 +59,7 @@ static char *find_problem(etcd_client *member)
 
     if (status == ETCD_OK) status = etcd_maintenance_alarms(member, NULL, &alarms, &error);
     char *problem = status == ETCD_OK || is_denied(error) ? text_printf("%s", "") : error_text(error);
+    if (had_no_connection(error)) warn_of_unused_timeout();
     for (size_t i = 0; i < etcd_alarms_len(alarms); i++) {
         char *longer = text_printf("%s%s ", i ? problem : "Active Alarm(s): ", alarm_name(etcd_alarms_type(alarms, i)));
         free(problem);

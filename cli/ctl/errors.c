@@ -73,8 +73,7 @@ char *etcd_words(const etcd_error *error)
     return NULL;
 }
 
-/* Whether no endpoint let the client in: none was there, or TLS failed. */
-static bool had_no_connection(const etcd_error *error)
+bool had_no_connection(const etcd_error *error)
 {
     for (size_t i = 0; i < etcd_error_list_len(error); i++) {
         etcd_status status = etcd_error_status(etcd_error_list_get(error, i));

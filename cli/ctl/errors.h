@@ -24,6 +24,9 @@ void set_input_line(size_t number, const char *input);
 /* Returns what etcdctl prints for this error, which scripts search for, or NULL if it has no fixed text. The caller frees it. */
 char *etcd_words(const etcd_error *error);
 
+/* Whether no endpoint let the client in: none was there, or TLS failed. */
+bool had_no_connection(const etcd_error *error);
+
 /* Returns the library's message, with etcdctl's words in it. The caller frees it. */
 char *error_text(const etcd_error *error);
 

@@ -34,16 +34,28 @@ static const struct missing_command *find_missing(const char *name, const char *
     return NULL;
 }
 
-/* etcdutl reads no ETCDCTL_* variable, and refuses the flags of a connection, which scripts put on every line. */
+/* Without a version to follow, the command fails, and a script that relies on that may run etcdutl itself. */
+static bool follows_etcdctl(int count, const struct word *words)
+{
+    char *variable = read_variable("ETCDCTL_COMPAT");
+    const char *version = variable;
+
+    for (int i = 0; i < count && strcmp(words[i].text, "--") != 0; i++) {
+        const char *value = NULL;
+        if (find_flag(words[i].text, &value) == COMPAT) version = value || i + 1 == count ? value : words[i + 1].text;
+    }
+    bool follows = version && starts_with(version, "3.");
+    free(variable);
+    return follows;
+}
+
+/* etcdutl refuses the flags of a connection, which scripts put on every line. */
 static char **etcdutl_arguments(int count, const struct word *words)
 {
-    char **arguments = allocated(calloc((size_t)count + 3, sizeof *arguments)), **end = arguments;
-    char *format = read_variable("ETCDCTL_WRITE_OUT");
+    char **arguments = allocated(calloc((size_t)count + 2, sizeof *arguments)), **end = arguments;
     bool is_literal = false;
 
     *end++ = "etcdutl";
-    if (format && *format) *end++ = text_printf("--write-out=%s", format); /* a later flag wins */
-    free(format);
     for (int i = 0; i < count; i++) {
         const char *value = NULL;
         is_literal |= strcmp(words[i].text, "--") == 0;
@@ -57,6 +69,9 @@ static char **etcdutl_arguments(int count, const struct word *words)
 static _Noreturn void leave(const struct missing_command *command, int count, const struct word *words)
 {
     if (command->advice) fail(CTL_ERROR, "%s", command->advice);
+    if (!follows_etcdctl(count, words))
+        fail(CTL_ERROR, "'%s %s' works on etcd's files: run 'etcdutl %s %s', which comes with etcd, or set ETCDCTL_COMPAT to have it run",
+             command->name, command->next, command->name, command->next);
     execvp("etcdutl", etcdutl_arguments(count, words));
     fail(CTL_ERROR, "'%s %s' works on etcd's files, and needs 'etcdutl %s %s', which comes with etcd; cannot run etcdutl from PATH: %s",
          command->name, command->next, command->name, command->next, strerror(errno));

@@ -19,13 +19,15 @@ alone snapshot restore backup --name m1 --data-dir=d; expect_code 1; expect_err_
 alone -w table snapshot --skip-hash-check status backup; expect_code 1; expect_err_has "etcdutl snapshot status"
 alone --data-dir d snapshot restore backup; expect_code 1; expect_err_has "etcdutl snapshot restore"
 
-# Otherwise etcdutl gets the command, without the flags that it would refuse, and decides the exit code.
+# With a version, etcdutl gets the command, without the flags that it would refuse, and decides the exit code.
 printf '#!/bin/sh\nprintf "[%%s]" "$@"\nexit 7\n' >"$SCRATCH/bin/etcdutl"
 chmod +x "$SCRATCH/bin/etcdutl"
-alone --endpoints a:1 --user=ann:secret --debug snapshot status 'a backup' --cacert ca.pem -w table
+alone snapshot status backup; expect_code 1; expect_err_has ETCDCTL_COMPAT
+ETCDCTL_COMPAT=3.7 alone --compat none snapshot status backup; expect_code 1
+alone --compat 3.4 --endpoints a:1 --user=ann:secret --debug snapshot status 'a backup' --cacert ca.pem -w table
 expect_code 7; expect_out "[snapshot][status][a backup][-w][table]"
-ETCDCTL_WRITE_OUT=json alone snapshot restore --data-dir d -- --key; expect_out "[--write-out=json][snapshot][restore][--data-dir][d][--][--key]"
-alone defrag --data-dir=d; expect_out "[defrag][--data-dir=d]"
+ETCDCTL_COMPAT=3.7 alone snapshot restore --data-dir d -- --key; expect_out "[snapshot][restore][--data-dir][d][--][--key]"
+alone defrag --data-dir=d --compat=3.5; expect_out "[defrag][--data-dir=d]"
 alone put snapshot restore; expect_code 0; expect_out OK
 alone check perf; expect_code 1; expect_err_has "not offered"
 
@@ -58,6 +60,7 @@ ETCDCTL_COMPAT=3.3 etcdctl endpoint status; expect_code 4; expect_err_has "ETCDC
 # A command waits for an etcd that starts after its first attempt.
 kill_etcd 0
 etcdctl --dial-timeout=30s put a b; expect_code 1; expect_err_has "cannot connect"; expect_err_has ETCDCTL_COMPAT
+etcdctl endpoint health; expect_code 1; expect_err_has ETCDCTL_COMPAT
 etcdctl --compat 3.7 --command-timeout=100ms put a b; expect_code 1; expect_err_has "Error: context deadline exceeded"
 commands=("put a b" "endpoint health" "member list" "lock job true" defrag "snapshot save $SCRATCH/backup") waiting=()
 for i in "${!commands[@]}"; do

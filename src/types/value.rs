@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::kv::events::EventsClaim;
 use super::kv::response::{KvResponse, PageClaim};
-use super::lease::Term;
+use super::lease::{LeaseInfo, Term};
 use super::maintenance::ServerVersion;
 use super::member::Member;
 use super::response::Response;
@@ -80,6 +80,7 @@ pub enum Kind {
     String,
     Version,
     Lease,
+    LeaseInfo,
     Session,
     Lock,
     Revision,
@@ -148,6 +149,16 @@ impl Output for Term {
 impl From<Term> for Value {
     fn from(term: Term) -> Value {
         Value::Object(Box::new(term))
+    }
+}
+
+impl Output for LeaseInfo {
+    const KIND: Kind = Kind::LeaseInfo;
+}
+
+impl From<LeaseInfo> for Value {
+    fn from(info: LeaseInfo) -> Value {
+        Value::Object(Box::new(info))
     }
 }
 

@@ -49,8 +49,10 @@ func (c *Client) Revoke(ctx context.Context, id LeaseID) error {
 // TimeToLive reads how long a lease lasts, or fails with LeaseNotFound.
 func (c *Client) TimeToLive(ctx context.Context, id LeaseID, withKeys bool) (*Lease, error) {
 	var info *C.etcd_lease_info
-	err := c.block(ctx, "TimeToLive", &arguments{}, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_lease_get(c.c, context, C.int64_t(id), flag(withKeys), &info, cErr)
+	err := c.do(ctx, func(context cContext) cFuture {
+		return C.etcd_lease_get_async(c.c, context, C.int64_t(id), flag(withKeys))
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_lease_info(future, &info, cErr)
 	})
 	if err != nil {
 		return nil, err

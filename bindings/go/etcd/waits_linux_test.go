@@ -132,7 +132,6 @@ func blockingCalls(t *testing.T, c *etcd.Client, endpoint string) []wait {
 	path := tempPath(t, "snapshot")
 	return []wait{
 		func(ctx context.Context) error { return c.KV().Compact(ctx, 1, false) },
-		func(ctx context.Context) error { return try(c.TimeToLive(ctx, 1, false)).err },
 		func(ctx context.Context) error { return try(c.Leases(ctx)).err },
 		func(ctx context.Context) error { return try(c.Status(ctx, endpoint)).err },
 		func(ctx context.Context) error { return c.Defragment(ctx, endpoint) },

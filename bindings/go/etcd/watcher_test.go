@@ -117,3 +117,19 @@ func TestGoroutinesShareTheEventsOfAWatcher(t *testing.T) {
 	}
 	wantEqual(t, len(seen), count)
 }
+
+// A context whose timer is slower than the library's.
+type lateContext struct{ context.Context }
+
+func (late lateContext) Deadline() (time.Time, bool) {
+	deadline, _ := late.Context.Deadline()
+	return deadline.Add(-100 * time.Millisecond), true
+}
+
+func TestTheDeadlineOfAWatchIsNoEvent(t *testing.T) {
+	ctx, cancel := context.WithTimeout(testContext(t), 150*time.Millisecond)
+	defer cancel()
+	for event := range must[<-chan etcd.Event](t)(testClient(t).Watch(lateContext{ctx}, testKey(t), nil)) {
+		t.Fatal(event)
+	}
+}

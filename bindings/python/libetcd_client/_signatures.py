@@ -403,6 +403,8 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_lease_keep_alive": (c_int32, c_void_p, c_void_p, c_int64, c_void_p, c_void_p),
     "etcd_lease_keep_alive_async": (c_void_p, c_void_p, c_void_p, c_int64),
     "etcd_lease_get": (c_int32, c_void_p, c_void_p, c_int64, c_int, c_void_p, c_void_p),
+    "etcd_lease_get_async": (c_void_p, c_void_p, c_void_p, c_int64, c_int),
+    "etcd_future_take_lease_info": (c_int32, c_void_p, c_void_p, c_void_p),
     "etcd_lease_list": (c_int32, c_void_p, c_void_p, c_void_p, c_void_p),
     "etcd_future_take_lease": (c_int32, c_void_p, c_void_p, c_void_p, c_void_p),
     "etcd_lease_info_ttl_ms": (c_int64, c_void_p),

@@ -55,13 +55,13 @@ def _get(
     """Reads the TTLs of a lease, and with `keys` its keys."""
     number, keys = lease_id("lease", lease), flag("keys", keys)
 
-    def run(limit: Handle) -> LeaseInfo:
-        with obtain(lib.etcd_lease_get, self._handle, limit, number, keys, free=lib.etcd_lease_info_free) as info:
+    def take(future: Handle) -> LeaseInfo:
+        with obtain(lib.etcd_future_take_lease_info, future, free=lib.etcd_lease_info_free) as info:
             names = (bytes_of(lib.etcd_lease_info_key, info, index) for index in range(lib.etcd_lease_info_key_count(info)))
             found: Any = tuple(map(decoded, names) if self._core.decode else names)
             return LeaseInfo(number, lib.etcd_lease_info_ttl_ms(info) / 1000, lib.etcd_lease_info_granted_ttl_ms(info) / 1000, found)
 
-    return self._threaded(lib.etcd_lease_get, run, context, timeout)
+    return self._request(lib.etcd_lease_get_async, take, context, timeout, number, keys)
 
 
 def _list(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[list[int]]:

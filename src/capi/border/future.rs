@@ -51,6 +51,7 @@ fn take_function(kind: Kind) -> &'static str {
         Kind::String => "etcd_future_take_string",
         Kind::Version => "etcd_future_take_version",
         Kind::Lease => "etcd_future_take_lease",
+        Kind::LeaseInfo => "etcd_future_take_lease_info",
         Kind::Session => "etcd_future_take_session",
         Kind::Lock => "etcd_future_take_lock",
         Kind::Revision => "etcd_future_take_revision",

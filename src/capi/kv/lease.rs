@@ -159,10 +159,42 @@ pub unsafe extern "C" fn etcd_lease_get(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(info, ptr::null_mut());
-    let prepare = |_| Ok(lease_call(LeaseCall::Get { id: lease, with_keys: keys != 0 }, Ok));
-    call::run(c"lease_get", client, context, error, prepare, |found, _| {
-        out::put_with(info, || found.into_object().map(handle::give))
-    })
+    call::run(c"lease_get", client, context, error, |_| Ok(get(lease, keys)), |found, _| put_info(found, info))
+}
+
+fn get(lease: i64, keys: c_int) -> Call<LeaseInfo> {
+    lease_call(LeaseCall::Get { id: lease, with_keys: keys != 0 }, Value::into_object)
+}
+
+unsafe fn put_info(found: LeaseInfo, info: *mut *mut etcd_lease_info) -> Result<()> {
+    out::put_with(info, || Ok(handle::give(found)))
+}
+
+/// Starts etcd_lease_get asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease_info. The
+/// caller frees the future with etcd_future_free.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lease_get_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    lease: i64,
+    keys: c_int,
+) -> *mut etcd_future {
+    call::start(c"lease_get", client, context, |_| Ok(get(lease, keys)))
+}
+
+/// Like etcd_future_take_response, for etcd_lease_get_async. `info` may be NULL; otherwise the caller frees it with
+/// etcd_lease_info_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_lease_info(
+    future: *mut etcd_future,
+    info: *mut *mut etcd_lease_info,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(info, ptr::null_mut());
+    future::take(future, Some(Kind::LeaseInfo), error, |value, _| put_info(value.into_object()?, info))
 }
 
 /// Lists the leases of the cluster as one member knows them, so the list can lag behind. `leases` may be NULL;

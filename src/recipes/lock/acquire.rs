@@ -76,6 +76,8 @@ impl Acquisition {
         let (session, owns_session) = match owner {
             Owner::Shared(session) => (session, false),
             Owner::Private { client, ttl_ms } => {
+                // Thousands of grants at once would make etcd refuse requests.
+                let _permit = permit(&dispatcher).await?;
                 // Boxed, as is the clean-up, so that a waiter is small.
                 let open = |dispatcher| Box::pin(Session::open(client, dispatcher, Source::Grant { ttl_ms }));
                 (with_timeout(&dispatcher, open).await?, true)

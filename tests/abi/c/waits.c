@@ -155,6 +155,21 @@ static void test_registration(etcd_client *client)
     etcd_registration_free(registration);
 }
 
+static void test_lease_info(etcd_client *client)
+{
+    etcd_lease_info *info = NULL;
+    int64_t lease = 0;
+    FINE(etcd_lease_grant(client, NULL, 600000, 0, &lease, NULL, &error));
+    etcd_future *found = when_ready(etcd_lease_get_async(client, NULL, lease, 1));
+    REFUSED("future", etcd_future_take_lease(found, NULL, NULL, &error));
+    FINE(etcd_future_take_lease_info(found, &info, &error));
+    HARMLESS(etcd_lease_info_granted_ttl_ms(info) == 600000);
+    FINE(etcd_lease_revoke(client, NULL, lease, &error));
+    HARMLESS(status_of(etcd_lease_get_async(client, NULL, lease, 0)) == ETCD_ERR_API);
+    etcd_lease_info_free(info);
+    etcd_future_free(found);
+}
+
 /* One wait of each kind, at a member that does not answer. */
 struct stuck {
     etcd_client *client;
@@ -254,6 +269,7 @@ int main(void)
     test_the_keys_watcher_loses_no_event(client);
     test_lock(client);
     test_registration(client);
+    test_lease_info(client);
     test_what_ends_a_wait();
     remove_test_keys(client);
     remove_test_kvs(client);

@@ -37,11 +37,19 @@
     {
         return detail::call_c<lease_info>(ETCD_CLIENT_HPP_NAMED(etcd_lease_get), c(), context, id, 0);
     }
+    future<lease_info> lease_get_async(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<lease_info>(ETCD_CLIENT_HPP_NAMED(etcd_lease_get_async), c(), context, id, 0);
+    }
 
     /// Like lease_get, and lists the lease's keys.
     result<lease_info> lease_get_with_keys(std::int64_t id, const etcd::context& context = {}) const
     {
         return detail::call_c<lease_info>(ETCD_CLIENT_HPP_NAMED(etcd_lease_get), c(), context, id, 1);
+    }
+    future<lease_info> lease_get_with_keys_async(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<lease_info>(ETCD_CLIENT_HPP_NAMED(etcd_lease_get_async), c(), context, id, 1);
     }
 
     /// The ids of all leases.

@@ -10,6 +10,7 @@ static void leases_are_granted_and_resumed(const etcd::client& client)
     CHECK_EQUAL(1, listed, "it is listed");
     client.session_resume(lease.id).value().detach().value();
     CHECK(client.lease_get(lease.id).value().ttl() > 5min, "it outlives a detached session");
+    CHECK(client.lease_get_async(lease.id).await().value().granted_ttl() == 10min, "a future has its times");
     const auto session = client.session_resume_async(lease.id).await().value();
     CHECK(session.lease() == lease.id && session.time_left() > 1min, "it is resumed");
     const auto context = session.context();

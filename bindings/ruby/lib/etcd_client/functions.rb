@@ -388,6 +388,8 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_lease_keep_alive: [%i[pointer pointer int64 pointer pointer], :int32],
     etcd_lease_keep_alive_async: [%i[pointer pointer int64], :pointer],
     etcd_lease_get: [%i[pointer pointer int64 int pointer pointer], :int32],
+    etcd_lease_get_async: [%i[pointer pointer int64 int], :pointer],
+    etcd_future_take_lease_info: [%i[pointer pointer pointer], :int32],
     etcd_lease_list: [%i[pointer pointer pointer pointer], :int32],
     etcd_future_take_lease: [%i[pointer pointer pointer pointer], :int32],
     etcd_lease_info_ttl_ms: [[:pointer], :int64],

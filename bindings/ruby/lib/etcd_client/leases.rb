@@ -22,12 +22,11 @@ module EtcdClient
     def get(lease, keys: false, **limits)
       id = Arguments.lease("lease", lease)
       keys = Arguments.on?("keys", keys)
-      @calls.run(:etcd_lease_get, id, Arguments.flag("keys", keys), **limits) do |place|
-        Output.take(place, :etcd_lease_info_free) do |info|
-          names = Array.new(Native.etcd_lease_info_key_count(info)) { |index| Output.bytes(:etcd_lease_info_key, info, index) } if keys
-          Lease.new(id, Native.etcd_lease_info_ttl_ms(info) / 1000, Native.etcd_lease_info_granted_ttl_ms(info) / 1000, names).freeze
-        end
+      result = Result.new(:etcd_future_take_lease_info, :etcd_lease_info_free) do |info|
+        names = Array.new(Native.etcd_lease_info_key_count(info)) { |index| Output.bytes(:etcd_lease_info_key, info, index) } if keys
+        Lease.new(id, Native.etcd_lease_info_ttl_ms(info) / 1000, Native.etcd_lease_info_granted_ttl_ms(info) / 1000, names).freeze
       end
+      @calls.finish(result, :etcd_lease_get_async, id, Arguments.flag("keys", keys), **limits)
     end
 
     # The ids of all leases.

@@ -78,6 +78,13 @@ impl Session {
 }
 
 impl Client {
+    /// With the default TTL and no value.
+    pub fn lock_async(&self, name: impl AsRef<[u8]>) -> Future {
+        let (name, value) = (bytes(&name), bytes(&""));
+        // SAFETY: everything lives for the call.
+        Future::of(unsafe { etcd_client_lock_async(self.raw(), raw(None), name.0, name.1, value.0, value.1, 0) })
+    }
+
     pub fn lock(
         &self,
         context: Option<&Context>,

@@ -225,3 +225,15 @@ fn a_lock_does_not_take_over_a_late_entry_whose_delete_is_on_its_way() {
         assert!(session.acquire(None, "job", "").expect("the lock").revision() > late_revision);
     });
 }
+
+#[test]
+fn locks_with_sessions_of_their_own_ask_for_32_leases_at_a_time() {
+    on_cluster(|world| {
+        treat_at(world, &[0], Grant, ServeAfter(ms(100)));
+        let client = client_of(world, &[0]);
+        let locks: Vec<_> = (0..100).map(|number| client.lock_async(format!("job{number}"))).collect();
+        sleep(ms(50));
+        assert_eq!(times_of(world, Grant).len(), 32);
+        locks.into_iter().for_each(|lock| drop(lock.finish_lock().expect("a lock")));
+    });
+}
