@@ -25,6 +25,7 @@ from tests.v3.support import WAIT, V3Test, resources, until
 
 IS_WHOLE = os.environ.get("ETCD_TEST_INTERRUPTS") == "all"
 TTL = 600  #: longer than a test waits, so what disappears was released
+LIBRARY_CLIENTS = []
 
 
 async def done(result):
@@ -53,9 +54,11 @@ def setUpModule():
 def tearDownModule():
     """The subjects were dropped without a close, so whatever has leaked keeps its lease, threads or descriptors.
 
-    This is checked once, because the library looks again after 8 s for the lease of a grant that was cancelled.
+    This is checked once, because a revocation can overtake a grant that was cancelled. The library then tries again after 8 s,
+    provided that its client still exists.
     """
     until(lambda: leases() <= BEFORE[0])
+    LIBRARY_CLIENTS.clear()
     gc.collect()
     until(lambda: resources() <= BEFORE[1])
 
@@ -81,6 +84,7 @@ class Scenarios:
             with warnings.catch_warnings():
                 warnings.simplefilter("ignore")  # of coroutines that were never awaited, and of what was not closed
                 self.drive(scenario())
+                LIBRARY_CLIENTS.append(self.subject._core.handle_if_open)
                 del self.subject
                 gc.collect()
         finally:
