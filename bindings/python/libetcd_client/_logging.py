@@ -82,12 +82,6 @@ def deliver_with(scheduler: Scheduler) -> None:
     scheduler.repeat(step, 0.1)
 
 
-def deliver_for_greenlet() -> None:
-    """Passes on at once what waits for that greenlet, if this is its thread."""
-    if _process_with_greenlet == os.getpid() and thread_id() == _IMPORTING_THREAD:
-        _deliver()
-
-
 def _deliver_on_courier() -> None:
     while _messages and _process_with_greenlet != os.getpid():
         try:
@@ -110,7 +104,8 @@ def _deliver() -> None:
 def _deliver_at_exit() -> None:
     if (courier := existing("log")) is not None:
         courier.flush(_SECONDS_AT_EXIT)
-    deliver_for_greenlet()
+    if _process_with_greenlet == os.getpid():
+        _deliver()
 
 
 _LOG = callback(LogFn, lambda logger, level, message: _messages.append((os.getpid(), logger, level, message)))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Literal, Optional, overload
 
-from . import _client_base, _cluster, _logging, _reachability, locks, sessions
+from . import _client_base, _cluster, _reachability, locks, sessions
 from ._arguments import Seconds, Value
 from ._calls import blocking
 from ._config import Endpoints, Settings
@@ -83,7 +83,6 @@ class Client(_client_base.ClientBase, Keys):
         Without a `timeout`, it then waits until the library's threads have exited.
         """
         beside_greenlets(self._closing(timeout))
-        _logging.deliver_for_greenlet()
 
     def __enter__(self) -> Client:
         return self
