@@ -6,9 +6,8 @@ from functools import cache
 from documents import ROOT, blocks_of
 
 # Where variables of the environment are read.
-SOURCES = [
-    "bindings/go/etcd/*_test.go", "bindings/python/tests/**/*.py", "bindings/ruby/test/**/*.rb","CMakeLists.txt", "packaging/cmake/*", "packaging/python/*.py", "bindings/python/libetcd_client/**/*.py",
-           "bindings/etcd-cpp-api/include/**/*.hpp",
+SOURCES = ["CMakeLists.txt", "packaging/cmake/*", "packaging/python/*.py", "bindings/python/libetcd_client/**/*.py",
+           "bindings/etcd-cpp-api/include/**/*.hpp", "bindings/go/etcd/*_test.go", "bindings/python/tests/**/*.py", "bindings/ruby/test/**/*.rb",
            "Makefile", "tests/*.mk", "build.rs", "scripts/*", "examples-c/**/*.[ch]", "cli/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
 # Names that are no call: the pkg-config packages and the crate.
 NOT_OF_THE_API = {"etcd_client", "etcd_client_apiv3"}
