@@ -4,8 +4,8 @@
 
 #include "command_line.h"
 
-/* Returns only if the words are no such command. The process becomes etcdutl if that has the command and is installed.
- * Otherwise it exits with the other program's name, whatever the flags. */
+/* Returns only if the words are no such command. The process becomes etcdutl if that has the command and is installed,
+ * and --compat names a version. Otherwise it exits with the other program's name, whatever the flags. */
 void leave_if_not_offered(int count, const struct word *words);
 
 #endif
