@@ -117,6 +117,7 @@ const SECTIONS: &[&str] = &[
     "kv/write_options",
     "kv/txn",
     "kv/mod",
+    "kv/many",
     "kv/response",
     "border/key_value",
     "kv/scan",

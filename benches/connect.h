@@ -21,14 +21,24 @@ static inline void ignore_call(void *user_data, etcd_call *call)
     (void)call;
 }
 
+static inline void set_from_argument(etcd_config *config, int argc, char **argv, const char *name)
+{
+    const char *value = text_argument(argc, argv, name, NULL);
+    if (value != NULL) must(etcd_config_set(config, name, value, ETCD_STRLEN, NULL), name, NULL);
+}
+
 static inline etcd_client *connect_client(const char *url, int argc, char **argv)
 {
     const char *authority = text_argument(argc, argv, "ca", NULL), *receipts = text_argument(argc, argv, "receipts", NULL);
+    const char *certificate = text_argument(argc, argv, "cert", NULL);
     etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
     etcd_error *error = NULL;
     must(etcd_config_add_endpoint(config, url), url, NULL);
     if (authority != NULL) must(etcd_config_add_ca_file(config, authority), authority, NULL);
+    if (certificate != NULL) must(etcd_config_set_client_cert_files(config, certificate, text_argument(argc, argv, "key", NULL)), certificate, NULL);
+    set_from_argument(config, argc, argv, "batch_reads");
+    set_from_argument(config, argc, argv, "batch_writes");
     if (number_argument(argc, argv, "quorum", 0) != 0) must(etcd_config_set_quorum_reads(config, 1), "quorum", NULL);
     if (receipts != NULL) must(etcd_config_set_receipts(config, receipts, ETCD_STRLEN), "receipts", NULL);
     if (number_argument(argc, argv, "nearest", 0) != 0) must(etcd_config_set_selection_mode(config, ETCD_SELECT_NEAREST), "nearest", NULL);

@@ -11,6 +11,8 @@ from page import Data, median, short, table  # noqa: E402
 
 SUBJECT = "kv"
 WORKLOADS = {"get": "get of 100 bytes", "large": "get of 10 KB", "put": "put of 100 bytes", "range": "range of 1000 keys"}
+# Where the programs have another name for it.
+PROGRAM_WORKLOADS = {"get": "own", "range": "directory"}
 PEERS = {"go": "Go's clientv3", "grpc": "gRPC C++"}
 
 Cell = dict[str, Any]

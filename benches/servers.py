@@ -1,4 +1,4 @@
-"""The servers that are asked: the null server, and etcds with their data in memory. All end with this process."""
+"""The servers that are asked: the null server, etcds with their data in memory, and a cluster on a disk. All end with this process."""
 import base64
 import http.client
 import json
@@ -7,14 +7,16 @@ import random
 import signal
 import ssl
 import subprocess
+import tempfile
 import time
 import urllib.parse
 from pathlib import Path
 from typing import Any
 
-from building import REPOSITORY, say
+from building import PROGRAMS, REPOSITORY, say
 
 VALUE, LARGE, DIRECTORY_CHILDREN = "v" * 100, "v" * 10240, 1000
+OWN_KEYS = 256
 HISTORY_EVENTS = 900  # etcd keeps 1000
 
 
@@ -37,14 +39,18 @@ def die_with_parent():
     ctypes.CDLL(None).prctl(pr_set_pdeathsig, signal.SIGKILL)
 
 
+def processor_seconds_of(pid: int) -> float:
+    fields = Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
 class Server:
     def __init__(self, process, url, authority=None, is_null=False):
         self.process, self.url, self.authority, self.is_null = process, url, authority, is_null
         self.pid = process.pid
 
     def processor_seconds(self):
-        fields = Path(f"/proc/{self.pid}/stat").read_text().rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        return processor_seconds_of(self.pid)
 
     def pin(self, processors):
         for task in os.listdir(f"/proc/{self.pid}/task"):
@@ -129,6 +135,47 @@ class Etcd(Server):
         self.process.communicate()
 
 
+class Cluster(Server):
+    """Three members of etcd with client certificates, and with their data on the disk of the build."""
+
+    def __init__(self, version: str) -> None:
+        PROGRAMS.mkdir(parents=True, exist_ok=True)
+        self.folder = tempfile.TemporaryDirectory(dir=PROGRAMS)
+        self.files = {"ca": f"{self.folder.name}/client-ca.pem", "cert": f"{self.folder.name}/client.pem", "key": f"{self.folder.name}/client.key"}
+        self.make_client_certificate()
+        flags = ["--log-level=error", "--client-cert-auth", f"--trusted-ca-file={self.files['ca']}", "--quota-backend-bytes=8000000000"]
+        script = r'printf "%s\n" "$ETCD_PIDS" "$ETCD_ENDPOINTS" "$ETCDCTL_CACERT"; cat'
+        options = ["--members", "3", "--tls", *(word for flag in flags for word in ("--flag", flag))]
+        environment = os.environ | {"ETCD_TEST_SERVER": version, "TMPDIR": self.folder.name}
+        process = subprocess.Popen([REPOSITORY / "scripts/with-etcd", *options, "sh", "-c", script],
+                                   stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment)
+        assert process.stdout is not None
+        pids, urls, authority = (process.stdout.readline().strip() for _ in range(3))
+        if not pids:
+            raise SystemExit(f"the cluster of etcd {version} did not start")
+        super().__init__(process, urls, authority)
+        self.pids = list(map(int, pids.split()))
+        self.files["ca"] = authority
+
+    def make_client_certificate(self) -> None:
+        new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"]
+        signed = ["-CA", "client-ca.pem", "-CAkey", "client-ca.key", "-addext", "basicConstraints=CA:FALSE"]
+        for command in ([*new, "-subj", "/CN=ca", "-keyout", "client-ca.key", "-out", "client-ca.pem"],
+                        [*new, "-subj", "/CN=bench", "-keyout", "client.key", "-out", "client.pem", *signed]):
+            subprocess.run(command, cwd=self.folder.name, check=True, capture_output=True)
+
+    def arguments(self) -> list[str]:
+        """What a program of the benchmarks needs to connect."""
+        return [self.url, *(f"{name}={path}" for name, path in self.files.items())]
+
+    def processor_seconds(self) -> float:
+        return sum(map(processor_seconds_of, self.pids))
+
+    def stop(self) -> None:
+        self.process.communicate()
+        self.folder.cleanup()
+
+
 def put(connection, key, value):
     body = urllib.parse.urlencode({"value": value})
     connection.request("PUT", f"/v2/keys{key}", body, {"Content-Type": "application/x-www-form-urlencoded"})
@@ -179,6 +226,8 @@ def preload_v3(server):
     connection = server.connection()
     put_v3("/bench/value", VALUE)
     put_v3("/bench/large", LARGE)
+    for thread in range(OWN_KEYS):
+        put_v3(f"/bench/own-{thread}", VALUE)
     for child in range(DIRECTORY_CHILDREN):
         put_v3(f"/bench/directory/child-{child:06}", f"value-{child:06}-0123456789abcdef012345")
 

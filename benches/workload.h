@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-typedef enum workload { GET, PUT, LARGE, DIRECTORY, LISTING, WATCH } workload;
+typedef enum workload { GET, PUT, LARGE, DIRECTORY, LISTING, WATCH, OWN } workload;
 
 #define VALUE_LENGTH 100
 #define LARGE_LENGTH 10240
@@ -26,6 +26,7 @@ static const struct {
     [DIRECTORY] = {"directory", "/bench/directory", 0, DIRECTORY_CHILDREN},
     [LISTING] = {"listing", "/bench/listing", 0, LISTING_CHILDREN},
     [WATCH] = {"watch", "/bench/watch", 0, 0},
+    [OWN] = {"own", "/bench/own", VALUE_LENGTH, 0},
 };
 
 static inline workload workload_named(const char *name)
@@ -36,10 +37,10 @@ static inline workload workload_named(const char *name)
     exit(2);
 }
 
-/* Each thread puts a key of its own. */
+/* Each thread has a key of its own, except in the workloads that the null servers know. */
 static inline void write_key(char key[KEY_SIZE], workload workload, unsigned thread)
 {
-    if (workload == PUT) snprintf(key, KEY_SIZE, "%s-%u", workloads[workload].key, thread);
+    if (workload == PUT || workload == OWN) snprintf(key, KEY_SIZE, "%s-%u", workloads[workload].key, thread);
     else snprintf(key, KEY_SIZE, "%s", workloads[workload].key);
 }
 

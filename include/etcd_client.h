@@ -2166,6 +2166,20 @@ ETCD_API uint64_t etcd_error_api_index(const struct etcd_error *error);
 ETCD_API etcd_outcome etcd_error_outcome(const struct etcd_error *error);
 
 /**
+ * Returns how many keys etcd_kv_put_many has written, from the start of its list. Returns 0 for any other call, and after
+ * ETCD_ERR_PANIC and ETCD_ERR_INTERNAL, when only the outcome is known.
+ */
+ETCD_API
+size_t etcd_error_written_count(const struct etcd_error *error);
+
+/**
+ * Returns how many keys after those of etcd_error_written_count may have been written. They are one transaction, so either
+ * all of them were or none was.
+ */
+ETCD_API
+size_t etcd_error_maybe_written_count(const struct etcd_error *error);
+
+/**
  * Returns the key's current state after ETCD_ERR_CONDITION, borrowed from the error. Returns NULL if the key does not
  * exist, and for any other status. etcd_error_api_index is the store's revision at which that state was read.
  */
@@ -5235,6 +5249,81 @@ etcd_status etcd_future_take_kv_response(struct etcd_future *future,
                                          struct etcd_error **error);
 
 /**
+ * Reads `count` keys at one revision, with up to 128 of them in each request. `key_lens` has the length of each key, or is
+ * NULL if all are NUL-terminated. `options` and `response` may be NULL. The caller frees the response with
+ * etcd_kv_response_free. Any number of threads may call it at once.
+ *
+ * etcd_kv_response_get(response, i) is the key-value of keys[i], or NULL if that key is missing. etcd_kv_response_len is
+ * `count`, etcd_kv_response_count the number of keys found, and etcd_kv_response_revision the revision that they show,
+ * or 0 for an empty list.
+ *
+ * Of the options it takes _set_revision, _set_serializable and _set_keys_only. Without _set_revision it begins again if
+ * its revision is compacted, up to nine times. If the context is NULL or has no deadline, each request gets the client's
+ * request timeout. etcd_config_set_max_response_bytes also holds for each request.
+ *
+ * Statuses as for etcd_kv_get, and:
+ * ETCD_ERR_INVALID_ARGUMENT: keys is NULL, a key is NULL or empty, or another option is set. Nothing was sent.
+ * ETCD_ERR_TOO_LARGE: the keys and their values have more than 4 GiB.
+ */
+ETCD_API
+etcd_status etcd_kv_get_many(struct etcd_client *client,
+                             const struct etcd_context *context,
+                             const char *const *keys,
+                             const size_t *key_lens,
+                             size_t count,
+                             const struct etcd_kv_get_options *options,
+                             struct etcd_kv_response **response,
+                             struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_get_many asynchronously; see etcd_kv_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_get_many_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           const char *const *keys,
+                                           const size_t *key_lens,
+                                           size_t count,
+                                           const struct etcd_kv_get_options *options);
+
+/**
+ * Sets `count` keys in their order, with up to 128 of them in each request. The keys of one request get one revision, and
+ * the response has that of the last, or 0 for an empty list. If a key occurs twice, its later value stays. `value_lens` is
+ * like `key_lens`. Of the options it takes _set_lease. Lengths, context, response and threads are as for etcd_kv_get_many.
+ *
+ * It is not atomic, and stops at the first failure. Then the first etcd_error_written_count keys were written, the next
+ * etcd_error_maybe_written_count may have been, and the others were not. The outcome is ETCD_NOT_APPLIED only if both
+ * numbers are 0.
+ *
+ * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
+ * ETCD_ERR_INVALID_ARGUMENT: keys or values is NULL, a key is NULL or empty, or another option is set. Nothing was sent.
+ */
+ETCD_API
+etcd_status etcd_kv_put_many(struct etcd_client *client,
+                             const struct etcd_context *context,
+                             const char *const *keys,
+                             const size_t *key_lens,
+                             const char *const *values,
+                             const size_t *value_lens,
+                             size_t count,
+                             const struct etcd_kv_put_options *options,
+                             struct etcd_kv_response **response,
+                             struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_put_many asynchronously; see etcd_kv_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_put_many_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           const char *const *keys,
+                                           const size_t *key_lens,
+                                           const char *const *values,
+                                           const size_t *value_lens,
+                                           size_t count,
+                                           const struct etcd_kv_put_options *options);
+
+/**
  * Returns the store's revision at the time of the response, also for a read of an older revision. After a write, it is
  * the mod revision that the write gave. For a page of a scan, it is the revision that the whole scan shows.
  */
@@ -5270,7 +5359,8 @@ ETCD_API bool etcd_kv_response_succeeded(const struct etcd_kv_response *response
 ETCD_API size_t etcd_kv_response_len(const struct etcd_kv_response *response);
 
 /**
- * Returns a key-value, borrowed from the response, or NULL if index is out of range.
+ * Returns a key-value, borrowed from the response, or NULL if index is out of range, or is that of a key which
+ * etcd_kv_get_many did not find.
  */
 ETCD_API const struct etcd_kv *etcd_kv_response_get(const struct etcd_kv_response *response, size_t index);
 
@@ -5310,7 +5400,7 @@ ETCD_API struct etcd_kv_response *etcd_kv_response_clone(const struct etcd_kv_re
  *
  * For each of the etcd_kv_response_len key-values, the block has six int64_t in the machine's byte order: key length,
  * value length, version, create revision, mod revision, lease. After all these numbers come the bytes, without
- * separators: key, value, key, value.
+ * separators: key, value, key, value. For a key that etcd_kv_get_many did not find, all six numbers are 0.
  */
 ETCD_API const char *etcd_kv_response_packed(const struct etcd_kv_response *response, size_t *len);
 

@@ -33,6 +33,7 @@ var workloads = map[string]workload{
 	"directory": {"/bench/directory", 0, 1000},
 	"listing":   {"/bench/listing", 0, 100000},
 	"watch":     {"/bench/watch", 0, 0},
+	"own":       {"/bench/own", 100, 0},
 }
 
 var putValue = strings.Repeat("p", 100)
@@ -46,7 +47,7 @@ type caller struct {
 	overV3   func(*caller) bool // nil where the v2 client is measured
 	name     string
 	workload workload
-	putKey   string
+	ownKey   string
 	first    uint64
 	calls    uint64
 	watcher  client.Watcher
@@ -61,7 +62,7 @@ func (c *caller) call(event uint64) bool {
 	var err error
 	switch c.name {
 	case "put":
-		response, err = c.keys.Set(context.Background(), c.putKey, putValue, nil)
+		response, err = c.keys.Set(context.Background(), c.ownKey, putValue, nil)
 	case "watch":
 		if event == c.first {
 			c.watcher = c.keys.Watcher(c.workload.key, &client.WatcherOptions{AfterIndex: event - 1})
@@ -96,7 +97,7 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 	}
 	callerOf := func(number int) *caller {
 		caller := maker
-		caller.putKey, caller.first = caller.workload.key+"-"+strconv.Itoa(number), first
+		caller.ownKey, caller.first = caller.workload.key+"-"+strconv.Itoa(number), first
 		return &caller
 	}
 	if calls := uint64(arguments.number("calls", 0)); calls > 0 {

@@ -3,6 +3,7 @@
 //	bench-go WORKLOAD GOROUTINES SECONDS URL [NAME=VALUE...]    as benches/measure.h
 //	bench-go idle|follow|fan-out N URL [NAME=VALUE...]          as benches/watches.c
 //	bench-go watchers|state|mirror KEYS URL changes=N           as benches/kv_watches.c; needs the tag v3
+//	bench-go stream KEYS URL                                    as benches/scan.c, by RangeStream; needs the tag v3
 //
 // ca=FILE is the authority of an https URL. pool=wide keeps 256 idle connections instead of net/http's 2. Built with the
 // tag v3, the calls are those of the v3 client.
@@ -24,6 +25,9 @@ import (
 
 // watchOverV3 is set with the tag v3.
 var watchOverV3 func(workload, url string, keys, changes int)
+
+// streamOverV3 is set with the tag v3.
+var streamOverV3 func(url string, keys int)
 
 // arguments are those of the form NAME=VALUE.
 type arguments map[string]string
@@ -88,6 +92,8 @@ func main() {
 		follow(connect(os.Args[3], arguments), uint64(count), uint64(arguments.number("burst", float64(count))), after, key)
 	case "fan-out":
 		fanOut(connect(os.Args[3], arguments), count, int(arguments.number("events", 50)), key, arguments.text("set", key), after)
+	case "stream":
+		streamOverV3(os.Args[3], count)
 	case "watchers", "state", "mirror":
 		watchOverV3(name, os.Args[3], count, int(arguments.number("changes", 0)))
 	default:

@@ -4,8 +4,11 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"strconv"
+	"strings"
 
+	"go.etcd.io/etcd/client/pkg/v3/transport"
 	client "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
 )
@@ -21,10 +24,22 @@ func addOne(stm concurrency.STM) error {
 	return nil
 }
 
+// clientTLS is nil without the arguments ca, cert and key.
+func clientTLS(arguments arguments) *tls.Config {
+	if arguments["cert"] == "" {
+		return nil
+	}
+	config, err := transport.TLSInfo{TrustedCAFile: arguments["ca"], CertFile: arguments["cert"], KeyFile: arguments["key"]}.ClientConfig()
+	if err != nil {
+		panic(err)
+	}
+	return config
+}
+
 // overV3 makes the Go client of etcd v3 as it comes, and calls as a program does that was written for it: a directory is all
 // that begins with its name. Gets are linearizable with quorum=1. With stm=1, each call raises one counter.
 func overV3(url string, arguments arguments) func(*caller) bool {
-	keys, err := client.New(client.Config{Endpoints: []string{url}})
+	keys, err := client.New(client.Config{Endpoints: strings.Split(url, ","), TLS: clientTLS(arguments)})
 	if err != nil {
 		panic(err)
 	}
@@ -41,14 +56,18 @@ func overV3(url string, arguments arguments) func(*caller) bool {
 	ofPrefix := append([]client.OpOption{client.WithPrefix()}, ofKey...)
 	return func(c *caller) bool {
 		if c.name == "put" {
-			answer, err := keys.Put(context.Background(), c.putKey, putValue)
+			answer, err := keys.Put(context.Background(), c.ownKey, putValue)
 			return err == nil && answer.Header.Revision > 0
 		}
 		options, count, length := ofKey, 1, c.workload.valueLength
 		if c.workload.children > 0 {
 			options, count, length = ofPrefix, c.workload.children, childLength
 		}
-		answer, err := keys.Get(context.Background(), c.workload.key, options...)
+		key := c.workload.key
+		if c.name == "own" {
+			key = c.ownKey
+		}
+		answer, err := keys.Get(context.Background(), key, options...)
 		if err != nil || answer.Header.Revision <= 0 || len(answer.Kvs) != count {
 			return false
 		}

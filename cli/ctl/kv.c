@@ -19,6 +19,41 @@ static int print_and_free(enum operation_kind kind, etcd_kv_response *response)
     return CTL_OK;
 }
 
+/* `options` become those of the scan. */
+static int get_in_pages(const struct command_line *line, etcd_kv_get_options *options)
+{
+    const char *key = line->arguments[0].text;
+    int64_t limit = flag_number(line, LIMIT, 0), left = limit > 0 && limit < INT64_MAX ? limit : INT64_MAX - 1;
+    etcd_kv_get_options *counting = range_options(line);
+    etcd_kv_response *counted = NULL, *page = NULL;
+    etcd_kv_scan *scan = NULL;
+    etcd_error *error = NULL;
+    bool has_keys = false;
+
+    /* A scan without keys has no page, and so neither a header nor a count. */
+    etcd_kv_get_options_set_count_only(counting, 1);
+    check(etcd_kv_get(client(), NULL, key, ETCD_STRLEN, counting, &counted, &error), &error);
+    etcd_kv_get_options_free(counting);
+    if (flag_number(line, REV, 0) <= 0) etcd_kv_get_options_set_revision(options, etcd_kv_response_revision(counted));
+    /* One more key tells whether the limit has left any out. */
+    etcd_kv_get_options_set_limit(options, left + 1);
+    check(etcd_kv_scan_new(client(), key, ETCD_STRLEN, options, 0, &scan, &error), &error);
+    etcd_kv_get_options_free(options);
+
+    begin_get(counted);
+    while (check(etcd_kv_scan_next(scan, NULL, &page, &error), &error), page != NULL) {
+        for (size_t i = 0; i < etcd_kv_response_len(page) && left-- > 0; i++) {
+            print_found(etcd_kv_response_get(page, i), !has_keys);
+            has_keys = true;
+        }
+        etcd_kv_response_free(page);
+    }
+    end_get(has_keys, left < 0, etcd_kv_response_count(counted));
+    etcd_kv_scan_free(scan);
+    etcd_kv_response_free(counted);
+    return CTL_OK;
+}
+
 int ctl_get(const struct command_line *line)
 {
     etcd_kv_get_options *options = get_options(line);
@@ -27,6 +62,7 @@ int ctl_get(const struct command_line *line)
 
     if (is_on(line, COUNT_ONLY) && output.format == SIMPLE) fail(CTL_BAD_ARGUMENTS, "--count-only needs -w fields or -w json");
     if (output.is_value_only && output.format != SIMPLE) fail(CTL_BAD_ARGUMENTS, "--print-value-only needs -w simple");
+    if (is_on(line, STREAM) && !is_on(line, COUNT_ONLY) && !line->flags[SORT_BY] && !line->flags[ORDER]) return get_in_pages(line, options);
     check(etcd_kv_get(client(), NULL, line->arguments[0].text, ETCD_STRLEN, options, &response, &error), &error);
     etcd_kv_get_options_free(options);
     return print_and_free(GET, response);

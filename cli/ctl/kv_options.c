@@ -11,19 +11,27 @@ const char *range_end_of(const struct command_line *line, int index, size_t *len
     return has_end ? line->arguments[index].text : is_open ? "\0" : NULL;
 }
 
-etcd_kv_get_options *get_options(const struct command_line *line)
+etcd_kv_get_options *range_options(const struct command_line *line)
 {
-    /* In the order of etcd_kv_field. */
-    static const char *const fields[] = {"KEY", "VERSION", "CREATE", "MODIFY", "VALUE", NULL};
-    static const char *const orders[] = {"ASCEND", "DESCEND", NULL}, *const consistencies[] = {"l", "s", NULL};
+    static const char *const consistencies[] = {"l", "s", NULL};
     etcd_kv_get_options *options = etcd_kv_get_options_new();
     size_t end_length = 0;
     const char *end = range_end_of(line, 1, &end_length);
 
-    if (is_on(line, KEYS_ONLY) && is_on(line, COUNT_ONLY)) fail(CTL_BAD_ARGUMENTS, "--keys-only and --count-only exclude each other");
     etcd_kv_get_options_set_range_end(options, end, end_length);
     if (flag_number(line, REV, 0) > 0) etcd_kv_get_options_set_revision(options, flag_number(line, REV, 0));
     etcd_kv_get_options_set_serializable(options, flag_choice(line, CONSISTENCY, consistencies));
+    return options;
+}
+
+etcd_kv_get_options *get_options(const struct command_line *line)
+{
+    /* In the order of etcd_kv_field. */
+    static const char *const fields[] = {"KEY", "VERSION", "CREATE", "MODIFY", "VALUE", NULL};
+    static const char *const orders[] = {"ASCEND", "DESCEND", NULL};
+    etcd_kv_get_options *options = range_options(line);
+
+    if (is_on(line, KEYS_ONLY) && is_on(line, COUNT_ONLY)) fail(CTL_BAD_ARGUMENTS, "--keys-only and --count-only exclude each other");
     etcd_kv_get_options_set_count_only(options, is_on(line, COUNT_ONLY));
     /* etcd counts the whole range, whatever the other flags say. */
     if (is_on(line, COUNT_ONLY)) return options;

@@ -11,6 +11,8 @@ const char *range_end_of(const struct command_line *line, int index, size_t *len
 
 /* The caller frees the results. A setter that failed makes the call with them fail. */
 etcd_kv_get_options *get_options(const struct command_line *line);
+/* Only the range, the revision and the consistency of a get. */
+etcd_kv_get_options *range_options(const struct command_line *line);
 etcd_kv_put_options *put_options(const struct command_line *line);
 /* `key` receives the key to use with them. */
 etcd_kv_delete_options *delete_options(const struct command_line *line, struct word *key);

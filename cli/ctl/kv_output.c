@@ -49,16 +49,40 @@ static void print_kvs(const char *name, int tag, const etcd_kv_response *respons
     close_list();
 }
 
+static void print_totals(bool more, int64_t count)
+{
+    if (prints_messages()) {
+        message_flag("more", 3, more);
+        message_number("count", 4, count);
+    } else if (output.format == FIELDS) {
+        field("More", "%s", bool_text(more));
+        field_number("Count", count);
+    }
+}
+
 static void print_get(const etcd_kv_response *response)
 {
     print_kvs("kvs", 2, response, false);
-    if (prints_messages()) {
-        message_flag("more", 3, etcd_kv_response_more(response));
-        message_number("count", 4, etcd_kv_response_count(response));
-    } else if (output.format == FIELDS) {
-        field("More", "%s", bool_text(etcd_kv_response_more(response)));
-        field_number("Count", etcd_kv_response_count(response));
-    }
+    print_totals(etcd_kv_response_more(response), etcd_kv_response_count(response));
+}
+
+void begin_get(const etcd_kv_response *first)
+{
+    open_message(NULL, 1);
+    if (output.format != SIMPLE) print_header("header", header_of_kv(first));
+}
+
+void print_found(const etcd_kv *kv, bool is_first)
+{
+    if (is_first) open_list("kvs");
+    print_kv(NULL, 2, kv, false);
+}
+
+void end_get(bool has_keys, bool more, int64_t count)
+{
+    if (has_keys) close_list();
+    print_totals(more, count);
+    close_message();
 }
 
 static void print_put(const etcd_kv_response *response)

@@ -67,4 +67,9 @@ void protobuf_close(void)
     if (depth > 0) protobuf_bytes(part.tag, part.bytes, part.length);
     else if (part.length > 0) fwrite(part.bytes, 1, part.length, stdout);
     free(part.bytes);
+    /* The outermost message has no length, and can be of any size. */
+    if (depth == 1) {
+        fwrite(parts[0].bytes, 1, parts[0].length, stdout);
+        parts[0].length = 0;
+    }
 }

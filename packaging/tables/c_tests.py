@@ -78,6 +78,7 @@ SAMPLES = {
     "url": "sample_url()",
     "char *": "(char[1]){0}",
     "const char *": '"a"',
+    "const char *const *": '(const char *[]){"a"}',
     "etcd_drop_fn": "sample_drop",
     "etcd_protocol": "ETCD_PROTOCOL_AUTO",
 }
@@ -240,7 +241,7 @@ def object_of(parameter: api.Parameter) -> str:
 
 def is_input(parameter: api.Parameter) -> bool:
     is_callback = parameter.type.endswith("_fn") and parameter.type != "etcd_drop_fn"
-    return is_callback or parameter.type in ("const char *", *SAMPLE_OBJECTS)
+    return is_callback or parameter.type in ("const char *", "const char *const *", *SAMPLE_OBJECTS)
 
 
 def is_output(parameter: api.Parameter) -> bool:

@@ -28,6 +28,8 @@ pub struct Call<T> {
     is_write: bool,
     admission: Admission,
     may_use_lane: bool,
+    /// Whether a NULL context limits the whole call to the request timeout.
+    has_default_timeout: bool,
     trace: Option<Arc<Trace>>,
 }
 
@@ -40,8 +42,6 @@ enum Admission {
     Later(Queue),
     /// Nothing. It needs the background thread, and spends its time waiting, so it takes no lane and no place from others.
     Background,
-    /// Like `Background`, and a NULL context means no time limit.
-    Unlimited,
 }
 
 impl<T> Call<T> {
@@ -55,6 +55,7 @@ impl<T> Call<T> {
             is_write,
             admission,
             may_use_lane: true,
+            has_default_timeout: true,
             trace: None,
         }
     }
@@ -104,7 +105,12 @@ impl<T> Call<T> {
 
     /// For a call that may wait for any length of time. It runs on the background thread.
     pub fn unlimited(self) -> Call<T> {
-        Call { admission: Admission::Unlimited, ..self }
+        self.on_background_thread().without_default_timeout()
+    }
+
+    /// For a call that limits each of its requests itself.
+    pub fn without_default_timeout(self) -> Call<T> {
+        Call { has_default_timeout: false, ..self }
     }
 
     pub fn is_write(&self) -> bool {
@@ -118,10 +124,7 @@ impl<T> Call<T> {
 
     /// The context under which the call runs on the background thread.
     fn context(&self, client: &Client, parent: Option<&Context>) -> Context {
-        match self.admission {
-            Admission::Unlimited => Context::for_call(parent, None),
-            Admission::Queued(_) | Admission::Background | Admission::Later(_) => client.call_context(parent),
-        }
+        if self.has_default_timeout { client.call_context(parent) } else { Context::for_call(parent, None) }
     }
 
     /// Makes what `Client::start` shares with the application's future.
@@ -189,6 +192,8 @@ impl Client {
                 self.start_lane_cleanup();
                 result
             }
+            // Permits exist to save descriptors, of which a native call needs none.
+            Err(body) if matches!(queue, Queue::Native(_)) => self.background.run(|pool| body(pool.unbounded()))?,
             Err(body) => self.background.run(body)?,
         }
     }
@@ -203,7 +208,7 @@ impl Client {
             let admitted_call = async move {
                 let _admitted = match call.admission {
                     Admission::Queued(queue) => Some(admit(&cluster, &state.admission, Some(&context), queue).await?),
-                    Admission::Later(_) | Admission::Background | Admission::Unlimited => None,
+                    Admission::Later(_) | Admission::Background => None,
                 };
                 let needs_permit = matches!(call.admission, Admission::Queued(Queue::General(_)));
                 let caller = Caller::new(cluster, if needs_permit { pool } else { pool.unbounded() }, Some(context));

@@ -13,6 +13,7 @@ use crate::cluster::caller::Boxed;
 use crate::common::error::Result;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::kv::KvCall;
+use crate::types::kv::many::{ManyGets, ManyPuts};
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::response::{KvResponse, PageClaim, Pages};
 use crate::types::lease::LeaseCall;
@@ -20,7 +21,7 @@ use crate::types::value::Value;
 use crate::v3::kv::KvRequest;
 use crate::v3::procedure::Procedure;
 use crate::v3::scan::Cursor;
-use crate::v3::{Api, kv, lease, scan};
+use crate::v3::{Api, batch, lease, scan};
 
 impl Client {
     /// Encodes a call. The request borrows nothing from the caller.
@@ -36,13 +37,21 @@ impl Client {
     pub fn kv_call(&self, call: &KvCall<'_>) -> Result<Call<Box<KvResponse>>> {
         let request = self.request_with_receipt(call)?;
         let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
-        let call =
-            Call::new(
-                request.effect.is_write(),
-                |dispatcher| async move { kv::run(&dispatcher.into_v3(), &request).await },
-            );
+        let call = Call::new(request.effect.is_write(), |dispatcher| async move {
+            batch::run(&dispatcher.into_v3(), &request).await
+        });
         Ok(call.in_queue(Queue::Native(answered_by)))
     }
+}
+
+pub fn get_many(gets: ManyGets) -> Call<Box<KvResponse>> {
+    let call = Call::read(|dispatcher| async move { batch::many::get(&dispatcher.into_v3(), &gets).await });
+    call.native().without_default_timeout()
+}
+
+pub fn put_many(puts: ManyPuts) -> Call<Box<KvResponse>> {
+    let call = Call::write(|dispatcher| async move { batch::many::put(&dispatcher.into_v3(), &puts).await });
+    call.native().without_default_timeout()
 }
 
 impl Dispatcher {

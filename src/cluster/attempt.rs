@@ -126,6 +126,7 @@ pub async fn run_attempts<'r, A: Attempt>(
                 Label { number: next_attempt.0, progress: attempts.is_one_shot.then(|| next_attempt.2.clone()) };
             attempts.begin(label, run_attempt(next_attempt, failover.budget()));
         }
+        failover.show();
         let at = failover.alarm();
         if alarm.as_ref().map(|(at, _)| *at) != at {
             alarm = at.map(|at| (at, clock::start_timeout(at.saturating_duration_since(clock::now()))));

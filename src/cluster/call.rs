@@ -70,7 +70,7 @@ pub async fn run<A: Attempt>(
         Err(error) if waits => boxed_cold(|| wait_for_ready(caller, attempt, &info, &mut course, error)).await,
         result => result,
     };
-    if course.attempts > 0 {
+    if course.attempts > 0 && caller.shared_course.is_none() {
         course.record(caller, result.is_err());
     }
     result
@@ -145,7 +145,7 @@ async fn run_round<A: Attempt>(
     };
     let mut round = endpoints.round();
     let mut call_log = CallLog::new(info.effect);
-    call_log.last_round = course.last_round.take();
+    (call_log.last_round, call_log.shown_in) = (course.last_round.take(), caller.shared_course.as_deref());
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
@@ -167,6 +167,10 @@ async fn run_round<A: Attempt>(
     };
     let answered = if let Ok(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
     course.add(caller, &call_log, answered);
+    if let Some(shared) = &caller.shared_course {
+        let failure = if let Ok(Err(error)) = &result { error.outcome() } else { Outcome::NotApplied };
+        shared.end_round(&call_log, answered, call_log.outcome().max(failure));
+    }
     if let Some(race) = race {
         race.finish(caller, endpoints, answered.filter(|_| call_log.attempts() == 1));
     }
@@ -223,7 +227,7 @@ async fn poll_once<F: Future>(mut future: Pin<&mut F>) -> Poll<F::Output> {
     std::future::poll_fn(|context| Poll::Ready(future.as_mut().poll(context))).await
 }
 
-fn describe_interruption(status: Status, started: Instant, context: Option<&Context>) -> String {
+pub fn describe_interruption(status: Status, started: Instant, context: Option<&Context>) -> String {
     // Includes the time that an asynchronous call waited for admission.
     let began = context.and_then(Context::call_started_at).unwrap_or(started);
     let after = clock::since(began).as_millis();
@@ -247,14 +251,12 @@ fn interrupted(
     status: Status,
     why: String,
     round: &Round<'_>,
-    mut call_log: CallLog<'_>,
+    call_log: CallLog<'_>,
     blame: Option<&Cluster>,
 ) -> Error {
-    let outcome = call_log.outcome();
-    let newest = call_log.newest_running();
     if let Some(cluster) = blame.filter(|_| status == Status::DeadlineExceeded) {
         call_log.mark_silent_endpoints();
-        if let Some((endpoint, activity)) = &newest {
+        if let Some((endpoint, activity)) = &call_log.newest_running() {
             // The endpoint used up the time of this call; the next call starts elsewhere.
             round.pin_after(endpoint);
             if endpoint.health().has_failed() {
@@ -263,6 +265,11 @@ fn interrupted(
             }
         }
     }
+    interruption_error(status, why, call_log)
+}
+
+pub(super) fn interruption_error(status: Status, why: String, mut call_log: CallLog<'_>) -> Error {
+    let (outcome, newest) = (call_log.outcome(), call_log.newest_running());
     let entry = if status == Status::DeadlineExceeded { Status::Timeout } else { status };
     let list = call_log.take_errors(entry, &why);
     if let Some(failure) = call_log.last_round.take().filter(|_| outcome == Outcome::NotApplied) {

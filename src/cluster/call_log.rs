@@ -8,6 +8,7 @@ use smallvec::SmallVec;
 
 use super::endpoint::{Endpoint, Symptom};
 use super::retry::Cause;
+use super::shared_course::SharedCourse;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::deadline::MIN_RETRY_TIME;
@@ -15,7 +16,6 @@ use crate::net::dns::addresses::Route;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
-#[derive(Debug)]
 pub struct CallLog<'a> {
     effect: Effect,
     /// Nearly always holds one entry.
@@ -27,6 +27,30 @@ pub struct CallLog<'a> {
     last_tried: Option<&'a Arc<Endpoint>>,
     /// Why all endpoints have failed, if the call has then waited for the cluster.
     pub last_round: Option<Error>,
+    /// Set for the request of a batch.
+    pub shown_in: Option<&'a SharedCourse>,
+}
+
+/// What an interrupted call needs of a `CallLog` that goes on.
+pub struct Snapshot {
+    effect: Effect,
+    outcome: Outcome,
+    visits: Vec<(Arc<Endpoint>, Running, Option<Error>)>,
+}
+
+type Running = SmallVec<[Arc<Progress>; 1]>;
+
+impl Snapshot {
+    pub fn call_log(&self) -> CallLog<'_> {
+        let mut call_log = CallLog { outcome: self.outcome, ..CallLog::new(self.effect) };
+        for (endpoint, running, error) in &self.visits {
+            call_log.begin(endpoint, clock::now());
+            if let Some(visit) = call_log.visits.last_mut() {
+                (visit.running, visit.error) = (running.clone(), error.clone());
+            }
+        }
+        call_log
+    }
 }
 
 /// The call's attempts at one endpoint: one for each address of its name, and another if the request was resent while
@@ -36,7 +60,7 @@ struct Visit<'a> {
     endpoint: &'a Arc<Endpoint>,
     started: Instant,
     /// The attempts that are running.
-    running: SmallVec<[Arc<Progress>; 1]>,
+    running: Running,
     was_resent: bool,
     /// The address of the newest attempt.
     route: Option<Route>,
@@ -53,8 +77,26 @@ pub struct VisitNumber(usize);
 
 impl<'a> CallLog<'a> {
     pub fn new(effect: Effect) -> CallLog<'a> {
-        let (visits, endpoints_tried, resends, last_tried, last_round) = Default::default();
-        CallLog { effect, visits, outcome: Outcome::NotApplied, endpoints_tried, resends, last_tried, last_round }
+        let (visits, endpoints_tried, resends, last_tried, last_round, shown_in) = Default::default();
+        CallLog {
+            effect,
+            visits,
+            outcome: Outcome::NotApplied,
+            endpoints_tried,
+            resends,
+            last_tried,
+            last_round,
+            shown_in,
+        }
+    }
+
+    /// Lets the calls that share the request see the attempts as they are now.
+    pub fn show(&self) {
+        if let Some(shared) = self.shown_in {
+            let visits =
+                self.visits.iter().map(|visit| (visit.endpoint.clone(), visit.running.clone(), visit.error.clone()));
+            shared.show(Snapshot { effect: self.effect, outcome: self.outcome, visits: visits.collect() });
+        }
     }
 
     pub fn effect(&self) -> Effect {

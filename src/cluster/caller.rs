@@ -9,6 +9,7 @@ use std::time::Instant;
 use super::Cluster;
 use super::config::Config;
 use super::ring::Endpoints;
+use super::shared_course::SharedCourse;
 use super::trace::Trace;
 use crate::common::error::Result;
 use crate::common::status::Status;
@@ -33,12 +34,14 @@ pub struct Caller {
     /// Whether this is one try of `Retries`.
     pub is_retried: bool,
     pub trace: Option<Arc<Trace>>,
+    /// Set for the request of a batch, which is no call itself.
+    pub shared_course: Option<Arc<SharedCourse>>,
 }
 
 impl Caller {
     /// For a call of the application.
     pub fn new(cluster: Arc<Cluster>, pool: Arc<Pool>, context: Option<Context>) -> Caller {
-        Caller { cluster, pool, context, is_background: false, is_retried: false, trace: None }
+        Caller { cluster, pool, context, is_background: false, is_retried: false, trace: None, shared_course: None }
     }
 
     pub fn config(&self) -> &Config {

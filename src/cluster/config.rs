@@ -96,6 +96,9 @@ pub struct Config {
     pub keys: KeysSettings,
     pub namespace: Namespace,
     pub receipts: Option<ReceiptPrefix>,
+    /// Whether concurrent calls on single keys share requests.
+    pub batches_reads: bool,
+    pub batches_writes: bool,
     /// Whether a call that no endpoint has taken tries again until its deadline.
     pub waits_for_ready: bool,
     /// None lets the endpoints decide.
@@ -135,6 +138,8 @@ impl Default for Config {
             keys: KeysSettings::default(),
             namespace: Namespace::default(),
             receipts: None,
+            batches_reads: true,
+            batches_writes: false,
             waits_for_ready: false,
             cluster_id: None,
             hook: None,

@@ -125,6 +125,11 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
     }
 
+    /// See `CallLog::show`.
+    pub fn show(&self) {
+        self.call_log.show();
+    }
+
     /// When `on_timeout` is next due.
     pub fn alarm(&self) -> Option<Instant> {
         self.alive_check.map(|alive_check| alive_check.at).or(self.share)

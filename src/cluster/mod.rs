@@ -11,7 +11,7 @@
 //! `nearest.rs` and `standings.rs` find the fastest endpoint. `trace.rs` has what a hook learns about a call. `watch.rs`
 //! has the parts that v2 and v3 watches share. `retry.rs` repeats a request after all endpoints have failed.
 //! `state_log.rs` decides which failures are logged, and `availability.rs` words those of the endpoints. `denial.rs` names
-//! the user and the key in a refusal.
+//! the user and the key in a refusal. `shared_course.rs` shows the calls of a batch how far their request has got.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
@@ -28,6 +28,7 @@ pub mod member_check;
 mod nearest;
 pub mod retry;
 pub mod ring;
+pub mod shared_course;
 mod standings;
 pub mod state_log;
 pub mod trace;

@@ -16,6 +16,13 @@ pub enum Outcome {
     Applied = 2,
 }
 
+/// How far a list of keys was written: so many from its start, and perhaps so many after those.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Written {
+    pub certainly: usize,
+    pub maybe: usize,
+}
+
 /// The error fields of a server's response.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ServerError {
@@ -74,6 +81,7 @@ struct Parts {
     list: Vec<Error>,
     /// The state that a guarded write found.
     key_value: Option<Arc<KeyValue>>,
+    written: Written,
 }
 
 pub type Result<T, E = Error> = std::result::Result<T, E>;
@@ -93,6 +101,7 @@ impl Error {
             outcome: Outcome::NotApplied,
             list: Vec::new(),
             key_value: None,
+            written: Written::default(),
         }))
     }
 
@@ -169,7 +178,7 @@ impl Error {
         self
     }
 
-    /// The one way to lower the outcome: for a write whose receipt shows that no copy has run, or can.
+    /// Lowers the outcome, for a write of which it is proven that no copy has run, or can.
     pub fn not_applied(mut self) -> Error {
         self.0.outcome = Outcome::NotApplied;
         self.0.list = std::mem::take(&mut self.0.list).into_iter().map(Error::not_applied).collect();
@@ -184,6 +193,21 @@ impl Error {
     pub fn with_key_value(mut self, key_value: Option<KeyValue>) -> Error {
         self.0.key_value = key_value.map(Arc::new);
         self
+    }
+
+    /// Turns the error of one request into that of a write of `total` keys.
+    pub fn with_written(mut self, written: Written, total: usize) -> Error {
+        self.0.written = written;
+        self.0.outcome = match written.certainly {
+            0 if written.maybe == 0 => Outcome::NotApplied,
+            all if all == total => Outcome::Applied,
+            _ => Outcome::MaybeApplied,
+        };
+        self
+    }
+
+    pub fn written(&self) -> Written {
+        self.0.written
     }
 
     pub fn status(&self) -> Status {

@@ -23,6 +23,8 @@ pub struct Metrics {
     calls: Calls,
     /// Counts in place of `calls`, if the application has asked for the label.
     calls_by_operation: Option<Mutex<BTreeMap<&'static CStr, Calls>>>,
+    batches: Counter,
+    batched_calls: Counter,
     pub connections: Counter,
     pub watch_reconnects: Counter,
     pub watch_lag: Histogram,
@@ -114,6 +116,11 @@ impl Metrics {
         }
     }
 
+    pub fn record_batch(&self, calls: usize) {
+        self.batches.add(1);
+        self.batched_calls.add(calls as u64);
+    }
+
     /// Every name begins with `prefix` and an underscore.
     pub fn to_text(&self, prefix: &str) -> Result<String> {
         let is_name = prefix.starts_with(|first: char| !first.is_ascii_digit())
@@ -158,6 +165,8 @@ impl Metrics {
             ("failed_calls", each(|calls| &calls.failed), "Calls that ended without a response from etcd."),
             ("attempts", each(|calls| &calls.attempts), "Attempts of calls at an endpoint."),
             ("failovers", each(|calls| &calls.failovers), "Times that a call went on to another endpoint."),
+            ("batches", one(&self.batches), "Transactions in which concurrent calls were combined."),
+            ("batched_calls", one(&self.batched_calls), "Calls in those transactions."),
             ("connections", one(&self.connections), "Connections opened."),
             ("watch_reconnects", one(&self.watch_reconnects), "Watch connections that broke or were given up."),
             ("lost_leases", one(&self.lost_leases), "Leases of sessions, locks and registrations that were lost."),

@@ -145,4 +145,8 @@ branches! {
     WriteIsSettled,
     UpdateMeetsConflict,
     UpdateFindsOtherHistory,
+    ReadsAreCombined,
+    WritesAreCombined,
+    BatchIsDissolved,
+    CallLeavesItsBatch,
 }

@@ -7,7 +7,7 @@ use crate::common::error::{Error, Result};
 use crate::common::{memory, percent};
 
 /// `ETCD_STRLEN`: the length that means NUL-terminated.
-const STRLEN: usize = usize::MAX;
+pub const STRLEN: usize = usize::MAX;
 
 /// `ETCD_PREFIX`: the length of a range end that selects a prefix.
 pub const PREFIX: usize = usize::MAX - 1;

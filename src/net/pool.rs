@@ -107,6 +107,11 @@ impl Pool {
         self.is_bounded
     }
 
+    /// Whether it belongs to the background thread, and not to a lane.
+    pub fn is_background(&self) -> bool {
+        self.inner.uses_reaper
+    }
+
     /// Waits for a permit at `origin`.
     pub async fn permit(&self, origin: &Arc<Origin>) -> Option<Permit> {
         self.inner.permits.take(origin).await

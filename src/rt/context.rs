@@ -67,11 +67,19 @@ impl Context {
     /// A context for one call, so that the call can be cancelled without cancelling `parent`.
     pub fn for_call(parent: Option<&Context>, timeout: Option<Duration>) -> Context {
         let now = clock::read();
-        let mut context = Context::with_deadline(parent, timeout.and_then(|timeout| now.checked_add(timeout)));
-        if let Some(node) = Arc::get_mut(&mut context.0) {
-            node.call_began = Some(now);
+        Context::with_deadline(parent, timeout.and_then(|timeout| now.checked_add(timeout))).of_call_since(now)
+    }
+
+    /// A context for a call that has begun earlier.
+    pub fn since(began: Instant, deadline: Option<Instant>) -> Context {
+        Context::with_deadline(None, deadline).of_call_since(began)
+    }
+
+    fn of_call_since(mut self, began: Instant) -> Context {
+        if let Some(node) = Arc::get_mut(&mut self.0) {
+            node.call_began = Some(began);
         }
-        context
+        self
     }
 
     /// A context for calls that release something, which closing the client does not interrupt.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use super::batch::{Batches, ServerLimits};
 use super::features::{Feature, Releases};
 use super::lease::registry::Leases;
 use super::logins::Logins;
@@ -26,6 +27,8 @@ pub struct State {
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
     pub receipts: Receipts,
+    pub batches: Batches,
+    pub server_limits: ServerLimits,
     /// The watchers that share the client's watch stream.
     pub watches: Subscriptions,
     pub watch_reads: ReadPermits,
@@ -67,12 +70,16 @@ impl Api {
     /// Whether a put that keeps its key's lease should say so, and not name the lease. For a lease that is named, etcd checks
     /// the user's permission for every key on it.
     pub fn prefers_ignore_lease(&self) -> bool {
+        self.has_user() && !self.state.releases.is_missing_somewhere(Feature::IgnoreValueOrLease)
+    }
+
+    /// Whether etcd may know the client as a user, by a password, a token or a certificate.
+    pub fn has_user(&self) -> bool {
         let cluster = self.cluster();
         let has_user = |endpoint: &Arc<Endpoint>| {
             cluster.credentials_at(endpoint).is_some() || cluster.connector.offers_certificate(endpoint.origin())
         };
         cluster.ring.current().pinned().is_some_and(has_user)
-            && !self.state.releases.is_missing_somewhere(Feature::IgnoreValueOrLease)
     }
 
     /// Runs a procedure at the client's endpoints, with failover.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::wire::messages::{StatusRequest, StatusResponse};
 use super::wire::method;
+use crate::cluster::attempt::Failed;
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
@@ -80,6 +81,20 @@ impl EndpointAttempt<'_> {
             "{what} needs etcd {major}.{minor} or newer, and {url} is etcd {release}; nothing was changed; upgrade etcd"
         );
         Err(Error::new(Status::Unsupported, text).at(url).into())
+    }
+
+    /// Fails if the server can crash when a transaction of gets is cancelled or times out, as etcd 3.5.0 to 3.5.6 do.
+    pub async fn require_safe_cancellation(&self) -> Result<()> {
+        let crashes = |release: &Release| matches!(release.0, [3, 5, ..7]);
+        if self.api.state.releases.get(self.endpoint.origin()).is_some_and(|known| !known.as_ref().is_some_and(crashes))
+        {
+            return Ok(());
+        }
+        let Some(release) = Box::pin(self.ask_for_release()).await?.filter(crashes) else { return Ok(()) };
+        let url = self.endpoint.url();
+        let text =
+            format!("{url} is etcd {release}, which a cancelled transaction can crash; upgrade it to 3.5.7 or newer");
+        Err(AttemptError::Failed(Failed::Final(Error::new(Status::Unsupported, text).at(url))))
     }
 
     /// Whether the server is known to check the permissions of the operations in a nested transaction.

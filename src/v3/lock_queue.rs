@@ -5,7 +5,7 @@
 //! So a session has one key for each name. Its acquisitions and their clean-ups use that `LockKey` in turn, so that
 //! threads exclude each other, and no acquisition takes over an entry that is being deleted.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Weak};
 
 use tokio::sync::Semaphore;
@@ -100,11 +100,12 @@ impl EntryKey {
     }
 
     /// Creates the entry unless it exists; `Try` also needs an empty queue. The first part of the response has the last
-    /// entry (`Wait`) or the holder (`Try`) from before. The second has this entry, if it existed.
-    pub fn enqueue(&self, mode: Mode, value: &[u8]) -> Result<Txn> {
-        let (must_be_empty, get_other) = match mode {
-            Mode::Wait => (KeyRange::single(self.bytes())?, self.queue.get_last(1, 0)?),
-            Mode::Try => (self.queue.range()?, self.queue.get_holder()?),
+    /// entry (`Wait`) or the holder (`Try`) from before, or else the entry `behind`. The second has this entry, if it existed.
+    pub fn enqueue(&self, mode: Mode, value: &[u8], behind: Option<&EntryKey>) -> Result<Txn> {
+        let (must_be_empty, get_other) = match (mode, behind) {
+            (Mode::Wait, Some(other)) => (KeyRange::single(self.bytes())?, other.get()?),
+            (Mode::Wait, None) => (KeyRange::single(self.bytes())?, self.queue.get_last(1, 0)?),
+            (Mode::Try, _) => (self.queue.range()?, self.queue.get_holder()?),
         };
         let mut txn = if_created_at(must_be_empty, 0, &get_other)?;
         txn.add(&self.put(value)?)?;
@@ -160,15 +161,21 @@ fn if_created_at(range: KeyRange<'_>, revision: i64, then: &Operation<'_>) -> Re
 /// etcd reads a whole queue for each request on it, so more at once would only delay other calls.
 const MAX_REQUESTS: usize = 32;
 
+/// From so many waiters of this client on, a new one does not ask for the last entry. etcd would read the whole queue for
+/// that while it applies nothing else, and a renewal waits until it has caught up.
+const LONG_QUEUE: usize = 64;
+
 /// What the locks of a client share.
 pub struct Locks {
+    /// The waiters at each name, by the create revision of their entry.
+    waiters: Mutex<HashMap<Vec<u8>, BTreeMap<i64, Arc<LockKey>>>>,
     lock_keys: Mutex<HashMap<Vec<u8>, Weak<LockKey>>>,
     pub requests: Semaphore,
 }
 
 impl Default for Locks {
     fn default() -> Locks {
-        Locks { lock_keys: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
+        Locks { waiters: Mutex::default(), lock_keys: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
     }
 }
 
@@ -187,6 +194,34 @@ impl Locks {
             lock_keys.insert(lock_key.key.bytes().to_vec(), Arc::downgrade(&lock_key));
             lock_key
         })
+    }
+
+    /// The newest waiter of this client, if it has very many in the queue.
+    pub fn end_of_long_queue(&self, queue: &LockQueue) -> Option<Arc<LockKey>> {
+        let waiters = self.waiters.lock();
+        Some(waiters.get(queue.name()).filter(|waiters| waiters.len() >= LONG_QUEUE)?.last_key_value()?.1.clone())
+    }
+}
+
+/// Counts an entry among the waiters of its client, until it is dropped.
+pub struct Waiting<'a>(&'a LockKey, i64);
+
+impl<'a> Waiting<'a> {
+    pub fn new(lock_key: &'a Arc<LockKey>, revision: i64) -> Waiting<'a> {
+        let mut waiters = lock_key.locks.waiters.lock();
+        waiters.entry(lock_key.key.queue.name().to_vec()).or_default().insert(revision, lock_key.clone());
+        Waiting(lock_key, revision)
+    }
+}
+
+impl Drop for Waiting<'_> {
+    fn drop(&mut self) {
+        let (mut all, name) = (self.0.locks.waiters.lock(), self.0.key.queue.name());
+        let Some(waiters) = all.get_mut(name) else { return };
+        waiters.remove(&self.1);
+        if waiters.is_empty() {
+            all.remove(name);
+        }
     }
 }
 

@@ -8,7 +8,7 @@
 //! one token. `refusal.rs` and `refusal_code.rs` decide whether a refused request may have been applied. `stream.rs`
 //! opens the streams of watches, leases and snapshots. `watch/mod.rs` explains how watches survive a reconnect.
 //! `features.rs` refuses a request that its server is too old for. `receipts/` makes writes safe to repeat, and
-//! `cluster/retry.rs` repeats them.
+//! `cluster/retry.rs` repeats them. `batch/` lets concurrent calls share a request.
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service;
 //! `maintenance.rs` has examples. Add its path to `wire/method.rs`, its messages to `wire/etcd.proto` (`make generate`
@@ -17,6 +17,7 @@
 #![forbid(unsafe_code)]
 
 mod api;
+pub mod batch;
 pub mod endpoint_attempt;
 pub mod features;
 #[cfg(any(test, feature = "test-fuzz"))]

@@ -139,12 +139,20 @@ pub fn numbered_at(refusal: Refusal, url: &str, status: Status) -> Error {
 
 /// Converts an error of `failure` if its refusal has a number, as that of a learner has.
 pub fn numbered_failure(error: Error, endpoint: &Endpoint, status: Status) -> Error {
-    let refusal = error.server().map(|server| Refusal::new(Code(error.grpc_code()), &server.cause));
-    match refusal.filter(|refusal| RefusalCode::of(refusal).is_some()) {
+    match refusal_of_failure(&error).filter(|refusal| RefusalCode::of(refusal).is_some()) {
         // The HTTP status decides when the member is tried again.
         Some(refusal) => numbered(refusal, endpoint, status).with_http_status(error.http_status()),
         None => error,
     }
+}
+
+/// The number of the refusal in an error of `failure`.
+pub fn code_of_failure(error: &Error) -> Option<RefusalCode> {
+    RefusalCode::of(&refusal_of_failure(error)?)
+}
+
+fn refusal_of_failure(error: &Error) -> Option<Refusal> {
+    error.server().map(|server| Refusal::new(Code(error.grpc_code()), &server.cause))
 }
 
 const OTHER_MESSAGE_TOO_LARGE: &str = "a message other than the request, probably its response, was too large";

@@ -147,6 +147,12 @@ type Config struct {
 
 	// The password of a key that is encrypted in PKCS#8. Default: none.
 	KeyPassword string
+
+	// It turns this off: Concurrent gets of single keys share a request. Their results are the same, but etcd counts transactions.
+	NoBatchReads bool
+
+	// Concurrent puts and deletes of single keys without a condition share a request, and then also a revision. Default: false.
+	BatchWrites bool
 }
 
 // The fields whose type and meaning are those of their setting.
@@ -173,6 +179,8 @@ func (config *Config) regularSettings(list *settingList) {
 	list.flag("insecure_skip_verify", config.InsecureSkipVerify)
 	list.text("namespace", config.Namespace)
 	list.text("receipts", config.Receipts)
+	list.off("batch_reads", config.NoBatchReads)
+	list.flag("batch_writes", config.BatchWrites)
 	list.duration("max_mirror_age", config.MaxMirrorAge)
 	list.text("v3_root", config.V3Root)
 	list.text("keys_prefix", config.KeysPrefix)
@@ -224,6 +232,8 @@ var settingRows = []settingRow{
 	{"insecure_skip_verify", "insecure_skip_verify", false},
 	{"namespace", "namespace", false},
 	{"receipts", "receipts", false},
+	{"batch_reads", "batch_reads", false},
+	{"batch_writes", "batch_writes", false},
 	{"max_mirror_age", "max_mirror_age", false},
 	{"protocol", "protocol", false},
 	{"v3_root", "v3 root: root", false},

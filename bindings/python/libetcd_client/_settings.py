@@ -51,6 +51,10 @@ class Settings(TypedDict, total=False):
     namespace             A prefix for all keys, including those of mirrors, locks and registrations. No separator is added.
                           Default: none.
     receipts              The key prefix for receipts, with which a write is safe to send again. Default: none.
+    batch_reads           Concurrent gets of single keys share a request. Their results are the same, but etcd counts
+                          transactions. Default: true.
+    batch_writes          Concurrent puts and deletes of single keys without a condition share a request, and then also a
+                          revision. Default: false.
     max_mirror_age        How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
     protocol              The API of etcd that serves the keys API, members, users and roles. With auto, it is v2 if the cluster
                           serves that. Default: auto.
@@ -91,6 +95,8 @@ class Settings(TypedDict, total=False):
     insecure_skip_verify: Union[bool, str, None]
     namespace: Optional[Value]
     receipts: Optional[Value]
+    batch_reads: Union[bool, str, None]
+    batch_writes: Union[bool, str, None]
     max_mirror_age: Union[Seconds, str, None]
     protocol: Union[str, int, None]
     v3_root: Optional[str]
@@ -133,6 +139,8 @@ KINDS = {
     "insecure_skip_verify": "flag",
     "namespace": "bytes",
     "receipts": "bytes",
+    "batch_reads": "flag",
+    "batch_writes": "flag",
     "max_mirror_age": "duration",
     "protocol": "choice",
     "v3_root": "prefix",

@@ -199,6 +199,20 @@ pub unsafe extern "C" fn etcd_error_outcome(error: *const etcd_error) -> etcd_ou
     read(error, Outcome::NotApplied as i32, |text| Some(text.error.outcome() as i32))
 }
 
+/// Returns how many keys etcd_kv_put_many has written, from the start of its list. Returns 0 for any other call, and after
+/// ETCD_ERR_PANIC and ETCD_ERR_INTERNAL, when only the outcome is known.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_error_written_count(error: *const etcd_error) -> usize {
+    read(error, 0, |text| Some(text.error.written().certainly))
+}
+
+/// Returns how many keys after those of etcd_error_written_count may have been written. They are one transaction, so either
+/// all of them were or none was.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_error_maybe_written_count(error: *const etcd_error) -> usize {
+    read(error, 0, |text| Some(text.error.written().maybe))
+}
+
 /// Returns the key's current state after ETCD_ERR_CONDITION, borrowed from the error. Returns NULL if the key does not
 /// exist, and for any other status. etcd_error_api_index is the store's revision at which that state was read.
 #[unsafe(no_mangle)]

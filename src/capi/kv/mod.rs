@@ -9,6 +9,7 @@ pub mod arguments;
 pub mod events;
 pub mod get_options;
 pub mod lease;
+pub mod many;
 pub mod response;
 pub mod scan;
 pub mod txn;

@@ -167,10 +167,15 @@ pub unsafe extern "C" fn etcd_kv_response_len(response: *const etcd_kv_response)
     handle::borrow(response).map_or(0, |view| view.entries.len())
 }
 
-/// Returns a key-value, borrowed from the response, or NULL if index is out of range.
+/// Returns a key-value, borrowed from the response, or NULL if index is out of range, or is that of a key which
+/// etcd_kv_get_many did not find.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_response_get(response: *const etcd_kv_response, index: usize) -> *const etcd_kv {
-    handle::borrow(response).and_then(|view| handle::element(&view.entries, index)).unwrap_or(ptr::null())
+    let is_found = |view: &&Arc<PartView>| view.entries.get(index).is_some_and(|found| found.value().entry.key.len > 0);
+    handle::borrow(response)
+        .filter(is_found)
+        .and_then(|view| handle::element(&view.entries, index))
+        .unwrap_or(ptr::null())
 }
 
 /// Returns the number of keys in the range of a get, whatever its limit and its revision filters, or the number of keys
@@ -216,7 +221,7 @@ pub unsafe extern "C" fn etcd_kv_response_clone(response: *const etcd_kv_respons
 ///
 /// For each of the etcd_kv_response_len key-values, the block has six int64_t in the machine's byte order: key length,
 /// value length, version, create revision, mod revision, lease. After all these numbers come the bytes, without
-/// separators: key, value, key, value.
+/// separators: key, value, key, value. For a key that etcd_kv_get_many did not find, all six numbers are 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_response_packed(response: *const etcd_kv_response, len: *mut usize) -> *const c_char {
     let block = guard::infallible(None, || handle::borrow(response)?.packed().map(Packed::block));

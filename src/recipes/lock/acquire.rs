@@ -30,7 +30,7 @@ use crate::rt::hold::{End, Loss};
 use crate::types::kv::KvCall;
 use crate::types::kv::range::is_receipt;
 use crate::types::kv::response::KvResponse;
-use crate::v3::lock_queue::{EntryKey, LockKey, LockQueue, Mode};
+use crate::v3::lock_queue::{EntryKey, LockKey, LockQueue, Mode, Waiting};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::index;
 
@@ -149,7 +149,7 @@ async fn take_turn(dispatcher: &Dispatcher, lock_key: &LockKey, mode: Mode) -> R
 struct Candidate<'a> {
     dispatcher: &'a Dispatcher,
     session: &'a Session,
-    lock_key: &'a LockKey,
+    lock_key: &'a Arc<LockKey>,
     mode: Mode,
 }
 
@@ -160,10 +160,19 @@ struct Win {
     deletion: Box<Changes>,
 }
 
+struct Enqueued {
+    /// The create revision of the entry.
+    revision: i64,
+    place: Place,
+    /// Whether the predecessor is just some older entry, at the end of a long queue.
+    is_far_back: bool,
+}
+
 impl Candidate<'_> {
     async fn win(&self, entry: &mut Entry, value: &[u8]) -> Result<Win> {
         let mut asked_at = clock::uptime();
-        let (revision, mut place) = self.enqueue(entry, value).await?;
+        let Enqueued { revision, mut place, mut is_far_back } = self.enqueue(entry, value).await?;
+        let _waiting = place.predecessor.is_some().then(|| Waiting::new(self.lock_key, revision));
         // An entry that was taken over may have waited earlier.
         let has_waited = place.predecessor.is_some() || place.seen != revision;
         let mut deletion =
@@ -171,7 +180,9 @@ impl Candidate<'_> {
         // Each waiter watches only its predecessor, so that a release wakes one of them.
         while let Some(KeyValue { buffer, entry: predecessor }) = place.predecessor.clone() {
             let key = predecessor.key.of(&buffer);
-            let mut departure = Changes::deletions(self.dispatcher, key, 0)?.asked_at(asked_at);
+            // Far back, the delay of a watch from the past does not matter, while a second read of the queue would.
+            let after_revision = if std::mem::take(&mut is_far_back) { place.seen } else { 0 };
+            let mut departure = Changes::deletions(self.dispatcher, key, after_revision)?.asked_at(asked_at);
             while place.predecessor.as_ref().is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
                 let seen = place.seen;
                 // Both watches report a reconnect, and one read of the queue is enough.
@@ -187,11 +198,13 @@ impl Candidate<'_> {
         Ok(Win { revision, has_waited, deletion })
     }
 
-    /// Creates the entry or takes it over. Returns its create revision and its place.
-    async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Place)> {
+    /// Creates the entry or takes it over.
+    async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<Enqueued> {
         let (dispatcher, key) = (self.dispatcher, &self.lock_key.key);
         let permit = permit(dispatcher).await?;
-        let result = send_traced(dispatcher, &KvCall::Commit(&key.enqueue(self.mode, value)?)).await;
+        let behind = dispatcher.state.locks.end_of_long_queue(&key.queue).filter(|_| self.mode == Mode::Wait);
+        let txn = key.enqueue(self.mode, value, behind.as_ref().map(|waiter| &waiter.key))?;
+        let result = send_traced(dispatcher, &KvCall::Commit(&txn)).await;
         if result
             .as_ref()
             .map_or_else(|error| error.outcome() != Outcome::NotApplied, |(_, has_other_copy)| *has_other_copy)
@@ -200,11 +213,18 @@ impl Candidate<'_> {
         }
         let (response, _) = result?;
         if response.root.succeeded {
-            entry.stored = Stored::CreatedAt(response.root.revision);
-            return Ok((
-                response.root.revision,
-                Place { seen: response.root.revision, predecessor: found(&response, 0) },
-            ));
+            let (revision, predecessor) = (response.root.revision, found(&response, 0));
+            entry.stored = Stored::CreatedAt(revision);
+            if predecessor.is_some() || behind.is_none() {
+                return Ok(Enqueued {
+                    revision,
+                    place: Place { seen: revision, predecessor },
+                    is_far_back: behind.is_some(),
+                });
+            }
+            // That waiter has left meanwhile, which says nothing about the others.
+            drop(permit);
+            return Ok(Enqueued { revision, place: self.read_place(revision).await?, is_far_back: false });
         }
         let other = found(&response, 0);
         let Some(existing) = found(&response, 1) else { return Err(locked(other, response.root.revision)) };
@@ -218,7 +238,7 @@ impl Candidate<'_> {
             set_value(dispatcher, key, revision, existing.entry.mod_revision, value).await?;
         }
         drop(permit);
-        Ok((revision, self.read_place(revision).await?))
+        Ok(Enqueued { revision, place: self.read_place(revision).await?, is_far_back: false })
     }
 
     /// The same request proves that the own entry still exists, and with it the lease.

@@ -4,9 +4,10 @@
 //!
 //! Start reading at `operation.rs`, which checks the combinations of `options.rs`. `range.rs` turns prefixes into
 //! etcd's ranges and defines the namespace. `txn.rs` has the limits of a transaction, and `response.rs` the memory
-//! layout of a result.
+//! layout of a result. `many.rs` has the arguments of the calls with a list of keys.
 
 pub mod events;
+pub mod many;
 pub mod operation;
 pub mod options;
 pub mod range;

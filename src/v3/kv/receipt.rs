@@ -35,15 +35,21 @@ impl KvRequest {
 /// `api` must have the deadline of the whole call.
 pub async fn send(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     let Some(write) = &request.receipt_write else { return api.run(request).await?.try_into() };
-    match deliver(api, write, request.needs, request.premise.as_deref()).await {
-        Ok(Delivered { message, endpoint }) => request.result(message, api.config(), &endpoint).map(Box::new),
+    match send_with_receipt(api, request).await {
         Err(error)
             if RefusalCode::NoSpace.is_in(&error) && error.outcome() == Outcome::NotApplied && !write.has_put() =>
         {
             boxed_cold(|| delete_in_full_store(api, request, write)).await
         }
-        Err(error) => Err(error),
+        result => result,
     }
+}
+
+/// Like `send`, but a full store refuses deletes too.
+pub async fn send_with_receipt(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
+    let Some(write) = &request.receipt_write else { return api.run(request).await?.try_into() };
+    let Delivered { message, endpoint } = deliver(api, write, request.needs, request.premise.as_deref()).await?;
+    request.result(message, api.config(), &endpoint).map(Box::new)
 }
 
 /// Deletes are how a full store gets room again, so they cannot wait for a receipt.

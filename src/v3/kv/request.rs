@@ -3,6 +3,7 @@
 
 use bytes::Bytes;
 
+use super::combined::SingleKey;
 use super::encode;
 use super::encode::{Layout, Steps};
 use super::leases::NewLease;
@@ -59,11 +60,14 @@ pub struct KvRequest {
     pub(super) receipt_write: Option<Box<Write>>,
     /// Set for the commit of an update.
     pub premise: Option<Box<Premise>>,
+    /// Set if it can share a transaction with other requests.
+    pub single_key: Option<SingleKey>,
 }
 
 impl KvRequest {
-    pub fn new(call: &KvCall<'_>, namespace: &Namespace) -> Result<KvRequest> {
-        let mut request = KvRequest {
+    /// A transaction without operations, which is not encoded yet.
+    pub(super) fn empty(namespace: &Namespace) -> KvRequest {
+        KvRequest {
             message: Bytes::new(),
             effect: Effect::Read,
             is_serializable: true,
@@ -77,7 +81,12 @@ impl KvRequest {
             steps: 0,
             receipt_write: None,
             premise: None,
-        };
+            single_key: None,
+        }
+    }
+
+    pub fn new(call: &KvCall<'_>, namespace: &Namespace) -> Result<KvRequest> {
+        let mut request = KvRequest::empty(namespace);
         request.message = match call {
             KvCall::Single(operation) => match operation.action.prev_revision() {
                 None => request.encode_single(operation, namespace),
@@ -105,6 +114,7 @@ impl KvRequest {
     fn encode_single(&mut self, operation: &Operation<'_>, namespace: &Namespace) -> Result<Bytes> {
         let expected = self.register(operation)?;
         self.kind = expected.ok_or_else(|| Error::new(Status::Internal, "a comparison is outside a transaction"))?.kind;
+        self.single_key = SingleKey::of(operation);
         encode::single(operation, namespace, &self.leases)
     }
 

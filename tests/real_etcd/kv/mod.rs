@@ -1,6 +1,7 @@
 //! The native v3 API on real servers.
 
 mod auth;
+mod batches;
 mod bytes;
 mod clientv3;
 mod comparisons;
@@ -10,6 +11,7 @@ mod keys_api;
 mod lease_calls;
 mod leases;
 mod limits;
+mod many;
 mod mirror;
 mod namespaces;
 mod receipt_format;

@@ -114,6 +114,21 @@
     }
     config&& receipts(std::string_view bytes) && { return std::move(receipts(bytes)); }
 
+    /// Concurrent gets of single keys share a request. Their results are the same, but etcd counts transactions. Default: true.
+    config& batch_reads(bool on = true) &
+    {
+        return set_as("etcd_config_set", "batch_reads", on ? "true" : "false");
+    }
+    config&& batch_reads(bool on = true) && { return std::move(batch_reads(on)); }
+
+    /// Concurrent puts and deletes of single keys without a condition share a request, and then also a revision. Default:
+    /// false.
+    config& batch_writes(bool on = true) &
+    {
+        return set_as("etcd_config_set", "batch_writes", on ? "true" : "false");
+    }
+    config&& batch_writes(bool on = true) && { return std::move(batch_writes(on)); }
+
     /// How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
     config& max_mirror_age(duration time) &
     {

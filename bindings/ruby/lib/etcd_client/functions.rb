@@ -67,6 +67,8 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_error_api_cause: [[:pointer], :string],
     etcd_error_api_index: [[:pointer], :uint64],
     etcd_error_outcome: [[:pointer], :int32],
+    etcd_error_written_count: [[:pointer], :size_t],
+    etcd_error_maybe_written_count: [[:pointer], :size_t],
     etcd_error_kv: [[:pointer], :pointer],
     etcd_error_list_len: [[:pointer], :size_t],
     etcd_error_list_get: [%i[pointer size_t], :pointer],
@@ -357,6 +359,10 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_kv_commit_async: [%i[pointer pointer pointer], :pointer],
     etcd_kv_compact: [%i[pointer pointer int64 int pointer], :int32],
     etcd_future_take_kv_response: [%i[pointer pointer pointer], :int32],
+    etcd_kv_get_many: [%i[pointer pointer pointer pointer size_t pointer pointer pointer], :int32],
+    etcd_kv_get_many_async: [%i[pointer pointer pointer pointer size_t pointer], :pointer],
+    etcd_kv_put_many: [%i[pointer pointer pointer pointer pointer pointer size_t pointer pointer pointer], :int32],
+    etcd_kv_put_many_async: [%i[pointer pointer pointer pointer pointer pointer size_t pointer], :pointer],
     etcd_kv_response_revision: [[:pointer], :int64],
     etcd_kv_response_cluster_id: [[:pointer], :uint64],
     etcd_kv_response_member_id: [[:pointer], :uint64],
@@ -514,10 +520,11 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_auth_role_list etcd_auth_role_grant_kv etcd_auth_role_revoke_kv etcd_auth_role_grant_range etcd_auth_role_revoke_range
     etcd_auth_role_ranges etcd_maintenance_status etcd_maintenance_defragment etcd_maintenance_hash_kv etcd_maintenance_move_leader
     etcd_maintenance_downgrade etcd_maintenance_snapshot etcd_maintenance_alarms etcd_maintenance_disarm etcd_future_wait
-    etcd_queue_poll etcd_kv_get etcd_kv_put etcd_kv_delete etcd_kv_commit etcd_kv_compact etcd_kv_scan_next etcd_lease_grant
-    etcd_lease_revoke etcd_lease_keep_alive etcd_lease_get etcd_lease_list etcd_kv_watcher_ready etcd_kv_watcher_next
-    etcd_kv_watcher_stop etcd_session_new etcd_session_resume etcd_session_close etcd_registration_wait etcd_registration_close
-    etcd_lock_acquire etcd_lock_try etcd_client_lock etcd_client_try_lock etcd_lock_release etcd_lock_set_value etcd_lock_holder
-    etcd_lock_observe etcd_mirror_wait etcd_mirror_changed etcd_kv_update etcd_kv_transact etcd_kv_stm_get etcd_kv_stm_commit
+    etcd_queue_poll etcd_kv_get etcd_kv_put etcd_kv_delete etcd_kv_commit etcd_kv_compact etcd_kv_get_many etcd_kv_put_many
+    etcd_kv_scan_next etcd_lease_grant etcd_lease_revoke etcd_lease_keep_alive etcd_lease_get etcd_lease_list etcd_kv_watcher_ready
+    etcd_kv_watcher_next etcd_kv_watcher_stop etcd_session_new etcd_session_resume etcd_session_close etcd_registration_wait
+    etcd_registration_close etcd_lock_acquire etcd_lock_try etcd_client_lock etcd_client_try_lock etcd_lock_release
+    etcd_lock_set_value etcd_lock_holder etcd_lock_observe etcd_mirror_wait etcd_mirror_changed etcd_kv_update etcd_kv_transact
+    etcd_kv_stm_get etcd_kv_stm_commit
   ].freeze
 end

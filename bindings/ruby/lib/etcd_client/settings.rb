@@ -30,6 +30,8 @@ module EtcdClient
       insecure_skip_verify: :flag,
       namespace: :bytes,
       receipts: :bytes,
+      batch_reads: :flag,
+      batch_writes: :flag,
       max_mirror_age: :duration,
       protocol: :choice,
       v3_root: :prefix,

@@ -21,9 +21,15 @@ use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
 const CALLS: KvCalls = KvCalls("");
 
 const BLOCKING_THREADS: usize = 12;
-const THREADS: usize = BLOCKING_THREADS + 2;
-/// What each of the other threads has in flight.
+const THREADS_WITH_FUTURES: usize = 2;
+/// These make only calls that can share a request, and the last of them with futures.
+const PLAIN_THREADS: usize = 9;
+const THREADS: usize = BLOCKING_THREADS + THREADS_WITH_FUTURES + PLAIN_THREADS;
+/// What a thread with futures has in flight.
 const FUTURES: usize = 4;
+const PLAIN_FUTURES: usize = 8;
+/// For so long the plain threads prefer one kind of call.
+const PHASE_NS: u64 = 50_000_000;
 /// One call in so many is cancelled. Short deadlines would move the client away from the member that a fault is aimed at.
 const CANCELLED: u64 = 64;
 const PAUSE_AFTER_FAILURE: Duration = Duration::from_millis(10);
@@ -62,8 +68,11 @@ impl Load {
         let before = store.revision();
         let namespace = format!("load-{before}/");
         let calls = laboratory.in_client_namespace(|| {
-            let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS);
-            self.record(&configure(logging(config)).namespace(&namespace).build(), faults)
+            let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).set("batch_writes", "true");
+            let client = configure(logging(config)).namespace(&namespace).build();
+            let calls = self.record(&client, faults);
+            assert!(client.metric("batches_total") > 0, "no calls have shared a request");
+            calls
         });
         let of_the_load = |Stored { key, value, version, create_revision, mod_revision, .. }| {
             let (key, value) = (key.strip_prefix(namespace.as_bytes())?[0], String::from_utf8_lossy(&value).into());
@@ -79,7 +88,11 @@ impl Load {
             let requests = Requests::new(random.branch(1), thread);
             let mut caller = Caller { client, progress, clock, thread, random, requests, calls: Vec::new() };
             while !stop.load(Ordering::Relaxed) {
-                if thread < BLOCKING_THREADS { caller.call(self.resends) } else { caller.call_with_futures() }
+                match thread {
+                    _ if thread == THREADS - 1 => caller.call_with_futures(PLAIN_FUTURES),
+                    _ if thread < BLOCKING_THREADS || caller.is_plain() => caller.call(self.resends),
+                    _ => caller.call_with_futures(FUTURES),
+                }
             }
             caller.calls
         };
@@ -104,8 +117,16 @@ struct Caller<'a> {
 }
 
 impl Caller<'_> {
+    fn is_plain(&self) -> bool {
+        self.thread >= THREADS - PLAIN_THREADS
+    }
+
+    fn choose(&mut self) -> Request {
+        if self.is_plain() { self.requests.choose_plain(self.clock.now() / PHASE_NS) } else { self.requests.choose() }
+    }
+
     fn call(&mut self, resends: bool) {
-        let (request, start) = (self.requests.choose(), self.clock.now());
+        let (request, start) = (self.choose(), self.clock.now());
         let (context, is_cancelled) = (&Context::new(), self.random.below(CANCELLED) == 0);
         let result = thread::scope(|scope| {
             if is_cancelled {
@@ -120,12 +141,12 @@ impl Caller<'_> {
         self.note(Call { start, end: self.clock.now(), request, outcome }, is_cancelled);
     }
 
-    fn call_with_futures(&mut self) {
-        let running = [(); FUTURES].map(|()| {
-            let (request, start) = (self.requests.choose(), self.clock.now());
+    fn call_with_futures(&mut self, count: usize) {
+        let running = (0..count).map(|_| {
+            let (request, start) = (self.choose(), self.clock.now());
             (CALLS.start(self.client.kv(), &request), request, start)
         });
-        for (future, request, start) in running {
+        for (future, request, start) in running.collect::<Vec<_>>() {
             let is_cancelled = self.random.below(CANCELLED) == 0;
             if is_cancelled {
                 future.cancel();

@@ -6,6 +6,8 @@
 //! 2. The order of the revisions agrees with real time.
 //! 3. Each other revision was made by an undecided call, and no call made two. So a write that was reported as not applied
 //!    never shows, and none is applied twice.
+//!
+//! Plain writes share revisions, so each key that has any is checked apart. Other calls on it must be gets of only that key.
 
 mod model;
 #[cfg(test)]
@@ -48,7 +50,7 @@ pub struct History {
 }
 
 /// How many calls of each kind a correct history had.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Counts {
     pub answered: usize,
     pub not_applied: usize,
@@ -67,6 +69,30 @@ type Position = (i64, Access);
 
 /// Returns the first violation.
 pub fn check(history: &History) -> Result<Counts, Violation> {
+    let plain_keys: BTreeSet<u8> = history.calls.iter().filter_map(|call| call.request.plain_key()).collect();
+    let mut parts = BTreeMap::<Option<u8>, History>::new();
+    for call in &history.calls {
+        let key = match &call.request {
+            Request::Get { keys, .. } => plain_keys.get(&keys.start).copied(),
+            request => request.plain_key(),
+        };
+        parts.entry(key).or_default().calls.push(call.clone());
+    }
+    for change in &history.changes {
+        parts.entry(plain_keys.get(&change.key).copied()).or_default().changes.push(change.clone());
+    }
+    parts.values().try_fold(Counts::default(), |sum, part| {
+        let counts = check_together(part)?;
+        Ok(Counts {
+            answered: sum.answered + counts.answered,
+            not_applied: sum.not_applied + counts.not_applied,
+            undecided: sum.undecided + counts.undecided,
+            undecided_and_applied: sum.undecided_and_applied + counts.undecided_and_applied,
+        })
+    })
+}
+
+fn check_together(history: &History) -> Result<Counts, Violation> {
     let revisions = Revisions::of(&history.changes);
     let mut unclaimed: BTreeSet<i64> = history.changes.iter().map(|change| change.mod_revision).collect();
     let mut answered = Vec::new();

@@ -16,6 +16,8 @@ pub struct Failure {
     pub api_cause: Option<String>,
     pub api_index: u64,
     pub outcome: i32,
+    /// The keys that a put of many has written, and those that it may have.
+    pub written: (usize, usize),
     pub is_user_not_found: bool,
     pub is_role_not_found: bool,
     pub kv: Option<Box<KeyValue>>,
@@ -48,6 +50,7 @@ impl Failure {
                 api_cause: text(etcd_error_api_cause(error)),
                 api_index: etcd_error_api_index(error),
                 outcome: etcd_error_outcome(error),
+                written: (etcd_error_written_count(error), etcd_error_maybe_written_count(error)),
                 is_user_not_found: etcd_error_is_user_not_found(error),
                 is_role_not_found: etcd_error_is_role_not_found(error),
                 kv: KeyValue::read(etcd_error_kv(error)).map(Box::new),

@@ -22,6 +22,14 @@ pub struct HookedCall {
 
 impl Config {
     pub fn hook(self) -> (Config, Receiver<HookedCall>) {
+        self.with_hook(true)
+    }
+
+    pub fn hook_without_traceparent(self) -> (Config, Receiver<HookedCall>) {
+        self.with_hook(false)
+    }
+
+    fn with_hook(self, sets_traceparent: bool) -> (Config, Receiver<HookedCall>) {
         unsafe extern "C" fn before(_: *mut c_void, call: *mut etcd_call) {
             // SAFETY: the call is alive, and so are the strings.
             unsafe {
@@ -50,7 +58,7 @@ impl Config {
         // SAFETY: the configuration is alive, and the library owns the sender.
         (
             self.change(|config| unsafe {
-                etcd_config_set_hook(config, Some(before), Some(after), sender, Some(free))
+                etcd_config_set_hook(config, sets_traceparent.then_some(before), Some(after), sender, Some(free))
             }),
             receiver,
         )

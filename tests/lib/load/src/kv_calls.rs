@@ -80,6 +80,10 @@ impl KvCalls {
                     KvDelete { range_end: end.as_deref(), prev_kv: true, prev_revision, ..KvDelete::default() };
                 call(Arguments::Delete(self.key(keys.start), options))
             }
+            Request::PlainPut { key, ref value } => {
+                call(Arguments::Put(self.key(key), stored_value(value), KvPut::default()))
+            }
+            Request::PlainDelete { key } => call(Arguments::Delete(self.key(key), KvDelete::default())),
             Request::Txn { ref compares, ref then, ref otherwise } => {
                 let add_operation = |txn, request| self.add_operation(txn, request);
                 let txn = compares.iter().fold(Txn::new(), |txn, compare| self.add_compare(txn, compare));
@@ -134,6 +138,7 @@ pub fn outcome(result: KvResult) -> Result<Outcome, Failure> {
 /// No branch of the load's transactions is empty, so only they have parts.
 fn reply(response: &KvResponse) -> Reply {
     match response.parts.as_slice() {
+        [] if response.kvs.is_empty() && response.count > 0 => Reply::Deleted,
         [] => Reply::Entries(response.kvs.iter().map(entry).collect()),
         parts => Reply::Txn { succeeded: response.succeeded, parts: parts.iter().map(reply).collect() },
     }

@@ -7,6 +7,8 @@ use etcd_test_checker::Seeded;
 use etcd_test_checker::transactions::{Compare, Entry, Reply, Request};
 
 pub const KEYS: u8 = 8;
+/// The keys of the calls that can share a request.
+const PLAIN_KEYS: Range<u8> = KEYS..KEYS + 12;
 
 /// One thread's requests. Their conditions come from what it saw last, so that some hold and some fail.
 pub struct Requests {
@@ -32,6 +34,7 @@ impl Requests {
         self.revision = revision;
         let entries = match reply {
             Reply::Entries(entries) => entries.as_slice(),
+            Reply::Deleted => &[],
             Reply::Conflict(entry) => entry.as_slice(),
             Reply::Txn { parts, .. } => return parts.iter().for_each(|part| self.note(revision, part)),
         };
@@ -50,6 +53,20 @@ impl Requests {
             10 => Request::Delete { keys: self.range(0..KEYS), prev_revision: None },
             11 => Request::Delete { keys: key..key + 1, prev_revision: Some(self.mod_revision(key)) },
             _ => self.txn(0..KEYS),
+        }
+    }
+
+    /// A call that can share a request. Only calls of one kind do, so threads in the same `phase` mostly choose the same.
+    pub fn choose_plain(&mut self, phase: u64) -> Request {
+        let key = self.key(PLAIN_KEYS);
+        let kind = if self.random.below(5) == 0 { self.random.below(5) } else { phase % 5 };
+        match kind {
+            0 | 2 => Request::Get { keys: key..key + 1, revision: 0 },
+            1 | 3 => {
+                self.puts += 1;
+                Request::PlainPut { key, value: format!("{}-{}", self.thread, self.puts) }
+            }
+            _ => Request::PlainDelete { key },
         }
     }
 

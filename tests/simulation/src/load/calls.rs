@@ -13,9 +13,10 @@ use etcd_test_load::kv_requests::Requests;
 
 use super::program::{Limit, Program};
 use crate::etcd::{Command, KeyRange};
+use crate::machine::{Process, Thread};
 use crate::properties::watches::{is_state, told_summary};
 use crate::properties::{Check, Exception, calls, fits_any_history, was_replaced};
-use crate::schedule::{Keys, LOAD_ENDS_AT, Limits};
+use crate::schedule::{Keys, LOAD_ENDS_AT, Limits, Load};
 use crate::{machine, world};
 
 const CALLS: KvCalls = KvCalls(Keys::Small.prefix());
@@ -27,21 +28,55 @@ pub(super) fn run(program: &Program, pause_ms: u64, large_bytes: usize, limits: 
         if program.below(16) == 0 {
             get_serializable(program, program.limit(limits));
         }
-        let (request, limit, start) = (requests.choose(), program.limit(limits), calls::now());
-        let is_asynchronous = program.below(4) == 0;
-        let call = |context: Option<&_>| match program.client.kv_with(context) {
-            kv if is_asynchronous => CALLS.start(kv, &request).finish_kv(),
-            kv => CALLS.run(kv, &request),
-        };
-        let result = match request {
-            Request::Get { .. } => program.read("get", limit, call),
-            Request::Put { .. } => program.write("put", limit, call),
-            Request::Delete { .. } => program.write("delete", limit, call),
-            Request::Txn { .. } => program.write("commit", limit, call),
-        };
+        let outcome = make_call(program, requests.choose(), limits);
         program.shared.effort.borrow_mut().bytes += large_bytes as u64 / 10;
-        if let Outcome::Answered { revision, reply } = record(program, request, start, result) {
+        if let Outcome::Answered { revision, reply } = outcome {
             requests.note(revision, &reply);
+        }
+    }
+}
+
+fn make_call(program: &Program, request: Request, limits: Limits) -> Outcome {
+    let (limit, start, is_asynchronous) = (program.limit(limits), calls::now(), program.below(4) == 0);
+    let call = |context: Option<&_>| match program.client.kv_with(context) {
+        kv if is_asynchronous => CALLS.start(kv, &request).finish_kv(),
+        kv => CALLS.run(kv, &request),
+    };
+    let result = match request {
+        Request::Get { .. } => program.read("get", limit, call),
+        Request::Put { .. } | Request::PlainPut { .. } => program.write("put", limit, call),
+        Request::Delete { .. } | Request::PlainDelete { .. } => program.write("delete", limit, call),
+        Request::Txn { .. } => program.write("commit", limit, call),
+    };
+    record(program, request, start, result)
+}
+
+pub(super) fn crowd(program: &Program, threads: u64, limits: Limits) {
+    let start = |number| {
+        // Above the seeds of all loads, and of the threads of other crowds.
+        let load = Load { seed: 100 * program.load.seed + number, ..program.load };
+        let member = Program::new(program.shared.clone(), load, program.client.clone());
+        Process::current().spawn_thread(move || call_in_rounds(&member, limits))
+    };
+    (0..threads).map(start).collect::<Vec<_>>().into_iter().for_each(Thread::join);
+}
+
+/// The rounds of all crowds begin together, so that the calls of one client meet the writes of another.
+fn call_in_rounds(program: &Program, limits: Limits) {
+    const ROUND_MS: u64 = 3100;
+    let mut requests = Requests::new(Seeded::new(program.below(u64::MAX)), program.load.seed as usize);
+    loop {
+        let round = machine::now().as_millis() as u64 / ROUND_MS + 1;
+        world::sleep(Duration::from_millis(round * ROUND_MS).min(LOAD_ENDS_AT).saturating_sub(machine::now()));
+        if !program.is_running() {
+            return;
+        }
+        for step in (0..2).filter(|_| program.shared.lulls.get() == 0) {
+            // A few come while the request of the others is under way.
+            if program.below(5) == 0 {
+                world::sleep(Duration::from_micros(program.below(200) << program.below(11)));
+            }
+            make_call(program, requests.choose_plain(round + step + program.load.client as u64), limits);
         }
     }
 }

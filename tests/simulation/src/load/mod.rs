@@ -31,6 +31,7 @@ impl Program {
             Work::Calls { pause_ms, large_bytes, limits } => calls::run(self, pause_ms, large_bytes, limits),
             Work::Updates { pause_ms, limits } => updates::run(self, pause_ms, limits),
             Work::Burst { calls } => calls::burst(self, calls),
+            Work::Crowd { threads, limits } => calls::crowd(self, threads, limits),
             Work::Fill { at_ms, keys, bytes } => calls::fill(self, at_ms, keys, bytes),
             Work::Scan { page_len } => calls::scan(self, page_len),
             Work::Watcher(watching) => watcher::run(self, watching),

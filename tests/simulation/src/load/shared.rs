@@ -78,6 +78,9 @@ impl Shared {
         if settings.has_receipts(number) {
             config = config.receipts("receipts/");
         }
+        if settings.batch_writes {
+            config = config.set("batch_writes", "true");
+        }
         if settings.wait_for_ready {
             config = config.wait_for_ready();
         }

@@ -40,8 +40,11 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     let has_contender = schedule.loads.iter().any(|load| matches!(load.work, Work::Lock { .. }));
     let background = if has_contender { 3 * 4 } else { 0 };
     // A server that takes few streams on a connection needs a connection for every few calls.
-    let at_once =
-        schedule.loads.iter().map(|load| if let Work::Burst { calls } = load.work { calls as u64 } else { 1 });
+    let at_once = schedule.loads.iter().map(|load| match load.work {
+        Work::Burst { calls } => calls as u64,
+        Work::Crowd { threads, .. } => threads,
+        _ => 1,
+    });
     // While no member answers, each gets two copies of a read, on at most 64 connections.
     let (copies, members) = (2 * at_once.sum::<u64>(), schedule.setup.members.max(2) as u64);
     let crowded = schedule.setup.rules.max_streams.map_or(0, |max| members * copies.div_ceil(max.into()).min(64));

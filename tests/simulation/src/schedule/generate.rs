@@ -30,6 +30,8 @@ const WORKS: &[Maker<Work>] = &[
     Generator::calls,
     |g| Work::Updates { pause_ms: g.pick(&[150, 400, 3000]), limits: g.limits() },
     |g| Work::Burst { calls: g.pick(&[20, 50, 100]) },
+    Generator::crowd,
+    Generator::crowd,
     |g| Work::Scan { page_len: g.pick(&[0, 0, 50]) },
     Generator::watcher,
     Generator::watcher,
@@ -109,8 +111,13 @@ impl Schedule {
         };
         generator.setup = generator.setup();
         let mut one_of = |count| generator.random.u8(..count) == 0;
-        let settings =
-            Settings { receipts: one_of(2), wait_for_ready: one_of(5), nearest: one_of(5), names_cluster: one_of(3) };
+        let settings = Settings {
+            receipts: one_of(2),
+            wait_for_ready: one_of(5),
+            nearest: one_of(5),
+            names_cluster: one_of(3),
+            batch_writes: !one_of(4),
+        };
         generator.settings = settings;
         Schedule { seed, setup: generator.setup, settings, loads: generator.loads(), faults: generator.faults() }
     }
@@ -210,6 +217,10 @@ impl Generator {
     fn calls(&mut self) -> Work {
         let (pause_ms, large_bytes) = (self.pick(&[60, 150, 300, 3000]), self.pick(&[0, 0, 0, 3000, 80_000]));
         Work::Calls { pause_ms, large_bytes, limits: self.limits() }
+    }
+
+    fn crowd(&mut self) -> Work {
+        Work::Crowd { threads: self.pick(&[8, 12]), limits: self.limits() }
     }
 
     fn watcher(&mut self) -> Work {

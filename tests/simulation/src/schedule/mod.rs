@@ -38,6 +38,8 @@ pub struct Settings {
     /// Whether they are told the id of their cluster.
     #[serde(default)]
     pub names_cluster: bool,
+    #[serde(default)]
+    pub batch_writes: bool,
 }
 
 impl Settings {
@@ -72,6 +74,11 @@ pub enum Work {
     /// Many asynchronous gets at once, every few seconds.
     Burst {
         calls: usize,
+    },
+    /// Threads that get, put and delete single keys at the same moments, so that their calls share requests.
+    Crowd {
+        threads: u64,
+        limits: Limits,
     },
     /// Writes the large keys, past the network.
     Fill {

@@ -20,6 +20,10 @@ pub enum Request {
     Put { key: u8, value: String, prev_revision: Option<i64> },
     /// With `prev_revision` the range has one key.
     Delete { keys: Range<u8>, prev_revision: Option<i64> },
+    /// Does not return the previous value, and may share its revision with writes of other keys.
+    PlainPut { key: u8, value: String },
+    /// Like `PlainPut`.
+    PlainDelete { key: u8 },
     /// All comparisons, also nested ones, see the store as it was before the transaction.
     Txn { compares: Vec<Compare>, then: Vec<Request>, otherwise: Vec<Request> },
 }
@@ -36,6 +40,8 @@ pub enum Compare {
 pub enum Reply {
     /// What a get found, or a write replaced.
     Entries(Vec<Entry>),
+    /// A plain delete has removed its key.
+    Deleted,
     /// A compare-and-swap found this state.
     Conflict(Option<Entry>),
     Txn {
@@ -107,6 +113,11 @@ impl Revisions {
                 Reply::Entries(state.insert(*key, entry).into_iter().collect())
             }
             Request::Delete { keys, .. } => Reply::Entries(keys.clone().filter_map(|key| state.remove(&key)).collect()),
+            Request::PlainPut { key, value } => {
+                self.apply(&Request::Put { key: *key, value: value.clone(), prev_revision: None }, next, state);
+                Reply::Entries(Vec::new())
+            }
+            Request::PlainDelete { key } => state.remove(key).map_or(Reply::Entries(Vec::new()), |_| Reply::Deleted),
             Request::Txn { compares, then, otherwise } => {
                 let succeeded = compares.iter().all(|compare| compare.holds(self.at(next - 1)));
                 let branch = if succeeded { then } else { otherwise };
@@ -117,10 +128,15 @@ impl Revisions {
 }
 
 impl Request {
+    /// The key of a plain write.
+    pub(super) fn plain_key(&self) -> Option<u8> {
+        if let Request::PlainPut { key, .. } | Request::PlainDelete { key } = self { Some(*key) } else { None }
+    }
+
     pub(super) fn may_put(&self, wanted: &str) -> bool {
         match self {
-            Request::Get { .. } | Request::Delete { .. } => false,
-            Request::Put { value, .. } => value == wanted,
+            Request::Get { .. } | Request::Delete { .. } | Request::PlainDelete { .. } => false,
+            Request::Put { value, .. } | Request::PlainPut { value, .. } => value == wanted,
             Request::Txn { then, otherwise, .. } => then.iter().chain(otherwise).any(|part| part.may_put(wanted)),
         }
     }

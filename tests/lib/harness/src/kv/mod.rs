@@ -1,5 +1,6 @@
 //! The key-value calls of etcd v3: `client.kv().put("a", "1")`.
 
+mod many;
 mod mirror;
 mod options;
 mod response;
@@ -136,26 +137,7 @@ impl Kv<'_> {
 
     /// The cluster id, member id and Raft term of the response to a put.
     pub fn responder_of_put(&self) -> [u64; 3] {
-        let ((client, context), mut response) = (self.handles(), null_mut());
-        // SAFETY: everything lives for the calls; the response is freed after them.
-        unsafe {
-            let status = etcd_kv_put(
-                client,
-                context,
-                c"a".as_ptr(),
-                1,
-                c"".as_ptr(),
-                0,
-                std::ptr::null(),
-                &mut response,
-                null_mut(),
-            );
-            assert_eq!(status, 0);
-            let found = [etcd_kv_response_cluster_id, etcd_kv_response_member_id, etcd_kv_response_raft_term]
-                .map(|read| read(response));
-            etcd_kv_response_free(response);
-            found
-        }
+        self.put_async("a", "", &KvPut::default()).finish_responder()
     }
 
     pub fn compact(&self, revision: i64, physical: bool) -> Result<(), Failure> {
@@ -195,6 +177,19 @@ impl Future {
     pub fn take_kv(&self) -> KvResult {
         // SAFETY: the future is alive, the out-parameters are ours.
         kv_result(|out, error| unsafe { etcd_future_take_kv_response(self.raw(), out, error) })
+    }
+
+    /// Waits, and returns the cluster id, member id and Raft term of the response.
+    pub fn finish_responder(&self) -> [u64; 3] {
+        let mut response = null_mut();
+        // SAFETY: the future is alive; the response is freed after its last use.
+        unsafe {
+            assert_eq!(etcd_future_take_kv_response(self.completed().raw(), &mut response, null_mut()), 0);
+            let found = [etcd_kv_response_cluster_id, etcd_kv_response_member_id, etcd_kv_response_raft_term]
+                .map(|read| read(response));
+            etcd_kv_response_free(response);
+            found
+        }
     }
 
     /// Waits and takes.

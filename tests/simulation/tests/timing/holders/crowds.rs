@@ -59,6 +59,37 @@ fn a_waiter_reads_the_queue_once_after_a_reconnect() {
 }
 
 #[test]
+fn the_waiters_of_a_long_queue_enter_without_reading_it_and_keep_their_order() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let held = client.lock(None, "job", "", HOUR_MS).expect("the lock");
+        let sessions: Vec<_> = (0..200).map(|_| session(&client, HOUR_MS)).collect();
+        let enter = |session: &Session| {
+            sleep(ms(1));
+            session.acquire_async(None, "job", "")
+        };
+        let mut waiters: Vec<_> = sessions[..150].iter().map(enter).collect();
+        sleep(ms(1));
+        let other = as_other_client(world, |other| other.kv().put("job/other", "").expect("an entry").revision);
+        waiters.extend(sessions[150..].iter().map(enter));
+        sleep(seconds(1));
+        let names_queue = |message: &[u8]| message.windows(4).any(|part| part == b"job0");
+        assert!(world.etcd.requests().iter().filter(|request| names_queue(&request.message)).count() < 150);
+
+        held.release(None).expect("a release");
+        for (number, waiter) in waiters.iter().enumerate() {
+            if number == 150 {
+                assert_eq!(waiter.wait(1000), ETCD_ERR_NOT_READY, "the entry of revision {other} is older");
+                as_other_client(world, |other| other.kv().delete("job/other").expect("a delete"));
+            }
+            let lock = waiter.completed().take_lock().expect("the lock");
+            assert!(waiters.get(number + 1).is_none_or(|next| next.wait(10) == ETCD_ERR_NOT_READY));
+            lock.release(None).expect("a release");
+        }
+    });
+}
+
+#[test]
 fn registrations_send_a_few_requests_at_a_time() {
     on_cluster(|world| {
         treat_at(world, &[0], Grant, ServeAfter(ms(100)));

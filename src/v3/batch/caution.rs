@@ -1,0 +1,93 @@
+//! Learns when calls had better go alone. A batch that etcd refuses is wasted, because its calls are then sent again.
+
+use std::collections::VecDeque;
+
+use super::queue::Candidate;
+use super::transaction::MAX_BATCH_RESPONSE;
+use crate::cluster::retry::Cause;
+use crate::common::error::Result;
+use crate::types::kv::response::{KvResponse, Responder};
+use crate::v3::kv::KeyCall;
+
+/// After a batch has failed, this many times its calls go alone. The factor doubles with each further failure, so that a
+/// server without transactions gets hardly any.
+const FIRST_PAUSE_FACTOR: usize = 8;
+const MAX_DOUBLINGS: u32 = 7;
+
+const MAX_LONERS: usize = 64;
+
+/// A key with a larger value is read alone.
+const LARGE_VALUE: usize = 32 << 10;
+
+#[derive(Default)]
+pub struct Caution {
+    /// The calls that go alone before the next batch.
+    pause: usize,
+    doublings: u32,
+    /// The calls that were refused, or had a large response, when they last went alone. Oldest first.
+    loners: VecDeque<(KeyCall, u64)>,
+    /// A moving average of the responses to gets.
+    bytes_per_get: usize,
+    /// Who has answered the last batch.
+    responder: Responder,
+}
+
+impl Caution {
+    /// Counts a call, and returns whether it may share a request.
+    pub fn admits(&mut self, call: &Candidate<'_>) -> bool {
+        let is_paused = self.pause > 0;
+        self.pause = self.pause.saturating_sub(1);
+        !is_paused && self.find_loner(call).is_none()
+    }
+
+    /// So many calls probably have half of the response that a batch may have.
+    pub fn max_calls(&self, kind: KeyCall) -> usize {
+        if kind.is_write() { usize::MAX } else { MAX_BATCH_RESPONSE / 2 / self.bytes_per_get.max(1) }
+    }
+
+    pub fn on_answered_batch(&mut self, kind: KeyCall, response: &KvResponse) {
+        (self.doublings, self.responder) = (0, response.responder);
+        if !kind.is_write() {
+            self.bytes_per_get = response.buffer.len() / response.root.parts.len().max(1);
+        }
+    }
+
+    pub fn on_failed_batch(&mut self, calls: usize) {
+        self.pause = self.pause.max((calls * FIRST_PAUSE_FACTOR) << self.doublings);
+        self.doublings = MAX_DOUBLINGS.min(self.doublings + 1);
+    }
+
+    pub fn on_lone_call(&mut self, call: &Candidate<'_>, result: &mut Result<Box<KvResponse>>) {
+        let is_loner = match result {
+            Ok(response) => {
+                // grpc-proxy also caches the parts of a transaction, which do not name their member.
+                if response.responder.cluster_id == 0 {
+                    response.responder = self.responder;
+                }
+                let bytes = response.buffer.len();
+                if !call.kind.is_write() && bytes <= LARGE_VALUE {
+                    self.bytes_per_get = (3 * self.bytes_per_get + bytes) / 4;
+                }
+                bytes > LARGE_VALUE
+            }
+            Err(error) if Cause::of(error) == Cause::Refused => true,
+            Err(_) => return,
+        };
+        if let Some(position) = self.find_loner(call) {
+            self.loners.remove(position);
+        }
+        if is_loner {
+            if self.loners.len() == MAX_LONERS {
+                self.loners.pop_front();
+            }
+            self.loners.push_back((call.kind, call.request.key_hash()));
+        }
+    }
+
+    fn find_loner(&self, call: &Candidate<'_>) -> Option<usize> {
+        // Nearly every call can skip the hash.
+        self.loners.front()?;
+        let wanted = (call.kind, call.request.key_hash());
+        self.loners.iter().position(|loner| *loner == wanted)
+    }
+}

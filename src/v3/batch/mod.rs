@@ -1,0 +1,22 @@
+//! Sends several operations on single keys as one transaction, because etcd spends far more time on a request than on a key.
+//!
+//! A *batch* is the calls that share a request. A call joins one only while other calls are under way, and never one that
+//! has left. If a server refuses a batch, each of its calls goes alone, and so gets its own error.
+//!
+//! Main types: `Batches` (a client's open batches), `Batch` and `Seat` (one call's place in it).
+//!
+//! Start reading at `call.rs`. `queue.rs` decides whether a call waits and when its batch leaves, and `caution.rs` when
+//! calls had better go alone. `seats.rs` lets the calls of a batch run its request without a thread. `transaction.rs`
+//! sends it, within the limits of the servers. `many.rs` uses that for one call with many keys.
+
+mod call;
+mod caution;
+mod latency;
+pub mod many;
+mod queue;
+mod seats;
+mod transaction;
+
+pub use self::call::run;
+pub use self::queue::Batches;
+pub use self::transaction::ServerLimits;

@@ -1,0 +1,226 @@
+//! Decides whether a call goes at once or joins a batch, and when that batch leaves.
+//!
+//! Calls wait only in a crowd: while several others of their kind are under way, the last of which has just left. Their
+//! batch leaves when those have returned, or take longer than `latency.rs` allows. So its size follows the load, and nobody
+//! waits for calls that may yet come.
+
+use std::sync::Arc;
+use std::task::Waker;
+use std::time::{Duration, Instant};
+
+use super::caution::Caution;
+use super::latency::Latency;
+use super::seats::{Batch, Seat};
+use crate::common::error::Result;
+use crate::common::mutex::{Mutex, MutexGuard};
+use crate::net::grpc::stream::MAX_SMALL_REQUEST;
+use crate::rt::clock;
+use crate::rt::context::Context;
+use crate::types::kv::response::KvResponse;
+use crate::v3::Api;
+use crate::v3::kv::{KeyCall, KvRequest};
+
+/// Fewer calls gain more from being sent side by side than from sharing a request.
+const MIN_CROWD: usize = 2;
+
+/// A call waits only if it has this many times the longest wait left.
+const MIN_HOLDS_LEFT: u32 = 8;
+
+/// Leaves room for a receipt in a request that does not count as an upload.
+const MAX_BYTES: usize = MAX_SMALL_REQUEST * 3 / 4;
+
+/// Who runs a call. A request can pass from one lane to another, but not to the background thread.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Runners {
+    Threads,
+    Tasks,
+}
+
+/// A call that may share a request.
+pub struct Candidate<'a> {
+    pub request: &'a KvRequest,
+    pub kind: KeyCall,
+    pub runners: Runners,
+    pub context: Option<&'a Context>,
+    pub deadline: Option<Instant>,
+}
+
+pub enum Entry<'a> {
+    Alone,
+    Seated(Seat<'a>),
+}
+
+#[derive(Default)]
+pub struct Batches(Mutex<State>);
+
+#[derive(Default)]
+struct State {
+    lines: Vec<Line>,
+    caution: Caution,
+}
+
+/// The calls of one kind and one sort of runners.
+struct Line {
+    id: (KeyCall, Runners),
+    /// Those that wait, and those that are under way.
+    calls: usize,
+    last_departure: Instant,
+    latency: Latency,
+    open: Vec<Open>,
+}
+
+/// A batch that calls can join.
+struct Open {
+    batch: Arc<Batch>,
+    /// The logarithm of the time that its calls have left. A request moves to another endpoint after a share of the latest
+    /// deadline, which would be too late for a much earlier one.
+    patience: u32,
+}
+
+/// Counts a call in its line until it is dropped.
+pub struct Ticket<'a> {
+    /// None once it is returned.
+    batches: Option<&'a Batches>,
+    line: usize,
+}
+
+impl Batches {
+    pub(super) fn enter<'a>(&'a self, api: &'a Api, call: &Candidate<'_>, now: Instant) -> (Ticket<'a>, Entry<'a>) {
+        let mut state = self.0.lock();
+        let number = state.find_line((call.kind, call.runners), now);
+        let State { lines, caution } = &mut *state;
+        let entry = lines.get_mut(number).map_or(Entry::Alone, |line| {
+            let seat = line.join(api, number, call, caution, now);
+            line.calls += 1;
+            seat.map(Entry::Seated).unwrap_or_else(|| {
+                line.last_departure = now;
+                Entry::Alone
+            })
+        });
+        (Ticket { batches: Some(self), line: number }, entry)
+    }
+
+    /// Closes a batch to further calls, or else returns when it leaves at the latest.
+    pub(super) fn close_if_due(&self, batch: &Arc<Batch>, now: Instant) -> Result<(), Instant> {
+        let mut state = self.0.lock();
+        let Some(line) = state.lines.get_mut(batch.line) else { return Ok(()) };
+        match line.open.iter().position(|open| Arc::ptr_eq(&open.batch, batch)) {
+            Some(_) if !line.is_due(now) => return Err(line.next_departure()),
+            Some(position) => line.close(position, now),
+            None => {}
+        }
+        Ok(())
+    }
+
+    pub(super) fn on_answered_batch(&self, line: usize, response: &KvResponse, sent_at: Instant) {
+        let State { lines, caution } = &mut *self.0.lock();
+        if let Some(line) = lines.get_mut(line) {
+            line.latency.record(clock::since(sent_at));
+            caution.on_answered_batch(line.id.0, response);
+        }
+    }
+
+    pub(super) fn on_failed_batch(&self, calls: usize) {
+        self.0.lock().caution.on_failed_batch(calls);
+    }
+}
+
+impl State {
+    fn find_line(&mut self, id: (KeyCall, Runners), now: Instant) -> usize {
+        self.lines.iter().position(|line| line.id == id).unwrap_or_else(|| {
+            self.lines.push(Line { id, calls: 0, last_departure: now, latency: Latency::default(), open: Vec::new() });
+            self.lines.len() - 1
+        })
+    }
+}
+
+impl Line {
+    /// Returns None if the call goes alone.
+    fn join<'a>(
+        &mut self,
+        api: &'a Api,
+        number: usize,
+        call: &Candidate<'_>,
+        caution: &mut Caution,
+        now: Instant,
+    ) -> Option<Seat<'a>> {
+        let (may_share, is_due) = (caution.admits(call), self.is_due(now));
+        if !may_share || (is_due && self.open.is_empty()) {
+            return None;
+        }
+        let left = call.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(now));
+        let mut room = api.state.server_limits.room(api, call.kind);
+        room.operations = room.operations.min(caution.max_calls(call.kind));
+        if left < MIN_HOLDS_LEFT * self.latency.hold() || room.operations < 2 || api.cluster().closed.is_closed() {
+            return None;
+        }
+        let patience = left.as_millis().ilog2();
+        let position = self.open.iter().position(|open| open.patience == patience).unwrap_or_else(|| {
+            self.open.push(Open { batch: Batch::new(call, number), patience });
+            self.open.len() - 1
+        });
+        let (seat, calls, bytes) = self.open.get(position)?.batch.join(api, call)?;
+        if is_due || calls >= room.operations || bytes >= room.bytes.min(MAX_BYTES) {
+            // This call is running anyway, while the one that has opened the batch would have to be woken.
+            seat.take_lead();
+            self.close(position, now);
+        }
+        Some(seat)
+    }
+
+    fn is_crowded(&self) -> bool {
+        self.calls >= MIN_CROWD + self.open.iter().map(|open| open.batch.len()).sum::<usize>()
+    }
+
+    fn is_due(&self, now: Instant) -> bool {
+        !self.is_crowded() || now >= self.next_departure()
+    }
+
+    fn next_departure(&self) -> Instant {
+        self.last_departure + self.latency.hold()
+    }
+
+    fn close(&mut self, position: usize, now: Instant) {
+        self.open.swap_remove(position);
+        self.last_departure = now;
+    }
+}
+
+impl Ticket<'_> {
+    /// Ends a call that has gone alone.
+    pub fn finish(
+        mut self,
+        call: &Candidate<'_>,
+        mut result: Result<Box<KvResponse>>,
+        sent_at: Instant,
+    ) -> Result<Box<KvResponse>> {
+        if let Some(batches) = self.batches.take() {
+            let (time, mut state) = (clock::now().saturating_duration_since(sent_at), batches.0.lock());
+            if let Some(line) = state.lines.get_mut(self.line).filter(|_| result.is_ok()) {
+                line.latency.record(time);
+            }
+            state.caution.on_lone_call(call, &mut result);
+            leave_line(state, self.line);
+        }
+        result
+    }
+}
+
+impl Drop for Ticket<'_> {
+    fn drop(&mut self) {
+        if let Some(batches) = self.batches {
+            leave_line(batches.0.lock(), self.line);
+        }
+    }
+}
+
+fn leave_line(mut state: MutexGuard<'_, State>, number: usize) {
+    let Some(line) = state.lines.get_mut(number) else { return };
+    line.calls -= 1;
+    line.open.retain(|open| open.batch.len() > 0);
+    if !line.open.is_empty() && !line.is_crowded() {
+        let leaders: Vec<Waker> = line.open.iter().filter_map(|open| open.batch.leader()).collect();
+        drop(state);
+        leaders.into_iter().for_each(Waker::wake);
+    }
+}

@@ -1,0 +1,264 @@
+//! When calls share a request, and what each of them keeps for itself.
+
+use std::time::Duration;
+
+use etcd_test_harness::capi::refusal_codes::*;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Config, Context, Future, KvGet, KvPut, KvResult};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::etcd::messages::TxnRequest;
+use etcd_test_simulation::etcd::{Command, Refusal, Request, Version};
+use etcd_test_simulation::machine::{self, now};
+use etcd_test_simulation::network::{self, Condition};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+/// So many calls go alone before the next one waits.
+const ALONE: usize = 2;
+
+/// Its connections are open, and it knows that the members take transactions.
+fn client(world: &World, members: &[usize], configure: impl Fn(Config) -> Config) -> Client {
+    let client = client_with(world, members, |config| configure(config.set("batch_writes", "true")));
+    treat(world, |_, _| ServeAfter(ms(1)));
+    succeed(puts(&client, None, "warm", ALONE + 2));
+    succeed(gets(&client, None, ALONE + 2));
+    treat(world, |_, _| Serve);
+    sleep(ms(1));
+    client
+}
+
+fn gets(client: &Client, context: Option<&Context>, count: usize) -> Vec<Future> {
+    (0..count).map(|number| client.kv_with(context).get_async(format!("k{number}"), &KvGet::default())).collect()
+}
+
+fn puts(client: &Client, context: Option<&Context>, prefix: &str, count: usize) -> Vec<Future> {
+    (0..count)
+        .map(|number| client.kv_with(context).put_async(format!("{prefix}{number}"), "v", &KvPut::default()))
+        .collect()
+}
+
+fn succeed(futures: Vec<Future>) {
+    futures.iter().for_each(|future| drop(future.finish_kv().expect("a response")));
+}
+
+/// The number of operations in each transaction since then.
+fn batches_since(world: &World, since: Duration) -> Vec<usize> {
+    let requests = world.etcd.requests();
+    let txns =
+        requests.iter().filter(|request| request.from == CLIENT && request.at >= since && &*request.method == "Txn");
+    txns.map(|request| decode::<TxnRequest>(request).success.len()).collect()
+}
+
+fn exists(world: &World, key: &str) -> bool {
+    world.etcd.store().get(key.as_bytes(), i64::MAX).is_some()
+}
+
+fn verdict(result: KvResult) -> (i32, i32) {
+    result.map_or_else(|failure| (failure.status, failure.outcome), |_| (ETCD_OK, ETCD_APPLIED))
+}
+
+#[test]
+fn a_lone_call_goes_at_once_and_as_it_is() {
+    on_cluster(|world| {
+        let client = client_with(world, &[1], |config| config.set("batch_writes", "true"));
+        for _ in 0..10 {
+            client.kv().put("k", "v").and_then(|_| client.kv().get("k")).expect("a response");
+        }
+        assert_eq!((now(), batches_since(world, ms(0)).len(), client.metric("batches_total")), (ms(0), 0, 0.0));
+    });
+}
+
+#[test]
+fn a_call_does_not_wait_for_the_answer_of_a_distant_server() {
+    for callers in [2, 16, 64] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[1]);
+            treat(world, |_, _| ServeAfter(ms(30)));
+            (0..2).for_each(|_| succeed(gets(&client, None, callers)));
+            let ((), took) = timed(|| succeed(gets(&client, None, callers)));
+            assert!(took < ms(34), "{callers}: {took:?}");
+        });
+    }
+}
+
+#[test]
+fn a_read_does_not_join_a_request_that_has_left() {
+    on_cluster(|world| {
+        let client = client(world, &[1], |config| config);
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(100) }.impose();
+        let earlier = gets(&client, None, 10);
+        sleep(ms(150));
+        as_other_client(world, |other| other.kv().put("k9", "new").expect("a put"));
+        assert_eq!(gets(&client, None, 10)[9].finish_kv().expect("a get").value(), "new");
+        assert_eq!(earlier[9].finish_kv().expect("a get").count, 0);
+    });
+}
+
+#[test]
+fn the_others_get_their_results_when_the_call_that_has_sent_a_batch_gives_up() {
+    on_cluster(|world| {
+        let client = client(world, &[1], |config| config);
+        treat_at(world, &[1], Write, ServeAfter(ms(100)));
+        let (began, futures) = (now(), puts(&client, None, "k", 8));
+        sleep(ms(50));
+        futures[ALONE].cancel();
+        let failure = futures[ALONE].finish_kv().expect_err("cancelled");
+        assert_eq!((failure.status, failure.outcome, now() - began), (ETCD_ERR_CANCELED, ETCD_MAYBE_APPLIED, ms(50)));
+        assert_eq!((failure.endpoint.as_ref(), failure.list.len()), (Some(&world.endpoints[1]), 1));
+        assert!(failure.message.contains("waiting for the answer"), "{failure:?}");
+        assert!(futures[ALONE + 1..].iter().all(|future| future.finish_kv().is_ok()));
+        assert_eq!(batches_since(world, began), [6]);
+    });
+}
+
+#[test]
+fn each_call_keeps_its_deadline_and_etcd_gets_the_latest() {
+    on_cluster(|world| {
+        let client = client(world, &[1], |config| config);
+        treat_at(world, &[1], Write, ServeAfter(ms(1500)));
+        let (began, _alone) = (now(), puts(&client, None, "alone", ALONE));
+        let short = puts(&client, Some(&Context::with_timeout_ms(1100)), "short", 2);
+        let long = puts(&client, Some(&Context::with_timeout_ms(1900)), "long", 2);
+        assert_eq!(verdict(short[0].finish_kv()), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
+        assert_eq!(now() - began, ms(1100));
+        succeed(long);
+        assert_eq!(batches_since(world, began), [4]);
+    });
+}
+
+#[test]
+fn a_short_deadline_does_not_wait_for_the_share_of_a_long_one() {
+    on_cluster(|world| {
+        let client = client(world, &[1, 2], |config| config);
+        Outage::Frozen.strike(world, 1);
+        let long = gets(&client, Some(&Context::with_timeout_ms(60_000)), 6);
+        succeed(gets(&client, Some(&Context::with_timeout_ms(900)), 6));
+        succeed(long);
+    });
+}
+
+#[test]
+fn a_write_that_leaves_before_its_batch_is_sent_is_not_applied() {
+    // First the batch waits for its turn, and then for a connection.
+    for is_connecting in [false, true] {
+        on_cluster(move |world| {
+            let client = client(world, &[1], |config| config);
+            network::reset_connections(CLIENT);
+            let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
+            let futures = puts(&client, None, "k", 8);
+            sleep(if is_connecting { ms(50) } else { Duration::from_micros(100) });
+            futures[5].cancel();
+            assert_eq!(verdict(futures[5].finish_kv()), (ETCD_ERR_CANCELED, ETCD_NOT_APPLIED));
+            assert_eq!(futures.iter().filter(|future| future.finish_kv().is_ok()).count(), 7);
+            sleep(ms(5000));
+            assert!(!exists(world, "k5") && exists(world, "k4") && exists(world, "k6"));
+        });
+    }
+}
+
+#[test]
+fn writes_without_a_response_are_in_doubt_and_not_sent_again() {
+    on_cluster(|world| {
+        let client = client(world, &[1, 2], |config| config);
+        treat_at(world, &[1], Write, Ignore);
+        let (began, futures) = (now(), puts(&client, None, "k", 8));
+        sleep(ms(100));
+        network::reset_connections(CLIENT);
+        assert!(futures.iter().all(|future| verdict(future.finish_kv()) == (ETCD_ERR_IO, ETCD_MAYBE_APPLIED)));
+        assert_eq!(times_of(world, Write).iter().filter(|at| **at >= began).count(), ALONE + 1);
+    });
+}
+
+#[test]
+fn a_batch_has_one_receipt_and_its_lost_response_is_rebuilt() {
+    on_cluster(|world| {
+        let client = client(world, &[1, 2], |config| config.receipts("r/"));
+        let (began, futures) = (now(), puts(&client, None, "k", 30));
+        let _deaf = Condition::OneWay { from: network::Host::Member(1), to: CLIENT }.impose();
+        for (number, future) in futures.iter().enumerate() {
+            let revision = future.finish_kv().expect("a put").revision;
+            let stored = world.etcd.store().get(format!("k{number}").as_bytes(), i64::MAX).cloned().expect("the key");
+            assert_eq!((stored.version, stored.mod_revision), (1, revision));
+        }
+        assert!(batches_since(world, began).contains(&(30 - ALONE + 1)), "{:?}", batches_since(world, began));
+    });
+}
+
+#[test]
+fn a_server_that_refuses_transactions_gets_hardly_any_and_leaves_no_write_in_doubt() {
+    const KINE: Refusal = Refusal { grpc_code: 2, message: "unsupported operations in txn request" };
+    for refusal in [KINE, Refusal::UNKNOWN_METHOD, Refusal::PERMISSION_DENIED] {
+        on_cluster(move |world| {
+            let client = client_with(world, &[1], |config| config.set("batch_writes", "true"));
+            let treatment =
+                move |request: &Request| if &*request.method == "Txn" { Refuse(refusal) } else { ServeAfter(ms(1)) };
+            world.etcd.intercept(treatment);
+            for _ in 0..50 {
+                succeed(puts(&client, None, "k", 8));
+                succeed(gets(&client, None, 8));
+            }
+            assert!((1..=5).contains(&batches_since(world, ms(0)).len()), "{:?}", batches_since(world, ms(0)));
+        });
+    }
+}
+
+#[test]
+fn an_etcd_that_a_cancelled_transaction_can_crash_gets_no_transaction_of_gets() {
+    for (version, is_combined) in [(Version::V3_5_5, false), (Version::V3_4_23, true), (Version::V3_7_4, true)] {
+        simulate(Setup { version, ..Setup::default() }, move |world| {
+            let client = client_of(world, &[1]);
+            treat(world, |_, _| ServeAfter(ms(1)));
+            succeed(gets(&client, None, 20));
+            assert_eq!(client.kv().get_many(&["a", "b"], &KvGet::default()).expect("both").1, [None, None]);
+            assert_eq!(!batches_since(world, ms(0)).is_empty(), is_combined, "{version:?}");
+        });
+    }
+}
+
+fn many_keys() -> Vec<String> {
+    (0..300).map(|number| format!("m{number:03}")).collect()
+}
+
+#[test]
+fn a_get_of_many_keys_shows_one_revision_and_begins_again_after_a_compaction() {
+    for compacts in [false, true] {
+        on_cluster(move |world| {
+            let (client, keys, etcd) = (client_of(world, &[1]), many_keys(), world.etcd.clone());
+            let before = client.kv().put_many(&keys, &["old"; 300], &KvPut::default()).expect("all puts").revision;
+            treat_at(world, &[1], Read, ServeAfter(ms(10)));
+            machine::spawn(async move {
+                machine::sleep(ms(15)).await;
+                etcd.commit(|_| Command::put("m299", "new")).await;
+                if compacts {
+                    etcd.commit(|_| Command::Compact(before + 1)).await;
+                }
+            });
+            let (revision, found) = client.kv().get_many(&keys, &KvGet::default()).expect("all gets");
+            let last = &found[299].as_ref().expect("the key").value[..];
+            assert_eq!((revision, last), if compacts { (before + 1, &b"new"[..]) } else { (before, &b"old"[..]) });
+        });
+    }
+}
+
+#[test]
+fn each_request_of_many_keys_gets_the_request_timeout() {
+    on_cluster(|world| {
+        let (client, keys) = (client_of(world, &[1]), many_keys());
+        treat_at(world, &[1], Write, ServeAfter(ms(3000)));
+        client.kv().put_many_async(&keys, &keys).finish_kv().expect("all puts");
+        assert_eq!(now(), ms(9000));
+        let failure = client.kv_with(Some(&Context::with_timeout_ms(4000))).put_many(&keys, &keys, &KvPut::default());
+        let failure = failure.expect_err("too late");
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
+        assert_eq!(failure.written, (128, 128));
+
+        treat_at(world, &[1], Write, Refuse(Refusal::LEASE_NOT_FOUND));
+        let failure = client.kv().put_many(&keys, &keys, &KvPut::default()).expect_err("refused");
+        assert_eq!(
+            (failure.api_code, failure.outcome, failure.written),
+            (ETCD_API_LEASE_NOT_FOUND, ETCD_NOT_APPLIED, (0, 0))
+        );
+    });
+}
