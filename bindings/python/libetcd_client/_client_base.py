@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 C = TypeVar("C", bound="ClientBase")
 
 _DEFAULT_RELEASE_MS = 5000
-_OF_KV = "put", "commit", "scan", "compact", "transact"
+_OF_KV = "put", "get_many", "put_many", "commit", "scan", "compact", "transact"
 
 
 class ClientBase(ClientPart):

@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import enum
-from typing import Optional, Union
+from typing import Any, Optional, Union
 
 from . import _constants, _exit
 from ._handle import Handle
@@ -33,6 +33,10 @@ class Error(Exception):
     api_index = 0  #: of etcd's store when it refused: a watch can start after it
     grpc_code = 0  #: 0: there was none
     kv: Optional[KeyValue] = None  #: of ConditionFailed and Locked; None: the key is missing
+    written: list[Any]  #: only of put_many: the keys that were written, as the caller gave them
+    maybe_written: list[Any]  #: only of put_many: the keys after those, which may have been written
+    not_written: list[Any]  #: only of put_many: the other keys
+    _written_counts = (0, 0)
 
     @property
     def status_name(self) -> str:
@@ -270,6 +274,7 @@ def copy_of(handle: Union[int, Handle]) -> Error:
     error.api_index = lib.etcd_error_api_index(handle)
     error.grpc_code = lib.etcd_error_grpc_code(handle)
     error.kv = copy_kv(lib.etcd_error_kv(handle))
+    error._written_counts = lib.etcd_error_written_count(handle), lib.etcd_error_maybe_written_count(handle)
     count = lib.etcd_error_list_len(handle)
     error.endpoints = tuple(copy_of(lib.etcd_error_list_get(handle, index)) for index in range(count))
     return error

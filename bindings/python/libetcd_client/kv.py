@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, AsyncIterator, Iterator, Optional
 
-from . import stm
+from . import _many, stm
 from ._arguments import Seconds, Value, flag, integer, sized
 from ._calls import Call, ClientPart, Owned, awaitable, blocking
 from ._handle import Handle
@@ -111,6 +111,8 @@ class KV(ClientPart):
 
     get = blocking(_get)
     put = blocking(_put)
+    get_many = blocking(_many.get_many)
+    put_many = _many.put_many
     delete = blocking(_delete)
     commit = blocking(_commit)
     compact = blocking(_compact)
@@ -141,6 +143,8 @@ class AsyncKV(ClientPart):
 
     get = awaitable(_get)
     put = awaitable(_put)
+    get_many = awaitable(_many.get_many)
+    put_many = _many.put_many_async
     delete = awaitable(_delete)
     commit = awaitable(_commit)
     compact = awaitable(_compact)

@@ -16,7 +16,7 @@ import time
 import warnings
 from contextlib import suppress
 
-from libetcd_client import AsyncClient, Client, Closed, ConditionFailed, Context, LeaseLost, Txn
+from libetcd_client import AsyncClient, Client, Closed, ConditionFailed, Context, InvalidArgument, LeaseLost, Txn
 from libetcd_client._handle import Handle
 
 from tests.cluster import endpoints
@@ -168,6 +168,19 @@ class Scenarios:
         async def put(client):
             with suppress(ConditionFailed):
                 await done(client.kv.put("a", "1", prev_revision=0))
+
+        self.calls(put)
+
+    def test_a_get_of_many_keys(self):
+        self.calls(lambda client: client.kv.get_many(["a", "missing"], timeout=WAIT))
+
+    def test_a_put_of_many_keys(self):
+        self.calls(lambda client: client.kv.put_many({"b": "1", "c": b"2"}, timeout=WAIT))
+
+    def test_a_put_of_many_keys_that_fails(self):
+        async def put(client):
+            with suppress(InvalidArgument):
+                await done(client.kv.put_many({"b": "1", "": "2"}))
 
         self.calls(put)
 
