@@ -7,7 +7,7 @@ class ReadmeTest < V3Test
     "A configuration that reloads itself" => "level: debug", "Watching" => "delete demo/jobs/1", "The keys API" => "bar",
     "Read, change, write" => "moved 30", "Writes that happen exactly once" => "order 1", "Tracing" => "kv_put: ETCD_OK after 1 attempt",
     "Settings" => "healthy: true", "Servers that fork" => "worker 1 has level info",
-    "The log" => "level: info", "Ruby" => "1 runs, 2 assertions, 0 failures, 0 errors, 0 skips"
+    "Many keys" => '["new", nil]', "The log" => "level: info", "Ruby" => "1 runs, 2 assertions, 0 failures, 0 errors, 0 skips"
   }.freeze
 
   README, SETTINGS, TESTING = %w[bindings/ruby/README.md docs/guide/settings.md docs/guide/testing.md].map do |path|

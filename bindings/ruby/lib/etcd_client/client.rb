@@ -154,7 +154,7 @@ module EtcdClient
 
     # A method of KV does not exist here, but the error says where it is.
     def method_missing(name, *)
-      return super unless KV.public_method_defined?(name, false)
+      return super unless KV.public_method_defined?(name, false) || ManyKeys.public_method_defined?(name)
 
       raise NoMethodError.new("undefined method `#{name}' for #{inspect}: use client.kv.#{name}. client.kv is etcd's v3 API, and " \
                               "client.get and client.set are the older keys API, client.keys", name, receiver: self)

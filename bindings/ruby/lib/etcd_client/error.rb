@@ -1,6 +1,8 @@
 module EtcdClient
   # What went wrong. The message says what happened, where, and what to do next, on one line.
   class Error < StandardError
+    include WrittenKeys
+
     # The status of the C API, a number.
     attr_reader :status
     # Whether a failed write happened: :not_applied, also of a failed read, :maybe_applied or :applied.
@@ -37,6 +39,7 @@ module EtcdClient
       @api_index = Native.etcd_error_api_index(pointer)
       @grpc_code = Native.etcd_error_grpc_code(pointer)
       @kv = KeyValue.of(Native.etcd_error_kv(pointer))
+      @written_counts = [Native.etcd_error_written_count(pointer), Native.etcd_error_maybe_written_count(pointer)]
       count = Native.etcd_error_list_len(pointer)
       @endpoints = Array.new(count) { |index| Error.copy_of(Native.etcd_error_list_get(pointer, index)) }.freeze
     end

@@ -2,6 +2,7 @@ module EtcdClient
   # The v3 API: Client#kv. prefix: true, from_key: true or range_end: make a key the start of a range.
   class KV
     include Part
+    include ManyKeys
 
     NO_LOCK = Object.new.freeze
     private_constant :NO_LOCK

@@ -29,6 +29,8 @@ module EtcdClient
       prev_revision: %i[etcd_kv_put_options_set_prev_revision integer],
       lock: %i[etcd_kv_put_options_set_lock lock]
     ).freeze
+    GET_MANY = Kind.new(GET.create, GET.free, GET.setters.slice(:revision, :serializable, :keys_only)).freeze
+    PUT_MANY = Kind.new(PUT.create, PUT.free, PUT.setters.slice(:lease)).freeze
     DELETE = Kind.new(
       :etcd_kv_delete_options_new, :etcd_kv_delete_options_free,
       prefix: %i[etcd_kv_delete_options_set_prefix flag],

@@ -54,7 +54,7 @@ module EtcdClient
 
     # Memory for a function to copy bytes into.
     def self.buffer(size)
-      FFI::MemoryPointer.new(size, 1, false)
+      FFI::MemoryPointer.new(1, size, false)
     end
 
     def self.object_in(place)
@@ -71,6 +71,10 @@ module EtcdClient
 
     def self.read(pointer, length)
       pointer.read_bytes(length)
+    end
+
+    def self.write(pointer, offset, bytes)
+      pointer.put_bytes(offset, bytes)
     end
 
     # The UTF-8 up to the first NUL.

@@ -90,6 +90,10 @@ module EtcdClient
       pointer[0, length]
     end
 
+    def self.write(pointer, offset, bytes)
+      pointer[offset, bytes.bytesize] = bytes
+    end
+
     # The UTF-8 up to the first NUL.
     def self.text(pointer)
       pointer.to_s.force_encoding(Encoding::UTF_8)

@@ -49,7 +49,7 @@ module EtcdClient
     end
 
     def read = @object ? @result.read.call(@object.pointer) : @result.read.call(*@numbers)
-    def error = Error.from(@error, @status)
+    def error = @result.failure(Error.from(@error, @status))
 
     # Cancels the call and waits for its end, which comes at once, or when a lock has left its queue.
     def wind_down

@@ -5,17 +5,21 @@ module EtcdClient
     attr_reader :take, :read
 
     # `read` gets the pointer to an object, which `free` frees later; without `free`, it gets a place for each of its parameters.
-    # An object that outlives the call goes `into` a Slot of the caller.
-    def initialize(take, free = nil, into: nil, &read)
+    # An object that outlives the call goes `into` a Slot of the caller. `keys` are those of a put_many, for its Error.
+    def initialize(take, free = nil, into: nil, keys: nil, &read)
       @take = take
       @free = free
       @into = into
+      @keys = keys
       @read = read
     end
 
     # The Slot for the object of one call, or nil for numbers.
     def slot = @free ? Slot.new(@free) : @into
     def outlives_call? = !@into.nil?
+
+    def writing(keys) = Result.new(@take, @free, keys: keys, &@read)
+    def failure(error) = @keys ? WrittenKeys.add(error, @keys) : error
 
     NOTHING = new(:etcd_future_take) { nil }
     BOOL = new(:etcd_future_take_bool) { |bool| Native.bool_in(bool) }
@@ -26,6 +30,7 @@ module EtcdClient
     VERSION = new(:etcd_future_take_version, :etcd_server_version_free) { |version| ServerVersion.of(version) }
     KV_RESPONSE = new(:etcd_future_take_kv_response, :etcd_kv_response_free) { |response| KVResponse.new(response) if response }
     KV_VALUE = new(:etcd_future_take_kv_response, :etcd_kv_response_free) { |response| KVResponse.value_of(response) }
+    KV_LIST = new(:etcd_future_take_kv_response, :etcd_kv_response_free) { |response| KeyList.found_in(response) }
     BATCH = new(:etcd_future_take_kv_events, :etcd_kv_events_free) { |events| Batch.new(events, false) }
     BATCH_WITH_PREV_KV = new(:etcd_future_take_kv_events, :etcd_kv_events_free) { |events| Batch.new(events, true) }
   end

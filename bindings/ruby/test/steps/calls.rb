@@ -3,6 +3,8 @@ class CallStepsTest < StepsTest
     get: ->(client, _) { client.kv["a"] },
     put: ->(client, _) { client.kv.put("a", "1") },
     range: ->(client, _) { client.kv.get("", prefix: true, timeout: PATIENCE) },
+    get_many: ->(client, _) { client.kv.get_many(%w[a missing], timeout: PATIENCE) },
+    put_many: ->(client, _) { client.kv.put_many({ "a" => "1", "b" => "2" }, timeout: PATIENCE) },
     transaction: ->(client, _) { client.kv.transaction { |txn| txn.if("a", :version, :>, 0).transaction { _1.get("a", limit: 1) } } },
     update: ->(client, _) { client.kv.update("a") { "1" } },
     scan: ->(client, _) { client.kv.scan("", prefix: true).count },
