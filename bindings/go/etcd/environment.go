@@ -11,7 +11,8 @@ import "context"
 //
 // An endpoint without a scheme uses http, as in etcdctl, unless there is a TLS setting or another endpoint uses https.
 // A certificate in config replaces both ETCDCTL_CERT and ETCDCTL_KEY. A Username without a Password gets ETCDCTL_PASSWORD.
-// ETCDCTL_COMMAND_TIMEOUT limits no call: only its context and Config.RequestTimeout do.
+// ETCDCTL_COMMAND_TIMEOUT limits no call: only its context and Config.RequestTimeout do. It does limit each request of KV.GetMany
+// and KV.PutMany, if their context has no deadline.
 func FromEnv(config Config) (*Client, error) {
 	if config.Username != "" && config.Password == "" {
 		var err error

@@ -45,6 +45,9 @@ type Error struct {
 	GRPCCode int       // of a refusal over v3; unlike Code, it differs between versions of etcd
 	Kv       *KeyValue // the key after ErrCondition (nil: missing), the holder after ErrLocked
 
+	// The keys of a KV.PutMany, each list in sorted order.
+	Written, MaybeWritten, NotWritten []string
+
 	also error // another target that Is accepts
 }
 

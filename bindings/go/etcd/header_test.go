@@ -15,7 +15,7 @@ var notCalled = map[string]string{
 	"errors.Is does it":               "error_is_key_not_found error_is_canceled error_is_deadline error_is_cluster",
 	"Error.Endpoints has it":          "error_detail error_detail_in",
 	"its advice names C functions":    "error_message",
-	"kv_copy.go reads many at once":   "kv_response_packed kv_events_packed",
+	"kv_copy.go reads many at once":   "kv_events_packed",
 	"logger.go has the queue":         "config_set_log_on_queue",
 	"Response.Action has the name":    "response_action",
 	"StartAutoSync does it":           "client_auto_sync",
