@@ -55,6 +55,7 @@
 #include <type_traits>
 #include <utility>
 #include <variant> // unused here; programs written for 0.1.0 may rely on it
+#include <vector>
 #if __cplusplus > 201703L && __has_include(<ranges>)
 #include <ranges>
 #endif
@@ -124,6 +125,7 @@ inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 #include "core/sequence.hpp"
 #include "keys/watcher.hpp"
 #include "kv/arguments.hpp"
+#include "kv/lists.hpp"
 #include "kv/response.hpp"
 #include "kv/lock.hpp"
 #include "kv/lease.hpp"

@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <fstream>
 #include <functional>
+#include <map>
 #include <thread>
 #include <vector>
 
@@ -27,6 +28,7 @@ static etcd::config config_in(std::string_view name)
 #include "v3/hooks.hpp"
 #include "v3/key_values.hpp"
 #include "v3/locks.hpp"
+#include "v3/many_keys.hpp"
 #include "v3/settings.hpp"
 #include "v3/updates.hpp"
 #include "v3/watches.hpp"
@@ -42,6 +44,9 @@ int main()
              transactions_compare_each_field,
              invalid_arguments_send_nothing,
              scans_end_after_an_error,
+             many_keys_keep_their_order,
+             lists_come_from_any_range,
+             a_failed_put_many_counts_its_keys,
              updates_read_and_write,
              threads_count_exactly,
              transactions_run_again,

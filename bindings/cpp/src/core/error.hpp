@@ -37,6 +37,10 @@ public:
     std::int32_t grpc_code() const noexcept { return etcd_error_grpc_code(object()); }
     /// Whether the write was applied.
     etcd::outcome outcome() const noexcept { return etcd::outcome(etcd_error_outcome(object())); }
+    /// How many keys put_many has written, from the start of its list.
+    std::size_t written_count() const noexcept { return etcd_error_written_count(object()); }
+    /// How many keys after those it may have written. If both are 0 and the outcome is not not_applied, that holds for all keys.
+    std::size_t maybe_written_count() const noexcept { return etcd_error_maybe_written_count(object()); }
 
     bool is_key_not_found() const noexcept { return etcd_error_is_key_not_found(object()); }
     bool is_user_not_found() const noexcept { return etcd_error_is_user_not_found(object()); }

@@ -30,6 +30,37 @@ public:
                                             value.data(), value.size(), options);
     }
 
+    /// Reads any number of keys at one revision. The response has a key_value for each key in order, which is absent if the
+    /// key is missing. Without a deadline, each request has the request timeout.
+    result<kv_response> get_many(const key_list& keys, const kv_get_options& options = {},
+                                 const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_get_many), client_, context,
+                                           keys.keys_.pointers().data(), keys.keys_.lengths(), keys.size(), options);
+    }
+    future<kv_response> get_many_async(const key_list& keys, const kv_get_options& options = {},
+                                       const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_get_many_async), client_, context,
+                                            keys.keys_.pointers().data(), keys.keys_.lengths(), keys.size(), options);
+    }
+
+    /// Sets any number of keys in their order. It is not atomic: see error::written_count. Time is limited as for get_many.
+    result<kv_response> put_many(const key_value_list& pairs, const kv_put_options& options = {},
+                                 const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put_many), client_, context,
+                                           pairs.keys_.pointers().data(), pairs.keys_.lengths(),
+                                           pairs.values_.pointers().data(), pairs.values_.lengths(), pairs.size(), options);
+    }
+    future<kv_response> put_many_async(const key_value_list& pairs, const kv_put_options& options = {},
+                                       const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put_many_async), client_, context,
+                                            pairs.keys_.pointers().data(), pairs.keys_.lengths(),
+                                            pairs.values_.pointers().data(), pairs.values_.lengths(), pairs.size(), options);
+    }
+
     /// Deletes a key, or with options a range (etcd_kv_delete). A missing key is not an error.
     result<kv_response> remove(std::string_view key, const kv_delete_options& options = {},
                                const etcd::context& context = {}) const
