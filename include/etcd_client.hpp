@@ -55,6 +55,7 @@
 #include <type_traits>
 #include <utility>
 #include <variant> // unused here; programs written for 0.1.0 may rely on it
+#include <vector>
 #if __cplusplus > 201703L && __has_include(<ranges>)
 #include <ranges>
 #endif
@@ -817,6 +818,10 @@ public:
     std::int32_t grpc_code() const noexcept { return etcd_error_grpc_code(object()); }
     /// Whether the write was applied.
     etcd::outcome outcome() const noexcept { return etcd::outcome(etcd_error_outcome(object())); }
+    /// How many keys put_many has written, from the start of its list.
+    std::size_t written_count() const noexcept { return etcd_error_written_count(object()); }
+    /// How many keys after those it may have written. If both are 0 and the outcome is not not_applied, that holds for all keys.
+    std::size_t maybe_written_count() const noexcept { return etcd_error_maybe_written_count(object()); }
 
     bool is_key_not_found() const noexcept { return etcd_error_is_key_not_found(object()); }
     bool is_user_not_found() const noexcept { return etcd_error_is_user_not_found(object()); }
@@ -2423,6 +2428,21 @@ public:
     }
     config&& receipts(std::string_view bytes) && { return std::move(receipts(bytes)); }
 
+    /// Concurrent gets of single keys share a request. Their results are the same, but etcd counts transactions. Default: true.
+    config& batch_reads(bool on = true) &
+    {
+        return set_as("etcd_config_set", "batch_reads", on ? "true" : "false");
+    }
+    config&& batch_reads(bool on = true) && { return std::move(batch_reads(on)); }
+
+    /// Concurrent puts and deletes of single keys without a condition share a request, and then also a revision. Default:
+    /// false.
+    config& batch_writes(bool on = true) &
+    {
+        return set_as("etcd_config_set", "batch_writes", on ? "true" : "false");
+    }
+    config&& batch_writes(bool on = true) && { return std::move(batch_writes(on)); }
+
     /// How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
     config& max_mirror_age(duration time) &
     {
@@ -3182,6 +3202,86 @@ private:
     std::string key_;
     std::string end_;
     bool is_prefix_;
+};
+
+namespace detail {
+
+/// Keys or values in one buffer. They are copied, because a range may make each element only for a moment.
+class joined_bytes {
+public:
+    void add(bytes_view bytes)
+    {
+        buffer_.append(std::string_view(bytes.data(), bytes.size()));
+        lengths_.push_back(bytes.size());
+    }
+
+    std::size_t size() const noexcept { return lengths_.size(); }
+    const std::size_t* lengths() const noexcept { return lengths_.data(); }
+    std::vector<const char*> pointers() const
+    {
+        std::vector<const char*> all;
+        all.reserve(size());
+        const char* next = buffer_.data();
+        for (const std::size_t length : lengths_) all.push_back(std::exchange(next, next + length));
+        return all;
+    }
+
+private:
+    std::string buffer_;
+    std::vector<std::size_t> lengths_;
+};
+
+template <class Range>
+using range_element = decltype(*std::begin(std::declval<Range&>()));
+
+} // namespace detail
+
+/// The keys of get_many: a list in braces, or a range of whatever converts to std::string_view. It copies them.
+class key_list {
+public:
+    key_list(std::initializer_list<std::string_view> keys)
+    {
+        for (const std::string_view key : keys) keys_.add(key);
+    }
+    template <class Range, std::enable_if_t<std::is_convertible_v<detail::range_element<Range>, std::string_view>, int> = 0>
+    key_list(Range&& keys)
+    {
+        for (auto&& key : keys) keys_.add(std::string_view(key));
+    }
+
+    std::size_t size() const noexcept { return keys_.size(); }
+
+private:
+    friend class kv_client;
+    detail::joined_bytes keys_;
+};
+
+/// The keys and values of put_many: a list of pairs in braces, or a range of pairs such as a std::map. It copies them.
+class key_value_list {
+public:
+    key_value_list(std::initializer_list<std::pair<std::string_view, bytes_view>> pairs)
+    {
+        for (const auto& [key, value] : pairs) add(key, value);
+    }
+    template <class Range, std::enable_if_t<std::tuple_size<std::decay_t<detail::range_element<Range>>>::value == 2, int> = 0>
+    key_value_list(Range&& pairs)
+    {
+        for (const auto& [key, value] : pairs) add(key, value);
+    }
+
+    std::size_t size() const noexcept { return keys_.size(); }
+
+private:
+    friend class kv_client;
+
+    void add(std::string_view key, bytes_view value)
+    {
+        keys_.add(key);
+        values_.add(value);
+    }
+
+    detail::joined_bytes keys_;
+    detail::joined_bytes values_;
 };
 
 class kv_response;
@@ -4541,6 +4641,37 @@ public:
     {
         return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put_async), client_, context, key.data(), key.size(),
                                             value.data(), value.size(), options);
+    }
+
+    /// Reads any number of keys at one revision. The response has a key_value for each key in order, which is absent if the
+    /// key is missing. Without a deadline, each request has the request timeout.
+    result<kv_response> get_many(const key_list& keys, const kv_get_options& options = {},
+                                 const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_get_many), client_, context,
+                                           keys.keys_.pointers().data(), keys.keys_.lengths(), keys.size(), options);
+    }
+    future<kv_response> get_many_async(const key_list& keys, const kv_get_options& options = {},
+                                       const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_get_many_async), client_, context,
+                                            keys.keys_.pointers().data(), keys.keys_.lengths(), keys.size(), options);
+    }
+
+    /// Sets any number of keys in their order. It is not atomic: see error::written_count. Time is limited as for get_many.
+    result<kv_response> put_many(const key_value_list& pairs, const kv_put_options& options = {},
+                                 const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put_many), client_, context,
+                                           pairs.keys_.pointers().data(), pairs.keys_.lengths(),
+                                           pairs.values_.pointers().data(), pairs.values_.lengths(), pairs.size(), options);
+    }
+    future<kv_response> put_many_async(const key_value_list& pairs, const kv_put_options& options = {},
+                                       const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put_many_async), client_, context,
+                                            pairs.keys_.pointers().data(), pairs.keys_.lengths(),
+                                            pairs.values_.pointers().data(), pairs.values_.lengths(), pairs.size(), options);
     }
 
     /// Deletes a key, or with options a range (etcd_kv_delete). A missing key is not an error.
