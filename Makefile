@@ -102,7 +102,7 @@ examples: staged ## use: Run each program of examples-c on a private etcd
 etcdc: staged ## use: Build the command-line program stage/bin/etcdc
 	@$(MAKE) --silent install-etcdc $(call INTO,$(STAGE))
 
-FIGURES := bench-v3 bench bench-watch bench-scan bench-locks bench-options bench-languages bench-recovery lock-contest
+FIGURES := bench-v3 bench-v3-member bench-batching bench bench-watch bench-scan bench-locks bench-options bench-languages bench-recovery lock-contest
 
 .PHONY: figures
 figures: export ETCD_WRITE_FIGURES = 1
@@ -125,7 +125,12 @@ bench: ## release: Measure the keys API, a raw socket, libcurl and Go, on a quie
 	benches/run
 
 .PHONY: bench-v3
-bench-v3: ## release: Measure etcd_kv_*, Go's clientv3 and gRPC C++ on etcd 3.7, on a quiet machine (15 minutes)
+bench-v3: ## release: Measure etcd_kv_* and Go's clientv3 on three members with TLS and a disk, on a quiet machine (10 minutes)
+	@scripts/install-missing gcc python3 go openssl
+	benches/cluster
+
+.PHONY: bench-v3-member
+bench-v3-member: ## release: The same on one member in memory, and beside gRPC C++ (15 minutes)
 	@scripts/install-missing gcc g++ pkg-config python3 go grpc++
 	benches/v3
 
@@ -136,7 +141,7 @@ bench-watch: ## release: Measure v3 watchers and mirrors, Go's clientv3 and std:
 
 .PHONY: bench-scan
 bench-scan: ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
-	@scripts/install-missing etcd gcc python3
+	@scripts/install-missing etcd gcc python3 go
 	$(BUILD) && benches/scan $(TARGET)/release
 
 .PHONY: bench-locks
@@ -148,6 +153,11 @@ bench-locks: ## release: Measure the handover of a lock, and of Go's Mutex, on a
 bench-options: ## release: Measure receipts, updates, Go's STM, the hook and the nearest member, on a quiet machine (3 minutes)
 	@scripts/install-missing gcc python3 go
 	$(BUILD) && benches/options $(TARGET)/release
+
+.PHONY: bench-batching
+bench-batching: ## release: Measure batch_reads, batch_writes, get_many and put_many, on a quiet machine (3 minutes)
+	@scripts/install-missing gcc python3 go openssl
+	$(BUILD) && benches/batching $(TARGET)/release
 
 .PHONY: bench-languages
 bench-languages: ## release: Measure the packages and other clients, on a quiet machine (4 minutes); INSTALLED=PREFIX skips the build

@@ -669,8 +669,8 @@ typedef struct etcd_kv_put_options etcd_kv_put_options;
 typedef struct etcd_kv_response etcd_kv_response;
 
 /**
- * Reads a range of any size page by page, at one revision. Keeps its client alive, and holds nothing on the server.
- * Use it from one thread at a time.
+ * Reads a range of any size page by page, at one revision. Keeps its client alive. Use it from one thread at a time.
+ * On etcd 3.7, a scan of more than 20,000 keys may keep a connection until its last page, or until it is freed.
  */
 typedef struct etcd_kv_scan etcd_kv_scan;
 

@@ -1,4 +1,4 @@
-//! A gRPC stream: a watch, the renewals of leases, or a snapshot. Each has a connection of its own if it can get one, so
+//! A gRPC stream: a watch, the renewals of leases, a snapshot, or a large scan. Each has a connection of its own if it can get one, so
 //! that it neither delays calls nor waits behind them.
 //!
 //! A stream belongs to one cluster, one user and one list of endpoints. `Stream::until_outdated` is the one place that
@@ -135,6 +135,10 @@ impl Stream {
         }
     }
 
+    pub fn endpoint(&self) -> &Endpoint {
+        &self.endpoint
+    }
+
     pub fn channel(&self) -> &Channel {
         &self.channel
     }
@@ -173,9 +177,13 @@ impl Stream {
 
     /// Queues a request, which leaves during the next wait for a response.
     pub fn send(&mut self, request: &impl Message) -> std::result::Result<(), ConnectionError> {
+        self.send_encoded(encode(request)?);
+        Ok(())
+    }
+
+    pub fn send_encoded(&mut self, message: Bytes) {
         // A client may have nothing but streams.
         self.caller.sender().start_review(&self.target, Asking::OverGrpc);
-        let message = encode(request)?;
         match &self.call {
             Some(call) => call.send_message(message),
             None => {
@@ -186,7 +194,6 @@ impl Stream {
                 self.call = Some(Call::start(self.channel.clone(), request, max_response));
             }
         }
-        Ok(())
     }
 
     /// Leaves the connection. If that is shared, other calls could otherwise wait for a stream that nobody polls.

@@ -19,8 +19,8 @@ use crate::client::kv::Scan;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out};
 
-/// Reads a range of any size page by page, at one revision. Keeps its client alive, and holds nothing on the server.
-/// Use it from one thread at a time.
+/// Reads a range of any size page by page, at one revision. Keeps its client alive. Use it from one thread at a time.
+/// On etcd 3.7, a scan of more than 20,000 keys may keep a connection until its last page, or until it is freed.
 pub struct etcd_kv_scan {
     _opaque: [u8; 0],
 }

@@ -75,6 +75,8 @@ struct Open {
     /// The logarithm of the time that its calls have left. A request moves to another endpoint after a share of the latest
     /// deadline, which would be too late for a much earlier one.
     patience: u32,
+    /// Other calls may leave all the time, which must not put this off.
+    leaves_by: Instant,
 }
 
 /// Counts a call in its line until it is dropped.
@@ -104,9 +106,9 @@ impl Batches {
     pub(super) fn close_if_due(&self, batch: &Arc<Batch>, now: Instant) -> Result<(), Instant> {
         let mut state = self.0.lock();
         let Some(line) = state.lines.get_mut(batch.line) else { return Ok(()) };
-        match line.open.iter().position(|open| Arc::ptr_eq(&open.batch, batch)) {
-            Some(_) if !line.is_due(now) => return Err(line.next_departure()),
-            Some(position) => line.close(position, now),
+        match line.open.iter().enumerate().find(|(_, open)| Arc::ptr_eq(&open.batch, batch)) {
+            Some((_, open)) if line.is_crowded() && now < open.leaves_by => return Err(open.leaves_by),
+            Some((position, _)) => line.close(position, now),
             None => {}
         }
         Ok(())
@@ -144,23 +146,31 @@ impl Line {
         caution: &mut Caution,
         now: Instant,
     ) -> Option<Seat<'a>> {
-        let (may_share, is_due) = (caution.admits(call), self.is_due(now));
-        if !may_share || (is_due && self.open.is_empty()) {
+        let (may_share, is_crowded) = (caution.admits(call), self.is_crowded());
+        if !may_share || (!is_crowded && self.open.is_empty()) {
             return None;
         }
-        let left = call.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(now));
+        let (hold, left) = (
+            self.latency.hold(),
+            call.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(now)),
+        );
         let mut room = api.state.server_limits.room(api, call.kind);
         room.operations = room.operations.min(caution.max_calls(call.kind));
-        if left < MIN_HOLDS_LEFT * self.latency.hold() || room.operations < 2 || api.cluster().closed.is_closed() {
+        if left < MIN_HOLDS_LEFT * hold || room.operations < 2 {
             return None;
         }
-        let patience = left.as_millis().ilog2();
-        let position = self.open.iter().position(|open| open.patience == patience).unwrap_or_else(|| {
-            self.open.push(Open { batch: Batch::new(call, number), patience });
-            self.open.len() - 1
-        });
-        let (seat, calls, bytes) = self.open.get(position)?.batch.join(api, call)?;
-        if is_due || calls >= room.operations || bytes >= room.bytes.min(MAX_BYTES) {
+        let (patience, leaves_by) = (left.as_millis().ilog2(), self.last_departure + hold);
+        let position = match self.open.iter().position(|open| open.patience == patience) {
+            Some(position) => position,
+            None if !is_crowded || now >= leaves_by => return None,
+            None => {
+                self.open.push(Open { batch: Batch::new(call, number), patience, leaves_by });
+                self.open.len() - 1
+            }
+        };
+        let open = self.open.get(position)?;
+        let (seat, calls, bytes) = open.batch.join(api, call)?;
+        if !is_crowded || now >= open.leaves_by || calls >= room.operations || bytes >= room.bytes.min(MAX_BYTES) {
             // This call is running anyway, while the one that has opened the batch would have to be woken.
             seat.take_lead();
             self.close(position, now);
@@ -170,14 +180,6 @@ impl Line {
 
     fn is_crowded(&self) -> bool {
         self.calls >= MIN_CROWD + self.open.iter().map(|open| open.batch.len()).sum::<usize>()
-    }
-
-    fn is_due(&self, now: Instant) -> bool {
-        !self.is_crowded() || now >= self.next_departure()
-    }
-
-    fn next_departure(&self) -> Instant {
-        self.last_departure + self.latency.hold()
     }
 
     fn close(&mut self, position: usize, now: Instant) {

@@ -60,6 +60,8 @@ struct State {
     bytes: usize,
     /// Its seat, and when it last ran.
     leader: Option<(usize, Instant)>,
+    /// Whether the request has a write whose call has returned.
+    has_orphan: bool,
 }
 
 struct Occupant {
@@ -130,6 +132,15 @@ impl Batch {
             ..Caller::new(api.caller.cluster.clone(), api.caller.pool.clone(), Some(Context::since(now, deadline)))
         };
         Box::pin(send(api.with_caller(caller), self.kind, self.line, messages))
+    }
+
+    /// Takes back a request that no server can have got, so that a write is not sent after its call has returned.
+    fn withdraw(&self, request: &mut Option<BoxFuture<'static, Ending>>) -> bool {
+        let is_withdrawn = request.take_if(|_| self.course.outcome() == Outcome::NotApplied).is_some();
+        if is_withdrawn {
+            self.end(Ending::Dissolved);
+        }
+        is_withdrawn
     }
 
     fn end(&self, ending: Ending) {
@@ -221,12 +232,20 @@ impl Seat<'_> {
     fn lead(&mut self, context: &mut task::Context<'_>, now: Instant) {
         let batch = &self.batch;
         let Some(mut request) = batch.request.try_lock() else { return };
-        batch.state.lock().leader = Some((self.number, now));
+        let mut state = batch.state.lock();
+        state.leader = Some((self.number, now));
+        let has_orphan = state.has_orphan;
+        drop(state);
+        if has_orphan && batch.withdraw(&mut request) {
+            return;
+        }
         if batch.parts.get().is_none() {
             if let Err(at) = self.api.state.batches.close_if_due(batch, now) {
                 let departure = self.departure.take().filter(|timer| timer.at() == at);
                 let timer = self.departure.insert(departure.unwrap_or_else(|| clock::sleep_until(at)));
-                if Pin::new(timer).poll(context).is_ready() {
+                drop(request);
+                // A call that has closed the batch meanwhile has found the request locked.
+                if Pin::new(timer).poll(context).is_ready() || batch.state.lock().leader.is_none() {
                     context.waker().wake_by_ref();
                 }
                 return;
@@ -261,22 +280,18 @@ impl Seat<'_> {
         let occupant = state.seats.get_mut(self.number).and_then(Option::take);
         state.occupied -= 1;
         state.leader.take_if(|(leader, _)| *leader == self.number);
+        let is_orphan = self.part().is_some() && batch.kind.is_write();
+        state.has_orphan |= is_orphan;
         drop((state, occupant));
-        let is_in_request = self.part().is_some() && !(batch.kind.is_write() && self.withdraw());
+        let is_withdrawn =
+            is_orphan && batch.request.try_lock().is_some_and(|mut request| batch.withdraw(&mut request));
+        let is_in_request = self.part().is_some() && !is_withdrawn;
         if is_in_request {
             reach(Branch::CallLeavesItsBatch);
         }
         // The leader may be gone, or may have found the request locked.
         batch.leader().into_iter().for_each(Waker::wake);
         Some(is_in_request)
-    }
-
-    /// Takes back a request that no server can have got, so that this call's write is not applied after it has returned.
-    fn withdraw(&self) -> bool {
-        let batch = &self.batch;
-        let Some(mut request) = batch.request.try_lock() else { return false };
-        let unsent = request.take_if(|_| batch.course.outcome() == Outcome::NotApplied);
-        unsent.map(|_| batch.end(Ending::Dissolved)).is_some()
     }
 
     fn part(&self) -> Option<usize> {

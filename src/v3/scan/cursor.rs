@@ -7,6 +7,7 @@
 use std::borrow::Cow;
 
 use super::page_size::PageSize;
+use super::range_stream::Streaming;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::Entry;
 use crate::common::memory;
@@ -15,7 +16,7 @@ use crate::common::simulation::{Branch, reach};
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{Query, Revisions, non_negative};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
-use crate::types::kv::response::{KvResponse, Part};
+use crate::types::kv::response::{KvResponse, Part, Responder};
 
 /// Moves only with a response, so after a failure the same keys are asked for, though perhaps fewer of them.
 pub struct Cursor {
@@ -37,6 +38,9 @@ pub struct Cursor {
     /// Of the first page. 0 before that, or if the server tells none.
     pub cluster_id: u64,
     window: Window,
+    pub(super) streaming: Streaming,
+    /// The member that has sent the last response with a header.
+    responder: Responder,
     /// Whoever keeps all pages may fill the memory with small ones.
     allocations: SmallAllocations,
 }
@@ -64,6 +68,8 @@ impl Cursor {
             is_member_behind: false,
             cluster_id: 0,
             window: Window::default(),
+            streaming: Streaming::default(),
+            responder: Responder::default(),
             allocations: SmallAllocations::default(),
         })
     }
@@ -88,6 +94,25 @@ impl Cursor {
         (self.wanted > 0).then(|| (KeyRange { key: Cow::Borrowed(&self.remainder.key), end }, query))
     }
 
+    /// Whether the next keys should come from a stream. That costs a connection, and etcd chooses the size of its chunks.
+    pub(super) fn should_stream(&self) -> bool {
+        match self.streaming {
+            Streaming::NotYet => {
+                let left = self.count.unwrap_or(0).unsigned_abs().saturating_sub(self.read);
+                left.min(self.wanted) > MIN_STREAMED_KEYS && self.size.has_room_for_chunks()
+            }
+            Streaming::Open(_) => self.wanted > 0,
+            Streaming::Over => false,
+        }
+    }
+
+    /// The request for all keys that have not been read.
+    pub(super) fn rest(&self) -> (KeyRange<'_>, Query) {
+        let range = KeyRange { key: Cow::Borrowed(&self.remainder.key), end: Cow::Borrowed(&self.remainder.end) };
+        let Query { revision, serializable, keys_only, .. } = self.query;
+        (range, Query { revision, serializable, keys_only, ..Query::default() })
+    }
+
     /// Makes the next request smaller. Returns false if it asks for one key already.
     pub(super) fn shrink(&mut self) -> bool {
         reach(Branch::ScanPageShrinks);
@@ -106,11 +131,25 @@ impl Cursor {
     }
 
     /// Moves past the response to `request`. Returns its page, unless that would be empty.
-    pub(super) fn accept(&mut self, mut response: KvResponse) -> Result<Option<KvResponse>> {
+    pub(super) fn accept(&mut self, response: KvResponse) -> Result<Option<KvResponse>> {
+        self.responder = response.responder;
+        self.advance(response, self.window_end())
+    }
+
+    /// The same for keys from the stream.
+    pub(super) fn accept_streamed(&mut self, keys: KvResponse) -> Result<Option<KvResponse>> {
+        let page = self.advance(KvResponse { responder: self.responder, ..keys }, None);
+        // After an error the stream is ahead of the cursor.
+        if page.is_err() || self.wanted == 0 {
+            self.streaming = Streaming::Over;
+        }
+        page
+    }
+
+    fn advance(&mut self, mut response: KvResponse, window_end: Option<Vec<u8>>) -> Result<Option<KvResponse>> {
         // A large allocation has been checked already.
         let sizes = [response.buffer.len(), size_of_val(response.root.entries.as_slice())];
         self.allocations.add(sizes.into_iter().filter(|size| *size <= memory::LARGE).sum(), "a page")?;
-        let window_end = self.window_end();
         self.cluster_id = self.cluster_id.max(response.responder.cluster_id);
         self.learn_from(&response);
         let KvResponse { buffer, root: page, .. } = &mut response;
@@ -179,6 +218,9 @@ pub(super) fn contains(range: &KeyRange<'_>, key: &[u8]) -> bool {
         end => key >= &*range.key && (end == UNBOUNDED || key < end),
     }
 }
+
+/// Fewer keys are read before a stream has gained the time of its connection.
+const MIN_STREAMED_KEYS: u64 = 20_000;
 
 /// etcd counts about this many keys in the time that one more request takes.
 const KEYS_PER_REQUEST: u64 = 1000;

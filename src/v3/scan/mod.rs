@@ -1,15 +1,16 @@
-//! Reads a large range page by page, at one revision. Each page is a unary Range request, so a scan works on every
-//! version of etcd, holds no stream between calls, and can continue at any member.
+//! Reads a large range page by page, at one revision. A page is a unary Range request, so a scan works on every
+//! version of etcd, and can continue at any member.
 //!
 //! Main types: `Cursor` (the position of a scan) and `Window` (the part of the range that a request covers).
 //!
 //! Start reading at `cursor.rs`, which decides what to ask for and does no I/O. `page_size.rs` chooses the limit of a
-//! request, and this file sends it.
+//! request, and this file sends it. `range_stream.rs` is a faster way to the pages of a very large range.
 
 mod cursor;
 #[cfg(test)]
 mod cursor_tests;
 mod page_size;
+mod range_stream;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -68,6 +69,15 @@ async fn fetch(api: &Api, cursor: &mut Cursor, thirds: u32, arrived: &AtomicU64)
             .deadline(started)
             .map(|deadline| deadline.saturating_duration_since(started).saturating_mul(thirds));
         cursor.size.plan(time);
+        if cursor.should_stream()
+            && let Some(keys) = Box::pin(range_stream::next(api, cursor, time.map(|time| time / thirds))).await?
+        {
+            arrived.store(keys.buffer.len() as u64, Ordering::Relaxed);
+            match cursor.accept_streamed(keys)? {
+                Some(page) => return Ok(Some(page)),
+                None => continue,
+            }
+        }
         let Some((range, mut query)) = cursor.request() else { return Ok(None) };
         // A linearizable read makes the member wait until it has caught up.
         query.serializable &= !cursor.is_member_behind;
@@ -143,15 +153,13 @@ impl Drop for Arrival<'_> {
     }
 }
 
-impl PageRequest<'_> {
-    /// Any other response could make the scan repeat keys, or never end.
-    fn is_page(&self, KvResponse { buffer, root, .. }: &KvResponse) -> bool {
-        let mut keys = root.entries.iter().map(|entry| entry.key.of(buffer));
-        let may_have_more = !root.entries.is_empty() && !self.range.is_single();
-        (may_have_more || !root.more)
-            && keys.clone().is_sorted_by(|key, next| key < next)
-            && [keys.next(), keys.next_back()].into_iter().flatten().all(|key| contains(self.range, key))
-    }
+/// Any other response could make the scan repeat keys, or never end.
+fn is_page(range: &KeyRange<'_>, KvResponse { buffer, root, .. }: &KvResponse) -> bool {
+    let mut keys = root.entries.iter().map(|entry| entry.key.of(buffer));
+    let may_have_more = !root.entries.is_empty() && !range.is_single();
+    (may_have_more || !root.more)
+        && keys.clone().is_sorted_by(|key, next| key < next)
+        && [keys.next(), keys.next_back()].into_iter().flatten().all(|key| contains(range, key))
 }
 
 impl Procedure for PageRequest<'_> {
@@ -176,7 +184,7 @@ impl Procedure for PageRequest<'_> {
             let _arrival = Arrival(attempt.progress, self.arrived);
             let budget = &Budget { expects_large_response: self.is_large, ..*attempt.budget };
             match self.request.send_limited(EndpointAttempt { budget, ..attempt }, self.max_response).await {
-                Ok(response) if !self.is_page(&response) => {
+                Ok(response) if !is_page(self.range, &response) => {
                     let why = malformed("its keys are not the next ones of the range");
                     let limit = attempt.api.config().max_body;
                     Err(decode_error(attempt.endpoint.url(), method::RANGE, why, Effect::Read, limit).into())

@@ -75,6 +75,11 @@ impl PageSize {
         usize::try_from(2 * self.wanted_bytes).unwrap_or(usize::MAX).max(SHARED_WINDOW as usize)
     }
 
+    /// Whether the chunks of a stream fit the link, the memory and the pages. etcd aims at 1.5 MiB, and allows twice that.
+    pub fn has_room_for_chunks(&self) -> bool {
+        self.wanted_bytes >= 3 << 20 && self.max_keys >= DEFAULT_KEYS
+    }
+
     /// Whether so many keys like the last ones make a large response.
     pub fn is_large(&self, keys: u64) -> bool {
         keys.saturating_mul(self.bytes_per_key) > SHARED_WINDOW.into()

@@ -14,6 +14,7 @@ mod limits;
 mod many;
 mod mirror;
 mod namespaces;
+mod range_streams;
 mod receipt_format;
 mod receipts;
 mod registrations;

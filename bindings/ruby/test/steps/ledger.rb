@@ -5,18 +5,21 @@ module Ledger
   HEADER = File.read(File.expand_path("../../../../include/etcd_client.h", __dir__), encoding: Encoding::UTF_8)
   # Pairs of an address and a function. Appending is safe in any thread and in a finalizer.
   MADE = [] # rubocop:disable Style/MutableConstant
+  # Pairs of an address and the size of MADE before it was freed.
   FREED = [] # rubocop:disable Style/MutableConstant
 
   # Yields, and returns a lambda that names the makers of the objects which were made since, and are neither freed once nor kept.
   def self.watch
     first = MADE.size
     yield
-    -> { unbalanced.filter_map { |address| MADE.drop(first).reverse.assoc(address)&.last }.tally }
+    -> { unbalanced(first).map { |address| MADE.drop(first).reverse.assoc(address).last }.tally }
   end
 
-  def self.unbalanced
-    made = MADE.map(&:first).tally
-    freed = FREED.tally
+  # Earlier objects at the same address do not count: a signal inside Fiddle's wrapper can keep their free from the Ledger.
+  def self.unbalanced(first)
+    positions = (first...MADE.size).group_by { |position| MADE[position].first }
+    made = positions.transform_values(&:size)
+    freed = FREED.filter_map { |address, size| address if positions.key?(address) && size > positions[address].first }.tally
     # A stale word on a stack can keep any Handle from the garbage collector, so those that still live count as owners.
     kept = ObjectSpace.each_object(EtcdClient.const_get(:Handle)).map { |handle| handle.contents.to_i }.tally
     made.keys.reject { |address| made[address] == freed.fetch(address, 0) + kept.fetch(address, 0) }
@@ -25,7 +28,8 @@ module Ledger
   def self.count_frees(name)
     define_method(name) do |object|
       address = object.to_i
-      super(object).tap { FREED << address unless address.zero? }
+      size = MADE.size
+      super(object).tap { FREED << [address, size] unless address.zero? }
     end
   end
 

@@ -84,6 +84,19 @@ fn a_call_does_not_wait_for_the_answer_of_a_distant_server() {
 }
 
 #[test]
+fn calls_that_go_alone_all_the_time_do_not_hold_a_batch_back() {
+    on_cluster(|world| {
+        let client = client(world, &[1], |config| config);
+        treat_at(world, &[1], Write, ServeAfter(ms(5)));
+        let put = || client.kv().put_async("hot", "", &KvPut::default());
+        let first: Vec<_> = (0..=ALONE).map(|_| put()).collect();
+        let later = (0..100).map(|_| (sleep(Duration::from_micros(200)), put()).1);
+        let _later: Vec<_> = later.collect();
+        assert!(first.iter().all(Future::is_ready));
+    });
+}
+
+#[test]
 fn a_read_does_not_join_a_request_that_has_left() {
     on_cluster(|world| {
         let client = client(world, &[1], |config| config);

@@ -1,0 +1,70 @@
+//! A very large scan on etcd 3.7 reads from a stream, and goes on without it whatever happens to that.
+
+use etcd_test_harness::capi::refusal_codes::*;
+use etcd_test_harness::{Client, Config, KvGet, KvPut, KvWatch, Scan};
+use etcd_test_support::{EtcdServer, GrpcProxy, Relay};
+
+use crate::kv::store::{config, refused, v3_only};
+
+const KEYS: usize = 50_000;
+
+fn key(number: usize) -> String {
+    format!("k/{number:06}")
+}
+
+/// Checks the keys from the number `next` on, until the end or `until`. Returns the number of the next key.
+fn read(scan: &Scan, mut next: usize, until: usize, page_len: usize) -> usize {
+    while next < until
+        && let Some(page) = scan.next_with(None).expect("a page")
+    {
+        assert!(page.kvs.len() <= page_len && page.count == KEYS as i64);
+        for kv in page.kvs {
+            assert_eq!((kv.key, kv.value.len()), (key(next).into_bytes(), 100));
+            next += 1;
+        }
+    }
+    next
+}
+
+fn start(client: &Client, options: &KvGet<'_>, page_len: i64) -> Scan {
+    client.kv().scan("k/", options, page_len).expect("a scan")
+}
+
+fn streams(server: &EtcdServer) -> u64 {
+    server.count_of_calls("RangeStream")
+}
+
+#[test]
+fn a_large_scan_streams_and_outlasts_its_stream() {
+    let server = v3_only().plain().version("3.7").start();
+    let (client, keys) = (config(&server).namespace("n/").build(), (0..KEYS).map(key).collect::<Vec<_>>());
+    client.kv().put_many(&keys, &vec![[b'v'; 100]; KEYS], &KvPut::default()).expect("all puts");
+
+    for (page_len, limit, expected) in [(0, 0, KEYS), (5000, 0, KEYS), (0, 40_001, 40_001)] {
+        let (before, scan) = (streams(&server), start(&client, &KvGet { limit, ..KvGet::prefix() }, page_len));
+        assert_eq!(read(&scan, 0, usize::MAX, if page_len == 0 { 4096 } else { 5000 }), expected);
+        assert_eq!(streams(&server), before + 1);
+    }
+    let before = streams(&server);
+    let watcher = client.kv().watch("k/", &KvWatch::prefix().with_state()).expect("a watcher");
+    assert_eq!((watcher.batch().events.len(), streams(&server)), (KEYS, before + 1));
+
+    let (relay, proxy) = (Relay::to(server.endpoint()), GrpcProxy::of(&server));
+    for (endpoint, trouble) in [
+        (relay.endpoint(), Relay::cut as fn(&Relay)),
+        (relay.endpoint(), Relay::forget_connections),
+        (proxy.endpoint(), |_| {}),
+    ] {
+        let client = Config::new(&[endpoint]).request_timeout_ms(9000).namespace("n/").build();
+        let scan = start(&client, &KvGet::prefix(), 0);
+        let next = read(&scan, 0, 10_000, 4096);
+        trouble(&relay);
+        assert_eq!(read(&scan, next, usize::MAX, 4096), KEYS);
+    }
+
+    // A future cannot use the socket of a blocking call.
+    let scan = start(&client, &KvGet::prefix(), 0);
+    read(&scan, 0, 10_000, 4096);
+    client.kv().compact(client.kv().put("other", "").expect("a put").revision, false).expect("a compaction");
+    refused(scan.next_async(None).finish_page(), ETCD_API_COMPACTED);
+}
