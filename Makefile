@@ -125,7 +125,7 @@ bench: ## release: Measure the keys API, a raw socket, libcurl and Go, on a quie
 	benches/run
 
 .PHONY: bench-v3
-bench-v3: ## release: Measure etcd_kv_* and Go's clientv3 on three members with TLS and a disk, on a quiet machine (10 minutes)
+bench-v3: ## release: Measure etcd_kv_* and Go's clientv3 on three members with TLS and a disk, on a quiet machine (7 minutes)
 	@scripts/install-missing gcc python3 go openssl
 	benches/cluster
 

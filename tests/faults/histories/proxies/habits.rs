@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, KvPut};
+use etcd_test_harness::{Client, Config, Context, KvGet, KvPut};
 use etcd_test_support::ProxyKind::*;
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::relay::Fault;
@@ -138,6 +138,26 @@ fn v3_is_found_behind_a_plain_nginx() {
     let server = builder().start();
     let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).start();
     assert_finds_v3(|| Config::new(&[proxy.endpoint()]), &server);
+}
+
+#[test]
+fn concurrent_calls_pass_a_proxy_that_lets_no_transaction_through() {
+    let server = builder().start();
+    for answer in ["403", "404", "502"] {
+        let filter = format!("location = /etcdserverpb.KV/Txn {{ return {answer}; }}");
+        let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).directives(&filter).start();
+        for is_write in [true, false] {
+            let client = Config::new(&[proxy.endpoint()]).patient().set("batch_writes", "true").build();
+            let start = |key: u8| match is_write {
+                true => client.kv().put_async([key], "", &KvPut::default()),
+                false => client.kv().get_async([key], &KvGet::default()),
+            };
+            wait_until("a batch was tried", || {
+                (0..40).map(start).collect::<Vec<_>>().iter().for_each(|call| drop(call.finish_kv().expect(answer)));
+                client.metric("batches_total") > 0.0
+            });
+        }
+    }
 }
 
 // With TLS, nginx takes HTTP/1.1 and passes it on as gRPC.

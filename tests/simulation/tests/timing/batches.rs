@@ -127,7 +127,7 @@ fn the_others_get_their_results_when_the_call_that_has_sent_a_batch_gives_up() {
 }
 
 #[test]
-fn each_call_keeps_its_deadline_and_etcd_gets_the_latest() {
+fn each_call_keeps_its_deadline_and_the_request_has_the_latest() {
     on_cluster(|world| {
         let client = client(world, &[1], |config| config);
         treat_at(world, &[1], Write, ServeAfter(ms(1500)));
