@@ -71,7 +71,7 @@ impl Load {
             let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).set("batch_writes", "true");
             let client = configure(logging(config)).namespace(&namespace).build();
             let calls = self.record(&client, faults);
-            assert!(client.metric("batches_total") > 0, "no calls have shared a request");
+            assert!(client.metric("batches_total") > 0.0, "no calls have shared a request");
             calls
         });
         let of_the_load = |Stored { key, value, version, create_revision, mod_revision, .. }| {
