@@ -81,8 +81,8 @@ SHORT_CALLS := locks::queue:: locks::data_format:: cluster:: setting:: creating:
 
 .PHONY: test-calls
 test-calls: test-tools ## test: Both APIs on a real etcd, without the tests that kill members
-	@# That one test needs etcd 3.7, so test-newest-etcd runs it.
-	$(RUST_TESTS) real_etcd -- $(SHORT_CALLS) --skip the_keys_of_a_lease_are_refused
+	@# These tests need etcd 3.7, so test-newest-etcd runs them.
+	$(RUST_TESTS) real_etcd -- $(SHORT_CALLS) --skip the_keys_of_a_lease_are_refused --skip kv::range_streams::
 
 .PHONY: test-c
 test-c: staged-debug ## test: The C tests, on an etcd with both APIs
