@@ -5325,7 +5325,8 @@ struct etcd_future *etcd_kv_put_many_async(struct etcd_client *client,
 
 /**
  * Returns the store's revision at the time of the response, also for a read of an older revision. After a write, it is
- * the mod revision that the write gave. For a page of a scan, it is the revision that the whole scan shows.
+ * the mod revision that the write gave. For a page of a scan, and for etcd_kv_get_many, it is the revision that all the
+ * keys show.
  */
 ETCD_API int64_t etcd_kv_response_revision(const struct etcd_kv_response *response);
 

@@ -108,6 +108,11 @@ impl<T> Call<T> {
         self.on_background_thread().without_default_timeout()
     }
 
+    /// For a wait that gives up like a request.
+    pub fn with_default_timeout(self) -> Call<T> {
+        Call { has_default_timeout: true, ..self }
+    }
+
     /// For a call that limits each of its requests itself.
     pub fn without_default_timeout(self) -> Call<T> {
         Call { has_default_timeout: false, ..self }

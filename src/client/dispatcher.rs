@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use super::admission::{AsyncAdmission, Pacing};
+use super::kv::StreamingScans;
 use super::turns::Turns;
 use crate::cluster::Cluster;
 use crate::cluster::caller::{Boxed, Caller};
@@ -20,6 +21,7 @@ use crate::rt::context::Context;
 use crate::v2::not_served::{may_be_grpc_only, with_protocol_advice};
 use crate::v2::watch::state::WatchState;
 use crate::v3::Api;
+use crate::v3::batch::Batches;
 use crate::v3::lock_queue::Locks;
 use crate::v3::probes::ServesV3;
 use crate::{compat, v3};
@@ -28,8 +30,10 @@ use crate::{compat, v3};
 #[derive(Default)]
 pub struct CallState {
     pub admission: AsyncAdmission,
+    pub batches: Arc<Batches>,
     pub locks: Arc<Locks>,
     pub registrations: Pacing,
+    pub streaming_scans: StreamingScans,
     pub update_turns: Arc<Turns>,
     pub uptime_timers: UptimeTimers,
     pub v2_watches: Arc<WatchState>,

@@ -1,6 +1,6 @@
 //! The calls about key-values, scans and leases. They speak v3 whatever protocol the client uses for its other calls.
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use tokio::sync::Mutex;
 
@@ -11,6 +11,7 @@ use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::caller::Boxed;
 use crate::common::error::Result;
+use crate::common::mutex;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::kv::KvCall;
 use crate::types::kv::many::{ManyGets, ManyPuts};
@@ -37,8 +38,8 @@ impl Client {
     pub fn kv_call(&self, call: &KvCall<'_>) -> Result<Call<Box<KvResponse>>> {
         let request = self.request_with_receipt(call)?;
         let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
-        let call = Call::new(request.effect.is_write(), |dispatcher| async move {
-            batch::run(&dispatcher.into_v3(), &request).await
+        let call = Call::new(request.effect.is_write(), |Dispatcher { caller, state }| async move {
+            batch::run(&state.batches, &Api { state: state.v3.clone(), caller }, &request).await
         });
         Ok(call.in_queue(Queue::Native(answered_by)))
     }
@@ -87,13 +88,37 @@ impl Scan {
 
     pub fn next(self: Arc<Scan>) -> Call<PageClaim> {
         let queue = Queue::Native(self.answered_by);
-        Call::read(|dispatcher| self.claim_page(dispatcher.into_v3().with_shared_deadline())).in_queue(queue)
+        Call::read(|dispatcher| self.claim_page(dispatcher.with_shared_deadline())).in_queue(queue)
     }
 
-    async fn claim_page(self: Arc<Scan>, api: Api) -> Result<PageClaim> {
+    async fn claim_page(self: Arc<Scan>, dispatcher: Dispatcher) -> Result<PageClaim> {
+        let api = dispatcher.v3();
         let mut cursor =
             unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, self.cursor.lock()).await?;
-        let new = if self.pages.has_unclaimed() { None } else { scan::next_page(&api, &mut cursor).await? };
-        Ok(self.pages.claim(new))
+        let new = if self.pages.has_unclaimed() { Ok(None) } else { scan::next_page(&api, &mut cursor).await };
+        if cursor.has_stream() {
+            dispatcher.state.streaming_scans.add(&self);
+        }
+        Ok(self.pages.claim(new?))
+    }
+}
+
+/// The scans that keep a connection between their calls, which closing the client has to close.
+#[derive(Default)]
+pub struct StreamingScans(mutex::Mutex<Vec<Weak<Scan>>>);
+
+impl StreamingScans {
+    fn add(&self, scan: &Arc<Scan>) {
+        let mut scans = self.0.lock();
+        scans.retain(|other| other.strong_count() > 0 && other.as_ptr() != Arc::as_ptr(scan));
+        scans.push(Arc::downgrade(scan));
+    }
+
+    /// Passes over a scan whose call is still running, since closing interrupts that call.
+    pub fn end_streams(&self) {
+        let scans = std::mem::take(&mut *self.0.lock());
+        for scan in scans.iter().filter_map(Weak::upgrade) {
+            _ = scan.cursor.try_lock().map(|mut cursor| cursor.end_stream());
+        }
     }
 }

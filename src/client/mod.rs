@@ -226,6 +226,7 @@ impl Client {
         self.lanes.wake_all();
         let left = self.running.wait_for_zero(until);
         cleanup::wait(self, until);
+        self.state.streaming_scans.end_streams();
         self.lanes.clear();
         // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
         let has_stopped = left == 0 && self.background.stop(until) && self.callbacks.stop(until);

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use super::batch::{Batches, ServerLimits};
 use super::features::{Feature, Releases};
 use super::lease::registry::Leases;
 use super::logins::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
 use super::receipts::pool::Receipts;
+use super::server_limits::ServerLimits;
 use super::watch::subscriptions::{ReadPermits, Subscriptions};
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};
@@ -27,7 +27,6 @@ pub struct State {
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
     pub receipts: Receipts,
-    pub batches: Batches,
     pub server_limits: ServerLimits,
     /// The watchers that share the client's watch stream.
     pub watches: Subscriptions,

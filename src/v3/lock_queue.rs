@@ -103,7 +103,7 @@ impl EntryKey {
     /// entry (`Wait`) or the holder (`Try`) from before, or else the entry `behind`. The second has this entry, if it existed.
     pub fn enqueue(&self, mode: Mode, value: &[u8], behind: Option<&EntryKey>) -> Result<Txn> {
         let (must_be_empty, get_other) = match (mode, behind) {
-            (Mode::Wait, Some(other)) => (KeyRange::single(self.bytes())?, other.get()?),
+            (Mode::Wait, Some(other)) => (KeyRange::single(self.bytes())?, other.get_key()?),
             (Mode::Wait, None) => (KeyRange::single(self.bytes())?, self.queue.get_last(1, 0)?),
             (Mode::Try, _) => (self.queue.range()?, self.queue.get_holder()?),
         };
@@ -117,6 +117,10 @@ impl EntryKey {
 
     pub fn get(&self) -> Result<Operation<'_>> {
         Operation::get(self.bytes(), None)
+    }
+
+    fn get_key(&self) -> Result<Operation<'_>> {
+        Ok(Operation { action: Action::Get(Query { keys_only: true, ..Query::default() }), ..self.get()? })
     }
 
     /// Changes the entry of this create revision if it was last changed at `mod_revision`, and otherwise reads the key. So a
@@ -165,10 +169,12 @@ const MAX_REQUESTS: usize = 32;
 /// that while it applies nothing else, and a renewal waits until it has caught up.
 const LONG_QUEUE: usize = 64;
 
+/// The waiters at one name, by the create revision of their entry.
+type Waiters = BTreeMap<i64, Arc<LockKey>>;
+
 /// What the locks of a client share.
 pub struct Locks {
-    /// The waiters at each name, by the create revision of their entry.
-    waiters: Mutex<HashMap<Vec<u8>, BTreeMap<i64, Arc<LockKey>>>>,
+    waiters: Mutex<HashMap<Vec<u8>, Waiters>>,
     lock_keys: Mutex<HashMap<Vec<u8>, Weak<LockKey>>>,
     pub requests: Semaphore,
 }

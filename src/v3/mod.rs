@@ -37,6 +37,7 @@ pub mod refusal;
 pub mod refusal_code;
 
 pub mod scan;
+mod server_limits;
 pub mod snapshot;
 pub mod stream;
 pub mod watch;

@@ -115,6 +115,18 @@ fn the_only_member_is_made_to_catch_up() {
 }
 
 #[test]
+fn a_member_that_lags_is_made_to_catch_up_by_a_get_of_many_keys_too() {
+    let server = ScriptedGrpc::by(|call| match call.method.ends_with("/Range").then(|| request(call)) {
+        None => GrpcReply::refusal(3, "etcdserver: too many operations in txn request"),
+        Some(RangeRequest { revision: REVISION, serializable: true, .. }) => behind(),
+        Some(_) => answer(call),
+    });
+    let options = KvGet { serializable: true, ..KvGet::default() };
+    let (revision, found) = V3.client(&[server.endpoint()]).kv().get_many(&KEYS[3..], &options).expect("both keys");
+    assert_eq!((revision, found.iter().flatten().count()), (REVISION, 2));
+}
+
+#[test]
 fn a_response_that_does_not_advance_the_scan_is_invalid() {
     for keys in [&[][..], &["k1"], &["k3", "k2"], &["k2", "k2"], &["k2", "l"]] {
         let replies = [&["k1"], keys, &["k2"]].map(|keys| GrpcReply::message(&encoded(keys, true)));

@@ -1,7 +1,7 @@
 //! The calls that read or write a list of keys.
 
 use std::ffi::c_char;
-use std::{ptr, slice};
+use std::ptr;
 
 use super::get_options::etcd_kv_get_options;
 use super::response;
@@ -34,9 +34,9 @@ unsafe fn list(argument: &str, elements: *const *const c_char, lens: *const usiz
     if elements.is_null() {
         return Err(Error::invalid_argument(argument, "is NULL, but the count is not 0"));
     }
-    for (number, element) in slice::from_raw_parts(elements, count).iter().enumerate() {
+    for number in 0..count {
         let len = if lens.is_null() { strings::STRLEN } else { lens.add(number).read() };
-        let bytes = strings::bytes(argument, *element, len);
+        let bytes = strings::bytes(argument, elements.add(number).read(), len);
         list.push(bytes.map_err(|error| error.with_message(format!("{error}, at index {number}")))?)?;
     }
     Ok(list)

@@ -127,7 +127,8 @@ pub(crate) unsafe fn put_page(output: *mut *mut etcd_kv_response, claim: PageCla
 }
 
 /// Returns the store's revision at the time of the response, also for a read of an older revision. After a write, it is
-/// the mod revision that the write gave. For a page of a scan, it is the revision that the whole scan shows.
+/// the mod revision that the write gave. For a page of a scan, and for etcd_kv_get_many, it is the revision that all the
+/// keys show.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_response_revision(response: *const etcd_kv_response) -> i64 {
     handle::borrow(response).map_or(0, |view| view.revision)

@@ -81,7 +81,7 @@ impl KvWatcher {
     /// The asynchronous form of `ready`.
     pub fn ready_call(self: Arc<Self>) -> Call<()> {
         Call::wait(|context| async move { self.wait_until_created(Waiter::Task, context.as_ref()).await })
-            .on_background_thread()
+            .with_default_timeout()
     }
 
     async fn wait_until_created(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {

@@ -135,7 +135,7 @@ impl Registration {
         let wait = |context: Option<Context>| async move {
             self.wait_for_answer(Waiter::Task, context.unwrap_or_else(|| self.client.call_context(None))).await
         };
-        Call::wait(wait).on_background_thread()
+        Call::wait(wait).with_default_timeout()
     }
 
     async fn wait_for_answer(&self, waiter: Waiter, context: Context) -> Result<()> {

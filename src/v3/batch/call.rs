@@ -1,9 +1,10 @@
 //! Runs a key-value call of the application, alone or in a batch.
 
 use std::pin::pin;
+use std::sync::Arc;
 use std::time::Instant;
 
-use super::queue::{Candidate, Entry, Runners, Ticket};
+use super::queue::{Batches, Candidate, Entry, Runners, Ticket};
 use super::seats::{Ending, Seat};
 use crate::cluster::call::describe_interruption;
 use crate::cluster::caller::interruption;
@@ -18,10 +19,10 @@ use crate::v3::{Api, kv};
 /// A larger request costs etcd more for its bytes than for being a request.
 const MAX_MESSAGE_LEN: usize = 8 << 10;
 
-pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
+pub async fn run(batches: &Arc<Batches>, api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     let started = clock::now();
     let Some(candidate) = candidate(api, request, started) else { return kv::run(api, request).await };
-    let (ticket, entry) = api.state.batches.enter(api, &candidate, started);
+    let (ticket, entry) = batches.enter(api, &candidate, started);
     match entry {
         Entry::Alone => ticket.finish(&candidate, kv::run(api, request).await, started),
         Entry::Seated(seat) => Box::pin(run_seated(api, &candidate, ticket, seat, started)).await,

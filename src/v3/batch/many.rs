@@ -34,10 +34,12 @@ const WHAT: &str = "the values of many keys";
 /// The response has an entry for each key. That of a missing key has no key.
 pub async fn get(api: &Api, gets: &ManyGets) -> Result<Box<KvResponse>> {
     kv::record_native_call(api);
-    let mut beginnings = 1;
+    let (mut query, mut beginnings) = (gets.query, 1);
     loop {
-        match get_at_one_revision(api, gets).await {
-            Err(error) if gets.query.revision == 0 && is_revision_gone(&error) && beginnings < MAX_BEGINNINGS => {
+        match get_at_one_revision(api, &gets.keys, query).await {
+            Err(error) if query.revision == 0 && is_revision_gone(&error) && beginnings < MAX_BEGINNINGS => {
+                // A linearizable read makes a member that lags wait until it has caught up.
+                query.serializable &= !RefusalCode::FutureRevision.is_in(&error);
                 beginnings += 1;
             }
             result => return result.map(Box::new),
@@ -49,9 +51,9 @@ fn is_revision_gone(error: &Error) -> bool {
     RefusalCode::Compacted.is_in(error) || RefusalCode::FutureRevision.is_in(error)
 }
 
-async fn get_at_one_revision(api: &Api, ManyGets { keys, query }: &ManyGets) -> Result<KvResponse> {
+async fn get_at_one_revision(api: &Api, keys: &KeyList, mut query: Query) -> Result<KvResponse> {
     let kind = if query.serializable { KeyCall::SerializableGet } else { KeyCall::Get };
-    let (mut found, mut query) = (Found::new(keys.len())?, *query);
+    let mut found = Found::new(keys.len())?;
     let (mut parts, mut max_len) = (Parts::new(api, kind, keys), usize::MAX);
     while let Some(part) = parts.next(max_len) {
         let messages = part.clone().map(|number| get_request(api, keys.get(number), query).map(|get| get.message));
@@ -169,7 +171,7 @@ impl<'a> Parts<'a> {
 
     /// Returns None after the last key.
     fn next(&self, max_len: usize) -> Option<Range<usize>> {
-        let room = self.api.state.server_limits.room(self.api, self.kind);
+        let room = self.api.state.server_limits.room(self.api.cluster(), self.kind.is_write());
         let max_len = if self.start < self.alone_until { 1 } else { max_len.min(room.operations).max(1) };
         let (mut bytes, mut written) = (0, HashSet::new());
         let fitting = (self.start..self.keys.len()).take(max_len).take_while(|number| {
@@ -188,7 +190,7 @@ impl<'a> Parts<'a> {
 
     /// Makes the next parts smaller than one that has failed. Alone, each key shows whether it was the cause.
     fn split(&mut self, part: &Range<usize>, error: &Error, messages: &[Bytes]) {
-        if !self.api.state.server_limits.learn(error, self.kind, messages)
+        if !self.api.state.server_limits.learn(error, self.kind.is_write(), messages)
             || self.next(usize::MAX).as_ref() == Some(part)
         {
             self.alone_until = part.end;

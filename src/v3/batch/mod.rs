@@ -7,7 +7,7 @@
 //!
 //! Start reading at `call.rs`. `queue.rs` decides whether a call waits and when its batch leaves, and `caution.rs` when
 //! calls had better go alone. `seats.rs` lets the calls of a batch run its request without a thread. `transaction.rs`
-//! sends it, within the limits of the servers. `many.rs` uses that for one call with many keys.
+//! sends it, within the limits that `v3/server_limits.rs` has learned. `many.rs` uses that for one call with many keys.
 
 mod call;
 mod caution;
@@ -19,4 +19,3 @@ mod transaction;
 
 pub use self::call::run;
 pub use self::queue::Batches;
-pub use self::transaction::ServerLimits;

@@ -87,12 +87,17 @@ pub struct Ticket<'a> {
 }
 
 impl Batches {
-    pub(super) fn enter<'a>(&'a self, api: &'a Api, call: &Candidate<'_>, now: Instant) -> (Ticket<'a>, Entry<'a>) {
+    pub(super) fn enter<'a>(
+        self: &'a Arc<Self>,
+        api: &'a Api,
+        call: &Candidate<'_>,
+        now: Instant,
+    ) -> (Ticket<'a>, Entry<'a>) {
         let mut state = self.0.lock();
         let number = state.find_line((call.kind, call.runners), now);
         let State { lines, caution } = &mut *state;
         let entry = lines.get_mut(number).map_or(Entry::Alone, |line| {
-            let seat = line.join(api, number, call, caution, now);
+            let seat = line.join(self, api, number, call, caution, now);
             line.calls += 1;
             seat.map(Entry::Seated).unwrap_or_else(|| {
                 line.last_departure = now;
@@ -140,6 +145,7 @@ impl Line {
     /// Returns None if the call goes alone.
     fn join<'a>(
         &mut self,
+        batches: &'a Arc<Batches>,
         api: &'a Api,
         number: usize,
         call: &Candidate<'_>,
@@ -154,7 +160,7 @@ impl Line {
             self.latency.hold(),
             call.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(now)),
         );
-        let mut room = api.state.server_limits.room(api, call.kind);
+        let mut room = api.state.server_limits.room(api.cluster(), call.kind.is_write());
         room.operations = room.operations.min(caution.max_calls(call.kind));
         if left < MIN_HOLDS_LEFT * hold || room.operations < 2 {
             return None;
@@ -169,7 +175,7 @@ impl Line {
             }
         };
         let open = self.open.get(position)?;
-        let (seat, calls, bytes) = open.batch.join(api, call)?;
+        let (seat, calls, bytes) = open.batch.join(batches, api, call)?;
         if !is_crowded || now >= open.leaves_by || calls >= room.operations || bytes >= room.bytes.min(MAX_BYTES) {
             // This call is running anyway, while the one that has opened the batch would have to be woken.
             seat.take_lead();

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::queue::{Candidate, Runners};
+use super::queue::{Batches, Candidate, Runners};
 use super::transaction;
 use crate::cluster::caller::Caller;
 use crate::cluster::retry::may_be_starting;
@@ -75,6 +75,7 @@ struct Occupant {
 
 /// A call's place in a batch. Dropping it leaves the batch.
 pub struct Seat<'a> {
+    batches: &'a Arc<Batches>,
     api: &'a Api,
     batch: Arc<Batch>,
     number: usize,
@@ -90,7 +91,12 @@ impl Batch {
     }
 
     /// Also returns the calls and bytes of the batch. Returns None for a second write of a key, which etcd would refuse.
-    pub fn join<'a>(self: &Arc<Batch>, api: &'a Api, call: &Candidate<'_>) -> Option<(Seat<'a>, usize, usize)> {
+    pub fn join<'a>(
+        self: &Arc<Batch>,
+        batches: &'a Arc<Batches>,
+        api: &'a Api,
+        call: &Candidate<'_>,
+    ) -> Option<(Seat<'a>, usize, usize)> {
         let key_hash = self.kind.is_write().then(|| call.request.key_hash());
         let mut state = self.state.lock();
         if key_hash.is_some() && state.seats.iter().flatten().any(|other| other.key_hash == key_hash) {
@@ -100,7 +106,11 @@ impl Batch {
         state.occupied += 1;
         state.bytes += message.len();
         state.seats.push(Some(Occupant { message, key_hash, context, deadline: call.deadline, waker: None }));
-        Some((Seat { api, batch: self.clone(), number, has_left: false, departure: None }, number + 1, state.bytes))
+        Some((
+            Seat { batches, api, batch: self.clone(), number, has_left: false, departure: None },
+            number + 1,
+            state.bytes,
+        ))
     }
 
     pub fn len(&self) -> usize {
@@ -113,7 +123,7 @@ impl Batch {
     }
 
     /// Makes the request from the calls that are still there.
-    fn start(&self, api: &Api, now: Instant) -> BoxFuture<'static, Ending> {
+    fn start(&self, batches: &Arc<Batches>, api: &Api, now: Instant) -> BoxFuture<'static, Ending> {
         let state = self.state.lock();
         let (mut messages, mut deadline) = (Vec::with_capacity(state.occupied), Some(now));
         let parts = state.seats.iter().map(|seat| {
@@ -131,7 +141,7 @@ impl Batch {
             shared_course: Some(self.course.clone()),
             ..Caller::new(api.caller.cluster.clone(), api.caller.pool.clone(), Some(Context::since(now, deadline)))
         };
-        Box::pin(send(api.with_caller(caller), self.kind, self.line, messages))
+        Box::pin(send(batches.clone(), api.with_caller(caller), self.kind, self.line, messages))
     }
 
     /// Takes back a request that no server can have got, so that a write is not sent after its call has returned.
@@ -152,13 +162,13 @@ impl Batch {
     }
 }
 
-async fn send(api: Api, kind: KeyCall, line: usize, messages: Vec<Bytes>) -> Ending {
+async fn send(batches: Arc<Batches>, api: Api, kind: KeyCall, line: usize, messages: Vec<Bytes>) -> Ending {
     if messages.len() < 2 {
         return Ending::Dissolved;
     }
     reach(if kind.is_write() { Branch::WritesAreCombined } else { Branch::ReadsAreCombined });
     api.cluster().metrics.record_batch(messages.len());
-    let (batches, limits, sent_at) = (&api.state.batches, &api.state.server_limits, clock::now());
+    let (limits, sent_at) = (&api.state.server_limits, clock::now());
     let error = match transaction::send(&api, kind, &messages, transaction::MAX_BATCH_RESPONSE).await {
         Ok(response) => {
             batches.on_answered_batch(line, &response, sent_at);
@@ -172,7 +182,7 @@ async fn send(api: Api, kind: KeyCall, line: usize, messages: Vec<Bytes>) -> End
         Err(error) if transaction::would_fail_alone(&error) => return Ending::Failed(error),
         Err(error) => error,
     };
-    if !limits.learn(&error, kind, &messages) {
+    if !limits.learn(&error, kind.is_write(), &messages) {
         batches.on_failed_batch(messages.len());
     }
     if error.outcome() != Outcome::NotApplied {
@@ -240,7 +250,7 @@ impl Seat<'_> {
             return;
         }
         if batch.parts.get().is_none() {
-            if let Err(at) = self.api.state.batches.close_if_due(batch, now) {
+            if let Err(at) = self.batches.close_if_due(batch, now) {
                 let departure = self.departure.take().filter(|timer| timer.at() == at);
                 let timer = self.departure.insert(departure.unwrap_or_else(|| clock::sleep_until(at)));
                 drop(request);
@@ -250,7 +260,7 @@ impl Seat<'_> {
                 }
                 return;
             }
-            *request = Some(batch.start(self.api, now));
+            *request = Some(batch.start(self.batches, self.api, now));
         }
         // A signal handler can take any time, and nobody could go on with the request meanwhile.
         let _signals = (batch.runners == Runners::Threads).then(Blocked::asynchronous);

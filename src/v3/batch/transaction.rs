@@ -1,18 +1,12 @@
-//! Sends operations on single keys as one transaction, and remembers what the servers take.
-
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+//! Sends operations on single keys as one transaction.
 
 use bytes::Bytes;
 
 use crate::cluster::attempt::Failed;
 use crate::common::error::{Effect, Error, Result};
-use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::grpc::stream::SHARED_WINDOW;
-use crate::rt::clock;
 use crate::types::kv::response::KvResponse;
-use crate::types::kv::txn::MAX_OPERATIONS;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::kv::{KeyCall, KvRequest};
@@ -22,57 +16,6 @@ use crate::v3::{Api, kv, refusal};
 
 /// A larger response would hold up the other calls on its connection.
 pub const MAX_BATCH_RESPONSE: usize = SHARED_WINDOW as usize;
-
-/// More than the response to a write takes, and than the header of a transaction's.
-const RESPONSE_PER_WRITE: usize = 64;
-
-/// How long a transaction that has succeeded vouches for the next.
-const PROOF_LASTS: Duration = Duration::from_secs(5);
-
-/// What one transaction may hold.
-pub struct Room {
-    pub operations: usize,
-    pub bytes: usize,
-}
-
-/// etcd tells its limits only by refusing a request. They are never raised again, which costs at most some speed.
-pub struct ServerLimits {
-    operations: AtomicUsize,
-    bytes: AtomicUsize,
-    /// When a transaction of writes has last succeeded.
-    took_writes_at: Mutex<Option<Instant>>,
-}
-
-impl Default for ServerLimits {
-    fn default() -> ServerLimits {
-        ServerLimits { operations: MAX_OPERATIONS.into(), bytes: usize::MAX.into(), took_writes_at: Mutex::default() }
-    }
-}
-
-impl ServerLimits {
-    pub(super) fn room(&self, api: &Api, kind: KeyCall) -> Room {
-        let operations = self.operations.load(Ordering::Relaxed);
-        if !kind.is_write() {
-            return Room { operations, bytes: usize::MAX };
-        }
-        // A response above the client's own limit would leave all these writes in doubt.
-        let operations = operations.min(api.config().max_body / RESPONSE_PER_WRITE);
-        let receipts = usize::from(api.cluster().receipt_range.is_some());
-        Room { operations: operations.saturating_sub(receipts), bytes: self.bytes.load(Ordering::Relaxed) }
-    }
-
-    /// Returns whether the error has shown a limit, so that a smaller transaction may succeed.
-    pub(super) fn learn(&self, error: &Error, kind: KeyCall, messages: &[Bytes]) -> bool {
-        if RefusalCode::TooManyOps.is_in(error) {
-            self.operations.fetch_min(messages.len() * 2 / 3, Ordering::Relaxed);
-        } else if kind.is_write() && RefusalCode::RequestTooLarge.is_in(error) {
-            self.bytes.fetch_min(messages.iter().map(Bytes::len).sum::<usize>() / 2, Ordering::Relaxed);
-        } else {
-            return false;
-        }
-        true
-    }
-}
 
 /// `messages` are requests of this `kind`. `max_response` limits the response to gets.
 pub async fn send(api: &Api, kind: KeyCall, messages: &[Bytes], max_response: usize) -> Result<KvResponse> {
@@ -84,13 +27,13 @@ pub async fn send(api: &Api, kind: KeyCall, messages: &[Bytes], max_response: us
         return Ok(*kv::send_with_receipt(api, &request.with_receipt(Some(range))?).await?);
     }
     // A full store or a proxy can refuse a transaction in words that leave its writes in doubt. So an empty one goes first.
-    let took_writes_at = &api.state.server_limits.took_writes_at;
-    if took_writes_at.lock().is_none_or(|at| clock::since(at) > PROOF_LASTS) {
+    let limits = &api.state.server_limits;
+    if !limits.took_writes_lately() {
         let empty = KvRequest::combined(KeyCall::SerializableGet, &[], &api.config().namespace)?;
         read(api, &empty, max_response).await?;
     }
     let result = api.run(&request).await.and_then(Box::<KvResponse>::try_from);
-    *took_writes_at.lock() = result.is_ok().then(clock::read);
+    limits.record_writes(result.is_ok());
     Ok(*result?)
 }
 

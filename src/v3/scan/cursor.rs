@@ -94,6 +94,14 @@ impl Cursor {
         (self.wanted > 0).then(|| (KeyRange { key: Cow::Borrowed(&self.remainder.key), end }, query))
     }
 
+    pub fn has_stream(&self) -> bool {
+        matches!(self.streaming, Streaming::Open(_))
+    }
+
+    pub fn end_stream(&mut self) {
+        self.streaming = Streaming::Over;
+    }
+
     /// Whether the next keys should come from a stream. That costs a connection, and etcd chooses the size of its chunks.
     pub(super) fn should_stream(&self) -> bool {
         match self.streaming {
@@ -141,7 +149,7 @@ impl Cursor {
         let page = self.advance(KvResponse { responder: self.responder, ..keys }, None);
         // After an error the stream is ahead of the cursor.
         if page.is_err() || self.wanted == 0 {
-            self.streaming = Streaming::Over;
+            self.end_stream();
         }
         page
     }

@@ -124,7 +124,7 @@ fn writes_share_a_revision_only_on_request_and_only_without_a_condition() {
     assert_eq!(revisions(put_all(&client, &[0; 10_000], &KvPut::default())).len(), CROWD);
     assert_eq!(revisions(at_once(|_| client.kv().put_async("same", "", &KvPut::default()))).len(), CROWD);
     let session = client.session(None, 0).expect("a session");
-    let locks: Vec<_> = (0..CROWD).map(|number| session.acquire_async(None, &format!("lock{number}"), "")).collect();
+    let locks: Vec<_> = (0..CROWD).map(|number| session.acquire_async(None, format!("lock{number}"), "")).collect();
     locks.iter().for_each(|lock| drop(lock.completed().take_lock().expect("a lock")));
     assert_eq!(batches(&client), 0.0);
 

@@ -68,3 +68,23 @@ fn a_large_scan_streams_and_outlasts_its_stream() {
     client.kv().compact(client.kv().put("other", "").expect("a put").revision, false).expect("a compaction");
     refused(scan.next_async(None).finish_page(), ETCD_API_COMPACTED);
 }
+
+fn established_connections_to(relay: &Relay) -> usize {
+    let port: u16 = relay.endpoint().rsplit(':').next().and_then(|port| port.parse().ok()).expect("a port");
+    let sockets = std::fs::read_to_string("/proc/net/tcp").expect("the table of sockets");
+    sockets.matches(&format!(":{port:04X} 01 ")).count()
+}
+
+#[test]
+fn closing_the_client_closes_the_stream_of_a_scan() {
+    let server = v3_only().plain().version("3.7").start();
+    let (client, keys) = (config(&server).build(), (0..KEYS).map(key).collect::<Vec<_>>());
+    client.kv().put_many(&keys, &vec![[b'v'; 100]; KEYS], &KvPut::default()).expect("all puts");
+    let relay = Relay::to(server.endpoint());
+    let client = Config::new(&[relay.endpoint()]).build();
+    let scan = start(&client, &KvGet::prefix(), 0);
+    read(&scan, 0, 10_000, 4096);
+    assert_eq!((streams(&server), established_connections_to(&relay)), (1, 2));
+    client.close(60_000).expect("a close");
+    assert_eq!(established_connections_to(&relay), 0);
+}

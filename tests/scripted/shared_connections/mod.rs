@@ -27,8 +27,9 @@ use crate::member::{Protocol, v3};
 const SUSPECT_STALL: Duration = Duration::from_millis(50);
 
 /// Timeouts are so long that no timer rescues a call before its test has failed.
+/// These tests count requests, so each call gets its own.
 fn config(endpoint: String) -> Config {
-    Protocol::V3.config(&[endpoint]).request_timeout_ms(120_000).connect_timeout_ms(120_000)
+    Protocol::V3.config(&[endpoint]).set("batch_reads", "false").request_timeout_ms(120_000).connect_timeout_ms(120_000)
 }
 
 /// A client that has made one call.

@@ -61,12 +61,13 @@ fn a_waiter_reads_the_queue_once_after_a_reconnect() {
 #[test]
 fn the_waiters_of_a_long_queue_enter_without_reading_it_and_keep_their_order() {
     on_cluster(|world| {
-        let client = client_of(world, &[0]);
+        // Nobody needs the value of another waiter.
+        let (client, value) = (client_with(world, &[0], |config| config.max_response_bytes(4096)), [b'v'; 5000]);
         let held = client.lock(None, "job", "", HOUR_MS).expect("the lock");
         let sessions: Vec<_> = (0..200).map(|_| session(&client, HOUR_MS)).collect();
         let enter = |session: &Session| {
             sleep(ms(1));
-            session.acquire_async(None, "job", "")
+            session.acquire_async(None, "job", value)
         };
         let mut waiters: Vec<_> = sessions[..150].iter().map(enter).collect();
         sleep(ms(1));
