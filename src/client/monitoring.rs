@@ -74,7 +74,10 @@ impl Dispatcher {
         let current = self.cluster().ring.current();
         let known = current.list().iter().find(|known| known.is_same_endpoint(&parsed)).cloned();
         let with_credentials = known.is_some();
-        let endpoints = Endpoints::in_order(vec![Arc::new(known.unwrap_or(parsed).for_any_cluster())], Vec::new());
+        let endpoint = known.unwrap_or(parsed).for_any_cluster();
+        // An address from a sync is checked only so that no other cluster sees the credentials.
+        let cluster = endpoint.cluster().filter(|_| self.cluster().credentials_at(&endpoint).is_some());
+        let endpoints = Endpoints::in_order(vec![Arc::new(endpoint.with_cluster(cluster))], Vec::new());
         Ok(Destination { endpoints: Arc::new(endpoints), with_credentials })
     }
 

@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_status_names_a_stray_member_after_a_sync,
     a_get_joins_a_request_that_has_left,
     a_write_on_a_long_link_leaves_each_address_while_it_connects,
     a_burst_keeps_opening_connections_to_a_member_out_of_reach,

@@ -252,6 +252,15 @@ impl Program {
                 self.judge().except(Exception::TokenHasExpiredThrice);
                 true
             }
+            (ETCD_ERR_INVALID_RESPONSE, _)
+                if ["status", "defragment", "snapshot"].contains(&name)
+                    && self.shared.schedule.setup.has_users
+                    && self.etcd().clusters().len() > 1
+                    && failure.message.contains("a member or a redirect names this address") =>
+            {
+                self.judge().except(Exception::NamedServerIsOfAnotherCluster);
+                true
+            }
             (_, ETCD_API_AUTH_FAILED | ETCD_API_INVALID_AUTH_TOKEN | ETCD_API_UNAUTHORIZED) => has_wrong_password(),
             (ETCD_ERR_CANCELED..=ETCD_ERR_MEMBERS | ETCD_ERR_CONDITION..=ETCD_ERR_LEASE_LOST, _) => true,
             _ => self.shared.is_over.get(),

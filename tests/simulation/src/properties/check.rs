@@ -96,6 +96,8 @@ pub enum Exception {
     SetWasResent,
     /// One request gets two new tokens at most.
     TokenHasExpiredThrice,
+    /// A call names an address from a sync, and another cluster is there, which must not see the password.
+    NamedServerIsOfAnotherCluster,
     /// A key or a session is kept alive only if its TTL leaves time for renewals on new connections.
     TtlIsTooShortForLink,
     /// A receipt has expired or was revoked, or the cluster was replaced.
