@@ -13,11 +13,13 @@ CALLERS = [1, 16, 64, 256]
 
 
 def of_go(data: Data, cell: Cell) -> Cell:
-    return data.find(workload=cell["workload"], at_once=cell["at_once"], program=BASE)[0]
+    found: list[Cell] = data.find(workload=cell["workload"], at_once=cell["at_once"], program=BASE)
+    return found[0]
 
 
 def ratio(data: Data, cell: Cell) -> tuple[float, float, float]:
-    return page.ratio(cell, of_go(data, cell), "calls_per_second")
+    middle, lowest, highest = page.ratio(cell, of_go(data, cell), "calls_per_second")
+    return middle, lowest, highest
 
 
 def details(data: Data) -> list[str]:
@@ -26,7 +28,8 @@ def details(data: Data) -> list[str]:
     rows = [["", "", "ratio", *figures]]
     for cell in data.cells:
         subject = f"{cell['workload']}:{cell['at_once']}" if cell["program"] == BASE else ""
-        rows.append([subject, cell["program"], page.ratio_text(ratio(data, cell)), *(short(median(cell, name)) for name in figures.values())])
+        medians = [short(median(cell, name)) for name in figures.values()]
+        rows.append([subject, cell["program"], page.ratio_text(ratio(data, cell)), *medians])
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
 
@@ -42,8 +45,11 @@ def row(data: Data, workload: str, program: str) -> list[str]:
 
 
 def chart(data: Data) -> str:
-    groups = {(f"{workload}{note}", threads(callers)):
-              [page.spread(data.find(workload=workload, at_once=callers, program=program)[0], "calls_per_second") for program in (ours, BASE)]
+    def speeds(workload: str, callers: int, ours: str) -> list[tuple[float, float, float]]:
+        cells = [data.find(workload=workload, at_once=callers, program=program)[0] for program in (ours, BASE)]
+        return [page.spread(cell, "calls_per_second") for cell in cells]
+
+    groups = {(f"{workload}{note}", threads(callers)): speeds(workload, callers, ours)
               for workload, ours, note in (("get", "default", ""), ("put", "batch_writes", ", batch_writes")) for callers in CALLERS}
     return plots.bars("Three members of etcd 3.7, with TLS and a disk", "calls per second", ["libetcd_client", "Go's clientv3"], groups)
 

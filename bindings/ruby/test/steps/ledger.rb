@@ -20,9 +20,13 @@ module Ledger
     positions = (first...MADE.size).group_by { |position| MADE[position].first }
     made = positions.transform_values(&:size)
     freed = FREED.filter_map { |address, size| address if positions.key?(address) && size > positions[address].first }.tally
-    # A stale word on a stack can keep any Handle from the garbage collector, so those that still live count as owners.
-    kept = ObjectSpace.each_object(EtcdClient.const_get(:Handle)).map { |handle| handle.contents.to_i }.tally
+    kept = living_handles
     made.keys.reject { |address| made[address] == freed.fetch(address, 0) + kept.fetch(address, 0) }
+  end
+
+  # A stale word on a stack can keep any Handle from the garbage collector, so those that still live count as owners.
+  def self.living_handles
+    ObjectSpace.each_object(EtcdClient.const_get(:Handle)).map { |handle| handle.contents.to_i }.tally
   end
 
   def self.count_frees(name)
