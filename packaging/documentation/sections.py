@@ -84,6 +84,7 @@ SECTIONS = [
     ),
     Section("etcd_kv_update", "Key-value: updates", "change keys depending on their values", files="recipes/stm.rs"),
     Section("etcd_mirror_new", "Key-value: mirrors", "read from a local copy of a prefix", files="recipes/mirror.rs"),
+    Section("etcd_kv_get_many", "Key-value: lists of keys", "read or write many keys in few requests", files="kv/many.rs"),
     Section("etcd_kv_scan_new", "Key-value: scans", "read a large range page by page", files="kv/scan.rs"),
     Section(
         "etcd_kv_response_get", "Key-value: responses", "read the response to a key-value call",
