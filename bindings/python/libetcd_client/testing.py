@@ -198,7 +198,9 @@ def _free_port() -> int:
 
 def _environment() -> dict[str, str]:
     """etcd takes ETCD_* variables for flags. The one that stays is no flag: an old etcd needs it on ARM."""
-    kept = {name: value for name, value in os.environ.items() if not name.startswith("ETCD_") or name == "ETCD_UNSUPPORTED_ARCH"}
+    names = [name for name in os.environ if not name.startswith("ETCD_") or name == "ETCD_UNSUPPORTED_ARCH"]
+    # Another thread may delete a variable meanwhile, as pytest does between tests.
+    kept = {name: value for name in names if (value := os.environ.get(name)) is not None}
     # Before 3.4 the keys API would use the v2 store, which has no namespaces. From 3.6 on, the flag would be an error.
     return {**kept, "ETCD_ENABLE_V2": "false"}
 

@@ -146,3 +146,11 @@ def test_a_forked_child_leaves_the_server_alone() -> None:
     """
     with python("-S", "-c", code) as program:
         assert program.finish() == "b'v'\n"
+
+
+def test_starts_while_another_thread_deletes_a_variable(monkeypatch: pytest.MonkeyPatch) -> None:
+    names = [*os.environ, "JUST_DELETED"]
+    with monkeypatch.context() as patch:
+        patch.setattr(type(os.environ), "__iter__", lambda _: iter(names))
+        with EtcdServer() as server, Client(server.url) as client:
+            assert client.kv.get("k") is None

@@ -50,6 +50,8 @@ TABLE = {
     "empty etcd": (RECOVERS,) * 6,
     "exit": (LEAVES_NOTHING,) * 6,
 }
+# Read once, because pytest changes the environment while the rows run in their threads.
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
 
 
 class Store:
@@ -84,7 +86,7 @@ class Program:
         self.change_setting("first")
         script = Path(__file__).with_name("programs") / f"{side.package}_service.py"
         command = [sys.executable, "-Wignore::DeprecationWarning", *side.launcher, script, str(store.relay.port), self._root, str(ttl)]
-        variables = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")} | dict(side.variables)
+        variables = ENVIRONMENT | dict(side.variables)
         with self._output.open("w") as output, self._errors.open("w") as errors:
             self.process = stack.enter_context(subprocess.Popen(command, stdout=output, stderr=errors, env=variables))
         stack.callback(self.process.kill)
