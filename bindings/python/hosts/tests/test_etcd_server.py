@@ -153,4 +153,4 @@ def test_starts_while_another_thread_deletes_a_variable(monkeypatch: pytest.Monk
     with monkeypatch.context() as patch:
         patch.setattr(type(os.environ), "__iter__", lambda _: iter(names))
         with EtcdServer() as server, Client(server.url) as client:
-            assert client.kv.get("k") is None
+            assert list(client.kv.get("k")) == []
