@@ -54,6 +54,8 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     let most_sockets = traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0);
     // A request that a proxy refuses never reaches etcd. Calls that wait for it share five of those in a second.
     let refused = effort.failed_calls + if schedule.settings.wait_for_ready { 5 * clients * trouble } else { 0 };
+    // The key and the header of a call are also sent when it shares a request.
+    let batched = effort.calls.saturating_sub(requests.len() as u64);
     let costs = [
         (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing + background + crowded + 9 * newcomers),
         (
@@ -72,6 +74,7 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
             bytes,
             3 * effort.bytes
                 + 400 * (requests.len() as u64 + refused)
+                + 100 * batched
                 + stored * effort.long_lived * faults
                 + resent_bytes(schedule),
         ),
