@@ -128,7 +128,8 @@ fn writes_share_a_revision_only_on_request_and_only_without_a_condition() {
     locks.iter().for_each(|lock| drop(lock.completed().take_lock().expect("a lock")));
     assert_eq!(batches(&client), 0.0);
 
-    let lease = store.oracle.grant();
+    // Over TLS the client has a user, whose puts with a lease go alone.
+    let lease = if transport::encrypted().is_some() { 0 } else { store.oracle.grant() };
     until_combined(&client, || {
         for (number, put) in put_all(&client, b"v", &with_lease(lease)).into_iter().enumerate() {
             let found = client.kv().get(key(number)).expect("a get");
@@ -280,7 +281,8 @@ fn a_full_store_still_serves_gets_and_deletes() {
 
 #[test]
 fn a_learner_serves_serializable_gets() {
-    let mut cluster = EtcdCluster::start_with(1, v3_only());
+    // A learner refuses logins.
+    let mut cluster = EtcdCluster::start_with(1, v3_only().plain().without_auth());
     let voter = config(&cluster.members()[0]).build();
     voter.kv().put(key(7), "v").expect("a put");
     cluster.grow(|url| drop(voter.members_add_learner(url).expect("a learner")));
