@@ -129,11 +129,11 @@ fn writes_share_a_revision_only_on_request_and_only_without_a_condition() {
     assert_eq!(batches(&client), 0.0);
 
     // Over TLS the client has a user, whose puts with a lease go alone.
-    let lease = if transport::encrypted().is_some() { 0 } else { store.oracle.grant() };
+    let lease = transport::encrypted().is_none().then(|| store.oracle.grant());
     until_combined(&client, || {
-        for (number, put) in put_all(&client, b"v", &with_lease(lease)).into_iter().enumerate() {
+        for (number, put) in put_all(&client, b"v", &KvPut { lease, ..KvPut::default() }).into_iter().enumerate() {
             let found = client.kv().get(key(number)).expect("a get");
-            assert_eq!((found.kv().mod_revision, found.kv().lease), (put.expect("a put").revision, lease));
+            assert_eq!((found.kv().mod_revision, found.kv().lease), (put.expect("a put").revision, lease.unwrap_or(0)));
         }
     });
     until_combined(&client, || {
