@@ -131,6 +131,7 @@ def put_many(
     """Writes any number of keys in their order. The response has the revision of the last.
 
     It is not atomic: an error has the keys in its lists `written`, `maybe_written` and `not_written`.
+    A KeyboardInterrupt has none, and any of the keys may then have been written.
     `timeout` limits the whole call. Without it, each request has the client's request timeout.
     """
     keys: list[Value] = []
