@@ -1,6 +1,7 @@
 # make        compiles every example with the flags from pkg-config
 # make run    runs them all, on the cluster in ETCD_ENDPOINTS (default http://127.0.0.1:2379), each under WRAPPER if that
-#             is set (WRAPPER="valgrind --quiet --error-exitcode=99"), and compares what they print with expected/
+#             is set (WRAPPER="valgrind --quiet --error-exitcode=99"), and compares what they print with expected/;
+#             then kills participants of the barrier, the semaphore and the queue, and checks that the others go on
 
 CFLAGS ?= -std=c99 -Wall -Wextra -pedantic -Werror
 
@@ -25,11 +26,12 @@ skipped:
 $(PROGRAMS): %: %.c
 	$(CC) $(CFLAGS) $< $(shell pkg-config --cflags --libs etcd_client $(PACKAGE_$(notdir $@))) $(LDLIBS) -o $@
 
-callbacks cancel config_agent lock_queue mirror semaphore signals: LDLIBS += -pthread
+callbacks cancel config_agent lock_queue mirror signals: LDLIBS += -pthread
 
 .PHONY: run
 run: check-sources all
 	@set -e; for program in $(PROGRAMS); do WRAPPER="$(WRAPPER)" ./check_output.sh $$program; done
+	@WRAPPER="$(WRAPPER)" ./check_crashes.sh
 
 .PHONY: check-sources
 check-sources:

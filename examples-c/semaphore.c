@@ -1,20 +1,16 @@
-/* A semaphore in one key, like locksmith's. The value lists the holders, and is replaced only if it has not changed since
- * it was read. A program that finds its name in the list holds a slot, even if the response to its write was lost. A dead
- * program's slot stays taken until its name is removed. */
+/* A semaphore: first come, first served. Each participant has an entry with the lease of its session, and the N oldest entries hold
+ * the slots. So the slot of a dead holder becomes free when its session expires. All participants must use the same N.
+ *
+ * semaphore NAME N TTL_MS   is one participant, which holds its slot until it reads a line or the end of its input.
+ * semaphore                 plays all participants in turn. */
 #define _POSIX_C_SOURCE 200809L
 
 #include <etcd_client.h>
 
-#include <pthread.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include <time.h>
 #include <unistd.h>
-
-#define SLOTS 2
-#define SEMAPHORE "/example/semaphore"
-#define THREADS 5
 
 /* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
 static void must(etcd_status status, const char *what, etcd_error *const *error)
@@ -24,156 +20,138 @@ static void must(etcd_status status, const char *what, etcd_error *const *error)
     exit(EXIT_FAILURE);
 }
 
-/* The value is {"max":2,"holders":["one","two"]}. */
-struct holders {
-    char names[SLOTS][32];
-    int count;
+static etcd_client *client;
+static char prefix[200];
+
+struct entry {
+    etcd_session *session;
+    int64_t revision; /* The create revision is the place in the line. */
 };
 
-static struct holders parse(const char *value)
+static struct entry join(int64_t ttl_ms)
 {
-    struct holders holders = {{{0}}, 0};
-    const char *rest = strchr(value, '[');
+    etcd_kv_put_options *leased = etcd_kv_put_options_new();
+    etcd_kv_response *response = NULL;
+    etcd_error *error = NULL;
+    struct entry entry = {NULL, 0};
+    char key[220];
 
-    while (rest && holders.count < SLOTS && sscanf(rest, "%*[[,]\"%31[^\"]\"", holders.names[holders.count]) == 1)
-        rest += strlen(holders.names[holders.count++]) + 3;
-    return holders;
+    must(etcd_session_new(client, NULL, ttl_ms, &entry.session, &error), "session", &error);
+    snprintf(key, sizeof key, "%s%" PRIx64, prefix, (uint64_t)etcd_session_lease(entry.session));
+    etcd_kv_put_options_set_lease(leased, etcd_session_lease(entry.session));
+    must(etcd_kv_put(client, NULL, key, ETCD_STRLEN, "", 0, leased, &response, &error), "join", &error);
+    entry.revision = etcd_kv_response_revision(response);
+    etcd_kv_response_free(response);
+    etcd_kv_put_options_free(leased);
+    return entry;
 }
 
-static void print_into(char *text, size_t size, const struct holders *holders)
+/* The watch starts at the revision of the caller's read, so it also sees a delete that came before this call. */
+static void wait_for_delete_after(int64_t revision)
 {
-    size_t length = (size_t)snprintf(text, size, "{\"max\":%d,\"holders\":[", SLOTS);
-    for (int i = 0; i < holders->count; i++)
-        length += (size_t)snprintf(text + length, size - length, "%s\"%s\"", i ? "," : "", holders->names[i]);
-    snprintf(text + length, size - length, "]}");
-}
-
-static int position_of(const char *name, const struct holders *holders)
-{
-    int i = 0;
-    while (i < holders->count && strcmp(holders->names[i], name) != 0) i++;
-    return i;
-}
-
-static etcd_client *client;
-
-static void wait_for_change_after(uint64_t index)
-{
-    etcd_watcher_options *options = etcd_watcher_options_new();
-    etcd_context *patience = etcd_context_with_timeout_ms(NULL, 10000);
-    etcd_watcher *watcher = NULL;
+    etcd_kv_watcher_options *options = etcd_kv_watcher_options_new();
+    etcd_kv_watcher *watcher = NULL;
     etcd_error *error = NULL;
 
-    must(etcd_watcher_options_set_after_index(options, index), "options", NULL);
-    /* A resync counts as a change too: the caller reads the key again after any event. */
-    must(etcd_watcher_options_set_resync(options, 1), "options", NULL);
-    must(etcd_watcher_new(client, SEMAPHORE, options, &watcher, &error), "watcher", &error);
-    must(etcd_watcher_next(watcher, patience, NULL, &error), "no slot becomes free", &error);
-    etcd_watcher_free(watcher);
-    etcd_context_free(patience);
-    etcd_watcher_options_free(options);
+    etcd_kv_watcher_options_set_prefix(options, 1);
+    etcd_kv_watcher_options_set_skip_puts(options, 1);
+    etcd_kv_watcher_options_set_after_revision(options, revision);
+    etcd_kv_watcher_options_set_state(options, 1); /* A compaction then ends the wait, and is no error. */
+    must(etcd_kv_watcher_new(client, prefix, ETCD_STRLEN, options, &watcher, &error), "watcher", &error);
+    must(etcd_kv_watcher_next(watcher, NULL, NULL, &error), "watch", &error);
+    etcd_kv_watcher_free(watcher);
+    etcd_kv_watcher_options_free(options);
 }
 
-/* Adds the name to the list or removes it. Retries until a write succeeds or a read shows the change. */
-static void change(const char *name, int is_to_hold)
+/* Returns false if the entry is gone. A slot ends with its session, so real work runs under etcd_session_context. */
+static bool acquire(struct entry entry, size_t slots)
 {
-    etcd_get_options *newest = etcd_get_options_new();
-    etcd_set_options *unchanged = etcd_set_options_new();
-    int is_done = 0;
+    etcd_kv_get_options *up_to_mine = etcd_kv_get_options_new();
+    bool is_in_line = true, has_slot = false;
 
-    must(etcd_get_options_set_quorum(newest, 1), "options", NULL);
-    while (!is_done) {
-        etcd_response *response = NULL;
+    etcd_kv_get_options_set_prefix(up_to_mine, 1);
+    etcd_kv_get_options_set_create_revisions(up_to_mine, 0, entry.revision);
+    etcd_kv_get_options_set_sort(up_to_mine, ETCD_KV_CREATE_REVISION, 1);
+    while (is_in_line && !has_slot) {
+        etcd_kv_response *line = NULL;
         etcd_error *error = NULL;
-        char text[128];
 
-        must(etcd_keys_get(client, NULL, SEMAPHORE, newest, &response, &error), "get", &error);
-        const etcd_node *node = etcd_response_node(response);
-        struct holders holders = parse(etcd_node_value(node, NULL));
-        int position = position_of(name, &holders), holds = position < holders.count;
-        must(etcd_set_options_set_prev_index(unchanged, etcd_node_modified_index(node)), "options", NULL);
-        uint64_t index = etcd_response_index(response);
-        etcd_response_free(response);
-
-        if (holds == is_to_hold) break;
-        if (is_to_hold && holders.count == SLOTS) {
-            wait_for_change_after(index);
-            continue;
+        must(etcd_kv_get(client, NULL, prefix, ETCD_STRLEN, up_to_mine, &line, &error), "get", &error);
+        /* A waiter without an entry must not take a slot, because those behind it would not count it. */
+        is_in_line = etcd_kv_create_revision(etcd_kv_response_get(line, 0)) == entry.revision;
+        has_slot = is_in_line && etcd_kv_response_len(line) <= slots;
+        if (is_in_line && !has_slot) {
+            printf("waiting behind %d\n", (int)etcd_kv_response_len(line) - 1);
+            wait_for_delete_after(etcd_kv_response_revision(line));
         }
-        if (is_to_hold) strcpy(holders.names[holders.count++], name);
-        else memmove(holders.names[position], holders.names[--holders.count], sizeof holders.names[0]);
-        print_into(text, sizeof text, &holders);
-        etcd_status status = etcd_keys_set(client, NULL, SEMAPHORE, text, ETCD_STRLEN, unchanged, NULL, &error);
-        is_done = status == ETCD_OK;
-        /* If another writer came first, or our write may have been or may yet be applied, read again. A second write with
-         * the same previous index is harmless, because etcd applies only one of the two. */
-        int look_again = etcd_error_api_code(error) == ETCD_API_COMPARE_FAILED ||
-                         etcd_error_outcome(error) == ETCD_MAYBE_APPLIED;
-        if (!look_again) must(status, "compare-and-swap", &error);
-        etcd_error_free(error);
+        etcd_kv_response_free(line);
     }
-    etcd_set_options_free(unchanged);
-    etcd_get_options_free(newest);
+    puts(has_slot ? "has a slot" : "lost its place");
+    etcd_kv_get_options_free(up_to_mine);
+    return has_slot;
 }
 
-static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
-static int inside, most_inside;
-
-/* Creates the key. It may already exist, from another program or from an attempt whose response was lost. */
-static void create_if_absent(const char *text)
+/* Removes the entry at once. If that fails, it expires. */
+static void leave(struct entry entry)
 {
-    etcd_error *error = NULL;
-    etcd_status status;
-    int is_known;
-
-    do {
-        status = etcd_keys_create(client, NULL, SEMAPHORE, text, ETCD_STRLEN, NULL, &error);
-        is_known = etcd_error_outcome(error) != ETCD_MAYBE_APPLIED;
-        if (is_known && etcd_error_api_code(error) != ETCD_API_NODE_EXIST) must(status, "create", &error);
-        etcd_error_free(error);
-    } while (!is_known);
+    puts(etcd_session_status(entry.session) == ETCD_OK ? "leaves" : "has lost its session");
+    etcd_session_close(entry.session, NULL, NULL);
+    etcd_session_free(entry.session);
 }
 
-static void *work(void *number)
+/* Four participants share two slots, so each of the last two needs an earlier one to leave. */
+static bool play_all(void)
 {
-    const struct timespec at_work = {0, 20 * 1000 * 1000};
-    char name[32];
+    struct entry entries[4];
+    bool is_ok = true;
 
-    snprintf(name, sizeof name, "%ld-%d", (long)getpid(), *(int *)number);
-    for (int turn = 0; turn < 3; turn++) {
-        change(name, 1);
-        pthread_mutex_lock(&mutex);
-        if (++inside > most_inside) most_inside = inside;
-        printf("%s has a slot, %d in use\n", name, inside);
-        pthread_mutex_unlock(&mutex);
-        nanosleep(&at_work, NULL);
-        pthread_mutex_lock(&mutex);
-        inside--;
-        pthread_mutex_unlock(&mutex);
-        change(name, 0);
+    for (int i = 0; i < 4; i++) entries[i] = join(30000);
+    for (int i = 0; i < 4 + 2; i++) {
+        if (i >= 2) {
+            printf("participant %d ", i - 1);
+            leave(entries[i - 2]);
+        }
+        if (i < 4) {
+            printf("participant %d ", i + 1);
+            if (!acquire(entries[i], 2)) is_ok = false;
+        }
     }
-    return NULL;
+    return is_ok;
 }
 
-int main(void)
+/* Returns 0 unless the text is a positive number. */
+static long positive(const char *text)
 {
+    char *end = NULL;
+    long number = strtol(text, &end, 10);
+    return *end == '\0' && number > 0 ? number : 0;
+}
+
+int main(int count, char **arguments)
+{
+    bool is_one = count == 4 && positive(arguments[2]) && positive(arguments[3]), is_ok;
+    /* Two runs that play all participants could block each other, so each has its own name. */
+    int length = is_one ? snprintf(prefix, sizeof prefix, "%s/", arguments[1])
+                        : snprintf(prefix, sizeof prefix, "/example/semaphore-%ld/", (long)getpid());
     etcd_error *error = NULL;
-    pthread_t threads[THREADS];
-    int numbers[THREADS];
-    struct holders nobody = {{{0}}, 0};
-    char text[128];
+
+    if ((count > 1 && !is_one) || length >= (int)sizeof prefix) {
+        fputs("usage: semaphore [NAME N TTL_MS], with a NAME of up to 198 bytes\n", stderr);
+        return 2;
+    }
+    setvbuf(stdout, NULL, _IONBF, 0); /* Another program may wait for each line. */
 
     must(etcd_client_from_env(&client, &error), "client", &error);
-    print_into(text, sizeof text, &nobody);
-    create_if_absent(text);
-
-    for (int i = 0; i < THREADS; i++) {
-        numbers[i] = i;
-        if (pthread_create(&threads[i], NULL, work, &numbers[i]) != 0) return EXIT_FAILURE;
+    if (is_one) {
+        struct entry entry = join(positive(arguments[3]));
+        is_ok = acquire(entry, (size_t)positive(arguments[2]));
+        for (int c = 0; is_ok && c != '\n' && c != EOF;) c = getchar();
+        is_ok = is_ok && etcd_session_status(entry.session) == ETCD_OK;
+        leave(entry);
+    } else {
+        is_ok = play_all();
     }
-    for (int i = 0; i < THREADS; i++) pthread_join(threads[i], NULL);
-    printf("at most %d of %d slots were in use\n", most_inside, SLOTS);
-    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* unlike free, waits for the background thread */
+    must(etcd_client_close(client, 30000, &error), "close", &error);
     etcd_client_free(client);
-    return most_inside <= SLOTS ? EXIT_SUCCESS : EXIT_FAILURE;
+    return is_ok ? EXIT_SUCCESS : EXIT_FAILURE;
 }
