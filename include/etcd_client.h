@@ -979,6 +979,11 @@ typedef void (*etcd_kv_watch_fn)(void *user_data, const struct etcd_kv_events *e
 typedef int32_t etcd_event_type;
 
 /**
+ * How to ask for a lock: 0, or ETCD_LOCK_SHARED and ETCD_LOCK_NO_WAIT combined with `|`.
+ */
+typedef int32_t etcd_lock_flags;
+
+/**
  * Decides on the new state of a key, with etcd_kv_change_put or etcd_kv_change_delete. Without either, the key stays as
  * it is. `current` is borrowed, and is NULL if the key does not exist. Returns ETCD_OK, or another status to give up.
  *
@@ -1275,6 +1280,11 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
 #define ETCD_SELECT_NEAREST 2
 
 /**
+ * Like ETCD_SELECT_RANDOM, but the client returns to its first choice once that has recovered.
+ */
+#define ETCD_SELECT_BALANCED 3
+
+/**
  * Uses v2 if the server offers it, otherwise v3. The first call detects which.
  */
 #define ETCD_PROTOCOL_AUTO 0
@@ -1510,6 +1520,16 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
  */
 #define ETCD_ALARM_CORRUPT 2
 
+/**
+ * Asks as a reader. Readers hold a lock together, while a writer holds it alone.
+ */
+#define ETCD_LOCK_SHARED 1
+
+/**
+ * Fails with ETCD_ERR_LOCKED instead of waiting.
+ */
+#define ETCD_LOCK_NO_WAIT 2
+
 #ifdef __cplusplus
 extern "C" {
 #endif // __cplusplus
@@ -1655,9 +1675,15 @@ ETCD_API etcd_status etcd_config_set_max_mirror_age_ms(struct etcd_config *confi
  * With ETCD_SELECT_NEAREST, each endpoint gets a small request beside the first 20 calls, and later beside one call a
  * second. No call waits for those. An endpoint is pinned when it was faster by 15 % and 2 ms several times in a row.
  *
+ * With ETCD_SELECT_BALANCED, a client that has left its first choice checks that endpoint every few seconds, on the
+ * background thread, which its first call starts. When the member has been well for 40 to 80 seconds, calls, watches and
+ * sessions move there. An endpoint that a sync adds becomes the first choice of its share of the clients.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
  */
-ETCD_API etcd_status etcd_config_set_selection_mode(struct etcd_config *config, etcd_selection_mode mode);
+ETCD_API
+etcd_status etcd_config_set_selection_mode(struct etcd_config *config,
+                                           etcd_selection_mode mode);
 
 /**
  * Sets the maximum number of redirects to follow per endpoint. 0 follows none. At most 99 are ever followed, as in the
@@ -6375,8 +6401,81 @@ struct etcd_future *etcd_client_try_lock_async(struct etcd_client *client,
                                                int64_t ttl_ms);
 
 /**
- * Like etcd_future_take_response, for etcd_lock_acquire_async, etcd_lock_try_async, etcd_client_lock_async and
- * etcd_client_try_lock_async. The caller frees the lock with etcd_lock_free.
+ * etcd_lock_acquire, or with ETCD_LOCK_NO_WAIT etcd_lock_try, under which names hooks and metrics show it. The caller frees
+ * the lock with etcd_lock_free.
+ *
+ * With ETCD_LOCK_SHARED, the call asks as a reader; every other call asks as a writer. A reader waits only for the writers
+ * that asked before it, and a writer for everybody before it. Threads that share a session can read together. There is
+ * no upgrade: a thread that holds the lock as a reader and asks as a writer waits for itself, and so does one that asks as
+ * a reader again while a writer waits. A reader's try fails if a writer holds the lock or waits for it, and etcd_error_kv
+ * is the oldest writer's key-value.
+ *
+ * A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. After etcd_session_resume, each
+ * reader takes over one entry that the lease's readers already have, the oldest first. When that oldest one is
+ * released, the library removes those that no reader has taken over.
+ *
+ * Statuses as for etcd_lock_try, and:
+ * ETCD_ERR_INVALID_ARGUMENT: a flag is unknown.
+ */
+ETCD_API
+etcd_status etcd_lock_acquire_with_flags(struct etcd_session *session,
+                                         const struct etcd_context *context,
+                                         const char *name,
+                                         size_t name_len,
+                                         const char *value,
+                                         size_t value_len,
+                                         etcd_lock_flags flags,
+                                         struct etcd_lock **lock,
+                                         struct etcd_error **error);
+
+/**
+ * Starts etcd_lock_acquire_with_flags asynchronously; see etcd_lock_acquire_async. A NULL context means no time limit, and
+ * with ETCD_LOCK_NO_WAIT the client's request timeout.
+ */
+ETCD_API
+struct etcd_future *etcd_lock_acquire_with_flags_async(struct etcd_session *session,
+                                                       const struct etcd_context *context,
+                                                       const char *name,
+                                                       size_t name_len,
+                                                       const char *value,
+                                                       size_t value_len,
+                                                       etcd_lock_flags flags);
+
+/**
+ * Like etcd_lock_acquire_with_flags, with a new session as in etcd_client_lock. Hooks and metrics show it as that function,
+ * or as etcd_client_try_lock. The caller frees the lock with etcd_lock_free.
+ *
+ * Statuses as for etcd_client_try_lock, and:
+ * ETCD_ERR_INVALID_ARGUMENT: a flag is unknown.
+ */
+ETCD_API
+etcd_status etcd_client_lock_with_flags(struct etcd_client *client,
+                                        const struct etcd_context *context,
+                                        const char *name,
+                                        size_t name_len,
+                                        const char *value,
+                                        size_t value_len,
+                                        int64_t ttl_ms,
+                                        etcd_lock_flags flags,
+                                        struct etcd_lock **lock,
+                                        struct etcd_error **error);
+
+/**
+ * Starts etcd_client_lock_with_flags asynchronously; see etcd_lock_acquire_with_flags_async.
+ */
+ETCD_API
+struct etcd_future *etcd_client_lock_with_flags_async(struct etcd_client *client,
+                                                      const struct etcd_context *context,
+                                                      const char *name,
+                                                      size_t name_len,
+                                                      const char *value,
+                                                      size_t value_len,
+                                                      int64_t ttl_ms,
+                                                      etcd_lock_flags flags);
+
+/**
+ * Like etcd_future_take_response, for etcd_lock_acquire_async and the other calls that acquire a lock. The caller
+ * frees the lock with etcd_lock_free.
  *
  * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or:
  * ETCD_ERR_INVALID_ARGUMENT: future or lock is NULL, or the future has another kind of result, which is not consumed.
@@ -6455,8 +6554,9 @@ ETCD_API etcd_status etcd_lock_status(const struct etcd_lock *lock);
 ETCD_API const char *etcd_lock_key(const struct etcd_lock *lock, size_t *len);
 
 /**
- * Returns the create revision of the lock's key, or 0 if lock is NULL. It rises from holder to holder, so other
- * systems can use it as a fencing token.
+ * Returns the create revision of the lock's key, or 0 if lock is NULL. It rises from writer to writer, so other
+ * systems can use it as a fencing token. A reader's is no such token, because other readers hold the lock with other
+ * revisions.
  */
 ETCD_API int64_t etcd_lock_revision(const struct etcd_lock *lock);
 
@@ -6477,8 +6577,8 @@ ETCD_API struct etcd_context *etcd_lock_context(const struct etcd_lock *lock, co
 ETCD_API void etcd_lock_free(struct etcd_lock *lock);
 
 /**
- * Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Its
- * count includes the waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
+ * Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Of
+ * several readers it has the oldest. Its count includes all holders and waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
  * threads are as for etcd_kv_get.
  *
  * Statuses as for etcd_kv_get, and:

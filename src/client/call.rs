@@ -175,6 +175,7 @@ impl Client {
     pub fn run<T: Send + 'static>(&self, call: Call<T>, context: Option<&Context>) -> Result<T> {
         callback::check_may_block()?;
         let _running = self.enter()?;
+        self.start_balancing();
         let may_use_lane = call.may_use_lane;
         let (Admission::Queued(queue) | Admission::Later(queue)) = call.admission else {
             let context = call.context(self, context);

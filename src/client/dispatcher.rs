@@ -22,7 +22,7 @@ use crate::v2::not_served::{may_be_grpc_only, with_protocol_advice};
 use crate::v2::watch::state::WatchState;
 use crate::v3::Api;
 use crate::v3::batch::Batches;
-use crate::v3::lock_queue::Locks;
+use crate::v3::lock_turns::Locks;
 use crate::v3::probes::ServesV3;
 use crate::{compat, v3};
 

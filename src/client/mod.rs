@@ -34,6 +34,7 @@ pub mod turns;
 pub mod watcher;
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use self::auto_sync::AutoSync;
@@ -41,8 +42,8 @@ use self::cleanup::Cleanups;
 use self::dispatcher::{CallState, Dispatcher};
 use self::probe::{ClusterIdProbe, MemberProbe};
 use crate::cluster::caller::Caller;
-use crate::cluster::config::{Config, Protocol};
-use crate::cluster::{Cluster, config};
+use crate::cluster::config::{Config, Protocol, SelectionMode};
+use crate::cluster::{Cluster, balance, config};
 use crate::common::error;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
@@ -67,6 +68,8 @@ pub struct Client {
     callbacks: Arc<CallbackThread>,
     auto_sync: AutoSync,
     cleanups: Cleanups,
+    /// Whether the client is balanced, and that task has not started yet.
+    needs_balancing: AtomicBool,
 }
 
 impl Client {
@@ -77,6 +80,7 @@ impl Client {
         let cluster = Cluster::new(config, Box::new(probe), &ClusterIdProbe)?;
         let background = Background::new(cluster.poison.clone());
         Ok(Client {
+            needs_balancing: AtomicBool::new(cluster.config.selection_mode == SelectionMode::Balanced),
             cluster: Arc::new(cluster),
             state,
             lanes: Arc::default(),
@@ -101,7 +105,16 @@ impl Client {
     pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
         self.background.spawn(task)?;
         self.start_lane_cleanup();
+        self.start_balancing();
         Ok(())
+    }
+
+    /// If there is no thread for it, the next call tries again.
+    fn start_balancing(&self) {
+        if self.needs_balancing.load(Ordering::Relaxed) && self.needs_balancing.swap(false, Ordering::Relaxed) {
+            let started = self.background.spawn(|pool| balance::run(self.background_dispatcher(pool).caller));
+            self.needs_balancing.store(started.is_err(), Ordering::Relaxed);
+        }
     }
 
     /// Has the background thread close unused lanes, if that thread is running.

@@ -10,11 +10,11 @@ use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::config::{Protocol, SelectionMode};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::ring::Endpoints;
+use crate::cluster::ring::{Endpoints, Order};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::log::{Level, Log};
+use crate::common::redacted_url;
 use crate::common::status::Status;
-use crate::common::{random, redacted_url};
 use crate::net::cluster_id::ClusterId;
 use crate::net::url::Url;
 use crate::rt::clock;
@@ -43,11 +43,22 @@ impl Dispatcher {
         let advertised = Advertised::new(&list, &started.configured, current.list(), &cluster.config.log)?;
         let unchanged = advertised.is_same_as(current.preferred());
         let endpoints = match cluster.config.selection_mode {
-            SelectionMode::Random | SelectionMode::Nearest if unchanged => return Ok(()),
-            SelectionMode::Random | SelectionMode::Nearest => Arc::new(advertised.shuffled()),
             SelectionMode::Leader => {
                 let endpoints = Arc::new(advertised.in_order());
                 self.pin_leader(protocol, &endpoints).await?;
+                endpoints
+            }
+            _ if unchanged => return Ok(()),
+            mode => {
+                let endpoints = Arc::new(advertised.arranged(cluster.ring.order));
+                // A new member must prove itself first. But clients that all start from one address spread at once.
+                if mode == SelectionMode::Balanced
+                    && !started.is_first()
+                    && let Some(pinned) = current.pinned()
+                    && endpoints.preferred().iter().any(|endpoint| endpoint.is_same_endpoint(pinned))
+                {
+                    endpoints.pin_to(|endpoint| endpoint.is_same_endpoint(pinned));
+                }
                 endpoints
             }
         };
@@ -171,9 +182,9 @@ impl Advertised {
         Endpoints::in_order(self.usable, self.last_resort)
     }
 
-    fn shuffled(mut self) -> Endpoints {
-        random::generator().shuffle(&mut self.usable);
-        random::generator().shuffle(&mut self.last_resort);
+    fn arranged(mut self, order: Order) -> Endpoints {
+        order.apply(&mut self.usable);
+        order.apply(&mut self.last_resort);
         self.in_order()
     }
 }

@@ -34,6 +34,7 @@ pub enum SelectionMode {
     Random,
     Leader,
     Nearest,
+    Balanced,
 }
 
 /// A setting that decides where the client connects or how it authenticates. If its value is rejected, the client must

@@ -153,7 +153,7 @@ pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Bud
 }
 
 /// A member that takes longer remains unhealthy.
-const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
+pub(super) const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Starts a check of every endpoint that is due for one.
 pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {

@@ -8,7 +8,8 @@
 //! whether a failed write or read is sent again and when to hedge; `attempt.rs` runs those decisions. `call_log.rs`
 //! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `endpoint.rs` marks the failing ones,
 //! and `member_check.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
-//! `nearest.rs` and `standings.rs` find the fastest endpoint. `trace.rs` has what a hook learns about a call. `watch.rs`
+//! `nearest.rs` and `standings.rs` find the fastest endpoint. `balance.rs` leads a client back to its first choice, and
+//! `presence.rs` its streams. `trace.rs` has what a hook learns about a call. `watch.rs`
 //! has the parts that v2 and v3 watches share. `retry.rs` repeats a request after all endpoints have failed.
 //! `state_log.rs` decides which failures are logged, and `availability.rs` words those of the endpoints. `denial.rs` names
 //! the user and the key in a refusal. `shared_course.rs` shows the calls of a batch how far their request has got.
@@ -16,6 +17,7 @@
 
 pub mod attempt;
 mod availability;
+pub mod balance;
 pub mod call;
 pub mod call_log;
 pub mod caller;
@@ -26,6 +28,7 @@ pub mod failover;
 pub mod given;
 pub mod member_check;
 mod nearest;
+pub mod presence;
 pub mod retry;
 pub mod ring;
 pub mod shared_course;
@@ -39,10 +42,11 @@ use std::collections::HashSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
-use self::config::{Config, Decision};
+use self::config::{Config, Decision, SelectionMode};
 use self::endpoint::Endpoint;
 use self::member_check::Probe;
-use self::ring::Ring;
+use self::presence::Streams;
+use self::ring::{Order, Ring};
 use self::state_log::StateLog;
 use crate::common::error::Result;
 use crate::common::log::{Level, Log};
@@ -74,6 +78,7 @@ pub struct Cluster {
     /// Whether an endpoint has a path or a query, and no warning has said that v3 ignores it.
     has_unreported_path: AtomicBool,
     pub ring: Ring,
+    pub streams: Streams,
     /// Whether the log has said that every endpoint has failed.
     state_log: StateLog,
     pub identity: Identity,
@@ -106,7 +111,8 @@ impl Cluster {
         config.headers.iter().for_each(|(_, value)| secrets.add(value));
         config.log = with_clock_update(config.log.translated(config.log_language).redacted(&secrets));
         std::mem::take(&mut config.given).warn_of_suspicions(&config.log);
-        let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect())?;
+        let order = if config.selection_mode == SelectionMode::Balanced { Order::lasting() } else { Order::Shuffled };
+        let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect(), order)?;
         let tls = Tls::new(config.tls.clone(), config.log.clone())?;
         let metrics = Arc::new(Metrics::new(config.has_operation_label));
         Ok(Cluster {
@@ -116,6 +122,7 @@ impl Cluster {
             supports_refresh: AtomicBool::new(false),
             has_unreported_path: AtomicBool::new(config.endpoints.iter().any(Url::has_path_or_query)),
             ring,
+            streams: Streams::default(),
             state_log: StateLog::default(),
             identity: Identity::new(config.cluster_id),
             connector: Connector::new(

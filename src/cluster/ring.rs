@@ -1,5 +1,6 @@
 //! The ring: the endpoints in shuffled order, with a pin that marks where the next call starts.
 
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
@@ -22,6 +23,30 @@ const SHARED_ROUND: Duration = Duration::from_millis(200);
 /// many failed retries in a row show that the cluster is down.
 const MIN_FAILED_RETRIES: usize = 8;
 
+/// How a client orders its endpoints.
+#[derive(Debug, Clone, Copy)]
+pub enum Order {
+    /// Anew for each list.
+    Shuffled,
+    /// By a hash with this salt. An endpoint that is added or removed leaves the order of the others as it is, so only its
+    /// share of the clients gets another first choice.
+    Lasting(u64),
+}
+
+impl Order {
+    pub fn lasting() -> Order {
+        Order::Lasting(random::generator().u64(..))
+    }
+
+    pub fn apply(self, list: &mut [Arc<Endpoint>]) {
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
+        match self {
+            Order::Shuffled => random::generator().shuffle(list),
+            Order::Lasting(salt) => list.sort_by_cached_key(|endpoint| hasher.hash_one((salt, endpoint.origin()))),
+        }
+    }
+}
+
 /// A list of endpoints and its pin. A call keeps the list it started with, even if the list is replaced meanwhile.
 ///
 /// After a sync there are two groups. Advertised endpoints are preferred; configured endpoints that the cluster does
@@ -40,11 +65,11 @@ pub struct Endpoints {
 }
 
 impl Endpoints {
-    fn shuffled(mut list: Vec<Arc<Endpoint>>) -> Result<Endpoints> {
+    fn arranged(mut list: Vec<Arc<Endpoint>>, order: Order) -> Result<Endpoints> {
         if list.is_empty() {
             return Err(Error::new(Status::NoEndpoints, "no endpoints available: the list is empty"));
         }
-        random::generator().shuffle(&mut list);
+        order.apply(&mut list);
         list.sort_by_cached_key(|endpoint| match &endpoint.origin().address {
             Address::Tcp { host, port } => targets::priority(host, *port),
             Address::Unix { .. } => 0,
@@ -217,7 +242,10 @@ impl<'a> Round<'a> {
 
 /// The current list, replaceable while calls are running.
 #[derive(Debug)]
-pub struct Ring(RwLock<RingState>);
+pub struct Ring {
+    state: RwLock<RingState>,
+    pub order: Order,
+}
 
 #[derive(Debug)]
 struct RingState {
@@ -236,28 +264,34 @@ pub struct StartedSync {
     number: u64,
 }
 
+impl StartedSync {
+    pub fn is_first(&self) -> bool {
+        self.number == 1
+    }
+}
+
 impl Ring {
-    pub fn new(list: Vec<Arc<Endpoint>>) -> Result<Ring> {
+    pub fn new(list: Vec<Arc<Endpoint>>, order: Order) -> Result<Ring> {
         let configured = Arc::new(list.clone());
-        let current = Arc::new(Endpoints::shuffled(list)?);
-        Ok(Ring(RwLock::new(RingState { current, configured, syncs_started: 0, sync_finished: 0 })))
+        let current = Arc::new(Endpoints::arranged(list, order)?);
+        Ok(Ring { state: RwLock::new(RingState { current, configured, syncs_started: 0, sync_finished: 0 }), order })
     }
 
     pub fn current(&self) -> Arc<Endpoints> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner).current.clone()
+        self.state.read().unwrap_or_else(PoisonError::into_inner).current.clone()
     }
 
-    /// Installs a new list in shuffled order. On an error the old list remains.
+    /// Installs a new list in the client's order. On an error the old list remains.
     pub fn replace(&self, list: Vec<Arc<Endpoint>>) -> Result<()> {
         let configured = Arc::new(list.clone());
-        let replacement = Arc::new(Endpoints::shuffled(list)?);
-        let mut state = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let replacement = Arc::new(Endpoints::arranged(list, self.order)?);
+        let mut state = self.state.write().unwrap_or_else(PoisonError::into_inner);
         (state.current, state.configured) = (replacement, configured);
         Ok(())
     }
 
     pub fn start_sync(&self) -> StartedSync {
-        let mut state = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut state = self.state.write().unwrap_or_else(PoisonError::into_inner);
         state.syncs_started = state.syncs_started.saturating_add(1);
         StartedSync { configured: state.configured.clone(), number: state.syncs_started }
     }
@@ -265,7 +299,7 @@ impl Ring {
     /// Installs the result of a sync. Returns false and changes nothing if the result is outdated: the application has
     /// replaced the endpoints since the sync started, or a later sync has finished.
     pub fn finish_sync(&self, sync: &StartedSync, endpoints: Arc<Endpoints>) -> bool {
-        let mut state = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut state = self.state.write().unwrap_or_else(PoisonError::into_inner);
         if !Arc::ptr_eq(&state.configured, &sync.configured) || sync.number < state.sync_finished {
             return false;
         }
@@ -283,7 +317,7 @@ mod tests {
     fn ring(count: usize) -> Ring {
         let list = (1..=count)
             .map(|port| Arc::new(Url::parse(&format!("http://h:{port}")).map(Endpoint::new).expect("valid")));
-        Ring::new(list.collect()).expect("not empty")
+        Ring::new(list.collect(), Order::Shuffled).expect("not empty")
     }
 
     fn round_order(endpoints: &Endpoints) -> Vec<String> {
@@ -343,6 +377,22 @@ mod tests {
             first[port - 1] += 1;
         }
         // 2000 expected, standard deviation 37: 7 sigma.
+        assert!(first.iter().all(|count| (count - 2000).abs() < 260), "{first:?}");
+    }
+
+    #[test]
+    fn in_a_lasting_order_a_new_endpoint_gets_its_share_and_moves_no_other_client() {
+        let mut first = [0_i32; 4];
+        for salt in 0..8000 {
+            let order = |names| {
+                let mut list = named(names);
+                Order::Lasting(salt).apply(&mut list);
+                list.iter().map(|endpoint| endpoint.host_header().to_string()).collect::<String>()
+            };
+            let after = order(&["d", "c", "b", "a"]);
+            assert_eq!(after.replace('d', ""), order(&["a", "b", "c"]));
+            first[usize::from(after.as_bytes()[0] - b'a')] += 1;
+        }
         assert!(first.iter().all(|count| (count - 2000).abs() < 260), "{first:?}");
     }
 

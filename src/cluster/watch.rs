@@ -154,6 +154,11 @@ impl Position {
         self.after_gap = Some(index.saturating_add(1).max(self.check_from()));
     }
 
+    /// Whether the position is known, and at most a small part of the history behind the store's `index` (0 if unknown).
+    pub fn is_near(&self, index: u64) -> bool {
+        index > 0 && self.next.is_some_and(|next| index.saturating_sub(next) <= MAX_LAG)
+    }
+
     /// Whether there may be events that only the current request can deliver.
     pub fn has_gap(&self) -> bool {
         self.after_gap.is_some()

@@ -18,6 +18,8 @@ pub mod pauses {
     pub const LEASE: Backoff = Backoff::from_ms(10, 10_000);
     /// Looks at what has failed, while nothing depends on it.
     pub const RECHECK: Backoff = Backoff::from_ms(500, 30_000);
+    /// The checks of a member that a balanced client wants to return to.
+    pub const TRIAL: Backoff = Backoff::from_ms(4000, 10_000);
 }
 
 #[derive(Debug)]

@@ -44,6 +44,9 @@ pub trait Simulation {
     fn connect(&self, address: SocketAddr) -> Task<io::Result<Box<dyn Socket>>>;
 
     fn reach(&self, branch: Branch);
+
+    /// Divides the waits that would otherwise outlast the faults of a run.
+    fn hurry(&self) -> u32;
 }
 
 pub trait Timer: Future<Output = ()> + Debug + Send + Sync {}
@@ -106,6 +109,7 @@ branches! {
     KnownAddressesAreUsed,
     StreamLeavesAtGoAway,
     StreamIsOutdated,
+    ClientReturnsToFirstChoice,
     CheckTakesOtherConnection,
     SilentConnectionIsGivenUp,
     OtherClusterIsLeftAlone,

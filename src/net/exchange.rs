@@ -179,6 +179,7 @@ impl Sender<'_> {
         }
         let limit = budget.connect_limit(began, started);
         let addresses = target.addresses.as_ref().filter(|_| *peer == target.origin);
+        self.pool.count_connect();
         let connecting = boxed_cold(|| self.connector.connect(peer, addresses));
         let connected =
             within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")));

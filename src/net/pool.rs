@@ -1,6 +1,7 @@
 //! The connections of one lane, or of the background thread: idle ones for HTTP/1.1, and channels for gRPC, which all
 //! lanes share.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
@@ -36,6 +37,7 @@ struct Inner {
     idle: Mutex<IdleConnections>,
     channels: Arc<Channels>,
     permits: Permits,
+    connects: AtomicU64,
     idle_timeout: Duration,
     /// Whether a task closes expired connections. It runs only while there are connections.
     uses_reaper: bool,
@@ -83,8 +85,8 @@ impl Resources for Pool {
 
 impl Pool {
     fn new(idle_timeout: Duration, is_shared: bool, channels: Arc<Channels>, poison: Arc<Poison>) -> Pool {
-        let (idle, permits) = (Mutex::default(), Permits::default());
-        let inner = Inner { idle, channels, permits, idle_timeout, uses_reaper: is_shared, poison };
+        let (idle, permits, connects) = Default::default();
+        let inner = Inner { idle, channels, permits, connects, idle_timeout, uses_reaper: is_shared, poison };
         Pool { inner: Arc::new(inner), is_bounded: is_shared, unbounded: OnceLock::new() }
     }
 
@@ -110,6 +112,15 @@ impl Pool {
     /// Whether it belongs to the background thread, and not to a lane.
     pub fn is_background(&self) -> bool {
         self.inner.uses_reaper
+    }
+
+    /// How often a request has needed a new connection.
+    pub fn connects(&self) -> u64 {
+        self.inner.connects.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn count_connect(&self) {
+        self.inner.connects.fetch_add(1, Ordering::Relaxed);
     }
 
     /// Waits for a permit at `origin`.

@@ -25,6 +25,7 @@ pub mod fuzz;
 pub mod kv;
 pub mod lease;
 pub mod lock_queue;
+pub mod lock_turns;
 mod login;
 mod login_exchange;
 mod logins;

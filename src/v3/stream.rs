@@ -19,6 +19,7 @@ use super::{Api, probes};
 use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::presence::Presence;
 use crate::common::backoff::pauses;
 use crate::common::error::Error;
 use crate::common::log::Level;
@@ -62,6 +63,7 @@ pub struct Stream {
     purpose: Purpose,
     channel: Arc<Channel>,
     endpoint: Endpoint,
+    presence: Presence,
     credentials: Option<Credentials>,
     pub target: Target,
     /// The login, which is fixed for the life of the stream.
@@ -109,6 +111,7 @@ impl Stream {
             purpose,
             channel,
             endpoint: attempt.endpoint.clone(),
+            presence: attempt.api.cluster().streams.arrive_at(attempt.endpoint),
             credentials: attempt.credentials.cloned(),
             target,
             login,
@@ -126,6 +129,7 @@ impl Stream {
             purpose: self.purpose,
             channel: self.channel.clone(),
             endpoint: self.endpoint.clone(),
+            presence: self.presence.clone(),
             credentials: self.credentials.clone(),
             target: self.target.clone(),
             login: self.login.clone(),
@@ -141,6 +145,11 @@ impl Stream {
 
     pub fn channel(&self) -> &Channel {
         &self.channel
+    }
+
+    /// Whether the server or the balance of the load asks for another connection, although nothing has failed.
+    pub fn should_move(&self) -> bool {
+        self.channel.is_going_away() || self.presence.should_move()
     }
 
     /// Completes when the client has left the stream's cluster or endpoint. With `follows_user`, also when it has logged in as

@@ -21,8 +21,9 @@ class Settings(TypedDict, total=False):
                           endpoint has failed once. Default: false.
     cluster_id            A server that reports another id, such as a member that has lost its data, gets no calls. Default:
                           none.
-    selection             Which endpoint to use: a random one, the leader (after a sync of the endpoints), or the nearest by
-                          measured latency. Default: random.
+    selection             Which endpoint to use: a random one, the leader (after a sync of the endpoints), the nearest by
+                          measured latency, or a random one to which the client returns after a failure (balanced). Default:
+                          random.
     proxy                 The HTTP proxy for all endpoints. Default: from HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY.
     headers               Headers for every request to an endpoint, as a proxy may need. Each value adds to the earlier ones,
                           and an empty one removes all. Default: none.

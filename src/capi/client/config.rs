@@ -33,6 +33,8 @@ pub const ETCD_SELECT_RANDOM: etcd_selection_mode = 0;
 pub const ETCD_SELECT_LEADER: etcd_selection_mode = 1;
 /// Like ETCD_SELECT_RANDOM, but the client measures the endpoints beside its calls, and pins one that is clearly faster.
 pub const ETCD_SELECT_NEAREST: etcd_selection_mode = 2;
+/// Like ETCD_SELECT_RANDOM, but the client returns to its first choice once that has recovered.
+pub const ETCD_SELECT_BALANCED: etcd_selection_mode = 3;
 
 /// The etcd API that a client uses: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
 pub type etcd_protocol = i32;
@@ -193,6 +195,10 @@ pub unsafe extern "C" fn etcd_config_set_max_mirror_age_ms(config: *mut etcd_con
 /// With ETCD_SELECT_NEAREST, each endpoint gets a small request beside the first 20 calls, and later beside one call a
 /// second. No call waits for those. An endpoint is pinned when it was faster by 15 % and 2 ms several times in a row.
 ///
+/// With ETCD_SELECT_BALANCED, a client that has left its first choice checks that endpoint every few seconds, on the
+/// background thread, which its first call starts. When the member has been well for 40 to 80 seconds, calls, watches and
+/// sessions move there. An endpoint that a sync adds becomes the first choice of its share of the clients.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_selection_mode(
@@ -204,6 +210,7 @@ pub unsafe extern "C" fn etcd_config_set_selection_mode(
             ETCD_SELECT_RANDOM => SelectionMode::Random,
             ETCD_SELECT_LEADER => SelectionMode::Leader,
             ETCD_SELECT_NEAREST => SelectionMode::Nearest,
+            ETCD_SELECT_BALANCED => SelectionMode::Balanced,
             unknown => return Err(Error::invalid_argument("mode", format_args!("{unknown} is not a selection mode"))),
         };
         Ok(())

@@ -19,16 +19,24 @@ use crate::capi::kv::txn::etcd_kv_txn;
 use crate::capi::kv::write_options::{etcd_kv_delete_options, etcd_kv_put_options};
 use crate::capi::status::etcd_status;
 use crate::client::call::Call;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
 use crate::recipes::lock;
-use crate::recipes::lock::{Acquisition, Lock, Mode, OwnedLock, Owner};
+use crate::recipes::lock::{Access, Acquisition, Lock, Mode, OwnedLock, Owner};
 use crate::types::kv::txn::Fence;
 use crate::types::value::Kind;
 
+/// How to ask for a lock: 0, or ETCD_LOCK_SHARED and ETCD_LOCK_NO_WAIT combined with `|`.
+pub type etcd_lock_flags = i32;
+
+/// Asks as a reader. Readers hold a lock together, while a writer holds it alone.
+pub const ETCD_LOCK_SHARED: etcd_lock_flags = 1;
+/// Fails with ETCD_ERR_LOCKED instead of waiting.
+pub const ETCD_LOCK_NO_WAIT: etcd_lock_flags = 2;
+
 struct Request {
-    mode: Mode,
+    flags: etcd_lock_flags,
     name: *const c_char,
     name_len: usize,
     value: *const c_char,
@@ -38,7 +46,12 @@ struct Request {
 impl Request {
     unsafe fn prepare(&self, owner: Owner) -> Result<Call<OwnedLock>> {
         let name = strings::bytes("name", self.name, self.name_len)?;
-        Acquisition::prepare(owner, self.mode, name, strings::bytes("value", self.value, self.value_len)?)
+        if self.flags & !(ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT) != 0 {
+            return Err(Error::invalid_argument("flags", format_args!("{} has a flag that is unknown", self.flags)));
+        }
+        let access = if self.flags & ETCD_LOCK_SHARED == 0 { Access::Exclusive } else { Access::Shared };
+        let mode = if self.flags & ETCD_LOCK_NO_WAIT == 0 { Mode::Wait } else { Mode::Try };
+        Acquisition::prepare(owner, access, mode, name, strings::bytes("value", self.value, self.value_len)?)
     }
 
     unsafe fn prepare_private(&self, owner: &ClientHandle, ttl_ms: i64) -> Result<Call<OwnedLock>> {
@@ -94,8 +107,7 @@ pub unsafe extern "C" fn etcd_lock_acquire(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
-    run(c"lock_acquire", session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+    etcd_lock_acquire_with_flags(session, context, name, name_len, value, value_len, 0, lock, error)
 }
 
 /// Starts etcd_lock_acquire asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
@@ -110,8 +122,7 @@ pub unsafe extern "C" fn etcd_lock_acquire_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
-    call::start(c"lock_acquire", session, context, |session| request.prepare(Owner::Shared(session)))
+    etcd_lock_acquire_with_flags_async(session, context, name, name_len, value, value_len, 0)
 }
 
 /// Like etcd_lock_acquire, but does not wait for a holder. A NULL context means the client's request timeout. If a
@@ -132,8 +143,7 @@ pub unsafe extern "C" fn etcd_lock_try(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
-    run(c"lock_try", session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+    etcd_lock_acquire_with_flags(session, context, name, name_len, value, value_len, ETCD_LOCK_NO_WAIT, lock, error)
 }
 
 /// Starts etcd_lock_try asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request timeout.
@@ -146,8 +156,7 @@ pub unsafe extern "C" fn etcd_lock_try_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
-    call::start(c"lock_try", session, context, |session| request.prepare(Owner::Shared(session)))
+    etcd_lock_acquire_with_flags_async(session, context, name, name_len, value, value_len, ETCD_LOCK_NO_WAIT)
 }
 
 /// Like etcd_lock_acquire, with a new session that ends with the lock. `ttl_ms` is its TTL in milliseconds, as for
@@ -167,8 +176,7 @@ pub unsafe extern "C" fn etcd_client_lock(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
-    run(c"client_lock", client, context, lock, error, |owner| request.prepare_private(&owner, ttl_ms))
+    etcd_client_lock_with_flags(client, context, name, name_len, value, value_len, ttl_ms, 0, lock, error)
 }
 
 /// Starts etcd_client_lock asynchronously; see etcd_lock_acquire_async. A NULL context means no time limit.
@@ -182,8 +190,7 @@ pub unsafe extern "C" fn etcd_client_lock_async(
     value_len: usize,
     ttl_ms: i64,
 ) -> *mut etcd_future {
-    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
-    call::start(c"client_lock", client, context, |owner| request.prepare_private(&owner, ttl_ms))
+    etcd_client_lock_with_flags_async(client, context, name, name_len, value, value_len, ttl_ms, 0)
 }
 
 /// Like etcd_lock_try, with a new session as in etcd_client_lock. The caller frees the lock with etcd_lock_free.
@@ -201,8 +208,18 @@ pub unsafe extern "C" fn etcd_client_try_lock(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
-    run(c"client_try_lock", client, context, lock, error, |owner| request.prepare_private(&owner, ttl_ms))
+    etcd_client_lock_with_flags(
+        client,
+        context,
+        name,
+        name_len,
+        value,
+        value_len,
+        ttl_ms,
+        ETCD_LOCK_NO_WAIT,
+        lock,
+        error,
+    )
 }
 
 /// Starts etcd_client_try_lock asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request
@@ -217,12 +234,104 @@ pub unsafe extern "C" fn etcd_client_try_lock_async(
     value_len: usize,
     ttl_ms: i64,
 ) -> *mut etcd_future {
-    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
-    call::start(c"client_try_lock", client, context, |owner| request.prepare_private(&owner, ttl_ms))
+    etcd_client_lock_with_flags_async(client, context, name, name_len, value, value_len, ttl_ms, ETCD_LOCK_NO_WAIT)
 }
 
-/// Like etcd_future_take_response, for etcd_lock_acquire_async, etcd_lock_try_async, etcd_client_lock_async and
-/// etcd_client_try_lock_async. The caller frees the lock with etcd_lock_free.
+/// etcd_lock_acquire, or with ETCD_LOCK_NO_WAIT etcd_lock_try, under which names hooks and metrics show it. The caller frees
+/// the lock with etcd_lock_free.
+///
+/// With ETCD_LOCK_SHARED, the call asks as a reader; every other call asks as a writer. A reader waits only for the writers
+/// that asked before it, and a writer for everybody before it. Threads that share a session can read together. There is
+/// no upgrade: a thread that holds the lock as a reader and asks as a writer waits for itself, and so does one that asks as
+/// a reader again while a writer waits. A reader's try fails if a writer holds the lock or waits for it, and etcd_error_kv
+/// is the oldest writer's key-value.
+///
+/// A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. After etcd_session_resume, each
+/// reader takes over one entry that the lease's readers already have, the oldest first. When that oldest one is
+/// released, the library removes those that no reader has taken over.
+///
+/// Statuses as for etcd_lock_try, and:
+/// ETCD_ERR_INVALID_ARGUMENT: a flag is unknown.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_acquire_with_flags(
+    session: *mut etcd_session,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    flags: etcd_lock_flags,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let request = Request { flags, name, name_len, value, value_len };
+    run(session_operation(flags), session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+}
+
+/// Starts etcd_lock_acquire_with_flags asynchronously; see etcd_lock_acquire_async. A NULL context means no time limit, and
+/// with ETCD_LOCK_NO_WAIT the client's request timeout.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_acquire_with_flags_async(
+    session: *mut etcd_session,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    flags: etcd_lock_flags,
+) -> *mut etcd_future {
+    let request = Request { flags, name, name_len, value, value_len };
+    call::start(session_operation(flags), session, context, |session| request.prepare(Owner::Shared(session)))
+}
+
+fn session_operation(flags: etcd_lock_flags) -> &'static CStr {
+    if flags & ETCD_LOCK_NO_WAIT == 0 { c"lock_acquire" } else { c"lock_try" }
+}
+
+/// Like etcd_lock_acquire_with_flags, with a new session as in etcd_client_lock. Hooks and metrics show it as that function,
+/// or as etcd_client_try_lock. The caller frees the lock with etcd_lock_free.
+///
+/// Statuses as for etcd_client_try_lock, and:
+/// ETCD_ERR_INVALID_ARGUMENT: a flag is unknown.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_lock_with_flags(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    ttl_ms: i64,
+    flags: etcd_lock_flags,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let request = Request { flags, name, name_len, value, value_len };
+    run(client_operation(flags), client, context, lock, error, |owner| request.prepare_private(&owner, ttl_ms))
+}
+
+/// Starts etcd_client_lock_with_flags asynchronously; see etcd_lock_acquire_with_flags_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_lock_with_flags_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    ttl_ms: i64,
+    flags: etcd_lock_flags,
+) -> *mut etcd_future {
+    let request = Request { flags, name, name_len, value, value_len };
+    call::start(client_operation(flags), client, context, |owner| request.prepare_private(&owner, ttl_ms))
+}
+
+fn client_operation(flags: etcd_lock_flags) -> &'static CStr {
+    if flags & ETCD_LOCK_NO_WAIT == 0 { c"client_lock" } else { c"client_try_lock" }
+}
+
+/// Like etcd_future_take_response, for etcd_lock_acquire_async and the other calls that acquire a lock. The caller
+/// frees the lock with etcd_lock_free.
 ///
 /// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or:
 /// ETCD_ERR_INVALID_ARGUMENT: future or lock is NULL, or the future has another kind of result, which is not consumed.
@@ -361,8 +470,9 @@ pub unsafe extern "C" fn etcd_lock_key(lock: *const etcd_lock, len: *mut usize) 
     key.map_or(ptr::null(), |key| key.as_ptr().cast())
 }
 
-/// Returns the create revision of the lock's key, or 0 if lock is NULL. It rises from holder to holder, so other
-/// systems can use it as a fencing token.
+/// Returns the create revision of the lock's key, or 0 if lock is NULL. It rises from writer to writer, so other
+/// systems can use it as a fencing token. A reader's is no such token, because other readers hold the lock with other
+/// revisions.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_lock_revision(lock: *const etcd_lock) -> i64 {
     handle::borrow(lock).map_or(0, |handle| handle.lock.0.revision())
@@ -386,8 +496,8 @@ pub unsafe extern "C" fn etcd_lock_free(lock: *mut etcd_lock) {
     guard::free(lock)
 }
 
-/// Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Its
-/// count includes the waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
+/// Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Of
+/// several readers it has the oldest. Its count includes all holders and waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
 /// threads are as for etcd_kv_get.
 ///
 /// Statuses as for etcd_kv_get, and:

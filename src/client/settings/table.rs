@@ -101,8 +101,8 @@ pub const ROWS: &[Row] = &[
         name: "selection",
         subject: "Endpoints",
         kind: Kind::Choice,
-        help: "Which endpoint to use: a random one, the leader (after a sync of the endpoints), or the nearest by measured latency.",
-        accepts: "random, leader or nearest",
+        help: "Which endpoint to use: a random one, the leader (after a sync of the endpoints), the nearest by measured latency, or a random one to which the client returns after a failure (balanced).",
+        accepts: "random, leader, nearest or balanced",
         default: "random",
         example: "nearest",
         variables: "",
@@ -541,8 +541,12 @@ pub const ROWS: &[Row] = &[
     },
 ];
 
-const SELECTIONS: &[(&str, SelectionMode)] =
-    &[("random", SelectionMode::Random), ("leader", SelectionMode::Leader), ("nearest", SelectionMode::Nearest)];
+const SELECTIONS: &[(&str, SelectionMode)] = &[
+    ("random", SelectionMode::Random),
+    ("leader", SelectionMode::Leader),
+    ("nearest", SelectionMode::Nearest),
+    ("balanced", SelectionMode::Balanced),
+];
 
 const PROTOCOLS: &[(&str, Protocol)] = &[
     ("auto", Protocol::Auto),

@@ -181,6 +181,7 @@ impl Sender<'_> {
     ) -> BoxFuture<'a, Result<Arc<Channel>, Error>> {
         Box::pin(async move {
             let (origin, addresses) = (&target.origin, target.addresses.as_ref());
+            self.pool.count_connect();
             self.connector
                 .tunnel(origin, addresses, Alpn::Http2, &|transport| {
                     Box::pin(self.start_http2(transport, target, sharing))

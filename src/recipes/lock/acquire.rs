@@ -1,15 +1,16 @@
-//! Acquires a lock: takes the key's turn, creates an entry, and waits until no older one is left.
+//! Acquires a lock: takes a key's turn, creates an entry, and waits until no older rival is left. A writer's rivals are all
+//! entries, and a reader's are those of writers.
 
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::OwnedSemaphorePermit;
+use tokio::sync::RwLockReadGuard;
 use tokio_util::sync::CancellationToken;
 
 use super::entry::{Entry, Stored, set_value};
-use super::requests::{Change, Changes, Place, found, permit, read_place, send_limited, send_traced, wait};
-use super::{Lock, OwnedLock, entry_deleted};
+use super::requests::{Change, Changes, Place, found, permit, read_place, send_traced, wait};
+use super::{Lock, OwnedLock, entry_deleted, turn};
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
@@ -25,20 +26,17 @@ use crate::recipes::request::with_timeout;
 use crate::recipes::session::{Session, Source};
 use crate::rt::clock;
 use crate::rt::context::within;
-use crate::rt::future::{First, first};
+use crate::rt::future::first;
 use crate::rt::hold::{End, Loss};
 use crate::types::kv::KvCall;
 use crate::types::kv::range::is_receipt;
-use crate::types::kv::response::KvResponse;
-use crate::v3::lock_queue::{EntryKey, LockKey, LockQueue, Mode, Waiting};
+use crate::v3::lock_queue::{Access, EntryKey, LockQueue, Mode, Section};
+use crate::v3::lock_turns::{LockKey, Waiting};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::index;
 
 /// How long a call that gives up waits for the removal of its entry, even past its deadline.
 const REMOVAL_WAIT: Duration = Duration::from_millis(250);
-
-/// How often a try looks for a holder while another thread of its session is entering or leaving the queue.
-const TRY_INTERVAL: Duration = Duration::from_millis(20);
 
 const RECEIPT_ADVICE: &str = "every key below the name of a lock counts as its entry, so choose another name or prefix";
 
@@ -54,24 +52,25 @@ pub enum Owner {
 
 pub struct Acquisition {
     owner: Owner,
+    access: Access,
     mode: Mode,
     queue: LockQueue,
     value: Vec<u8>,
 }
 
 impl Acquisition {
-    pub fn prepare(owner: Owner, mode: Mode, name: &[u8], value: &[u8]) -> Result<Call<OwnedLock>> {
+    pub fn prepare(owner: Owner, access: Access, mode: Mode, name: &[u8], value: &[u8]) -> Result<Call<OwnedLock>> {
         let queue = LockQueue::new(name)?;
         if let Owner::Shared(session) = &owner {
             session.hold().check()?;
         }
-        let acquisition = Acquisition { owner, mode, queue, value: memory::copy_bytes(value, "a value")? };
+        let acquisition = Acquisition { owner, access, mode, queue, value: memory::copy_bytes(value, "a value")? };
         let call = Call::write(|dispatcher| acquisition.run(dispatcher));
         Ok(if mode == Mode::Wait { call.unlimited() } else { call.on_background_thread() })
     }
 
     async fn run(self, dispatcher: Dispatcher) -> Result<OwnedLock> {
-        let Acquisition { owner, mode, queue, value } = self;
+        let Acquisition { owner, access, mode, queue, value } = self;
         warn_of_receipts(dispatcher.cluster(), &queue);
         let (session, owns_session) = match owner {
             Owner::Shared(session) => (session, false),
@@ -85,16 +84,32 @@ impl Acquisition {
         };
         let context = session.handle_hold().kept_context(dispatcher.caller.context.as_ref());
         let dispatcher = dispatcher.with_context(Some(context));
-        let lock_key = dispatcher.state.locks.lock_key(EntryKey::new(queue, session.lease()));
-        let turn = take_turn(&dispatcher, &lock_key, mode).await.map_err(|error| explain(&session, error))?;
+        let writers_key = dispatcher.state.locks.lock_key(EntryKey::writer(queue, session.lease()));
+        let mut entering = None;
+        let turn = async {
+            if mode == Mode::Wait {
+                let in_order = async {
+                    match access {
+                        Access::Exclusive => entering = Some(writers_key.entering.read().await),
+                        Access::Shared => drop(writers_key.entering.write().await),
+                    }
+                };
+                wait(&dispatcher, Box::pin(in_order)).await?;
+            }
+            match access {
+                Access::Exclusive => turn::for_writer(&dispatcher, &writers_key, mode).await,
+                Access::Shared => turn::for_reader(&dispatcher, &session, &writers_key.key.queue).await,
+            }
+        };
+        let (lock_key, turn) = Box::pin(turn).await.map_err(|error| explain(&session, error))?;
         let mut entry = Entry::new(session.clone(), owns_session, lock_key.clone(), turn);
         let handle = session.hold().child();
         let hold = handle.child();
         lock_key.set_user(&hold);
 
         let candidate = Candidate { dispatcher: &dispatcher, session: &session, lock_key: &lock_key, mode };
-        match candidate.win(&mut entry, &value).await {
-            Ok(Win { revision, has_waited, deletion }) => {
+        match candidate.win(&mut entry, &value, entering).await {
+            Ok(Win { revision, rivals, deletion }) => {
                 let entry = Mutex::new(Some(entry));
                 let lock = Arc::new(Lock {
                     session,
@@ -102,7 +117,7 @@ impl Acquisition {
                     lock_key,
                     revision,
                     mod_revision: revision.into(),
-                    has_waited,
+                    rivals,
                     handle,
                     hold,
                     entry,
@@ -121,31 +136,6 @@ impl Acquisition {
     }
 }
 
-async fn take_turn(dispatcher: &Dispatcher, lock_key: &LockKey, mode: Mode) -> Result<OwnedSemaphorePermit> {
-    let mut turn = lock_key.turn.clone().try_acquire_owned().ok();
-    let mut next_turn = pin!(lock_key.turn.clone().acquire_owned());
-    loop {
-        if let Some(turn) = turn {
-            return Ok(turn);
-        }
-        if mode == Mode::Try && lock_key.is_in_use() {
-            let KvResponse { buffer, root, .. } =
-                *send_limited(dispatcher, &KvCall::Single(lock_key.key.queue.get_holder()?)).await?;
-            if let Some(&entry) = root.entries.first() {
-                return Err(locked(Some(KeyValue { buffer, entry }), root.revision));
-            }
-        }
-        let waiting = async {
-            if mode == Mode::Wait {
-                turn = next_turn.as_mut().await.ok();
-            } else if let First::Left(permit) = first(next_turn.as_mut(), pin!(clock::sleep(TRY_INTERVAL))).await {
-                turn = permit.ok();
-            }
-        };
-        wait(dispatcher, Box::pin(waiting)).await?;
-    }
-}
-
 struct Candidate<'a> {
     dispatcher: &'a Dispatcher,
     session: &'a Session,
@@ -156,28 +146,30 @@ struct Candidate<'a> {
 struct Win {
     /// The create revision of the entry.
     revision: i64,
-    has_waited: bool,
+    rivals: Vec<Section>,
     deletion: Box<Changes>,
 }
 
 struct Enqueued {
     /// The create revision of the entry.
     revision: i64,
+    /// The sections that may have an older entry.
+    rivals: Vec<Section>,
     place: Place,
     /// Whether the predecessor is just some older entry, at the end of a long queue.
     is_far_back: bool,
 }
 
 impl Candidate<'_> {
-    async fn win(&self, entry: &mut Entry, value: &[u8]) -> Result<Win> {
+    async fn win(&self, entry: &mut Entry, value: &[u8], entering: Option<RwLockReadGuard<'_, ()>>) -> Result<Win> {
         let mut asked_at = clock::uptime();
-        let Enqueued { revision, mut place, mut is_far_back } = self.enqueue(entry, value).await?;
-        let _waiting = place.predecessor.is_some().then(|| Waiting::new(self.lock_key, revision));
-        // An entry that was taken over may have waited earlier.
-        let has_waited = place.predecessor.is_some() || place.seen != revision;
+        let Enqueued { revision, rivals, mut place, mut is_far_back } = self.enqueue(entry, value).await?;
+        drop(entering);
+        let is_waiting_writer = place.predecessor.is_some() && self.lock_key.key.access == Access::Exclusive;
+        let _waiting = is_waiting_writer.then(|| Waiting::new(self.lock_key, revision));
         let mut deletion =
             Changes::deletions(self.dispatcher, self.lock_key.key.bytes(), place.seen)?.asked_at(asked_at);
-        // Each waiter watches only its predecessor, so that a release wakes one of them.
+        // Each waiter watches only its predecessor, so that a release wakes one writer, or the readers behind it.
         while let Some(KeyValue { buffer, entry: predecessor }) = place.predecessor.clone() {
             let key = predecessor.key.of(&buffer);
             // Far back, the delay of a watch from the past does not matter, while a second read of the queue would.
@@ -190,12 +182,12 @@ impl Candidate<'_> {
                 let either = async { _ = first(pin!(deleted), pin!(departure.after(seen))).await };
                 wait(self.dispatcher, Box::pin(either)).await.map_err(while_waiting)?;
                 asked_at = clock::uptime();
-                place = self.read_place(revision).await?;
+                place = self.read_place(revision, &rivals).await?;
             }
         }
         // The answer may be older than the end of the session.
         self.session.handle_hold().check()?;
-        Ok(Win { revision, has_waited, deletion })
+        Ok(Win { revision, rivals, deletion })
     }
 
     /// Creates the entry or takes it over.
@@ -212,38 +204,49 @@ impl Candidate<'_> {
             entry.expect_late_arrival(dispatcher);
         }
         let (response, _) = result?;
-        if response.root.succeeded {
-            let (revision, predecessor) = (response.root.revision, found(&response, 0));
+        let own_part = response.root.parts.len().saturating_sub(1);
+        let others = || (0..own_part).filter_map(|part| found(&response, part));
+        let mut rivals = key.rivals().to_vec();
+        let revision = if response.root.succeeded {
+            let revision = response.root.revision;
             entry.stored = Stored::CreatedAt(revision);
-            if predecessor.is_some() || behind.is_none() {
-                return Ok(Enqueued {
-                    revision,
-                    place: Place { seen: revision, predecessor },
-                    is_far_back: behind.is_some(),
-                });
+            let place = Place { seen: revision, predecessor: others().max_by_key(|other| other.entry.create_revision) };
+            if behind.is_none() {
+                let mut parts = 0..;
+                rivals.retain(|_| parts.next().is_some_and(|part| found(&response, part).is_some()));
+            }
+            if behind.is_none() || place.predecessor.is_some() {
+                return Ok(Enqueued { revision, rivals, place, is_far_back: behind.is_some() });
             }
             // That waiter has left meanwhile, which says nothing about the others.
-            drop(permit);
-            return Ok(Enqueued { revision, place: self.read_place(revision).await?, is_far_back: false });
-        }
-        let other = found(&response, 0);
-        let Some(existing) = found(&response, 1) else { return Err(locked(other, response.root.revision)) };
-        reach(Branch::LockEntryIsTakenOver);
-        let revision = existing.entry.create_revision;
-        entry.stored = Stored::CreatedAt(revision);
-        if self.mode == Mode::Try && other.as_ref().is_some_and(|holder| holder.entry.create_revision < revision) {
-            return Err(locked(other, response.root.revision));
-        }
-        if existing.entry.value.of(&existing.buffer) != value || existing.entry.lease != self.session.lease() {
-            set_value(dispatcher, key, revision, existing.entry.mod_revision, value).await?;
-        }
+            revision
+        } else {
+            let first = others().min_by_key(|other| other.entry.create_revision);
+            let Some(existing) = found(&response, own_part) else {
+                return Err(locked(key.access, first, response.root.revision));
+            };
+            reach(Branch::LockEntryIsTakenOver);
+            let revision = existing.entry.create_revision;
+            entry.stored = Stored::CreatedAt(revision);
+            if self.mode == Mode::Try && first.as_ref().is_some_and(|first| first.entry.create_revision < revision) {
+                return Err(locked(key.access, first, response.root.revision));
+            }
+            // Even the same value is a change, after which a late delete of the former process fails.
+            if self.session.is_resumed()
+                || existing.entry.value.of(&existing.buffer) != value
+                || existing.entry.lease != self.session.lease()
+            {
+                set_value(dispatcher, key, revision, existing.entry.mod_revision, value).await?;
+            }
+            revision
+        };
         drop(permit);
-        Ok(Enqueued { revision, place: self.read_place(revision).await?, is_far_back: false })
+        Ok(Enqueued { revision, place: self.read_place(revision, &rivals).await?, rivals, is_far_back: false })
     }
 
-    /// The same request proves that the own entry still exists, and with it the lease.
-    async fn read_place(&self, revision: i64) -> Result<Place> {
-        match read_place(self.dispatcher, &self.lock_key.key, revision).await? {
+    /// This also proves that the own entry still exists, and with it the lease.
+    async fn read_place(&self, revision: i64, rivals: &[Section]) -> Result<Place> {
+        match read_place(self.dispatcher, &self.lock_key.key, revision, rivals).await? {
             Some(place) => Ok(place),
             None => Err(entry_deleted(Box::pin(self.session.explain_missing_key(self.dispatcher, None)).await)),
         }
@@ -290,10 +293,13 @@ fn while_waiting(error: Error) -> Error {
 }
 
 #[cold]
-fn locked(holder: Option<KeyValue>, revision: i64) -> Error {
+pub(super) fn locked(access: Access, holder: Option<KeyValue>, revision: i64) -> Error {
     let text = match holder.as_ref().map(|holder| holder.entry.key.of(&holder.buffer)).filter(|key| is_receipt(key)) {
         Some(key) => {
             format!("the receipt '{}' holds the lock; {RECEIPT_ADVICE}", one_line(&String::from_utf8_lossy(key)))
+        }
+        None if access == Access::Shared => {
+            "a writer holds the lock or waits for it; «etcd_error_kv» has its key; wait for the lock, or try again later".into()
         }
         None => {
             "somebody else holds the lock; «etcd_error_kv» has the holder's key, and «etcd_lock_acquire» waits for it"

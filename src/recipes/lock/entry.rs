@@ -26,7 +26,8 @@ use crate::types::kv::options::WatchSettings;
 use crate::types::kv::range::KeyRange;
 use crate::types::lease::{LeaseCall, LeaseInfo};
 use crate::types::value::Value;
-use crate::v3::lock_queue::{EntryKey, LockKey};
+use crate::v3::lock_queue::EntryKey;
+use crate::v3::lock_turns::LockKey;
 use crate::v3::refusal_code::RefusalCode;
 
 /// How long the key of an entry that may arrive late is watched, and how often it is looked for after that. A watch for each
@@ -144,7 +145,7 @@ impl Remover {
                     _ => return Ok(()),
                 },
             };
-            delete(&dispatcher, key, revision, &self.session).await.map(drop)
+            delete(&dispatcher, key, revision, revision, &self.session).await.map(drop)
         })
     }
 
@@ -172,8 +173,14 @@ impl Remover {
         self.lock_key.turn.acquire().await.ok()
     }
 
-    /// Removes the entry once no acquisition of the session uses its key.
-    pub async fn remove_restored(&self, dispatcher: &Dispatcher) -> Result<()> {
+    /// Removes the entry once no acquisition of the session uses its key. That is a task of its own, because the session may
+    /// hold the lock under that key.
+    pub fn remove_when_unused(self, dispatcher: &Dispatcher) {
+        let own = dispatcher.clone();
+        super::spawn(dispatcher, Box::pin(async move { drop(self.remove_unused(&own).await) }));
+    }
+
+    async fn remove_unused(&self, dispatcher: &Dispatcher) -> Result<()> {
         let Ok(only_one) = self.lock_key.restore_check.try_acquire() else { return Ok(()) };
         let removal = async {
             let _turn = self.lock_key.turn.acquire().await;
@@ -216,12 +223,29 @@ pub async fn set_value(
     }
 }
 
-/// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the key's turn.
-pub async fn delete(dispatcher: &Dispatcher, key: &EntryKey, revision: i64, session: &Hold) -> Result<bool> {
-    match send_traced(dispatcher, &KvCall::Commit(&key.delete(revision)?)).await {
-        // When their store is full, older servers refuse every transaction, and may have applied it all the same.
-        Err(error) if RefusalCode::NoSpace.is_in(&error) => {}
-        result => return result.map(|(response, has_other_copy)| response.root.succeeded || has_other_copy),
+/// Deletes the entry of this create revision. `mod_revision` is a guess at its last change. Returns false if it was gone
+/// before. The caller has the key's turn.
+pub async fn delete(
+    dispatcher: &Dispatcher,
+    key: &EntryKey,
+    revision: i64,
+    mut mod_revision: i64,
+    session: &Hold,
+) -> Result<bool> {
+    loop {
+        let (response, has_other_copy) =
+            match send_traced(dispatcher, &KvCall::Commit(&key.delete(revision, mod_revision)?)).await {
+                // When their store is full, older servers refuse every transaction, and may have applied it all the same.
+                Err(error) if RefusalCode::NoSpace.is_in(&error) => break,
+                result => result?,
+            };
+        match found(&response, 0).filter(|found| found.entry.create_revision == revision) {
+            // After a detach, the change may be that of the process that has taken the entry over.
+            Some(found) if found.entry.mod_revision != mod_revision && session.ended() != Some(End::Detached) => {
+                mod_revision = found.entry.mod_revision;
+            }
+            _ => return Ok(response.root.succeeded || has_other_copy),
+        }
     }
     if create_revision(dispatcher, key).await? == Some(revision) {
         let plain_delete = KvCall::Single(Operation::delete(key.bytes(), None)?);
@@ -308,10 +332,7 @@ impl Search {
         request::with_timeout(&self.dispatcher, |dispatcher| dispatcher.lease(get)).await
     }
 
-    /// In a task of its own, because the session may hold that lock again.
     fn remove(&self, key: EntryKey) {
-        let dispatcher = self.dispatcher.clone();
-        let remover = Remover::new(dispatcher.state.locks.lock_key(key), self.hold.clone());
-        super::spawn(&self.dispatcher, Box::pin(async move { drop(remover.remove_restored(&dispatcher).await) }));
+        Remover::new(self.dispatcher.state.locks.lock_key(key), self.hold.clone()).remove_when_unused(&self.dispatcher);
     }
 }

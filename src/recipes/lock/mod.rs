@@ -4,11 +4,13 @@
 //! Main types: `Acquisition` (a call that asks for a lock), `Lock` (one that was acquired) and `Entry` (its key in
 //! etcd, which is removed when it is dropped).
 //!
-//! Start reading at `acquire.rs`, then `entry.rs`. `requests.rs` sends and watches for both.
+//! Start reading at `acquire.rs`, then `entry.rs`. `turn.rs` finds the key that an acquisition may use, and `requests.rs`
+//! sends and watches for all of them.
 
 mod acquire;
 mod entry;
 mod requests;
+mod turn;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
@@ -38,8 +40,9 @@ use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::types::kv::txn::Fence;
 use crate::types::value::{Kind, Output, Value};
-pub use crate::v3::lock_queue::Mode;
-use crate::v3::lock_queue::{LockKey, LockQueue};
+pub use crate::v3::lock_queue::{Access, Mode};
+use crate::v3::lock_queue::{LockQueue, Section};
+use crate::v3::lock_turns::LockKey;
 
 pub struct Lock {
     session: Arc<Session>,
@@ -49,8 +52,8 @@ pub struct Lock {
     revision: i64,
     /// Of the last change of its value, as far as that is known.
     mod_revision: AtomicI64,
-    /// Whether an older entry may have existed beside this one. A restore can then bring that back.
-    has_waited: bool,
+    /// Where an entry that this one had to wait for may have existed. A restore can bring that back.
+    rivals: Vec<Section>,
     /// Ends with the session, or when the lock is freed. That interrupts the calls on the lock.
     handle: Hold,
     /// Ends with `handle`, or when the lock is released or its entry deleted.
@@ -99,8 +102,9 @@ impl Lock {
         if self.session.hold().ended() == Some(End::Detached) {
             return Err(End::Detached.error());
         }
-        let fence = Fence::new(&self.session.client().cluster().config.namespace, self.key(), self.revision)?;
-        if self.has_waited { fence.first_in_queue() } else { Ok(fence) }
+        let queue = &self.lock_key.key.queue;
+        let rivals = self.rivals.iter().map(|section| queue.range(*section)).collect::<Result<Vec<_>>>()?;
+        Fence::new(&self.session.client().cluster().config.namespace, self.key(), self.revision, &rivals)
     }
 
     /// Gives the lock up at once. The call removes the entry; if it fails or never runs, the background thread does.
@@ -208,13 +212,8 @@ impl Lock {
     }
 
     async fn read_loss(&self, dispatcher: &Dispatcher) -> Result<Option<Loss>> {
-        if self.has_waited {
-            let place = read_place(dispatcher, &self.lock_key.key, self.revision).await?;
-            return Ok(place.map_or(Some(Loss::KeyGone), |place| place.predecessor.map(|_| Loss::Displaced)));
-        }
-        let response = read_until_answered(dispatcher, &KvCall::Single(self.lock_key.key.get()?)).await?;
-        let exists = response.root.entries.first().is_some_and(|entry| entry.create_revision == self.revision);
-        Ok((!exists).then_some(Loss::KeyGone))
+        let place = read_place(dispatcher, &self.lock_key.key, self.revision, &self.rivals).await?;
+        Ok(place.map_or(Some(Loss::KeyGone), |place| place.predecessor.map(|_| Loss::Displaced)))
     }
 
     fn lose(&self, loss: Loss) {
@@ -266,8 +265,8 @@ struct Release {
 impl Release {
     async fn run(mut self, dispatcher: Dispatcher) -> Result<()> {
         let lock = &self.lock;
-        let deleted =
-            entry::delete(&lock.until_freed(&dispatcher), &lock.lock_key.key, lock.revision, lock.session.hold()).await;
+        let (until_freed, last) = (lock.until_freed(&dispatcher), lock.mod_revision.load(Ordering::Relaxed));
+        let deleted = entry::delete(&until_freed, &lock.lock_key.key, lock.revision, last, lock.session.hold()).await;
         let was_held = deleted.map_err(|error| lock.explain(error))?;
         self.entry.take().into_iter().for_each(Entry::forget);
         let closing = lock.owns_session.then(|| lock.session.close().ok()).flatten();
@@ -300,7 +299,10 @@ fn entry_deleted(loss: Loss) -> Error {
 
 pub fn get_holder(name: &[u8]) -> Result<Call<Box<KvResponse>>> {
     let queue = LockQueue::new(name)?;
-    Ok(Call::read(|dispatcher| async move { send(&dispatcher, &KvCall::Single(queue.get_holder()?)).await }).native())
+    Ok(Call::read(
+        |dispatcher| async move { send(&dispatcher, &KvCall::Single(queue.get_first(Section::Whole)?)).await },
+    )
+    .native())
 }
 
 pub fn observe_holder(name: &[u8], known_revision: i64) -> Result<Call<Box<KvResponse>>> {
@@ -314,13 +316,13 @@ async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revisio
         let KvResponse { buffer, root, .. } = response;
         root.entries.first().map(|holder| (holder.key.of(buffer), holder.value.of(buffer), holder.mod_revision))
     }
-    let (get, asked_at) = (KvCall::Single(queue.get_holder()?), clock::uptime());
+    let (get, asked_at) = (KvCall::Single(queue.get_first(Section::Whole)?), clock::uptime());
     let first = send_limited(&dispatcher, &get).await?;
     if holder(&first).map_or(0, |(.., revision)| revision) != known_revision {
         return Ok(first);
     }
     // While there is a holder, waiters that come and go change nothing.
-    let range = holder(&first).map_or_else(|| queue.range(), |(key, ..)| KeyRange::single(key))?;
+    let range = holder(&first).map_or_else(|| queue.range(Section::Whole), |(key, ..)| KeyRange::single(key))?;
     let mut changes = Changes::new(&dispatcher, range, WatchSettings::default())?.asked_at(asked_at);
     let mut seen = first.root.revision;
     loop {

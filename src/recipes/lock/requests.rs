@@ -19,7 +19,7 @@ use crate::types::kv::options::WatchSettings;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::v3::kv::KvRequest;
-use crate::v3::lock_queue::EntryKey;
+use crate::v3::lock_queue::{EntryKey, Section};
 use crate::v3::watch::kv_watch::{KvWatch, Update};
 use crate::v3::{Api, kv};
 
@@ -78,20 +78,36 @@ pub fn read_until_answered<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>)
 
 /// Where an entry stands in its queue.
 pub struct Place {
-    /// The store's revision.
+    /// The store's revision at the first read.
     pub seen: i64,
     pub predecessor: Option<KeyValue>,
 }
 
-/// Returns None if the entry is gone. This is a plain get, because older servers refuse every transaction when their
-/// store is full.
-pub async fn read_place(dispatcher: &Dispatcher, key: &EntryKey, revision: i64) -> Result<Option<Place>> {
-    let get = KvCall::Single(key.queue.get_last(2, revision)?);
-    let KvResponse { buffer, root, .. } = *read_until_answered(dispatcher, &get).await?;
-    let exists =
-        root.entries.first().is_some_and(|own| own.create_revision == revision && own.key.of(&buffer) == key.bytes());
-    let predecessor = root.entries.get(1).map(|&entry| KeyValue { buffer, entry });
-    Ok(exists.then_some(Place { seen: root.revision, predecessor }))
+/// Looks for the newest entry in `rivals` that is older than the one of this create revision. Returns None if that one is
+/// gone. These are plain gets: older servers refuse every transaction when their store is full, and a cancelled one can
+/// crash some.
+pub async fn read_place(
+    dispatcher: &Dispatcher,
+    key: &EntryKey,
+    revision: i64,
+    rivals: &[Section],
+) -> Result<Option<Place>> {
+    let (mut place, mut exists) = (Place { seen: i64::MAX, predecessor: None }, false);
+    // The own entry is read last, so that it has outlasted the rivals that were not found.
+    let own = (rivals != [Section::Whole]).then(|| key.get_key());
+    for get in rivals.iter().map(|section| key.queue.get_last(*section, 2, revision)).chain(own) {
+        let KvResponse { buffer, root, .. } = *read_until_answered(dispatcher, &KvCall::Single(get?)).await?;
+        place.seen = place.seen.min(root.revision);
+        for entry in root.entries {
+            if entry.key.of(&buffer) == key.bytes() {
+                exists = entry.create_revision == revision;
+            } else if place.predecessor.as_ref().is_none_or(|found| found.entry.create_revision < entry.create_revision)
+            {
+                place.predecessor = Some(KeyValue { buffer: buffer.clone(), entry });
+            }
+        }
+    }
+    Ok(exists.then_some(place))
 }
 
 /// Waits for `future`, unless the call's context ends or the client is closed first.

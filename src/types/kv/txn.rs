@@ -3,7 +3,7 @@
 
 use super::KvCall;
 use super::operation::{Action, Operand, Operation, Relation};
-use super::range::{KeyRange, Namespace, RangeEnd};
+use super::range::{KeyRange, Namespace};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 
@@ -169,32 +169,30 @@ pub struct Fence {
     /// Includes the lock's namespace, because the client that writes may have another.
     key: Vec<u8>,
     create_revision: i64,
-    /// The lock's queue, if no entry in it may be older.
-    queue: Option<KeyRange<'static>>,
+    /// The ranges of the lock's queue in which no entry may be older, because a restore can bring one back.
+    rivals: Vec<KeyRange<'static>>,
 }
 
 impl Fence {
-    pub fn new(namespace: &Namespace, key: &[u8], create_revision: i64) -> Result<Fence> {
-        let key = memory::collect(namespace.prefix().iter().chain(key).copied(), "a key")?;
-        Ok(Fence { key, create_revision, queue: None })
-    }
-
-    /// Also demands that the lock's entry is the oldest, for a lock whose predecessor a restore can bring back.
-    pub fn first_in_queue(self) -> Result<Fence> {
-        let prefix = self.key.iter().rposition(|byte| *byte == b'/').and_then(|slash| self.key.get(..=slash));
-        let queue = KeyRange::new(prefix.unwrap_or(&self.key), RangeEnd::Prefix)?.try_to_owned()?;
-        Ok(Fence { queue: Some(queue), ..self })
+    /// `rivals` have an upper bound.
+    pub fn new(namespace: &Namespace, key: &[u8], create_revision: i64, rivals: &[KeyRange<'_>]) -> Result<Fence> {
+        let in_store = |key: &[u8]| memory::collect(namespace.prefix().iter().chain(key).copied(), "a key");
+        let range_in_store = |range: &KeyRange<'_>| {
+            Ok(KeyRange { key: in_store(&range.key)?.into(), end: in_store(&range.end)?.into() })
+        };
+        let rivals = rivals.iter().map(range_in_store).collect::<Result<_>>()?;
+        Ok(Fence { key: in_store(key)?, create_revision, rivals })
     }
 
     pub fn try_clone(&self) -> Result<Fence> {
-        let queue = self.queue.as_ref().map(KeyRange::try_to_owned).transpose()?;
-        Ok(Fence { key: memory::copy_bytes(&self.key, "a key")?, queue, ..*self })
+        let rivals = self.rivals.iter().map(KeyRange::try_to_owned).collect::<Result<_>>()?;
+        Ok(Fence { key: memory::copy_bytes(&self.key, "a key")?, rivals, ..*self })
     }
 
     pub fn comparisons(&self) -> Vec<Operation<'_>> {
         let mut all = vec![compare(&self.key, b"", Relation::Equal, self.create_revision)];
         let before = self.create_revision.saturating_sub(1);
-        all.extend(self.queue.iter().map(|queue| compare(&queue.key, &queue.end, Relation::Greater, before)));
+        all.extend(self.rivals.iter().map(|range| compare(&range.key, &range.end, Relation::Greater, before)));
         all
     }
 }

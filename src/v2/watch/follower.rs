@@ -264,7 +264,9 @@ impl HttpWatch {
         let index = keys::response::index_of(head)
             .map_err(|header| invalid_response(endpoint, &format!("a watch with the X-Etcd-Index '{header}'")))?;
         self.position.on_registered(index);
-        Ok(CheckSchedule::new(index))
+        let mut schedule = CheckSchedule::new(index);
+        schedule.presence = self.caller.cluster.streams.arrive_at(endpoint);
+        Ok(schedule)
     }
 
     /// Returns an error if the response comes from another cluster, such as one recreated at the same address. The
@@ -324,7 +326,7 @@ impl HttpWatch {
                             }
                             return Ok(WatchEnd::Clean);
                         }
-                        WaitResult::MaybeDropped => return Ok(WatchEnd::Clean),
+                        WaitResult::Reopen => return Ok(WatchEnd::Clean),
                         WaitResult::Missed(missed) => {
                             Box::pin(self.deliver_missed(*missed, *mode, endpoint)).await?;
                             return Ok(WatchEnd::Clean);

@@ -8,6 +8,7 @@ use tokio::sync::watch::Receiver;
 
 use super::silence::{HISTORY_WAIT, SILENCE_SHARE};
 use super::turns::{Need, Turn};
+use crate::cluster::presence::Presence;
 use crate::cluster::watch::Position;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
@@ -44,6 +45,7 @@ struct QueuedCheck {
 }
 
 pub struct CheckSchedule {
+    pub presence: Presence,
     opened_at: Instant,
     /// Events received since it was last certain that none was missing.
     events: u32,
@@ -67,6 +69,7 @@ impl CheckSchedule {
     pub fn new(index: u64) -> CheckSchedule {
         let now = clock::read();
         CheckSchedule {
+            presence: Presence::default(),
             opened_at: now,
             events: 0,
             last_index: (now, index),

@@ -40,6 +40,9 @@ pub const SILENCE_SHARE: f64 = 0.65;
 /// during a burst the next event soon drops out of the history.
 const DROPPED_STREAM_WAIT: Duration = Duration::from_millis(10);
 
+/// In so short a time, no store writes the rest of its history.
+const MAX_INDEX_AGE: Duration = Duration::from_millis(50);
+
 /// How many timeouts end a history check. Several members may share one address.
 const MAX_TIMEOUTS: usize = 2;
 
@@ -53,8 +56,8 @@ pub enum WaitResult {
     Broken(Error),
     /// The member does not respond, or has no quorum.
     Unhealthy(Error),
-    /// etcd may have dropped the stream, so the watch must be reopened at its position.
-    MaybeDropped,
+    /// The watch must be reopened at its position: etcd may have dropped the stream, or the client has moved.
+    Reopen,
     /// The connection has died, or a proxy is buffering the response.
     Missed(Box<Missed>),
 }
@@ -94,21 +97,30 @@ impl SilenceMonitor<'_> {
                 return match clock::timeout(DROPPED_STREAM_WAIT, document.as_mut()).await {
                     Ok(Ok(document)) => WaitResult::Document(document),
                     Ok(Err(error)) => WaitResult::Broken(error),
-                    Err(_) => WaitResult::MaybeDropped,
+                    Err(_) => WaitResult::Reopen,
                 };
             }
-            let waited = {
-                let mut checking = pin!(self.next_check(endpoint, position, schedule));
-                first(document.as_mut(), checking.as_mut()).await
-            };
-            match waited {
+            let checking = pin!(async {
+                if schedule.presence.should_move() && Box::pin(self.can_resume(endpoint, position)).await {
+                    return Some(WaitResult::Reopen);
+                }
+                match self.next_check(endpoint, position, schedule).await {
+                    Ok(missed) => missed.map(WaitResult::Missed),
+                    Err(error) => Some(WaitResult::Unhealthy(error)),
+                }
+            });
+            match first(document.as_mut(), checking).await {
                 First::Left(Ok(document)) => return WaitResult::Document(document),
                 First::Left(Err(error)) => return WaitResult::Broken(error),
-                First::Right(Err(error)) => return WaitResult::Unhealthy(error),
-                First::Right(Ok(Some(missed))) => return WaitResult::Missed(missed),
-                First::Right(Ok(None)) => {}
+                First::Right(Some(result)) => return result,
+                First::Right(None) => {}
             }
         }
+    }
+
+    /// Whether the position is well within the history, so that a new request would miss nothing.
+    async fn can_resume(&self, endpoint: &Endpoint, position: &Position) -> bool {
+        self.check(endpoint, MAX_INDEX_AGE).await.result.is_ok_and(|index| position.is_near(index))
     }
 
     /// Waits until the next check is due and runs it. Fails if the member is unhealthy, and returns a missed event if

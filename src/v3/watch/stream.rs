@@ -247,10 +247,10 @@ impl Stream {
         self.open.grpc.login.as_ref().is_some_and(|login| login.is_expired())
     }
 
-    /// Whether the server has asked the client to leave, and no response is under way.
+    /// Whether the stream should move, and no response is under way.
     pub fn can_leave(&mut self) -> bool {
         let channel = self.open.grpc.channel();
-        if !channel.is_going_away() {
+        if !self.open.grpc.should_move() {
             return false;
         }
         // On a long link, the watches would spend much of their time between connections that age quickly.

@@ -14,7 +14,7 @@ use crate::machine::{self, Process, Thread};
 use crate::properties::watches::stored_summary;
 use crate::properties::{Check, Judge, Verdict, cost, holders};
 use crate::schedule::{Keys, LOAD_ENDS_AT, Load, Schedule};
-use crate::seams::Branches;
+use crate::seams::{Branches, HURRY};
 use crate::trace::{self, Lines, Trace};
 use crate::world::{self, World};
 
@@ -53,6 +53,8 @@ impl Schedule {
 
 fn conduct(shared: &Rc<Shared>) {
     let (schedule, etcd, judge) = (&shared.schedule, &shared.world.etcd, &shared.judge);
+    // Balanced clients then move after 5 to 10 seconds, among the faults.
+    HURRY.set(8);
     let processes: Vec<_> = (0..MAX_CLIENTS).map(World::start_process).collect();
     let new_client = |number: usize| processes[number].enter(|| shared.new_client(number));
     let clients: Vec<_> = (0..MAX_CLIENTS).map(new_client).collect();

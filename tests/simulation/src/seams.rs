@@ -1,6 +1,6 @@
 //! Connects the seams of the library, `src/common/simulation.rs`, to the simulated machine and network.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::future::{pending, poll_fn};
 use std::io;
@@ -27,6 +27,8 @@ pub type Branches = BTreeMap<Branch, u64>;
 thread_local! {
     static HOSTS: RefCell<Vec<(Process, Host)>> = const { RefCell::new(Vec::new()) };
     static BRANCHES: RefCell<Branches> = const { RefCell::new(BTreeMap::new()) };
+    /// See `Simulation::hurry`.
+    pub(crate) static HURRY: Cell<u32> = const { Cell::new(1) };
 }
 
 /// While it lives, the library runs in the simulation on this thread.
@@ -36,6 +38,7 @@ impl Seams {
     pub(crate) fn open() -> Seams {
         HOSTS.take();
         BRANCHES.take();
+        HURRY.set(1);
         CURRENT.set(Some(&OperatingSystem));
         Seams
     }
@@ -129,5 +132,9 @@ impl Simulation for OperatingSystem {
 
     fn reach(&self, branch: Branch) {
         BRANCHES.with_borrow_mut(|branches| *branches.entry(branch).or_default() += 1);
+    }
+
+    fn hurry(&self) -> u32 {
+        HURRY.get()
     }
 }

@@ -144,6 +144,7 @@ enum class selection_mode : etcd_selection_mode {
     random = ETCD_SELECT_RANDOM,
     leader = ETCD_SELECT_LEADER,
     nearest = ETCD_SELECT_NEAREST,
+    balanced = ETCD_SELECT_BALANCED,
 };
 
 /// The etcd API that a client uses. See etcd_protocol.
@@ -235,4 +236,10 @@ enum class alarm_type : etcd_alarm_type {
     none = ETCD_ALARM_NONE,
     no_space = ETCD_ALARM_NOSPACE,
     corrupt = ETCD_ALARM_CORRUPT,
+};
+
+/// How to ask for a lock. See etcd_lock_flags.
+enum class lock_flags : etcd_lock_flags {
+    shared = ETCD_LOCK_SHARED,
+    no_wait = ETCD_LOCK_NO_WAIT,
 };

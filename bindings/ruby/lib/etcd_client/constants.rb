@@ -56,6 +56,7 @@ module EtcdClient
     SELECT_RANDOM = 0
     SELECT_LEADER = 1
     SELECT_NEAREST = 2
+    SELECT_BALANCED = 3
 
     # etcd_protocol
     PROTOCOL_AUTO = 0
@@ -125,6 +126,10 @@ module EtcdClient
     ALARM_NONE = 0
     ALARM_NOSPACE = 1
     ALARM_CORRUPT = 2
+
+    # etcd_lock_flags
+    LOCK_SHARED = 1
+    LOCK_NO_WAIT = 2
 
     # Special lengths
     STRLEN = SIZE_MAX

@@ -465,6 +465,10 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_client_lock_async: [%i[pointer pointer bytes size_t bytes size_t int64], :pointer],
     etcd_client_try_lock: [%i[pointer pointer bytes size_t bytes size_t int64 pointer pointer], :int32],
     etcd_client_try_lock_async: [%i[pointer pointer bytes size_t bytes size_t int64], :pointer],
+    etcd_lock_acquire_with_flags: [%i[pointer pointer bytes size_t bytes size_t int32 pointer pointer], :int32],
+    etcd_lock_acquire_with_flags_async: [%i[pointer pointer bytes size_t bytes size_t int32], :pointer],
+    etcd_client_lock_with_flags: [%i[pointer pointer bytes size_t bytes size_t int64 int32 pointer pointer], :int32],
+    etcd_client_lock_with_flags_async: [%i[pointer pointer bytes size_t bytes size_t int64 int32], :pointer],
     etcd_future_take_lock: [%i[pointer pointer pointer], :int32],
     etcd_lock_release: [%i[pointer pointer pointer], :int32],
     etcd_lock_release_async: [%i[pointer pointer], :pointer],
@@ -523,8 +527,8 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_queue_poll etcd_kv_get etcd_kv_put etcd_kv_delete etcd_kv_commit etcd_kv_compact etcd_kv_get_many etcd_kv_put_many
     etcd_kv_scan_next etcd_lease_grant etcd_lease_revoke etcd_lease_keep_alive etcd_lease_get etcd_lease_list etcd_kv_watcher_ready
     etcd_kv_watcher_next etcd_kv_watcher_stop etcd_session_new etcd_session_resume etcd_session_close etcd_registration_wait
-    etcd_registration_close etcd_lock_acquire etcd_lock_try etcd_client_lock etcd_client_try_lock etcd_lock_release
-    etcd_lock_set_value etcd_lock_holder etcd_lock_observe etcd_mirror_wait etcd_mirror_changed etcd_kv_update etcd_kv_transact
-    etcd_kv_stm_get etcd_kv_stm_commit
+    etcd_registration_close etcd_lock_acquire etcd_lock_try etcd_client_lock etcd_client_try_lock etcd_lock_acquire_with_flags
+    etcd_client_lock_with_flags etcd_lock_release etcd_lock_set_value etcd_lock_holder etcd_lock_observe etcd_mirror_wait
+    etcd_mirror_changed etcd_kv_update etcd_kv_transact etcd_kv_stm_get etcd_kv_stm_commit
   ].freeze
 end

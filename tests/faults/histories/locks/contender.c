@@ -2,7 +2,8 @@
  *
  * contender NUMBER ENDPOINTS TTL_SECONDS SEED KEEP_FILE
  *
- * It prints notes as "NUMBER MICROSECONDS WHAT ID"; notes.rs reads them. While KEEP_FILE exists, a holder does not release. */
+ * It prints notes as "NUMBER MICROSECONDS WHAT ID"; notes.rs reads them. It is a reader in every third turn. While KEEP_FILE
+ * exists, it does not release as a writer, and while KEEP_FILE-reading exists, not as a reader. */
 #define _GNU_SOURCE
 
 #include <etcd_client.h>
@@ -19,7 +20,8 @@
 #define IDLE_US 30000000
 
 static etcd_client *client;
-static const char *number, *keep_file;
+static const char *number;
+static char *writers_keep_file, *readers_keep_file;
 
 static int64_t now(void)
 {
@@ -42,12 +44,13 @@ static void write_fenced(const etcd_kv_put_options *fenced, int64_t token)
     etcd_future_free(etcd_kv_put_async(client, NULL, "fenced", ETCD_STRLEN, value, ETCD_STRLEN, fenced));
 }
 
-static etcd_status hold_and_release(etcd_lock *lock)
+static etcd_status hold_and_release(etcd_lock *lock, bool is_reader)
 {
+    const char *keep_file = is_reader ? readers_keep_file : writers_keep_file;
     int64_t token = etcd_lock_revision(lock);
     etcd_kv_put_options *fenced = etcd_kv_put_options_new();
 
-    note(now(), "acquired", token);
+    note(now(), is_reader ? "shared" : "acquired", token);
     etcd_kv_put_options_set_lock(fenced, lock);
     for (int check = 0; check < CHECKS_PER_TURN || access(keep_file, F_OK) == 0; check++) {
         int64_t before = now();
@@ -72,9 +75,10 @@ static etcd_status take_turn(etcd_session *session)
 {
     etcd_context *limit = rand() % 8 == 0 ? etcd_context_with_timeout_ms(NULL, 2 << rand() % 11) : NULL;
     etcd_lock *lock = NULL;
-    etcd_status status = etcd_lock_acquire(session, limit, "lock", ETCD_STRLEN, NULL, 0, &lock, NULL);
+    etcd_lock_flags flags = rand() % 3 == 0 ? ETCD_LOCK_SHARED : 0;
+    etcd_status status = etcd_lock_acquire_with_flags(session, limit, "lock", ETCD_STRLEN, NULL, 0, flags, &lock, NULL);
 
-    if (status == ETCD_OK) status = hold_and_release(lock);
+    if (status == ETCD_OK) status = hold_and_release(lock, flags == ETCD_LOCK_SHARED);
     etcd_lock_free(lock);
     etcd_context_free(limit);
     return status;
@@ -106,7 +110,8 @@ int main(int count, char **arguments)
         etcd_client_new(config, &client, NULL))
         return EXIT_FAILURE;
     number = arguments[1];
-    keep_file = arguments[5];
+    writers_keep_file = arguments[5];
+    if (asprintf(&readers_keep_file, "%s-reading", writers_keep_file) < 0) return EXIT_FAILURE;
     srand((unsigned)atoi(arguments[4]));
     for (;;) {
         etcd_status status = ETCD_OK;

@@ -78,8 +78,18 @@ impl<'a> Contenders<'a> {
         processes.for_each(|process| fs::write(self.keep_file(process), "").expect("create the file"));
     }
 
+    /// It is for one process, because readers that keep the lock together would leave it to no successor.
+    pub(super) fn forbid_release_as_reader(&self, process: usize) {
+        fs::write(self.readers_keep_file(process), "").expect("create the file");
+    }
+
+    fn readers_keep_file(&self, process: usize) -> PathBuf {
+        self.dir.path().join(format!("keep-{process}-reading"))
+    }
+
     pub(super) fn allow_release(&self) {
-        for file in (0..self.count()).map(|process| self.keep_file(process)).filter(|file| file.exists()) {
+        let files = (0..self.count()).flat_map(|process| [self.keep_file(process), self.readers_keep_file(process)]);
+        for file in files.filter(|file| file.exists()) {
             fs::remove_file(file).expect("remove the file");
         }
     }
@@ -106,6 +116,7 @@ impl<'a> Contenders<'a> {
         // SIGKILL could cut a note short; SIGSTOP cannot.
         self.stop(process);
         kill(&mut self.children[process]);
+        _ = fs::remove_file(self.readers_keep_file(process));
         self.children[process] = self.spawn(process);
     }
 }

@@ -30,6 +30,8 @@ pub(crate) enum Step {
     KillHolder,
     StopHolder,
     CutOffHolder,
+    /// The step, with a holder that is a reader.
+    OfReader(&'static Step),
     /// Any process, at any point of its turn, for up to 1.5 TTLs.
     StopAny,
     Leader(Kind),
@@ -116,6 +118,7 @@ impl Contest<'_> {
                 self.successor(&holder);
                 self.wait_for_loss(&holder);
             }
+            Step::OfReader(step) => self.inject(*step)?,
             Step::StopAny => {
                 let process = self.random.below(self.contenders.count() as u64) as usize;
                 self.contenders.stop(process);
@@ -237,7 +240,12 @@ impl Contest<'_> {
     fn pin_holder(&mut self) -> Tenure {
         let (count, since) = (self.contenders.count(), now() + LOOK_EVERY);
         let repetitions = self.steps.iter().filter(|step| Some(*step) == self.steps.last()).count();
-        self.contenders.forbid_release(if repetitions % 2 == 1 { 0..count / 2 } else { count / 2..count });
+        if matches!(self.steps.last(), Some(Step::OfReader(_))) {
+            // Go's processes are the second half, and never readers.
+            self.contenders.forbid_release_as_reader(self.random.below(count as u64 / 2) as usize);
+        } else {
+            self.contenders.forbid_release(if repetitions % 2 == 1 { 0..count / 2 } else { count / 2..count });
+        }
         let holder = self.wait_for("a holder", |notes| notes.kept.clone().filter(|kept| kept.last_held > Some(since)));
         self.contenders.forbid_release(0..count);
         // An orphan would delay the next holder.
@@ -246,7 +254,8 @@ impl Contest<'_> {
     }
 
     fn successor(&mut self, holder: &Tenure) -> Tenure {
-        self.wait_for("a new holder", |notes| notes.tenures.iter().find(|next| next.token > holder.token).cloned())
+        let succeeds = |next: &&Tenure| next.token > holder.token && !(next.is_reader && holder.is_reader);
+        self.wait_for("a new holder", |notes| notes.tenures.iter().find(succeeds).cloned())
     }
 
     fn wait_for_loss(&mut self, holder: &Tenure) {
@@ -286,9 +295,12 @@ impl Contest<'_> {
         let leases = stored.iter().map(|entry| entry.lease).filter(|lease| gave_up.contains_key(lease));
         self.suspects = leases.map(|lease| (lease, self.suspects.get(&lease).unwrap_or(&0) + 1)).collect();
         for (lease, _) in self.suspects.iter().filter(|(_, looks)| **looks >= LOOKS_UNTIL_ORPHANED) {
-            println!("{:.3?}: process {} has orphaned lock/{lease:x}", now(), gave_up[lease]);
-            self.record.orphans.push(gave_up[lease]);
-            wait_for("the orphan is deleted", || self.store.try_write(&[(format!("lock/{lease:x}"), None)]));
+            for entry in stored.iter().filter(|entry| entry.lease == *lease) {
+                let key = String::from_utf8_lossy(&entry.key).into_owned();
+                println!("{:.3?}: process {} has orphaned {key}", now(), gave_up[lease]);
+                self.record.orphans.push(gave_up[lease]);
+                wait_for("the orphan is deleted", || self.store.try_write(&[(key.clone(), None)]));
+            }
         }
     }
 

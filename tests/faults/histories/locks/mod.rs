@@ -1,4 +1,4 @@
-//! Processes compete for one lock while they and the members fail: no two hold it at once, no write of a former holder
+//! Processes compete for one lock while they and the members fail: a writer overlaps nobody, no write of a former holder
 //! is stored, and no entry is orphaned.
 //!
 //! `contender.c` and `tests/lib/go/v3/contender` are the processes, `contest.rs` injects the faults, and `record.rs` counts.
@@ -34,9 +34,9 @@ pub(crate) fn check_at(laboratory: &Laboratory, endpoints: &[String], steps: imp
 }
 
 #[test]
-fn one_process_at_a_time_holds_the_lock() {
+fn a_writer_holds_the_lock_alone() {
     let program = stage::compile_c(CONTENDER, &[]);
-    let steps = [CutOffHolder, Leader(Kill), StopHolder, KillHolder];
+    let steps = [CutOffHolder, Leader(Kill), StopHolder, KillHolder, OfReader(&StopHolder)];
     contest::run(&[program.as_ref(); 4], 2, Seed::choose("locks"), steps.into_iter()).score(0..4).assert_correct();
 }
 
@@ -67,11 +67,14 @@ fn twenty_processes_compete_alone_and_beside_go() {
     fault_page::publish("lock contest", &format!("{}\n{}\n", table::table(&scores), conditions(&alone, &mixed)));
     scores[0].assert_correct();
     scores[1].assert_correct();
+    assert!(scores[0].shared > 0 && scores[1].shared > 0, "no readers have met: {scores:#?}");
 }
 
 /// Alternates between faults of processes and of members. A member has one or two at a time.
 fn long_contest(programs: &[&Path], seed: Seed) -> Record {
-    let of_processes = [CutOffHolder, KillHolder, StopHolder, KillHolder, CutOffHolder, StopAny].into_iter().cycle();
+    let of_readers = [OfReader(&CutOffHolder), OfReader(&KillHolder), OfReader(&StopHolder)];
+    let of_processes =
+        [CutOffHolder, KillHolder, StopHolder, KillHolder, CutOffHolder, StopAny].into_iter().chain(of_readers).cycle();
     let alone = [Freeze, Kill, CutOff, Isolate].map(|kind| [Leader(kind), Follower(kind)]);
     let together = [(Freeze, Isolate), (Isolate, LoseAnswers), (Freeze, Deafen), (SlowDisk, LosePackets)]
         .map(|(first, second)| [LeaderWithBoth(first, second), FollowerWithBoth(first, second)]);

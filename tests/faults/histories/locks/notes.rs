@@ -35,7 +35,17 @@ impl Notes {
         let [process, time, what, id] = line.split_whitespace().collect::<Vec<_>>()[..] else { return None };
         let (process, time, id) = (process.parse().ok()?, Duration::from_micros(time.parse().ok()?), id.parse().ok()?);
         match what {
-            "acquired" => self.tenures.push(Tenure { process, token: id, acquired: time, last_held: None, lost: None }),
+            "acquired" | "shared" => {
+                let is_reader = what == "shared";
+                self.tenures.push(Tenure {
+                    process,
+                    token: id,
+                    is_reader,
+                    acquired: time,
+                    last_held: None,
+                    lost: None,
+                });
+            }
             "held" => self.tenure(process)?.last_held = Some(time),
             "kept" => {
                 self.tenure(process)?.last_held = Some(time);

@@ -28,6 +28,8 @@ pub(super) struct Record {
 #[derive(Debug)]
 pub(super) struct Score {
     pub(super) tenures: usize,
+    /// Of these, the readers' that began while another reader held the lock.
+    pub(super) shared: usize,
     pub(super) losses: usize,
     pub(super) overlaps: Vec<Overlap>,
     /// The losses and overlaps that a former leader caused. They are not among those above.
@@ -54,6 +56,7 @@ impl Record {
         let count = |list: &[usize]| list.iter().filter(|process| processes.contains(process)).count();
         Score {
             tenures: tenures.len(),
+            shared: tenures.iter().filter(|tenure| self.has_joined_reader(tenure)).count(),
             losses: tenures.iter().filter(|tenure| tenure.lost.is_some()).count() - revoked,
             overlaps,
             revoked,
@@ -64,6 +67,11 @@ impl Record {
             gave_up: count(&self.gave_up),
             orphans: count(&self.orphans),
         }
+    }
+
+    fn has_joined_reader(&self, tenure: &Tenure) -> bool {
+        let is_joined = |other: &Tenure| other.acquired < tenure.acquired && other.last_held > Some(tenure.acquired);
+        tenure.is_reader && self.tenures.iter().any(|other| other.is_reader && is_joined(other))
     }
 
     fn was_revoked(&self, tenure: &Tenure) -> bool {
@@ -86,8 +94,15 @@ impl Score {
 fn a_former_leader_excuses_only_an_overlap_that_begins_and_ends_soon_after_it_woke_up() {
     let at = Duration::from_secs;
     for (woke_at, is_excused) in [(17, false), (19, false), (20, true), (21, false)] {
-        let former = Tenure { process: 0, token: 1, acquired: at(0), last_held: Some(at(22)), lost: Some(at(22)) };
-        let next = Tenure { process: 1, token: 2, acquired: at(20), last_held: None, lost: None };
+        let former = Tenure {
+            process: 0,
+            token: 1,
+            is_reader: false,
+            acquired: at(0),
+            last_held: Some(at(22)),
+            lost: Some(at(22)),
+        };
+        let next = Tenure { process: 1, token: 2, is_reader: false, acquired: at(20), last_held: None, lost: None };
         let record = Record { tenures: vec![former, next], revocations: vec![at(woke_at)], ..Record::default() };
         assert_eq!(record.score(0..1).overlaps.is_empty(), is_excused, "{woke_at}");
         assert!(record.score(1..2).overlaps.is_empty());

@@ -12,8 +12,9 @@ pub(super) fn table(scores: &[Score; 3]) -> String {
     [
         "| | ours alone | ours, mixed | Go's, mixed |\n|---|---|---|---|\n".to_owned(),
         row("locks acquired", |score| score.tenures.to_string()),
+        row("of these, by a reader beside another", |score| score.shared.to_string()),
         row("locks lost", |score| score.losses.to_string()),
-        row("overlaps (the longest)", |score| count_and_longest(&score.overlaps)),
+        row("overlaps with a writer (the longest)", |score| count_and_longest(&score.overlaps)),
         row("stored writes of a former holder", |score| format!("{} of {}", score.stale_writes.len(), score.writes)),
         row("longest time to a new holder (crashes)", |score| match score.takeovers.iter().max() {
             Some(longest) => format!("{:.1} s ({})", longest.as_secs_f64(), score.takeovers.len()),

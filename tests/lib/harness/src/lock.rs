@@ -75,9 +75,43 @@ impl Session {
         // SAFETY: everything lives for the call.
         Future::of(unsafe { etcd_lock_try_async(self.raw(), raw(context), name.0, name.1, value.0, value.1) })
     }
+
+    pub fn acquire_with(
+        &self,
+        context: Option<&Context>,
+        name: &str,
+        value: &str,
+        flags: i32,
+    ) -> Result<Lock, Failure> {
+        if is_asynchronous() {
+            return self.acquire_with_async(context, name, value, flags).finish_lock();
+        }
+        let (name, value) = (bytes(&name), bytes(&value));
+        // SAFETY: everything lives for the call.
+        lock_result(|out, error| unsafe {
+            etcd_lock_acquire_with_flags(self.raw(), raw(context), name.0, name.1, value.0, value.1, flags, out, error)
+        })
+    }
+
+    pub fn acquire_with_async(&self, context: Option<&Context>, name: &str, value: &str, flags: i32) -> Future {
+        let (name, value) = (bytes(&name), bytes(&value));
+        // SAFETY: everything lives for the call.
+        Future::of(unsafe {
+            etcd_lock_acquire_with_flags_async(self.raw(), raw(context), name.0, name.1, value.0, value.1, flags)
+        })
+    }
 }
 
 impl Client {
+    /// Without a value.
+    pub fn lock_with(&self, context: Option<&Context>, name: &str, ttl_ms: i64, flags: i32) -> Result<Lock, Failure> {
+        let (client, context, name, value) = (self.raw(), raw(context), bytes(&name), bytes(&""));
+        // SAFETY: everything lives for the call.
+        lock_result(|out, error| unsafe {
+            etcd_client_lock_with_flags(client, context, name.0, name.1, value.0, value.1, ttl_ms, flags, out, error)
+        })
+    }
+
     /// With the default TTL and no value.
     pub fn lock_async(&self, name: impl AsRef<[u8]>) -> Future {
         let (name, value) = (bytes(&name), bytes(&""));

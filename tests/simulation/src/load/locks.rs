@@ -1,8 +1,9 @@
-//! Contenders for one lock, which write under its fence, and a program that observes them.
+//! Contenders for one lock, as writers and as readers, which write under its fence, and a program that observes them.
 
 use std::rc::Rc;
 use std::time::Duration;
 
+use etcd_test_harness::capi::recipes::lock::{ETCD_LOCK_NO_WAIT, ETCD_LOCK_SHARED};
 use etcd_test_harness::capi::status::{ETCD_ERR_CANCELED, ETCD_OK};
 use etcd_test_harness::{Context, KvPut, KvResponse, Lock, Session, Txn};
 
@@ -21,21 +22,23 @@ const MIN_ROUND_TRIPS_IN_TTL: u64 = 10;
 struct Contender<'a> {
     program: &'a Program,
     ttl_ms: i64,
+    reads_percent: u64,
     limits: Limits,
     session: Option<Rc<Session>>,
 }
 
-pub(super) fn run(program: &Program, ttl_s: i64, hold_ms: u64, limits: Limits) {
-    let mut contender = Contender { program, ttl_ms: 1000 * ttl_s, limits, session: None };
+pub(super) fn run(program: &Program, ttl_s: i64, hold_ms: u64, reads_percent: u64, limits: Limits) {
+    let mut contender = Contender { program, ttl_ms: 1000 * ttl_s, reads_percent, limits, session: None };
     program.shared.effort.borrow_mut().long_lived += 1;
     while program.pause_writes(400) {
-        let Some((lock, is_shared)) = contender.acquire() else { continue };
+        let flags = contender.choose_flags();
+        let Some((lock, is_of_session)) = contender.acquire(flags) else { continue };
         contender.hold(&lock, hold_ms);
         match program.below(8) {
             // Freeing it releases it.
             0 => {}
-            1 if is_shared => contender.close_session(),
-            2 if is_shared => contender.hand_over(),
+            1 if is_of_session => contender.close_session(),
+            2 if is_of_session => contender.hand_over(flags),
             _ => contender.release(&lock),
         }
     }
@@ -49,25 +52,30 @@ pub(super) fn run(program: &Program, ttl_s: i64, hold_ms: u64, limits: Limits) {
 }
 
 impl Contender<'_> {
+    fn choose_flags(&self) -> i32 {
+        if self.reads_percent > 0 && self.program.below(100) < self.reads_percent { ETCD_LOCK_SHARED } else { 0 }
+    }
+
     /// Also returns whether the lock is one of the contender's session.
-    fn acquire(&mut self) -> Option<(Rc<Lock>, bool)> {
+    fn acquire(&mut self, flags: i32) -> Option<(Rc<Lock>, bool)> {
         let (program, ttl_ms, choice) = (self.program, self.ttl_ms, self.program.below(8));
         let session = if choice < 6 { Some(self.session()?) } else { None };
         let (limit, asked, client) = (program.limit(self.limits), Asked::now(program.etcd()), &program.client);
         let acquired = match &session {
-            Some(session) if choice == 0 => {
-                program.call("try", limit, |context| session.try_lock(context, LOCK_NAME, ""))
-            }
+            Some(session) if choice == 0 => program
+                .call("try", limit, |context| session.acquire_with(context, LOCK_NAME, "", flags | ETCD_LOCK_NO_WAIT)),
             Some(session) if choice == 1 => program.call("acquire", limit.for_waiting(), |context| {
-                let future = session.acquire_async(context, LOCK_NAME, "");
-                // Another call on the session waits for its turn, and nobody takes what it gets.
-                drop(session.acquire_async(Some(&Context::with_timeout_ms(3000)), LOCK_NAME, "rival"));
+                let future = session.acquire_with_async(context, LOCK_NAME, "", flags);
+                // Another call on the session asks too, and nobody takes what it gets.
+                let limit = Context::with_timeout_ms(3000);
+                drop(session.acquire_with_async(Some(&limit), LOCK_NAME, "rival", self.choose_flags()));
                 future.finish_lock()
             }),
-            Some(session) => {
-                program.call("acquire", limit.for_waiting(), |context| session.acquire(context, LOCK_NAME, ""))
+            Some(session) => program
+                .call("acquire", limit.for_waiting(), |context| session.acquire_with(context, LOCK_NAME, "", flags)),
+            None => {
+                program.call("lock", limit.for_waiting(), |context| client.lock_with(context, LOCK_NAME, ttl_ms, flags))
             }
-            None => program.call("lock", limit.for_waiting(), |context| client.lock(context, LOCK_NAME, "", ttl_ms)),
         };
         Some((self.register(acquired.ok()?, asked), session.is_some()))
     }
@@ -181,17 +189,20 @@ impl Contender<'_> {
     }
 
     /// Detaches the session and resumes it, as a program does that restarts, and takes the lock over.
-    fn hand_over(&mut self) {
+    fn hand_over(&mut self, flags: i32) {
         let Some(old) = self.session.take().filter(|old| old.detach() == ETCD_OK) else { return };
         let (program, asked) = (self.program, Asked::now(self.program.etcd()));
         self.set_session(
             program.call("resume", Limit::Default, |context| program.client.resume_session(context, old.lease())).ok(),
         );
         let Some(session) = self.session.clone() else { return };
-        match program.call("try", Limit::Default, |context| session.try_lock(context, LOCK_NAME, "resumed")) {
-            Ok(lock) => self.hold(&self.register(lock, asked), 300),
-            // The entry is still the program's to remove.
-            Err(_) => self.close_session(),
+        let take_over =
+            |context: Option<&Context>| session.acquire_with(context, LOCK_NAME, "resumed", flags | ETCD_LOCK_NO_WAIT);
+        let held =
+            program.call("try", Limit::Default, take_over).map(|lock| self.hold(&self.register(lock, asked), 300));
+        // The entry is still the program's to remove, as are those that the former session's calls have under other keys.
+        if held.is_err() || self.reads_percent > 0 {
+            self.close_session();
         }
     }
 }

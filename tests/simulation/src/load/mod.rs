@@ -36,7 +36,9 @@ impl Program {
             Work::Scan { page_len } => calls::scan(self, page_len),
             Work::Watcher(watching) => watcher::run(self, watching),
             Work::Mirror { keys, renews_ms } => mirror::run(self, keys, renews_ms),
-            Work::Lock { ttl_s, hold_ms, limits } => locks::run(self, ttl_s, hold_ms, limits),
+            Work::Lock { ttl_s, hold_ms, reads_percent, limits } => {
+                locks::run(self, ttl_s, hold_ms, reads_percent, limits)
+            }
             Work::Observer => locks::observe(self),
             Work::Registration { ttl_s, change_ms } => registration::run(self, ttl_s, change_ms),
             Work::Leases => admin::leases(self),

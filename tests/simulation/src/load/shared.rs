@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_SELECT_NEAREST};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_SELECT_BALANCED, ETCD_SELECT_NEAREST};
 use etcd_test_harness::{Client, Session};
 
 use crate::machine::Signal;
@@ -89,6 +89,9 @@ impl Shared {
         }
         if settings.nearest {
             config = config.selection_mode(ETCD_SELECT_NEAREST);
+        }
+        if settings.balanced {
+            config = config.selection_mode(ETCD_SELECT_BALANCED);
         }
         Rc::new(config.build())
     }

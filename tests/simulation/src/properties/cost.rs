@@ -50,6 +50,8 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     let crowded = schedule.setup.rules.max_streams.map_or(0, |max| members * copies.div_ceil(max.into()).min(64));
     // Calls, watches and renewals each replace a connection that has aged.
     let aged = schedule.setup.rules.max_age_ms.map_or(0, |ms| 3 * clients * seconds * 1000 / ms);
+    // A balanced client checks up to two better members, each on a connection of its own, in a hurry four times a second.
+    let trials = if schedule.settings.balanced { 2 } else { 0 };
     let newcomers = schedule.loads.iter().filter(|load| load.work == Work::Newcomers).count() as u64;
     let most_sockets = traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0);
     // A request that a proxy refuses never reaches etcd. Calls that wait for it share five of those in a second.
@@ -57,7 +59,7 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     // The key and the header of a call are also sent when it shares a request.
     let batched = effort.calls.saturating_sub(requests.len() as u64);
     let costs = [
-        (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing + background + crowded + 9 * newcomers),
+        (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing + background + crowded + 9 * newcomers + trials),
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),

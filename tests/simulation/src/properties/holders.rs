@@ -1,4 +1,4 @@
-//! Properties "locks" and "sessions": one holder at a time, no fenced write of a former holder, and a holder that knows
+//! Properties "locks" and "sessions": a writer overlaps nobody, no fenced write of a former holder, and a holder that knows
 //! of its loss before the lease ends.
 
 use std::cell::RefCell;
@@ -37,6 +37,7 @@ struct Claim {
     lease: i64,
     /// None for a session.
     asked: Option<Asked>,
+    is_reader: bool,
     /// None after it was freed.
     status: Box<dyn Fn() -> Option<i32>>,
 }
@@ -72,20 +73,29 @@ impl Holders {
 
     pub fn add_session(&self, host: Host, session: &Rc<Session>) {
         let (lease, status) = (session.lease(), status_of(session, Session::status, session.context(None)));
-        self.claims.borrow_mut().push(Claim { host, process: Process::current(), lease, asked: None, status });
+        self.claims.borrow_mut().push(Claim {
+            host,
+            process: Process::current(),
+            lease,
+            asked: None,
+            is_reader: false,
+            status,
+        });
     }
 
     /// A lock that is lost stays lost, so two holders can only come about here.
     pub fn add_lock(&self, etcd: &Etcd, judge: &Judge, host: Host, lock: &Rc<Lock>, asked: Asked) {
-        let lease = lease_of(lock);
+        let (lease, is_reader) = (lease_of(lock), locks::is_key_of_reader(&lock.key()));
         let status = status_of(lock, Lock::status, lock.context(None));
-        let new = Claim { host, process: Process::current(), lease, asked: Some(asked), status };
+        let new = Claim { host, process: Process::current(), lease, asked: Some(asked), is_reader, status };
         let mut claims = self.claims.borrow_mut();
         claims.retain(|claim| claim.asked.is_none() || claim.is_held());
         for (old, old_asked) in claims.iter().filter(|_| new.is_held()).filter_map(|old| Some((old, old.asked?))) {
             let both = [(old.lease, old_asked), (lease, asked)];
             let was_taken = |(lease, asked): &(i64, Asked)| self.taken_away.borrow().get(lease) >= Some(&asked.at);
-            if both.iter().any(|(_, asked)| asked.cluster != etcd.current()) {
+            if old.is_reader && is_reader {
+                judge.count("readers beside others", 1);
+            } else if both.iter().any(|(_, asked)| asked.cluster != etcd.current()) {
                 judge.except(Exception::LockOfReplacedCluster);
             } else if both.iter().any(was_taken) {
                 judge.except(Exception::LockWasTakenAway);
@@ -122,7 +132,8 @@ impl Holders {
 
 fn lease_of(lock: &Lock) -> i64 {
     let key = String::from_utf8(lock.key()).expect("text");
-    i64::from_str_radix(&key[LOCK_NAME.len() + 1..], 16).expect("a lease")
+    let name = &key[LOCK_NAME.len() + 1..];
+    i64::from_str_radix(name.split('-').nth(1).unwrap_or(name), 16).expect("a lease")
 }
 
 /// The promise is for the object and for its context, so either one counts as holding.

@@ -117,6 +117,7 @@ impl Schedule {
             nearest: one_of(5),
             names_cluster: one_of(3),
             batch_writes: !one_of(4),
+            balanced: one_of(3),
         };
         generator.settings = settings;
         Schedule { seed, setup: generator.setup, settings, loads: generator.loads(), faults: generator.faults() }
@@ -241,7 +242,8 @@ impl Generator {
     }
 
     fn lock(&mut self) -> Work {
-        Work::Lock { ttl_s: self.pick(&[3, 8, 16]), hold_ms: self.pick(&[300, 3000, 30_000]), limits: self.limits() }
+        let (ttl_s, hold_ms) = (self.pick(&[3, 8, 16]), self.pick(&[300, 3000, 30_000]));
+        Work::Lock { ttl_s, hold_ms, reads_percent: self.pick(&[0, 0, 50, 50, 100]), limits: self.limits() }
     }
 
     fn limits(&mut self) -> Limits {

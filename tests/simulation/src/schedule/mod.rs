@@ -40,6 +40,9 @@ pub struct Settings {
     pub names_cluster: bool,
     #[serde(default)]
     pub batch_writes: bool,
+    /// It replaces `nearest`.
+    #[serde(default)]
+    pub balanced: bool,
 }
 
 impl Settings {
@@ -98,6 +101,9 @@ pub enum Work {
     Lock {
         ttl_s: i64,
         hold_ms: u64,
+        /// The share of its turns in which it is a reader.
+        #[serde(default)]
+        reads_percent: u64,
         limits: Limits,
     },
     /// Follows who holds the lock.

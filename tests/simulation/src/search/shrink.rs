@@ -43,6 +43,7 @@ fn simpler(schedule: &Schedule) -> Vec<Schedule> {
     add(&|schedule| schedule.settings.receipts = false);
     add(&|schedule| schedule.settings.wait_for_ready = false);
     add(&|schedule| schedule.settings.nearest = false);
+    add(&|schedule| schedule.settings.balanced = false);
     (0..schedule.loads.len()).for_each(|load| add(&|schedule| make_plain(&mut schedule.loads[load].work)));
     for fault in 0..schedule.faults.len() {
         add(&|schedule| {

@@ -2,7 +2,7 @@ use super::*;
 
 fn tenure(token: i64, acquired: u64, last_held: Option<u64>) -> Tenure {
     let (acquired, last_held) = (Duration::from_micros(acquired), last_held.map(Duration::from_micros));
-    Tenure { process: 0, token, acquired, last_held, lost: None }
+    Tenure { process: 0, token, is_reader: false, acquired, last_held, lost: None }
 }
 
 fn found(tenures: &[Tenure]) -> Vec<(i64, i64, u128)> {
@@ -42,4 +42,25 @@ fn a_write_is_stale_everywhere_except_while_its_entry_is_the_first() {
         history.insert(place, Change::Written { token: 2 });
         assert_eq!(stale_writes(&history).is_empty(), (3..=4).contains(&place), "{history:?}");
     }
+}
+
+#[test]
+fn readers_may_overlap_each_other_but_no_writer() {
+    let reader = |token, acquired, last_held| Tenure { is_reader: true, ..tenure(token, acquired, Some(last_held)) };
+    assert_eq!(found(&[reader(1, 0, 20), reader(2, 5, 10), tenure(3, 20, Some(30)), reader(4, 30, 40)]), []);
+    assert_eq!(
+        found(&[reader(1, 0, 21), reader(2, 5, 10), tenure(3, 20, Some(32)), reader(4, 30, 40)]),
+        [(3, 4, 2), (1, 3, 1)]
+    );
+}
+
+#[test]
+fn a_write_of_a_reader_is_stale_only_behind_a_writer() {
+    let stale = |keys: [&str; 2], token| {
+        let entries = (1..).zip(keys).map(|(token, key)| Change::Enqueued { key: key.into(), token });
+        !stale_writes(&entries.chain([Change::Written { token }]).collect::<Vec<_>>()).is_empty()
+    };
+    let (reader, other_reader, writer) = ("n/shared-a-0", "n/shared-a-1", "n/b");
+    assert!(!stale([other_reader, reader], 2) && !stale([reader, writer], 1));
+    assert!(stale([writer, reader], 2) && stale([reader, writer], 2) && stale([reader, other_reader], 3));
 }
