@@ -15,6 +15,17 @@ static inline void must(etcd_status status, const char *what, etcd_error *const 
     exit(EXIT_FAILURE);
 }
 
+/* Waits for an acquisition, and frees its future. */
+static inline etcd_lock *take_lock(etcd_future *waiter)
+{
+    etcd_lock *lock = NULL;
+    etcd_error *error = NULL;
+    must(etcd_future_wait(waiter, 60000), "wait", NULL);
+    must(etcd_future_take_lock(waiter, &lock, &error), "acquire", &error);
+    etcd_future_free(waiter);
+    return lock;
+}
+
 static inline void ignore_call(void *user_data, etcd_call *call)
 {
     (void)user_data;

@@ -20,15 +20,6 @@ static etcd_future *enqueue(etcd_client *client, etcd_session *session)
     return waiter;
 }
 
-static etcd_lock *take(etcd_future *waiter)
-{
-    etcd_lock *lock = NULL;
-    must(etcd_future_wait(waiter, 60000), "wait", NULL);
-    must(etcd_future_take_lock(waiter, &lock, &error), "acquire", &error);
-    etcd_future_free(waiter);
-    return lock;
-}
-
 int main(int argc, char **argv)
 {
     if (argc < 4) return EXIT_FAILURE;
@@ -40,14 +31,14 @@ int main(int argc, char **argv)
         must(etcd_session_new(client, NULL, 600000, &sessions[i], &error), "session", &error);
         waiters[i] = enqueue(client, sessions[i]);
     }
-    etcd_lock *lock = take(waiters[0]);
+    etcd_lock *lock = take_lock(waiters[0]);
     printf("{\"us\": [");
     for (int i = 0; i < handovers; i++) {
         sleep_seconds(number_argument(argc, argv, "hold", 0));
         const uint64_t begin = now_ns();
         must(etcd_lock_release(lock, NULL, &error), "release", &error);
         etcd_lock_free(lock);
-        lock = take(waiters[(i + 1) % count]);
+        lock = take_lock(waiters[(i + 1) % count]);
         printf("%s%.0f", i == 0 ? "" : ", ", (double)(now_ns() - begin) / 1000);
         waiters[i % count] = enqueue(client, sessions[i % count]);
     }
