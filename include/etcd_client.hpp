@@ -329,12 +329,6 @@ enum class alarm_type : etcd_alarm_type {
     corrupt = ETCD_ALARM_CORRUPT,
 };
 
-/// How to ask for a lock. See etcd_lock_flags.
-enum class lock_flags : etcd_lock_flags {
-    shared = ETCD_LOCK_SHARED,
-    no_wait = ETCD_LOCK_NO_WAIT,
-};
-
 } // namespace ETCD_CLIENT_HPP_NAMESPACE
 } // namespace etcd
 
@@ -3422,7 +3416,7 @@ public:
 
     std::string_view key() const& noexcept { return detail::read_bytes(etcd_lock_key, get()); }
     std::string_view key() const&& = delete;
-    /// A fencing token: it rises from holder to holder.
+    /// A fencing token: it rises from writer to writer. A reader's is none, because others hold the lock too.
     std::int64_t revision() const noexcept { return etcd_lock_revision(get()); }
 
     /// Publishes another value.
@@ -3469,11 +3463,21 @@ public:
     }
     lock_options&& ttl(duration time) && { return std::move(ttl(time)); }
 
+    /// Asks as a reader. Readers hold the lock together, and wait only for the writers that asked before them. There is no
+    /// upgrade: a reader that also asks as a writer waits for itself. Default: false.
+    lock_options& shared(bool on = true) &
+    {
+        shared_ = on;
+        return *this;
+    }
+    lock_options&& shared(bool on = true) && { return std::move(shared(on)); }
+
 private:
     friend class client;
 
     std::string value_;
     std::int64_t ttl_ms_ = 0;
+    bool shared_ = false;
 };
 
 namespace detail {
@@ -3575,7 +3579,7 @@ public:
         return etcd::context(detail::allocated(etcd_session_context(get(), parent.get())));
     }
 
-    /// Waits for a lock (etcd_lock_acquire), indefinitely if there is no context. A leader publishes `value`.
+    /// Waits for a lock as a writer (etcd_lock_acquire), indefinitely if there is no context. A leader publishes `value`.
     result<etcd::lock> lock(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
     {
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire), get(), context, name.data(), name.size(),
@@ -3597,6 +3601,33 @@ public:
     {
         return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_try_async), get(), context,
                                            name.data(), name.size(), value.data(), value.size());
+    }
+
+    /// Like lock, but asks as a reader: see lock_options::shared. Threads that share the session can read together.
+    result<etcd::lock> lock_shared(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_with_flags), get(), context,
+                                          name.data(), name.size(), value.data(), value.size(), ETCD_LOCK_SHARED);
+    }
+    future<etcd::lock> lock_shared_async(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_with_flags_async), get(), context,
+                                           name.data(), name.size(), value.data(), value.size(), ETCD_LOCK_SHARED);
+    }
+
+    /// Like lock_shared, but fails with status::locked if a writer holds the lock or waits for it.
+    result<etcd::lock> try_lock_shared(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_with_flags), get(), context,
+                                          name.data(), name.size(), value.data(), value.size(),
+                                          ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
+    }
+    future<etcd::lock> try_lock_shared_async(std::string_view name, bytes_view value = {},
+                                             const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_with_flags_async), get(), context,
+                                           name.data(), name.size(), value.data(), value.size(),
+                                           ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
     }
 
     /// Revokes the lease, which deletes its keys and frees its locks.
@@ -5030,31 +5061,52 @@ public:
                                             value.data(), value.size(), ttl);
     }
 
-    // Locks and leaders.
+    // Locks and leaders. A writer calls the functions without flags, whose names programs may expect in error::call.
 
     /// Waits for a lock, with a session of its own. The context limits the wait; without one there is no limit.
     result<etcd::lock> lock(std::string_view name, const lock_options& options = {}, const etcd::context& context = {}) const
     {
+        if (options.shared_) {
+            return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
+                                              name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                              options.ttl_ms_, ETCD_LOCK_SHARED);
+        }
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock), c(), context, name.data(), name.size(),
                                           options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
     future<etcd::lock> lock_async(std::string_view name, const lock_options& options = {},
                                   const etcd::context& context = {}) const
     {
+        if (options.shared_) {
+            return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
+                                               name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                               options.ttl_ms_, ETCD_LOCK_SHARED);
+        }
         return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_async), c(), context, name.data(),
                                            name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
 
-    /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder.
+    /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder. A reader fails only if a
+    /// writer holds the lock or waits for it, and error::kv is then the oldest writer.
     result<etcd::lock> try_lock(std::string_view name, const lock_options& options = {},
                                 const etcd::context& context = {}) const
     {
+        if (options.shared_) {
+            return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
+                                              name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                              options.ttl_ms_, ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
+        }
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock), c(), context, name.data(), name.size(),
                                           options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
     future<etcd::lock> try_lock_async(std::string_view name, const lock_options& options = {},
                                       const etcd::context& context = {}) const
     {
+        if (options.shared_) {
+            return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
+                                               name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                               options.ttl_ms_, ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
+        }
         return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock_async), c(), context, name.data(),
                                            name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
@@ -5073,7 +5125,7 @@ public:
         return held->unlock();
     }
 
-    /// Reads the holder's key-value. The response is empty if nobody holds the lock.
+    /// Reads the holder's key-value, or that of the oldest reader. The response is empty if nobody holds the lock.
     result<kv_response> lock_holder(std::string_view name, const etcd::context& context = {}) const
     {
         return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_lock_holder), c(), context, name.data(), name.size());

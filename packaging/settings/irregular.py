@@ -54,6 +54,12 @@ GO_BY_HAND = {
     "selection": [
         GoField("SelectLeader", "bool", "Calls go to the leader, after a sync of the endpoints."),
         GoField("SelectNearest", "bool", "The client measures the endpoints, and uses one that is clearly faster."),
+        GoField(
+            "SelectBalanced",
+            "bool",
+            "After a failure, the client returns to its random first choice of endpoint once that member has been well for a while. "
+            "SelectLeader, SelectNearest and SelectBalanced exclude each other.",
+        ),
     ],
 }
 GO_COMMENTS = {

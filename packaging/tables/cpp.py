@@ -1,4 +1,4 @@
-"""The generated part of the C++ header: an `enum class` for each enumeration."""
+"""The generated part of the C++ header: an `enum class` for each enumeration that C++ programs need."""
 
 import re
 
@@ -20,9 +20,12 @@ RENAMED = {
     "ETCD_ALARM_NOSPACE": "no_space",
 }
 
+# No method takes these: lock_options and the names of the methods say how to ask for a lock.
+LEFT_OUT = {"lock_flags"}
+
 
 def files() -> dict[str, str]:
-    definitions = [definition(name, members) for name, members in api.enumerations().items()]
+    definitions = [definition(name, members) for name, members in api.enumerations().items() if name not in LEFT_OUT]
     return {"bindings/cpp/src/core/enumerations.hpp": "\n".join([OPENING, *definitions])}
 
 

@@ -34,7 +34,7 @@ module EtcdClient
   VERSION = {version}
 
   # The constants of the C API, without ETCD_. etcd's own error codes are in Code.
-  module Constants
+  module Constants # rubocop:disable Metrics/ModuleLength
     SIZE_MAX = [-1].pack("j").unpack1("J")
 
 {groups}

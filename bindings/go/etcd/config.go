@@ -47,16 +47,31 @@ func (config Config) list(fromEnv bool) (settingList, error) {
 	default:
 		list.integer("max_redirects", int64(config.MaxRedirects))
 	}
-	switch {
-	case config.SelectLeader && config.SelectNearest:
-		const message = "selection mode: SelectLeader and SelectNearest exclude each other; set one of them"
-		return nil, &Error{Status: ErrInvalidArgument, Message: message}
-	case config.SelectLeader:
-		list.text("selection", "leader")
-	case config.SelectNearest:
-		list.text("selection", "nearest")
+	selection, err := config.selection()
+	if err != nil {
+		return nil, err
 	}
+	list.text("selection", selection)
 	return append(list.sorted(), config.Settings.list()...), nil
+}
+
+// The text of the setting, which is empty for the default.
+func (config Config) selection() (text string, err error) {
+	var fields []string
+	if config.SelectLeader {
+		fields, text = append(fields, "SelectLeader"), "leader"
+	}
+	if config.SelectNearest {
+		fields, text = append(fields, "SelectNearest"), "nearest"
+	}
+	if config.SelectBalanced {
+		fields, text = append(fields, "SelectBalanced"), "balanced"
+	}
+	if len(fields) > 1 {
+		message := "selection mode: " + strings.Join(fields, " and ") + " exclude each other; set one of them"
+		return "", &Error{Status: ErrInvalidArgument, Message: message}
+	}
+	return text, nil
 }
 
 func (config Config) fill(c *C.etcd_config, list settingList, log *logger) error {

@@ -148,6 +148,10 @@ type Config struct {
 	// The password of a key that is encrypted in PKCS#8. Default: none.
 	KeyPassword string
 
+	// After a failure, the client returns to its random first choice of endpoint once that member has been well for a while.
+	// SelectLeader, SelectNearest and SelectBalanced exclude each other.
+	SelectBalanced bool
+
 	// It turns this off: Concurrent gets of single keys share a request. Their results are the same, but etcd counts transactions.
 	NoBatchReads bool
 

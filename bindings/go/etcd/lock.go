@@ -22,11 +22,25 @@ type Lock struct {
 type LockOptions struct {
 	Value  string        // what Holder and Observe show, such as a leader's address
 	TTL    time.Duration // by which the lock may outlast the process; 0: 60 s
-	NoWait bool          // fail with ErrLocked if the lock is held
+	NoWait bool          // fail with ErrLocked if the lock is held, or for a reader if a writer holds it or waits for it
+	Shared bool          // ask as a reader
+}
+
+func (options *LockOptions) flags() (flags C.etcd_lock_flags) {
+	if options.NoWait {
+		flags |= C.ETCD_LOCK_NO_WAIT
+	}
+	if options.Shared {
+		flags |= C.ETCD_LOCK_SHARED
+	}
+	return flags
 }
 
 // Lock waits for a lock, with a session of its own. Waiters are served in order. ctx limits only this call, and a call that fails
 // holds nothing.
+//
+// With LockOptions.Shared, it asks as a reader. Readers hold the lock together, and wait only for the writers that asked before
+// them. There is no upgrade: a reader that also asks as a writer waits for itself.
 func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (lock *Lock, err error) {
 	if options == nil {
 		options = &LockOptions{}
@@ -38,10 +52,7 @@ func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (l
 	}
 	value := options.Value
 	err = c.do(c.waiting(ctx), func(context cContext) cFuture {
-		if options.NoWait {
-			return C.etcd_client_try_lock_async(c.c, context, borrow(name), size(name), borrow(value), size(value), ttl)
-		}
-		return C.etcd_client_lock_async(c.c, context, borrow(name), size(name), borrow(value), size(value), ttl)
+		return C.etcd_client_lock_with_flags_async(c.c, context, borrow(name), size(name), borrow(value), size(value), ttl, options.flags())
 	}, func(future cFuture, cErr cError) (status C.etcd_status) {
 		lock, status = c.takeLock(future, c.closer, cErr)
 		return status
@@ -122,7 +133,8 @@ func (a *arguments) lock(lock *Lock) *C.etcd_lock {
 // Key is the key that stands for this holder.
 func (l *Lock) Key() string { return l.key }
 
-// Revision rises from holder to holder, so other systems can use it as a fencing token.
+// Revision rises from writer to writer, so other systems can use it as a fencing token. A reader's is no such token, because other
+// readers hold the lock with other revisions.
 func (l *Lock) Revision() int64 { return l.revision }
 
 // SetValue publishes another value, or fails with ErrLeaseLost.
@@ -142,7 +154,7 @@ func (l *Lock) Unlock(ctx context.Context) error {
 	})
 }
 
-// Holder returns the key-value of a lock's holder, or nil if nobody holds it.
+// Holder returns the key-value of a lock's holder, or nil if nobody holds it. Of several readers, it is that of the oldest.
 func (c *Client) Holder(ctx context.Context, name string) (*KeyValue, error) {
 	var a arguments
 	defer a.free()

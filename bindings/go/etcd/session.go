@@ -75,22 +75,30 @@ func (s *Session) Detach() error {
 	return failure(C.etcd_session_detach(s.handle.acquire()), nil)
 }
 
-// Lock is like Client.Lock, on this session. The value may be empty. Goroutines that share a session exclude each other too.
+// Lock is like Client.Lock for a writer, on this session. The value may be empty. It excludes the session's other goroutines too.
 func (s *Session) Lock(ctx context.Context, name, value string) (*Lock, error) {
-	return s.lock(s.handle.client.waiting(ctx), func(session *C.etcd_session, context cContext) cFuture {
-		return C.etcd_lock_acquire_async(session, context, borrow(name), size(name), borrow(value), size(value))
-	})
+	return s.lock(s.handle.client.waiting(ctx), name, value, 0)
 }
 
 // TryLock is like Lock, but fails with ErrLocked if the lock is held.
 func (s *Session) TryLock(ctx context.Context, name, value string) (*Lock, error) {
-	return s.lock(ctx, func(session *C.etcd_session, context cContext) cFuture {
-		return C.etcd_lock_try_async(session, context, borrow(name), size(name), borrow(value), size(value))
-	})
+	return s.lock(ctx, name, value, C.ETCD_LOCK_NO_WAIT)
 }
 
-func (s *Session) lock(ctx context.Context, begin func(*C.etcd_session, cContext) cFuture) (lock *Lock, err error) {
-	err = s.handle.do(ctx, begin, func(future cFuture, cErr cError) (status C.etcd_status) {
+// LockShared is like Lock, but asks as a reader, as LockOptions.Shared does. Goroutines that share a session can read together.
+func (s *Session) LockShared(ctx context.Context, name, value string) (*Lock, error) {
+	return s.lock(s.handle.client.waiting(ctx), name, value, C.ETCD_LOCK_SHARED)
+}
+
+// TryLockShared is like LockShared, but fails with ErrLocked if a writer holds the lock or waits for it.
+func (s *Session) TryLockShared(ctx context.Context, name, value string) (*Lock, error) {
+	return s.lock(ctx, name, value, C.ETCD_LOCK_SHARED|C.ETCD_LOCK_NO_WAIT)
+}
+
+func (s *Session) lock(ctx context.Context, name, value string, flags C.etcd_lock_flags) (lock *Lock, err error) {
+	err = s.handle.do(ctx, func(session *C.etcd_session, context cContext) cFuture {
+		return C.etcd_lock_acquire_with_flags_async(session, context, borrow(name), size(name), borrow(value), size(value), flags)
+	}, func(future cFuture, cErr cError) (status C.etcd_status) {
 		lock, status = s.handle.client.takeLock(future, s.closer, cErr)
 		return status
 	})

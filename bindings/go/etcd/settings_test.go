@@ -118,6 +118,24 @@ func TestV3SelectNearestLeavesASlowEndpoint(t *testing.T) {
 	try(etcd.New(config)).fails(t, etcd.ErrInvalidArgument)
 }
 
+func TestV3SelectBalancedExcludesTheOtherSelections(t *testing.T) {
+	config := v3Config(t)
+	wantPart(t, clientWith(t, config).DescribeSettings(), "selection = random\n")
+	config.SelectBalanced = true
+	client := clientWith(t, config)
+	countKeys(t, client)
+	wantPart(t, client.DescribeSettings(), "selection = balanced\n")
+
+	for fields, config := range map[string]etcd.Config{
+		"SelectLeader and SelectNearest":   {SelectLeader: true, SelectNearest: true},
+		"SelectLeader and SelectBalanced":  {SelectLeader: true, SelectBalanced: true},
+		"SelectNearest and SelectBalanced": {SelectNearest: true, SelectBalanced: true},
+	} {
+		refusal := try(etcd.New(config)).fails(t, etcd.ErrInvalidArgument)
+		wantEqual(t, refusal.Message, "selection mode: "+fields+" exclude each other; set one of them")
+	}
+}
+
 func TestV3TheMetricsNameTheOperationOnRequest(t *testing.T) {
 	for _, on := range []bool{false, true} {
 		config := v3Config(t)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Callable, Optional, cast
 
-from ._arguments import Seconds, Value, integer, milliseconds, sized
+from . import _constants
+from ._arguments import Seconds, Value, flag, integer, milliseconds, sized
 from ._calls import Call, ClientPart, Core, awaitable, blocking
 from ._handle import Function, Handle, bytes_of
 from ._held import Held, HeldByTask, HeldByThread
@@ -15,6 +16,14 @@ from ._request import take_nothing
 from .context import Context, derived
 from .errors import Busy, Closed, DeadlineExceeded, LeaseLost, check
 from .key_values import KeyValue
+
+# For each function that asks as a writer, the one that can ask as a reader, and its other flags.
+_WITH_FLAGS: dict[str, tuple[Function, int]] = {
+    "etcd_client_lock_async": (lib.etcd_client_lock_with_flags_async, 0),
+    "etcd_client_try_lock_async": (lib.etcd_client_lock_with_flags_async, _constants.LOCK_NO_WAIT),
+    "etcd_lock_acquire_async": (lib.etcd_lock_acquire_with_flags_async, 0),
+    "etcd_lock_try_async": (lib.etcd_lock_acquire_with_flags_async, _constants.LOCK_NO_WAIT),
+}
 
 
 class LockBase(Held):
@@ -33,7 +42,7 @@ class LockBase(Held):
 
     @property
     def revision(self) -> int:
-        """Rises from holder to holder: a fencing token for other systems."""
+        """Rises from writer to writer: a fencing token for other systems. A reader's is none, because others hold the lock too."""
         return int(lib.etcd_lock_revision(self._own))
 
     @property
@@ -119,12 +128,17 @@ def lock(
     value: Value = b"",
     *,
     ttl: Seconds = 60,
+    shared: bool = False,
     context: Optional[Context] = None,
     timeout: Optional[Seconds] = None,
 ) -> Acquisition:
-    """Waits for a lock, by default without a limit. It renews itself, and is free `ttl` seconds after the process dies."""
+    """Waits for a lock, by default without a limit. It renews itself, and is free `ttl` seconds after the process dies.
+
+    With `shared`, it asks as a reader. Readers hold the lock together, and wait only for the writers that asked before them.
+    There is no upgrade: a reader that also asks as a writer waits for itself.
+    """
     refuse_no_time(timeout)
-    return acquire(self, lib.etcd_client_lock_async, name, value, context, timeout, milliseconds("ttl", ttl))
+    return acquire(self, lib.etcd_client_lock_async, name, value, shared, context, timeout, milliseconds("ttl", ttl))
 
 
 def try_lock(
@@ -133,24 +147,44 @@ def try_lock(
     value: Value = b"",
     *,
     ttl: Seconds = 60,
+    shared: bool = False,
     context: Optional[Context] = None,
     timeout: Optional[Seconds] = None,
 ) -> Acquisition:
-    """As `lock`, but raises Locked if somebody holds it."""
-    return acquire(self, lib.etcd_client_try_lock_async, name, value, context, timeout, milliseconds("ttl", ttl))
+    """As `lock`, but raises Locked instead of waiting. A reader gets that if a writer holds the lock or waits for it."""
+    return acquire(self, lib.etcd_client_try_lock_async, name, value, shared, context, timeout, milliseconds("ttl", ttl))
 
 
 def acquire(
-    part: ClientPart, begin: Function, name: Value, value: Value, context: Optional[Context], timeout: Optional[Seconds], *more: object
+    part: ClientPart,
+    begin: Function,
+    name: Value,
+    value: Value,
+    shared: bool,
+    context: Optional[Context],
+    timeout: Optional[Seconds],
+    *more: object,
 ) -> Acquisition:
+    if flag("shared", shared):
+        begin = _as_reader(begin)
     arguments = *sized("name", name), *sized("value", value), *more
     return acquisition(part, begin, lib.etcd_future_take_lock, freed_by(lib.etcd_lock_free)(), context, timeout, *arguments)
+
+
+def _as_reader(as_writer: Function) -> Function:
+    function, flags = _WITH_FLAGS[as_writer.__name__]
+
+    def begin(*arguments: object) -> object:
+        return function(*arguments, flags | _constants.LOCK_SHARED)
+
+    begin.__name__ = as_writer.__name__  # The hook must show the operation that the metrics show.
+    return begin
 
 
 def lock_holder(
     self: ClientPart, name: Value, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[Optional[KeyValue]]:
-    """The key-value of the holder, or None."""
+    """The key-value of the holder, or None. Of several readers, it is that of the oldest."""
     return self._request(lib.etcd_lock_holder_async, _holder_of(self._core), context, timeout, *sized("name", name))
 
 

@@ -71,20 +71,32 @@ def _close(self: _SessionBase, *, context: Optional[Context] = None, timeout: Op
 
 
 def _lock(
-    self: _SessionBase, name: Value, value: Value = b"", *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
+    self: _SessionBase,
+    name: Value,
+    value: Value = b"",
+    *,
+    shared: bool = False,
+    context: Optional[Context] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Acquisition:
-    """Waits for a lock, by default without a limit. Threads and tasks that share the session exclude each other too."""
+    """As the client's `lock`, with this session. Its threads and tasks exclude each other too, unless they ask with `shared`."""
     refuse_no_time(timeout)
     self._use()
-    return acquire(self, lib.etcd_lock_acquire_async, name, value, context, timeout)
+    return acquire(self, lib.etcd_lock_acquire_async, name, value, shared, context, timeout)
 
 
 def _try_lock(
-    self: _SessionBase, name: Value, value: Value = b"", *, context: Optional[Context] = None, timeout: Optional[Seconds] = None
+    self: _SessionBase,
+    name: Value,
+    value: Value = b"",
+    *,
+    shared: bool = False,
+    context: Optional[Context] = None,
+    timeout: Optional[Seconds] = None,
 ) -> Acquisition:
-    """As `lock`, but raises Locked if somebody holds it."""
+    """As `lock`, but raises Locked instead of waiting. A reader gets that if a writer holds the lock or waits for it."""
     self._use()
-    return acquire(self, lib.etcd_lock_try_async, name, value, context, timeout)
+    return acquire(self, lib.etcd_lock_try_async, name, value, shared, context, timeout)
 
 
 class Session(_SessionBase, HeldByThread):

@@ -13,6 +13,7 @@ class HeaderTest < Minitest::Test
     /\Aetcd_queue_run_pending\z/ => "one thread polls each queue",
     /\Aetcd_client_auto_sync\z/ => "start_auto_sync, or sync in a loop",
     /\Aetcd_kv_(update|transact|change_\w+)\z/ => "the gem runs the loop with an STM, so that no block runs inside C",
+    /\Aetcd_(lock_acquire|lock_try|client_lock|client_try_lock)\z/ => "the forms with flags do the same, under the same names",
     /\Aetcd_call_(set_)?data\z/ => "Call#data keeps a Ruby object",
     /\Aetcd_config_set_dialer\z/ => "only C, C++ and Go have a dialer",
     /\Aetcd_config_(add_\w+|set_(?!log|hook|dialer)\w+)\z/ => "etcd_config_set does it, and gives a reason",

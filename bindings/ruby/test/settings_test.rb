@@ -73,6 +73,12 @@ class SettingsTest < V3Test
     eventually { kv.get("receipts/", prefix: true).empty? }
   end
 
+  def test_balanced_is_a_selection
+    balanced = client(namespace: key, selection: :balanced, request_timeout: PATIENCE)
+    balanced.kv.put("a", "1")
+    assert_includes balanced.describe_settings, "selection = balanced"
+  end
+
   def test_the_metrics_name_the_operation
     near = client(namespace: key, operation_label: true, selection: :nearest, request_timeout: PATIENCE)
     near.kv["a"]

@@ -1,28 +1,49 @@
-    // Locks and leaders.
+    // Locks and leaders. A writer calls the functions without flags, whose names programs may expect in error::call.
 
     /// Waits for a lock, with a session of its own. The context limits the wait; without one there is no limit.
     result<etcd::lock> lock(std::string_view name, const lock_options& options = {}, const etcd::context& context = {}) const
     {
+        if (options.shared_) {
+            return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
+                                              name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                              options.ttl_ms_, ETCD_LOCK_SHARED);
+        }
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock), c(), context, name.data(), name.size(),
                                           options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
     future<etcd::lock> lock_async(std::string_view name, const lock_options& options = {},
                                   const etcd::context& context = {}) const
     {
+        if (options.shared_) {
+            return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
+                                               name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                               options.ttl_ms_, ETCD_LOCK_SHARED);
+        }
         return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_async), c(), context, name.data(),
                                            name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
 
-    /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder.
+    /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder. A reader fails only if a
+    /// writer holds the lock or waits for it, and error::kv is then the oldest writer.
     result<etcd::lock> try_lock(std::string_view name, const lock_options& options = {},
                                 const etcd::context& context = {}) const
     {
+        if (options.shared_) {
+            return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
+                                              name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                              options.ttl_ms_, ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
+        }
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock), c(), context, name.data(), name.size(),
                                           options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
     future<etcd::lock> try_lock_async(std::string_view name, const lock_options& options = {},
                                       const etcd::context& context = {}) const
     {
+        if (options.shared_) {
+            return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
+                                               name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                               options.ttl_ms_, ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
+        }
         return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock_async), c(), context, name.data(),
                                            name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
     }
@@ -41,7 +62,7 @@
         return held->unlock();
     }
 
-    /// Reads the holder's key-value. The response is empty if nobody holds the lock.
+    /// Reads the holder's key-value, or that of the oldest reader. The response is empty if nobody holds the lock.
     result<kv_response> lock_holder(std::string_view name, const etcd::context& context = {}) const
     {
         return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_lock_holder), c(), context, name.data(), name.size());

@@ -237,9 +237,3 @@ enum class alarm_type : etcd_alarm_type {
     no_space = ETCD_ALARM_NOSPACE,
     corrupt = ETCD_ALARM_CORRUPT,
 };
-
-/// How to ask for a lock. See etcd_lock_flags.
-enum class lock_flags : etcd_lock_flags {
-    shared = ETCD_LOCK_SHARED,
-    no_wait = ETCD_LOCK_NO_WAIT,
-};

@@ -88,7 +88,7 @@ public:
         return etcd::context(detail::allocated(etcd_session_context(get(), parent.get())));
     }
 
-    /// Waits for a lock (etcd_lock_acquire), indefinitely if there is no context. A leader publishes `value`.
+    /// Waits for a lock as a writer (etcd_lock_acquire), indefinitely if there is no context. A leader publishes `value`.
     result<etcd::lock> lock(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
     {
         return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire), get(), context, name.data(), name.size(),
@@ -110,6 +110,33 @@ public:
     {
         return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_try_async), get(), context,
                                            name.data(), name.size(), value.data(), value.size());
+    }
+
+    /// Like lock, but asks as a reader: see lock_options::shared. Threads that share the session can read together.
+    result<etcd::lock> lock_shared(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_with_flags), get(), context,
+                                          name.data(), name.size(), value.data(), value.size(), ETCD_LOCK_SHARED);
+    }
+    future<etcd::lock> lock_shared_async(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_with_flags_async), get(), context,
+                                           name.data(), name.size(), value.data(), value.size(), ETCD_LOCK_SHARED);
+    }
+
+    /// Like lock_shared, but fails with status::locked if a writer holds the lock or waits for it.
+    result<etcd::lock> try_lock_shared(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_with_flags), get(), context,
+                                          name.data(), name.size(), value.data(), value.size(),
+                                          ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
+    }
+    future<etcd::lock> try_lock_shared_async(std::string_view name, bytes_view value = {},
+                                             const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_with_flags_async), get(), context,
+                                           name.data(), name.size(), value.data(), value.size(),
+                                           ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
     }
 
     /// Revokes the lease, which deletes its keys and frees its locks.

@@ -27,7 +27,7 @@ public:
 
     std::string_view key() const& noexcept { return detail::read_bytes(etcd_lock_key, get()); }
     std::string_view key() const&& = delete;
-    /// A fencing token: it rises from holder to holder.
+    /// A fencing token: it rises from writer to writer. A reader's is none, because others hold the lock too.
     std::int64_t revision() const noexcept { return etcd_lock_revision(get()); }
 
     /// Publishes another value.
@@ -74,11 +74,21 @@ public:
     }
     lock_options&& ttl(duration time) && { return std::move(ttl(time)); }
 
+    /// Asks as a reader. Readers hold the lock together, and wait only for the writers that asked before them. There is no
+    /// upgrade: a reader that also asks as a writer waits for itself. Default: false.
+    lock_options& shared(bool on = true) &
+    {
+        shared_ = on;
+        return *this;
+    }
+    lock_options&& shared(bool on = true) && { return std::move(shared(on)); }
+
 private:
     friend class client;
 
     std::string value_;
     std::int64_t ttl_ms_ = 0;
+    bool shared_ = false;
 };
 
 namespace detail {

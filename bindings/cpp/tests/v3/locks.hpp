@@ -94,3 +94,59 @@ static void leaders_are_observed(const etcd::client& client)
     lock.unlock_async().await().value();
     CHECK_SUCCESS(session.try_lock("leader"), "the leader has resigned");
 }
+
+static void readers_hold_together(const etcd::client& client)
+{
+    const auto shared = etcd::lock_options().shared();
+    const auto limit = etcd::context::with_timeout(60s);
+    const auto session = client.session().value();
+    const etcd::lock readers[] = {
+        session.lock_shared("job", "oldest", limit).value(), session.lock_shared_async("job", {}, limit).await().value(),
+        session.try_lock_shared("job").value(),              session.try_lock_shared_async("job").await().value(),
+        client.lock("job", shared, limit).value(),           client.lock_async("job", shared, limit).await().value(),
+        client.try_lock("job", shared).value(),              client.try_lock_async("job", shared).await().value(),
+    };
+    for (const auto& reader : readers) CHECK(reader.is_held(), "each reader holds the lock");
+    CHECK(client.lock_holder("job").value().first_value() == "oldest", "the oldest counts as the holder");
+    const auto refused = client.try_lock("job", etcd::lock_options().shared().shared(false)).error();
+    CHECK_EQUAL(etcd::status::locked, refused.status(), "a writer does not get it");
+    CHECK_EQUAL("etcd_client_try_lock", refused.call(), "and its error names the function without flags");
+
+    const auto kv = client.kv();
+    const auto lose = [&](const etcd::lock& lock) {
+        CHECK_SUCCESS(kv.put("a", "1", etcd::kv_put_options().lock(lock)), "a reader writes");
+        kv.remove(lock.key()).value();
+        CHECK_FAILURE(etcd::status::lease_lost, kv.put("a", "2", etcd::kv_put_options().lock(lock)), "until it has lost the lock");
+    };
+    CHECK_FAILURE(etcd::status::lease_lost, client.with_lock("job", lose, shared, limit), "the loss is reported");
+    CHECK_SUCCESS(kv.put("a", "3", etcd::kv_put_options().lock(readers[0])), "and leaves the other readers alone");
+}
+
+static void readers_and_writers_take_turns(const etcd::client& client)
+{
+    constexpr auto locked = etcd::status::locked;
+    const auto shared = etcd::lock_options().shared();
+    const auto limit = etcd::context::with_timeout(60s);
+    const auto until_queued = [&](std::int64_t count) {
+        while (client.kv().get("job/", etcd::kv_get_options().prefix(), limit).value().count() != count) std::this_thread::sleep_for(5ms);
+    };
+    const auto session = client.session().value();
+    const etcd::lock readers[] = {session.lock_shared("job").value(), client.lock("job", shared, limit).value()};
+    const auto writer = client.lock_async("job", etcd::lock_options().value("writer"), limit);
+    until_queued(3);
+    const auto refused = session.try_lock_shared("job").error();
+    CHECK(refused.status() == locked && refused.kv().value() == "writer", "a reader's try fails for a waiting writer");
+    const auto later = session.lock_shared_async("job", {}, limit);
+    until_queued(4);
+    CHECK_FAILURE(locked, session.try_lock_shared_async("job").await(), "also as a future");
+    CHECK_FAILURE(locked, client.try_lock("job", shared), "also with a session of its own");
+    CHECK_FAILURE(locked, client.try_lock_async("job", shared).await(), "and with both");
+    for (const auto& reader : readers) {
+        CHECK(!writer.is_ready(), "the writer waits for each reader");
+        reader.unlock().value();
+    }
+    const auto written = writer.await().value();
+    CHECK(!later.is_ready(), "the later reader waits for the writer");
+    written.unlock().value();
+    CHECK_SUCCESS(later.await(), "and then gets the lock");
+}

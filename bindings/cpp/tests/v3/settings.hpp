@@ -52,6 +52,15 @@ static void writes_have_receipts_and_labels(const etcd::client&)
     CHECK_FAILURE(etcd::status::invalid_argument, etcd::client::make(etcd::config().token("a\n")), "a token is one word");
 }
 
+static void balanced_is_a_selection(const etcd::client&)
+{
+    const auto config = config_in("balanced/").selection_mode(etcd::selection_mode::balanced);
+    CHECK(config.describe().value().find("selection = balanced\n") != std::string::npos, "the library has the selection");
+    const auto client = etcd::client::make(config).value();
+    CHECK_SUCCESS(client.kv().get("a"), "a balanced client reads");
+    client.close().value();
+}
+
 static void calls_wait_for_ready(const etcd::client&)
 {
     const silent_server server(silent_server::refusing);

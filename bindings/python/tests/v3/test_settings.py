@@ -64,6 +64,11 @@ class Settings(V3Test):
             first.accept()
             second.accept()
 
+    def test_balanced_is_a_selection(self) -> None:
+        client = self.new_client(selection="balanced")
+        client.kv.put("a", "1")
+        self.assertIn("selection = balanced", client.describe_settings())
+
     def test_the_metrics_name_the_operation_on_request(self):
         for client, labelled in (self.client, False), (self.new_client(operation_label=True), True):
             client.kv.get("a")

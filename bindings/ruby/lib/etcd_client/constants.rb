@@ -6,7 +6,7 @@ module EtcdClient
   VERSION = "0.4.0"
 
   # The constants of the C API, without ETCD_. etcd's own error codes are in Code.
-  module Constants
+  module Constants # rubocop:disable Metrics/ModuleLength
     SIZE_MAX = [-1].pack("j").unpack1("J")
 
     # etcd_status

@@ -7,16 +7,19 @@ module EtcdClient
 
     # Waits for a Lock, without a default timeout. Options: ttl:; value:, which a leader publishes. The end of the block raises
     # LeaseLost if the lock was lost, unless the block has raised something else.
+    #
+    # With shared: true, it asks as a reader. Readers hold the lock together, and wait only for the writers that asked before them.
+    # There is no upgrade: a reader that also asks as a writer waits for itself.
     def lock(name, **options, &block)
-      acquire(:etcd_client_lock_async, name, block, **options)
+      acquire(0, name, block, **options)
     end
 
-    # Like lock, but raises Locked if somebody holds it.
+    # Like lock, but raises Locked instead of waiting. A reader gets that if a writer holds the lock or waits for it.
     def try_lock(name, **options, &block)
-      acquire(:etcd_client_try_lock_async, name, block, **options)
+      acquire(Constants::LOCK_NO_WAIT, name, block, **options)
     end
 
-    # The KeyValue of a lock's holder, or nil.
+    # The KeyValue of a lock's holder, or nil. Of several readers, it is that of the oldest.
     def lock_holder(name, **limits)
       holder_from(:etcd_lock_holder_async, *Arguments.sized("name", name), **limits)
     end
@@ -56,9 +59,10 @@ module EtcdClient
 
     private
 
-    def acquire(function, name, block, value: "", ttl: TTL, **limits)
+    def acquire(flags, name, block, value: "", ttl: TTL, shared: false, **limits)
+      flags |= Constants::LOCK_SHARED if Arguments.on?("shared", shared)
       arguments = *Arguments.sized("name", name), *Arguments.sized("value", value), Arguments.milliseconds("ttl", ttl)
-      Lock.acquire(@calls, @held, block, function, *arguments, **limits)
+      Lock.acquire(@calls, @held, block, :etcd_client_lock_with_flags_async, *arguments, flags, **limits)
     end
 
     def holder_from(function, *arguments, **limits)

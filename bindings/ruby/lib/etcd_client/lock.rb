@@ -19,7 +19,7 @@ module EtcdClient
     # Its key in etcd.
     def key = Output.bytes(:etcd_lock_key, @handle)
 
-    # Rises from holder to holder: a fencing token for other systems.
+    # Rises from writer to writer: a fencing token for other systems. A reader's is none, because others hold the lock too.
     def revision = Native.etcd_lock_revision(@handle)
 
     # A Context that ends when the lock is lost (LeaseLost) or released (Canceled), or with `parent`.

@@ -25,13 +25,13 @@ module EtcdClient
       Context.take { Native.etcd_session_context(*arguments) }
     end
 
-    # Like Client#lock, with this session's lease.
+    # Like Client#lock, with this session's lease. Its threads and fibers exclude each other too, unless they ask with shared: true.
     def lock(name, **options, &block)
-      acquire(:etcd_lock_acquire_async, name, block, **options)
+      acquire(0, name, block, **options)
     end
 
     def try_lock(name, **options, &block)
-      acquire(:etcd_lock_try_async, name, block, **options)
+      acquire(Constants::LOCK_NO_WAIT, name, block, **options)
     end
 
     # Stops the renewal and releases nothing. Returns the lease's id, for Client#resume_session in another process.
@@ -45,9 +45,10 @@ module EtcdClient
 
     private
 
-    def acquire(function, name, block, value: "", **limits)
+    def acquire(flags, name, block, value: "", shared: false, **limits)
+      flags |= Constants::LOCK_SHARED if Arguments.on?("shared", shared)
       arguments = Arguments.sized("name", name) + Arguments.sized("value", value)
-      Lock.acquire(@calls, @locks, block, function, *arguments, **limits)
+      Lock.acquire(@calls, @locks, block, :etcd_lock_acquire_with_flags_async, *arguments, flags, **limits)
     end
   end
 end
