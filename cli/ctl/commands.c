@@ -20,7 +20,7 @@ const struct command commands[] = {
     {"lease", "timetolive", ctl_lease_timetolive, 1, 1, "ID", "print what is left of a lease", {KEYS}},
     {"lease", "list", ctl_lease_list, 0, 0, "", "list the leases", {NO_FLAG}},
     {"lease", "keep-alive", ctl_lease_keep_alive, 1, 1, "ID", "renew a lease until a signal", {ONCE}},
-    {"lock", "", ctl_lock, 1, INT_MAX, "NAME [-- PROGRAM...]", "hold a lock while PROGRAM runs, or until a signal", {TTL}},
+    {"lock", "", ctl_lock, 1, INT_MAX, "NAME [-- PROGRAM...]", "hold a lock while PROGRAM runs, or until a signal", {TTL, SHARED}},
     {"elect", "", ctl_elect, 1, 2, "NAME [VALUE]", "become the leader until a signal", {LISTEN}},
     {"member", "list", ctl_member_list, 0, 0, "", "list the members", {CONSISTENCY}},
     {"member", "add", ctl_member_add, 1, 1, "NAME", "add a member", {PEER_URLS, LEARNER}},

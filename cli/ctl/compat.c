@@ -41,6 +41,11 @@ bool waits_for_etcd(void)
     return version != NO_VERSION;
 }
 
+bool refuses_sorted_streams(void)
+{
+    return version != NO_VERSION;
+}
+
 void warn_of_unused_timeout(void)
 {
     if (has_timeout) warn_if_undecided("unlike etcdctl, this program has not used the timeout to wait for etcd");

@@ -11,6 +11,9 @@ void choose_compat(const struct command_line *line, bool is_named_etcdctl);
 /* Whether calls wait for an etcd that cannot be reached yet. */
 bool waits_for_etcd(void);
 
+/* Whether `get --stream` fails for an order that cannot be read in pages, instead of asking for one response. */
+bool refuses_sorted_streams(void);
+
 /* For a call that has failed at once, although the script may have given a timeout in order to wait. */
 void warn_of_unused_timeout(void);
 

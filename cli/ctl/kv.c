@@ -2,6 +2,7 @@
 #include "../stdin_value.h"
 #include "client.h"
 #include "commands.h"
+#include "compat.h"
 #include "errors.h"
 #include "format.h"
 #include "kv_options.h"
@@ -62,7 +63,12 @@ int ctl_get(const struct command_line *line)
 
     if (is_on(line, COUNT_ONLY) && output.format == SIMPLE) fail(CTL_BAD_ARGUMENTS, "--count-only needs -w fields or -w json");
     if (output.is_value_only && output.format != SIMPLE) fail(CTL_BAD_ARGUMENTS, "--print-value-only needs -w simple");
-    if (is_on(line, STREAM) && !is_on(line, COUNT_ONLY) && !line->flags[SORT_BY] && !line->flags[ORDER]) return get_in_pages(line, options);
+    if (is_on(line, STREAM) && !is_on(line, COUNT_ONLY)) {
+        if (has_natural_order(line)) return get_in_pages(line, options);
+        /* etcdctl gets --sort-by past etcd's check if no --order comes with it. */
+        if (refuses_sorted_streams() && line->flags[ORDER] && *line->flags[ORDER])
+            fail(CTL_ERROR, "RangeStream does not support custom sort orders; leave out --stream, or --sort-by and --order");
+    }
     check(etcd_kv_get(client(), NULL, line->arguments[0].text, ETCD_STRLEN, options, &response, &error), &error);
     etcd_kv_get_options_free(options);
     return print_and_free(GET, response);

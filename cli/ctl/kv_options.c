@@ -24,11 +24,17 @@ etcd_kv_get_options *range_options(const struct command_line *line)
     return options;
 }
 
+/* In the order of etcd_kv_field. */
+static const char *const fields[] = {"KEY", "VERSION", "CREATE", "MODIFY", "VALUE", NULL};
+static const char *const orders[] = {"ASCEND", "DESCEND", NULL};
+
+bool has_natural_order(const struct command_line *line)
+{
+    return flag_choice(line, SORT_BY, fields) == 0 && flag_choice(line, ORDER, orders) == 0;
+}
+
 etcd_kv_get_options *get_options(const struct command_line *line)
 {
-    /* In the order of etcd_kv_field. */
-    static const char *const fields[] = {"KEY", "VERSION", "CREATE", "MODIFY", "VALUE", NULL};
-    static const char *const orders[] = {"ASCEND", "DESCEND", NULL};
     etcd_kv_get_options *options = range_options(line);
 
     if (is_on(line, KEYS_ONLY) && is_on(line, COUNT_ONLY)) fail(CTL_BAD_ARGUMENTS, "--keys-only and --count-only exclude each other");
@@ -37,7 +43,8 @@ etcd_kv_get_options *get_options(const struct command_line *line)
     if (is_on(line, COUNT_ONLY)) return options;
 
     if (flag_number(line, LIMIT, 0) > 0) etcd_kv_get_options_set_limit(options, flag_number(line, LIMIT, 0));
-    if (line->flags[SORT_BY] || line->flags[ORDER])
+    /* A scan refuses options with any order, even its own. */
+    if (!has_natural_order(line))
         etcd_kv_get_options_set_sort(options, flag_choice(line, SORT_BY, fields), flag_choice(line, ORDER, orders));
     etcd_kv_get_options_set_keys_only(options, is_on(line, KEYS_ONLY));
     etcd_kv_get_options_set_create_revisions(options, flag_number(line, MIN_CREATE_REV, 0), flag_number(line, MAX_CREATE_REV, 0));

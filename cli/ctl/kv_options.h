@@ -9,6 +9,9 @@
 /* Returns the range end that the flags or the argument at `index` give, in the library's form. */
 const char *range_end_of(const struct command_line *line, int index, size_t *length);
 
+/* Whether a get asks for keys in ascending order, which is how etcd returns them unasked. */
+bool has_natural_order(const struct command_line *line);
+
 /* The caller frees the results. A setter that failed makes the call with them fail. */
 etcd_kv_get_options *get_options(const struct command_line *line);
 /* Only the range, the revision and the consistency of a get. */

@@ -35,7 +35,7 @@ static int print_and_wait(const etcd_lock *lock, const etcd_context *interruptio
 }
 
 /* `value` is NULL for a plain lock, and `guard` is NULL without a program. */
-static int hold(const char *name, const char *value, int64_t ttl_seconds, const struct guard *guard)
+static int hold(const char *name, const char *value, int64_t ttl_seconds, etcd_lock_flags flags, const struct guard *guard)
 {
     struct interruption interruption;
     etcd_client *connected = client(); /* a password prompt needs the signals */
@@ -49,7 +49,8 @@ static int hold(const char *name, const char *value, int64_t ttl_seconds, const 
     signal(SIGPIPE, SIG_IGN);
     etcd_status status = etcd_session_new(connected, interruption.context, ttl_ms_of(ttl_seconds), &session, &error);
     if (status == ETCD_OK)
-        status = etcd_lock_acquire(session, interruption.context, name, ETCD_STRLEN, value, value ? ETCD_STRLEN : 0, &lock, &error);
+        status = etcd_lock_acquire_with_flags(session, interruption.context, name, ETCD_STRLEN, value, value ? ETCD_STRLEN : 0, flags,
+                                              &lock, &error);
     if (status == ETCD_OK) {
         code = guard ? run_locked(*guard, session, lock, interruption.context) : print_and_wait(lock, interruption.context);
         status = etcd_lock_release(lock, NULL, &error);
@@ -94,10 +95,11 @@ int ctl_lock(const struct command_line *line)
 {
     const char *name = line->arguments[0].text;
     int64_t ttl_seconds = flag_number(line, TTL, LOCK_TTL_SECONDS);
-    if (line->count == 1) return hold(name, NULL, ttl_seconds, NULL);
+    etcd_lock_flags flags = is_on(line, SHARED) ? ETCD_LOCK_SHARED : 0;
+    if (line->count == 1) return hold(name, NULL, ttl_seconds, flags, NULL);
 
     struct guard guard = start_guard(line->count - 1, line->arguments + 1, decide_on_program_stdin());
-    int code = hold(name, NULL, ttl_seconds, &guard);
+    int code = hold(name, NULL, ttl_seconds, flags, &guard);
     finish_guard(guard);
     return code;
 }
@@ -106,5 +108,5 @@ int ctl_elect(const struct command_line *line)
 {
     if (is_on(line, LISTEN) != (line->count == 1)) fail(CTL_BAD_ARGUMENTS, "elect takes NAME VALUE, or --listen NAME");
     const char *name = line->arguments[0].text;
-    return line->count == 1 ? print_leaders(name) : hold(name, line->arguments[1].text, ELECTION_TTL_SECONDS, NULL);
+    return line->count == 1 ? print_leaders(name) : hold(name, line->arguments[1].text, ELECTION_TTL_SECONDS, 0, NULL);
 }

@@ -51,6 +51,7 @@ etcdc set ls watch --t|--timeout --ttl
 etcdc get |
 etcdc ctl l|lease lock
 etcdc ctl -w json endpoint h|hashkv health
+etcdc ctl lock --sh|--shared
 etcdc ctl del a --pre|--prefix --prev-kv
 etcdc set /a -- --t|
 etcdc set /a - < ce|cert.pem

@@ -98,6 +98,32 @@ os.waitpid(child, 0)
 END
 expect_none_left terminal
 
+# Readers hold a lock together, with a program or without. A writer waits for them, and holds back a later reader.
+has_entries() { [ "$("$ETCDC" ctl get shared/ --prefix --keys-only | grep -c .)" = "$1" ]; }
+"$ETCDC" ctl lock --shared shared --ttl 600 >reader.out &
+holders[reader]=$!
+wait_until test -s reader.out
+# The second reader fences a write with its key and revision.
+fenced='printf "create(\"%s\") = \"%s\"\n\nput fenced yes\n\n\n" "$ETCD_LOCK_KEY" "$ETCD_LOCK_REV" | tee fenced.txn | "$ETCDC" ctl txn'
+etcdc ctl lock --shared shared -- sh -c "$fenced"; expect_code 0; expect_out_has SUCCESS
+etcdc ctl txn <fenced.txn; expect_out_has FAILURE
+"$ETCDC" ctl lock shared --ttl 600 -- sh -c 'echo writer >>turns' &
+holders[writer]=$!
+wait_until has_entries 2
+"$ETCDC" ctl lock shared --shared --ttl 600 -- sh -c 'echo reader >>turns' &
+holders[later]=$!
+wait_until has_entries 3
+[ ! -e turns ] || fail "somebody has not waited for the first reader"
+kill "${holders[reader]}"
+for name in reader writer later; do
+    : >"$name.err"
+    finish $name; expect_code 0
+done
+[ "$(<turns)" = $'writer\nreader' ] || fail "the later reader has overtaken the writer"
+is_free shared || fail "an entry is left"
+etcdc ctl lock --help; expect_out_has --shared
+etcdc ctl elect --shared shared me; expect_code 1; expect_err_has "has no flag --shared"
+
 # Nobody reads the output.
 python3 -c 'import os, subprocess, sys; ends = os.pipe(); os.close(ends[0]); subprocess.run(sys.argv[1:], stdout=ends[1], timeout=60)' \
     "$ETCDC" ctl lock unread --ttl 600 2>/dev/null
