@@ -70,7 +70,7 @@ else
 endif
 
 SHORT_DEPLOYMENTS := dns-outage,no-descriptors,large-put,narrow-user,endpoint-down,etcd-3-streams,nginx-keepalive-time,keys-no-
-SHORT_AVAILABILITY := --skip restarts:: --skip idle_streams:: --skip crowds::
+SHORT_AVAILABILITY := --skip balance:: --skip restarts:: --skip idle_streams:: --skip crowds::
 
 .PHONY: test-deployments
 test-deployments: staged newest-etcd ## develop: Check that the installed library works in each set-up in which Go's clients do (7 minutes, as root)

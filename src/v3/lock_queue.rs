@@ -18,6 +18,9 @@ const MAX_NAME_LEN: usize = memory::LARGE;
 const READERS: &[u8] = b"shared-";
 const READERS_END: &[u8] = b"shared.";
 
+/// How many of the writers before it a reader reads, for its fence.
+pub const MAX_WRITERS_READ: usize = 4;
+
 /// Whether a call waits for a lock that is held.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Mode {
@@ -81,9 +84,13 @@ impl LockQueue {
         Ok(get_sorted(self.range(section)?, false, Query { limit: 1, ..Query::default() }))
     }
 
-    /// Reads the keys of the last entries up to the create revision `max`, the newest first; 0 means the last of all.
-    pub fn get_last(&self, section: Section, limit: i64, max: i64) -> Result<Operation<'_>> {
-        Ok(get_sorted(self.range(section)?, true, Query { limit, ..keys_up_to(max) }))
+    /// Reads the keys of the last entries up to the create revision `max`, the newest first; 0 means the last of all. A
+    /// `revision` other than 0 reads the past.
+    pub fn get_last(&self, section: Section, max: i64, revision: i64) -> Result<Operation<'_>> {
+        // A writer finds itself and its predecessor.
+        let limit = if section == Section::Whole { 2 } else { MAX_WRITERS_READ };
+        let limit = i64::try_from(limit).unwrap_or_default();
+        Ok(get_sorted(self.range(section)?, true, Query { limit, revision, ..keys_up_to(max) }))
     }
 
     /// Reads the keys of the readers of one lease up to the create revision `max`, the oldest first; 0 means all.
@@ -150,7 +157,7 @@ impl EntryKey {
     }
 
     /// Creates the entry unless it exists; `Try` also needs a queue without rivals. The response has a part for each section
-    /// of `rivals`, with its last entry (`Wait`) or its first (`Try`) from before, or else one part with the entry `behind`.
+    /// of `rivals`, with its last entries (`Wait`) or its first (`Try`) from before, or else one part with the entry `behind`.
     /// The last part has this entry, if it existed.
     pub fn enqueue(&self, mode: Mode, value: &[u8], behind: Option<&EntryKey>) -> Result<Txn> {
         let (mut txn, mut get_others) = (Txn::default(), Vec::new());
@@ -161,7 +168,7 @@ impl EntryKey {
         for &section in self.rivals() {
             match (mode, behind) {
                 (Mode::Wait, Some(other)) => get_others = vec![other.get_key()?],
-                (Mode::Wait, None) => get_others.push(self.queue.get_last(section, 1, 0)?),
+                (Mode::Wait, None) => get_others.push(self.queue.get_last(section, 0, 0)?),
                 (Mode::Try, _) => {
                     txn.add(&is_created_at(self.queue.range(section)?, 0))?;
                     get_others.push(self.queue.get_first(section)?);

@@ -5,12 +5,12 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::RwLockReadGuard;
 use tokio_util::sync::CancellationToken;
 
 use super::entry::{Entry, Stored, set_value};
 use super::requests::{Change, Changes, Place, found, permit, read_place, send_traced, wait};
-use super::{Lock, OwnedLock, entry_deleted, turn};
+use super::turn::{self, Entering};
+use super::{Lock, OwnedLock, entry_deleted};
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
@@ -85,23 +85,8 @@ impl Acquisition {
         let context = session.handle_hold().kept_context(dispatcher.caller.context.as_ref());
         let dispatcher = dispatcher.with_context(Some(context));
         let writers_key = dispatcher.state.locks.lock_key(EntryKey::writer(queue, session.lease()));
-        let mut entering = None;
-        let turn = async {
-            if mode == Mode::Wait {
-                let in_order = async {
-                    match access {
-                        Access::Exclusive => entering = Some(writers_key.entering.read().await),
-                        Access::Shared => drop(writers_key.entering.write().await),
-                    }
-                };
-                wait(&dispatcher, Box::pin(in_order)).await?;
-            }
-            match access {
-                Access::Exclusive => turn::for_writer(&dispatcher, &writers_key, mode).await,
-                Access::Shared => turn::for_reader(&dispatcher, &session, &writers_key.key.queue).await,
-            }
-        };
-        let (lock_key, turn) = Box::pin(turn).await.map_err(|error| explain(&session, error))?;
+        let taking = Box::pin(turn::take(&dispatcher, &session, &writers_key, access, mode));
+        let ((lock_key, turn), entering) = taking.await.map_err(|error| explain(&session, error))?;
         let mut entry = Entry::new(session.clone(), owns_session, lock_key.clone(), turn);
         let handle = session.hold().child();
         let hold = handle.child();
@@ -109,7 +94,7 @@ impl Acquisition {
 
         let candidate = Candidate { dispatcher: &dispatcher, session: &session, lock_key: &lock_key, mode };
         match candidate.win(&mut entry, &value, entering).await {
-            Ok(Win { revision, rivals, deletion }) => {
+            Ok(Win { revision, rivals, awaited, deletion }) => {
                 let entry = Mutex::new(Some(entry));
                 let lock = Arc::new(Lock {
                     session,
@@ -118,6 +103,7 @@ impl Acquisition {
                     revision,
                     mod_revision: revision.into(),
                     rivals,
+                    awaited,
                     handle,
                     hold,
                     entry,
@@ -147,6 +133,7 @@ struct Win {
     /// The create revision of the entry.
     revision: i64,
     rivals: Vec<Section>,
+    awaited: Vec<KeyValue>,
     deletion: Box<Changes>,
 }
 
@@ -161,33 +148,40 @@ struct Enqueued {
 }
 
 impl Candidate<'_> {
-    async fn win(&self, entry: &mut Entry, value: &[u8], entering: Option<RwLockReadGuard<'_, ()>>) -> Result<Win> {
+    async fn win(&self, entry: &mut Entry, value: &[u8], entering: Entering<'_>) -> Result<Win> {
         let mut asked_at = clock::uptime();
         let Enqueued { revision, rivals, mut place, mut is_far_back } = self.enqueue(entry, value).await?;
         drop(entering);
-        let is_waiting_writer = place.predecessor.is_some() && self.lock_key.key.access == Access::Exclusive;
-        let _waiting = is_waiting_writer.then(|| Waiting::new(self.lock_key, revision));
+        let is_writer = self.lock_key.key.access == Access::Exclusive;
+        let _waiting = (is_writer && !place.ahead.is_empty()).then(|| Waiting::new(self.lock_key, revision));
         let mut deletion =
             Changes::deletions(self.dispatcher, self.lock_key.key.bytes(), place.seen)?.asked_at(asked_at);
+        let mut awaited = Vec::new();
         // Each waiter watches only its predecessor, so that a release wakes one writer, or the readers behind it.
-        while let Some(KeyValue { buffer, entry: predecessor }) = place.predecessor.clone() {
+        while let Some(KeyValue { buffer, entry: predecessor }) = place.ahead.first().cloned() {
             let key = predecessor.key.of(&buffer);
             // Far back, the delay of a watch from the past does not matter, while a second read of the queue would.
             let after_revision = if std::mem::take(&mut is_far_back) { place.seen } else { 0 };
             let mut departure = Changes::deletions(self.dispatcher, key, after_revision)?.asked_at(asked_at);
-            while place.predecessor.as_ref().is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
+            while place.ahead.first().is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
                 let seen = place.seen;
                 // Both watches report a reconnect, and one read of the queue is enough.
                 let deleted = async { while deletion.after(seen).await == Change::Reconnected {} };
                 let either = async { _ = first(pin!(deleted), pin!(departure.after(seen))).await };
                 wait(self.dispatcher, Box::pin(either)).await.map_err(while_waiting)?;
                 asked_at = clock::uptime();
+                awaited = place.ahead;
                 place = self.read_place(revision, &rivals).await?;
             }
         }
+        if is_writer {
+            awaited = Vec::new();
+        } else if awaited.is_empty() && !rivals.is_empty() {
+            awaited = Box::pin(self.writers_at_creation(revision, &rivals)).await?;
+        }
         // The answer may be older than the end of the session.
         self.session.handle_hold().check()?;
-        Ok(Win { revision, rivals, deletion })
+        Ok(Win { revision, rivals, awaited, deletion })
     }
 
     /// Creates the entry or takes it over.
@@ -205,23 +199,25 @@ impl Candidate<'_> {
         }
         let (response, _) = result?;
         let own_part = response.root.parts.len().saturating_sub(1);
-        let others = || (0..own_part).filter_map(|part| found(&response, part));
+        let parts = response.root.parts.get(..own_part).unwrap_or_default();
         let mut rivals = key.rivals().to_vec();
         let revision = if response.root.succeeded {
             let revision = response.root.revision;
             entry.stored = Stored::CreatedAt(revision);
-            let place = Place { seen: revision, predecessor: others().max_by_key(|other| other.entry.create_revision) };
+            let mut place = Place::at(revision);
+            parts.iter().flat_map(|part| &part.entries).for_each(|other| place.add(&response, *other));
             if behind.is_none() {
-                let mut parts = 0..;
-                rivals.retain(|_| parts.next().is_some_and(|part| found(&response, part).is_some()));
+                let mut parts = parts.iter();
+                rivals.retain(|_| parts.next().is_some_and(|part| !part.entries.is_empty()));
             }
-            if behind.is_none() || place.predecessor.is_some() {
+            if behind.is_none() || !place.ahead.is_empty() {
                 return Ok(Enqueued { revision, rivals, place, is_far_back: behind.is_some() });
             }
             // That waiter has left meanwhile, which says nothing about the others.
             revision
         } else {
-            let first = others().min_by_key(|other| other.entry.create_revision);
+            let first =
+                (0..own_part).filter_map(|part| found(&response, part)).min_by_key(|other| other.entry.create_revision);
             let Some(existing) = found(&response, own_part) else {
                 return Err(locked(key.access, first, response.root.revision));
             };
@@ -244,9 +240,17 @@ impl Candidate<'_> {
         Ok(Enqueued { revision, place: self.read_place(revision, &rivals).await?, rivals, is_far_back: false })
     }
 
+    /// For the fence of a reader whose entry was taken over, and may have waited earlier.
+    async fn writers_at_creation(&self, revision: i64, rivals: &[Section]) -> Result<Vec<KeyValue>> {
+        match read_place(self.dispatcher, &self.lock_key.key, revision, rivals, revision).await {
+            Err(error) if RefusalCode::Compacted.is_in(&error) => Ok(Vec::new()),
+            place => Ok(place?.map(|place| place.ahead).unwrap_or_default()),
+        }
+    }
+
     /// This also proves that the own entry still exists, and with it the lease.
     async fn read_place(&self, revision: i64, rivals: &[Section]) -> Result<Place> {
-        match read_place(self.dispatcher, &self.lock_key.key, revision, rivals).await? {
+        match read_place(self.dispatcher, &self.lock_key.key, revision, rivals, 0).await? {
             Some(place) => Ok(place),
             None => Err(entry_deleted(Box::pin(self.session.explain_missing_key(self.dispatcher, None)).await)),
         }

@@ -27,6 +27,7 @@ use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::state_log::write_end;
 use crate::common::error::{Error, Quoted, Result};
+use crate::common::key_value::KeyValue;
 use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
@@ -35,6 +36,7 @@ use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::rt::hold::{End, Hold, Loss};
 use crate::types::kv::KvCall;
+use crate::types::kv::operation::Relation;
 use crate::types::kv::options::{WatchSettings, non_negative};
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
@@ -54,6 +56,8 @@ pub struct Lock {
     mod_revision: AtomicI64,
     /// Where an entry that this one had to wait for may have existed. A restore can bring that back.
     rivals: Vec<Section>,
+    /// Of a reader: the writers that it has seen before it last.
+    awaited: Vec<KeyValue>,
     /// Ends with the session, or when the lock is freed. That interrupts the calls on the lock.
     handle: Hold,
     /// Ends with `handle`, or when the lock is released or its entry deleted.
@@ -102,9 +106,23 @@ impl Lock {
         if self.session.hold().ended() == Some(End::Detached) {
             return Err(End::Detached.error());
         }
-        let queue = &self.lock_key.key.queue;
-        let rivals = self.rivals.iter().map(|section| queue.range(*section)).collect::<Result<Vec<_>>>()?;
-        Fence::new(&self.session.client().cluster().config.namespace, self.key(), self.revision, &rivals)
+        let (mut fence, namespace) = (Fence::default(), &self.session.client().cluster().config.namespace);
+        fence.add(namespace, &KeyRange::single(self.key())?, Relation::Equal, self.revision)?;
+        if self.rivals == [Section::Whole] {
+            let queue = self.lock_key.key.queue.range(Section::Whole)?;
+            fence.add(namespace, &queue, Relation::Greater, self.revision.saturating_sub(1))?;
+        }
+        // That comparison fails for a range without keys, so a reader names its writers. A copy of the store that has any
+        // older writer also has the one that left last.
+        for KeyValue { buffer, entry } in &self.awaited {
+            fence.add(
+                namespace,
+                &KeyRange::single(entry.key.of(buffer))?,
+                Relation::NotEqual,
+                entry.create_revision,
+            )?;
+        }
+        Ok(fence)
     }
 
     /// Gives the lock up at once. The call removes the entry; if it fails or never runs, the background thread does.
@@ -212,8 +230,8 @@ impl Lock {
     }
 
     async fn read_loss(&self, dispatcher: &Dispatcher) -> Result<Option<Loss>> {
-        let place = read_place(dispatcher, &self.lock_key.key, self.revision, &self.rivals).await?;
-        Ok(place.map_or(Some(Loss::KeyGone), |place| place.predecessor.map(|_| Loss::Displaced)))
+        let place = read_place(dispatcher, &self.lock_key.key, self.revision, &self.rivals, 0).await?;
+        Ok(place.map_or(Some(Loss::KeyGone), |place| place.ahead.first().map(|_| Loss::Displaced)))
     }
 
     fn lose(&self, loss: Loss) {

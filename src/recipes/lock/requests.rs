@@ -9,7 +9,7 @@ use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::retry::Retries;
 use crate::common::error::{Outcome, Result};
-use crate::common::key_value::KeyValue;
+use crate::common::key_value::{Entry, KeyValue};
 use crate::common::status::Status;
 use crate::recipes::request::{Reconnects, repeat, with_timeout};
 use crate::rt::clock;
@@ -19,7 +19,7 @@ use crate::types::kv::options::WatchSettings;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::v3::kv::KvRequest;
-use crate::v3::lock_queue::{EntryKey, Section};
+use crate::v3::lock_queue::{EntryKey, MAX_WRITERS_READ, Section};
 use crate::v3::watch::kv_watch::{KvWatch, Update};
 use crate::v3::{Api, kv};
 
@@ -80,30 +80,42 @@ pub fn read_until_answered<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>)
 pub struct Place {
     /// The store's revision at the first read.
     pub seen: i64,
-    pub predecessor: Option<KeyValue>,
+    /// The last few of the older entries that it has to wait for, the newest first.
+    pub ahead: Vec<KeyValue>,
 }
 
-/// Looks for the newest entry in `rivals` that is older than the one of this create revision. Returns None if that one is
-/// gone. These are plain gets: older servers refuse every transaction when their store is full, and a cancelled one can
-/// crash some.
+impl Place {
+    pub fn at(seen: i64) -> Place {
+        Place { seen, ahead: Vec::new() }
+    }
+
+    pub fn add(&mut self, response: &KvResponse, entry: Entry) {
+        let position = self.ahead.partition_point(|known| known.entry.create_revision > entry.create_revision);
+        self.ahead.insert(position, KeyValue { buffer: response.buffer.clone(), entry });
+        self.ahead.truncate(MAX_WRITERS_READ);
+    }
+}
+
+/// Looks in `rivals` for the entries before the one of this create revision, in the store as it is now (0) or was `at` a
+/// revision. Returns None if that entry is gone. These are plain gets: older servers refuse every transaction when their
+/// store is full, and a cancelled one can crash some.
 pub async fn read_place(
     dispatcher: &Dispatcher,
     key: &EntryKey,
     revision: i64,
     rivals: &[Section],
+    at: i64,
 ) -> Result<Option<Place>> {
-    let (mut place, mut exists) = (Place { seen: i64::MAX, predecessor: None }, false);
+    let (mut place, mut exists) = (Place::at(i64::MAX), false);
     // The own entry is read last, so that it has outlasted the rivals that were not found.
     let own = (rivals != [Section::Whole]).then(|| key.get_key());
-    for get in rivals.iter().map(|section| key.queue.get_last(*section, 2, revision)).chain(own) {
-        let KvResponse { buffer, root, .. } = *read_until_answered(dispatcher, &KvCall::Single(get?)).await?;
-        place.seen = place.seen.min(root.revision);
-        for entry in root.entries {
-            if entry.key.of(&buffer) == key.bytes() {
-                exists = entry.create_revision == revision;
-            } else if place.predecessor.as_ref().is_none_or(|found| found.entry.create_revision < entry.create_revision)
-            {
-                place.predecessor = Some(KeyValue { buffer: buffer.clone(), entry });
+    for get in rivals.iter().map(|section| key.queue.get_last(*section, revision, at)).chain(own) {
+        let response = read_until_answered(dispatcher, &KvCall::Single(get?)).await?;
+        place.seen = place.seen.min(response.root.revision);
+        for &entry in &response.root.entries {
+            match entry.key.of(&response.buffer) == key.bytes() {
+                true => exists = entry.create_revision == revision,
+                false => place.add(&response, entry),
             }
         }
     }

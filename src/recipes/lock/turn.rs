@@ -5,7 +5,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::OwnedSemaphorePermit;
+use tokio::sync::{OwnedSemaphorePermit, RwLockReadGuard};
 
 use super::acquire::locked;
 use super::entry::Remover;
@@ -27,7 +27,34 @@ const TRY_INTERVAL: Duration = Duration::from_millis(20);
 
 pub type Turn = (Arc<LockKey>, OwnedSemaphorePermit);
 
-pub async fn for_writer(dispatcher: &Dispatcher, lock_key: &Arc<LockKey>, mode: Mode) -> Result<Turn> {
+/// A writer keeps this until it has an entry. See `LockKey::entering`.
+pub type Entering<'a> = Option<RwLockReadGuard<'a, ()>>;
+
+pub async fn take<'a>(
+    dispatcher: &Dispatcher,
+    session: &Session,
+    writers_key: &'a Arc<LockKey>,
+    access: Access,
+    mode: Mode,
+) -> Result<(Turn, Entering<'a>)> {
+    let mut entering = None;
+    if mode == Mode::Wait {
+        let in_order = async {
+            match access {
+                Access::Exclusive => entering = Some(writers_key.entering.read().await),
+                Access::Shared => drop(writers_key.entering.write().await),
+            }
+        };
+        wait(dispatcher, Box::pin(in_order)).await?;
+    }
+    let turn = match access {
+        Access::Exclusive => for_writer(dispatcher, writers_key, mode).await?,
+        Access::Shared => for_reader(dispatcher, session, &writers_key.key.queue).await?,
+    };
+    Ok((turn, entering))
+}
+
+async fn for_writer(dispatcher: &Dispatcher, lock_key: &Arc<LockKey>, mode: Mode) -> Result<Turn> {
     let mut turn = lock_key.turn.clone().try_acquire_owned().ok();
     let mut next_turn = pin!(lock_key.turn.clone().acquire_owned());
     loop {
@@ -52,7 +79,7 @@ pub async fn for_writer(dispatcher: &Dispatcher, lock_key: &Arc<LockKey>, mode: 
     }
 }
 
-pub async fn for_reader(dispatcher: &Dispatcher, session: &Session, queue: &LockQueue) -> Result<Turn> {
+async fn for_reader(dispatcher: &Dispatcher, session: &Session, queue: &LockQueue) -> Result<Turn> {
     if session.is_resumed()
         && let Some(turn) = Box::pin(inherited(dispatcher, session, queue)).await?
     {

@@ -164,42 +164,39 @@ impl Txn {
     }
 }
 
-#[derive(Debug)]
-pub struct Fence {
-    /// Includes the lock's namespace, because the client that writes may have another.
-    key: Vec<u8>,
-    create_revision: i64,
-    /// The ranges of the lock's queue in which no entry may be older, because a restore can bring one back.
-    rivals: Vec<KeyRange<'static>>,
-}
+/// Comparisons of create revisions, which hold while a lock does. The first is that of the lock's entry. Their keys include
+/// the lock's namespace, because the client that writes may have another.
+#[derive(Debug, Default)]
+pub struct Fence(Vec<(KeyRange<'static>, Relation, i64)>);
 
 impl Fence {
-    /// `rivals` have an upper bound.
-    pub fn new(namespace: &Namespace, key: &[u8], create_revision: i64, rivals: &[KeyRange<'_>]) -> Result<Fence> {
+    /// `range` is one key, or has an upper bound.
+    pub fn add(
+        &mut self,
+        namespace: &Namespace,
+        range: &KeyRange<'_>,
+        relation: Relation,
+        revision: i64,
+    ) -> Result<()> {
         let in_store = |key: &[u8]| memory::collect(namespace.prefix().iter().chain(key).copied(), "a key");
-        let range_in_store = |range: &KeyRange<'_>| {
-            Ok(KeyRange { key: in_store(&range.key)?.into(), end: in_store(&range.end)?.into() })
-        };
-        let rivals = rivals.iter().map(range_in_store).collect::<Result<_>>()?;
-        Ok(Fence { key: in_store(key)?, create_revision, rivals })
+        let end = if range.is_single() { Vec::new() } else { in_store(&range.end)? };
+        self.0.push((KeyRange { key: in_store(&range.key)?.into(), end: end.into() }, relation, revision));
+        Ok(())
     }
 
     pub fn try_clone(&self) -> Result<Fence> {
-        let rivals = self.rivals.iter().map(KeyRange::try_to_owned).collect::<Result<_>>()?;
-        Ok(Fence { key: memory::copy_bytes(&self.key, "a key")?, rivals, ..*self })
+        let copies = self.0.iter().map(|(range, relation, revision)| Ok((range.try_to_owned()?, *relation, *revision)));
+        Ok(Fence(copies.collect::<Result<_>>()?))
     }
 
     pub fn comparisons(&self) -> Vec<Operation<'_>> {
-        let mut all = vec![compare(&self.key, b"", Relation::Equal, self.create_revision)];
-        let before = self.create_revision.saturating_sub(1);
-        all.extend(self.rivals.iter().map(|range| compare(&range.key, &range.end, Relation::Greater, before)));
-        all
+        let all = self.0.iter().map(|(KeyRange { key, end }, relation, revision)| Operation {
+            action: Action::Compare(*relation, Operand::Fence(*revision)),
+            range: KeyRange { key: (&**key).into(), end: (&**end).into() },
+            value: b"",
+        });
+        all.collect()
     }
-}
-
-fn compare<'a>(key: &'a [u8], end: &'a [u8], relation: Relation, revision: i64) -> Operation<'a> {
-    let range = KeyRange { key: key.into(), end: end.into() };
-    Operation { action: Action::Compare(relation, Operand::Fence(revision)), range, value: b"" }
 }
 
 /// The options of a put or delete. The fence is apart, because it belongs to the call and not to the operation.

@@ -154,7 +154,7 @@ impl KvRequest {
         if let Some(fence) = &txn.fence {
             let mut is_held = fence.comparisons();
             if Layout::choose(txn, &is_held)? == Layout::Nested {
-                // A fence counts as one operation, so the comparison of the queue may have no room.
+                // A fence counts as one operation, so the comparisons of other entries may have no room.
                 is_held.truncate(1);
             }
             let layout = Layout::choose(txn, &is_held)?;

@@ -1,5 +1,6 @@
 //! The installed library works whenever its cluster does. A test breaks real servers, and its client is a few lines of Python.
 
+mod balance;
 mod crowds;
 mod failover;
 mod idle_streams;

@@ -9,3 +9,4 @@ mod fixture;
 mod go;
 mod leaders;
 mod queue;
+mod readers;

@@ -3,6 +3,7 @@
 //! A read gets an equal share of its deadline at each endpoint, with one share to spare. A write that must not be sent
 //! twice has no spare one. `fixture.rs` has what the files have in common.
 
+mod balance;
 mod batches;
 mod connections;
 mod deadlines;

@@ -2,6 +2,7 @@
 
 mod crowds;
 mod proof;
+mod readers;
 mod requests;
 mod restores;
 

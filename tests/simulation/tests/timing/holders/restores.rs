@@ -2,6 +2,7 @@
 
 use std::iter;
 
+use etcd_test_harness::capi::recipes::lock::ETCD_LOCK_SHARED;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{KvPut, Txn};
 use etcd_test_simulation::machine::now;
@@ -80,4 +81,61 @@ fn a_lock_behind_a_restored_entry_is_lost_and_its_fence_fails_before_the_holder_
         });
         assert_eq!((second.status(), values(world, "job/")), (ETCD_ERR_LEASE_LOST, vec!["first".to_owned()]));
     });
+}
+
+#[test]
+fn a_restore_displaces_a_reader_only_by_a_writer() {
+    for (flags, status) in [(0, ETCD_ERR_LEASE_LOST), (ETCD_LOCK_SHARED, ETCD_OK)] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[1]);
+            let earliest = client.lock(None, "job", "", HOUR_MS).expect("the lock");
+            let sessions = [(); 2].map(|()| session(&client, HOUR_MS));
+            let first = sessions[0].acquire_with_async(None, "job", "first", flags);
+            sleep(ms(10));
+            let second = sessions[1].acquire_with_async(None, "job", "second", ETCD_LOCK_SHARED);
+            sleep(ms(10));
+            earliest.release(None).expect("released");
+            let copied_at = copy();
+            first.finish_lock().expect("the lock").release(None).expect("released");
+            // Its session would otherwise remove the restored entry.
+            assert_eq!(sessions[0].detach(), ETCD_OK);
+            let second = second.finish_lock().expect("the lock");
+            let fenced = Txn::new().put("result", "written").set_lock(&second);
+            restore(world, copied_at, || {
+                let result = as_other_client(world, move |client| client.kv().commit(&fenced));
+                assert_eq!(result.err().map_or(ETCD_OK, |error| error.status), status);
+            });
+            assert_eq!(second.status(), status);
+        });
+    }
+}
+
+#[test]
+fn the_fence_of_a_reader_fails_for_a_restored_writer_that_it_did_not_watch_or_that_its_former_process_did() {
+    for is_resumed in [false, true] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[1]);
+            let writer = client.lock(None, "job", "", HOUR_MS).expect("the lock");
+            let leaving: Vec<_> = (0..if is_resumed { 0 } else { 6 }).map(|_| client.lock_async("job")).collect();
+            sleep(ms(10));
+            let former = session(&client, HOUR_MS);
+            let reader = former.acquire_with_async(None, "job", "", ETCD_LOCK_SHARED);
+            sleep(ms(10));
+            drop(leaving);
+            let copied_at = copy();
+            writer.release(None).expect("released");
+            let mut lock = reader.finish_lock().expect("the lock");
+            if is_resumed {
+                assert_eq!(former.detach(), ETCD_OK);
+                let resumed = client.resume_session(None, former.lease()).expect("a session");
+                lock = resumed.acquire_with(None, "job", "", ETCD_LOCK_SHARED).expect("the lock");
+            }
+            let fenced = Txn::new().put("result", "stale").set_lock(&lock);
+            client.kv().commit(&fenced).expect("it is held");
+            restore(world, copied_at, || {
+                let result = as_other_client(world, move |client| client.kv().commit(&fenced));
+                assert_eq!(result.err().map(|error| error.status), Some(ETCD_ERR_LEASE_LOST));
+            });
+        });
+    }
 }

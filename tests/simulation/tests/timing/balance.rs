@@ -1,0 +1,191 @@
+//! `selection=balanced`: clients return to their first choice, and their streams follow.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use etcd_test_harness::capi::status::ETCD_OK;
+use etcd_test_harness::{Client, Config, KvWatch};
+use etcd_test_simulation::etcd::messages::Member;
+use etcd_test_simulation::etcd::{Command, member_id};
+use etcd_test_simulation::machine::{self, now};
+use etcd_test_simulation::network::{Condition, Host};
+use etcd_test_simulation::world::{World, sleep};
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+const SECOND: Duration = Duration::from_secs(1);
+
+fn balanced(config: Config) -> Config {
+    config.set("selection", "balanced")
+}
+
+/// The member that serves a get.
+fn member_of(world: &World, client: &Client) -> usize {
+    client.kv().get("k").expect("a get");
+    world.etcd.requests().iter().rfind(|request| Asked::of(request) == Read).expect("a request").member
+}
+
+/// Makes a get each second. Returns when the member has changed, and to which.
+fn moves(world: &World, client: &Client, seconds: u32) -> Vec<(Duration, usize)> {
+    let (start, mut last) = (now(), member_of(world, client));
+    let look = |_| {
+        sleep(SECOND);
+        let member = member_of(world, client);
+        (std::mem::replace(&mut last, member) != member).then(|| (now() - start, member))
+    };
+    (0..seconds).filter_map(look).collect()
+}
+
+/// The member is down for a few seconds, in which each client makes a call.
+fn restart(world: &World, member: usize, clients: &[Client]) {
+    world.etcd.kill(member);
+    sleep(3 * SECOND);
+    clients.iter().for_each(|client| _ = member_of(world, client));
+    world.etcd.start_again(member);
+}
+
+#[test]
+fn after_a_rolling_restart_clients_return_one_by_one_and_no_call_fails() {
+    on_cluster(|world| {
+        let clients: Vec<_> = (0..120).map(|_| balanced(world.config()).build()).collect();
+        let members = || clients.iter().map(|client| member_of(world, client)).collect::<Vec<_>>();
+        let first_choices = members();
+        for member in 0..3 {
+            restart(world, member, &clients);
+            sleep(3 * SECOND);
+        }
+        let mut before = members();
+        assert!(!before.contains(&2));
+        for _ in 0..24 {
+            sleep(5 * SECOND);
+            let after = members();
+            assert!(before.iter().zip(&after).filter(|(before, after)| before != after).count() <= 20);
+            before = after;
+        }
+        assert_eq!(before, first_choices);
+        let counts = [0, 1, 2].map(|member| before.iter().filter(|chosen| **chosen == member).count());
+        assert!(counts.iter().all(|count| (24..=56).contains(count)), "{counts:?}");
+    });
+}
+
+#[test]
+fn by_default_a_client_keeps_its_endpoint_and_checks_no_other() {
+    on_cluster(|world| {
+        let client = [client_of(world, &[1, 2, 0])];
+        restart(world, 1, &client);
+        assert_eq!((moves(world, &client[0], 300), times_of(world, QuorumCheck)), (vec![], vec![]));
+    });
+}
+
+#[test]
+fn a_client_at_its_first_choice_checks_nothing() {
+    on_cluster(|world| {
+        let client = [client_with(world, &[1, 2, 0], balanced)];
+        restart(world, 1, &client);
+        let moved = moves(world, &client[0], 100);
+        assert!(matches!(moved[..], [(after, 1)] if after >= 40 * SECOND), "{moved:?}");
+        let checks = times_of(world, QuorumCheck).len();
+        assert_eq!((moves(world, &client[0], 300), times_of(world, QuorumCheck).len()), (vec![], checks));
+    });
+}
+
+#[test]
+fn a_member_that_flaps_attracts_nobody() {
+    let flaps: [fn(&World); 2] = [
+        // No check meets so short an outage.
+        |world| {
+            world.etcd.kill(1);
+            world.etcd.start_again(1);
+        },
+        |world| {
+            world.etcd.process(1).stop();
+            sleep(5 * SECOND);
+            world.etcd.process(1).resume();
+        },
+    ];
+    for flap in flaps {
+        on_cluster(move |world| {
+            let clients = [(); 10].map(|()| client_with(world, &[1, 2, 0], balanced));
+            restart(world, 1, &clients);
+            for _ in 0..10 {
+                sleep(35 * SECOND);
+                assert_eq!(clients.each_ref().map(|client| member_of(world, client)), [2; 10]);
+                flap(world);
+            }
+            sleep(100 * SECOND);
+            assert_eq!(clients.each_ref().map(|client| member_of(world, client)), [1; 10]);
+        });
+    }
+}
+
+#[test]
+fn while_the_first_choice_is_down_the_second_gets_its_clients_back() {
+    on_cluster(|world| {
+        let client = [client_with(world, &[1, 2, 0], balanced)];
+        world.etcd.kill(1);
+        let cut = Condition::OneWay { from: CLIENT, to: Host::Member(2) }.impose();
+        assert_eq!(member_of(world, &client[0]), 0);
+        cut.lift();
+        assert!(matches!(moves(world, &client[0], 120)[..], [(_, 2)]));
+    });
+}
+
+#[test]
+fn watches_and_renewals_follow_without_any_call_and_lose_nothing() {
+    on_cluster(|world| {
+        let client = client_with(world, &[1, 2, 0], balanced);
+        let lock = client.lock(None, "job", "", 3000).expect("the lock");
+        let watcher = client.kv().watch("n", &KvWatch::default()).expect("a watcher");
+        watcher.ready().expect("ready");
+        restart(world, 1, &[]);
+        let mut members = Vec::new();
+        for number in 0..200 {
+            let since = now();
+            machine::block_on(world.etcd.commit(|_| Command::put("n", number.to_string())));
+            assert_eq!(watcher.events(1)[0].kv.value, number.to_string().as_bytes());
+            sleep(SECOND / 2);
+            members.extend(asked_for(world, Renew).iter().filter(|(at, _)| *at >= since).map(|(_, member)| *member));
+        }
+        members.dedup();
+        assert_eq!((members, lock.status()), (vec![2, 1], ETCD_OK));
+        let since = now();
+        sleep(60 * SECOND);
+        let used: BTreeSet<_> = asked(world).iter().filter(|(at, ..)| *at >= since).map(|asked| asked.1).collect();
+        assert_eq!(used, [1].into());
+    });
+}
+
+#[test]
+fn renewals_return_although_the_calls_have_never_left() {
+    on_cluster(|world| {
+        let client = client_with(world, &[1, 2, 0], balanced);
+        let session = client.session(None, 6000).expect("a session");
+        restart(world, 1, &[]);
+        let renews_at = || asked_for(world, Renew).last().expect("a renewal").1;
+        sleep(30 * SECOND);
+        assert_eq!(renews_at(), 2);
+        sleep(70 * SECOND);
+        assert_eq!((renews_at(), session.status()), (1, ETCD_OK));
+    });
+}
+
+#[test]
+fn a_new_member_gets_its_share_after_it_has_been_well_for_a_while() {
+    on_cluster(|world| {
+        machine::block_on(world.etcd.commit(|_| Command::RemoveMember(member_id(2))));
+        let clients: Vec<_> = (0..120).map(|_| balanced(world.config_for(&world.endpoints[..1])).build()).collect();
+        let members = || clients.iter().map(|client| member_of(world, client)).collect::<Vec<_>>();
+        let sync = || clients.iter().for_each(|client| client.sync().expect("a sync"));
+        sync();
+        let before = members();
+        assert!((40..=80).contains(&before.iter().filter(|member| **member == 1).count()));
+        let member = Member { id: member_id(2), client_urls: vec![world.endpoints[2].clone()], ..Member::default() };
+        machine::block_on(world.etcd.commit(|_| Command::AddMember(member)));
+        sync();
+        assert_eq!(members(), before);
+        sleep(100 * SECOND);
+        let moved_to: Vec<_> = members().into_iter().zip(before).filter(|(after, before)| after != before).collect();
+        assert!((24..=56).contains(&moved_to.len()) && moved_to.iter().all(|(after, _)| *after == 2), "{moved_to:?}");
+    });
+}
