@@ -121,6 +121,37 @@ impl Probe for MemberProbe {
         }
     }
 
+    fn is_well<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint, timeout: Duration) -> BoxFuture<'a, bool> {
+        Box::pin(async move {
+            match self.uses_v2(caller) {
+                true => v2::probe::check_health(caller, endpoint, timeout).await.is_ok(),
+                false => v3::probes::is_well(&self.v3(caller), endpoint, timeout).await,
+            }
+        })
+    }
+
+    fn serves_client<'a>(
+        &'a self,
+        caller: &'a Caller,
+        endpoint: &'a Endpoint,
+        timeout: Duration,
+    ) -> BoxFuture<'a, bool> {
+        Box::pin(async move {
+            let uses_v2 = self.uses_v2(caller);
+            // Only a server with the v2 API has an index, or refuses the user.
+            if uses_v2
+                && matches!(
+                    v2::probe::read_with_quorum(caller, endpoint, &self.v2_keys, timeout).await,
+                    Err(_) | Ok(Some(0))
+                )
+            {
+                return false;
+            }
+            (uses_v2 && !self.has_native_calls())
+                || v3::probes::accepts_login(&self.v3(caller), endpoint, timeout).await
+        })
+    }
+
     fn offer_key(&self, path: Arc<str>) {
         self.v2_keys.offer(path);
     }

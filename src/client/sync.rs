@@ -49,15 +49,11 @@ impl Dispatcher {
                 endpoints
             }
             _ if unchanged => return Ok(()),
-            mode => {
+            SelectionMode::Random | SelectionMode::Nearest | SelectionMode::Balanced => {
                 let endpoints = Arc::new(advertised.arranged(cluster.ring.order));
-                // A new member must prove itself first. But clients that all start from one address spread at once.
-                if mode == SelectionMode::Balanced
-                    && !started.is_first()
-                    && let Some(pinned) = current.pinned()
-                    && endpoints.preferred().iter().any(|endpoint| endpoint.is_same_endpoint(pinned))
-                {
-                    endpoints.pin_to(|endpoint| endpoint.is_same_endpoint(pinned));
+                // Clients that all start from one address spread at once.
+                if !started.is_first() {
+                    cluster.ring.order.keep_pin(&current, &endpoints);
                 }
                 endpoints
             }

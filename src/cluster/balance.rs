@@ -7,10 +7,9 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::Cluster;
 use super::caller::Caller;
-use super::endpoint::Endpoint;
-use super::member_check::{RECHECK_TIMEOUT, check_without_lock};
-use super::ring::Endpoints;
+use super::endpoint::{Endpoint, Proof};
 use crate::common::backoff::pauses;
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
@@ -24,74 +23,98 @@ const SHORTEST_TRIAL: Duration = Duration::from_secs(40);
 
 /// A member that needs longer for a check has been stopped, overloaded or without a leader.
 const SLOW_CHECK: Duration = Duration::from_secs(1);
+/// The first check also connects, and the last may log in.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// A return that lasts less than this is a *relapse*. One can be the next rolling restart, and each further one doubles the
+/// length of a trial.
+const RELAPSE_WITHIN: Duration = Duration::from_secs(600);
+const MAX_DOUBLINGS: u32 = 4;
 
 struct Trial {
-    endpoint: Arc<Endpoint>,
+    endpoint: Endpoint,
     /// It has a pool of its own. A restart between two checks shows only in that it needs a new connection.
     caller: Caller,
     well_since: Instant,
 }
 
 impl Trial {
-    fn new(caller: &Caller, endpoint: &Arc<Endpoint>) -> Trial {
+    fn new(caller: &Caller, endpoint: &Endpoint) -> Trial {
         let pool = Arc::new(Pool::for_background(caller.cluster.poison.clone()));
-        let caller = Caller { pool, ..caller.clone() }.unbounded();
-        Trial { endpoint: endpoint.clone(), caller, well_since: clock::read() }
+        // A server of another cluster then only fails, and does not make the client ask which cluster is its own.
+        let endpoint = endpoint.clone().with_cluster(caller.cluster.identity.id().or(endpoint.cluster()));
+        Trial { endpoint, caller: Caller { pool, ..caller.clone() }.unbounded(), well_since: clock::read() }
     }
 
     /// Returns for how long the member has been well, or None if it fails.
     async fn check(&mut self) -> Option<Duration> {
         let (started, connects) = (clock::read(), self.caller.pool.connects());
-        let has_failed = self.endpoint.health().has_failed();
-        check_without_lock(&self.caller, &self.endpoint, RECHECK_TIMEOUT).await.ok()?;
-        if has_failed || self.caller.pool.connects() != connects || clock::since(started) > SLOW_CHECK {
+        self.caller.cluster.probe.is_well(&self.caller, &self.endpoint, CHECK_TIMEOUT).await.then_some(())?;
+        if self.caller.pool.connects() != connects || clock::since(started) > SLOW_CHECK {
             self.well_since = clock::read();
+            return Some(Duration::ZERO);
         }
         Some(clock::since(self.well_since))
+    }
+
+    /// Open streams outlast their login, and a restarted member has forgotten some tokens, so a move could end what works.
+    async fn is_safe(&self) -> bool {
+        self.caller.cluster.probe.serves_client(&self.caller, &self.endpoint, CHECK_TIMEOUT).await
     }
 }
 
 /// Runs until the client is closed.
 pub async fn run(caller: Caller) {
-    let hurry = simulation::current().map_or(1, |simulation| simulation.hurry());
+    let (cluster, hurry) = (&caller.cluster, simulation::current().map_or(1, |simulation| simulation.hurry()));
     let length = SHORTEST_TRIAL.mul_f64(1.0 + random::generator().f64()) / hurry;
     let (mut trials, mut pauses) = (Vec::<Trial>::new(), pauses::TRIAL);
-    while !caller.cluster.closed.is_closed() {
+    let (mut last_move, mut relapses) = (None::<(Endpoint, Instant)>, 0_u32);
+    while !cluster.closed.is_closed() {
         clock::sleep(pauses.next_pause() / hurry).await;
-        let (endpoints, mut former) = (caller.cluster.ring.current(), std::mem::take(&mut trials));
-        let better = better_endpoints(&caller, &endpoints);
-        for (position, endpoint) in better.iter().enumerate() {
-            let running = former.iter().position(|trial| Arc::ptr_eq(&trial.endpoint, endpoint));
-            let mut trial = running.map_or_else(|| Trial::new(&caller, endpoint), |index| former.remove(index));
-            match Box::pin(trial.check()).await {
-                Some(well_for) if well_for >= length => {
-                    move_to(&caller, &endpoints, position);
-                    break;
-                }
-                Some(_) => trials.push(trial),
-                None => {}
+        let (better, mut former) = (better_endpoints(cluster), std::mem::take(&mut trials));
+        let was_left = |(target, _): &mut (Endpoint, _)| better.iter().any(|better| better.is_same_endpoint(target));
+        if let Some((_, moved_at)) = last_move.take_if(was_left) {
+            relapses = if clock::since(moved_at) < RELAPSE_WITHIN / hurry { relapses.saturating_add(1) } else { 0 };
+        }
+        let needed = length * (1 << relapses.saturating_sub(1).min(MAX_DOUBLINGS));
+        let mut is_promising = better.is_empty();
+        for endpoint in better {
+            let running = former.iter().position(|trial| trial.endpoint.is_same_endpoint(&endpoint));
+            let mut trial = running.map_or_else(|| Trial::new(&caller, &endpoint), |index| former.remove(index));
+            let Some(well_for) = Box::pin(trial.check()).await else { continue };
+            is_promising |= !well_for.is_zero();
+            if well_for < needed {
+                trials.push(trial);
+            } else if Box::pin(trial.is_safe()).await {
+                move_to(cluster, &trial.endpoint);
+                last_move = Some((trial.endpoint, clock::read()));
+                break;
             }
         }
-        if better.is_empty() || !trials.is_empty() {
+        if is_promising {
             pauses.reset();
         }
     }
 }
 
 /// The preferred endpoints before the last one that the pin or a stream is at.
-fn better_endpoints<'a>(caller: &Caller, endpoints: &'a Endpoints) -> &'a [Arc<Endpoint>] {
+fn better_endpoints(cluster: &Cluster) -> Vec<Arc<Endpoint>> {
+    let endpoints = cluster.ring.current();
     let is_used = |endpoint: &Arc<Endpoint>| {
-        endpoints.pinned().is_some_and(|pinned| Arc::ptr_eq(pinned, endpoint))
-            || caller.cluster.streams.are_at(endpoint)
+        endpoints.pinned().is_some_and(|pinned| Arc::ptr_eq(pinned, endpoint)) || cluster.streams.are_at(endpoint)
     };
     let last_used = endpoints.list().iter().rposition(is_used).unwrap_or(0);
-    endpoints.preferred().get(..last_used).unwrap_or(endpoints.preferred())
+    endpoints.preferred().iter().take(last_used).cloned().collect()
 }
 
-fn move_to(caller: &Caller, endpoints: &Endpoints, position: usize) {
-    let (cluster, Some([target, worse @ ..])) = (&caller.cluster, endpoints.list().get(position..)) else { return };
+/// The pin moves even if it is at a better endpoint, because streams reopen there, and that one has not proved itself.
+fn move_to(cluster: &Cluster, target: &Endpoint) {
+    let endpoints = cluster.ring.current();
+    let mut from_target = endpoints.list().iter().skip_while(|endpoint| !endpoint.is_same_endpoint(target));
+    let Some(target) = from_target.next() else { return };
     reach(Branch::ClientReturnsToFirstChoice);
-    endpoints.pin_to(|endpoint| std::ptr::eq(endpoint, &**target));
-    worse.iter().for_each(|endpoint| cluster.streams.move_from(endpoint));
+    target.health().record_response(Proof::Quorum);
+    endpoints.pin_to(|endpoint| endpoint.is_same_endpoint(target));
+    from_target.for_each(|worse| cluster.streams.move_from(worse));
     cluster.config.log.write(Level::Info, &format!("the client moves to {}, which balances the load", target.url()));
 }

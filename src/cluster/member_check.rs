@@ -35,6 +35,17 @@ pub trait Probe: Send + Sync {
         timeout: Duration,
     ) -> BoxFuture<'a, Result<u64, Error>>;
 
+    /// Like `read_with_quorum`, but without a password or token, so that it costs the member little and changes no login.
+    fn is_well<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint, timeout: Duration) -> BoxFuture<'a, bool>;
+
+    /// Whether the member serves the APIs that the client uses, and accepts its login.
+    fn serves_client<'a>(
+        &'a self,
+        caller: &'a Caller,
+        endpoint: &'a Endpoint,
+        timeout: Duration,
+    ) -> BoxFuture<'a, bool>;
+
     /// Names the v2 path of a key that the user reads or watches, in case a probe may not read its own key.
     fn offer_key(&self, path: Arc<str>);
 
@@ -153,7 +164,7 @@ pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Bud
 }
 
 /// A member that takes longer remains unhealthy.
-pub(super) const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
+const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Starts a check of every endpoint that is due for one.
 pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {

@@ -38,6 +38,15 @@ impl Order {
         Order::Lasting(random::generator().u64(..))
     }
 
+    /// In a lasting order, a new list does not move the pin: a better endpoint must prove itself first.
+    pub fn keep_pin(self, former: &Endpoints, new: &Endpoints) {
+        if let (Order::Lasting(_), Some(pinned)) = (self, former.pinned())
+            && new.preferred().iter().any(|endpoint| endpoint.is_same_endpoint(pinned))
+        {
+            new.pin_to(|endpoint| endpoint.is_same_endpoint(pinned));
+        }
+    }
+
     pub fn apply(self, list: &mut [Arc<Endpoint>]) {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         match self {
@@ -286,6 +295,7 @@ impl Ring {
         let configured = Arc::new(list.clone());
         let replacement = Arc::new(Endpoints::arranged(list, self.order)?);
         let mut state = self.state.write().unwrap_or_else(PoisonError::into_inner);
+        self.order.keep_pin(&state.current, &replacement);
         (state.current, state.configured) = (replacement, configured);
         Ok(())
     }

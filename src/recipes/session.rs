@@ -7,8 +7,8 @@
 use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
 use std::mem;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::request;
@@ -45,8 +45,8 @@ pub struct Session {
     handle_hold: Hold,
     handle_life: HandleLife,
     is_resumed: bool,
-    /// Of a resumed session, once known: a revision after which its former process has created no entry of a lock.
-    pub(super) inherited_until: OnceLock<i64>,
+    /// Of a resumed session: the locks in whose queue it has looked for the entries of its former process.
+    pub(super) searched_names: FormerKeys,
     revokes_on_drop: AtomicBool,
     former_keys: Arc<FormerKeys>,
 }
@@ -102,7 +102,7 @@ impl Session {
             handle_life: HandleLife::default(),
             lease,
             is_resumed,
-            inherited_until: OnceLock::new(),
+            searched_names: FormerKeys::default(),
             revokes_on_drop: AtomicBool::new(true),
             former_keys: Arc::default(),
         }))

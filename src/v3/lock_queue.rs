@@ -93,10 +93,10 @@ impl LockQueue {
         Ok(get_sorted(self.range(section)?, true, Query { limit, revision, ..keys_up_to(max) }))
     }
 
-    /// Reads the keys of the readers of one lease up to the create revision `max`, the oldest first; 0 means all.
-    pub fn get_readers(&self, lease: i64, max: i64) -> Result<Operation<'static>> {
+    /// Reads the keys of the readers of one lease, the oldest first.
+    pub fn get_readers(&self, lease: i64) -> Result<Operation<'static>> {
         let range = KeyRange::new(&self.readers_prefix(lease), RangeEnd::Prefix)?.try_to_owned()?;
-        Ok(get_sorted(range, false, keys_up_to(max)))
+        Ok(get_sorted(range, false, keys_up_to(0)))
     }
 
     fn readers_prefix(&self, lease: i64) -> Vec<u8> {

@@ -2,7 +2,8 @@
 //! readers. Acquisitions and their clean-ups use such a `LockKey` in turn, so that writers exclude each other, and no
 //! acquisition takes over an entry that is being deleted.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, VecDeque};
+use std::sync::atomic::AtomicI64;
 use std::sync::{Arc, Weak};
 
 use tokio::sync::{RwLock, Semaphore};
@@ -42,7 +43,9 @@ impl Locks {
             let lock_key = Arc::new(LockKey {
                 key,
                 turn,
+                mod_revision: AtomicI64::new(0),
                 entering: RwLock::new(()),
+                inherited: Default::default(),
                 restore_check: Semaphore::new(1),
                 state: Mutex::default(),
                 locks: self.clone(),
@@ -85,6 +88,10 @@ pub struct LockKey {
     pub key: EntryKey,
     /// One permit, given in order of arrival.
     pub turn: Arc<Semaphore>,
+    /// Of the last change of the key's entry, as far as that is known.
+    pub mod_revision: AtomicI64,
+    /// In the writers' key of a resumed session: the entries of its former readers that nobody has taken over, oldest first.
+    pub inherited: tokio::sync::Mutex<VecDeque<EntryKey>>,
     /// Shared by the writers that have no entry yet. A reader of the session waits for those before it, which etcd cannot
     /// know of.
     pub entering: RwLock<()>,

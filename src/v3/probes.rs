@@ -121,7 +121,7 @@ pub fn probe_read(serializable: bool) -> RangeRequest {
 
 /// Returns the member's revision after a quorum read, or 0 if it reports none.
 pub async fn read_with_quorum(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<u64> {
-    match read(api, endpoint, &probe_read(false), timeout).await? {
+    match read(api, endpoint, &probe_read(false), last_login(api, endpoint), timeout).await? {
         Ok(response) => {
             let header = response.header.unwrap_or_default();
             Ok(u64::try_from(header.revision).unwrap_or(0))
@@ -133,12 +133,31 @@ pub async fn read_with_quorum(api: &Api, endpoint: &Endpoint, timeout: Duration)
 
 /// Checks that the member responds to a read that needs no other member.
 pub async fn is_alive(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
-    read(api, endpoint, &probe_read(true), timeout).await.map(|_| ())
+    read(api, endpoint, &probe_read(true), last_login(api, endpoint), timeout).await.map(|_| ())
 }
 
 /// Checks that the member runs, whatever its store does: etcd refuses a read without a key before it looks there.
 pub async fn is_running(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
-    read(api, endpoint, &RangeRequest { serializable: true, ..RangeRequest::default() }, timeout).await.map(drop)
+    let request = RangeRequest { serializable: true, ..RangeRequest::default() };
+    read(api, endpoint, &request, last_login(api, endpoint), timeout).await.map(drop)
+}
+
+/// Whether the member has a quorum. The read has no token.
+pub async fn is_well(api: &Api, endpoint: &Endpoint, timeout: Duration) -> bool {
+    let result = read(api, endpoint, &probe_read(false), None, timeout).await;
+    result.is_ok_and(|response| response.err().is_none_or(|refusal| proves_quorum(&refusal)))
+}
+
+/// Whether the member knows the client's token, or gives it a new one. The user need not be allowed to read the probe's key.
+pub async fn accepts_login(api: &Api, endpoint: &Endpoint, timeout: Duration) -> bool {
+    let credentials = api.cluster().credentials_at(endpoint);
+    let (budget, progress) = (&Budget::for_one_member(timeout), &Progress::default());
+    let attempt = EndpointAttempt { api, endpoint, credentials: credentials.as_ref(), budget, progress };
+    match clock::timeout(timeout, attempt.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(false))).await {
+        Ok(Ok(_)) => true,
+        Ok(Err(AttemptError::Refused(refusal))) => refusal.code == Code::PERMISSION_DENIED,
+        _ => false,
+    }
 }
 
 /// A read of an absent key that needs the quorum, without a token.
@@ -154,9 +173,9 @@ async fn read(
     api: &Api,
     endpoint: &Endpoint,
     read: &RangeRequest,
+    login: Option<Arc<Login>>,
     timeout: Duration,
 ) -> Result<Result<RangeResponse, Refusal>> {
-    let login = last_login(api, endpoint);
     let request = GrpcRequest::read(method::RANGE, encode(read)?, login.as_deref().and_then(Login::token_for_probes));
     let budget = Budget::for_one_member(timeout);
     let sender = api.caller.sender();

@@ -147,9 +147,9 @@ impl Stream {
         &self.channel
     }
 
-    /// Whether the server or the balance of the load asks for another connection, although nothing has failed.
+    /// Whether a balanced client has returned to another endpoint.
     pub fn should_move(&self) -> bool {
-        self.channel.is_going_away() || self.presence.should_move()
+        self.presence.should_move()
     }
 
     /// Completes when the client has left the stream's cluster or endpoint. With `follows_user`, also when it has logged in as

@@ -84,7 +84,8 @@ unsafe fn put(output: *mut *mut etcd_lock, lock: OwnedLock, finished: Finished<'
 ///
 /// The keys are those of Go's concurrency package and of etcdctl: the name, a slash, and the lease in hexadecimal. So
 /// the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
-/// lease already has, with its place and revision, and sets its value.
+/// lease already has, with its place and revision, and sets its value. An observer sees that as a change, even to the same
+/// value.
 ///
 /// The locks of a client send up to 32 requests at a time, and send one again if its member fails. If etcd has not
 /// confirmed the entry within the client's request timeout, the call fails with ETCD_ERR_CLUSTER. After that, a waiter
@@ -246,9 +247,12 @@ pub unsafe extern "C" fn etcd_client_try_lock_async(
 /// a reader again while a writer waits. A reader's try fails if a writer holds the lock or waits for it, and etcd_error_kv
 /// is the oldest writer's key-value.
 ///
-/// A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. After etcd_session_resume, each
-/// reader takes over one entry that the lease's readers already have, the oldest first. When that oldest one is
-/// released, the library removes those that no reader has taken over.
+/// A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. Every key below the name that does
+/// not begin like that counts as a writer's. A reader joins the queue when the earlier writers of its session have.
+///
+/// After etcd_session_resume, each reader takes over one entry of the lease's former readers, the oldest first. When that
+/// oldest one is given up, the library removes those that no reader has taken over. The session's first call on a name
+/// removes the lease's entries of the other kind, for which it would wait for ever.
 ///
 /// Statuses as for etcd_lock_try, and:
 /// ETCD_ERR_INVALID_ARGUMENT: a flag is unknown.
@@ -605,7 +609,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_lock(
 
 /// Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
 /// etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
-/// operation against etcd's limit. A fenced transaction cannot be nested.
+/// operation against etcd's default limit. A fenced transaction cannot be nested.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
 /// ETCD_ERR_CLOSED: the lock's session is detached.

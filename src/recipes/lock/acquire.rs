@@ -3,13 +3,14 @@
 
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 
 use super::entry::{Entry, Stored, set_value};
 use super::requests::{Change, Changes, Place, found, permit, read_place, send_traced, wait};
-use super::turn::{self, Entering};
+use super::turn::{self, Entering, Turn};
 use super::{Lock, OwnedLock, entry_deleted};
 use crate::client::Client;
 use crate::client::call::Call;
@@ -86,8 +87,9 @@ impl Acquisition {
         let dispatcher = dispatcher.with_context(Some(context));
         let writers_key = dispatcher.state.locks.lock_key(EntryKey::writer(queue, session.lease()));
         let taking = Box::pin(turn::take(&dispatcher, &session, &writers_key, access, mode));
-        let ((lock_key, turn), entering) = taking.await.map_err(|error| explain(&session, error))?;
-        let mut entry = Entry::new(session.clone(), owns_session, lock_key.clone(), turn);
+        let (Turn { lock_key, permit, stored }, entering) = taking.await.map_err(|error| explain(&session, error))?;
+        let mut entry = Entry::new(session.clone(), owns_session, lock_key.clone(), permit);
+        entry.stored = stored;
         let handle = session.hold().child();
         let hold = handle.child();
         lock_key.set_user(&hold);
@@ -101,7 +103,6 @@ impl Acquisition {
                     owns_session,
                     lock_key,
                     revision,
-                    mod_revision: revision.into(),
                     rivals,
                     awaited,
                     handle,
@@ -203,6 +204,7 @@ impl Candidate<'_> {
         let mut rivals = key.rivals().to_vec();
         let revision = if response.root.succeeded {
             let revision = response.root.revision;
+            self.lock_key.mod_revision.store(revision, Ordering::Relaxed);
             entry.stored = Stored::CreatedAt(revision);
             let mut place = Place::at(revision);
             parts.iter().flat_map(|part| &part.entries).for_each(|other| place.add(&response, *other));
@@ -223,6 +225,7 @@ impl Candidate<'_> {
             };
             reach(Branch::LockEntryIsTakenOver);
             let revision = existing.entry.create_revision;
+            self.lock_key.mod_revision.store(existing.entry.mod_revision, Ordering::Relaxed);
             entry.stored = Stored::CreatedAt(revision);
             if self.mode == Mode::Try && first.as_ref().is_some_and(|first| first.entry.create_revision < revision) {
                 return Err(locked(key.access, first, response.root.revision));
@@ -232,7 +235,7 @@ impl Candidate<'_> {
                 || existing.entry.value.of(&existing.buffer) != value
                 || existing.entry.lease != self.session.lease()
             {
-                set_value(dispatcher, key, revision, existing.entry.mod_revision, value).await?;
+                set_value(dispatcher, self.lock_key, revision, value).await?;
             }
             revision
         };

@@ -135,17 +135,17 @@ impl Remover {
     /// One try. The caller keeps the key's turn until a try has succeeded.
     fn remove(self, dispatcher: Dispatcher, stored: Stored) -> Boxed<()> {
         Box::pin(async move {
-            let (key, dispatcher) = (&self.lock_key.key, dispatcher.with_shared_deadline());
+            let dispatcher = dispatcher.with_shared_deadline();
             let revision = match stored {
                 Stored::No => return Ok(()),
                 Stored::CreatedAt(revision) => revision,
-                Stored::Maybe => match create_revision(&dispatcher, key).await? {
+                Stored::Maybe => match create_revision(&dispatcher, &self.lock_key).await? {
                     // After a detach, the entry may be that of the process that resumed the session.
                     Some(revision) if self.session.ended() != Some(End::Detached) => revision,
                     _ => return Ok(()),
                 },
             };
-            delete(&dispatcher, key, revision, revision, &self.session).await.map(drop)
+            delete(&dispatcher, &self.lock_key, revision, &self.session).await.map(drop)
         })
     }
 
@@ -193,45 +193,38 @@ impl Remover {
     }
 }
 
-async fn create_revision(dispatcher: &Dispatcher, key: &EntryKey) -> Result<Option<i64>> {
-    Ok(send(dispatcher, &KvCall::Single(key.get()?)).await?.root.entries.first().map(|entry| entry.create_revision))
+/// The caller has the key's turn.
+async fn create_revision(dispatcher: &Dispatcher, lock_key: &LockKey) -> Result<Option<i64>> {
+    let entry = send(dispatcher, &KvCall::Single(lock_key.key.get_key()?)).await?.root.entries.first().copied();
+    entry.iter().for_each(|entry| lock_key.mod_revision.store(entry.mod_revision, Ordering::Relaxed));
+    Ok(entry.map(|entry| entry.create_revision))
 }
 
-/// Sets the value of the entry of this create revision. `mod_revision` is a guess at its last change. Returns the new mod
-/// revision.
-pub async fn set_value(
-    dispatcher: &Dispatcher,
-    key: &EntryKey,
-    revision: i64,
-    mut mod_revision: i64,
-    value: &[u8],
-) -> Result<i64> {
-    let mut outcome = Outcome::NotApplied;
-    loop {
-        let txn = key.set_value(revision, mod_revision, value)?;
+/// Sets the value of the entry of this create revision.
+pub async fn set_value(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i64, value: &[u8]) -> Result<()> {
+    let (mut outcome, mut mod_revision) = (Outcome::NotApplied, lock_key.mod_revision.load(Ordering::Relaxed));
+    let changed_at = loop {
+        let txn = lock_key.key.set_value(revision, mod_revision, value)?;
         let (response, has_other_copy) =
             send_traced(dispatcher, &KvCall::Commit(&txn)).await.map_err(|error| error.with_outcome(outcome))?;
         outcome = if has_other_copy { Outcome::MaybeApplied } else { outcome };
         match found(&response, 0).filter(|found| found.entry.create_revision == revision) {
-            _ if response.root.succeeded => return Ok(response.root.revision),
+            _ if response.root.succeeded => break response.root.revision,
             Some(found) if has_other_copy && found.entry.value.of(&found.buffer) == value => {
-                return Ok(found.entry.mod_revision);
+                break found.entry.mod_revision;
             }
             Some(found) if found.entry.mod_revision != mod_revision => mod_revision = found.entry.mod_revision,
             _ => return Err(super::entry_deleted(Loss::KeyGone).with_outcome(outcome)),
         }
-    }
+    };
+    // The key may have its next entry by now.
+    lock_key.mod_revision.fetch_max(changed_at, Ordering::Relaxed);
+    Ok(())
 }
 
-/// Deletes the entry of this create revision. `mod_revision` is a guess at its last change. Returns false if it was gone
-/// before. The caller has the key's turn.
-pub async fn delete(
-    dispatcher: &Dispatcher,
-    key: &EntryKey,
-    revision: i64,
-    mut mod_revision: i64,
-    session: &Hold,
-) -> Result<bool> {
+/// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the key's turn.
+pub async fn delete(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i64, session: &Hold) -> Result<bool> {
+    let (key, mut mod_revision) = (&lock_key.key, lock_key.mod_revision.load(Ordering::Relaxed));
     loop {
         let (response, has_other_copy) =
             match send_traced(dispatcher, &KvCall::Commit(&key.delete(revision, mod_revision)?)).await {
@@ -247,7 +240,7 @@ pub async fn delete(
             _ => return Ok(response.root.succeeded || has_other_copy),
         }
     }
-    if create_revision(dispatcher, key).await? == Some(revision) {
+    if create_revision(dispatcher, lock_key).await? == Some(revision) {
         let plain_delete = KvCall::Single(Operation::delete(key.bytes(), None)?);
         let mut unanswered = LoseOnDrop(Some(session));
         let result = send_once(dispatcher, &plain_delete).await;

@@ -4,16 +4,16 @@
 //! Main types: `Acquisition` (a call that asks for a lock), `Lock` (one that was acquired) and `Entry` (its key in
 //! etcd, which is removed when it is dropped).
 //!
-//! Start reading at `acquire.rs`, then `entry.rs`. `turn.rs` finds the key that an acquisition may use, and `requests.rs`
-//! sends and watches for all of them.
+//! Start reading at `acquire.rs`, then `entry.rs`. `turn.rs` finds the key that an acquisition may use, and
+//! `inherited.rs` the entries of a resumed session. `requests.rs` sends and watches for all of them.
 
 mod acquire;
 mod entry;
+mod inherited;
 mod requests;
 mod turn;
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicI64, Ordering};
 
 use tokio_util::sync::CancellationToken;
 
@@ -52,8 +52,6 @@ pub struct Lock {
     lock_key: Arc<LockKey>,
     /// The create revision of the entry.
     revision: i64,
-    /// Of the last change of its value, as far as that is known.
-    mod_revision: AtomicI64,
     /// Where an entry that this one had to wait for may have existed. A restore can bring that back.
     rivals: Vec<Section>,
     /// Of a reader: the writers that it has seen before it last.
@@ -144,8 +142,8 @@ impl Lock {
         let value = memory::copy_bytes(value, "a value")?;
         let call = Call::write(|dispatcher| async move {
             let call = dispatcher.with_shared_deadline();
-            let (dispatcher, last) = (self.until_freed(&call), self.mod_revision.load(Ordering::Relaxed));
-            let mut result = entry::set_value(&dispatcher, &self.lock_key.key, self.revision, last, &value).await;
+            let dispatcher = self.until_freed(&call);
+            let mut result = entry::set_value(&dispatcher, &self.lock_key, self.revision, &value).await;
             // The context of another lock can end the call with the same status.
             let is_interrupted = dispatcher.caller.context.is_some_and(|context| context.status() == Status::LeaseLost);
             if result.as_ref().is_err_and(|error| error.status() == Status::LeaseLost) && !is_interrupted {
@@ -153,8 +151,7 @@ impl Lock {
                 let loss = Box::pin(self.explained_loss(&call)).await;
                 result = result.map_err(|error| entry_deleted(loss).with_outcome(error.outcome()));
             }
-            self.mod_revision.store(result.map_err(|error| self.explain(error))?, Ordering::Relaxed);
-            Ok(())
+            result.map_err(|error| self.explain(error))
         });
         Ok(call.native())
     }
@@ -283,8 +280,8 @@ struct Release {
 impl Release {
     async fn run(mut self, dispatcher: Dispatcher) -> Result<()> {
         let lock = &self.lock;
-        let (until_freed, last) = (lock.until_freed(&dispatcher), lock.mod_revision.load(Ordering::Relaxed));
-        let deleted = entry::delete(&until_freed, &lock.lock_key.key, lock.revision, last, lock.session.hold()).await;
+        let deleted =
+            entry::delete(&lock.until_freed(&dispatcher), &lock.lock_key, lock.revision, lock.session.hold()).await;
         let was_held = deleted.map_err(|error| lock.explain(error))?;
         self.entry.take().into_iter().for_each(Entry::forget);
         let closing = lock.owns_session.then(|| lock.session.close().ok()).flatten();

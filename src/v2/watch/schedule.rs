@@ -126,6 +126,12 @@ impl CheckSchedule {
         index > self.last_index.1
     }
 
+    /// The store index in a member check of the last moments, or else 0.
+    pub fn recent_index(&self) -> u64 {
+        let max_age = self.time_for_events.map_or(MIN_INTERVAL, |time| time.min(MIN_INTERVAL));
+        if self.checked_at.is_some_and(|at| clock::since(at) <= max_age) { self.last_index.1 } else { 0 }
+    }
+
     /// True if the member has passed a check after a silence.
     pub fn has_passed_check(&self) -> bool {
         self.has_passed_check
@@ -196,7 +202,9 @@ impl CheckSchedule {
         if let Some(remaining) = HISTORY_WAIT.checked_sub(clock::since(self.opened_at)) {
             return remaining;
         }
-        let limit = limit.mul_f64(SILENCE_SHARE).min(self.max_interval.max(MIN_INTERVAL));
+        // A watch follows its client after a check, for which its events may leave little time.
+        let grown = if self.presence.should_move() { MIN_INTERVAL } else { self.max_interval.max(MIN_INTERVAL) };
+        let limit = limit.mul_f64(SILENCE_SHARE).min(grown);
         self.time_for_events.map_or(limit, |time| limit.min(time.max(MIN_BUSY_INTERVAL)))
     }
 }

@@ -40,8 +40,8 @@ pub const SILENCE_SHARE: f64 = 0.65;
 /// during a burst the next event soon drops out of the history.
 const DROPPED_STREAM_WAIT: Duration = Duration::from_millis(10);
 
-/// In so short a time, no store writes the rest of its history.
-const MAX_INDEX_AGE: Duration = Duration::from_millis(50);
+/// etcd hashes the password for each new request, while the history moves on.
+const MAX_MOVES_WITH_PASSWORD: usize = 8;
 
 /// How many timeouts end a history check. Several members may share one address.
 const MAX_TIMEOUTS: usize = 2;
@@ -100,27 +100,29 @@ impl SilenceMonitor<'_> {
                     Err(_) => WaitResult::Reopen,
                 };
             }
-            let checking = pin!(async {
-                if schedule.presence.should_move() && Box::pin(self.can_resume(endpoint, position)).await {
-                    return Some(WaitResult::Reopen);
-                }
-                match self.next_check(endpoint, position, schedule).await {
-                    Ok(missed) => missed.map(WaitResult::Missed),
-                    Err(error) => Some(WaitResult::Unhealthy(error)),
-                }
-            });
-            match first(document.as_mut(), checking).await {
+            let waited = {
+                let mut checking = pin!(self.next_check(endpoint, position, schedule));
+                first(document.as_mut(), checking.as_mut()).await
+            };
+            match waited {
                 First::Left(Ok(document)) => return WaitResult::Document(document),
                 First::Left(Err(error)) => return WaitResult::Broken(error),
-                First::Right(Some(result)) => return result,
-                First::Right(None) => {}
+                First::Right(Err(error)) => return WaitResult::Unhealthy(error),
+                First::Right(Ok(Some(missed))) => return WaitResult::Missed(missed),
+                First::Right(Ok(None)) if self.can_follow_client(endpoint, position, schedule) => {
+                    return WaitResult::Reopen;
+                }
+                First::Right(Ok(None)) => {}
             }
         }
     }
 
-    /// Whether the position is well within the history, so that a new request would miss nothing.
-    async fn can_resume(&self, endpoint: &Endpoint, position: &Position) -> bool {
-        self.check(endpoint, MAX_INDEX_AGE).await.result.is_ok_and(|index| position.is_near(index))
+    /// Whether a balanced client has moved, and a new request there would find the position in the history.
+    fn can_follow_client(&self, endpoint: &Endpoint, position: &Position, schedule: &CheckSchedule) -> bool {
+        schedule.presence.should_move()
+            && position.is_near(schedule.recent_index())
+            && (self.caller.cluster.credentials_at(endpoint).is_none()
+                || self.state.opening() < MAX_MOVES_WITH_PASSWORD)
     }
 
     /// Waits until the next check is due and runs it. Fails if the member is unhealthy, and returns a missed event if

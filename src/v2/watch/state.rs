@@ -47,6 +47,13 @@ impl Default for WatchState {
     }
 }
 
+impl WatchState {
+    /// How many watches are being opened.
+    pub fn opening(&self) -> usize {
+        MAX_OPENING_WATCHES - self.opening_watches.available_permits()
+    }
+}
+
 /// Events between notifications. The history holds 1000, and the watches need a margin to react.
 const STEP: u64 = 200;
 

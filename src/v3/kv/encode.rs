@@ -170,8 +170,8 @@ enum Section {
 }
 
 impl Layout {
-    /// `fence` has the comparisons that check the lock.
-    pub fn choose(txn: &Txn, fence: &[Operation<'_>]) -> Result<Layout> {
+    /// `fence` has the comparisons that check the lock. `spare` operations of etcd's limit stay unused.
+    pub fn choose(txn: &Txn, fence: &[Operation<'_>], spare: usize) -> Result<Layout> {
         let (mut comparisons, mut then, mut otherwise, mut below) = (fence.len(), 0, 0, 0);
         let (mut then_outline, mut then_writes) = (0, false);
         visit(txn, &mut |section, is_outermost, step| {
@@ -192,7 +192,7 @@ impl Layout {
         // Without a write, only a nested transaction makes etcd check the fence through the quorum.
         Ok(if comparisons == fence.len() && then_writes {
             Layout::Flat
-        } else if comparisons.max(then) + otherwise.max(fence.len()) + below <= MAX_OPERATIONS {
+        } else if comparisons.max(then) + otherwise.max(fence.len()) + below + spare <= MAX_OPERATIONS {
             Layout::ElseNested { begin: then_outline + 1 }
         } else {
             Layout::Nested

@@ -153,11 +153,13 @@ impl KvRequest {
         self.nesting = txn.nesting();
         if let Some(fence) = &txn.fence {
             let mut is_held = fence.comparisons();
-            if Layout::choose(txn, &is_held)? == Layout::Nested {
+            // The long fence of a reader must not take the room of a receipt.
+            let spare = if is_held.len() > 2 { 2 } else { 0 };
+            if Layout::choose(txn, &is_held, spare)? == Layout::Nested {
                 // A fence counts as one operation, so the comparisons of other entries may have no room.
                 is_held.truncate(1);
             }
-            let layout = Layout::choose(txn, &is_held)?;
+            let layout = Layout::choose(txn, &is_held, 0)?;
             self.rewrite = Rewrite::FencedTxn(layout);
             self.nesting += usize::from(layout != Layout::Flat);
             return self.encode_steps(&|visitor| layout.visit(txn, &is_held, visitor), namespace);

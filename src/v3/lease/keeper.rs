@@ -19,6 +19,7 @@ use crate::common::backoff::{Backoff, pauses};
 use crate::common::random;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
+use crate::net::dns::addresses::Route;
 use crate::rt::clock;
 use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::future::BoxFuture;
@@ -94,9 +95,9 @@ enum Link {
 }
 
 impl Link {
-    fn leave_address(&self) {
+    fn with_route(&self, change: fn(&Route)) {
         if let Link::Open { stream, .. } = self {
-            stream.grpc().leave_address();
+            stream.grpc().channel().route.iter().for_each(change);
         }
     }
 }
@@ -206,7 +207,9 @@ impl Keeper {
         if !self.members.is_empty() {
             reach(Branch::RenewalRacesMembers);
         }
-        self.members.iter().for_each(|overdue| overdue.link.leave_address());
+        // The later streams may only be young. Leaving their addresses would end the connections of calls again and again.
+        self.members.iter().take(1).for_each(|overdue| overdue.link.with_route(Route::leave));
+        self.members.iter().for_each(|overdue| overdue.link.with_route(Route::avoid));
         if self.members.len() == MAX_MEMBERS {
             // The oldest stays, because it answers first if all members are slow.
             self.members.remove(1);
@@ -306,7 +309,7 @@ impl Keeper {
         let is_refused =
             matches!(&why, AttemptError::Refused(refused) if refusal::classify(refused) == RefusalKind::Refused);
         if !is_refused {
-            link.leave_address();
+            link.with_route(Route::leave);
         }
         let error = match why {
             AttemptError::Refused(refused) | AttemptError::MaybeApplied(refused) => {

@@ -169,7 +169,10 @@ impl Renewals {
                     self.more.iter_mut().chain([&mut self.first]).for_each(|stream| stream.grpc.close());
                 }
                 Poll::Ready(Err(failure)) => return Poll::Ready(Err(failure)),
-                Poll::Pending if self.grpc().should_move() && self.waiting_since().is_none() => {
+                Poll::Pending
+                    if (self.grpc().channel().is_going_away() || self.grpc().should_move())
+                        && self.waiting_since().is_none() =>
+                {
                     return Poll::Ready(Ok(None));
                 }
                 Poll::Pending => {

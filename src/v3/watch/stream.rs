@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use prost::Message;
@@ -15,6 +15,7 @@ use super::reads::MAX_COMPARED_REVISIONS;
 use super::refusals::{is_ambiguous, parse_refusal, refused_ending, refuses_chosen_id};
 use super::requests;
 use super::requests::{Unanswered, response_limit};
+use super::standing::Report;
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, TooSlow};
 use super::subscriptions::Changes;
@@ -42,6 +43,11 @@ const ALL_WATCHES: i64 = -1;
 /// A move to a new stream connects, creates the watches and compares their history.
 const ROUND_TRIPS_OF_MOVE: u32 = 10;
 
+/// An older report does not show where the store is.
+const MAX_REPORT_AGE: Duration = Duration::from_millis(100);
+/// A report that is not ordered confirms the one before it, which in the same round is at most this much older.
+const MAX_ROUND: Duration = Duration::from_secs(1);
+
 pub struct Stream {
     pub open: OpenStream,
     pub endpoint: Arc<Endpoint>,
@@ -62,6 +68,8 @@ pub struct Stream {
     rounds: Rounds,
     last_round_at: Instant,
     last_report_at: Instant,
+    /// The revision of the last report, if the store had that at about the same time.
+    current_report: Option<u64>,
     /// False if the GOAWAY has come so soon that the next connection would be no better.
     heeds_go_away: bool,
     /// Whether the last message was a fragment that the next continues.
@@ -114,6 +122,7 @@ impl Stream {
             rounds: Rounds::default(),
             last_round_at: now,
             last_report_at: now,
+            current_report: None,
             ambiguous: None,
             skipping: None,
             may_log_in_again,
@@ -247,19 +256,29 @@ impl Stream {
         self.open.grpc.login.as_ref().is_some_and(|login| login.is_expired())
     }
 
-    /// Whether the stream should move, and no response is under way.
+    /// Whether the server has asked the client to leave, and no response is under way.
     pub fn can_leave(&mut self) -> bool {
         let channel = self.open.grpc.channel();
-        if !self.open.grpc.should_move() {
+        if !channel.is_going_away() {
             return false;
         }
         // On a long link, the watches would spend much of their time between connections that age quickly.
         let move_time = ROUND_TRIPS_OF_MOVE * channel.round_trip();
         self.heeds_go_away &= move_time < STABLE_AFTER || clock::since(self.opened_at) >= 10 * move_time;
-        self.heeds_go_away
-            && self.open.grpc.incoming.is_empty()
-            && !self.is_between_fragments
-            && self.unanswered_watchers().next().is_none()
+        self.heeds_go_away && self.is_between_responses()
+    }
+
+    /// Whether a balanced client has moved, and the watches can follow. Nothing forces them to, so no compaction may have passed
+    /// one: each must just have been reported current, and be able to subscribe again at once.
+    pub fn can_follow_client(&self) -> bool {
+        let Some(revision) = self.current_report.filter(|_| self.open.grpc.should_move()) else { return false };
+        clock::since(self.last_report_at) < MAX_REPORT_AGE
+            && self.is_between_responses()
+            && self.registered.values().all(|watch| watch.standing().0 >= revision && !watch.has_unread_events())
+    }
+
+    fn is_between_responses(&self) -> bool {
+        self.open.grpc.incoming.is_empty() && !self.is_between_fragments && self.unanswered_watchers().next().is_none()
     }
 
     /// Whether a large message arrives for a watch that was cancelled. New watches would wait behind all of it.
@@ -278,8 +297,12 @@ impl Stream {
     }
 
     fn end_round(&mut self, store_revision: u64) {
-        (self.last_round_at, self.last_report_at) = (self.last_message_at, self.last_message_at);
-        if let Some(report) = self.rounds.end(store_revision) {
+        let follows_report = clock::since(self.last_report_at) < MAX_ROUND;
+        (self.last_round_at, self.last_report_at, self.current_report) =
+            (self.last_message_at, self.last_message_at, None);
+        if let Some(report @ (Report::Ordered(revision) | Report::Settled(revision))) = self.rounds.end(store_revision)
+        {
+            self.current_report = Some(revision).filter(|_| revision >= store_revision || follows_report);
             self.registered.values().for_each(|subscription| subscription.on_report(report));
         }
     }

@@ -172,7 +172,7 @@ impl<'a> StreamLoop<'a> {
             if let Poll::Ready(received) = pin!(stream.next(limit)).poll(context) {
                 return Poll::Ready(Event::Received(received));
             }
-            if stream.is_clogged() {
+            if stream.is_clogged() || stream.can_follow_client() {
                 return Poll::Ready(Event::Leave);
             }
             if stream.can_leave() && (has_had_time || stream.is_synced()) {

@@ -292,6 +292,10 @@ impl Subscription {
         }
     }
 
+    pub fn has_unread_events(&self) -> bool {
+        self.state.lock().weight > 0
+    }
+
     /// The revision up to which all events have arrived, and whether the watch is known to be synced.
     pub fn standing(&self) -> (u64, bool) {
         let standing = &self.state.lock().standing;

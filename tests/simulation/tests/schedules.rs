@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    racing_renewals_keep_ending_the_connections_of_calls,
     a_status_names_a_stray_member_after_a_sync,
     a_get_joins_a_request_that_has_left,
     a_write_on_a_long_link_leaves_each_address_while_it_connects,

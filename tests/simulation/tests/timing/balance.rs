@@ -6,10 +6,10 @@ use std::time::Duration;
 use etcd_test_harness::capi::status::ETCD_OK;
 use etcd_test_harness::{Client, Config, KvWatch};
 use etcd_test_simulation::etcd::messages::Member;
-use etcd_test_simulation::etcd::{Command, member_id};
+use etcd_test_simulation::etcd::{Command, PASSWORD, USER, Version, member_id};
 use etcd_test_simulation::machine::{self, now};
 use etcd_test_simulation::network::{Condition, Host};
-use etcd_test_simulation::world::{World, sleep};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -187,5 +187,72 @@ fn a_new_member_gets_its_share_after_it_has_been_well_for_a_while() {
         sleep(100 * SECOND);
         let moved_to: Vec<_> = members().into_iter().zip(before).filter(|(after, before)| after != before).collect();
         assert!((24..=56).contains(&moved_to.len()) && moved_to.iter().all(|(after, _)| *after == 2), "{moved_to:?}");
+    });
+}
+
+#[test]
+fn a_member_that_fails_again_after_each_return_has_to_wait_ever_longer() {
+    on_cluster(|world| {
+        let (client, mut returns) = ([client_with(world, &[1, 2, 0], balanced)], 0);
+        for _ in 0..10 {
+            restart(world, 1, &client);
+            returns += moves(world, &client[0], 100).len();
+        }
+        assert!((2..=3).contains(&returns), "{returns}");
+        assert!(matches!(moves(world, &client[0], 300)[..], [(_, 1)]));
+    });
+}
+
+#[test]
+fn setting_the_same_endpoints_neither_skips_the_wait_nor_prolongs_it() {
+    on_cluster(|world| {
+        let client = [client_with(world, &[1, 2, 0], balanced)];
+        restart(world, 1, &client);
+        let members = [(); 10].map(|()| {
+            client[0].set_endpoints(&world.endpoints).expect("set");
+            sleep(10 * SECOND);
+            member_of(world, &client[0])
+        });
+        assert_eq!((&members[..3], members[9]), (&[2; 3][..], 1));
+    });
+}
+
+#[test]
+fn a_quiet_watcher_follows_through_a_store_that_is_compacted_all_the_time() {
+    for (version, clients) in [(Version::V3_7_4, 8), (Version::V3_4_23, 1)] {
+        simulate(Setup { version, ..Setup::default() }, move |world| {
+            let clients: Vec<_> = (0..clients).map(|_| client_with(world, &[1, 2, 0], balanced)).collect();
+            let watch = |client: &Client| client.kv().watch("quiet", &KvWatch::default()).expect("a watcher");
+            let watchers: Vec<_> = clients.iter().map(watch).collect();
+            watchers.iter().for_each(|watcher| watcher.ready().expect("ready"));
+            restart(world, 1, &[]);
+            // An old server confirms a position only after a further report.
+            let kept = if version == Version::V3_4_23 { 5 } else { 0 };
+            for _ in 0..600 {
+                sleep(ms(200));
+                machine::block_on(world.etcd.commit(|_| Command::put("other", "")));
+                machine::block_on(world.etcd.commit(|cluster| Command::Compact(cluster.state.store.revision - kept)));
+            }
+            assert_eq!(asked(world).last().expect("a request").1, 1);
+            machine::block_on(world.etcd.commit(|_| Command::put("quiet", "now")));
+            watchers.iter().for_each(|watcher| assert_eq!(watcher.events(1)[0].kv.value, b"now"));
+        });
+    }
+}
+
+#[test]
+fn a_client_that_could_not_log_in_again_stays_and_keeps_its_lease() {
+    simulate(Setup { has_users: true, ..Setup::default() }, |world| {
+        let client = client_with(world, &[1, 2, 0], balanced);
+        let session = client.session(None, 6000).expect("a session");
+        restart(world, 1, &[]);
+        sleep(10 * SECOND);
+        client.set_credentials(USER, "not yet the password").expect("set");
+        sleep(200 * SECOND);
+        let renews_at = || asked_for(world, Renew).last().expect("a renewal").1;
+        assert_eq!((renews_at(), session.status()), (2, ETCD_OK));
+        client.set_credentials(USER, PASSWORD).expect("set");
+        sleep(100 * SECOND);
+        assert_eq!((renews_at(), session.status()), (1, ETCD_OK));
     });
 }

@@ -1,6 +1,6 @@
 //! Readers: what they cost, whom a release wakes, and what they leave behind.
 
-use etcd_test_harness::capi::recipes::lock::ETCD_LOCK_SHARED;
+use etcd_test_harness::capi::recipes::lock::{ETCD_LOCK_NO_WAIT, ETCD_LOCK_SHARED};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Future, KvPut};
 use etcd_test_simulation::etcd::Treatment::*;
@@ -135,4 +135,50 @@ fn a_late_entry_of_a_reader_is_removed_also_after_minutes() {
             assert_eq!(values(world, "job/"), ["other"]);
         });
     }
+}
+
+#[test]
+fn a_try_of_a_reader_does_not_overtake_a_writer_of_its_session_that_has_no_entry_yet() {
+    on_cluster(|world| {
+        let session = session(&client_of(world, &[0]), HOUR_MS);
+        let held = session.acquire(None, "job", "").expect("the lock");
+        let _writer = enter(&session, "writer", 0);
+        let mut writes = 0..;
+        treat(
+            world,
+            move |_, asked| if asked == Write && writes.next() == Some(1) { ServeAfter(ms(100)) } else { Serve },
+        );
+        held.release(None).expect("a release");
+        sleep(ms(10));
+        let refused = session.acquire_with(None, "job", "", ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT).expect_err("locked");
+        assert_eq!(refused.kv.expect("the writer").value, b"writer");
+    });
+}
+
+#[test]
+fn a_resumed_session_does_not_wait_for_its_own_entry_of_the_other_kind() {
+    for (former_flags, flags) in [(0, ETCD_LOCK_SHARED), (ETCD_LOCK_SHARED, 0)] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[0]);
+            let former = session(&client, HOUR_MS);
+            let _lock = former.acquire_with(None, "job", "former", former_flags).expect("the lock");
+            assert_eq!(former.detach(), ETCD_OK);
+            let resumed = client.resume_session(None, former.lease()).expect("a session");
+            let _lock = enter(&resumed, "new", flags).take_lock().expect("the lock");
+            assert_eq!(values(world, "job/"), ["new"]);
+        });
+    }
+}
+
+#[test]
+fn a_lock_that_was_changed_and_freed_is_removed_although_its_session_is_detached_next() {
+    on_cluster(|world| {
+        let session = session(&client_of(world, &[0]), HOUR_MS);
+        let lock = session.acquire(None, "job", "").expect("the lock");
+        lock.set_value(None, "changed").expect("held");
+        drop(lock);
+        assert_eq!(session.detach(), ETCD_OK);
+        sleep(ms(10));
+        assert_eq!(values(world, "job/"), [""; 0]);
+    });
 }
