@@ -145,7 +145,7 @@ bench-scan: ## release: Compare a scan of a million keys with etcdctl, on a quie
 	$(BUILD) && benches/scan $(TARGET)/release
 
 .PHONY: bench-locks
-bench-locks: ## release: Measure the handover of a lock, and of Go's Mutex, on a quiet machine (2 minutes)
+bench-locks: ## release: Measure the handover of a lock to a writer and to readers, beside Go, on a quiet machine (4 minutes)
 	@scripts/install-missing gcc python3 go
 	$(BUILD) && benches/locks $(TARGET)/release
 

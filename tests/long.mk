@@ -73,7 +73,7 @@ SHORT_DEPLOYMENTS := dns-outage,no-descriptors,large-put,narrow-user,endpoint-do
 SHORT_AVAILABILITY := --skip balance:: --skip restarts:: --skip idle_streams:: --skip crowds::
 
 .PHONY: test-deployments
-test-deployments: staged newest-etcd ## develop: Check that the installed library works in each set-up in which Go's clients do (7 minutes, as root)
+test-deployments: staged newest-etcd ## develop: Check that the installed library works in each set-up in which Go's clients do (10 minutes, as root)
 	@scripts/install-missing nginx haproxy
 	@$(LABORATORY_TOOLS)
 	$(ON_NEWEST_ETCD) ETCD_TEST_STAGE="$(STAGE)" ETCD_FAULT_ONLY=$${ETCD_FAULT_ONLY:-$(if $(SHORT),$(SHORT_DEPLOYMENTS))} \
