@@ -121,59 +121,66 @@ OTHERS = [
     Other(
         "Endpoints",
         "Dialer",
-        "Your function [opens the connections](production.md#tunnels-socks-and-your-own-tls), in place of DNS and the proxy.",
+        "Your function [opens the connections](production.md#tunnels-socks-and-your-own-tls), so the client uses no DNS and no proxy.",
         {"C": "etcd_config_set_dialer", "C++": "dialer", "Go": "Dialer"},
     ),
     Other(
         "Timeouts and limits",
         "Close timeout",
-        "For `Close`, and for the release in `WithLock`. Other languages pass a timeout to the close call. Default: 5s.",
+        "How long Go waits in `Close`, and for the release in `WithLock`. In the other languages, you pass a timeout to the close call."
+        "<br>Default: 5s.",
         {"Go": "CloseTimeout"},
     ),
-    Other("The v3 API", "Text instead of bytes", "Keys and values are returned as `str`. Default: false.", {"Python": "decode"}),
+    Other("The v3 API", "Text instead of bytes", "Keys and values are returned as `str`.<br>Default: false.", {"Python": "decode"}),
     Other(
         MONITORING,
         "Log",
-        "Receives the messages up to a level. Python and Ruby take the level from the logger; Go's default is `LogWarn`.",
+        "Your function or logger receives [the log](troubleshooting.md#the-log), up to the level that you choose. "
+        "Python and Ruby use the logger's level. In Go the default is `LogWarn`.",
         {"C": "etcd_config_set_log etcd_config_set_log_on_queue", "C++": "log", "Python": "logger", "Ruby": "logger", "Go": "Log LogLevel"},
     ),
     Other(
         MONITORING,
         "Language of the log",
-        "Whose names the advice in log messages uses. Each package sets its own. Default: C.",
+        "The programming language whose function names appear in the log's advice. Each package sets this for you.<br>Default: C.",
         {"C": "etcd_config_set_log_language"},
     ),
     Other(
         MONITORING,
         "Hook",
-        "Runs [before and after each call](metrics.md#a-hook-around-each-call), for tracing.",
+        "Your functions run [before and after each call](metrics.md#a-hook-around-each-call), for tracing.",
         {"C": "etcd_config_set_hook", "C++": "hook", "Python": "hook", "Ruby": "before_call after_call", "Go": "Hook"},
     ),
 ]
 
 # What the page adds to a row, where a language differs or another page has more.
 REMARKS = {
-    "endpoints": "In Python and Ruby they are also the first argument of the client.",
-    "proxy": "C++ also has `no_proxy()`. Go's empty field keeps the default, so write `none` there.",
-    "headers": "Python, Ruby and Go also take a mapping. The name `headers.NAME` sets one header, whatever its value contains.",
-    "max_redirects": "In Go's field, a negative number follows none.",
-    "request_timeout": "Go has no default, and its variable has no effect there.",
+    "endpoints": "In Python and Ruby, you can also pass them as the client's first argument.",
+    "wait_for_ready": "See [Waiting for etcd at start](production.md#waiting-for-etcd-at-start).",
+    "cluster_id": "See [An endpoint of another cluster](failover.md#an-endpoint-of-another-cluster).",
+    "selection": "See [Failover and retries](failover.md).",
+    "proxy": "To use no proxy, call `no_proxy()` in C++. In Go write `none`, because an empty field keeps the default.",
+    "headers": "Python, Ruby and Go also take a mapping. If a header's value contains a comma, set it by the name `headers.NAME`.",
+    "max_redirects": "To follow none in Go, set the field to a negative number.",
+    "request_timeout": "Go has no limit by default, and `ETCDCTL_COMMAND_TIMEOUT` does not give it one.",
     "connect_timeout": "In Go's field, 0 keeps the default.",
-    "username": "A running client has `set_credentials`.",
-    "token": "A running client has `set_token`.",
+    "username": "To change the login of a running client, call its `set_credentials`.",
+    "token": "To give a running client a new one, call its `set_token`.",
     "system_roots": "Go's field can only turn this on.",
     "receipts": "See [Receipts](receipts.md).",
+    "batch_reads": "See [Batching](batching.md). In Go, `NoBatchReads` turns it off.",
+    "batch_writes": "See [Batching](batching.md).",
     "max_mirror_age": "See [Mirrors](mirror.md).",
-    "resend_sets": "Go's field turns this off.",
+    "resend_sets": "In Go, `NoResendSets` turns it off.",
     "operation_label": "See [Metrics](metrics.md).",
 }
 
 # These have no setting.
 OTHER_VARIABLES = {
-    "ETCDCTL_INSECURE_TRANSPORT": "`false` makes an endpoint without a scheme use https.",
-    "ETCDCTL_DISCOVERY_SRV": "A domain whose SRV records replace the endpoints. Reading the environment then waits for DNS.",
-    "ETCDCTL_DISCOVERY_SRV_NAME": "A suffix for the service name in that lookup.",
-    "ETCDCTL_INSECURE_DISCOVERY": "`false` keeps only the https endpoints of that lookup, and their certificates must name the domain.",
+    "ETCDCTL_INSECURE_TRANSPORT": "If it is `false`, an endpoint without a scheme uses https.",
+    "ETCDCTL_DISCOVERY_SRV": "The endpoints come from this domain's SRV records. The call that reads the environment waits for DNS.",
+    "ETCDCTL_DISCOVERY_SRV_NAME": "It is appended to the service name in that lookup.",
+    "ETCDCTL_INSECURE_DISCOVERY": "If it is `false`, only https endpoints are kept, and their certificates must name the domain.",
 }
 
 
