@@ -26,9 +26,9 @@
  *     may be NULL.
  *  8. A NULL context means the client's request timeout (default 5 s) and no cancellation; for a watch it means no
  *     deadline. Durations are int64_t milliseconds.
- *  9. etcd_client, etcd_context, etcd_watcher, etcd_future and etcd_queue may be used from many threads at once. Use
- *     configurations, options and lists from one thread at a time while you modify them. Responses, nodes and errors
- *     are immutable: any number of threads may read them.
+ *  9. Clients, contexts, watchers, mirrors, sessions, locks, registrations, futures and queues may be used from many
+ *     threads at once. Use a scan from one thread at a time, and also configurations, options, transactions and lists
+ *     while you modify them. Responses, nodes and errors are immutable: any number of threads may read them.
  * 10. Detectable misuse returns a status: NULL where it is not allowed, unknown constants, blocking inside a callback,
  *     use after fork. The library never throws, never prints and never changes the process's signal handling.
  *
@@ -1295,7 +1295,7 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
 #define ETCD_PROTOCOL_V2 2
 
 /**
- * etcd's v3 API, served by etcd 3.3 and later.
+ * etcd's v3 API. It works fully from etcd 3.4 on, and in part from 3.1.
  */
 #define ETCD_PROTOCOL_V3 3
 
@@ -1677,7 +1677,8 @@ ETCD_API etcd_status etcd_config_set_max_mirror_age_ms(struct etcd_config *confi
  *
  * With ETCD_SELECT_BALANCED, a client that has left its first choice checks that endpoint every few seconds, on the
  * background thread, which its first call starts. When the member has been well for 40 to 80 seconds, calls, watches and
- * sessions move there. An endpoint that a sync adds becomes the first choice of its share of the clients.
+ * sessions move there. That time grows if the member fails again soon after each return. An endpoint that a sync adds
+ * becomes the first choice of its share of the clients. etcd_client_set_endpoints keeps the pinned endpoint if it can.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
  */
@@ -1772,8 +1773,8 @@ etcd_status etcd_config_set_receipts(struct etcd_config *config,
  * writes too, because nothing was sent. The waits of a watcher also go on through an outage. Without a deadline, a
  * call waits until it is cancelled. Each try uses the endpoints that the client has by then.
  *
- * A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
- * A server that closes the connection without an answer counts as down. So can etcd without TLS at an https endpoint.
+ * A call still fails at once if it names one member, or if every endpoint has a wrong certificate, is not etcd or
+ * belongs to another cluster. If an endpoint says https by mistake, the call may wait until its deadline.
  * Default: 0, with which it fails with ETCD_ERR_CLUSTER when each endpoint has failed once.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
@@ -1793,7 +1794,8 @@ etcd_status etcd_config_set_new_keys_as_set(struct etcd_config *config,
 
 /**
  * Names the cluster that the client is for, by the id that etcd_kv_response_cluster_id returns and that
- * `etcdctl endpoint status -w json` shows. A server with another id, such as a member that has lost its data, then gets
+ * `etcdctl endpoint status -w json` shows in decimal. As text, the setting cluster_id takes it in hexadecimal.
+ * A server with another id, such as a member that has lost its data, then gets
  * no write and no response of it is used, even if it is the only endpoint. A call that finds no other server fails with
  * ETCD_ERR_CLUSTER, and its list names both ids. The check costs each new connection a round trip.
  *
@@ -2206,10 +2208,11 @@ ETCD_API
 size_t etcd_error_maybe_written_count(const struct etcd_error *error);
 
 /**
- * Returns the key's current state after ETCD_ERR_CONDITION, borrowed from the error. Returns NULL if the key does not
- * exist, and for any other status. etcd_error_api_index is the store's revision at which that state was read.
+ * Returns the key's current state after ETCD_ERR_CONDITION, and the holder's after ETCD_ERR_LOCKED, borrowed from the
+ * error. Returns NULL if the key does not exist, and for any other status. etcd_error_api_index is the store's revision at which that state was read.
  */
-ETCD_API const struct etcd_kv *etcd_error_kv(const struct etcd_error *error);
+ETCD_API
+const struct etcd_kv *etcd_error_kv(const struct etcd_error *error);
 
 /**
  * Returns the number of attempts in the error's list. The list holds the failure of every endpoint, in the order
@@ -6275,7 +6278,8 @@ ETCD_API void etcd_registration_free(struct etcd_registration *registration);
  *
  * The keys are those of Go's concurrency package and of etcdctl: the name, a slash, and the lease in hexadecimal. So
  * the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
- * lease already has, with its place and revision, and sets its value.
+ * lease already has, with its place and revision, and sets its value. An observer sees that as a change, even to the same
+ * value.
  *
  * The locks of a client send up to 32 requests at a time, and send one again if its member fails. If etcd has not
  * confirmed the entry within the client's request timeout, the call fails with ETCD_ERR_CLUSTER. After that, a waiter
@@ -6410,9 +6414,12 @@ struct etcd_future *etcd_client_try_lock_async(struct etcd_client *client,
  * a reader again while a writer waits. A reader's try fails if a writer holds the lock or waits for it, and etcd_error_kv
  * is the oldest writer's key-value.
  *
- * A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. After etcd_session_resume, each
- * reader takes over one entry that the lease's readers already have, the oldest first. When that oldest one is
- * released, the library removes those that no reader has taken over.
+ * A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. Every key below the name that does
+ * not begin like that counts as a writer's. A reader joins the queue when the earlier writers of its session have.
+ *
+ * After etcd_session_resume, each reader takes over one entry of the lease's former readers, the oldest first. When that
+ * oldest one is given up, the library removes those that no reader has taken over. The session's first call on a name
+ * removes the lease's entries of the other kind, for which it would wait for ever.
  *
  * Statuses as for etcd_lock_try, and:
  * ETCD_ERR_INVALID_ARGUMENT: a flag is unknown.
@@ -6656,7 +6663,7 @@ etcd_status etcd_kv_delete_options_set_lock(struct etcd_kv_delete_options *optio
 /**
  * Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
  * etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
- * operation against etcd's limit. A fenced transaction cannot be nested.
+ * operation against etcd's default limit. A fenced transaction cannot be nested.
  *
  * ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
  * ETCD_ERR_CLOSED: the lock's session is detached.

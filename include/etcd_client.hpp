@@ -2422,7 +2422,8 @@ public:
     }
     config&& key_namespace(std::string_view bytes) && { return std::move(key_namespace(bytes)); }
 
-    /// The key prefix for receipts, with which a write is safe to send again. Default: none.
+    /// Turns receipts on, and stores them below this key prefix. The client can then retry a write without applying it twice.
+    /// Default: none.
     config& receipts(std::string_view bytes) &
     {
         return set_as("etcd_config_set_receipts", "receipts", bytes);

@@ -26,9 +26,9 @@
  *     may be NULL.
  *  8. A NULL context means the client's request timeout (default 5 s) and no cancellation; for a watch it means no
  *     deadline. Durations are int64_t milliseconds.
- *  9. etcd_client, etcd_context, etcd_watcher, etcd_future and etcd_queue may be used from many threads at once. Use
- *     configurations, options and lists from one thread at a time while you modify them. Responses, nodes and errors
- *     are immutable: any number of threads may read them.
+ *  9. Clients, contexts, watchers, mirrors, sessions, locks, registrations, futures and queues may be used from many
+ *     threads at once. Use a scan from one thread at a time, and also configurations, options, transactions and lists
+ *     while you modify them. Responses, nodes and errors are immutable: any number of threads may read them.
  * 10. Detectable misuse returns a status: NULL where it is not allowed, unknown constants, blocking inside a callback,
  *     use after fork. The library never throws, never prints and never changes the process's signal handling.
  *

@@ -104,7 +104,8 @@ type Config struct {
 	// Default: LogWarn.
 	LogLevel LogLevel
 
-	// The key prefix for receipts, with which a write is safe to send again. Default: none.
+	// Turns receipts on, and stores them below this key prefix. The client can then retry a write without applying it twice.
+	// Default: none.
 	Receipts string
 
 	// A call that no endpoint has accepted tries again until its deadline. Otherwise it fails when each endpoint has failed once.

@@ -21,9 +21,9 @@ class Settings(TypedDict, total=False):
                           endpoint has failed once. Default: false.
     cluster_id            A server that reports another id, such as a member that has lost its data, gets no calls. Default:
                           none.
-    selection             Which endpoint to use: a random one, the leader (after a sync of the endpoints), the nearest by
-                          measured latency, or a random one to which the client returns after a failure (balanced). Default:
-                          random.
+    selection             Which endpoint to use. With random, the client keeps one until it fails. With balanced, it returns to
+                          its first choice when that has recovered. With nearest, it measures the latencies, and with leader, a
+                          sync of the endpoints chooses the leader. Default: random.
     proxy                 The HTTP proxy for all endpoints. Default: from HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY.
     headers               Headers for every request to an endpoint, as a proxy may need. Each value adds to the earlier ones,
                           and an empty one removes all. Default: none.
@@ -51,7 +51,8 @@ class Settings(TypedDict, total=False):
     insecure_skip_verify  Accepts any server certificate. Use it only for tests. Default: false.
     namespace             A prefix for all keys, including those of mirrors, locks and registrations. No separator is added.
                           Default: none.
-    receipts              The key prefix for receipts, with which a write is safe to send again. Default: none.
+    receipts              Turns receipts on, and stores them below this key prefix. The client can then retry a write without
+                          applying it twice. Default: none.
     batch_reads           Concurrent gets of single keys share a request. Their results are the same, but etcd counts
                           transactions. Default: true.
     batch_writes          Concurrent puts and deletes of single keys without a condition share a request, and then also a

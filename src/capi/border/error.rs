@@ -213,8 +213,8 @@ pub unsafe extern "C" fn etcd_error_maybe_written_count(error: *const etcd_error
     read(error, 0, |text| Some(text.error.written().maybe))
 }
 
-/// Returns the key's current state after ETCD_ERR_CONDITION, borrowed from the error. Returns NULL if the key does not
-/// exist, and for any other status. etcd_error_api_index is the store's revision at which that state was read.
+/// Returns the key's current state after ETCD_ERR_CONDITION, and the holder's after ETCD_ERR_LOCKED, borrowed from the
+/// error. Returns NULL if the key does not exist, and for any other status. etcd_error_api_index is the store's revision at which that state was read.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_kv(error: *const etcd_error) -> *const etcd_kv {
     read(error, ptr::null(), |text| text.key_value.as_ref().map(handle::inside))

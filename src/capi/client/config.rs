@@ -43,7 +43,7 @@ pub type etcd_protocol = i32;
 pub const ETCD_PROTOCOL_AUTO: etcd_protocol = 0;
 /// etcd's v2 API.
 pub const ETCD_PROTOCOL_V2: etcd_protocol = 2;
-/// etcd's v3 API, served by etcd 3.3 and later.
+/// etcd's v3 API. It works fully from etcd 3.4 on, and in part from 3.1.
 pub const ETCD_PROTOCOL_V3: etcd_protocol = 3;
 
 /// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
@@ -197,7 +197,8 @@ pub unsafe extern "C" fn etcd_config_set_max_mirror_age_ms(config: *mut etcd_con
 ///
 /// With ETCD_SELECT_BALANCED, a client that has left its first choice checks that endpoint every few seconds, on the
 /// background thread, which its first call starts. When the member has been well for 40 to 80 seconds, calls, watches and
-/// sessions move there. An endpoint that a sync adds becomes the first choice of its share of the clients.
+/// sessions move there. That time grows if the member fails again soon after each return. An endpoint that a sync adds
+/// becomes the first choice of its share of the clients. etcd_client_set_endpoints keeps the pinned endpoint if it can.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
 #[unsafe(no_mangle)]
@@ -329,8 +330,8 @@ pub unsafe extern "C" fn etcd_config_set_receipts(
 /// writes too, because nothing was sent. The waits of a watcher also go on through an outage. Without a deadline, a
 /// call waits until it is cancelled. Each try uses the endpoints that the client has by then.
 ///
-/// A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
-/// A server that closes the connection without an answer counts as down. So can etcd without TLS at an https endpoint.
+/// A call still fails at once if it names one member, or if every endpoint has a wrong certificate, is not etcd or
+/// belongs to another cluster. If an endpoint says https by mistake, the call may wait until its deadline.
 /// Default: 0, with which it fails with ETCD_ERR_CLUSTER when each endpoint has failed once.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
@@ -350,7 +351,8 @@ pub unsafe extern "C" fn etcd_config_set_new_keys_as_set(config: *mut etcd_confi
 }
 
 /// Names the cluster that the client is for, by the id that etcd_kv_response_cluster_id returns and that
-/// `etcdctl endpoint status -w json` shows. A server with another id, such as a member that has lost its data, then gets
+/// `etcdctl endpoint status -w json` shows in decimal. As text, the setting cluster_id takes it in hexadecimal.
+/// A server with another id, such as a member that has lost its data, then gets
 /// no write and no response of it is used, even if it is the only endpoint. A call that finds no other server fails with
 /// ETCD_ERR_CLUSTER, and its list names both ids. The check costs each new connection a round trip.
 ///

@@ -226,8 +226,8 @@ fn a_quiet_watcher_follows_through_a_store_that_is_compacted_all_the_time() {
             let watchers: Vec<_> = clients.iter().map(watch).collect();
             watchers.iter().for_each(|watcher| watcher.ready().expect("ready"));
             restart(world, 1, &[]);
-            // An old server confirms a position only after a further report.
-            let kept = if version == Version::V3_4_23 { 5 } else { 0 };
+            // After any reconnect, an old server needs some seconds of history to confirm a quiet watch.
+            let kept = if version == Version::V3_4_23 { 50 } else { 0 };
             for _ in 0..600 {
                 sleep(ms(200));
                 machine::block_on(world.etcd.commit(|_| Command::put("other", "")));
