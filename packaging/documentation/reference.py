@@ -1,6 +1,7 @@
 """The header as Markdown for the site: a page for each section."""
 
 import re
+from functools import cache
 
 from . import header, manual
 from .examples import example_of
@@ -49,9 +50,16 @@ def index_of(sections: list[Section], targets: dict[str, str]) -> str:
     return "\n".join(lines) + "\n"
 
 
+@cache
+def entries() -> dict[str, str]:
+    """The entry of each name of the header: its page in the reference's folder, and its anchor."""
+    belongs = by_section(header.declarations())
+    return {member.name: f"{section.page}.md#{member.name.lower()}" for section, members in belongs.items() for member in members}
+
+
 def pages() -> dict[str, str]:
     """The text of each page, by its path on the site."""
     belongs = by_section(header.declarations())
-    targets = {member.name: f"{section.page}.md#{member.name.lower()}" for section, members in belongs.items() for member in members}
+    targets = entries()
     texts = {f"reference/{section.page}.md": page_of(section, members, targets) for section, members in belongs.items()}
     return {INDEX: index_of(list(belongs), targets)} | texts

@@ -10,7 +10,7 @@ from .header import ROOT
 FOLDER = "docs/examples"
 # The label of each tab and the suffix of its file, which is also a name of the language for Pygments.
 LANGUAGES = {"C": "c", "C++": "cpp", "Python": "py", "Go": "go", "Ruby": "rb"}
-EXCERPT = re.compile(rf"^<!-- from: {FOLDER}/(?P<name>[\w-]+)/main\.\w+ -->\n```\w+\n(?s:.*?)^```\n\n?", re.MULTILINE)
+EXCERPT = re.compile(rf"^<!-- from: {FOLDER}/(?P<name>[\w-]+)/main\.(?P<suffix>\w+) -->\n```\w+\n(?s:.*?)^```\n\n?", re.MULTILINE)
 
 
 def links_of(name: str, page: str) -> str:
@@ -27,8 +27,14 @@ def tabs_of(name: str) -> str:
     return "\n".join([*tabs, f"It prints:\n\n```text\n{(folder / 'output.txt').read_text()}```\n"])
 
 
+def excerpts_for_tabs(text: str) -> list[re.Match[str]]:
+    """A page that shows an example in several languages, as the README does, keeps those excerpts and needs no tabs."""
+    excerpts = list(EXCERPT.finditer(text))
+    return [one for one in excerpts if all(other["suffix"] == one["suffix"] for other in excerpts if other["name"] == one["name"])]
+
+
 def with_tabs(text: str, page: str) -> str:
     """Replaces each excerpt of an example, and its links, by the complete programs."""
-    for excerpt in EXCERPT.finditer(text):
+    for excerpt in excerpts_for_tabs(text):
         text = text.replace(excerpt[0] + links_of(excerpt["name"], page), tabs_of(excerpt["name"]))
     return text

@@ -37,7 +37,7 @@ def check_complete() -> Iterator[str]:
 def check_links(file: str) -> Iterator[str]:
     """Without exactly these links, the site would have no tabs."""
     text = (ROOT / file).read_text()
-    for excerpt in tabs.EXCERPT.finditer(text):
+    for excerpt in tabs.excerpts_for_tabs(text):
         links = tabs.links_of(excerpt["name"], file)
         if not text.startswith(links, excerpt.end()):
             yield f"{file}: after the excerpt of {excerpt['name']}, write these lines:\n{links}"

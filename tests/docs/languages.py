@@ -34,7 +34,7 @@ def check_excerpt(block):
     source = ROOT / block.marks["from"]
     if not source.is_file():
         yield f"{block.place}: there is no {block.marks['from']}."
-    elif not any(textwrap.indent(block.text.strip("\n"), indent) in source.read_text() for indent in ("", "    ")):
+    elif not any(textwrap.indent(block.text.strip("\n"), indent) in source.read_text() for indent in ("", "    ", "\t")):
         yield f"{block.place}: this is not what {block.marks['from']} says."
 
 
