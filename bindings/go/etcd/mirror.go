@@ -123,8 +123,8 @@ func (m *Mirror) Replacements() int64 {
 	return int64(C.etcd_mirror_replacements(m.handle.acquire()))
 }
 
-// Age is the time since the mirror was last known to be current, which stays below 5 s while it is connected. ok is false before
-// the first state and after Close.
+// Age is the time since the mirror was last known to be current, which stays below Config.MaxMirrorAge while it is connected.
+// ok is false before the first state and after Close.
 func (m *Mirror) Age() (age time.Duration, ok bool) {
 	defer m.handle.release()
 	age = duration(C.etcd_mirror_age_ms(m.handle.acquire()))
