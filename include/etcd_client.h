@@ -1793,11 +1793,11 @@ etcd_status etcd_config_set_new_keys_as_set(struct etcd_config *config,
                                             int on);
 
 /**
- * Names the cluster that the client is for, by the id that etcd_kv_response_cluster_id returns and that
- * `etcdctl endpoint status -w json` shows in decimal. As text, the setting cluster_id takes it in hexadecimal.
- * A server with another id, such as a member that has lost its data, then gets
- * no write and no response of it is used, even if it is the only endpoint. A call that finds no other server fails with
- * ETCD_ERR_CLUSTER, and its list names both ids. The check costs each new connection a round trip.
+ * Names the cluster that the client is for, by the id that etcd_kv_response_cluster_id returns and that `etcdctl
+ * endpoint status -w json` shows in decimal. As text, the setting cluster_id takes it in hexadecimal. A server with
+ * another id, such as a member that has lost its data, then gets no write and no response of it is used, even if it is
+ * the only endpoint. A call that finds no other server fails with ETCD_ERR_CLUSTER, and its list names both ids. The
+ * check costs each new connection a round trip.
  *
  * A server that reports no id, such as etcd's grpc-proxy, is accepted, and a call that names its server is not checked.
  * A restore can change the id. Default: 0, with which the client takes the cluster that most endpoints belong to.
