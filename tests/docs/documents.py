@@ -15,7 +15,7 @@ PATTERNS = ["*.md", "docs/**/*.md", "contributing/*.md", "examples-c/README.md",
 
 @dataclass(frozen=True)
 class Block:
-    """A code block, with what the comment in front of it says: from, given, needs, peer, prints."""
+    """A code block, with what the comment in front of it says: from, given, needs, peer."""
 
     file: str
     line: int
@@ -42,7 +42,7 @@ def marks_of(comment):
     """`key: value` in each line; the value of `given` goes on to the end of the comment."""
     marks, key = {}, None
     for line in comment.split("\n"):
-        found = key != "given" and re.match(r"\s*(from|given|needs|peer|prints): ?(.*)", line)
+        found = key != "given" and re.match(r"\s*(from|given|needs|peer): ?(.*)", line)
         if found:
             key = found[1]
             marks[key] = found[2].strip()

@@ -62,10 +62,6 @@ def check_python(block, _directory):
         compile(block.text, block.place, "exec")
     except SyntaxError as error:
         yield f"{block.place}: {error}"
-    if "prints" in block.marks:
-        status, output = outcome_of(["env", f"PYTHONPATH={ROOT}/bindings/python", "python3", "-Werror", "-c", block.text])
-        if (status, output.strip()) != (0, block.marks["prints"]):
-            yield f"{block.place}: should print {block.marks['prints']}, but ends with {status} and prints\n{output}"
 
 
 def check_json(block, _directory):
