@@ -1,4 +1,4 @@
-/* Sets /foo to bar and reads it back. ETCD_ENDPOINTS says where the cluster is. */
+/* Sets /foo to bar and reads it back. ETCDCTL_ENDPOINTS or ETCD_ENDPOINTS says where the cluster is. */
 #include <etcd_client.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -142,7 +142,7 @@ impl KvRequest {
 
 #[cold]
 fn fence_failed(endpoint: &str) -> Error {
-    let text = format!("the lock is no longer held at {endpoint}, so nothing was changed; acquire it again");
+    let text = format!("the lock is no longer held, so {endpoint} has changed nothing; acquire it again");
     Error::new(Status::LeaseLost, text).at(endpoint)
 }
 
