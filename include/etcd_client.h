@@ -34,7 +34,7 @@
  *
  * A complete program: cc quickstart.c $(pkg-config --cflags --libs etcd_client)
  *
- *     // Sets /foo to bar and reads it back. ETCD_ENDPOINTS says where the cluster is.
+ *     // Sets /foo to bar and reads it back. ETCDCTL_ENDPOINTS or ETCD_ENDPOINTS says where the cluster is.
  *     #include <etcd_client.h>
  *     #include <stdio.h>
  *     #include <stdlib.h>
@@ -6282,9 +6282,9 @@ ETCD_API void etcd_registration_free(struct etcd_registration *registration);
  * value.
  *
  * The locks of a client send up to 32 requests at a time, and send one again if its member fails. If etcd has not
- * confirmed the entry within the client's request timeout, the call fails with ETCD_ERR_CLUSTER. After that, a waiter
- * keeps its place while endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that, even past
- * its deadline, and then leaves it to the background thread.
+ * confirmed the entry within the client's request timeout, the call fails with ETCD_ERR_CLUSTER, unless the client
+ * waits for ready. After that, a waiter keeps its place while endpoints fail. A call that fails removes its entry. It
+ * waits up to 250 ms for that, even past its deadline, and then leaves it to the background thread.
  *
  * ETCD_ERR_INVALID_ARGUMENT: session or lock is NULL, or name is empty, ends in a slash or is longer than 64 KiB.
  * ETCD_ERR_LEASE_LOST: the session has ended, or somebody deleted the waiter's entry.
@@ -6415,7 +6415,8 @@ struct etcd_future *etcd_client_try_lock_async(struct etcd_client *client,
  * is the oldest writer's key-value.
  *
  * A reader's key is the name, "/shared-", the lease in hexadecimal, a dash and a number. Every key below the name that does
- * not begin like that counts as a writer's. A reader joins the queue when the earlier writers of its session have.
+ * not begin like that counts as a writer's. A reader joins the queue only after the earlier writers of its session have
+ * joined it.
  *
  * After etcd_session_resume, each reader takes over one entry of the lease's former readers, the oldest first. When that
  * oldest one is given up, the library removes those that no reader has taken over. The session's first call on a name
