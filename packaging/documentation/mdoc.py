@@ -16,6 +16,8 @@ def escape(text):
 def argument(text):
     """An argument of a macro, which may have spaces."""
     text = text.replace("\\", "\\e").replace('"', "\\(dq")
+    if len(text) == 1 and text in "([|.,:;)]?!":  # mdoc would take it for punctuation
+        return "\\&" + text
     return f'"{text}"' if " " in text or not text else text
 
 
