@@ -142,7 +142,10 @@ impl Exchange {
             }
             Err(AttemptError::Refused(refusal)) if refusal.message.contains("authentication failed") => {
                 let refusal = self.name_user(refusal, attempt);
-                attempt.api.state.logins.store_wrong_password(self, &refusal);
+                // The password may have been changed while the refusal was on its way, or while this process stood still.
+                if !self.is_overdue() && clock::since(sent_at) < self.limit {
+                    attempt.api.state.logins.store_wrong_password(self, &refusal);
+                }
                 return Err(AttemptError::Refused(refusal));
             }
             response => response?,

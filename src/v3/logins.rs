@@ -240,10 +240,6 @@ impl Logins {
     }
 
     pub(super) fn store_wrong_password(&self, exchange: &Exchange, refusal: &Refusal) {
-        // The password may have been changed while the refusal was on its way.
-        if exchange.is_overdue() {
-            return;
-        }
         self.change(exchange, |user| {
             user.wrong_password = Some((refusal.clone(), clock::now() + user.pauses.next_pause()));
         });

@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_refused_password_is_read_after_a_pause,
     racing_renewals_keep_ending_the_connections_of_calls,
     a_status_names_a_stray_member_after_a_sync,
     a_get_joins_a_request_that_has_left,
