@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    the_first_renewal_of_a_short_session_needs_five_long_round_trips,
     a_refused_password_is_read_after_a_pause,
     racing_renewals_keep_ending_the_connections_of_calls,
     a_status_names_a_stray_member_after_a_sync,

@@ -25,10 +25,13 @@ struct Contender<'a> {
     reads_percent: u64,
     limits: Limits,
     session: Option<Rc<Session>>,
+    /// When it last asked for a new session.
+    opened_at: Duration,
 }
 
 pub(super) fn run(program: &Program, ttl_s: i64, hold_ms: u64, reads_percent: u64, limits: Limits) {
-    let mut contender = Contender { program, ttl_ms: 1000 * ttl_s, reads_percent, limits, session: None };
+    let mut contender =
+        Contender { program, ttl_ms: 1000 * ttl_s, reads_percent, limits, session: None, opened_at: Duration::ZERO };
     program.shared.effort.borrow_mut().long_lived += 1;
     while program.pause_writes(400) {
         let flags = contender.choose_flags();
@@ -60,6 +63,9 @@ impl Contender<'_> {
     fn acquire(&mut self, flags: i32) -> Option<(Rc<Lock>, bool)> {
         let (program, ttl_ms, choice) = (self.program, self.ttl_ms, self.program.below(8));
         let session = if choice < 6 { Some(self.session()?) } else { None };
+        if session.is_none() {
+            self.opened_at = machine::now();
+        }
         let (limit, asked, client) = (program.limit(self.limits), Asked::now(program.etcd()), &program.client);
         let acquired = match &session {
             Some(session) if choice == 0 => program
@@ -97,7 +103,7 @@ impl Contender<'_> {
     }
 
     fn set_session(&mut self, session: Option<Session>) {
-        self.session = session.map(Rc::new);
+        (self.session, self.opened_at) = (session.map(Rc::new), machine::now());
         self.session.iter().for_each(|session| self.program.shared.holders.add_session(self.program.host(), session));
     }
 
@@ -132,11 +138,12 @@ impl Contender<'_> {
         }
     }
 
-    /// A new leader, as after a transfer, is no fault, but a session may have to connect again for it.
+    /// A new leader, as after a transfer, is no fault, but a session may have to connect again for it. So does its first renewal.
     fn report_loss(&self, lock: &Lock) {
         let (program, ttl_ms) = (self.program, self.ttl_ms.unsigned_abs());
-        let has_new_leader = machine::now() < program.etcd().cluster().elected_at + Duration::from_millis(2 * ttl_ms);
-        match has_new_leader && ttl_ms < MIN_ROUND_TRIPS_IN_TTL * program.lasting_round_trip_ms() {
+        let connects_from = program.etcd().cluster().elected_at.max(self.opened_at);
+        let has_to_connect = machine::now() < connects_from + Duration::from_millis(2 * ttl_ms);
+        match has_to_connect && ttl_ms < MIN_ROUND_TRIPS_IN_TTL * program.lasting_round_trip_ms() {
             true => program.judge().except(Exception::TtlIsTooShortForLink),
             false => program.report(Check::NeedlessLoss, format_args!("the lock of revision {}", lock.revision())),
         }
