@@ -138,11 +138,12 @@ impl Contender<'_> {
         }
     }
 
-    /// A new leader, as after a transfer, is no fault, but a session may have to connect again for it. So does its first renewal.
+    /// A session also has to connect without a fault: for its first renewal, for a new leader, and if connections age.
     fn report_loss(&self, lock: &Lock) {
         let (program, ttl_ms) = (self.program, self.ttl_ms.unsigned_abs());
         let connects_from = program.etcd().cluster().elected_at.max(self.opened_at);
-        let has_to_connect = machine::now() < connects_from + Duration::from_millis(2 * ttl_ms);
+        let has_to_connect = program.shared.schedule.setup.rules.max_age_ms.is_some()
+            || machine::now() < connects_from + Duration::from_millis(2 * ttl_ms);
         match has_to_connect && ttl_ms < MIN_ROUND_TRIPS_IN_TTL * program.lasting_round_trip_ms() {
             true => program.judge().except(Exception::TtlIsTooShortForLink),
             false => program.report(Check::NeedlessLoss, format_args!("the lock of revision {}", lock.revision())),
