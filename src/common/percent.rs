@@ -47,7 +47,7 @@ pub fn utf8<'a>(argument: &str, bytes: &'a [u8]) -> Result<&'a str> {
     std::str::from_utf8(bytes).map_err(|error| {
         let offset = error.valid_up_to();
         let byte = bytes.get(offset).copied().unwrap_or(0);
-        let why = format_args!(
+        let why = format!(
             "is not UTF-8: byte 0x{byte:02x} at offset {offset}; etcd v2 would replace it silently, so encode binary data, for example as base64"
         );
         Error::invalid_argument(argument, why)

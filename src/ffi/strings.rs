@@ -48,7 +48,7 @@ pub unsafe fn optional_text<'a>(argument: &str, text: *const c_char) -> Result<O
     // SAFETY: the caller guarantees that a non-NULL string is NUL-terminated.
     let bytes = unsafe { CStr::from_ptr(text) }.to_bytes();
     if bytes.len() > MAX_TEXT {
-        let why = format_args!("has {} bytes, which is more than the {MAX_TEXT} that are accepted", bytes.len());
+        let why = format!("has {} bytes, which is more than the {MAX_TEXT} that are accepted", bytes.len());
         return Err(Error::invalid_argument(argument, why));
     }
     percent::utf8(argument, bytes).map(Some)
@@ -74,7 +74,7 @@ pub unsafe fn bytes<'a>(argument: &str, bytes: *const c_char, len: usize) -> Res
                        a prefix with the option «_set_prefix»";
             return Err(Error::invalid_argument(argument, why));
         }
-        let why = format_args!("a length of {len} bytes is more than the {MAX_BYTES} that are accepted");
+        let why = format!("a length of {len} bytes is more than the {MAX_BYTES} that are accepted");
         return Err(Error::invalid_argument(argument, why));
     }
     if let Some(bytes) = up_to_nul {

@@ -40,7 +40,7 @@ impl ProxySetting {
         if ["https://", "socks4://", "socks4a://", "socks5://", "socks5h://"].iter().any(|other| url.starts_with(other))
         {
             let shown = without_userinfo(url);
-            let why = format_args!("'{shown}': a proxy is reached by http alone; write it as http://host:port");
+            let why = format!("'{shown}': a proxy is reached by http alone; write it as http://host:port");
             return Err(Error::invalid_argument("url", why));
         }
         let endpoint = Url::parse(url).map_err(|why| Error::invalid_argument("url", why))?;

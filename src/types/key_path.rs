@@ -11,7 +11,7 @@ pub const MAX_PATH_BYTES: usize = 60_000;
 pub fn encoded(argument: &str, prefix: &str, key: &str) -> Result<String> {
     // Reject an oversized key before allocating for it.
     if key.len() > MAX_PATH_BYTES {
-        let why = format_args!("has {} bytes; at most {MAX_PATH_BYTES} can be sent", key.len());
+        let why = format!("has {} bytes; at most {MAX_PATH_BYTES} can be sent", key.len());
         return Err(Error::invalid_argument(argument, why));
     }
     let mut path = Vec::with_capacity(prefix.len() + key.len() + 8);
@@ -33,7 +33,7 @@ pub fn encoded(argument: &str, prefix: &str, key: &str) -> Result<String> {
         path.push(b'/');
     }
     if path.len() > MAX_PATH_BYTES {
-        let why = format_args!("has {} bytes as a URL path; at most {MAX_PATH_BYTES} can be sent", path.len());
+        let why = format!("has {} bytes as a URL path; at most {MAX_PATH_BYTES} can be sent", path.len());
         return Err(Error::invalid_argument(argument, why));
     }
     Ok(percent::ascii(path))

@@ -16,7 +16,7 @@ pub fn path(argument: &str, collection: &str, name: &str) -> Result<String> {
         return Err(too_long(argument, name.len()));
     }
     if name.contains('/') || matches!(name, "." | "..") {
-        let why = format_args!("'{name}' cannot be said in a URL: etcd takes it for a path; use one without '/'");
+        let why = format!("'{name}' cannot be said in a URL: etcd takes it for a path; use one without '/'");
         return Err(Error::invalid_argument(argument, why));
     }
     let mut path = format!("{collection}/");

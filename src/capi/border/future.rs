@@ -132,7 +132,7 @@ impl FutureHandle {
         let with_outcome = |error: Error| error.with_outcome(self.call.outcome_if_lost());
         self.reject_if_inherited().map_err(with_outcome)?;
         if wanted.is_some_and(|wanted| wanted != self.kind) {
-            let why = format_args!("take the result of this call with {}", take_function(self.kind));
+            let why = format!("take the result of this call with {}", take_function(self.kind));
             return Err(with_outcome(Error::invalid_argument("future", why)));
         }
         match self.call.result.take() {

@@ -222,7 +222,7 @@ impl KeyRange {
     pub fn from_v2(root: &str, prefix: &str) -> Result<KeyRange> {
         let prefix = if prefix == "*" && !root.is_empty() { "/*" } else { prefix };
         if !root.is_empty() && !prefix.starts_with('/') {
-            let why = format_args!("'{prefix}' does not begin with '/', and no key below the root {root} is like that");
+            let why = format!("'{prefix}' does not begin with '/', and no key below the root {root} is like that");
             return Err(Error::invalid_argument("prefixes", why));
         }
         Ok(match prefix.strip_suffix('*') {

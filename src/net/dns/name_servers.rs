@@ -104,7 +104,7 @@ impl NameServers {
 fn parse_address(text: &str) -> Result<SocketAddr> {
     let bare = || text.parse::<IpAddr>().map(|address| SocketAddr::new(address, DNS_PORT));
     text.parse().or_else(|_| bare()).map_err(|_| {
-        let why = format_args!("'{text}' is no address; write it as 127.0.0.1:53, 127.0.0.1 or [::1]:53");
+        let why = format!("'{text}' is no address; write it as 127.0.0.1:53, 127.0.0.1 or [::1]:53");
         Error::invalid_argument("name_servers", why)
     })
 }

@@ -314,10 +314,8 @@ fn write_head(
     headers: &ExtraHeaders,
 ) -> Result<()> {
     if target.path_and_query.len() > MAX_TARGET_BYTES {
-        let why = format_args!(
-            "gives a request that HTTP cannot carry: its target has {} bytes",
-            target.path_and_query.len()
-        );
+        let why =
+            format!("gives a request that HTTP cannot carry: its target has {} bytes", target.path_and_query.len());
         return Err(Error::invalid_argument("key", why));
     }
     let mut push = |parts: &[&str]| parts.iter().for_each(|part| outgoing.extend_from_slice(part.as_bytes()));

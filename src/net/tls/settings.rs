@@ -197,7 +197,7 @@ impl TlsSettings {
 /// Checks the size and the available memory first, because the parsing libraries abort if an allocation fails.
 fn check_size(argument: &str, text: &[u8]) -> Result<()> {
     if text.len() > pem::MAX_BYTES {
-        let why = format_args!("has {} bytes, which is more than the {} that are accepted", text.len(), pem::MAX_BYTES);
+        let why = format!("has {} bytes, which is more than the {} that are accepted", text.len(), pem::MAX_BYTES);
         return Err(Error::invalid_argument(argument, why));
     }
     memory::check_available(text.len().saturating_mul(4), "certificates and keys")

@@ -203,7 +203,7 @@ impl WatchSettings {
 
 fn positive(revision: i64) -> Result<i64> {
     if revision <= 0 {
-        let why = format_args!("is {revision}, but must be positive; omit it to watch from now on");
+        let why = format!("is {revision}, but must be positive; omit it to watch from now on");
         return Err(Error::invalid_argument("revision", why));
     }
     Ok(revision)

@@ -106,7 +106,7 @@ fn check_depth(argument: &str, prefix: &str, path: &str) -> Result<()> {
     if depth < MAX_DEPTH {
         return Ok(());
     }
-    let why = format_args!("has {depth} levels; listings can show {} at most", MAX_DEPTH - 1);
+    let why = format!("has {depth} levels; listings can show {} at most", MAX_DEPTH - 1);
     Err(Error::invalid_argument(argument, why))
 }
 

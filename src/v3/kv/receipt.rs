@@ -22,8 +22,7 @@ impl KvRequest {
             return Ok(self);
         };
         if self.nesting > MAX_NESTING {
-            let why =
-                format_args!("with receipts, transactions nest at most {MAX_NESTING} levels deep; use fewer levels");
+            let why = format!("with receipts, transactions nest at most {MAX_NESTING} levels deep; use fewer levels");
             return Err(Error::invalid_argument("txn", why));
         }
         memory::check_available(self.steps.saturating_mul(STEP_SIZE), "a transaction")?;
