@@ -23,27 +23,26 @@ type LockOptions struct {
 	Value  string        // what Holder and Observe show, such as a leader's address
 	TTL    time.Duration // by which the lock may outlast the process; 0: 60 s
 	NoWait bool          // fail with ErrLocked if the lock is held, or for a reader if a writer holds it or waits for it
-	Shared bool          // ask as a reader
-}
-
-func (options *LockOptions) flags() (flags C.etcd_lock_flags) {
-	if options.NoWait {
-		flags |= C.ETCD_LOCK_NO_WAIT
-	}
-	if options.Shared {
-		flags |= C.ETCD_LOCK_SHARED
-	}
-	return flags
 }
 
 // Lock waits for a lock, with a session of its own. Waiters are served in order. ctx limits only this call, and a call that fails
 // holds nothing.
-//
-// With LockOptions.Shared, it asks as a reader. Readers hold the lock together, and wait only for the writers that asked before
-// them. There is no upgrade: a reader that also asks as a writer waits for itself.
 func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (lock *Lock, err error) {
+	return c.acquireLock(ctx, name, options, 0)
+}
+
+// LockShared is like Lock, but asks as a reader. Readers hold the lock together, and wait only for the writers that asked before
+// them. There is no upgrade: a reader that also asks as a writer waits for itself.
+func (c *Client) LockShared(ctx context.Context, name string, options *LockOptions) (*Lock, error) {
+	return c.acquireLock(ctx, name, options, C.ETCD_LOCK_SHARED)
+}
+
+func (c *Client) acquireLock(ctx context.Context, name string, options *LockOptions, flags C.etcd_lock_flags) (lock *Lock, err error) {
 	if options == nil {
 		options = &LockOptions{}
+	}
+	if options.NoWait {
+		flags |= C.ETCD_LOCK_NO_WAIT
 	}
 	var a arguments
 	ttl := a.ttl(options.TTL)
@@ -52,7 +51,7 @@ func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (l
 	}
 	value := options.Value
 	err = c.do(c.waiting(ctx), func(context cContext) cFuture {
-		return C.etcd_client_lock_with_flags_async(c.c, context, borrow(name), size(name), borrow(value), size(value), ttl, options.flags())
+		return C.etcd_client_lock_with_flags_async(c.c, context, borrow(name), size(name), borrow(value), size(value), ttl, flags)
 	}, func(future cFuture, cErr cError) (status C.etcd_status) {
 		lock, status = c.takeLock(future, c.closer, cErr)
 		return status
@@ -64,7 +63,16 @@ func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (l
 // Lock.Context. If the lock was lost, errors.Is matches the result with ErrLeaseLost and the job's error, but never with
 // context.Canceled. Otherwise the result is the job's error, or else that of Unlock.
 func (c *Client) WithLock(ctx context.Context, name string, options *LockOptions, job func(context.Context, *Lock) error) (err error) {
-	lock, err := c.Lock(ctx, name, options)
+	return c.withLock(ctx, name, options, 0, job)
+}
+
+// WithLockShared is like WithLock, but asks as a reader, as LockShared does.
+func (c *Client) WithLockShared(ctx context.Context, name string, options *LockOptions, job func(context.Context, *Lock) error) error {
+	return c.withLock(ctx, name, options, C.ETCD_LOCK_SHARED, job)
+}
+
+func (c *Client) withLock(ctx context.Context, name string, options *LockOptions, flags C.etcd_lock_flags, job func(context.Context, *Lock) error) (err error) {
+	lock, err := c.acquireLock(ctx, name, options, flags)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package etcd_test
 import (
 	"context"
 	"testing"
+	"time"
 
 	"example.org/etcd/etcd"
 )
@@ -11,8 +12,8 @@ func TestV3ReadersHoldTogetherAlsoInOneSession(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
 	session := try(client.NewSession(ctx, 0)).ok(t)
 	for _, reader := range []*etcd.Lock{
-		try(client.Lock(ctx, "job", &etcd.LockOptions{Value: "oldest", Shared: true})).ok(t),
-		try(client.Lock(ctx, "job", &etcd.LockOptions{NoWait: true, Shared: true})).ok(t),
+		try(client.LockShared(ctx, "job", &etcd.LockOptions{Value: "oldest"})).ok(t),
+		try(client.LockShared(ctx, "job", &etcd.LockOptions{NoWait: true})).ok(t),
 		try(session.LockShared(ctx, "job", "")).ok(t),
 		try(session.TryLockShared(ctx, "job", "")).ok(t),
 	} {
@@ -33,7 +34,7 @@ func TestV3AWriterWaitsForReadersAndHoldsBackALaterOne(t *testing.T) {
 	wantEqual(t, string(try(session.TryLockShared(ctx, "job", "")).fails(t, etcd.ErrLocked).Kv.Value), "writer")
 	later := inBackground(func() error { return try(session.LockShared(ctx, "job", "")).err })
 	eventually(t, "the later reader waits", func() bool { return countKeys(t, client) == 4 })
-	try(client.Lock(ctx, "job", &etcd.LockOptions{NoWait: true, Shared: true})).fails(t, etcd.ErrLocked)
+	try(client.LockShared(ctx, "job", &etcd.LockOptions{NoWait: true})).fails(t, etcd.ErrLocked)
 	for _, reader := range readers {
 		wantEqual(t, len(writer), 0)
 		wantError(t, reader.Unlock(ctx), nil)
@@ -46,9 +47,9 @@ func TestV3AWriterWaitsForReadersAndHoldsBackALaterOne(t *testing.T) {
 
 func TestV3TheWritesOfEachReaderAreFenced(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
-	kv, shared := client.KV(), &etcd.LockOptions{Shared: true}
-	kept := try(client.Lock(ctx, "job", shared)).ok(t)
-	err := client.WithLock(ctx, "job", shared, func(held context.Context, lost *etcd.Lock) error {
+	kv := client.KV()
+	kept := try(client.LockShared(ctx, "job", nil)).ok(t)
+	err := client.WithLockShared(ctx, "job", nil, func(held context.Context, lost *etcd.Lock) error {
 		try(kv.Put(ctx, "a", "1", etcd.WithFence(lost))).ok(t)
 		try(kv.Delete(ctx, lost.Key())).ok(t)
 		receive(t, held.Done())
@@ -70,12 +71,19 @@ func TestV3TheHookNamesReadersAsItNamesWriters(t *testing.T) {
 		wantEqual(t, operation, name)
 		wantError(t, asked.ok(t).Unlock(ctx), nil)
 	}
-	for _, shared := range []bool{false, true} {
-		wantName("client_lock", try(client.Lock(ctx, "job", &etcd.LockOptions{Shared: shared})))
-		wantName("client_try_lock", try(client.Lock(ctx, "job", &etcd.LockOptions{NoWait: true, Shared: shared})))
+	for _, lock := range []func(context.Context, string, *etcd.LockOptions) (*etcd.Lock, error){client.Lock, client.LockShared} {
+		wantName("client_lock", try(lock(ctx, "job", nil)))
+		wantName("client_try_lock", try(lock(ctx, "job", &etcd.LockOptions{NoWait: true})))
 	}
 	wantName("lock_acquire", try(session.Lock(ctx, "job", "")))
 	wantName("lock_acquire", try(session.LockShared(ctx, "job", "")))
 	wantName("lock_try", try(session.TryLock(ctx, "job", "")))
 	wantName("lock_try", try(session.TryLockShared(ctx, "job", "")))
 }
+
+// A program of 0.3.0 may write the options without field names, so they cannot gain a field.
+var _ = etcd.LockOptions(struct {
+	Value  string
+	TTL    time.Duration
+	NoWait bool
+}{})

@@ -85,7 +85,7 @@ func (s *Session) TryLock(ctx context.Context, name, value string) (*Lock, error
 	return s.lock(ctx, name, value, C.ETCD_LOCK_NO_WAIT)
 }
 
-// LockShared is like Lock, but asks as a reader, as LockOptions.Shared does. Goroutines that share a session can read together.
+// LockShared is like Lock, but asks as a reader, as Client.LockShared does. Goroutines that share a session can read together.
 func (s *Session) LockShared(ctx context.Context, name, value string) (*Lock, error) {
 	return s.lock(s.handle.client.waiting(ctx), name, value, C.ETCD_LOCK_SHARED)
 }
