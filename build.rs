@@ -127,6 +127,7 @@ const SECTIONS: &[&str] = &[
     "recipes/session",
     "recipes/registration",
     "recipes/lock",
+    "recipes/lock_fence",
     "recipes/mirror",
     "recipes/stm",
 ];

@@ -6405,8 +6405,8 @@ struct etcd_future *etcd_client_try_lock_async(struct etcd_client *client,
                                                int64_t ttl_ms);
 
 /**
- * etcd_lock_acquire, or with ETCD_LOCK_NO_WAIT etcd_lock_try, under which names hooks and metrics show it. The caller frees
- * the lock with etcd_lock_free.
+ * Acquires a lock as `flags` say. Without flags it is etcd_lock_acquire, and with ETCD_LOCK_NO_WAIT it is etcd_lock_try.
+ * Hooks and metrics show it under those two names. The caller frees the lock with etcd_lock_free.
  *
  * With ETCD_LOCK_SHARED, the call asks as a reader; every other call asks as a writer. A reader waits only for the writers
  * that asked before it, and a writer for everybody before it. Threads that share a session can read together. There is
@@ -6585,9 +6585,9 @@ ETCD_API struct etcd_context *etcd_lock_context(const struct etcd_lock *lock, co
 ETCD_API void etcd_lock_free(struct etcd_lock *lock);
 
 /**
- * Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Of
- * several readers it has the oldest. Its count includes all holders and waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
- * threads are as for etcd_kv_get.
+ * Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. If
+ * several readers hold it, that is the one who asked first. The response's count includes all holders and waiters.
+ * `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and threads are as for etcd_kv_get.
  *
  * Statuses as for etcd_kv_get, and:
  * ETCD_ERR_INVALID_ARGUMENT: name is empty, ends in a slash or is longer than 64 KiB.

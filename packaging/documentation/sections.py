@@ -100,7 +100,10 @@ SECTIONS = [
         "etcd_maintenance_status", "Maintenance", "status, alarms, defragmentation, leadership, downgrades and snapshots",
         files="admin/maintenance.rs admin/member_status.rs", names="etcd_alarm_type",
     ),
-    Section("etcd_lock_acquire", "Locks and leaders", "let one process at a time do something", files="recipes/lock.rs"),
+    Section(
+        "etcd_lock_acquire", "Locks and leaders", "let one process at a time do something",
+        files="recipes/lock.rs recipes/lock_fence.rs",
+    ),
     Section(
         "etcd_auth_enable", "Authentication", "switch users and passwords on and off",
         names="etcd_auth_(enable|disable|status|revision)",

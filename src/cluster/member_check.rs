@@ -35,7 +35,7 @@ pub trait Probe: Send + Sync {
         timeout: Duration,
     ) -> BoxFuture<'a, Result<u64, Error>>;
 
-    /// Like `read_with_quorum`, but without a password or token, so that it costs the member little and changes no login.
+    /// Like `read_with_quorum`, but etcd checks no password or token for it, so it costs little and changes no login.
     fn is_well<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint, timeout: Duration) -> BoxFuture<'a, bool>;
 
     /// Whether the member serves the APIs that the client uses, and accepts its login.

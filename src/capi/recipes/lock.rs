@@ -1,4 +1,4 @@
-//! Locks: acquiring, holding and observing them, and fenced writes, which happen only while a lock is held.
+//! Locks: acquiring, holding and observing them.
 
 use std::ffi::{CStr, c_char};
 use std::ptr;
@@ -11,12 +11,10 @@ use crate::capi::border::client_handle::{ClientHandle, Finished};
 use crate::capi::border::context::etcd_context;
 use crate::capi::border::error::etcd_error;
 use crate::capi::border::future::etcd_future;
-use crate::capi::border::{builder, call, future, guard};
+use crate::capi::border::{call, future, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::kv::response;
 use crate::capi::kv::response::etcd_kv_response;
-use crate::capi::kv::txn::etcd_kv_txn;
-use crate::capi::kv::write_options::{etcd_kv_delete_options, etcd_kv_put_options};
 use crate::capi::status::etcd_status;
 use crate::client::call::Call;
 use crate::common::error::{Error, Result};
@@ -24,7 +22,6 @@ use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
 use crate::recipes::lock;
 use crate::recipes::lock::{Access, Acquisition, Lock, Mode, OwnedLock, Owner};
-use crate::types::kv::txn::Fence;
 use crate::types::value::Kind;
 
 /// How to ask for a lock: 0, or ETCD_LOCK_SHARED and ETCD_LOCK_NO_WAIT combined with `|`.
@@ -238,8 +235,8 @@ pub unsafe extern "C" fn etcd_client_try_lock_async(
     etcd_client_lock_with_flags_async(client, context, name, name_len, value, value_len, ttl_ms, ETCD_LOCK_NO_WAIT)
 }
 
-/// etcd_lock_acquire, or with ETCD_LOCK_NO_WAIT etcd_lock_try, under which names hooks and metrics show it. The caller frees
-/// the lock with etcd_lock_free.
+/// Acquires a lock as `flags` say. Without flags it is etcd_lock_acquire, and with ETCD_LOCK_NO_WAIT it is etcd_lock_try.
+/// Hooks and metrics show it under those two names. The caller frees the lock with etcd_lock_free.
 ///
 /// With ETCD_LOCK_SHARED, the call asks as a reader; every other call asks as a writer. A reader waits only for the writers
 /// that asked before it, and a writer for everybody before it. Threads that share a session can read together. There is
@@ -501,9 +498,9 @@ pub unsafe extern "C" fn etcd_lock_free(lock: *mut etcd_lock) {
     guard::free(lock)
 }
 
-/// Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Of
-/// several readers it has the oldest. Its count includes all holders and waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
-/// threads are as for etcd_kv_get.
+/// Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. If
+/// several readers hold it, that is the one who asked first. The response's count includes all holders and waiters.
+/// `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and threads are as for etcd_kv_get.
 ///
 /// Statuses as for etcd_kv_get, and:
 /// ETCD_ERR_INVALID_ARGUMENT: name is empty, ends in a slash or is longer than 64 KiB.
@@ -567,55 +564,4 @@ pub unsafe extern "C" fn etcd_lock_observe_async(
     call::start(c"lock_observe", client, context, |_| {
         lock::observe_holder(strings::bytes("name", name, name_len)?, known_revision)
     })
-}
-
-/// None for NULL.
-pub(super) unsafe fn optional_fence(lock: *const etcd_lock) -> Result<Option<Fence>> {
-    guard::optional("lock", lock)?.map(|handle| handle.lock.0.fence()).transpose()
-}
-
-unsafe fn set(fence: &mut Option<Fence>, lock: *const etcd_lock) -> Result<()> {
-    *fence = Some(guard::required("lock", lock)?.lock.0.fence()?);
-    Ok(())
-}
-
-/// Fences the put: it happens only if `lock` is still held in the store, whatever the client believes. Otherwise the
-/// call returns ETCD_ERR_LEASE_LOST and changes nothing. The options copy the lock's key and revision, and do not keep
-/// it held. A second call replaces the lock. An operation of a transaction refuses this option; use
-/// etcd_kv_txn_set_lock.
-///
-/// ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
-/// ETCD_ERR_CLOSED: the lock's session is detached. Options that were fenced before still work while its key exists.
-/// ETCD_ERR_NO_MEMORY: out of memory for the copy.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_kv_put_options_set_lock(
-    options: *mut etcd_kv_put_options,
-    lock: *const etcd_lock,
-) -> etcd_status {
-    builder::change(options, "«etcd_kv_put_options_set_lock»", |options| set(&mut options.fence, lock))
-}
-
-/// Fences the delete; see etcd_kv_put_options_set_lock.
-///
-/// ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
-/// ETCD_ERR_CLOSED: the lock's session is detached.
-/// ETCD_ERR_NO_MEMORY: out of memory for the copy.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_kv_delete_options_set_lock(
-    options: *mut etcd_kv_delete_options,
-    lock: *const etcd_lock,
-) -> etcd_status {
-    builder::change(options, "«etcd_kv_delete_options_set_lock»", |options| set(&mut options.fence, lock))
-}
-
-/// Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
-/// etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
-/// operation against etcd's default limit. A fenced transaction cannot be nested.
-///
-/// ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
-/// ETCD_ERR_CLOSED: the lock's session is detached.
-/// ETCD_ERR_NO_MEMORY: out of memory for the copy.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_kv_txn_set_lock(txn: *mut etcd_kv_txn, lock: *const etcd_lock) -> etcd_status {
-    builder::change(txn, "«etcd_kv_txn_set_lock»", |txn| set(&mut txn.fence, lock))
 }

@@ -5,6 +5,7 @@
 //! Start reading at `session.rs`, on which locks are built.
 
 pub mod lock;
+pub mod lock_fence;
 pub mod mirror;
 pub mod registration;
 pub mod session;

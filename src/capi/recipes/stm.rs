@@ -4,7 +4,8 @@ use std::ffi::{c_char, c_void};
 use std::ptr;
 use std::sync::Arc;
 
-use super::lock::{etcd_lock, optional_fence};
+use super::lock::etcd_lock;
+use super::lock_fence::optional_fence;
 use crate::capi::border::call::Subject;
 use crate::capi::border::client_handle::{ClientHandle, Finished};
 use crate::capi::border::context::etcd_context;

@@ -277,7 +277,10 @@ fn explain(session: &Session, error: Error) -> Error {
     }
     match session.handle_hold().ended() {
         None => error,
-        Some(end @ End::Lost(_)) => end.error().with_outcome(error.outcome()),
+        Some(End::Lost(loss)) => {
+            let text = format!("{}, so the session was lost; ask for the lock again with a new one", loss.cause());
+            Error::new(Status::LeaseLost, text).with_outcome(error.outcome())
+        }
         Some(_) => Error::new(Status::Closed, "the session was freed, closed or detached during the call")
             .with_outcome(error.outcome()),
     }

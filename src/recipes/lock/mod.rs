@@ -54,7 +54,7 @@ pub struct Lock {
     revision: i64,
     /// Where an entry that this one had to wait for may have existed. A restore can bring that back.
     rivals: Vec<Section>,
-    /// Of a reader: the writers that it has seen before it last.
+    /// For a reader's fence: the last few writers that it waited for.
     awaited: Vec<KeyValue>,
     /// Ends with the session, or when the lock is freed. That interrupts the calls on the lock.
     handle: Hold,

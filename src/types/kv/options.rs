@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::range::{RangeEnd, UNBOUNDED};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
+use crate::common::status::Status;
 use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
 use crate::types::lease::ttl_seconds;
 
@@ -203,8 +204,9 @@ impl WatchSettings {
 
 fn positive(revision: i64) -> Result<i64> {
     if revision <= 0 {
-        let why = format!("is {revision}, but must be positive; omit it to watch from now on");
-        return Err(Error::invalid_argument("revision", why));
+        let text =
+            format!("{revision} is not a revision; the first is 1, and without this option the watch starts now");
+        return Err(Error::new(Status::InvalidArgument, text));
     }
     Ok(revision)
 }

@@ -46,7 +46,7 @@ class KeyValues(V3Test):
                 self.kv.put("a", **{"value": "1", name: value})
         with self.assertRaises(InvalidArgument):
             self.kv.commit(Txn().put("a", "1").if_("a", "version", "==", 0))
-        with self.assertRaisesRegex(InvalidArgument, "after_revision"):
+        with self.assertRaisesRegex(InvalidArgument, "after_revision.* 0 is not a revision"):
             self.kv.watch("a", after_revision=0)
         self.assertIsNone(self.kv.get("a").kv)
 
