@@ -55,7 +55,7 @@ help-all:
 		[[ $$heading == test* ]] && printf '\nThe parts of make %s\n' $$heading || printf '\nTo %s\n' $$heading; \
 		$(call LIST_TARGETS,$$heading,28); \
 	done
-	@printf '\nSHORT=1 runs the short form of: %s\n' '$(sort sanitize test-async $(subst :short,,$(filter %:short,$(subst +, ,$(QUICK) $(MORE)))))'
+	@printf '\nSHORT=1 runs the short form of: %s\n' '$(sort sanitize test-async test-upgrade $(subst :short,,$(filter %:short,$(subst +, ,$(QUICK) $(MORE)))))'
 
 .PHONY: quickstart
 quickstart: ## use: Run a first C program on a private etcd, or on ETCD_ENDPOINTS

@@ -141,7 +141,7 @@ uninstall: ## use: Remove what `make install` installed, given the same settings
 check-installed: staged ## test-more: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
 	@scripts/install-missing gcc g++ pkg-config --optional cmake meson
 	scripts/check-static-link
-	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC)
+	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC) $(if $(SHORT),short)
 
 .PHONY: check-cinstall
 check-cinstall: $(SHARED) ## release: Compare the tree of `cargo cinstall` with that of `make install`

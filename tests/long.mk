@@ -21,7 +21,7 @@ endif
 .PHONY: test-tls
 test-tls: newest-etcd ## develop: Run the tests with real etcds over TLS, with client certificates and a password
 	ETCD_TEST_TRANSPORT=tls scripts/rust-tests real_etcd $(if $(SHORT),-- \
-		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: $(SHORT_KV) --skip watch_faults::)
+		setting:: reading:: not_served:: auth:: faults:: kv::gets:: kv::writes:: kv::sessions:: kv::watchers:: --skip watch_faults::)
 
 .PHONY: test-v3
 test-v3: test-tools ## develop: Run the tests with real etcds, the examples and etcdc on each of etcd 3.5, 3.6 and 3.7, without the v2 API

@@ -7,14 +7,15 @@ IN_ONE_STEP = $(subst $(EMPTY) ,+,$(strip $1))
 # beside a build of the library, and the strictest have a step of their own. `make test` uses only the debug build.
 QUICK := build-for-test staged-debug \
 	$(call IN_ONE_STEP,test-unit test-calls test-go:short test-python test-ruby:short test-cpp test-c scenarios) test-scripted
-MORE := more-tools $(call IN_ONE_STEP,staged build-for-more upgrade-etcds lint-scripts lint-rust site) staged-debug \
-	$(call IN_ONE_STEP,test-simulation test-generated test-commands) \
-	$(call IN_ONE_STEP,check-released:short check-cpp test-packages:short valgrind:short check-docs check-installed \
-		test-switching test-hosts scenarios-optimised test-examples check-binary test-scarce-memory) \
-	$(call IN_ONE_STEP,test-bindings check-etcdc test-newest-etcd) test-go-switching check-counts \
-	$(call IN_ONE_STEP,test-real-etcd test-other-suites) \
-	$(call IN_ONE_STEP,faults:short test-tls:short test-upgrade:short) test-proxies:short test-deployments:short differential:short
-NIGHTLY := more-tools staged upgrade-etcds advisories check-oldest-rust rustdoc check-cinstall test-old-etcd check-released \
+# CI has 45 minutes on two processors. So a suite runs once here, and its passes with other servers, builds or bindings run at night.
+MORE := more-tools $(call IN_ONE_STEP,staged build-for-more newest-etcd lint-rust) staged-debug \
+	$(call IN_ONE_STEP,test-simulation test-generated test-commands site) lint-scripts:idle check-counts \
+	$(call IN_ONE_STEP,check-released:short test-packages:short test-switching check-docs check-cpp:short valgrind:short \
+		check-installed:short test-bindings:short test-hosts test-examples test-scarce-memory check-binary) \
+	$(call IN_ONE_STEP,test-other-suites test-real-etcd:short check-etcdc test-newest-etcd test-go-switching) \
+	$(call IN_ONE_STEP,faults:short differential:short test-tls:short) test-proxies:short test-deployments:short
+NIGHTLY := more-tools staged upgrade-etcds advisories check-oldest-rust rustdoc check-cinstall check-installed check-cpp \
+	scenarios-optimised test-bindings test-real-etcd test-old-etcd check-released \
 	test-v3 test-upgrade test-tls test-async test-watches test-proxies test-deployments test-counter faults lock-contest differential \
 	simulate fuzz miri sanitize valgrind stress test-go-race test-go-switching-old
 
@@ -74,10 +75,11 @@ test-unit: test-tools ## test: The unit tests, the layers, the header, and the C
 test-scripted: test-tools ## test: The client against scripted servers
 	$(RUST_TESTS) scripted
 
-# The tests of etcd_kv_* without the catalogue, which starts many servers.
-SHORT_KV := kv:: --skip kv::clientv3::
-SHORT_CALLS := locks::queue:: locks::data_format:: cluster:: setting:: creating:: deleting:: comparing:: \
-	reading:: lifetimes:: names:: members:: auth:: watching::a_watch $(SHORT_KV) --skip members::a_leader
+# The catalogue of clientv3 is slow because it starts many servers.
+QUICK_CALLS := locks::queue:: locks::data_format:: cluster:: setting:: creating:: deleting:: comparing:: \
+	reading:: lifetimes:: names:: members:: auth:: watching::a_watch kv::
+SLOW_AMONG_THEM := kv::clientv3:: members::a_leader
+SHORT_CALLS := $(QUICK_CALLS) $(addprefix --skip ,$(SLOW_AMONG_THEM))
 
 .PHONY: test-calls
 test-calls: test-tools ## test: Both APIs on a real etcd, without the tests that kill members
@@ -117,10 +119,10 @@ build-for-more: test-tools ## test-more: Compile the other Rust suites
 	cargo test --quiet --workspace --no-run
 
 .PHONY: newest-etcd upgrade-etcds
-newest-etcd: test-tools
+newest-etcd: test-tools ## test-more: Build the newest etcd
 	@scripts/newest-etcd >/dev/null
 
-upgrade-etcds: newest-etcd ## test-more: Build etcd 3.5, 3.6 and 3.7
+upgrade-etcds: newest-etcd ## develop: Build etcd 3.5, 3.6 and 3.7
 	@$(call FOR_EACH_ETCD,3.6 3.5) done
 
 .PHONY: lint-rust
@@ -155,7 +157,9 @@ CHECK_PACKAGE = env ETCD_TEST_PART="test-$1$${ETCD_TEST_SERVER:+ ETCD_TEST_SERVE
 .PHONY: test-bindings
 test-bindings: staged-debug ## test-more: go vet, Go's README, Ruby with Fiddle, and the three packages on the newest etcd
 	@for check in vet readme old-path; do $(WITH_ETCD) $(call CHECK_PACKAGE,go,$$check); done
+ifndef SHORT
 	@$(WITH_ETCD) $(call CHECK_PACKAGE,ruby,tests-fiddle)
+endif
 	@$(ON_NEWEST_ETCD) for language in go python ruby; do $(call CHECK_PACKAGE,$$language,tests-v3); done
 
 .PHONY: lint-scripts
@@ -177,10 +181,10 @@ site: ## test-more: The site and the manual pages build without a warning
 
 .PHONY: check-cpp
 check-cpp: staged test-tools ## test-more: The C++ header with every compiler and under sanitizers, and its examples
-	@$(WITH_ETCD) scripts/check-cpp "$(STAGE)" more
+	@$(WITH_ETCD) scripts/check-cpp "$(STAGE)" more $(if $(SHORT),short)
 
 .PHONY: scenarios-optimised
-scenarios-optimised: staged test-tools ## test-more: The scenarios in every language, with the optimised library
+scenarios-optimised: staged test-tools ## develop: Run the scenarios in every language with the optimised library
 	@$(WITH_ETCD) scripts/check-scenarios "$(STAGE)"
 
 .PHONY: test-hosts
@@ -209,7 +213,13 @@ test-other-suites: test-tools ## test-more: The Rust suites that no other part n
 
 .PHONY: test-real-etcd
 test-real-etcd: newest-etcd ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
+ifdef SHORT
+	@# What test-calls leaves out.
+	$(RUST_TESTS) real_etcd -- $(addprefix --skip ,old_versions:: $(QUICK_CALLS))
+	$(RUST_TESTS) real_etcd -- $(SLOW_AMONG_THEM)
+else
 	$(RUST_TESTS) real_etcd -- --skip old_versions::
+endif
 
 .PHONY: test-examples
 test-examples: examples ## test-more: The C examples, and the quickstart on the newest etcd

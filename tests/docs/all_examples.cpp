@@ -1,7 +1,9 @@
 // For scripts/lint-new, which lints a file through the one that includes it. It then reads the library's header once, not for each example.
 #include <etcd_client.hpp>
 
+#include <cstdlib>
 #include <iostream>
+#include <sstream>
 
 // NOLINTBEGIN(bugprone-suspicious-include)
 namespace counter_example {
@@ -15,6 +17,9 @@ namespace lock_example {
 }
 namespace mirror_example {
 #include "../../docs/examples/mirror/main.cpp"
+}
+namespace production_example {
+#include "../../docs/examples/production/main.cpp"
 }
 namespace receipts_example {
 #include "../../docs/examples/receipts/main.cpp"
