@@ -109,7 +109,7 @@ scenarios: staged-debug ## test: The same scenarios print the same in every lang
 
 .PHONY: more-tools
 more-tools: test-tools ## test-more: Install the tools of the other parts
-	@scripts/install-missing git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish cmake file puma ruby-async rspec \
+	@scripts/install-missing git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish cmake file puma ruby-async rspec mingw \
 		--optional abidw mandoc libuv libevent glib meson debhelper
 	@$(LABORATORY_TOOLS)
 	@command -v etcdctl >/dev/null || { echo "etcdctl is missing: an etcd that Go has built comes without it. Put one into PATH." >&2; exit 1; }
@@ -155,7 +155,7 @@ CHECK_PACKAGE = env ETCD_TEST_PART="test-$1$${ETCD_TEST_SERVER:+ ETCD_TEST_SERVE
 	scripts/check-bindings "$(DEBUG_STAGE)" $1
 
 .PHONY: test-bindings
-test-bindings: staged-debug ## test-more: go vet, Go's README, Ruby with Fiddle, and the three packages on the newest etcd
+test-bindings: staged-debug ## test-more: go vet, Go's README, and the three packages on the newest etcd (and Ruby with Fiddle)
 	@for check in vet readme old-path; do $(WITH_ETCD) $(call CHECK_PACKAGE,go,$$check); done
 ifndef SHORT
 	@$(WITH_ETCD) $(call CHECK_PACKAGE,ruby,tests-fiddle)
@@ -180,7 +180,7 @@ site: ## test-more: The site and the manual pages build without a warning
 	else echo "SKIPPED: the site and the manual pages: python3-venv and mandoc cannot be installed here." >&2; fi
 
 .PHONY: check-cpp
-check-cpp: staged test-tools ## test-more: The C++ header with every compiler and under sanitizers, and its examples
+check-cpp: staged test-tools ## test-more: The C++ header with every compiler, and its examples (and its tests under sanitizers)
 	@$(WITH_ETCD) scripts/check-cpp "$(STAGE)" more $(if $(SHORT),short)
 
 .PHONY: scenarios-optimised
@@ -212,11 +212,11 @@ test-other-suites: test-tools ## test-more: The Rust suites that no other part n
 	$(RUST_TESTS) --except $(NAMED_SUITES)
 
 .PHONY: test-real-etcd
-test-real-etcd: newest-etcd ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
+test-real-etcd: newest-etcd ## test-more: The calls on etcd 3.4 with its v2 API, also while members die
 ifdef SHORT
 	@# What test-calls leaves out.
 	$(RUST_TESTS) real_etcd -- $(addprefix --skip ,old_versions:: $(QUICK_CALLS))
-	$(RUST_TESTS) real_etcd -- $(SLOW_AMONG_THEM)
+	$(if $(ETCD_TEST_ONLY),,$(RUST_TESTS) real_etcd -- $(SLOW_AMONG_THEM))
 else
 	$(RUST_TESTS) real_etcd -- --skip old_versions::
 endif
