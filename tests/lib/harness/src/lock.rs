@@ -4,6 +4,7 @@ use std::ptr::null_mut;
 
 use ::etcd_client::capi::border::error::etcd_error;
 use ::etcd_client::capi::recipes::lock::*;
+use ::etcd_client::capi::recipes::lock_fence::etcd_kv_txn_set_lock;
 
 use crate::calls::is_asynchronous;
 use crate::client::{outcome, raw};

@@ -26,7 +26,7 @@ use ::etcd_client::capi::client::config::{etcd_config_set_namespace, etcd_config
 use ::etcd_client::capi::client::etcd_client;
 use ::etcd_client::capi::kv::response::*;
 use ::etcd_client::capi::kv::*;
-use ::etcd_client::capi::recipes::lock::*;
+use ::etcd_client::capi::recipes::lock_fence::*;
 
 use crate::calls::{etcd_kv_commit, etcd_kv_delete, etcd_kv_get, etcd_kv_put};
 use crate::client::{outcome, raw};
