@@ -70,8 +70,7 @@ fn a_waiter_without_its_entry_or_lease_fails_while_the_holder_stays() {
     fails(finished(&waiter).take_lock(), ETCD_ERR_LEASE_LOST);
     let waiter = etcd.enqueue(&session, "revoked");
     etcd.oracle.revoke(session.lease());
-    let message = fails(finished(&waiter).take_lock(), ETCD_ERR_LEASE_LOST).message;
-    assert!(message.contains("ask for the lock again with a new one"), "{message}");
+    fails(finished(&waiter).take_lock(), ETCD_ERR_LEASE_LOST);
     fails(session.acquire(None, "free", ""), ETCD_ERR_LEASE_LOST);
     assert_eq!(session.status(), ETCD_ERR_LEASE_LOST);
 }

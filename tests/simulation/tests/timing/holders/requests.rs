@@ -168,6 +168,25 @@ fn a_plain_delete_without_an_answer_ends_the_session() {
 }
 
 #[test]
+fn a_waiter_whose_session_is_lost_is_told_to_ask_again() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let _held = session(&client, HOUR_MS).acquire(None, "job", "").expect("the lock");
+        let (waiting, process) = (session(&client, TTL_MS), Process::current());
+        let waiter = waiting.acquire_async(None, "job", "");
+        sleep(ms(1000));
+        Process::WORLD.spawn(async move {
+            process.suspend();
+            machine::sleep(seconds(55)).await;
+            process.wake_up();
+        });
+        let failure = waiter.failure();
+        assert_eq!(failure.status, ETCD_ERR_LEASE_LOST);
+        assert!(failure.message.contains("ask for the lock again with a new one"), "{}", failure.message);
+    });
+}
+
+#[test]
 fn a_value_that_is_too_large_is_sent_again_only_on_request() {
     on_cluster(|world| {
         let registration = client_of(world, &[0]).register("service", vec![b'x'; 1_600_000], TTL_MS).expect("started");
