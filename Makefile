@@ -61,7 +61,7 @@ help-all:
 quickstart: ## use: Run a first C program on a private etcd, or on ETCD_ENDPOINTS
 	@[ $(KERNEL) = Linux ] || { echo "The quickstart needs Linux. Here, run 'make install': see docs/guide/installing.md." >&2; exit 1; }
 	@scripts/install-missing cargo gcc pkg-config $(if $(ETCD_ENDPOINTS),,any-etcd)
-	@echo "Building the debug library into stage/. The first build takes a minute or two."
+	@echo "Building the debug library into stage/. The first build takes a few minutes."
 	@$(call INSTALL_DEBUG,$(STAGE))
 	@scripts/with-etcd scripts/quickstart "$(STAGE)"
 

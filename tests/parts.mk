@@ -9,13 +9,13 @@ QUICK := build-for-test staged-debug \
 	$(call IN_ONE_STEP,test-unit test-calls test-go:short test-python test-ruby:short test-cpp test-c scenarios) test-scripted
 # CI has 45 minutes on two processors. So a suite runs once here, and its passes with other servers, builds or bindings run at night.
 MORE := more-tools $(call IN_ONE_STEP,staged build-for-more newest-etcd lint-rust) staged-debug \
-	$(call IN_ONE_STEP,test-simulation test-generated test-commands site) lint-scripts:idle check-counts \
+	$(call IN_ONE_STEP,test-simulation:short test-generated test-commands site) lint-scripts:idle check-counts \
 	$(call IN_ONE_STEP,check-released:short test-packages:short test-switching check-docs check-cpp:short valgrind:short \
 		check-installed:short test-bindings:short test-hosts test-examples test-scarce-memory check-binary) \
-	$(call IN_ONE_STEP,test-other-suites test-real-etcd:short check-etcdc test-newest-etcd test-go-switching) \
+	$(call IN_ONE_STEP,test-real-etcd:short test-other-suites check-etcdc:short test-newest-etcd test-go-switching) \
 	$(call IN_ONE_STEP,faults:short differential:short test-tls:short) test-proxies:short test-deployments:short
 NIGHTLY := more-tools staged upgrade-etcds advisories check-oldest-rust rustdoc check-cinstall check-installed check-cpp \
-	scenarios-optimised test-bindings test-real-etcd test-old-etcd check-released \
+	scenarios-optimised test-bindings check-etcdc test-simulation test-real-etcd test-old-etcd check-released \
 	test-v3 test-upgrade test-tls test-async test-watches test-proxies test-deployments test-counter faults lock-contest differential \
 	simulate fuzz miri sanitize valgrind stress test-go-race test-go-switching-old
 
@@ -46,7 +46,7 @@ DEBUG_STAGE := $(abspath $(TARGET))/debug/stage
 UNIT_SUITES := lib layers header capi
 SIMULATED_SUITES := timing seeds command
 # The suites that some part names. test-other-suites runs the rest, so a new suite can't be forgotten.
-NAMED_SUITES := $(UNIT_SUITES) $(SIMULATED_SUITES) committed scripted real_etcd histories recovery against_go against_model against_v2 \
+NAMED_SUITES := $(UNIT_SUITES) $(SIMULATED_SUITES) schedules committed scripted real_etcd histories recovery against_go against_model against_v2 \
 	deployments availability
 # More threads than processors: the tests mostly wait.
 RUST_TESTS := RUST_TEST_THREADS=4 scripts/rust-tests
@@ -142,9 +142,9 @@ test-commands: test-tools ## test-more: The tests keep away from the user's clus
 	tests/commands/run
 
 .PHONY: test-simulation
-test-simulation: ## test-more: The client in simulated time: exact timing, and the first seeds of `make simulate`
+test-simulation: ## test-more: The client in simulated time: exact timing, and the first seeds of `make simulate` (and the saved schedules)
 	@scripts/install-missing gcc
-	scripts/rust-tests $(SIMULATED_SUITES)
+	scripts/rust-tests $(SIMULATED_SUITES) $(if $(SHORT),,schedules)
 
 .PHONY: test-newest-etcd
 test-newest-etcd: test-tools ## test-more: Both APIs on the newest etcd, without the tests that kill members
@@ -180,8 +180,8 @@ site: ## test-more: The site and the manual pages build without a warning
 	else echo "SKIPPED: the site and the manual pages: python3-venv and mandoc cannot be installed here." >&2; fi
 
 .PHONY: check-cpp
-check-cpp: staged test-tools ## test-more: The C++ header with every compiler, and its examples (and its tests under sanitizers)
-	@$(WITH_ETCD) scripts/check-cpp "$(STAGE)" more $(if $(SHORT),short)
+check-cpp: staged test-tools ## test-more: The C++ header with every compiler, and its examples (and its misuse, and its tests under sanitizers)
+	@$(WITH_ETCD) scripts/check-cpp "$(STAGE)" $(if $(SHORT),short,more)
 
 .PHONY: scenarios-optimised
 scenarios-optimised: staged test-tools ## develop: Run the scenarios in every language with the optimised library
@@ -207,7 +207,7 @@ test-scarce-memory: staged ## test-more: Calls and mirrors under a limit on memo
 	@$(WITH_ETCD) env ETCD_TEST_FOLDER=tests/abi/c-memory scripts/c-tests "$(STAGE)/lib"
 
 .PHONY: test-other-suites
-test-other-suites: test-tools ## test-more: The Rust suites that no other part names: the catalogue, the model, the schedules, tests/lib
+test-other-suites: test-tools ## test-more: The Rust suites that no other part names: the catalogue, the model, tests/lib
 	@scripts/install-missing valgrind
 	$(RUST_TESTS) --except $(NAMED_SUITES)
 
@@ -226,9 +226,9 @@ test-examples: examples ## test-more: The C examples, and the quickstart on the 
 	@$(ON_NEWEST_ETCD) scripts/with-etcd scripts/quickstart "$(STAGE)"
 
 .PHONY: check-etcdc
-check-etcdc: staged ## test-more: etcdc on real etcds
+check-etcdc: staged ## test-more: etcdc on real etcds (and under valgrind, and as it is installed)
 	@scripts/install-missing etcd gcc clang valgrind python3 openssl mandoc zsh fish
-	scripts/check-etcdc "$(STAGE)"
+	scripts/check-etcdc "$(STAGE)" $(if $(SHORT),short)
 
 .PHONY: check-binary
 check-binary: staged check-abi etcdc ## test-more: The optimised library: its ABI, size and licences
