@@ -7,7 +7,7 @@ IN_ONE_STEP = $(subst $(EMPTY) ,+,$(strip $1))
 # beside a build of the library, and the strictest have a step of their own. `make test` uses only the debug build.
 QUICK := build-for-test staged-debug \
 	$(call IN_ONE_STEP,test-unit test-calls test-go:short test-python test-ruby:short test-cpp test-c scenarios) test-scripted
-# CI has 45 minutes on two processors. So a suite runs once here, and its passes with other servers, builds or bindings run at night.
+# CI has 45 minutes on two processors. So most parts run in their short form here, and whole at night.
 MORE := more-tools $(call IN_ONE_STEP,staged build-for-more newest-etcd lint-rust) staged-debug \
 	$(call IN_ONE_STEP,test-simulation:short test-generated test-commands site) lint-scripts:idle check-counts \
 	$(call IN_ONE_STEP,check-released:short test-packages:short test-switching check-docs check-cpp:short valgrind:short \
@@ -75,9 +75,9 @@ test-unit: test-tools ## test: The unit tests, the layers, the header, and the C
 test-scripted: test-tools ## test: The client against scripted servers
 	$(RUST_TESTS) scripted
 
-# The catalogue of clientv3 is slow because it starts many servers.
 QUICK_CALLS := locks::queue:: locks::data_format:: cluster:: setting:: creating:: deleting:: comparing:: \
 	reading:: lifetimes:: names:: members:: auth:: watching::a_watch kv::
+# The catalogue of clientv3 is slow because it starts many servers.
 SLOW_AMONG_THEM := kv::clientv3:: members::a_leader
 SHORT_CALLS := $(QUICK_CALLS) $(addprefix --skip ,$(SLOW_AMONG_THEM))
 
