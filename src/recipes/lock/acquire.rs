@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use super::entry::{Entry, Stored, set_value};
 use super::requests::{Change, Changes, Place, found, permit, read_place, send_traced, wait};
 use super::turn::{self, Entering, Turn};
-use super::{Lock, OwnedLock, entry_deleted};
+use super::{Lock, OwnedLock, lock_lost};
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
@@ -255,7 +255,7 @@ impl Candidate<'_> {
     async fn read_place(&self, revision: i64, rivals: &[Section]) -> Result<Place> {
         match read_place(self.dispatcher, &self.lock_key.key, revision, rivals, 0).await? {
             Some(place) => Ok(place),
-            None => Err(entry_deleted(Box::pin(self.session.explain_missing_key(self.dispatcher, None)).await)),
+            None => Err(lock_lost(Box::pin(self.session.explain_missing_key(self.dispatcher, None)).await)),
         }
     }
 }
@@ -277,10 +277,7 @@ fn explain(session: &Session, error: Error) -> Error {
     }
     match session.handle_hold().ended() {
         None => error,
-        Some(End::Lost(loss)) => {
-            let text = format!("{}, so the session was lost; ask for the lock again with a new one", loss.cause());
-            Error::new(Status::LeaseLost, text).with_outcome(error.outcome())
-        }
+        Some(End::Lost(loss)) => lock_lost(loss).with_outcome(error.outcome()),
         Some(_) => Error::new(Status::Closed, "the session was freed, closed or detached during the call")
             .with_outcome(error.outcome()),
     }

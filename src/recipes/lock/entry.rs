@@ -214,7 +214,7 @@ pub async fn set_value(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i6
                 break found.entry.mod_revision;
             }
             Some(found) if found.entry.mod_revision != mod_revision => mod_revision = found.entry.mod_revision,
-            _ => return Err(super::entry_deleted(Loss::KeyGone).with_outcome(outcome)),
+            _ => return Err(super::lock_lost(Loss::KeyGone).with_outcome(outcome)),
         }
     };
     // The key may have its next entry by now.

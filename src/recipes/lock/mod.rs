@@ -149,7 +149,7 @@ impl Lock {
             if result.as_ref().is_err_and(|error| error.status() == Status::LeaseLost) && !is_interrupted {
                 self.lose(Loss::KeyGone);
                 let loss = Box::pin(self.explained_loss(&call)).await;
-                result = result.map_err(|error| entry_deleted(loss).with_outcome(error.outcome()));
+                result = result.map_err(|error| lock_lost(loss).with_outcome(error.outcome()));
             }
             result.map_err(|error| self.explain(error))
         });
@@ -286,7 +286,7 @@ impl Release {
         self.entry.take().into_iter().for_each(Entry::forget);
         let closing = lock.owns_session.then(|| lock.session.close().ok()).flatten();
         if !was_held {
-            return Err(entry_deleted(Box::pin(lock.session.explain_missing_key(&dispatcher, closing)).await));
+            return Err(lock_lost(Box::pin(lock.session.explain_missing_key(&dispatcher, closing)).await));
         }
         if let Some(closing) = closing {
             // The lock is free already, and a failed revocation continues in the background.
@@ -308,8 +308,10 @@ fn spawn(dispatcher: &Dispatcher, task: BoxFuture<'static, ()>) {
 }
 
 #[cold]
-fn entry_deleted(loss: Loss) -> Error {
-    Error::new(Status::LeaseLost, format!("{}; acquire the lock again", loss.cause()))
+fn lock_lost(loss: Loss) -> Error {
+    // Only after a plain delete is the session known to be usable.
+    let session = if loss == Loss::KeyDeleted { "" } else { " with a new session" };
+    Error::new(Status::LeaseLost, format!("{}; acquire the lock again{session}", loss.cause()))
 }
 
 pub fn get_holder(name: &[u8]) -> Result<Call<Box<KvResponse>>> {

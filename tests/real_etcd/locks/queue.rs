@@ -67,10 +67,12 @@ fn a_waiter_without_its_entry_or_lease_fails_while_the_holder_stays() {
     let (_lock, session) = (etcd.hold("holder"), etcd.session());
     let waiter = etcd.enqueue(&session, "deleted");
     etcd.client.kv().delete(format!("job/{:x}", session.lease())).expect("deleted");
-    fails(finished(&waiter).take_lock(), ETCD_ERR_LEASE_LOST);
+    let failure = fails(finished(&waiter).take_lock(), ETCD_ERR_LEASE_LOST);
+    assert!(!failure.message.contains("new session"), "{}", failure.message);
     let waiter = etcd.enqueue(&session, "revoked");
     etcd.oracle.revoke(session.lease());
-    fails(finished(&waiter).take_lock(), ETCD_ERR_LEASE_LOST);
+    let failure = fails(finished(&waiter).take_lock(), ETCD_ERR_LEASE_LOST);
+    assert!(failure.message.contains("acquire the lock again with a new session"), "{}", failure.message);
     fails(session.acquire(None, "free", ""), ETCD_ERR_LEASE_LOST);
     assert_eq!(session.status(), ETCD_ERR_LEASE_LOST);
 }

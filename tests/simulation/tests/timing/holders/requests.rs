@@ -182,7 +182,7 @@ fn a_waiter_whose_session_is_lost_is_told_to_ask_again() {
         });
         let failure = waiter.failure();
         assert_eq!(failure.status, ETCD_ERR_LEASE_LOST);
-        assert!(failure.message.contains("ask for the lock again with a new one"), "{}", failure.message);
+        assert!(failure.message.contains("acquire the lock again with a new session"), "{}", failure.message);
     });
 }
 
