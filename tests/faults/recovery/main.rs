@@ -42,7 +42,9 @@ fn nothing_is_lost_and_everything_recovers_in_time() {
     let lasts = if is_long { Lasts::For(LENGTH) } else { Lasts::UntilRecovered(LONGEST_SHORT) };
     let (subjects, go) = subjects(is_long);
     let header_timeout_ms = if is_long { HEADER_TIMEOUT_MS } else { 0 };
-    let stage = Stage::new(Laboratory::start_with(3, EtcdServer::builder().plain()), header_timeout_ms);
+    // Without pre-vote, a member that returns disrupts the leader. That can outlast several header timeouts.
+    let etcd = EtcdServer::builder().plain().extra_args(is_long.then_some("--pre-vote"));
+    let stage = Stage::new(Laboratory::start_with(3, etcd), header_timeout_ms);
     let only = env::var("ETCD_FAULT_ONLY").unwrap_or_default();
     let wanted = SCENARIOS.iter().enumerate().filter(|(_, scenario)| scenario.is_short || is_long || !only.is_empty());
     let wanted = wanted.filter(|(_, scenario)| scenario.name.contains(&only));
@@ -50,7 +52,8 @@ fn nothing_is_lost_and_everything_recovers_in_time() {
     assert!(!rows.is_empty(), "ETCD_FAULT_ONLY is '{only}', which is part of no scenario's name");
     let etcd = stage.laboratory().member(0).oracle().get("/version").json()["etcdserver"].to_string().replace('"', "");
     let go = go.unwrap_or_else(|why| format!("not run: {why}"));
-    let text = format!("{}\netcd {etcd}; Go: {go}.\n", tables(&rows));
+    let pre_vote = if is_long { " with pre-vote" } else { "" };
+    let text = format!("{}\netcd {etcd}{pre_vote}; Go: {go}.\n", tables(&rows));
     if only.is_empty() {
         fault_page::publish("recovery of calls", &text);
     } else {
