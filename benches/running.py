@@ -11,6 +11,8 @@ from contextlib import ExitStack
 from typing import Any, TypeVar
 
 FOREIGN_LIMIT = 0.12  # of one processor
+# The kernel counts processor time in steps of 10 ms. In a shorter run than this, rounding alone would exceed the limit.
+MIN_JUDGED_SECONDS = 0.25
 ATTEMPTS = 5
 MAX_SECONDS = 180  # of one run or turn
 PINNED_TO = min(os.sched_getaffinity(0))  # the first one, for client and servers alike
@@ -77,7 +79,7 @@ class Runner:
             busy, own, begin = busy_seconds(), self.own_seconds(), time.monotonic()
             result = measure()
             elapsed = time.monotonic() - begin
-            foreign = (busy_seconds() - busy - (self.own_seconds() - own)) / elapsed
+            foreign = (busy_seconds() - busy - (self.own_seconds() - own)) / max(elapsed, MIN_JUDGED_SECONDS)
             if foreign < FOREIGN_LIMIT or attempt == ATTEMPTS - 1 or self.patience <= 0:
                 break
             self.repeated += 1
