@@ -106,7 +106,7 @@ FIGURES := bench-v3 bench-v3-member bench-batching bench bench-watch bench-scan 
 
 .PHONY: figures
 figures: export ETCD_WRITE_FIGURES = 1
-figures: ## release: Run every benchmark on a clean commit, and write docs/performance.md (50 minutes, on a quiet machine, as root)
+figures: ## release: Run every benchmark on a clean commit, and write docs/performance.md (an hour, on a quiet machine, as root)
 	@scripts/install-missing python3 go
 	benches/page.py
 	@$(MAKE) --no-print-directory --jobs=1 --keep-going $(FIGURES)
