@@ -4,10 +4,11 @@
 FOR_EACH_ETCD = for version in $1; do scripts/etcd-version $$version >/dev/null || { [ $$? -eq 3 ] && continue; exit 1; }; \
 	echo "etcd $$version"; export ETCD_TEST_SERVER=$$version;
 
-# These tests count the connections of blocking calls, which asynchronous calls do not use.
+# These tests are about the connections of blocking calls, which asynchronous calls do not use.
 NOT_ASYNC := --skip shared_connections::stuck_callers --skip many_calls::more_blocking_threads \
 	--skip overload::more_calls_than_places --skip overload::a_call_that_waits_for_a_place \
-	--skip ring::each_endpoint_is_asked_once_per_call --skip shared_connections::parallel
+	--skip ring::each_endpoint_is_asked_once_per_call --skip shared_connections::parallel \
+	--skip wakeups::the_takeover_from_a_stopped_reader
 
 .PHONY: test-async
 test-async: test-tools ## develop: Run the tests with every call made through a future

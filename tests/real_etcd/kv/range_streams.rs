@@ -63,8 +63,12 @@ fn a_large_scan_streams_and_outlasts_its_stream() {
     }
 
     // A future cannot use the socket of a blocking call.
-    let scan = start(&client, &KvGet::prefix(), 0);
-    read(&scan, 0, 10_000, 4096);
+    let (before, scan) = (streams(&server), start(&client, &KvGet::prefix(), 0));
+    let mut next = 0;
+    while next < 10_000 {
+        next += scan.next_blocking(None).expect("no error").expect("a page").kvs.len();
+    }
+    assert_eq!(streams(&server), before + 1);
     client.kv().compact(client.kv().put("other", "").expect("a put").revision, false).expect("a compaction");
     refused(scan.next_async(None).finish_page(), ETCD_API_COMPACTED);
 }

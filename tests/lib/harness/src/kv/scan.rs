@@ -38,6 +38,11 @@ impl Scan {
         if is_asynchronous() {
             return self.next_async(context).finish_page();
         }
+        self.next_blocking(context)
+    }
+
+    /// Blocks also where the other calls are made through futures.
+    pub fn next_blocking(&self, context: Option<&Context>) -> PageResult {
         // SAFETY: scan and context are alive, the out-parameters are ours.
         page_result(|page, error| unsafe { etcd_kv_scan_next(self.0, raw(context), page, error) })
     }
