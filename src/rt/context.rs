@@ -331,9 +331,11 @@ mod tests {
         let passed = Context::with_timeout_ms(None, 0);
         passed.cancel();
         assert_eq!(passed.status(), Status::DeadlineExceeded);
-        let cancelled = Context::with_timeout_ms(None, 20);
-        cancelled.cancel();
-        while cancelled.deadline().is_some_and(|deadline| deadline > Instant::now()) {
+        // On a slow machine, a short timeout can pass before the cancellation.
+        let is_ahead = |context: &Context| context.deadline().is_some_and(|deadline| deadline > Instant::now());
+        let contexts = (0..10).map(|doublings| Context::with_timeout_ms(None, 20 << doublings));
+        let cancelled = contexts.inspect(Context::cancel).find(is_ahead).unwrap();
+        while is_ahead(&cancelled) {
             std::thread::yield_now();
         }
         assert_eq!(cancelled.status(), Status::Canceled);
