@@ -93,6 +93,8 @@ int main(void)
     test_null_elements(client);
     test_futures_copy_their_lists(client);
     remove_test_kvs(client);
+    /* Only a close waits for the library's thread, which valgrind would otherwise report. */
+    FINE(etcd_client_close(client, 20000, &error));
     etcd_client_free(client);
     return checks_done();
 }

@@ -80,6 +80,8 @@ int main(void)
     CHECK(futures == ROUNDS, "a future is freed as soon as it is cancelled");
     CHECK(queues == ROUNDS, "a queue is freed as soon as it is woken");
     etcd_kv_watcher_free(watcher);
+    /* Only a close waits for the library's thread, which valgrind would otherwise report. */
+    CHECK_STATUS(ETCD_OK, etcd_client_close(client, 20000, NULL), NULL, "close");
     etcd_client_free(client);
     return checks_done();
 }
