@@ -76,7 +76,7 @@ mod tests {
 
     #[test]
     fn who_waits_is_told_when_the_last_one_goes() {
-        for _ in 0..200 {
+        for _ in 0..if cfg!(miri) { 5 } else { 200 } {
             let running = Arc::new(WaitGroup::default());
             let calls: Vec<_> = (0..3).map(|_| running.enter_owned()).collect();
             let threads: Vec<_> = calls.into_iter().map(|call| thread::spawn(move || drop(call))).collect();
@@ -96,7 +96,7 @@ mod tests {
                 drop(group.enter());
             }
         });
-        for _ in 0..20_000 {
+        for _ in 0..if cfg!(miri) { 50 } else { 20_000 } {
             assert_eq!(running.wait_for_zero(None), 0);
         }
         stop.store(true, Ordering::Relaxed);
