@@ -251,7 +251,6 @@ mod tests {
     }
 
     #[test]
-    #[cfg_attr(miri, ignore = "Miri has no CLOCK_BOOTTIME")]
     fn a_wait_ends_at_the_expiry_without_another_thread() {
         let context = Hold::until(clock::uptime() + Duration::from_millis(20)).context(None);
         context_end::wait(&context, PollTimeout::Infinite).unwrap();
