@@ -23,6 +23,7 @@ fn delete(key: &str, prev_value: Option<String>) -> Operation {
 fn each_listed_difference_shows() {
     let Some(mut pair) = Pair::start() else { return };
     let none = SetOptions::default;
+    pair.compare(&set("/a", "first", SetOptions { prev_value: Some("x".repeat(5000)), ..none() }));
     pair.compare(&set("/a", "one\0", none()));
     pair.compare(&set("/a", "two", SetOptions { prev_value: Some("wrong".into()), ..none() }));
     pair.compare(&set("/a", "three", SetOptions { ttl_ms: Some(1_000_001), ..none() }));

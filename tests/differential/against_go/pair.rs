@@ -169,6 +169,11 @@ impl Pair {
                 Oracle::new(side.etcd.endpoint()).get("/health");
             }
         }
+        if matches!(operation, Operation::Set { options, .. } if options.prev_value.is_some()) {
+            // Go puts the value into the URL, and etcd resets a new connection whose first line exceeds 4096 bytes.
+            self.go.ask(&[self.gos.proxy.endpoint()], &Operation::Version);
+            self.gos.proxy.take_requests();
+        }
         let ours = self.ours.named(operation).run(&self.client);
         [ours, self.go.ask(&[self.gos.proxy.endpoint()], &self.gos.named(operation))]
     }
