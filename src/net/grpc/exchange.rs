@@ -27,6 +27,8 @@ use crate::rt::future::boxed_cold;
 
 /// A server that ends this many connections under one request has failed, even if each looked merely stale.
 const MAX_STALE_CONNECTIONS: usize = 10;
+/// The same while a proxy has no members. HAProxy then refuses the request on each new connection.
+const MAX_STALE_CONNECTIONS_IN_OUTAGE: usize = 2;
 /// How many of them it may end with an error.
 const MAX_COMPLAINTS: u32 = 2;
 
@@ -53,6 +55,16 @@ impl Sender<'_> {
             is_outage.store(true, Ordering::Relaxed);
         }
         is_unavailable && may_repeat && repeats < MAX_PROXY_REPEATS
+    }
+
+    /// Whether a request may try another connection after so many stale ones. An outage is learned as above.
+    fn is_worth_reconnecting(&self, stale_connections: usize) -> bool {
+        let is_outage = &self.connector.is_proxy_without_members;
+        if stale_connections >= MAX_STALE_CONNECTIONS {
+            is_outage.store(true, Ordering::Relaxed);
+            return false;
+        }
+        stale_connections < MAX_STALE_CONNECTIONS_IN_OUTAGE || !is_outage.load(Ordering::Relaxed)
     }
 
     /// Sends a request and reads its single response message.
@@ -163,7 +175,7 @@ impl Sender<'_> {
             complaints += u32::from(has_complaint);
             if !tracked.prepare_retry(request, &cause)
                 || complaints > MAX_COMPLAINTS
-                || stale_connections >= MAX_STALE_CONNECTIONS
+                || !self.is_worth_reconnecting(stale_connections)
                 || tries >= MAX_TRIES
             {
                 return Err(failed(self.explain_grpc_error(cause, target, "before the answer")));

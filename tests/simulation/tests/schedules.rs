@@ -28,6 +28,8 @@ macro_rules! schedules {
 }
 
 schedules! {
+    each_read_opens_ten_connections_to_a_proxy_without_members,
+    the_proof_of_a_renewal_needs_a_new_connection_on_a_long_link,
     the_first_renewal_of_a_short_session_needs_five_long_round_trips,
     a_refused_password_is_read_after_a_pause,
     racing_renewals_keep_ending_the_connections_of_calls,

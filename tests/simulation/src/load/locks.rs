@@ -138,11 +138,14 @@ impl Contender<'_> {
         }
     }
 
-    /// A session also has to connect without a fault: for its first renewal, for a new leader, and if connections age.
+    /// A session also has to connect without a fault: for its first renewal, for a new leader, if connections age, and
+    /// for the proof of a renewal if that has taken the only stream of its connection.
     fn report_loss(&self, lock: &Lock) {
         let (program, ttl_ms) = (self.program, self.ttl_ms.unsigned_abs());
         let connects_from = program.etcd().cluster().elected_at.max(self.opened_at);
-        let has_to_connect = program.shared.schedule.setup.rules.max_age_ms.is_some()
+        let rules = &program.shared.schedule.setup.rules;
+        let has_to_connect = rules.max_age_ms.is_some()
+            || rules.max_streams == Some(1)
             || machine::now() < connects_from + Duration::from_millis(2 * ttl_ms);
         match has_to_connect && ttl_ms < MIN_ROUND_TRIPS_IN_TTL * program.lasting_round_trip_ms() {
             true => program.judge().except(Exception::TtlIsTooShortForLink),
