@@ -54,7 +54,8 @@ pub struct Connector {
     probe: TlsProbe,
     metrics: Arc<Metrics>,
     pub cluster_id_query: &'static dyn ClusterIdQuery,
-    /// Whether a proxy has found no member for a read and all its repeats, and nothing was answered since.
+    /// Whether a proxy has found no member for a read and all its repeats, or a request was refused on each new connection
+    /// that it may try, and nothing was answered since.
     pub(super) is_proxy_without_members: AtomicBool,
 }
 

@@ -97,6 +97,11 @@ impl Call {
         Some(removed.stream)
     }
 
+    /// Whether no call has used its connection before.
+    pub fn is_first(&self) -> bool {
+        self.id == FIRST_STREAM
+    }
+
     /// Whether `error` may be due to the connection's age or load, and so says nothing about the server.
     pub fn may_be_stale(&self, error: &ConnectionError) -> bool {
         matches!(error, ConnectionError::NotTaken(_))

@@ -27,10 +27,10 @@ use crate::rt::future::boxed_cold;
 
 /// A server that ends this many connections under one request has failed, even if each looked merely stale.
 const MAX_STALE_CONNECTIONS: usize = 10;
-/// The same while a proxy has no members. HAProxy then refuses the request on each new connection.
-const MAX_STALE_CONNECTIONS_IN_OUTAGE: usize = 2;
 /// How many of them it may end with an error.
 const MAX_COMPLAINTS: u32 = 2;
+/// How many new connections may refuse a request while a proxy has no members. HAProxy then refuses it on each.
+const MAX_REFUSALS_IN_OUTAGE: usize = 2;
 
 /// How often a read is sent again to a proxy that has found its member unavailable. With one member of three down, a
 /// proxy that chooses at random fails one read in a million.
@@ -57,14 +57,14 @@ impl Sender<'_> {
         is_unavailable && may_repeat && repeats < MAX_PROXY_REPEATS
     }
 
-    /// Whether a request may try another connection after so many stale ones. An outage is learned as above.
-    fn is_worth_reconnecting(&self, stale_connections: usize) -> bool {
+    /// Whether a request may try another connection after so many new ones have refused it. Dead connections of the pool
+    /// do not count, because they say nothing about an outage.
+    fn is_worth_reconnecting(&self, refusals: usize) -> bool {
         let is_outage = &self.connector.is_proxy_without_members;
-        if stale_connections >= MAX_STALE_CONNECTIONS {
+        if refusals >= MAX_STALE_CONNECTIONS {
             is_outage.store(true, Ordering::Relaxed);
-            return false;
         }
-        stale_connections < MAX_STALE_CONNECTIONS_IN_OUTAGE || !is_outage.load(Ordering::Relaxed)
+        refusals < MAX_REFUSALS_IN_OUTAGE || !is_outage.load(Ordering::Relaxed)
     }
 
     /// Sends a request and reads its single response message.
@@ -86,7 +86,7 @@ impl Sender<'_> {
             _permit = self.permit(&target.origin, target, budget, started).await.map_err(failed)?;
         }
         let (mut tries, mut stale_connections, mut proxy_repeats, mut overtakings) = (0, 0, 0, 0);
-        let (mut complaints, mut pauses) = (0, pauses::WAITER);
+        let (mut complaints, mut refusals, mut pauses) = (0, 0, pauses::WAITER);
         let mut unchecked: Option<Box<Target>> = None;
         loop {
             let checked = unchecked.as_deref().unwrap_or(target);
@@ -168,14 +168,17 @@ impl Sender<'_> {
                 // It may take only one, which would always be the check of its cluster. It has just passed that.
                 unchecked = Some(Box::new(target.for_any_cluster()));
             }
-            stale_connections += usize::from(availability == Availability::Retired && !was_overtaken);
+            let is_stale = availability == Availability::Retired && !was_overtaken;
+            stale_connections += usize::from(is_stale);
+            refusals += usize::from(is_stale && tracked.call.is_first());
             tries += 1;
             // A server that names an error, such as ENHANCE_YOUR_CALM, is not helped by more connections.
             let has_complaint = tracked.call.with_connection(|connection, _| connection.has_complaint());
             complaints += u32::from(has_complaint);
             if !tracked.prepare_retry(request, &cause)
                 || complaints > MAX_COMPLAINTS
-                || !self.is_worth_reconnecting(stale_connections)
+                || !self.is_worth_reconnecting(refusals)
+                || stale_connections >= MAX_STALE_CONNECTIONS
                 || tries >= MAX_TRIES
             {
                 return Err(failed(self.explain_grpc_error(cause, target, "before the answer")));

@@ -4,9 +4,9 @@ use std::thread;
 use std::time::Duration;
 
 use etcd_test_support::scripted_grpc::frame::{Frame, PING};
-use etcd_test_support::{Laboratory, ScriptedGrpc};
+use etcd_test_support::{Gate, GrpcReply, Laboratory, ScriptedGrpc, wait_until};
 
-use super::{answer, calls_with, config, connected, on_threads};
+use super::{after, answer, calls_with, config, connected, mentions, on_threads};
 
 #[test]
 fn writes_notice_a_closed_connection_before_they_are_sent() {
@@ -20,6 +20,29 @@ fn writes_notice_a_closed_connection_before_they_are_sent() {
         on_threads(16, |_| drop(client.kv().put("key", "v").expect("a new connection")), || {});
     }
     assert_eq!((calls_with(&server, "key").len(), server.pings()), (32, 0));
+}
+
+#[test]
+fn a_write_passes_several_closed_connections_after_an_outage_of_a_proxy() {
+    const UNAVAILABLE: u32 = 14;
+    let gate = Gate::new();
+    let held = gate.clone();
+    let server = ScriptedGrpc::by(move |call| match call {
+        _ if mentions(call, "held") => after(&held, answer(call)),
+        _ if mentions(call, "down") => GrpcReply::refusal(UNAVAILABLE, "no healthy upstream"),
+        _ => answer(call),
+    });
+    let client = connected(&server);
+    // Large requests do not share a connection.
+    let large = "x".repeat(100_000);
+    let release = || {
+        wait_until("three puts wait", || calls_with(&server, "held").len() == 3);
+        gate.open();
+    };
+    on_threads(3, |_| drop(client.kv().put("held", large.as_str()).expect("an answer")), release);
+    client.kv().get("down").expect_err("the proxy has no member");
+    assert!(server.close_idle_connections() >= 2);
+    client.kv().put("key", "v").expect("a new connection");
 }
 
 #[test]
