@@ -29,7 +29,7 @@ use crate::rt::future::boxed_cold;
 const MAX_STALE_CONNECTIONS: usize = 10;
 /// How many of them it may end with an error.
 const MAX_COMPLAINTS: u32 = 2;
-/// How many new connections may refuse a request while a proxy has no members. HAProxy then refuses it on each.
+/// How many new connections may refuse a request during an outage.
 const MAX_REFUSALS_IN_OUTAGE: usize = 2;
 
 /// How often a read is sent again to a proxy that has found its member unavailable. With one member of three down, a
