@@ -6,13 +6,14 @@ use etcd_test_harness::Context;
 use etcd_test_support::{GrpcReply, ScriptedGrpc};
 use prost::Message;
 
-use super::{answer, calls_with, config, mentions};
+use super::{answer, assert_get, calls_with, config, mentions};
 use crate::member::v3;
+
+const REFUSED_STREAM: u32 = 7;
 
 // After the check of the cluster id, no call is the first on its connection.
 #[test]
 fn a_refused_stream_is_not_retried_until_the_deadline() {
-    const REFUSED_STREAM: u32 = 7;
     let header = || Some(ResponseHeader { cluster_id: 1, ..ResponseHeader::default() });
     let created = WatchResponse { header: header(), created: true, ..WatchResponse::default() }.encode_to_vec();
     let refusing = ScriptedGrpc::by(move |call| match call {
@@ -29,4 +30,22 @@ fn a_refused_stream_is_not_retried_until_the_deadline() {
     let failure = client.kv_with(Some(&Context::with_timeout_ms(30_000))).get("refused").expect_err("refused");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
     assert!(calls_with(&refusing, "refused").len() < 50);
+}
+
+#[test]
+fn a_proxy_that_refuses_every_stream_gets_few_connections_until_it_answers_again() {
+    let server = ScriptedGrpc::by(|call| match call {
+        _ if mentions(call, "refused") => GrpcReply::reset_stream(REFUSED_STREAM),
+        _ => answer(call),
+    });
+    let client = config(server.endpoint()).build();
+    // A refusal retires its connection, so each of these requests has one of its own.
+    let requests_of_a_get = |key: &str| {
+        let failure = client.kv().get(key).expect_err("refused");
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
+        calls_with(&server, key).len()
+    };
+    assert_eq!((requests_of_a_get("refused/first"), requests_of_a_get("refused/second")), (10, 2));
+    assert_get(&client, "answered");
+    assert_eq!(requests_of_a_get("refused/third"), 10);
 }
