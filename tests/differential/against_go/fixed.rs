@@ -23,7 +23,6 @@ fn delete(key: &str, prev_value: Option<String>) -> Operation {
 fn each_listed_difference_shows() {
     let Some(mut pair) = Pair::start() else { return };
     let none = SetOptions::default;
-    pair.compare(&set("/a", "first", SetOptions { prev_value: Some("x".repeat(5000)), ..none() }));
     pair.compare(&set("/a", "one\0", none()));
     pair.compare(&set("/a", "two", SetOptions { prev_value: Some("wrong".into()), ..none() }));
     pair.compare(&set("/a", "three", SetOptions { ttl_ms: Some(1_000_001), ..none() }));
@@ -50,6 +49,13 @@ fn each_listed_difference_shows() {
         pair.compare(&Operation::Admin(call));
     }
     assert_eq!(pair.counts.unseen(), [], "listed, but no difference any more: name and reason");
+}
+
+// etcd resets a new connection whose first line is this long, so the pair has to open Go's connection beforehand.
+#[test]
+fn a_long_previous_value_can_be_compared_as_the_first_operation() {
+    let Some(mut pair) = Pair::start() else { return };
+    pair.compare(&set("/a", "first", SetOptions { prev_value: Some("x".repeat(5000)), ..SetOptions::default() }));
 }
 
 #[test]
