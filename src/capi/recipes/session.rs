@@ -184,8 +184,8 @@ pub unsafe extern "C" fn etcd_session_lease(session: *const etcd_session) -> i64
 /// Returns ETCD_OK while the session is held. Sends nothing and never blocks.
 ///
 /// A session counts as lost before etcd can let its lease expire, even if the process was stopped or the machine
-/// suspended. A renewal counts only when a quorum has confirmed its leader. A loss is final. A lease that somebody
-/// revokes is noticed at the next renewal.
+/// suspended; a Linux sandbox must allow CLOCK_BOOTTIME for the latter. A renewal counts only when a quorum has
+/// confirmed its leader. A loss is final. A lease that somebody revokes is noticed at the next renewal.
 ///
 /// ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
 /// ETCD_ERR_CLOSED: the session was detached.
