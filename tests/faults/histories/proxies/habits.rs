@@ -44,6 +44,26 @@ fn a_write_whose_answer_haproxy_has_lost_is_undecided_and_applied_once() {
     }
 }
 
+// The README and the guide warn of this. HAProxy retries only a request that it has buffered whole.
+#[test]
+fn a_haproxy_that_retries_applies_a_write_twice() {
+    let server = builder().start();
+    let (store, relay) = (server.oracle().v3(), Relay::to(server.endpoint()));
+    let proxy = ReverseProxy::builder(HaproxyHttp2, &[relay.endpoint()])
+        .directives("option http-buffer-request")
+        .directives("retry-on all-retryable-errors")
+        .start();
+    let client = Config::new(&[proxy.endpoint()]).patient().build();
+    let version = || store.all().first().map(|stored| stored.version);
+    relay.break_next("unanswered", Fault::LoseResponses);
+    thread::scope(|scope| {
+        scope.spawn(|| client.kv().put("key", "unanswered").expect("the answer to the proxy's second request"));
+        wait_until("the put is stored", || version().is_some());
+        relay.cut();
+    });
+    assert_eq!(version(), Some(2));
+}
+
 // With a small buffer, nginx refuses a request with a body until its SETTINGS are acknowledged.
 #[test]
 fn the_first_writes_of_a_connection_pass_an_nginx_with_a_small_buffer() {
