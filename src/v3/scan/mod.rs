@@ -108,8 +108,11 @@ async fn fetch(api: &Api, cursor: &mut Cursor, thirds: u32, arrived: &AtomicU64)
                 cursor.is_member_behind = true
             }
             Err(error) => {
-                if error.status() == Status::DeadlineExceeded {
+                // A link that is slow, or that keeps breaking, may still carry a smaller page.
+                if matches!(error.status(), Status::DeadlineExceeded | Status::Cluster) {
                     cursor.shrink();
+                }
+                if error.status() == Status::DeadlineExceeded {
                     cursor.size.slow_down(arrived.load(Ordering::Relaxed), clock::since(started));
                 }
                 return Err(error);
