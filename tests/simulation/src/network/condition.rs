@@ -25,7 +25,7 @@ impl Direction {
 pub enum Condition {
     /// No packet passes between these hosts and all others. TCP delivers what was sent afterwards.
     Partition(Vec<Host>),
-    /// No packet passes in this one direction.
+    /// No packet passes in this one direction. Without acknowledgements, a connection soon stalls in the other one too.
     OneWay { from: Host, to: Host },
     /// Added to each packet of this host, in both directions.
     Delay { host: Host, each_way: Duration },

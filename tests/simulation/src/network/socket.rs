@@ -20,6 +20,8 @@ const BUFFER_SIZE: usize = 1 << 20;
 const SLOW_PIECE: usize = 16 << 10;
 /// The congestion window: what one connection may have in the queue of a shared link.
 const SHARED_WINDOW: usize = 64 << 10;
+/// TCP sends new bytes for this long without an acknowledgement. Then it only repeats the first ones.
+const RETRANSMISSION_TIMEOUT: Duration = Duration::from_millis(200);
 /// The first bytes of a TLS handshake. The rest is random, and so stays out of the digest.
 const TLS_HELLO: &[u8] = &[22, 3];
 
@@ -38,6 +40,8 @@ struct Pipe {
     free_at: Duration,
     /// When a timer wakes the writer that waits for a full window. One for each refused write would multiply them.
     window_opens_at: Duration,
+    /// The arrival of the first piece that was written while no acknowledgement could come back.
+    unacknowledged_from: Option<Duration>,
     /// Nobody will read what is written from now on.
     is_discarding: bool,
     reader: Arc<Waiter>,
@@ -126,9 +130,13 @@ impl Network {
     /// The pipe that `socket` reads, if its first piece has arrived.
     fn readable(&mut self, socket: &Socket) -> Option<&mut Pipe> {
         let ends = self.connections[socket.connection].ends;
-        let is_open = self.is_open(ends[1 - socket.end], ends[socket.end]);
+        let (sender, reader) = (ends[1 - socket.end], ends[socket.end]);
+        let (is_open, can_acknowledge) = (self.is_open(sender, reader), self.is_open(reader, sender));
         let pipe = &mut self.connections[socket.connection].pipes[1 - socket.end];
-        (is_open && pipe.pieces.front()?.0 <= machine::now()).then_some(pipe)
+        let arrival = pipe.pieces.front()?.0;
+        let is_held_back =
+            !can_acknowledge && pipe.unacknowledged_from.is_some_and(|first| arrival > first + RETRANSMISSION_TIMEOUT);
+        (is_open && !is_held_back && arrival <= machine::now()).then_some(pipe)
     }
 
     fn read(&mut self, socket: &Socket, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
@@ -192,10 +200,12 @@ impl Network {
             starts_at = starts_at.max(*free_at);
             *free_at = starts_at + sending;
         }
+        let is_acknowledged = self.is_open(ends[1 - socket.end], ends[socket.end]);
         let pipes = &mut self.connections[socket.connection].pipes;
         let pipe = &mut pipes[socket.end];
         pipe.free_at = pipe.free_at.max(starts_at) + sending;
         let arrival = pipe.free_at + delay;
+        pipe.unacknowledged_from = (!is_acknowledged).then(|| pipe.unacknowledged_from.unwrap_or(arrival));
         pipe.push(arrival, Piece::Data(Bytes::copy_from_slice(&bytes[..cut.unwrap_or(length)])));
         if cut.is_some() {
             pipes.iter_mut().for_each(|pipe| pipe.push(arrival, Piece::Reset));
