@@ -56,7 +56,7 @@ impl Imposed {
     pub fn lift(self) {
         NETWORK.with_borrow_mut(|network| {
             network.conditions[self.0] = None;
-            network.connections.iter().for_each(super::Connection::wake);
+            network.resume_connections();
         });
         LIFTED.with(Signal::notify);
     }

@@ -99,7 +99,7 @@ impl Pipe {
 }
 
 impl Connection {
-    pub(super) fn wake(&self) {
+    fn wake(&self) {
         self.pipes.iter().for_each(|pipe| pipe.reader.clone().wake());
     }
 
@@ -127,15 +127,27 @@ impl Network {
         self.connections.iter_mut().filter(move |connection| connection.ends.contains(&host))
     }
 
+    /// Lets the connections go on after a condition has been lifted.
+    pub(super) fn resume_connections(&mut self) {
+        for number in 0..self.connections.len() {
+            let ends = self.connections[number].ends;
+            for end in 0..2 {
+                if self.is_open(ends[1 - end], ends[end]) {
+                    self.connections[number].pipes[end].unacknowledged_from = None;
+                }
+            }
+            self.connections[number].wake();
+        }
+    }
+
     /// The pipe that `socket` reads, if its first piece has arrived.
     fn readable(&mut self, socket: &Socket) -> Option<&mut Pipe> {
         let ends = self.connections[socket.connection].ends;
-        let (sender, reader) = (ends[1 - socket.end], ends[socket.end]);
-        let (is_open, can_acknowledge) = (self.is_open(sender, reader), self.is_open(reader, sender));
+        let is_open = self.is_open(ends[1 - socket.end], ends[socket.end]);
         let pipe = &mut self.connections[socket.connection].pipes[1 - socket.end];
-        let arrival = pipe.pieces.front()?.0;
-        let is_held_back =
-            !can_acknowledge && pipe.unacknowledged_from.is_some_and(|first| arrival > first + RETRANSMISSION_TIMEOUT);
+        let (arrival, ref piece) = *pipe.pieces.front()?;
+        let is_held_back = !matches!(piece, Piece::Reset)
+            && pipe.unacknowledged_from.is_some_and(|first| arrival > first + RETRANSMISSION_TIMEOUT);
         (is_open && !is_held_back && arrival <= machine::now()).then_some(pipe)
     }
 
@@ -205,7 +217,9 @@ impl Network {
         let pipe = &mut pipes[socket.end];
         pipe.free_at = pipe.free_at.max(starts_at) + sending;
         let arrival = pipe.free_at + delay;
-        pipe.unacknowledged_from = (!is_acknowledged).then(|| pipe.unacknowledged_from.unwrap_or(arrival));
+        if !is_acknowledged {
+            pipe.unacknowledged_from.get_or_insert(arrival);
+        }
         pipe.push(arrival, Piece::Data(Bytes::copy_from_slice(&bytes[..cut.unwrap_or(length)])));
         if cut.is_some() {
             pipes.iter_mut().for_each(|pipe| pipe.push(arrival, Piece::Reset));
