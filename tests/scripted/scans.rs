@@ -96,17 +96,6 @@ fn after_an_error_the_same_page_is_asked_for() {
 }
 
 #[test]
-fn a_smaller_page_is_asked_for_after_the_link_broke_under_a_large_one() {
-    let server = ScriptedGrpc::by(|call| match request(call).limit {
-        1..=8 => answer(call),
-        _ => GrpcReply::head().close(),
-    });
-    let scan = V3.client(&[server.endpoint()]).kv().scan("k", &KvGet::prefix(), 0).expect("a scan");
-    assert_eq!(scan.next_with(None).expect_err("the link breaks").status, ETCD_ERR_CLUSTER);
-    assert_eq!(remaining_keys(&scan), KEYS);
-}
-
-#[test]
 fn a_member_that_lags_is_passed_over() {
     let stopped = GrpcReply::refusal(14, "etcdserver: server stopped");
     let first = ScriptedGrpc::by(move |call| if request(call).revision == 0 { answer(call) } else { stopped.clone() });

@@ -110,7 +110,7 @@ impl Sender<'_> {
                 GrpcRequest { time_left, expects_large_response, ..request.clone() },
                 self.max_body,
             );
-            let mut tracked = TrackedCall { call, progress, has_head: false, uploaded_before };
+            let mut tracked = TrackedCall { call, progress, has_head: false, received: 0, uploaded_before };
             if let Some(limit) = budget.header_limit(started)
                 && within(Some(limit), tracked.wait(Until::Head)).await.is_err()
             {
@@ -154,6 +154,7 @@ impl Sender<'_> {
                 continue;
             }
             if tracked.has_head {
+                progress.set_received(tracked.received);
                 return Err(Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")));
             }
             let availability = tracked.call.channel().availability(is_large, clock::now());
@@ -271,6 +272,8 @@ struct TrackedCall<'a> {
     call: Call,
     progress: &'a Progress,
     has_head: bool,
+    /// The bytes of the response so far.
+    received: usize,
     /// `Channel::uploaded` before a large request.
     uploaded_before: Option<u64>,
 }
@@ -278,13 +281,12 @@ struct TrackedCall<'a> {
 impl TrackedCall<'_> {
     fn wait(&mut self, until: Until) -> impl Future<Output = ()> {
         std::future::poll_fn(move |context| {
-            let mut received = 0;
             let polled = self.call.poll_until(context, &mut |stream: &Stream| {
-                (self.has_head, received) = (stream.has_head, stream.body.len());
+                (self.has_head, self.received) = (stream.has_head, stream.body.len());
                 stream.has_head && until == Until::Head
             });
             if self.has_head && polled.is_pending() {
-                self.progress.set_received(received);
+                self.progress.set_received(self.received);
             } else if let Some(before) = self.uploaded_before {
                 self.progress.set_uploaded(self.call.channel().uploaded().saturating_sub(before));
             }

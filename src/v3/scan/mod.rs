@@ -103,16 +103,16 @@ async fn fetch(api: &Api, cursor: &mut Cursor, thirds: u32, arrived: &AtomicU64)
                 }
             }
             Err(error) if is_too_large(&error) && cursor.shrink() => {}
+            // A link that breaks in the middle of a page may still carry a smaller one.
+            Err(error)
+                if error.status() == Status::Cluster && arrived.load(Ordering::Relaxed) > 0 && cursor.shrink() => {}
             Err(error) if error.status() == Status::NoMemory && cursor.shrink() => cursor.size.save_memory(),
             Err(error) if query.serializable && error.list().iter().any(is_future_revision) => {
                 cursor.is_member_behind = true
             }
             Err(error) => {
-                // A link that is slow, or that keeps breaking, may still carry a smaller page.
-                if matches!(error.status(), Status::DeadlineExceeded | Status::Cluster) {
-                    cursor.shrink();
-                }
                 if error.status() == Status::DeadlineExceeded {
+                    cursor.shrink();
                     cursor.size.slow_down(arrived.load(Ordering::Relaxed), clock::since(started));
                 }
                 return Err(error);

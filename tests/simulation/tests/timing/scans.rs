@@ -2,7 +2,7 @@
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, KvGet, KvWatch, Txn};
-use etcd_test_simulation::network::{self, Condition};
+use etcd_test_simulation::network::{self, Condition, Direction};
 use etcd_test_simulation::world::World;
 
 use crate::fixture::*;
@@ -21,6 +21,10 @@ fn fill(world: &World, prefix: &'static str, keys: usize, value_len: usize) -> u
 
 fn slow_down(bytes_per_second: u64) {
     _ = Condition::Rate { host: CLIENT, bytes_per_second }.impose();
+}
+
+fn cut_responses(every_bytes: usize) {
+    _ = Condition::Cuts { host: CLIENT, direction: Direction::Responses, every_bytes, passed: 0 }.impose();
 }
 
 #[track_caller]
@@ -52,6 +56,40 @@ fn a_link_that_becomes_slow_costs_a_scan_one_deadline() {
         slow_down(100_000);
         assert_eq!(scan.next_with(None).expect_err("a large page").status, ETCD_ERR_DEADLINE_EXCEEDED);
         assert_eq!(before + scan.pages().iter().map(|page| page.kvs.len()).sum::<usize>(), 4000);
+    });
+}
+
+#[test]
+fn a_scan_passes_a_link_that_breaks_under_large_pages() {
+    on_cluster(|world| {
+        fill(world, "s/", 300, 200);
+        cut_responses(20_000);
+        let pages = client_of(world, &[0, 1, 2]).kv().scan("s/", &KvGet::prefix(), 0).expect("a scan").pages();
+        assert_eq!(pages.iter().map(|page| page.kvs.len()).sum::<usize>(), 300);
+    });
+}
+
+#[test]
+fn a_state_passes_a_link_that_breaks_under_large_pages() {
+    on_cluster(|world| {
+        fill(world, "s/", 300, 200);
+        cut_responses(20_000);
+        let watcher =
+            client_of(world, &[0, 1, 2]).kv().watch("s/", &KvWatch::prefix().with_state()).expect("a watcher");
+        assert_eq!(watcher.result().expect("the state, and no error before it").events.len(), 300);
+    });
+}
+
+#[test]
+fn an_outage_does_not_shorten_the_next_page() {
+    on_cluster(|world| {
+        fill(world, "s/", 30, 20);
+        let scan = client_of(world, &[1]).kv().scan("s/", &KvGet::prefix(), 10).expect("a scan");
+        scan.page();
+        world.etcd.kill(1);
+        assert_eq!(scan.next_with(None).expect_err("an outage").status, ETCD_ERR_CLUSTER);
+        world.etcd.start_again(1);
+        assert_eq!(scan.page().kvs.len(), 10);
     });
 }
 
