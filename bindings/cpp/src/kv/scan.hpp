@@ -18,7 +18,7 @@ class kv_scan : public detail::owner<etcd_kv_scan> {
 public:
     explicit kv_scan(etcd_kv_scan* adopted) noexcept : owner(adopted) {}
 
-    /// Reads the next page. An empty page means the end. After an error, the next call asks for the same page.
+    /// Reads the next page. An empty page means the end. After an error, the next call goes on at the same key.
     result<kv_response> next(const etcd::context& context = {}) const
     {
         return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_scan_next), get(), context);
