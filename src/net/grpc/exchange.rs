@@ -154,7 +154,10 @@ impl Sender<'_> {
                 continue;
             }
             if tracked.has_head {
-                progress.set_received(tracked.received);
+                if matches!(cause, ConnectionError::Socket(_)) {
+                    // The response had begun, even if none of its frames was complete.
+                    progress.set_received(tracked.received.max(1));
+                }
                 return Err(Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")));
             }
             let availability = tracked.call.channel().availability(is_large, clock::now());

@@ -61,12 +61,15 @@ fn a_link_that_becomes_slow_costs_a_scan_one_deadline() {
 
 #[test]
 fn a_scan_passes_a_link_that_breaks_under_large_pages() {
-    on_cluster(|world| {
-        fill(world, "s/", 300, 200);
-        cut_responses(20_000);
-        let pages = client_of(world, &[0, 1, 2]).kv().scan("s/", &KvGet::prefix(), 0).expect("a scan").pages();
-        assert_eq!(pages.iter().map(|page| page.kvs.len()).sum::<usize>(), 300);
-    });
+    // The first is less than one frame of HTTP/2.
+    for every_bytes in [8000, 20_000] {
+        on_cluster(move |world| {
+            fill(world, "s/", 300, 200);
+            cut_responses(every_bytes);
+            let pages = client_of(world, &[0, 1, 2]).kv().scan("s/", &KvGet::prefix(), 0).expect("a scan").pages();
+            assert_eq!(pages.iter().map(|page| page.kvs.len()).sum::<usize>(), 300);
+        });
+    }
 }
 
 #[test]
