@@ -61,7 +61,7 @@ fn a_link_that_becomes_slow_costs_a_scan_one_deadline() {
 
 #[test]
 fn a_scan_passes_a_link_that_breaks_under_large_pages() {
-    // The first is less than one frame of HTTP/2.
+    // A cut after 8000 bytes comes before the first frame of the page is complete.
     for every_bytes in [8000, 20_000] {
         on_cluster(move |world| {
             fill(world, "s/", 300, 200);
