@@ -6,7 +6,7 @@ use std::fs;
 use etcd_test_simulation::schedule::Schedule;
 use etcd_test_simulation::trace::Lines;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/simulation/schedules");
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/schedules");
 
 fn assert_no_violation(name: &str) {
     let schedule: Schedule = fs::read_to_string(format!("{FOLDER}/{name}.ron")).unwrap().parse().unwrap();
