@@ -217,7 +217,10 @@ fn a_compacted_watch_is_cancelled_at_the_server() {
 #[test]
 fn a_watcher_that_nobody_reads_leaves_the_stream_and_resumes_after_what_it_kept() {
     let all: Vec<_> = (11..=20).collect();
-    let first = [created(10)].into_iter().chain((11..=20).map(large)).collect();
+    // Only the last response overflows the queue. If another one followed, the client might leave the stream without a cancel.
+    let mut overflowing = large(18);
+    overflowing.events[0].kv.as_mut().expect("a key").value = vec![0; 3 << 20].into();
+    let first = [created(10)].into_iter().chain((11..=17).map(large)).chain([overflowing]).collect();
     let server = serving(vec![first, vec![created(20), puts(&all)]]);
     let watcher = watch(&server, unchecked());
     watcher.ready().expect("a watch");
