@@ -51,11 +51,11 @@ help:
 	@echo; echo "make help-all also lists the parts of the tests, benchmarks and releases."
 
 help-all:
-	@for heading in use develop test test-more release; do \
+	@for heading in use develop test test-more test-nightly prepare release; do \
 		[[ $$heading == test* ]] && printf '\nThe parts of make %s\n' $$heading || printf '\nTo %s\n' $$heading; \
 		$(call LIST_TARGETS,$$heading,28); \
 	done
-	@printf '\nSHORT=1 runs the short form of: %s\n' '$(sort sanitize test-async test-upgrade $(subst :short,,$(filter %:short,$(subst +, ,$(QUICK) $(MORE)))))'
+	@printf '\nTIER=quick, slow or long runs one tier of a part: see tests/README.md.\n'
 
 .PHONY: quickstart
 quickstart: ## use: Run a first C program on a private etcd, or on ETCD_ENDPOINTS
@@ -70,7 +70,7 @@ build: ## use: Build the optimised libraries into target/release
 	$(BUILD)
 
 .PHONY: staged
-staged: ## test-more: Build the optimised library, and install it into stage/
+staged: ## prepare: Build the optimised library, and install it into stage/
 	@scripts/install-missing cargo gcc pkg-config
 	$(BUILD)
 	@$(MAKE) --silent install-library $(call INTO,$(STAGE))
@@ -89,6 +89,7 @@ man: ## develop: Build the manual pages in target/man, and check them
 
 include tests/parts.mk
 include tests/long.mk
+include tests/jobs.mk
 
 .PHONY: examples
 examples: staged ## use: Run each program of examples-c on a private etcd

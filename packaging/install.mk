@@ -141,7 +141,7 @@ uninstall: ## use: Remove what `make install` installed, given the same settings
 check-installed: staged ## test-more: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
 	@scripts/install-missing gcc g++ pkg-config --optional cmake meson
 	scripts/check-static-link
-	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC) $(if $(SHORT),short)
+	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC) $(if $(IS_LONG),,short)
 
 .PHONY: check-cinstall
 check-cinstall: $(SHARED) ## release: Compare the tree of `cargo cinstall` with that of `make install`
@@ -156,6 +156,6 @@ check-abi: $(SHARED) ## release: Compare the library and its header with packagi
 	scripts/check-glibc $(SHARED)
 
 .PHONY: check-released
-check-released: staged ## release: Run the examples and tests of every release, taken from git, with this build
+check-released: $(TIER_STAGED) ## test-more: The programs of the oldest and the newest release, taken from git, run with this build (and all others)
 	@scripts/install-missing etcd gcc g++ pkg-config python3 python3-venv openssl --optional clang mandoc libuv libevent glib go ruby
-	scripts/check-released "$(STAGE)" $(if $(SHORT),short)
+	scripts/check-released "$(TIER_STAGE)" $(if $(IS_LONG),,short)

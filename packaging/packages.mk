@@ -17,8 +17,8 @@ deb: ## release: Build the Debian packages into target/deb
 	packaging/deb target/deb
 
 .PHONY: test-packages
-test-packages: $(if $(SHORT),staged,$(if $(RELEASE),,release)) ## release: Install and use the packages (in fresh roots, as root; RELEASE=FOLDER skips the build)
-ifndef SHORT
+test-packages: $(if $(IS_LONG),$(if $(RELEASE),,release),staged) ## release: Install and use the packages (in fresh roots, as root; RELEASE=FOLDER skips the build)
+ifneq ($(IS_LONG),)
 	@scripts/install-missing etcd gcc g++ pkg-config cmake ninja git go ruby python3 python3-venv gpg file lintian debhelper mmdebstrap \
 		musl-gcc aarch64-linux-gnu-gcc qemu-aarch64 mingw wine valgrind strace
 	scripts/with-etcd tests/packages/run '$(or $(RELEASE),target/dist)' $(PARTS)

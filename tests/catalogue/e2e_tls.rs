@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{EtcdServer, TlsFiles, free_port};
 
-use crate::e2e::{Setup, put_get};
+use super::e2e::{Setup, put_get};
 
 /// An etcd that serves clients over TLS, and their certificates.
 struct Encrypted {

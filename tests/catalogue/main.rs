@@ -8,11 +8,8 @@
 #![allow(clippy::disallowed_methods)]
 
 mod client;
-mod cluster;
 mod common_name;
 mod discovery;
-mod e2e;
-mod e2e_tls;
 mod integration;
 mod keys;
 mod members;
@@ -23,7 +20,6 @@ mod server_http;
 mod server_kv;
 mod server_members;
 mod server_parse;
-mod server_stats;
 mod space;
 mod store;
 mod store_watch;
@@ -32,3 +28,12 @@ mod table;
 mod untested_in_go;
 mod watcher;
 mod watching;
+
+/// These mostly test etcd itself: its counters, its growth, and TLS between its members.
+#[path = "."]
+mod long {
+    mod cluster;
+    mod e2e;
+    mod e2e_tls;
+    mod server_stats;
+}

@@ -37,7 +37,7 @@ def check(file):
 
     for directory, module, test in re.findall(r"`(?!std::)([a-z_0-9]+)::([a-z_0-9]+)::([a-z_0-9]+)`", text):
         files = [*ROOT.glob(f"tests/**/{directory}/{module}.rs"), *ROOT.glob(f"tests/**/{directory}/{module}/**/*.rs")]
-        if not any(re.search(rf"^fn {test}\(", path.read_text(), re.MULTILINE) for path in files):
+        if not any(re.search(rf"^ *fn {test}\(", path.read_text(), re.MULTILINE) for path in files):
             yield f"{file} names the test {directory}::{module}::{test}, which does not exist."
 
     for path in re.findall(r"`((?:tests|scripts|bindings|cli)/[\w./-]+)[` ]", text):

@@ -4,7 +4,7 @@ use etcd_test_harness::Config;
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::{EtcdServer, EtcdServerBuilder, PrivateDir, free_port};
 
-use crate::tls::tls_failure;
+use super::tls::tls_failure;
 
 /// What tests/lib/support/openssl/make has made.
 fn made(name: &str) -> String {

@@ -9,7 +9,7 @@ use etcd_test_support::stage::command_without_settings;
 use etcd_test_support::transport::skips_over_tls;
 use etcd_test_support::{EtcdServer, Oracle, PrivateDir, Relay, free_port, wait_until};
 
-use crate::faults::{client_from, cluster};
+use super::faults::{client_from, cluster};
 use crate::without_v2::ONE_CONNECTION_PER_WATCH;
 
 const PATIENCE_MS: i64 = 30_000;

@@ -7,7 +7,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Set};
 use etcd_test_support::{EtcdCluster, Oracle};
 
-use crate::faults::cluster;
+use super::faults::cluster;
 use crate::without_v2::WRITES_WITHOUT_A_DECISION;
 
 /// How many writes a member has received, by its own count.

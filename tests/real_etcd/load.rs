@@ -9,7 +9,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Failure, Set};
 use etcd_test_support::{EtcdCluster, Oracle, wait_until};
 
-use crate::faults::{QUORUM, cluster};
+use super::faults::{QUORUM, cluster};
 
 const WRITERS: usize = 3;
 const CREATORS: usize = 2;

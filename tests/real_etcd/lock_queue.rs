@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use etcd_test_support::{Oracle, stage, transport, wait_until};
 
-use crate::faults::cluster;
+use super::faults::cluster;
 
 const PROGRAMS: usize = 2;
 const THREADS: usize = 4;

@@ -92,21 +92,6 @@ fn a_member_is_added_updated_and_removed() {
     }
 }
 
-#[test]
-fn a_leader_that_is_removed_is_followed_by_another() {
-    let cluster = EtcdCluster::start(3);
-    let survivors = cluster.followers();
-    let client = Client::of_all(&survivors.iter().map(|&number| cluster[number].endpoint()).collect::<Vec<_>>());
-    let leader = client.members_leader(None).expect("a leader");
-    // The answer may get lost with the leader; that it is gone is what counts.
-    wait_until("the leader is removed", || {
-        let _ = client.members_remove(None, &leader.id);
-        client.members_list(None).is_ok_and(|members| members.iter().all(|member| member.id != leader.id))
-    });
-    let next = wait_for("another leader", || client.members_leader(None).ok().filter(|next| next.id != leader.id));
-    assert!(survivors.iter().any(|&number| cluster[number].name() == next.name), "{next:?}");
-}
-
 // etcd: RejectUnhealthyAdd, RejectUnhealthyRemove: their TODO asks for more than "has no leader".
 #[test]
 fn a_change_that_would_cost_the_quorum_is_not_made() {
@@ -137,5 +122,24 @@ fn without_a_quorum_there_is_no_leader_and_the_error_says_so() {
     for timeout_ms in [None, Some(900)] {
         let context = timeout_ms.map(Context::with_timeout_ms);
         assert_eq!(client.members_list(context.as_ref()).expect("the list is known all the same").len(), 3);
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn a_leader_that_is_removed_is_followed_by_another() {
+        let cluster = EtcdCluster::start(3);
+        let survivors = cluster.followers();
+        let client = Client::of_all(&survivors.iter().map(|&number| cluster[number].endpoint()).collect::<Vec<_>>());
+        let leader = client.members_leader(None).expect("a leader");
+        // The answer may get lost with the leader; that it is gone is what counts.
+        wait_until("the leader is removed", || {
+            let _ = client.members_remove(None, &leader.id);
+            client.members_list(None).is_ok_and(|members| members.iter().all(|member| member.id != leader.id))
+        });
+        let next = wait_for("another leader", || client.members_leader(None).ok().filter(|next| next.id != leader.id));
+        assert!(survivors.iter().any(|&number| cluster[number].name() == next.name), "{next:?}");
     }
 }

@@ -10,8 +10,8 @@ use etcd_test_harness::capi::keys::response::*;
 use etcd_test_harness::{Client, Delete, Failure, Get, Node, Response, Set, Watch, Watcher};
 use etcd_test_support::{EtcdCluster, Oracle, stage, transport, wait_until};
 
-use crate::faults::cluster;
-use crate::load::{StopWhenDropped, kill_members_one_by_one};
+use super::faults::cluster;
+use super::load::{StopWhenDropped, kill_members_one_by_one};
 
 const WRITERS: usize = 3;
 /// How far the reader may be behind before the writers wait for it; the history holds 1000 events.

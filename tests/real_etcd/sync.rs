@@ -7,7 +7,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{EtcdCluster, EtcdServer, Relay, transport, wait_until};
 
-use crate::faults::cluster;
+use super::faults::cluster;
 use crate::without_v2;
 
 fn sorted(mut list: Vec<String>) -> Vec<String> {

@@ -9,8 +9,8 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Watch, Watcher};
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, Oracle, Relay, wait_until};
 
-use crate::faults::{client_from, cluster};
-use crate::load::StopWhenDropped;
+use super::faults::{client_from, cluster};
+use super::load::StopWhenDropped;
 use crate::without_v2::{is_v3, let_no_guest_in};
 
 const PATIENCE_MS: i64 = 30_000;

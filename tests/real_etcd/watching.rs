@@ -166,175 +166,6 @@ fn follow(watcher: &Watcher, count: usize) -> Result<Vec<usize>, Failure> {
     (0..count).map(|_| watcher.next_within(PATIENCE_MS).map(|event| event.value().parse().expect("a number"))).collect()
 }
 
-#[test]
-fn a_burst_of_three_thousand_events_arrives_complete_and_in_order() {
-    const COUNT: usize = 3000;
-    let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    for stream in [true, false] {
-        let start = client.set("/start", "").expect("set").index;
-        let options = Watch { stream, ..recursive_after(start) };
-        let watcher = client.watch("/burst", &options).expect("a watcher");
-        let seen = thread::scope(|scope| {
-            let reader = scope.spawn(|| follow(&watcher, COUNT));
-            for number in 0..COUNT {
-                client.set(&format!("/burst/{}", number % 7), &number.to_string()).expect("set");
-            }
-            reader.join().expect("no panic")
-        });
-        assert_eq!(seen.expect("no failure"), (0..COUNT).collect::<Vec<_>>(), "stream: {stream}");
-    }
-}
-
-#[test]
-fn a_burst_of_many_writers_arrives_complete_and_in_the_order_of_its_indexes() {
-    const WRITERS: usize = 16;
-    const EACH: usize = 250;
-    /// A reader that keeps up is never farther behind; the history holds 1000 events.
-    const NEAR: usize = 500;
-    let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    let start = client.set("/start", "").expect("set").index;
-    let watcher = client.watch("/burst", &recursive_after(start)).expect("a watcher");
-    let (written, read) = (AtomicUsize::new(0), AtomicUsize::new(0));
-    let indexes = thread::scope(|scope| {
-        let reader = scope.spawn(|| {
-            let index = |_| {
-                let index = next(&watcher).node.expect("a node").modified_index;
-                read.fetch_add(1, Ordering::Relaxed);
-                index
-            };
-            (0..WRITERS * EACH).map(index).collect::<Vec<_>>()
-        });
-        for writer in 0..WRITERS {
-            let (client, written, read) = (&client, &written, &read);
-            scope.spawn(move || {
-                for number in 0..EACH {
-                    wait_until("the reader keeps up", || {
-                        written.load(Ordering::Relaxed) < read.load(Ordering::Relaxed) + NEAR
-                    });
-                    client.set(&format!("/burst/{writer}"), &number.to_string()).expect("set");
-                    written.fetch_add(1, Ordering::Relaxed);
-                }
-            });
-        }
-        reader.join().expect("no panic")
-    });
-    assert_eq!(indexes, (start + 1..).take(WRITERS * EACH).collect::<Vec<_>>());
-}
-
-#[test]
-fn a_reader_that_is_too_slow_is_told_and_sees_no_gap() {
-    let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    let watcher = client.watch("/slow", &Watch { recursive: true, ..Watch::default() }).expect("a watcher");
-    let (first, _) = after_registration(&server, &watcher, || client.set("/slow/k", "first").expect("set"));
-    // More than the queue here and the buffers between can hold, and then more than the history there.
-    let value = "x".repeat(64 << 10);
-    for number in 0..480 {
-        client.set(&format!("/slow/{number}"), &value).expect("set");
-    }
-    for _ in 0..1100 {
-        client.set("/noise", "x").expect("set");
-    }
-    server.oracle().forget_before(server.oracle().index());
-    let mut last = first.node.expect("a node").modified_index;
-    let failure = loop {
-        match watcher.next_within(PATIENCE_MS) {
-            Ok(event) => {
-                let index = event.node.expect("a node").modified_index;
-                assert_eq!(index, last + 1, "a gap");
-                last = index;
-            }
-            Err(failure) => break failure,
-        }
-    };
-    assert_eq!(
-        (failure.status, failure.api_code),
-        (ETCD_ERR_API, ETCD_API_EVENT_INDEX_CLEARED),
-        "after {last}: {failure:?}"
-    );
-    assert!(failure.api_index > last + 1000, "the index to go on from: {failure:?}");
-    let again = watcher.next_within(PATIENCE_MS).expect_err("still cleared");
-    assert_eq!(again.api_code, ETCD_API_EVENT_INDEX_CLEARED, "it does not jump over the gap by itself");
-}
-
-// etcd 3.4 does not end a stream that it has dropped.
-#[test]
-fn a_stream_that_the_server_has_dropped_without_a_word_is_noticed_on_a_store_that_is_quiet_again() {
-    const COUNT: usize = 450;
-    for idle_timeout_ms in [10_000, 0] {
-        // Of its own, since a server counts the watchers of a client that has gone for a while.
-        let server = EtcdServer::start();
-        let client = Client::of(&server.endpoint());
-        let key = format!("/dropped-{idle_timeout_ms}");
-        let options = Watch { recursive: true, idle_timeout_ms, ..Watch::default() };
-        let watcher = client.watch(&key, &options).expect("a watcher");
-        after_registration(&server, &watcher, || client.set(&format!("{key}/k"), "first").expect("set"));
-        // More than the queue here and the buffers between can hold, and less than the history there.
-        let value = "x".repeat(64 << 10);
-        let written = (0..COUNT).map(|number| client.set(&format!("{key}/{}", number % 8), &value).expect("set").index);
-        let written: Vec<_> = written.collect();
-        let read: Vec<_> = (0..COUNT).map(|_| next(&watcher).node.expect("a node").modified_index).collect();
-        assert_eq!(read, written, "idle timeout: {idle_timeout_ms}");
-    }
-}
-
-#[test]
-fn history_that_is_gone_is_an_error_with_the_index_or_a_resync() {
-    let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    client.set("/r/b/deep", "2").expect("set");
-    client.set("/r/a", "1").expect("set");
-    for number in 0..1100 {
-        client.set("/noise", &number.to_string()).expect("set");
-    }
-    let current = client.get("/r/a").expect("get").index;
-    server.oracle().forget_before(current);
-    let strict = client.watch("/r", &recursive_after(1)).expect("a watcher");
-    let failure = strict.next_within(PATIENCE_MS).expect_err("cleared");
-    assert_eq!(
-        (failure.status, failure.api_code, failure.api_index),
-        (ETCD_ERR_API, ETCD_API_EVENT_INDEX_CLEARED, current)
-    );
-
-    let watcher = client.watch("/r", &Watch { resync: true, ..recursive_after(1) }).expect("a watcher");
-    let state = next(&watcher);
-    assert_eq!((state.action.as_str(), state.action_number, state.index), ("resync", ETCD_ACTION_RESYNC, current));
-    let children = state.node.expect("a node").children;
-    let keys: Vec<_> = children.iter().map(|child| child.key.as_str()).collect();
-    assert_eq!(keys, ["/r/a", "/r/b"]);
-    assert_eq!(children[1].children[0].value, "2", "recursive as the watch");
-    client.set("/r/a", "3").expect("set");
-    assert_eq!(next(&watcher).value(), "3", "the watch goes on from the state");
-
-    let nothing = client.watch("/absent", &Watch { resync: true, ..recursive_after(1) }).expect("a watcher");
-    let state = next(&nothing);
-    assert_eq!((state.action_number, state.node.is_none(), state.index >= current), (ETCD_ACTION_RESYNC, true, true));
-}
-
-#[test]
-fn a_quiet_watch_on_a_busy_store_outlives_the_history_and_a_restart() {
-    let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 1000, ..Watch::default() }).expect("a watcher");
-    let (first, _) = after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
-    assert_eq!(first.value(), "first");
-    let mut positions = Vec::new();
-    for round in 0..6 {
-        positions.push(server.oracle().index());
-        for number in 0..400 {
-            client.set("/noise", &format!("{round}-{number}")).expect("set");
-        }
-        // It is time itself that matters: a store that moves 400 events in a second and a half.
-        thread::sleep(Duration::from_millis(1500));
-    }
-    server.oracle().forget_before(positions[3]);
-    server.restart();
-    client.set("/quiet", "second").expect("set");
-    assert_eq!(next(&watcher).value(), "second", "2400 events of others later");
-}
-
 /// Writes 2400 events that concern no watch, at most 1600 a second: a watch needs 200 ms to check the history of 1000.
 fn write_a_burst(client: &Client) {
     let write = || {
@@ -347,45 +178,222 @@ fn write_a_burst(client: &Client) {
     thread::scope(|scope| (0..4).for_each(|_| drop(scope.spawn(write))));
 }
 
-#[test]
-fn a_quiet_watch_outlives_a_burst_that_begins_while_it_checks_the_history() {
-    if STATISTICS.skips() {
-        return;
-    }
-    let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
-    after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
-    // Three watchers: the watch, its subscription to the store's index, and its check. Slow writes make a check due.
-    wait_until("the watch checks the history", || {
-        client.set("/noise", "x").expect("set");
-        thread::sleep(Duration::from_millis(30));
-        watchers_of(&server) >= 3
-    });
-    write_a_burst(&client);
-    // The last check concludes from 200 ms of silence, so it needs this time.
-    thread::sleep(Duration::from_millis(500));
-    server.restart();
-    client.set("/quiet", "second").expect("set");
-    assert_eq!(next(&watcher).value(), "second");
-}
+mod slow {
+    use super::*;
 
-#[test]
-fn a_quiet_watch_outlives_a_burst_that_is_longer_than_the_history_and_a_restart() {
-    let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
-    let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
-    let (first, _) = after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
-    assert_eq!(first.value(), "first");
-    // The pauses between two looks at the member must have become long: it is time itself that matters.
-    thread::sleep(Duration::from_millis(8500));
-    write_a_burst(&client);
-    client.set("/quiet", "second").expect("set");
-    assert_eq!(next(&watcher).value(), "second", "its stream was never broken");
-    thread::sleep(Duration::from_millis(3500));
-    write_a_burst(&client);
-    thread::sleep(Duration::from_millis(500));
-    server.restart();
-    client.set("/quiet", "third").expect("set");
-    assert_eq!(next(&watcher).value(), "third", "it was moved along during the burst");
+    #[test]
+    fn a_burst_of_three_thousand_events_arrives_complete_and_in_order() {
+        const COUNT: usize = 3000;
+        let server = EtcdServer::start();
+        let client = Client::of(&server.endpoint());
+        for stream in [true, false] {
+            let start = client.set("/start", "").expect("set").index;
+            let options = Watch { stream, ..recursive_after(start) };
+            let watcher = client.watch("/burst", &options).expect("a watcher");
+            let seen = thread::scope(|scope| {
+                let reader = scope.spawn(|| follow(&watcher, COUNT));
+                for number in 0..COUNT {
+                    client.set(&format!("/burst/{}", number % 7), &number.to_string()).expect("set");
+                }
+                reader.join().expect("no panic")
+            });
+            assert_eq!(seen.expect("no failure"), (0..COUNT).collect::<Vec<_>>(), "stream: {stream}");
+        }
+    }
+
+    #[test]
+    fn a_burst_of_many_writers_arrives_complete_and_in_the_order_of_its_indexes() {
+        const WRITERS: usize = 16;
+        const EACH: usize = 250;
+        /// A reader that keeps up is never farther behind; the history holds 1000 events.
+        const NEAR: usize = 500;
+        let server = EtcdServer::start();
+        let client = Client::of(&server.endpoint());
+        let start = client.set("/start", "").expect("set").index;
+        let watcher = client.watch("/burst", &recursive_after(start)).expect("a watcher");
+        let (written, read) = (AtomicUsize::new(0), AtomicUsize::new(0));
+        let indexes = thread::scope(|scope| {
+            let reader = scope.spawn(|| {
+                let index = |_| {
+                    let index = next(&watcher).node.expect("a node").modified_index;
+                    read.fetch_add(1, Ordering::Relaxed);
+                    index
+                };
+                (0..WRITERS * EACH).map(index).collect::<Vec<_>>()
+            });
+            for writer in 0..WRITERS {
+                let (client, written, read) = (&client, &written, &read);
+                scope.spawn(move || {
+                    for number in 0..EACH {
+                        wait_until("the reader keeps up", || {
+                            written.load(Ordering::Relaxed) < read.load(Ordering::Relaxed) + NEAR
+                        });
+                        client.set(&format!("/burst/{writer}"), &number.to_string()).expect("set");
+                        written.fetch_add(1, Ordering::Relaxed);
+                    }
+                });
+            }
+            reader.join().expect("no panic")
+        });
+        assert_eq!(indexes, (start + 1..).take(WRITERS * EACH).collect::<Vec<_>>());
+    }
+
+    #[test]
+    fn a_reader_that_is_too_slow_is_told_and_sees_no_gap() {
+        let server = EtcdServer::start();
+        let client = Client::of(&server.endpoint());
+        let watcher = client.watch("/slow", &Watch { recursive: true, ..Watch::default() }).expect("a watcher");
+        let (first, _) = after_registration(&server, &watcher, || client.set("/slow/k", "first").expect("set"));
+        // More than the queue here and the buffers between can hold, and then more than the history there.
+        let value = "x".repeat(64 << 10);
+        for number in 0..480 {
+            client.set(&format!("/slow/{number}"), &value).expect("set");
+        }
+        for _ in 0..1100 {
+            client.set("/noise", "x").expect("set");
+        }
+        server.oracle().forget_before(server.oracle().index());
+        let mut last = first.node.expect("a node").modified_index;
+        let failure = loop {
+            match watcher.next_within(PATIENCE_MS) {
+                Ok(event) => {
+                    let index = event.node.expect("a node").modified_index;
+                    assert_eq!(index, last + 1, "a gap");
+                    last = index;
+                }
+                Err(failure) => break failure,
+            }
+        };
+        assert_eq!(
+            (failure.status, failure.api_code),
+            (ETCD_ERR_API, ETCD_API_EVENT_INDEX_CLEARED),
+            "after {last}: {failure:?}"
+        );
+        assert!(failure.api_index > last + 1000, "the index to go on from: {failure:?}");
+        let again = watcher.next_within(PATIENCE_MS).expect_err("still cleared");
+        assert_eq!(again.api_code, ETCD_API_EVENT_INDEX_CLEARED, "it does not jump over the gap by itself");
+    }
+
+    // etcd 3.4 does not end a stream that it has dropped.
+    #[test]
+    fn a_stream_that_the_server_has_dropped_without_a_word_is_noticed_on_a_store_that_is_quiet_again() {
+        const COUNT: usize = 450;
+        for idle_timeout_ms in [10_000, 0] {
+            // Of its own, since a server counts the watchers of a client that has gone for a while.
+            let server = EtcdServer::start();
+            let client = Client::of(&server.endpoint());
+            let key = format!("/dropped-{idle_timeout_ms}");
+            let options = Watch { recursive: true, idle_timeout_ms, ..Watch::default() };
+            let watcher = client.watch(&key, &options).expect("a watcher");
+            after_registration(&server, &watcher, || client.set(&format!("{key}/k"), "first").expect("set"));
+            // More than the queue here and the buffers between can hold, and less than the history there.
+            let value = "x".repeat(64 << 10);
+            let written =
+                (0..COUNT).map(|number| client.set(&format!("{key}/{}", number % 8), &value).expect("set").index);
+            let written: Vec<_> = written.collect();
+            let read: Vec<_> = (0..COUNT).map(|_| next(&watcher).node.expect("a node").modified_index).collect();
+            assert_eq!(read, written, "idle timeout: {idle_timeout_ms}");
+        }
+    }
+
+    #[test]
+    fn history_that_is_gone_is_an_error_with_the_index_or_a_resync() {
+        let server = EtcdServer::start();
+        let client = Client::of(&server.endpoint());
+        client.set("/r/b/deep", "2").expect("set");
+        client.set("/r/a", "1").expect("set");
+        for number in 0..1100 {
+            client.set("/noise", &number.to_string()).expect("set");
+        }
+        let current = client.get("/r/a").expect("get").index;
+        server.oracle().forget_before(current);
+        let strict = client.watch("/r", &recursive_after(1)).expect("a watcher");
+        let failure = strict.next_within(PATIENCE_MS).expect_err("cleared");
+        assert_eq!(
+            (failure.status, failure.api_code, failure.api_index),
+            (ETCD_ERR_API, ETCD_API_EVENT_INDEX_CLEARED, current)
+        );
+
+        let watcher = client.watch("/r", &Watch { resync: true, ..recursive_after(1) }).expect("a watcher");
+        let state = next(&watcher);
+        assert_eq!((state.action.as_str(), state.action_number, state.index), ("resync", ETCD_ACTION_RESYNC, current));
+        let children = state.node.expect("a node").children;
+        let keys: Vec<_> = children.iter().map(|child| child.key.as_str()).collect();
+        assert_eq!(keys, ["/r/a", "/r/b"]);
+        assert_eq!(children[1].children[0].value, "2", "recursive as the watch");
+        client.set("/r/a", "3").expect("set");
+        assert_eq!(next(&watcher).value(), "3", "the watch goes on from the state");
+
+        let nothing = client.watch("/absent", &Watch { resync: true, ..recursive_after(1) }).expect("a watcher");
+        let state = next(&nothing);
+        assert_eq!(
+            (state.action_number, state.node.is_none(), state.index >= current),
+            (ETCD_ACTION_RESYNC, true, true)
+        );
+    }
+
+    #[test]
+    fn a_quiet_watch_on_a_busy_store_outlives_the_history_and_a_restart() {
+        let server = EtcdServer::start();
+        let client = Client::of(&server.endpoint());
+        let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 1000, ..Watch::default() }).expect("a watcher");
+        let (first, _) = after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
+        assert_eq!(first.value(), "first");
+        let mut positions = Vec::new();
+        for round in 0..6 {
+            positions.push(server.oracle().index());
+            for number in 0..400 {
+                client.set("/noise", &format!("{round}-{number}")).expect("set");
+            }
+            // It is time itself that matters: a store that moves 400 events in a second and a half.
+            thread::sleep(Duration::from_millis(1500));
+        }
+        server.oracle().forget_before(positions[3]);
+        server.restart();
+        client.set("/quiet", "second").expect("set");
+        assert_eq!(next(&watcher).value(), "second", "2400 events of others later");
+    }
+
+    #[test]
+    fn a_quiet_watch_outlives_a_burst_that_begins_while_it_checks_the_history() {
+        if STATISTICS.skips() {
+            return;
+        }
+        let server = EtcdServer::start();
+        let client = Client::of(&server.endpoint());
+        let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
+        after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
+        // Three watchers: the watch, its subscription to the store's index, and its check. Slow writes make a check due.
+        wait_until("the watch checks the history", || {
+            client.set("/noise", "x").expect("set");
+            thread::sleep(Duration::from_millis(30));
+            watchers_of(&server) >= 3
+        });
+        write_a_burst(&client);
+        // The last check concludes from 200 ms of silence, so it needs this time.
+        thread::sleep(Duration::from_millis(500));
+        server.restart();
+        client.set("/quiet", "second").expect("set");
+        assert_eq!(next(&watcher).value(), "second");
+    }
+
+    #[test]
+    fn a_quiet_watch_outlives_a_burst_that_is_longer_than_the_history_and_a_restart() {
+        let server = EtcdServer::start();
+        let client = Client::of(&server.endpoint());
+        let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
+        let (first, _) = after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
+        assert_eq!(first.value(), "first");
+        // The pauses between two looks at the member must have become long: it is time itself that matters.
+        thread::sleep(Duration::from_millis(8500));
+        write_a_burst(&client);
+        client.set("/quiet", "second").expect("set");
+        assert_eq!(next(&watcher).value(), "second", "its stream was never broken");
+        thread::sleep(Duration::from_millis(3500));
+        write_a_burst(&client);
+        thread::sleep(Duration::from_millis(500));
+        server.restart();
+        client.set("/quiet", "third").expect("set");
+        assert_eq!(next(&watcher).value(), "third", "it was moved along during the burst");
+    }
 }

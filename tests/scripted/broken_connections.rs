@@ -195,11 +195,6 @@ fn break_everywhere(protocol: Protocol, of_request: bool) {
 }
 
 #[on_both_protocols]
-fn a_connection_that_breaks_at_any_byte_of_a_request_leads_to_no_lie(protocol: Protocol) {
-    break_everywhere(protocol, true);
-}
-
-#[on_both_protocols]
 fn a_connection_that_breaks_at_any_byte_of_an_answer_leads_to_no_lie(protocol: Protocol) {
     break_everywhere(protocol, false);
 }
@@ -217,5 +212,14 @@ fn a_request_that_breaks_while_it_is_written_may_have_been_applied_and_goes_nowh
         let failure = client.create("/k", &large).expect_err("cut off");
         let told = (failure.status, failure.outcome, other.calls());
         assert_eq!(told, (ETCD_ERR_IO, ETCD_MAYBE_APPLIED, 0), "{after} bytes, {by_reset}: {failure:?}");
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[on_both_protocols]
+    fn a_connection_that_breaks_at_any_byte_of_a_request_leads_to_no_lie(protocol: Protocol) {
+        break_everywhere(protocol, true);
     }
 }

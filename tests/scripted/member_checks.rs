@@ -102,24 +102,6 @@ fn is_left_in_time_behind(ending: &[String]) {
     assert!(started.elapsed() < Duration::from_millis(4000), "{:?}", started.elapsed());
 }
 
-// The price of a quiet watch: a few requests a minute for each member, however many watches there are.
-#[test]
-fn with_the_default_limit_a_quiet_member_is_asked_less_than_ten_times_a_minute() {
-    let server = member(|_| alive(30));
-    let client = Client::of(&server.endpoint());
-    let watchers: Vec<_> = (0..20).map(|_| watch(&client, &after(19))).collect();
-    let started = Instant::now();
-    std::thread::scope(|scope| {
-        for watcher in &watchers {
-            scope.spawn(|| watcher.next_within(8000).expect_err("nothing happens"));
-        }
-    });
-    let checks = server.requests().iter().filter(|request| is_check(request)).count();
-    assert!(started.elapsed() >= Duration::from_secs(8));
-    // The first looks come soon, to know that nothing of the history is missing; then one in 7 seconds.
-    assert!((1..=4).contains(&checks), "{checks} in 8 seconds");
-}
-
 // It is begun by a call that needs nothing of it, and stands still as soon as that has its answer.
 #[test]
 fn a_look_that_stands_still_between_calls_keeps_no_watch_from_its_questions() {
@@ -139,4 +121,26 @@ fn a_look_that_stands_still_between_calls_keeps_no_watch_from_its_questions() {
     let targets: Vec<_> = server.requests().into_iter().map(|request| request.target).collect();
     let streams = server.requests().iter().filter(|request| request.query().contains("stream=true")).count();
     assert_eq!(streams, 1, "one stream, which goes on: {targets:#?}");
+}
+
+mod slow {
+    use super::*;
+
+    // The price of a quiet watch: a few requests a minute for each member, however many watches there are.
+    #[test]
+    fn with_the_default_limit_a_quiet_member_is_asked_less_than_ten_times_a_minute() {
+        let server = member(|_| alive(30));
+        let client = Client::of(&server.endpoint());
+        let watchers: Vec<_> = (0..20).map(|_| watch(&client, &after(19))).collect();
+        let started = Instant::now();
+        std::thread::scope(|scope| {
+            for watcher in &watchers {
+                scope.spawn(|| watcher.next_within(8000).expect_err("nothing happens"));
+            }
+        });
+        let checks = server.requests().iter().filter(|request| is_check(request)).count();
+        assert!(started.elapsed() >= Duration::from_secs(8));
+        // The first looks come soon, to know that nothing of the history is missing; then one in 7 seconds.
+        assert!((1..=4).contains(&checks), "{checks} in 8 seconds");
+    }
 }

@@ -186,23 +186,12 @@ fn processor_time() -> Duration {
     Duration::new(time.tv_sec.try_into().expect("positive"), time.tv_nsec.try_into().expect("positive"))
 }
 
-// The calling thread reads its answer itself, so its own time tells what that costs, however busy the machine is.
-#[test]
-fn a_body_in_tiny_chunks_takes_time_in_proportion() {
-    let cost = |bytes: usize| {
-        let server = ScriptedServer::always(in_chunks_of(1, &body_of(bytes)));
-        let client = Config::new(&[server.endpoint()]).request_timeout_ms(60_000).build();
-        let before = processor_time();
-        assert_eq!(client.get("/k").expect("an answer").value().len() + 47, bytes);
-        processor_time() - before
-    };
-    let (small, large) = (cost(50_000), cost(400_000));
-    assert!(large < small * 24, "8 times as much took {large:?} in place of {small:?}");
-}
-
 // 64 lanes, and as many places on the background thread: a later call waits for its turn.
 #[on_both_protocols]
 fn more_calls_than_places_wait_for_one(protocol: Protocol) {
+    if etcd_test_harness::skips_with_futures("the places of blocking calls") {
+        return;
+    }
     let gate = Gate::new();
     let member = protocol.member(WaitsAt(Place::Start, gate.clone()));
     let client = protocol.client_of([&member]);
@@ -221,6 +210,9 @@ fn more_calls_than_places_wait_for_one(protocol: Protocol) {
 
 #[on_both_protocols]
 fn a_call_that_waits_for_a_place_can_be_cancelled_and_has_sent_nothing(protocol: Protocol) {
+    if etcd_test_harness::skips_with_futures("the places of blocking calls") {
+        return;
+    }
     let silent = protocol.member(IsSilent);
     let client = protocol.client_of([&silent]);
     let (busy, waiting) = (Context::new(), Context::new());
@@ -317,46 +309,65 @@ fn store(gate: Gate) -> ScriptedServer {
     })
 }
 
-// Each of them reads up to 32 indexes at once.
-#[test]
-fn many_watches_that_catch_up_together_take_turns() {
-    let gate = Gate::new();
-    let server = store(gate.clone());
-    let client = Client::of(&server.endpoint());
-    let watch = Watch { after_index: 1, ..Watch::default() };
-    thread::scope(|scope| {
-        let follow = || {
-            let watcher = client.watch("/k", &watch).expect("a watcher");
-            for index in 2..=LAST_INDEX {
-                let event = watcher.next_within(60_000).expect("an event");
-                assert_eq!(event.node.expect("a node").modified_index, index);
-            }
-        };
-        let watches: Vec<_> = (0..WATCHES).map(|_| scope.spawn(follow)).collect();
-        let live = |request: &Request| is_stream(request) && index_of(request).is_none();
-        // A waiting call asks after a second whether the member is alive, and by then all others have asked too.
-        let check = |request: &Request| !is_stream(request) && index_of(request).is_none();
-        let mut requests: Vec<Request> = Vec::new();
-        let count = |requests: &[Request], what: &dyn Fn(&Request) -> bool| requests.iter().filter(|r| what(r)).count();
-        while count(&requests, &live) < WATCHES || count(&requests, &check) == 0 {
-            requests = server.wait_for_requests(requests.len() + 1);
-        }
-        let at_once = count(&requests, &is_history);
-        gate.open();
-        watches.into_iter().for_each(|watch| watch.join().expect("all events"));
-        assert_eq!(at_once, 64, "none of them had its answer");
-    });
-}
+mod slow {
+    use super::*;
 
-#[test]
-fn a_deep_or_wide_answer_overflows_no_stack() {
-    let get = |node: String| {
-        let server = ScriptedServer::always(Reply::etcd(200, 1, &format!(r#"{{"action":"get","node":{node}}}"#)));
-        Client::of(&server.endpoint()).get("/k").map(|response| response.node.expect("a node"))
-    };
-    let wide = format!(r#"{{"dir":true,"nodes":[{}]}}"#, vec!["{}"; 50_000].join(","));
-    assert_eq!(get(wide).expect("a wide answer").children.len(), 50_000);
-    let deep = |depth: usize| format!("{}{{}}{}", r#"{"dir":true,"nodes":["#.repeat(depth), "]}".repeat(depth));
-    let refused = get(deep(100_000)).expect_err("deeper than any key");
-    assert_eq!(refused.status, ETCD_ERR_INVALID_RESPONSE);
+    // The calling thread reads its answer itself, so its own time tells what that costs, however busy the machine is.
+    #[test]
+    fn a_body_in_tiny_chunks_takes_time_in_proportion() {
+        let cost = |bytes: usize| {
+            let server = ScriptedServer::always(in_chunks_of(1, &body_of(bytes)));
+            let client = Config::new(&[server.endpoint()]).request_timeout_ms(60_000).build();
+            let before = processor_time();
+            assert_eq!(client.get("/k").expect("an answer").value().len() + 47, bytes);
+            processor_time() - before
+        };
+        let (small, large) = (cost(50_000), cost(400_000));
+        assert!(large < small * 24, "8 times as much took {large:?} in place of {small:?}");
+    }
+
+    // Each of them reads up to 32 indexes at once.
+    #[test]
+    fn many_watches_that_catch_up_together_take_turns() {
+        let gate = Gate::new();
+        let server = store(gate.clone());
+        let client = Client::of(&server.endpoint());
+        let watch = Watch { after_index: 1, ..Watch::default() };
+        thread::scope(|scope| {
+            let follow = || {
+                let watcher = client.watch("/k", &watch).expect("a watcher");
+                for index in 2..=LAST_INDEX {
+                    let event = watcher.next_within(60_000).expect("an event");
+                    assert_eq!(event.node.expect("a node").modified_index, index);
+                }
+            };
+            let watches: Vec<_> = (0..WATCHES).map(|_| scope.spawn(follow)).collect();
+            let live = |request: &Request| is_stream(request) && index_of(request).is_none();
+            // A waiting call asks after a second whether the member is alive, and by then all others have asked too.
+            let check = |request: &Request| !is_stream(request) && index_of(request).is_none();
+            let mut requests: Vec<Request> = Vec::new();
+            let count =
+                |requests: &[Request], what: &dyn Fn(&Request) -> bool| requests.iter().filter(|r| what(r)).count();
+            while count(&requests, &live) < WATCHES || count(&requests, &check) == 0 {
+                requests = server.wait_for_requests(requests.len() + 1);
+            }
+            let at_once = count(&requests, &is_history);
+            gate.open();
+            watches.into_iter().for_each(|watch| watch.join().expect("all events"));
+            assert_eq!(at_once, 64, "none of them had its answer");
+        });
+    }
+
+    #[test]
+    fn a_deep_or_wide_answer_overflows_no_stack() {
+        let get = |node: String| {
+            let server = ScriptedServer::always(Reply::etcd(200, 1, &format!(r#"{{"action":"get","node":{node}}}"#)));
+            Client::of(&server.endpoint()).get("/k").map(|response| response.node.expect("a node"))
+        };
+        let wide = format!(r#"{{"dir":true,"nodes":[{}]}}"#, vec!["{}"; 50_000].join(","));
+        assert_eq!(get(wide).expect("a wide answer").children.len(), 50_000);
+        let deep = |depth: usize| format!("{}{{}}{}", r#"{"dir":true,"nodes":["#.repeat(depth), "]}".repeat(depth));
+        let refused = get(deep(100_000)).expect_err("deeper than any key");
+        assert_eq!(refused.status, ETCD_ERR_INVALID_RESPONSE);
+    }
 }

@@ -271,35 +271,6 @@ fn without_end() -> Context {
     Context::new()
 }
 
-// Promise 2: no call hangs because a server is stopped.
-#[test]
-fn without_a_deadline_a_frozen_endpoint_is_given_up_and_a_slow_one_is_waited_for() {
-    let gate = Gate::new();
-    let patient = gate.clone();
-    let slow = V2.member_by(move |asked| match asked {
-        Asked::Check => Answers,
-        _ => WaitsAt(Place::Start, patient.clone()),
-    });
-    let (frozen, other) = (V2.member(IsSilent), V2.member(Answers));
-    let write = |member| V2.client_of([member, &other]).create_with(Some(&without_end()), "/k", "v");
-    thread::scope(|scope| {
-        let waiting = scope.spawn(|| write(&slow));
-        let read = scope.spawn(|| {
-            let alone = V2.client_of([&frozen]);
-            alone.get_with(Some(&without_end()), "/k", &Get::default()).expect_err("frozen")
-        });
-        let written = write(&frozen).expect_err("frozen");
-        assert_eq!((written.status, written.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{written:?}");
-        assert!(written.message.contains("given up"), "{written:?}");
-        let read = read.join().expect("it returns");
-        assert_eq!((read.status, read.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_TIMEOUT]), "{read:?}");
-        assert!(!waiting.is_finished());
-        gate.open();
-        waiting.join().expect("it returns").expect("the slow answer counts");
-    });
-    assert_eq!([&slow, &frozen, &other].map(Member::writes), [1, 1, 0], "nothing is sent twice");
-}
-
 // The deadline itself ends the wait for the last one, also when another one was asked before.
 #[test]
 fn a_write_that_must_not_be_sent_twice_waits_for_the_last_endpoint_until_the_deadline() {
@@ -352,4 +323,37 @@ fn a_probe_with_little_time_does_not_end_a_write_before_its_deadline(protocol: P
     let members = [(); 3].map(|()| protocol.member(IsSilent));
     let failure = set(&protocol.client_of(members.each_ref()), 150, Some(false)).expect_err("no answer");
     assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+}
+
+mod slow {
+    use super::*;
+
+    // Promise 2: no call hangs because a server is stopped.
+    #[test]
+    fn without_a_deadline_a_frozen_endpoint_is_given_up_and_a_slow_one_is_waited_for() {
+        let gate = Gate::new();
+        let patient = gate.clone();
+        let slow = V2.member_by(move |asked| match asked {
+            Asked::Check => Answers,
+            _ => WaitsAt(Place::Start, patient.clone()),
+        });
+        let (frozen, other) = (V2.member(IsSilent), V2.member(Answers));
+        let write = |member| V2.client_of([member, &other]).create_with(Some(&without_end()), "/k", "v");
+        thread::scope(|scope| {
+            let waiting = scope.spawn(|| write(&slow));
+            let read = scope.spawn(|| {
+                let alone = V2.client_of([&frozen]);
+                alone.get_with(Some(&without_end()), "/k", &Get::default()).expect_err("frozen")
+            });
+            let written = write(&frozen).expect_err("frozen");
+            assert_eq!((written.status, written.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{written:?}");
+            assert!(written.message.contains("given up"), "{written:?}");
+            let read = read.join().expect("it returns");
+            assert_eq!((read.status, read.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_TIMEOUT]), "{read:?}");
+            assert!(!waiting.is_finished());
+            gate.open();
+            waiting.join().expect("it returns").expect("the slow answer counts");
+        });
+        assert_eq!([&slow, &frozen, &other].map(Member::writes), [1, 1, 0], "nothing is sent twice");
+    }
 }

@@ -203,6 +203,9 @@ fn a_write_that_etcd_itself_is_unsure_of_is_never_sent_again(protocol: Protocol)
 
 #[on_both_protocols]
 fn each_endpoint_is_asked_once_per_call(protocol: Protocol) {
+    if etcd_test_harness::skips_with_futures("the connections of blocking calls") {
+        return;
+    }
     let servers = [(); 2].map(|()| ScriptedServer::greeting(Welcome::Close));
     let client = protocol.client(&servers.each_ref().map(ScriptedServer::endpoint));
     client.get("/k").expect_err("nobody answers");

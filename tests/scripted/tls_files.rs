@@ -273,35 +273,6 @@ fn a_client_certificate_behind_a_link_that_is_turned_is_read_again() {
 }
 
 #[test]
-fn authorities_of_the_system_are_where_ssl_cert_file_says() {
-    let files = TlsFiles::new();
-    let server = closing(files.authority(), None);
-    let failure = |variables: &[(&str, &str)]| {
-        let mut command = std::process::Command::new(std::env::current_exe().expect("this program"));
-        command.args(["--exact", "tls_files::with_the_systems_authorities", "--ignored"]);
-        command.env("SCRIPTED_TLS_SERVER", server.https());
-        let output = command.envs(variables.iter().copied()).output().expect("start it");
-        (!output.status.success())
-            .then(|| String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
-    };
-    let run = |variables: &[(&str, &str)]| failure(variables).is_none();
-    assert!(!run(&[]), "nobody trusts an authority of a test");
-    assert!(run(&[("SSL_CERT_FILE", &files.ca_path())]));
-    assert!(run(&[("SSL_CERT_FILE", &files.ca_path()), ("SCRIPTED_TLS_BOTH", "1")]));
-    assert!(!run(&[("SSL_CERT_FILE", &files.ca_path()), ("SCRIPTED_TLS_OTHER", "1")]), "only the given one counts");
-
-    // An empty variable counts as unset. What is said without one depends on whether this machine has authorities.
-    let says_unknown = |variables| failure(variables).expect("not trusted").contains("signed by an unknown authority");
-    let unset = says_unknown(&[]);
-    assert_eq!(says_unknown(&[("SSL_CERT_FILE", "")]), unset);
-    assert_eq!(says_unknown(&[("SSL_CERT_DIR", "")]), unset);
-    assert_eq!(says_unknown(&[("SSL_CERT_FILE", ""), ("SSL_CERT_DIR", "")]), unset);
-    let directory = files.directory().display().to_string();
-    assert!(run(&[("SSL_CERT_FILE", ""), ("SSL_CERT_DIR", &directory)]));
-    assert!(run(&[("SSL_CERT_FILE", &files.ca_path()), ("SSL_CERT_DIR", "")]));
-}
-
-#[test]
 #[ignore = "run by the test before, in a process of its own"]
 fn with_the_systems_authorities() {
     let Ok(server) = std::env::var("SCRIPTED_TLS_SERVER") else { return };
@@ -313,4 +284,38 @@ fn with_the_systems_authorities() {
         _ => config,
     };
     config.build().get("/foo").expect("trusted");
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn authorities_of_the_system_are_where_ssl_cert_file_says() {
+        let files = TlsFiles::new();
+        let server = closing(files.authority(), None);
+        let failure = |variables: &[(&str, &str)]| {
+            let mut command = std::process::Command::new(std::env::current_exe().expect("this program"));
+            command.args(["--exact", "tls_files::with_the_systems_authorities", "--ignored"]);
+            command.env("SCRIPTED_TLS_SERVER", server.https());
+            let output = command.envs(variables.iter().copied()).output().expect("start it");
+            (!output.status.success())
+                .then(|| String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+        };
+        let run = |variables: &[(&str, &str)]| failure(variables).is_none();
+        assert!(!run(&[]), "nobody trusts an authority of a test");
+        assert!(run(&[("SSL_CERT_FILE", &files.ca_path())]));
+        assert!(run(&[("SSL_CERT_FILE", &files.ca_path()), ("SCRIPTED_TLS_BOTH", "1")]));
+        assert!(!run(&[("SSL_CERT_FILE", &files.ca_path()), ("SCRIPTED_TLS_OTHER", "1")]), "only the given one counts");
+
+        // An empty variable counts as unset. What is said without one depends on whether this machine has authorities.
+        let says_unknown =
+            |variables| failure(variables).expect("not trusted").contains("signed by an unknown authority");
+        let unset = says_unknown(&[]);
+        assert_eq!(says_unknown(&[("SSL_CERT_FILE", "")]), unset);
+        assert_eq!(says_unknown(&[("SSL_CERT_DIR", "")]), unset);
+        assert_eq!(says_unknown(&[("SSL_CERT_FILE", ""), ("SSL_CERT_DIR", "")]), unset);
+        let directory = files.directory().display().to_string();
+        assert!(run(&[("SSL_CERT_FILE", ""), ("SSL_CERT_DIR", &directory)]));
+        assert!(run(&[("SSL_CERT_FILE", &files.ca_path()), ("SSL_CERT_DIR", "")]));
+    }
 }

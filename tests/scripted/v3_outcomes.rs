@@ -73,18 +73,6 @@ fn a_write_that_a_new_connection_did_not_take_is_sent_again() {
     V3.client(&[server.endpoint()]).create("/k", "v").expect("the second connection");
 }
 
-/// As Envoy does with `max_requests_per_connection: 1`.
-#[test]
-fn no_call_fails_at_a_server_that_takes_one_request_on_each_connection() {
-    let server = ScriptedGrpc::by(|call| GrpcReply::silence().go_away_after_it().followed_by(answer(call)));
-    let client = V3.client(&[server.endpoint()]);
-    std::thread::scope(|scope| {
-        for _ in 0..8 {
-            scope.spawn(|| (0..50).for_each(|_| drop(client.create("/k", "v").expect("a write"))));
-        }
-    });
-}
-
 #[test]
 fn a_read_is_repeated_after_the_http_statuses_that_mean_unavailable() {
     for status in [429, 502, 503, 504] {
@@ -192,5 +180,21 @@ fn a_proxy_that_bars_the_status_does_not_stop_a_call_that_asks_for_the_version()
         let keeping = KvPut { ignore_lease: true, ..KvPut::default() };
         assert_eq!(V3.client(&[server.endpoint()]).kv().put_with("k", "v", &keeping).expect("a put").revision, 7);
         assert!(server.calls()[0].method.ends_with("/Status"));
+    }
+}
+
+mod slow {
+    use super::*;
+
+    /// As Envoy does with `max_requests_per_connection: 1`.
+    #[test]
+    fn no_call_fails_at_a_server_that_takes_one_request_on_each_connection() {
+        let server = ScriptedGrpc::by(|call| GrpcReply::silence().go_away_after_it().followed_by(answer(call)));
+        let client = V3.client(&[server.endpoint()]);
+        std::thread::scope(|scope| {
+            for _ in 0..8 {
+                scope.spawn(|| (0..50).for_each(|_| drop(client.create("/k", "v").expect("a write"))));
+            }
+        });
     }
 }

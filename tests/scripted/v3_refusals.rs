@@ -33,40 +33,6 @@ const OPEN: &[&str] = &[
 ];
 
 #[test]
-fn each_refusal_is_understood_as_each_version_sends_it() {
-    let refusal = Arc::new(Mutex::new((0, "")));
-    let says = refusal.clone();
-    let server = ScriptedGrpc::by(move |call| match is_write(call) {
-        true => {
-            let (code, text) = *says.lock().expect("no panic");
-            GrpcReply::refusal(code, text)
-        }
-        false => answer(call),
-    });
-    let next = answering();
-    for known in KNOWN {
-        let mut sent: Vec<(u32, &str)> = known.codes.into_iter().zip(VERSIONS).filter(|(code, _)| *code != 0).collect();
-        // etcd's grpc-proxy passes the words on, and this code in place of every other one.
-        sent.push((2, "a grpc-proxy"));
-        sent.dedup_by_key(|(code, _)| *code);
-        for (code, version) in sent {
-            let what = format!("'{}' with the code {code} of {version}", known.text);
-            *refusal.lock().expect("no panic") = (code, known.text);
-            let before = writes(&next);
-            let created = V3.client(&[server.endpoint(), next.endpoint()]).create("/k", "v");
-            if NOT_TAKEN.contains(&known.text) {
-                created.unwrap_or_else(|failure| panic!("{what}: {failure:?}"));
-                assert_eq!(writes(&next), before + 1, "{what}");
-                continue;
-            }
-            let outcome = if OPEN.contains(&known.text) { ETCD_MAYBE_APPLIED } else { ETCD_NOT_APPLIED };
-            assert_eq!(created.expect_err(&what).outcome, outcome, "{what}");
-            assert_eq!(writes(&next), before, "{what}: nobody else is asked");
-        }
-    }
-}
-
-#[test]
 fn no_refusal_is_taken_for_another_one() {
     for known in KNOWN {
         let found = etcd_client::testing::refusal_code::find(known.text).expect("it is known");
@@ -74,5 +40,44 @@ fn no_refusal_is_taken_for_another_one() {
     }
     for text in NOT_TAKEN.iter().chain(OPEN) {
         assert!(KNOWN.iter().any(|known| known.text == *text), "{text}");
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn each_refusal_is_understood_as_each_version_sends_it() {
+        let refusal = Arc::new(Mutex::new((0, "")));
+        let says = refusal.clone();
+        let server = ScriptedGrpc::by(move |call| match is_write(call) {
+            true => {
+                let (code, text) = *says.lock().expect("no panic");
+                GrpcReply::refusal(code, text)
+            }
+            false => answer(call),
+        });
+        let next = answering();
+        for known in KNOWN {
+            let mut sent: Vec<(u32, &str)> =
+                known.codes.into_iter().zip(VERSIONS).filter(|(code, _)| *code != 0).collect();
+            // etcd's grpc-proxy passes the words on, and this code in place of every other one.
+            sent.push((2, "a grpc-proxy"));
+            sent.dedup_by_key(|(code, _)| *code);
+            for (code, version) in sent {
+                let what = format!("'{}' with the code {code} of {version}", known.text);
+                *refusal.lock().expect("no panic") = (code, known.text);
+                let before = writes(&next);
+                let created = V3.client(&[server.endpoint(), next.endpoint()]).create("/k", "v");
+                if NOT_TAKEN.contains(&known.text) {
+                    created.unwrap_or_else(|failure| panic!("{what}: {failure:?}"));
+                    assert_eq!(writes(&next), before + 1, "{what}");
+                    continue;
+                }
+                let outcome = if OPEN.contains(&known.text) { ETCD_MAYBE_APPLIED } else { ETCD_NOT_APPLIED };
+                assert_eq!(created.expect_err(&what).outcome, outcome, "{what}");
+                assert_eq!(writes(&next), before, "{what}: nobody else is asked");
+            }
+        }
     }
 }

@@ -7,17 +7,6 @@ use etcd_test_support::{Place, Reply, ScriptedServer};
 use crate::watching::*;
 
 #[test]
-fn events_are_found_wherever_the_pieces_of_the_body_end() {
-    let body = format!("{} \r\n\n{}{}", event(31).trim(), event_of("/k", "}{\\\"][", 33).trim(), event(34));
-    for size in 1..=body.len() {
-        let pieces: Vec<Vec<u8>> = body.as_bytes().chunks(size).map(<[u8]>::to_vec).collect();
-        let server = ScriptedServer::always(head(30).unfinished_chunks(pieces));
-        let client = Client::of(&server.endpoint());
-        assert_eq!(indexes(&watch(&client, &Watch::default()), 3), [31, 33, 34], "pieces of {size} bytes");
-    }
-}
-
-#[test]
 fn two_events_in_one_answer_are_both_delivered_in_one_event_mode_too() {
     let server = ScriptedServer::sequence_then(
         vec![Reply::etcd(200, 30, &format!("{}{}", event(31), event(32)))],
@@ -28,20 +17,6 @@ fn two_events_in_one_answer_are_both_delivered_in_one_event_mode_too() {
     assert_eq!(indexes(&watcher, 2), [31, 32]);
     server.wait_for_requests(2);
     assert_eq!(wait_indexes(&server.requests()), [0, 33]);
-}
-
-#[test]
-fn a_body_that_is_cut_anywhere_loses_nothing_and_delivers_nothing_twice() {
-    const THREADS: usize = 16;
-    let length = event(31).len() + event(32).len();
-    std::thread::scope(|scope| {
-        for first in 0..THREADS {
-            scope.spawn(move || {
-                let cuts = (first..length).step_by(THREADS);
-                cuts.for_each(|cut| [true, false].iter().for_each(|stream| cut_after(cut, *stream)));
-            });
-        }
-    });
 }
 
 /// The connection breaks once, after so many bytes of the body; then every index has its event.
@@ -230,16 +205,45 @@ fn a_server_without_the_index_header_is_watched_all_the_same() {
 }
 
 #[test]
-fn an_event_of_megabytes_is_delivered() {
-    let server = ScriptedServer::always(stream(30, &[event_of("/k", &"x".repeat(3 << 20), 31), event(32)]));
-    let client = Client::of(&server.endpoint());
-    let watcher = watch(&client, &Watch::default());
-    assert_eq!((next(&watcher).value().len(), next(&watcher).value()), (3 << 20, "v32"));
-}
-
-#[test]
 fn white_space_hides_no_event() {
     let pieces: Vec<String> = (0..64).map(|_| " \r\n\t".repeat(4096)).chain([event(31)]).collect();
     let server = ScriptedServer::always(head(30).unfinished_chunks(pieces));
     assert_eq!(next(&watch(&Client::of(&server.endpoint()), &Watch::default())).value(), "v31");
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn events_are_found_wherever_the_pieces_of_the_body_end() {
+        let body = format!("{} \r\n\n{}{}", event(31).trim(), event_of("/k", "}{\\\"][", 33).trim(), event(34));
+        for size in 1..=body.len() {
+            let pieces: Vec<Vec<u8>> = body.as_bytes().chunks(size).map(<[u8]>::to_vec).collect();
+            let server = ScriptedServer::always(head(30).unfinished_chunks(pieces));
+            let client = Client::of(&server.endpoint());
+            assert_eq!(indexes(&watch(&client, &Watch::default()), 3), [31, 33, 34], "pieces of {size} bytes");
+        }
+    }
+
+    #[test]
+    fn a_body_that_is_cut_anywhere_loses_nothing_and_delivers_nothing_twice() {
+        const THREADS: usize = 16;
+        let length = event(31).len() + event(32).len();
+        std::thread::scope(|scope| {
+            for first in 0..THREADS {
+                scope.spawn(move || {
+                    let cuts = (first..length).step_by(THREADS);
+                    cuts.for_each(|cut| [true, false].iter().for_each(|stream| cut_after(cut, *stream)));
+                });
+            }
+        });
+    }
+
+    #[test]
+    fn an_event_of_megabytes_is_delivered() {
+        let server = ScriptedServer::always(stream(30, &[event_of("/k", &"x".repeat(3 << 20), 31), event(32)]));
+        let client = Client::of(&server.endpoint());
+        let watcher = watch(&client, &Watch::default());
+        assert_eq!((next(&watcher).value().len(), next(&watcher).value()), (3 << 20, "v32"));
+    }
 }

@@ -81,37 +81,6 @@ fn a_refused_probe_is_not_repeated() {
 }
 
 #[test]
-fn watchers_with_a_password_take_turns_at_a_pace_that_follows_the_server() {
-    const HASHING: Duration = Duration::from_millis(100);
-    let checks = Arc::new(Mutex::new(Vec::new()));
-    let (noted, mut index) = (checks.clone(), 30);
-    let server = ScriptedServer::by(move |request| {
-        if is_history_check(request) {
-            noted.lock().expect("no panic").push((Instant::now(), request.path().to_owned()));
-            std::thread::sleep(HASHING);
-        }
-        index += u64::from(is_check(request));
-        if is_watch(request) { stream(index, &[]) } else { alive(index) }
-    });
-    let journal = Journal::new();
-    let client = journal.on(Config::new(&[server.endpoint()]), ETCD_LOG_WARN).credentials("app", "secret").build();
-    let watchers: Vec<_> =
-        (0..40).map(|key| client.watch(&format!("/{key}"), &after(30)).expect("a watcher")).collect();
-    wait_until("four watchers have checked the history", || {
-        assert_quiet(&watchers);
-        checks.lock().expect("no panic").len() >= 4
-    });
-    let checks = checks.lock().expect("no panic")[..4].to_vec();
-    // A pause lasts 15 responses. The first one is left out, because it begins before its request has arrived.
-    assert!(checks[3].0 - checks[0].0 >= 2 * 15 * HASHING, "{checks:?}");
-    assert_eq!(checks.iter().map(|(_, key)| key).collect::<HashSet<_>>().len(), 4, "{checks:?}");
-    wait_until("a warning says that the checks are late", || {
-        assert_quiet(&watchers);
-        journal.lines().iter().any(|(_, line)| line.contains("Use one recursive watcher"))
-    });
-}
-
-#[test]
 fn a_late_answer_to_an_earlier_probe_counts_for_all_watchers() {
     let (resent, mut probes) = (Gate::new(), 0);
     let server = ScriptedServer::by(move |request| {
@@ -132,4 +101,39 @@ fn a_late_answer_to_an_earlier_probe_counts_for_all_watchers() {
             scope.spawn(|| assert_eq!(indexes(watcher, 1), [40]));
         }
     });
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn watchers_with_a_password_take_turns_at_a_pace_that_follows_the_server() {
+        const HASHING: Duration = Duration::from_millis(100);
+        let checks = Arc::new(Mutex::new(Vec::new()));
+        let (noted, mut index) = (checks.clone(), 30);
+        let server = ScriptedServer::by(move |request| {
+            if is_history_check(request) {
+                noted.lock().expect("no panic").push((Instant::now(), request.path().to_owned()));
+                std::thread::sleep(HASHING);
+            }
+            index += u64::from(is_check(request));
+            if is_watch(request) { stream(index, &[]) } else { alive(index) }
+        });
+        let journal = Journal::new();
+        let client = journal.on(Config::new(&[server.endpoint()]), ETCD_LOG_WARN).credentials("app", "secret").build();
+        let watchers: Vec<_> =
+            (0..40).map(|key| client.watch(&format!("/{key}"), &after(30)).expect("a watcher")).collect();
+        wait_until("four watchers have checked the history", || {
+            assert_quiet(&watchers);
+            checks.lock().expect("no panic").len() >= 4
+        });
+        let checks = checks.lock().expect("no panic")[..4].to_vec();
+        // A pause lasts 15 responses. The first one is left out, because it begins before its request has arrived.
+        assert!(checks[3].0 - checks[0].0 >= 2 * 15 * HASHING, "{checks:?}");
+        assert_eq!(checks.iter().map(|(_, key)| key).collect::<HashSet<_>>().len(), 4, "{checks:?}");
+        wait_until("a warning says that the checks are late", || {
+            assert_quiet(&watchers);
+            journal.lines().iter().any(|(_, line)| line.contains("Use one recursive watcher"))
+        });
+    }
 }

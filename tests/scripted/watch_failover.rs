@@ -298,24 +298,28 @@ fn new_endpoints_are_where_a_broken_watch_goes_on(protocol: Protocol) {
     assert_eq!(indexes(&watcher, 1), [21]);
 }
 
-#[test]
-fn a_failure_of_long_ago_is_forgotten_when_a_member_was_found_alive() {
-    let dies = Gate::new();
-    let is_dead = dies.clone();
-    let first = falls_silent(19, &[]);
-    let second = V2.member_by(move |asked| match asked {
-        Asked::Check if is_dead.is_open() => IsSilent,
-        Asked::Check => Answers,
-        _ => Brings(19, vec![]),
-    });
-    let watcher = watch(&V2.client_of([&first, &second]), &impatient(19));
-    wait_until("the second has answered that it is alive", || {
-        watcher.next_within(100).expect_err("quiet");
-        second.checks() >= 4
-    });
-    dies.open();
-    let from = first.asked().len();
-    let failure = fails(&watcher);
-    assert_eq!(failure.statuses().len(), 2, "{failure:?}");
-    assert!(first.asked().len() > from, "the first was asked again before it was called dead: {failure:?}");
+mod slow {
+    use super::*;
+
+    #[test]
+    fn a_failure_of_long_ago_is_forgotten_when_a_member_was_found_alive() {
+        let dies = Gate::new();
+        let is_dead = dies.clone();
+        let first = falls_silent(19, &[]);
+        let second = V2.member_by(move |asked| match asked {
+            Asked::Check if is_dead.is_open() => IsSilent,
+            Asked::Check => Answers,
+            _ => Brings(19, vec![]),
+        });
+        let watcher = watch(&V2.client_of([&first, &second]), &impatient(19));
+        wait_until("the second has answered that it is alive", || {
+            watcher.next_within(100).expect_err("quiet");
+            second.checks() >= 4
+        });
+        dies.open();
+        let from = first.asked().len();
+        let failure = fails(&watcher);
+        assert_eq!(failure.statuses().len(), 2, "{failure:?}");
+        assert!(first.asked().len() > from, "the first was asked again before it was called dead: {failure:?}");
+    }
 }

@@ -181,33 +181,37 @@ fn a_quiet_watch_on_a_store_that_outruns_its_history_is_not_thrown_out_of_it() {
     assert!(server.requests().iter().filter(|request| is_check(request)).count() >= 3);
 }
 
-/// Watches that read the history at the same time share the member; but one whose reader sleeps wants nothing of it.
-#[test]
-fn watchers_that_nobody_reads_take_nothing_from_others() {
-    let large = "x".repeat(5 << 20);
-    let server =
-        ScriptedServer::by(move |request| match (request.path(), is_watch(request).then(|| wait_index(request))) {
-            (_, None) => alive(200),
-            (_, Some(0)) => stream(200, &[]),
-            ("/v2/keys/k", Some(11)) => stream(200, &[event(11)]),
-            ("/v2/keys/k", Some(index)) => one(index),
-            (_, Some(11)) => stream(200, &[event_of("/large", "", 11)]),
-            (_, Some(index)) => head(index).chunks([event_of("/large", &large, index)]),
+mod slow {
+    use super::*;
+
+    /// Watches that read the history at the same time share the member; but one whose reader sleeps wants nothing of it.
+    #[test]
+    fn watchers_that_nobody_reads_take_nothing_from_others() {
+        let large = "x".repeat(5 << 20);
+        let server =
+            ScriptedServer::by(move |request| match (request.path(), is_watch(request).then(|| wait_index(request))) {
+                (_, None) => alive(200),
+                (_, Some(0)) => stream(200, &[]),
+                ("/v2/keys/k", Some(11)) => stream(200, &[event(11)]),
+                ("/v2/keys/k", Some(index)) => one(index),
+                (_, Some(11)) => stream(200, &[event_of("/large", "", 11)]),
+                (_, Some(index)) => head(index).chunks([event_of("/large", &large, index)]),
+            });
+        let client = Client::of(&server.endpoint());
+        let unread: Vec<_> = (0..3).map(|_| client.watch("/large", &after(10)).expect("a watcher")).collect();
+        // A watcher begins when a thread waits for it.
+        unread.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [11]));
+        let (mut asked, mut since) = (0, Instant::now());
+        wait_until("their queues are full", || {
+            let now = server.requests().len();
+            if std::mem::replace(&mut asked, now) != now {
+                since = Instant::now();
+            }
+            asked > unread.len() * 3 && since.elapsed() > Duration::from_millis(500)
         });
-    let client = Client::of(&server.endpoint());
-    let unread: Vec<_> = (0..3).map(|_| client.watch("/large", &after(10)).expect("a watcher")).collect();
-    // A watcher begins when a thread waits for it.
-    unread.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [11]));
-    let (mut asked, mut since) = (0, Instant::now());
-    wait_until("their queues are full", || {
-        let now = server.requests().len();
-        if std::mem::replace(&mut asked, now) != now {
-            since = Instant::now();
-        }
-        asked > unread.len() * 3 && since.elapsed() > Duration::from_millis(500)
-    });
-    assert_eq!(indexes(&watch(&client, &after(10)), 190), (11..=200).collect::<Vec<_>>());
-    let connections: HashSet<_> =
-        server.requests().iter().filter(|request| request.path() == "/v2/keys/k").map(|it| it.connection).collect();
-    assert!(connections.len() > 20, "{} requests at once", connections.len());
+        assert_eq!(indexes(&watch(&client, &after(10)), 190), (11..=200).collect::<Vec<_>>());
+        let connections: HashSet<_> =
+            server.requests().iter().filter(|request| request.path() == "/v2/keys/k").map(|it| it.connection).collect();
+        assert!(connections.len() > 20, "{} requests at once", connections.len());
+    }
 }

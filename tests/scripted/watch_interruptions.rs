@@ -214,45 +214,6 @@ pub(crate) fn bringing(protocol: Protocol, events: Vec<u64>) -> Member {
     })
 }
 
-#[test]
-fn events_that_arrive_together_with_a_cancellation_are_not_lost() {
-    const COUNT: u64 = 3000;
-    // On a busy machine there are pauses after which the watch asks again, from where it is.
-    let server = ScriptedServer::by(move |request| {
-        if !is_watch(request) {
-            return refusal(404, 100, 30 + COUNT);
-        }
-        let next = wait_index(request).max(31);
-        let events: Vec<String> = (next..31 + COUNT).map(event).collect();
-        let pieces = events.chunks(3).map(<[String]>::concat);
-        head(next - 1).unfinished_chunks(pieces).drip(300, Duration::from_micros(200))
-    });
-    let client = Client::of(&server.endpoint());
-    let watcher = watch(&client, &Watch::default());
-    let (mut seen, mut cancelled) = (Vec::new(), 0);
-    while seen.len() < usize::try_from(COUNT).expect("small") {
-        let context = Context::with_timeout_ms(i64::try_from(seen.len() % 3).expect("small") + 1);
-        thread::scope(|scope| {
-            scope.spawn(|| context.cancel());
-            match watcher.next_with(Some(&context)) {
-                Ok(event) => seen.push(event.index),
-                Err(failure) => {
-                    assert!([ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED].contains(&failure.status), "{failure:?}");
-                    cancelled += 1;
-                }
-            }
-        });
-        if cancelled % 7 == 0
-            && let Ok(event) = watcher.next_within(1000)
-        {
-            seen.push(event.index);
-        }
-    }
-    assert!(cancelled > 10, "the test has cancelled only {cancelled} times");
-    let expected: Vec<u64> = (31..).take(seen.len()).collect();
-    assert_eq!(seen, expected);
-}
-
 #[on_both_protocols]
 fn neither_header_timeout_nor_request_timeout_ends_a_watch(protocol: Protocol) {
     let gate = Gate::new();
@@ -270,4 +231,50 @@ fn neither_header_timeout_nor_request_timeout_ends_a_watch(protocol: Protocol) {
         assert_eq!(waiting.join().expect("no panic").expect("an event").value(), "v31");
     });
     assert_eq!(member.watched_from(), [0], "asked once");
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn events_that_arrive_together_with_a_cancellation_are_not_lost() {
+        const COUNT: u64 = 3000;
+        // On a busy machine there are pauses after which the watch asks again, from where it is.
+        let server = ScriptedServer::by(move |request| {
+            if !is_watch(request) {
+                return refusal(404, 100, 30 + COUNT);
+            }
+            let next = wait_index(request).max(31);
+            let events: Vec<String> = (next..31 + COUNT).map(event).collect();
+            let pieces = events.chunks(3).map(<[String]>::concat);
+            head(next - 1).unfinished_chunks(pieces).drip(300, Duration::from_micros(200))
+        });
+        let client = Client::of(&server.endpoint());
+        let watcher = watch(&client, &Watch::default());
+        let (mut seen, mut cancelled) = (Vec::new(), 0);
+        while seen.len() < usize::try_from(COUNT).expect("small") {
+            let context = Context::with_timeout_ms(i64::try_from(seen.len() % 3).expect("small") + 1);
+            thread::scope(|scope| {
+                scope.spawn(|| context.cancel());
+                match watcher.next_with(Some(&context)) {
+                    Ok(event) => seen.push(event.index),
+                    Err(failure) => {
+                        assert!(
+                            [ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED].contains(&failure.status),
+                            "{failure:?}"
+                        );
+                        cancelled += 1;
+                    }
+                }
+            });
+            if cancelled % 7 == 0
+                && let Ok(event) = watcher.next_within(1000)
+            {
+                seen.push(event.index);
+            }
+        }
+        assert!(cancelled > 10, "the test has cancelled only {cancelled} times");
+        let expected: Vec<u64> = (31..).take(seen.len()).collect();
+        assert_eq!(seen, expected);
+    }
 }

@@ -319,7 +319,7 @@ fn the_twins_of_all_other_calls_bring_what_these_bring() {
         assert_eq!(future.wait(-1), ETCD_OK);
         assert_eq!(told(|error| etcd_future_take(future.raw(), error)).status, ETCD_OK);
     }
-    // Members, users and roles: see `make test-async`, where every test of these calls is one of their twins.
+    // Members, users and roles: see `ETCD_TEST_CALLS=async`, where every test of these calls is one of their twins.
 }
 
 /// Everything at once, from many threads: each callback runs once, each drop once, each result is taken once.

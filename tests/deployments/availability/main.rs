@@ -1,12 +1,17 @@
 //! The installed library works whenever its cluster does. A test breaks real servers, and its client is a few lines of Python.
 
-mod balance;
-mod crowds;
 mod failover;
-mod idle_streams;
 mod migrations;
 mod python;
 mod receipts;
-mod restarts;
 mod stray_member;
 mod updates;
+
+/// These wait for minutes, or start many clients.
+#[path = "."]
+mod long {
+    mod balance;
+    mod crowds;
+    mod idle_streams;
+    mod restarts;
+}

@@ -21,10 +21,10 @@ pub const ROWS: &[Row] = &[
     Row::promised("keys-defragmentation", |program| {
         alone(program, |lab| lab.defragment_slowly(0, Duration::from_secs(6)).ok())
     }),
-    Row::promised("keys-narrow-user", |program| Some(at(program, with_narrow_user().endpoint(), NARROW))),
-    Row::promised("keys-no-space-alarm", |program| alarm(program, "NOSPACE")),
+    Row::promised("keys-narrow-user", |program| Some(at(program, with_narrow_user().endpoint(), NARROW))).in_ci(),
+    Row::promised("keys-no-space-alarm", |program| alarm(program, "NOSPACE")).in_ci(),
     Row::promised("keys-corruption-alarm", |program| alarm(program, "CORRUPT")),
-    Row::promised("keys-no-quorum", no_quorum),
+    Row::promised("keys-no-quorum", no_quorum).in_ci(),
     Row::promised("keys-member-down", |program| one_bad_member(program, |lab, member| Some(lab.kill(member)))),
     Row::promised("keys-member-frozen", |program| one_bad_member(program, |lab, member| Some(lab.freeze(member)))),
     Row::promised("keys-member-isolated", |program| {

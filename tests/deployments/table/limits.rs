@@ -19,15 +19,16 @@ pub const ROWS: &[Row] = &[
         direct(program, QUIET, &["--grpc-keepalive-interval=1s", "--grpc-keepalive-timeout=1s"])
     }),
     Row::promised("etcd-1-stream", |program| direct(program, QUIET, &["--max-concurrent-streams=1"])),
-    Row::like_go("etcd-3-streams", |program| direct(program, QUIET, &["--max-concurrent-streams=3"])),
+    Row::like_go("etcd-3-streams", |program| direct(program, QUIET, &["--max-concurrent-streams=3"])).in_ci(),
     Row::like_go("etcd-request-size", |program| {
         direct(program, USUAL, &["--max-request-bytes=256", "--max-txn-ops=2"])
     }),
     Row::promised("nginx-1-stream", |program| behind(Nginx, program, QUIET, "", "http2_max_concurrent_streams 1;")),
     Row::like_go("nginx-3-streams", |program| behind(Nginx, program, QUIET, "", "http2_max_concurrent_streams 3;")),
     Row::like_go("nginx-keepalive-requests", |program| behind(Nginx, program, USUAL, "", "keepalive_requests 1;")),
-    Row::like_go("nginx-keepalive-time", |program| behind(Nginx, program, USUAL, "", "keepalive_time 1s;")),
-    Row::like_go("nginx-keepalive-timeout", |program| behind(Nginx, program, QUIET, "", "keepalive_timeout 1s;")),
+    Row::like_go("nginx-keepalive-time", |program| behind(Nginx, program, USUAL, "", "keepalive_time 1s;")).in_ci(),
+    Row::like_go("nginx-keepalive-timeout", |program| behind(Nginx, program, QUIET, "", "keepalive_timeout 1s;"))
+        .in_ci(),
     // Over HTTP/2, nginx counts each open stream as a connection.
     Row::like_go("nginx-limit-conn", |program| {
         behind(Nginx, program, USUAL, "limit_conn_zone $server_port zone=all:1m;", "limit_conn all 3;")

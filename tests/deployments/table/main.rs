@@ -55,13 +55,29 @@ impl Table {
 
 #[test]
 fn the_library_works_wherever_gos_clients_do() {
-    let failed: Vec<_> = TABLES.iter().flat_map(failed_rows).collect();
+    assert_rows_pass(|row| row.is_in_ci);
+}
+
+mod long {
+    #[test]
+    fn it_does_so_in_all_other_rows() {
+        super::assert_rows_pass(|row| !row.is_in_ci);
+    }
+}
+
+fn assert_rows_pass(is_wanted: fn(&Row) -> bool) {
+    // The two tests take turns, because together they would overload the machine.
+    static TURN: Mutex<()> = Mutex::new(());
+    let failed: Vec<_> = {
+        let _turn = TURN.lock();
+        TABLES.iter().flat_map(|table| failed_rows(table, is_wanted)).collect()
+    };
     assert!(failed.is_empty(), "repeat the failed rows with ETCD_FAULT_ONLY={}", failed.join(","));
 }
 
 /// Runs and prints one table.
-fn failed_rows(table: &Table) -> Vec<&'static str> {
-    let rows = selected_rows(table);
+fn failed_rows(table: &Table, is_wanted: fn(&Row) -> bool) -> Vec<&'static str> {
+    let rows: Vec<_> = selected_rows(table).into_iter().filter(|row| is_wanted(row)).collect();
     if rows.is_empty() {
         return Vec::new();
     }

@@ -11,17 +11,23 @@ pub struct Row {
     pub name: &'static str,
     pub set_up: SetUp,
     is_promised: bool,
+    pub is_in_ci: bool,
 }
 
 impl Row {
     /// Each part of the workload must work if it does with Go's client.
     pub const fn like_go(name: &'static str, set_up: SetUp) -> Self {
-        Self { name, set_up, is_promised: false }
+        Self { name, set_up, is_promised: false, is_in_ci: false }
     }
 
     /// The whole workload must work, even if it does not with Go's client.
     pub const fn promised(name: &'static str, set_up: SetUp) -> Self {
-        Self { name, set_up, is_promised: true }
+        Self { name, set_up, is_promised: true, is_in_ci: false }
+    }
+
+    /// CI runs this row. The others run at night.
+    pub const fn in_ci(self) -> Self {
+        Self { is_in_ci: true, ..self }
     }
 
     /// Why the row fails, if it does.

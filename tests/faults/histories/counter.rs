@@ -61,14 +61,18 @@ fn updates_with_receipts_count_exactly_while_members_are_killed() {
     count(None);
 }
 
-#[test]
-#[ignore = "long: make test-counter"]
-fn they_do_so_behind_haproxy_over_http2() {
-    count(Some(ProxyKind::HaproxyHttp2));
-}
+mod long {
+    use super::*;
 
-#[test]
-#[ignore = "long: make test-counter"]
-fn they_do_so_behind_haproxy_over_tcp() {
-    count(Some(ProxyKind::HaproxyTcp));
+    #[test]
+    #[ignore = "long: make test-counter"]
+    fn they_do_so_behind_haproxy_over_http2() {
+        count(Some(ProxyKind::HaproxyHttp2));
+    }
+
+    #[test]
+    #[ignore = "long: make test-counter"]
+    fn they_do_so_behind_haproxy_over_tcp() {
+        count(Some(ProxyKind::HaproxyTcp));
+    }
 }

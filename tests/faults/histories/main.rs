@@ -20,7 +20,12 @@ mod queue;
 mod schedule;
 mod settings;
 mod stale_reads;
-mod upgrade;
 mod watch_check;
 mod watchers;
 mod workload;
+
+/// It needs etcd 3.5, 3.6 and 3.7.
+#[path = "."]
+mod long {
+    mod upgrade;
+}

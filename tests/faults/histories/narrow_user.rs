@@ -16,25 +16,6 @@ use crate::workload::{PlainSets, Workload};
 const USER: &str = "app";
 const PASSWORD: &str = "secret";
 
-#[test]
-#[ignore = "long: make faults"]
-fn calls_and_watchers_keep_their_promises_over_v2() {
-    check(EtcdServer::builder().version("with-v2").enable_v2(true), |server| server.add_narrow_v2_user(USER, PASSWORD));
-}
-
-#[test]
-#[ignore = "long: make faults"]
-fn calls_and_watchers_keep_their_promises_over_v3() {
-    check(EtcdServer::builder().enable_v2(false), |server| {
-        let root = Config::new(&[server.endpoint()]).credentials("root", PASSWORD).patient().build();
-        root.auth().role_add(USER).expect("a role");
-        // Over v3, a write reads the directories above its key.
-        root.auth().role_grant(USER, &["/app", "/app/*"], ETCD_READ_WRITE).expect("its rights");
-        root.auth().user_add(USER, PASSWORD).expect("a user");
-        root.auth().user_grant(USER, &[USER]).expect("the user's role");
-    });
-}
-
 fn config(endpoints: &[String]) -> Config {
     watch_check::config(endpoints).credentials(USER, PASSWORD)
 }
@@ -60,4 +41,29 @@ fn check(servers: EtcdServerBuilder, add_user: fn(&EtcdServer)) {
         assert_in_order(dir, &run);
     });
     watch_check::under_all_faults(cluster, config, "/app/watched");
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    #[ignore = "long: make faults"]
+    fn calls_and_watchers_keep_their_promises_over_v2() {
+        check(EtcdServer::builder().version("with-v2").enable_v2(true), |server| {
+            server.add_narrow_v2_user(USER, PASSWORD)
+        });
+    }
+
+    #[test]
+    #[ignore = "long: make faults"]
+    fn calls_and_watchers_keep_their_promises_over_v3() {
+        check(EtcdServer::builder().enable_v2(false), |server| {
+            let root = Config::new(&[server.endpoint()]).credentials("root", PASSWORD).patient().build();
+            root.auth().role_add(USER).expect("a role");
+            // Over v3, a write reads the directories above its key.
+            root.auth().role_grant(USER, &["/app", "/app/*"], ETCD_READ_WRITE).expect("its rights");
+            root.auth().user_add(USER, PASSWORD).expect("a user");
+            root.auth().user_grant(USER, &[USER]).expect("the user's role");
+        });
+    }
 }

@@ -54,17 +54,21 @@ fn a_ttl_out_of_range_is_refused() {
     refused(store.client.session(None, i64::MAX), ETCD_API_LEASE_TTL_TOO_LARGE);
 }
 
-#[test]
-fn the_keys_of_a_lease_are_refused_to_a_user_who_may_not_read_them() {
-    if skips_without(&["3.7"]) {
-        return;
+mod slow {
+    use super::*;
+
+    #[test]
+    fn the_keys_of_a_lease_are_refused_to_a_user_who_may_not_read_them() {
+        if skips_without(&["3.7"]) {
+            return;
+        }
+        let server = v3_only().version("3.7").plain().auth("root", "toor").start();
+        let root = config(&server).credentials("root", "toor").build();
+        root.auth().user_add("bob", "secret").expect("a user");
+        let id = root.lease_grant(None, 600_000, 0).expect("a lease").id;
+        root.kv().put_with("k", "v", &with_lease(id)).expect("a put");
+        let bob = config(&server).credentials("bob", "secret").build();
+        refused(bob.lease_get(None, id, true), ETCD_API_PERMISSION_DENIED);
+        bob.lease_get(None, id, false).expect("the times");
     }
-    let server = v3_only().version("3.7").plain().auth("root", "toor").start();
-    let root = config(&server).credentials("root", "toor").build();
-    root.auth().user_add("bob", "secret").expect("a user");
-    let id = root.lease_grant(None, 600_000, 0).expect("a lease").id;
-    root.kv().put_with("k", "v", &with_lease(id)).expect("a put");
-    let bob = config(&server).credentials("bob", "secret").build();
-    refused(bob.lease_get(None, id, true), ETCD_API_PERMISSION_DENIED);
-    bob.lease_get(None, id, false).expect("the times");
 }

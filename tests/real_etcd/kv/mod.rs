@@ -3,7 +3,6 @@
 mod auth;
 mod batches;
 mod bytes;
-mod clientv3;
 mod comparisons;
 mod gets;
 mod invalid;
@@ -14,7 +13,6 @@ mod limits;
 mod many;
 mod mirror;
 mod namespaces;
-mod range_streams;
 mod receipt_format;
 mod receipts;
 mod registrations;
@@ -25,3 +23,10 @@ mod transactions;
 mod updates;
 mod watchers;
 mod writes;
+
+/// The first starts many servers, and the second needs etcd 3.7.
+#[path = "."]
+mod slow {
+    mod clientv3;
+    mod range_streams;
+}

@@ -5,7 +5,7 @@ use std::thread;
 use etcd_test_harness::{KvGet, KvPut, Session};
 use etcd_test_support::wait_until;
 
-use super::fixture::*;
+use crate::locks::fixture::*;
 
 const WATCHES: &str = "etcd_debugging_mvcc_watcher_total";
 

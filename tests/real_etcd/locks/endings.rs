@@ -4,7 +4,7 @@ use etcd_test_harness::Context;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::wait_until;
 
-use super::fixture::*;
+use crate::locks::fixture::*;
 
 #[test]
 fn a_released_lock_cannot_touch_the_next_one_of_its_session() {
@@ -57,7 +57,7 @@ fn a_lock_that_is_freed_or_never_taken_is_released() {
     etcd.wait_for_values(&[]);
     finished(&session.try_lock_async(None, NAME, "untaken"));
     etcd.wait_for_values(&[]);
-    drop(acquire(&super::fixture::session(&config(etcd.server.endpoint()).build()), "all handles freed"));
+    drop(acquire(&crate::locks::fixture::session(&config(etcd.server.endpoint()).build()), "all handles freed"));
     etcd.wait_for_values(&[]);
 }
 

@@ -5,7 +5,7 @@ use etcd_test_harness::{Client, Context, KvPut, Session};
 use etcd_test_support::relay::Fault;
 use etcd_test_support::{Gate, Relay, wait_for, wait_until};
 
-use super::fixture::*;
+use crate::locks::fixture::*;
 
 fn behind_link(etcd: &Etcd) -> (Relay, Client, Session) {
     let link = Relay::to(etcd.server.endpoint());

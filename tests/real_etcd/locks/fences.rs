@@ -7,7 +7,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, KvDelete, KvPut, Txn};
 use etcd_test_support::{EtcdServer, wait_until};
 
-use super::fixture::*;
+use crate::locks::fixture::*;
 
 fn if_revision(revision: i64) -> KvPut {
     KvPut { prev_revision: Some(revision), ..KvPut::default() }

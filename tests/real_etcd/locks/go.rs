@@ -9,7 +9,7 @@ use etcd_test_support::etcd_program::etcd_tool;
 use etcd_test_support::wait_until;
 use serde_json::json;
 
-use super::fixture::*;
+use crate::locks::fixture::*;
 
 fn etcdctl(etcd: &Etcd, arguments: &[&str]) -> Child {
     let mut command = etcd_tool("etcdctl");

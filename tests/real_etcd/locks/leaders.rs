@@ -3,7 +3,7 @@
 use etcd_test_harness::Context;
 use etcd_test_harness::capi::status::*;
 
-use super::fixture::*;
+use crate::locks::fixture::*;
 
 #[test]
 fn an_observer_sees_each_leader_each_value_and_the_vacancy() {

@@ -1,12 +1,17 @@
 //! `etcd_lock_*` and fenced writes on real servers.
 
-mod crowds;
 mod data_format;
-mod endings;
-mod faults;
-mod fences;
 mod fixture;
-mod go;
-mod leaders;
 mod queue;
-mod readers;
+
+/// They take turns on one etcd, and many wait for a lease to end.
+#[path = "."]
+mod slow {
+    mod crowds;
+    mod endings;
+    mod faults;
+    mod fences;
+    mod go;
+    mod leaders;
+    mod readers;
+}

@@ -9,7 +9,7 @@ use etcd_test_support::relay::Fault;
 use etcd_test_support::{EtcdServer, Gate, Relay, wait_until};
 use serde_json::json;
 
-use super::fixture::*;
+use crate::locks::fixture::*;
 
 #[track_caller]
 fn read(session: &Session, value: &str) -> Lock {

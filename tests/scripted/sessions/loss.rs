@@ -23,8 +23,7 @@ fn a_loss_interrupts_a_call_while_the_background_thread_is_stuck() {
         }
     }
     // An asynchronous call would run on the stuck thread.
-    if std::env::var("ETCD_TEST_CALLS").is_ok_and(|calls| calls == "async") {
-        etcd_test_support::report_skip("with futures: a stuck background thread");
+    if etcd_test_harness::skips_with_futures("a stuck background thread") {
         return;
     }
     // The failure of the stream is logged, which blocks the thread.

@@ -45,24 +45,28 @@ fn a_write_passes_several_closed_connections_after_an_outage_of_a_proxy() {
     client.kv().put("key", "v").expect("a new connection");
 }
 
-#[test]
-#[ignore = "takes 40 seconds: make faults"]
-fn tcp_keepalive_notices_a_connection_that_was_cut_off() {
-    /// More than the kernel needs, and less than the time after which the client closes an idle connection.
-    const IDLE: Duration = Duration::from_secs(38);
-    let healthy = ScriptedGrpc::by(answer);
-    let healthy_client = connected(&healthy);
-    let laboratory = Laboratory::start(1);
-    laboratory.in_client_namespace(|| {
-        let client = config(laboratory.member(0).endpoint()).build();
-        client.kv().put("key", "1").expect("a connection");
-        let Ok(cut) = laboratory.cut_off(0) else { return };
-        // A restart makes the member forget the connection, which the client is not told.
-        drop(laboratory.kill(0));
-        thread::sleep(IDLE);
-        cut.end();
-        client.kv().put("key", "2").expect("a new connection");
-    });
-    healthy_client.kv().put("key", "v").expect("the same connection");
-    assert_eq!((healthy.connections(), healthy.pings()), (1, 0));
+mod long {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes 40 seconds: make faults"]
+    fn tcp_keepalive_notices_a_connection_that_was_cut_off() {
+        /// More than the kernel needs, and less than the time after which the client closes an idle connection.
+        const IDLE: Duration = Duration::from_secs(38);
+        let healthy = ScriptedGrpc::by(answer);
+        let healthy_client = connected(&healthy);
+        let laboratory = Laboratory::start(1);
+        laboratory.in_client_namespace(|| {
+            let client = config(laboratory.member(0).endpoint()).build();
+            client.kv().put("key", "1").expect("a connection");
+            let Ok(cut) = laboratory.cut_off(0) else { return };
+            // A restart makes the member forget the connection, which the client is not told.
+            drop(laboratory.kill(0));
+            thread::sleep(IDLE);
+            cut.end();
+            client.kv().put("key", "2").expect("a new connection");
+        });
+        healthy_client.kv().put("key", "v").expect("the same connection");
+        assert_eq!((healthy.connections(), healthy.pings()), (1, 0));
+    }
 }

@@ -62,6 +62,9 @@ fn the_keys_api_shares_the_connection_with_native_calls() {
 // The background thread carries out the calls that find no lane.
 #[test]
 fn more_blocking_threads_than_lanes_use_two_connections() {
+    if etcd_test_harness::skips_with_futures("the connections of blocking calls") {
+        return;
+    }
     assert_connections(2, |server, gate| {
         let client = client_of(server);
         get_together(100, server, gate, |key| assert_get(&client, key));

@@ -53,6 +53,9 @@ fn tried(server: &ScriptedGrpc) -> BTreeSet<usize> {
 
 #[test]
 fn busy_threads_on_two_processors_spread_over_connections() {
+    if etcd_test_harness::skips_with_futures("the connections of blocking calls") {
+        return;
+    }
     let Some(processors) = two_processors() else { return };
     holds_unless_stalled("writes use a further connection", SUSPECT_STALL, || {
         let server = trying(GrpcReply::head().data(&[]));
@@ -64,6 +67,9 @@ fn busy_threads_on_two_processors_spread_over_connections() {
 
 #[test]
 fn a_connection_that_is_accepted_and_not_served_gets_no_call() {
+    if etcd_test_harness::skips_with_futures("the connections of blocking calls") {
+        return;
+    }
     let Some(processors) = two_processors() else { return };
     for reply in [GrpcReply::silence(), GrpcReply::silence().close()] {
         holds_unless_stalled("all writes are on the first connection", SUSPECT_STALL, || {

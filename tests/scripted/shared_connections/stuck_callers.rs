@@ -19,6 +19,9 @@ const HARMFUL_STALL: Duration = Duration::from_millis(50);
 
 #[test]
 fn another_call_replaces_a_reader_that_is_in_a_signal_handler() {
+    if etcd_test_harness::skips_with_futures("a caller that reads the connection") {
+        return;
+    }
     let (reader, gate) = (Thread::default(), Gate::new());
     let server = holding(&gate);
     let client = connected(&server);
@@ -40,14 +43,6 @@ fn another_call_replaces_a_reader_that_is_in_a_signal_handler() {
             });
         }
     });
-}
-
-// The guide's one exception is a thread that is stopped with a lock, which may be that of malloc. Other tests would make
-// the server share that lock.
-#[test]
-fn a_signal_handler_at_any_moment_delays_other_calls_only_by_a_lock() {
-    let name = "shared_connections::stuck_callers::a_signal_handler_at_any_moment_delays_other_calls_only_by_a_lock";
-    stage::in_a_process_of_its_own(name, &[], stop_one_of_four_busy_threads);
 }
 
 fn stop_one_of_four_busy_threads() {
@@ -98,6 +93,9 @@ unsafe extern "C" fn write_log(log: *mut c_void, _: i32, _: *const c_char) {
 
 #[test]
 fn a_log_callback_delays_no_other_call() {
+    if etcd_test_harness::skips_with_futures("a caller that reads the connection") {
+        return;
+    }
     for is_connected in [false, true] {
         let server = ScriptedGrpc::by(answer);
         let log = StuckLog { is_armed: AtomicBool::new(false), entered: Gate::new(), released: Gate::new() };
@@ -115,5 +113,21 @@ fn a_log_callback_delays_no_other_call() {
             promptly(|| assert_get(&client, "other"));
             log.released.open();
         });
+    }
+}
+
+mod slow {
+    use super::*;
+
+    // The guide's one exception is a thread that is stopped with a lock, which may be that of malloc. Other tests would make
+    // the server share that lock.
+    #[test]
+    fn a_signal_handler_at_any_moment_delays_other_calls_only_by_a_lock() {
+        if etcd_test_harness::skips_with_futures("a caller that reads the connection") {
+            return;
+        }
+        let name =
+            "shared_connections::stuck_callers::slow::a_signal_handler_at_any_moment_delays_other_calls_only_by_a_lock";
+        stage::in_a_process_of_its_own(name, &[], stop_one_of_four_busy_threads);
     }
 }

@@ -44,11 +44,6 @@ fn assert_no_takeover(threads: usize, rounds: usize, call: impl Fn(&Client, usiz
 }
 
 #[test]
-fn two_threads_lose_no_wakeup() {
-    assert_no_takeover(2, 500, |client, _| client.kv().get("key"));
-}
-
-#[test]
 fn sixteen_threads_lose_no_wakeup() {
     assert_no_takeover(16, 100, |client, _| client.kv().get("key"));
 }
@@ -64,6 +59,9 @@ fn small_calls_beside_large_writes_lose_no_wakeup() {
 
 #[test]
 fn the_takeover_from_a_stopped_reader_is_counted() {
+    if etcd_test_harness::skips_with_futures("a caller that reads the connection") {
+        return;
+    }
     let (reader, gate) = (Thread::default(), Gate::new());
     let server = holding(&gate);
     let client = connected(&server);
@@ -77,4 +75,13 @@ fn the_takeover_from_a_stopped_reader_is_counted() {
         let count = || count_takeovers(Duration::from_millis(10), || assert_get(&client, "key"));
         assert!(reader.while_stopped(Moment::InAWait, count) > 0);
     });
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn two_threads_lose_no_wakeup() {
+        assert_no_takeover(2, 500, |client, _| client.kv().get("key"));
+    }
 }

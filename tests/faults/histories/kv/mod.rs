@@ -37,36 +37,6 @@ fn transactions_are_linearizable_under_random_faults() {
     assert_linearizable(&load.run(laboratory, identity, |client, progress| drive(laboratory, client, steps, progress)));
 }
 
-#[test]
-#[ignore = "takes minutes: make faults"]
-fn transactions_are_linearizable_under_each_fault_at_the_pinned_member_the_leader_and_a_majority() {
-    let (laboratory, load): (&Laboratory, _) = (&laboratory(), Load::new("each fault"));
-    for kind in [ALL, &[Kind::Throttle, Kind::CutLink, Kind::Grow]].concat() {
-        let majority = kind.stops_a_majority().then_some(Victim::Majority);
-        for victim in [Victim::Pinned, Victim::Leader].into_iter().chain(majority) {
-            assert_linearizable(&under(laboratory, load, Step::new(Fault { kind, victim }, || Lasts::Writes(300))));
-        }
-    }
-}
-
-#[test]
-#[ignore = "starts a cluster of its own: make faults"]
-fn transactions_are_linearizable_over_tls_while_the_members_have_an_untrusted_certificate() {
-    let files = TlsFiles::new();
-    let laboratory = Laboratory::start_with(3, EtcdServer::builder().tls(&files));
-    let trusting = |config: Config| config.ca_file(&files.ca_path());
-    let history = Load::new("certificate").run(&laboratory, trusting, |_, progress| {
-        progress.wait(Lasts::Writes(150), "before the swap");
-        let swapped = laboratory.swap_certificate(&files, &Authority::new("unknown").server(&["localhost"]));
-        // Only new connections see the certificate.
-        laboratory.cluster().members().iter().for_each(EtcdServer::restart);
-        progress.wait(Lasts::Undecided(50), "with the untrusted certificate");
-        drop(swapped);
-        progress.wait(Lasts::Writes(150), "after the swap");
-    });
-    assert_linearizable(&history);
-}
-
 fn under(laboratory: &Laboratory, load: Load, step: Step) -> History {
     load.run(laboratory, identity, |client, progress| drive(laboratory, client, once(step), progress))
 }
@@ -95,4 +65,38 @@ fn a_client_that_takes_no_answer_for_not_applied_is_found() {
 #[test]
 fn a_client_that_sends_an_undecided_write_again_is_found() {
     assert_found(Load { resends: true, ..Load::new("resent writes") }, |_| {});
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes minutes: make faults"]
+    fn transactions_are_linearizable_under_each_fault_at_the_pinned_member_the_leader_and_a_majority() {
+        let (laboratory, load): (&Laboratory, _) = (&laboratory(), Load::new("each fault"));
+        for kind in [ALL, &[Kind::Throttle, Kind::CutLink, Kind::Grow]].concat() {
+            let majority = kind.stops_a_majority().then_some(Victim::Majority);
+            for victim in [Victim::Pinned, Victim::Leader].into_iter().chain(majority) {
+                assert_linearizable(&under(laboratory, load, Step::new(Fault { kind, victim }, || Lasts::Writes(300))));
+            }
+        }
+    }
+
+    #[test]
+    #[ignore = "starts a cluster of its own: make faults"]
+    fn transactions_are_linearizable_over_tls_while_the_members_have_an_untrusted_certificate() {
+        let files = TlsFiles::new();
+        let laboratory = Laboratory::start_with(3, EtcdServer::builder().tls(&files));
+        let trusting = |config: Config| config.ca_file(&files.ca_path());
+        let history = Load::new("certificate").run(&laboratory, trusting, |_, progress| {
+            progress.wait(Lasts::Writes(150), "before the swap");
+            let swapped = laboratory.swap_certificate(&files, &Authority::new("unknown").server(&["localhost"]));
+            // Only new connections see the certificate.
+            laboratory.cluster().members().iter().for_each(EtcdServer::restart);
+            progress.wait(Lasts::Undecided(50), "with the untrusted certificate");
+            drop(swapped);
+            progress.wait(Lasts::Writes(150), "after the swap");
+        });
+        assert_linearizable(&history);
+    }
 }

@@ -58,45 +58,50 @@ fn guarantees_hold_with_a_compaction_a_forgotten_connection_and_a_killed_member(
     setup.check(Follower(Kind::Kill));
 }
 
-#[test]
-#[ignore = "takes minutes: make test-watches"]
-fn guarantees_hold_under_each_fault() {
-    let (laboratory, only) = (start(builder()), std::env::var("ETCD_FAULT_ONLY").unwrap_or_default());
-    let wanted: Vec<_> =
-        Scenario::all().into_iter().filter(|scenario| format!("{scenario:?}").contains(&only)).collect();
-    assert!(!wanted.is_empty(), "ETCD_FAULT_ONLY is '{only}', which is part of no scenario's name");
-    for scenario in wanted {
-        Setup::new(&laboratory).check(scenario);
-    }
-}
+mod long {
+    use super::*;
 
-#[test]
-#[ignore = "takes a minute: make test-watches"]
-fn guarantees_hold_for_a_user_of_one_prefix_whose_login_becomes_invalid() {
-    let laboratory = start(builder().auth("root", "toor"));
-    laboratory.in_client_namespace(|| add_reader(laboratory.member(0)));
-    let setup = Setup { configure: &as_reader, ..Setup::new(&laboratory) };
-    for scenario in [CompactionWhileAway, BalancerForgets, Follower(Kind::Isolate), Follower(Kind::RollingRestart)] {
-        setup.check_with(scenario, |run| {
-            // etcd drops the user's tokens, even for the same password.
-            let change = json!({ "name": "reader", "password": "secret" });
-            laboratory.member(0).oracle().v3().ask("/v3/auth/user/changepw", &change);
-            scenario.strike(run)
+    #[test]
+    #[ignore = "takes minutes: make test-watches"]
+    fn guarantees_hold_under_each_fault() {
+        let (laboratory, only) = (start(builder()), std::env::var("ETCD_FAULT_ONLY").unwrap_or_default());
+        let wanted: Vec<_> =
+            Scenario::all().into_iter().filter(|scenario| format!("{scenario:?}").contains(&only)).collect();
+        assert!(!wanted.is_empty(), "ETCD_FAULT_ONLY is '{only}', which is part of no scenario's name");
+        for scenario in wanted {
+            Setup::new(&laboratory).check(scenario);
+        }
+    }
+
+    #[test]
+    #[ignore = "takes a minute: make test-watches"]
+    fn guarantees_hold_for_a_user_of_one_prefix_whose_login_becomes_invalid() {
+        let laboratory = start(builder().auth("root", "toor"));
+        laboratory.in_client_namespace(|| add_reader(laboratory.member(0)));
+        let setup = Setup { configure: &as_reader, ..Setup::new(&laboratory) };
+        for scenario in [CompactionWhileAway, BalancerForgets, Follower(Kind::Isolate), Follower(Kind::RollingRestart)]
+        {
+            setup.check_with(scenario, |run| {
+                // etcd drops the user's tokens, even for the same password.
+                let change = json!({ "name": "reader", "password": "secret" });
+                laboratory.member(0).oracle().v3().ask("/v3/auth/user/changepw", &change);
+                scenario.strike(run)
+            });
+        }
+    }
+
+    #[test]
+    #[ignore = "starts a cluster of its own: make test-watches"]
+    fn guarantees_hold_over_tls_while_the_members_have_an_untrusted_certificate() {
+        let files = TlsFiles::new();
+        let laboratory = start(builder().tls(&files));
+        let setup = Setup { configure: &|config| config.ca_file(&files.ca_path()), ..Setup::new(&laboratory) };
+        setup.check_with(Follower(Kind::Kill), |run| {
+            // Only new connections see the certificate, so the writers at the other members continue.
+            let _swapped = laboratory.swap_certificate(&files, &Authority::new("unknown").server(&["localhost"]));
+            laboratory.member(run.watched).kill();
+            run.writers.wait(100);
+            Ok(())
         });
     }
-}
-
-#[test]
-#[ignore = "starts a cluster of its own: make test-watches"]
-fn guarantees_hold_over_tls_while_the_members_have_an_untrusted_certificate() {
-    let files = TlsFiles::new();
-    let laboratory = start(builder().tls(&files));
-    let setup = Setup { configure: &|config| config.ca_file(&files.ca_path()), ..Setup::new(&laboratory) };
-    setup.check_with(Follower(Kind::Kill), |run| {
-        // Only new connections see the certificate, so the writers at the other members continue.
-        let _swapped = laboratory.swap_certificate(&files, &Authority::new("unknown").server(&["localhost"]));
-        laboratory.member(run.watched).kill();
-        run.writers.wait(100);
-        Ok(())
-    });
 }

@@ -37,32 +37,6 @@ const ROWS: &[(&str, Scenario)] = &[
 
 const HEAD: &str = "| fault | watcher | mirror | clientv3 | clientv3, tuned |\n|---|---|---|---|---|\n";
 
-#[test]
-#[ignore = "measures for minutes: make bench-recovery"]
-fn watchers_and_mirrors_recover_within_10_seconds() {
-    let go = GoProgram::build().inspect_err(|why| etcd_test_support::report_skip(format_args!("the Go client: {why}")));
-    let rows: Vec<_> = thread::scope(|scope| {
-        let go = go.as_ref().ok();
-        let measure = move |rows: &[(&str, Scenario)]| {
-            rows.iter().map(|&(name, scenario)| row(go, name, scenario)).collect::<Vec<_>>()
-        };
-        let parts = ROWS.chunks(ROWS.len().div_ceil(CLUSTERS));
-        let parts: Vec<_> = parts.map(|rows| scope.spawn(move || measure(rows))).collect();
-        parts.into_iter().flat_map(|part| part.join().expect("no panic")).collect()
-    });
-    let longest = rows.iter().map(|(_, delay)| delay.as_secs_f64()).fold(0.0, f64::max);
-    let rows: String = rows.into_iter().map(|(row, _)| row).collect();
-    let etcd = builder().start().oracle().get("/version").json();
-    let text = format!(
-        "Watchers and mirrors had every write within **{longest:.1} s**.\n\n\
-         {HEAD}{rows}\netcd {}; Go: {}. A fault lasts at least {} s, and {CLUSTERS} clusters run at the same time.\n",
-        etcd["etcdserver"].as_str().expect("a version"),
-        go.as_ref().map_or_else(|why| format!("not run: {why}"), GoProgram::version),
-        LENGTH.as_secs(),
-    );
-    publish("recovery of watchers", &text);
-}
-
 /// Also returns the longer delay of our two readers.
 fn row(go: Option<&GoProgram>, name: &str, scenario: Scenario) -> (String, Duration) {
     let laboratory = start(builder());
@@ -102,5 +76,36 @@ fn recovery(verdict: &Verdict) -> String {
         None => "never".into(),
         Some(..0.1) => "< 0.1 s".into(),
         Some(seconds) => format!("{seconds:.1} s"),
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    #[ignore = "measures for minutes: make bench-recovery"]
+    fn watchers_and_mirrors_recover_within_10_seconds() {
+        let go =
+            GoProgram::build().inspect_err(|why| etcd_test_support::report_skip(format_args!("the Go client: {why}")));
+        let rows: Vec<_> = thread::scope(|scope| {
+            let go = go.as_ref().ok();
+            let measure = move |rows: &[(&str, Scenario)]| {
+                rows.iter().map(|&(name, scenario)| row(go, name, scenario)).collect::<Vec<_>>()
+            };
+            let parts = ROWS.chunks(ROWS.len().div_ceil(CLUSTERS));
+            let parts: Vec<_> = parts.map(|rows| scope.spawn(move || measure(rows))).collect();
+            parts.into_iter().flat_map(|part| part.join().expect("no panic")).collect()
+        });
+        let longest = rows.iter().map(|(_, delay)| delay.as_secs_f64()).fold(0.0, f64::max);
+        let rows: String = rows.into_iter().map(|(row, _)| row).collect();
+        let etcd = builder().start().oracle().get("/version").json();
+        let text = format!(
+            "Watchers and mirrors had every write within **{longest:.1} s**.\n\n\
+         {HEAD}{rows}\netcd {}; Go: {}. A fault lasts at least {} s, and {CLUSTERS} clusters run at the same time.\n",
+            etcd["etcdserver"].as_str().expect("a version"),
+            go.as_ref().map_or_else(|why| format!("not run: {why}"), GoProgram::version),
+            LENGTH.as_secs(),
+        );
+        publish("recovery of watchers", &text);
     }
 }

@@ -50,26 +50,6 @@ fn a_holder_that_reaches_only_a_deposed_leader_learns_of_the_loss_in_time() {
     }
 }
 
-#[test]
-#[ignore = "long: make lock-contest"]
-fn twenty_processes_compete_alone_and_beside_go() {
-    let program = stage::compile_c(CONTENDER, &[]);
-    let go = go_program::build("tests/lib/go/v3/contender", "go-contender").expect("Go");
-    let (seed, half) = (Seed::choose("locks"), PROCESSES / 2);
-    let ours: [&Path; PROCESSES] = [program.as_ref(); PROCESSES];
-    let mut both = ours;
-    both[half..].fill(&go);
-    let (alone, mixed) = thread::scope(|scope| {
-        let mixed = scope.spawn(|| long_contest(&both, seed.next()));
-        (long_contest(&ours, seed), mixed.join().expect("the mixed contest"))
-    });
-    let scores = [alone.score(0..PROCESSES), mixed.score(0..half), mixed.score(half..PROCESSES)];
-    fault_page::publish("lock contest", &format!("{}\n{}\n", table::table(&scores), conditions(&alone, &mixed)));
-    scores[0].assert_correct();
-    scores[1].assert_correct();
-    assert!(scores[0].shared > 0 && scores[1].shared > 0, "no readers have met: {scores:#?}");
-}
-
 /// Alternates between faults of processes and of members. A member has one or two at a time.
 fn long_contest(programs: &[&Path], seed: Seed) -> Record {
     let of_readers = [OfReader(&CutOffHolder), OfReader(&KillHolder), OfReader(&StopHolder)];
@@ -100,4 +80,28 @@ fn conditions(alone: &Record, mixed: &Record) -> String {
         alone.faults,
         mixed.faults,
     )
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    #[ignore = "long: make lock-contest"]
+    fn twenty_processes_compete_alone_and_beside_go() {
+        let program = stage::compile_c(CONTENDER, &[]);
+        let go = go_program::build("tests/lib/go/v3/contender", "go-contender").expect("Go");
+        let (seed, half) = (Seed::choose("locks"), PROCESSES / 2);
+        let ours: [&Path; PROCESSES] = [program.as_ref(); PROCESSES];
+        let mut both = ours;
+        both[half..].fill(&go);
+        let (alone, mixed) = thread::scope(|scope| {
+            let mixed = scope.spawn(|| long_contest(&both, seed.next()));
+            (long_contest(&ours, seed), mixed.join().expect("the mixed contest"))
+        });
+        let scores = [alone.score(0..PROCESSES), mixed.score(0..half), mixed.score(half..PROCESSES)];
+        fault_page::publish("lock contest", &format!("{}\n{}\n", table::table(&scores), conditions(&alone, &mixed)));
+        scores[0].assert_correct();
+        scores[1].assert_correct();
+        assert!(scores[0].shared > 0 && scores[1].shared > 0, "no readers have met: {scores:#?}");
+    }
 }

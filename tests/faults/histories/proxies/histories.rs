@@ -113,11 +113,15 @@ macro_rules! long_forms {
     };
 }
 
-long_forms! {
-    nginx: Nginx, Link::Fast;
-    nginx_slow: Nginx, Link::Slow;
-    haproxy_http2: HaproxyHttp2, Link::Fast;
-    haproxy_http2_slow: HaproxyHttp2, Link::Slow;
-    haproxy_tcp: HaproxyTcp, Link::Fast;
-    haproxy_tcp_slow: HaproxyTcp, Link::Slow;
+mod long {
+    use super::*;
+
+    long_forms! {
+        nginx: Nginx, Link::Fast;
+        nginx_slow: Nginx, Link::Slow;
+        haproxy_http2: HaproxyHttp2, Link::Fast;
+        haproxy_http2_slow: HaproxyHttp2, Link::Slow;
+        haproxy_tcp: HaproxyTcp, Link::Fast;
+        haproxy_tcp_slow: HaproxyTcp, Link::Slow;
+    }
 }

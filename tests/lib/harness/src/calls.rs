@@ -30,6 +30,14 @@ pub(crate) fn is_asynchronous() -> bool {
     *ASYNCHRONOUS.get_or_init(|| std::env::var("ETCD_TEST_CALLS").is_ok_and(|calls| calls == "async"))
 }
 
+/// For a test that makes sense only with blocking calls: returns whether they go through futures, and then reports a skip.
+pub fn skips_with_futures(subject: &str) -> bool {
+    if is_asynchronous() {
+        etcd_test_support::report_skip(format_args!("with futures: {subject}"));
+    }
+    is_asynchronous()
+}
+
 /// Waits for the future, takes what it brings, and frees it.
 unsafe fn finish(future: *mut etcd_future, take: impl FnOnce(*mut etcd_future) -> i32) -> i32 {
     assert!(!future.is_null(), "a future, whatever the arguments");

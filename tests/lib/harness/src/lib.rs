@@ -26,6 +26,7 @@ mod strings;
 mod watcher;
 
 pub use auth::Auth;
+pub use calls::skips_with_futures;
 pub use client::{Client, Config, Context};
 pub use cluster::discover;
 pub use error::Failure;

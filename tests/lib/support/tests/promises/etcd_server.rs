@@ -154,7 +154,7 @@ fn a_server_dies_with_the_process_that_started_it() {
         std::process::exit(0);
     }
     let mut child = Command::new(std::env::current_exe().unwrap());
-    let name = "etcd_server::a_server_dies_with_the_process_that_started_it";
+    let name = "long::etcd_server::a_server_dies_with_the_process_that_started_it";
     let output = child.args(["--exact", name, "--nocapture"]).env(ORPHAN, "1").output().unwrap();
     let text = String::from_utf8_lossy(&output.stdout);
     let (_, pid) = text.lines().find_map(|line| line.split_once("PID=")).expect("the child started an etcd");

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use etcd_test_support::{Authority, EtcdServer, Laboratory, Node, TlsFiles, wait_until};
 
-use crate::laboratory::{ask, laboratory};
+use super::laboratory::{ask, laboratory};
 
 #[test]
 fn a_dead_member_refuses_connections_and_a_frozen_one_never_answers() {

@@ -29,7 +29,7 @@ fn no_two_private_directories_are_the_same() {
 #[test]
 fn a_directory_that_a_dead_process_left_is_removed_by_the_next_one_and_a_living_one_is_not() {
     let this_test =
-        "private_dir::a_directory_that_a_dead_process_left_is_removed_by_the_next_one_and_a_living_one_is_not";
+        "long::private_dir::a_directory_that_a_dead_process_left_is_removed_by_the_next_one_and_a_living_one_is_not";
     if std::env::var_os(ABANDON).is_some() {
         let dir = PrivateDir::in_memory();
         println!("DIR={}", dir.path().display());

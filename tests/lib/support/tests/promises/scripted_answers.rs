@@ -2,7 +2,7 @@
 
 use etcd_test_support::{Oracle, Place, Reply, ScriptedServer};
 
-use crate::wire::{End, GET, Wire};
+use super::wire::{End, GET, Wire};
 
 const OK_A: &str = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\na";
 const OK_B: &str = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nb";

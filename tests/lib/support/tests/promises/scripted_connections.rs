@@ -9,7 +9,7 @@ use std::time::Duration;
 use etcd_test_support::{Place, Reply, ScriptedServer, Welcome, wait_until};
 use socket2::SockRef;
 
-use crate::wire::{End, GET, Wire};
+use super::wire::{End, GET, Wire};
 
 const OK: &str = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 

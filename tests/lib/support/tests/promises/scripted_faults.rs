@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use etcd_test_support::{Gate, Place, Reply, ScriptedServer};
 
-use crate::wire::{End, GET, Wire};
+use super::wire::{End, GET, Wire};
 
 const HEAD: &str = "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n";
 

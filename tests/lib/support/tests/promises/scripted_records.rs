@@ -4,7 +4,7 @@ use std::thread;
 
 use etcd_test_support::{Oracle, Reply, ScriptedServer};
 
-use crate::wire::{GET, Wire};
+use super::wire::{GET, Wire};
 
 fn pair(name: &str, value: &str) -> (String, String) {
     (name.into(), value.into())

@@ -1,0 +1,77 @@
+# What runs when: `make test`, the jobs of CI, and the jobs of the night. tests/parts.mk and tests/long.mk have the parts, and
+# scripts/run-parts explains the words behind a part's name.
+#
+# Each list has its steps in their order. The parts of one step run two at a time, so the longest comes first. Many tests measure time:
+# none shares a step with a build of the library, and the strictest have a step of their own.
+
+EMPTY :=
+TOGETHER = $(subst $(EMPTY) ,+,$(strip $1))
+
+QUICK := build-for-test staged-debug $(call TOGETHER,test-real-etcd:quick test-unit:quick test-c test-cpp:quick scenarios) test-scripted:quick
+
+# Each job of CI also runs alone, on a new machine. Only `release` needs the optimised library.
+CI_JOBS := core clusters packages release
+CI_core := $(call TOGETHER,build-for-more check-oldest-rust) staged-debug $(call TOGETHER,test-simulation test-commands) \
+	$(call TOGETHER,test-other-suites:slow valgrind:slow check-tiers) test-scripted:slow
+CI_clusters := $(call TOGETHER,build-for-more newest-etcd) \
+	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-catalogue:slow test-store:newest) \
+	$(call TOGETHER,faults:slow differential:slow test-real-etcd:quick:tls) test-proxies:slow:newest
+CI_packages := $(call TOGETHER,staged-debug newest-etcd) \
+	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-switching:slow test-cpp:slow test-hosts:slow \
+		check-etcdc:slow test-go-switching:slow)
+CI_release := $(call TOGETHER,staged newest-etcd build-for-more) $(call TOGETHER,lint-scripts lint-rust test-generated) \
+	$(call TOGETHER,check-docs check-installed:slow test-examples test-scarce-memory check-binary) test-deployments:slow:newest
+# On one machine, what the last job compiles and lints gets the processor time that the tests of the others leave.
+CI_ALL := more-tools $(firstword $(CI_core)) newest-etcd staged:idle lint-rust:idle lint-scripts:idle $(foreach job,$(CI_JOBS),$(CI_$(job)))
+
+# Each job of the night takes less than an hour, and can be repeated alone.
+NIGHTLY_JOBS := sanitizers miri fuzz stress sweeps suites transports versions released faults watches proxies counter deployments \
+	differential packaging benchmarks seeds advisories
+NIGHTLY_sanitizers := sanitize valgrind test-cpp:long test-go-race
+NIGHTLY_miri := miri
+NIGHTLY_fuzz := fuzz
+NIGHTLY_stress := stress
+NIGHTLY_sweeps := test-go:long test-python:long test-ruby:long
+NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long scenarios-optimised check-etcdc test-switching:long \
+	test-go-switching:long test-go-switching:long:2.3
+NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async
+NIGHTLY_versions := old-etcds test-real-etcd:long \
+	$(foreach etcd,3.5 3.6 3.7,test-real-etcd:quick,slow:$(etcd) examples:$(etcd) check-etcdc:$(etcd)) test-upgrade
+NIGHTLY_released := check-released
+NIGHTLY_faults := faults bench-recovery lock-contest
+NIGHTLY_watches := $(addprefix test-watches:,3.4 3.5.5 3.5 3.6 3.7)
+NIGHTLY_proxies := test-proxies:3.4 test-proxies:newest
+NIGHTLY_counter := test-counter:newest
+NIGHTLY_deployments := test-deployments:newest
+NIGHTLY_differential := differential
+NIGHTLY_packaging := staged test-packages:slow check-installed check-cinstall site rustdoc
+NIGHTLY_benchmarks := staged check-counts test-benchmarks
+# These two can fail without any change of the code.
+NIGHTLY_seeds := simulate
+NIGHTLY_advisories := advisories
+
+RUN_PARTS = scripts/run-parts $(if $(findstring k,$(firstword -$(MAKEFLAGS))),--keep-going)
+# The steps of JOB, which must be one of the jobs of $1.
+STEPS_OF_JOB = $(if $(filter $(JOB),$($1_JOBS)),more-tools $($1_$(JOB)),$(error There is no job '$(JOB)', only: $($1_JOBS)))
+
+.PHONY: test test-more test-all test-nightly
+test: test-tools ## use: Run each API on a real etcd, from every language
+	@$(RUN_PARTS) $(QUICK)
+
+test-more: test-tools ## use: Run the other tests of CI, or one JOB of them
+	@$(RUN_PARTS) $(if $(JOB),$(call STEPS_OF_JOB,CI),$(CI_ALL))
+
+test-all: test-tools ## develop: Run test and test-more
+	@$(RUN_PARTS) $(QUICK) $(CI_ALL)
+
+test-nightly: test-tools ## develop: Run the long tests (hours, as root), or one JOB of them
+	@$(RUN_PARTS) $(if $(JOB),$(call STEPS_OF_JOB,NIGHTLY),more-tools $(foreach job,$(NIGHTLY_JOBS),$(NIGHTLY_$(job))))
+
+.PHONY: lint
+lint: test-tools ## develop: Run all linters: lint-rust and lint-scripts
+	@$(RUN_PARTS) lint-rust lint-scripts
+
+# For the hosted workflow. KIND is CI or NIGHTLY.
+.PHONY: list-jobs
+list-jobs:
+	@echo $($(KIND)_JOBS)
