@@ -3,8 +3,8 @@
 
 while read -r release commit; do
     if [ "$(git rev-parse --is-shallow-repository)" != false ] || ! git cat-file -e "$commit^{commit}"; then
-        echo "CI needs the whole git history, and this clone is shallow or lacks release $release. The releases' programs and ABI, and the" >&2
-        echo "ages of files for the linters, come from that history. Run 'git fetch --unshallow', or clone without --depth." >&2
+        echo "CI needs the whole git history, and this clone is shallow or lacks release $release. The releases' programs and ABI" >&2
+        echo "come from that history. Run 'git fetch --unshallow', or clone without --depth." >&2
         exit 1
     fi
 done <packaging/releases
@@ -26,6 +26,6 @@ unset GOROOT
 
 export ETCD_TEST_ALLOWED_SKIPS=.ci/allowed-skips
 # These would narrow the run.
-unset SHORT ETCD_TEST_SERVER ETCD_TEST_ENDPOINTS ETCD_FAULT_ONLY
+unset SHORT TIER ETCD_TEST_SERVER ETCD_TEST_ENDPOINTS ETCD_FAULT_ONLY
 # Nothing is built twice here, so what would speed that up is only written and never read.
 export CARGO_INCREMENTAL=0
