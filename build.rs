@@ -7,7 +7,7 @@ type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 fn main() -> Result<()> {
     let root = env::var("CARGO_MANIFEST_DIR").unwrap_or_default();
-    for path in ["src/capi", "cbindgen.toml", "build.rs", "examples-c/quickstart.c", "include/etcd_client.h"] {
+    for path in ["src/capi", "build.rs", "examples-c/quickstart.c", "include/etcd_client.h"] {
         println!("cargo:rerun-if-changed={path}");
     }
     println!("cargo:rerun-if-env-changed=ETCD_CLIENT_WRITE_HEADER");
@@ -57,7 +57,7 @@ fn write_cmake_version(root: &Path) -> Result<()> {
 
 /// Writes the header to OUT_DIR. The committed one is replaced only on request (`make generate`); a test compares the two.
 fn generate_header(root: &Path) -> Result<()> {
-    let mut config = cbindgen::Config::from_file(root.join("cbindgen.toml"))?;
+    let mut config = cbindgen::Config::from_file(root.join("src/capi/cbindgen.toml"))?;
     config.header = Some(opening(root)?);
     let out_dir = env::var("OUT_DIR")?;
     let (source, generated) = (Path::new(&out_dir).join("sections.rs"), Path::new(&out_dir).join("etcd_client.h"));

@@ -34,7 +34,7 @@ differential: test-tools ## test-more: Compare with Go's v2 client and clientv3,
 	$(if $(IS_LONG),scripts/differential,$(RUST_TESTS) against_go against_model against_v2)
 
 MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible \
-	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=tests/abi/c/valgrind.supp
+	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=packaging/valgrind.supp
 SHORT_MEMCHECK := ownership ownership_context ownership_kv ownership_stm async fork log kv_watcher locks
 
 .PHONY: valgrind

@@ -136,11 +136,11 @@ check-etcdc: $(TIER_STAGED) ## test-more: etcdc on real etcds (and under valgrin
 
 .PHONY: test-commands
 test-commands: test-tools ## test-more: The tests keep away from the user's cluster, name missing tools, and hide no skip
-	tests/commands/run
+	tests/lib/commands/run
 
 .PHONY: check-tiers
 check-tiers: staged-debug ## test-more: The tiers add up: each test runs in `make test`, in CI or at night, as it says
-	tests/commands/tiers
+	tests/lib/commands/tiers
 
 .PHONY: check-oldest-rust
 check-oldest-rust: ## test-more: The library compiles with the oldest Rust that Cargo.toml promises
@@ -150,7 +150,7 @@ check-oldest-rust: ## test-more: The library compiles with the oldest Rust that 
 lint-rust: ## test-more: rustfmt and clippy
 	@scripts/install-missing gcc
 	cargo fmt --all --check
-	rustfmt --edition 2024 --check tests/fuzz/src/main.rs
+	rustfmt --edition 2024 --check tests/abi/fuzz/src/main.rs
 	@# In a folder of its own, so that it does not lock out the tests.
 	cargo clippy --workspace --all-targets --target-dir "$(TARGET)/clippy" -- -D warnings
 

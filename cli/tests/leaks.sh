@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # valgrind: no command leaks or reads what it must not, neither when it fails.
 set -euo pipefail
-supp=$(dirname "$0")/../../tests/abi/c/valgrind.supp
+supp=$(dirname "$0")/../../packaging/valgrind.supp
 check() { # CODE ARGUMENT...
     local wanted=$1 code=0
     shift

@@ -1,5 +1,5 @@
 //! The library's unsafe idioms, each written once with its justification. This folder knows C's memory rules and the
-//! operating system, but nothing about etcd. `clippy.toml` bans the raw operations elsewhere.
+//! operating system, but nothing about etcd. `.clippy.toml` bans the raw operations elsewhere.
 //!
 //! For the C API it has handles, strings, sockets, out-parameters and panic catching. From the operating system it
 //! wraps socket polling, futexes, readiness descriptors, signal masks, the process id, the processor, the uptime and

@@ -1,4 +1,4 @@
-//! Synchronization primitives for the model-checked files of `rt`. `tests/model` replaces them with loom's.
+//! Synchronization primitives for the model-checked files of `rt`. `tests/abi/model` replaces them with loom's.
 
 pub use std::sync::Condvar;
 #[cfg(unix)]

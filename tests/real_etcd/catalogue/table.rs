@@ -16,7 +16,7 @@ struct Row {
 }
 
 fn here() -> PathBuf {
-    etcd_test_support::stage::repository().join("tests/catalogue")
+    etcd_test_support::stage::repository().join("tests/real_etcd/catalogue")
 }
 
 /// The name that a Go test has here: `TestV2KeysURLHelper` is `v2_keys_url_helper`.
@@ -59,7 +59,7 @@ fn rows() -> Vec<Row> {
 
 /// The tests of each file, as file and function.
 fn tests() -> BTreeSet<(String, String)> {
-    let of_v3 = tests_in(&here().join("../real_etcd/kv/clientv3")).into_iter();
+    let of_v3 = tests_in(&here().join("../kv/clientv3")).into_iter();
     of_v3.map(|(file, name)| (format!("clientv3/{file}"), name)).chain(tests_in(&here())).collect()
 }
 

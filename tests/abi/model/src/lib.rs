@@ -14,7 +14,7 @@ pub mod runtime;
 pub mod sync;
 pub mod thread;
 
-#[path = "../../../src/rt"]
+#[path = "../../../../src/rt"]
 pub mod rt {
     pub mod completion;
     pub mod inbox;

@@ -22,7 +22,7 @@ impl Python {
 
     fn start(endpoints: &[String], lab: Option<&Laboratory>) -> Self {
         let mut command = command_without_settings("python3");
-        command.arg("-B").arg(repository().join("tests/deployments/availability/interpreter.py"));
+        command.arg("-B").arg(repository().join("tests/faults/deployments/availability/interpreter.py"));
         command.arg(PASSWORD).args(endpoints);
         command
             .env("PYTHONPATH", repository().join("bindings/python"))

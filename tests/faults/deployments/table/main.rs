@@ -33,14 +33,14 @@ struct Table {
 const TABLES: [Table; 2] = [
     Table {
         rows: &[faults::ROWS, limits::ROWS],
-        ours: "tests/deployments/table/workload.c",
+        ours: "tests/faults/deployments/table/workload.c",
         go_client: "clientv3",
         go_source: "tests/lib/go/v3/workload",
         go_program: "go-workload",
     },
     Table {
         rows: &[keys::ROWS],
-        ours: "tests/deployments/table/keys_workload.c",
+        ours: "tests/faults/deployments/table/keys_workload.c",
         go_client: "Go's v2 client",
         go_source: "tests/lib/go/v2/workload",
         go_program: "go-keys-workload",

@@ -1,4 +1,4 @@
-//! What the tests of Go's v3 client check, under their names. `tests/catalogue/clientv3.md` is the table.
+//! What the tests of Go's v3 client check, under their names. `tests/real_etcd/catalogue/clientv3.md` is the table.
 
 mod election;
 mod kv;

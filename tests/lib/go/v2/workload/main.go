@@ -1,4 +1,4 @@
-// The steps of tests/deployments/table/keys_workload.c on Go's v2 client, with the same arguments.
+// The steps of tests/faults/deployments/table/keys_workload.c on Go's v2 client, with the same arguments.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// The steps of tests/deployments/table/workload.c on clientv3, with the same arguments. It ignores RECEIPTS.
+// The steps of tests/faults/deployments/table/workload.c on clientv3, with the same arguments. It ignores RECEIPTS.
 package main
 
 import (
