@@ -1,6 +1,6 @@
 #include "help.h"
 
-/* scripts/check-etcdc compares this with docs/man/etcdc.1. It is split because C guarantees only 4095 characters per literal. */
+/* cli/tests/usage.sh compares this with docs/man/etcdc.1. It is split because C guarantees only 4095 characters per literal. */
 const char help_text[] =
     "usage: etcdc [OPTION...] COMMAND [ARGUMENT...]\n"
     "\n"

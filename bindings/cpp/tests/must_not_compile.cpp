@@ -1,4 +1,4 @@
-// What must not compile. scripts/check-cpp defines one name after the other, and expects the text that follows it from the compiler.
+// What must not compile. CMakeLists.txt defines one name after the other, and expects the text that follows it from the compiler.
 // Without any of them everything here is fine.
 #include <etcd_client.hpp>
 

@@ -1,0 +1,43 @@
+# The suite etcdc. Each .sh file here is a test, apart from their library expect.sh.
+depend_on_installed(include/etcd_client.h lib/pkgconfig/etcd_client.pc)
+
+# cli/Makefile writes beside the sources, so it gets a copy of them.
+function(add_etcdc folder)
+    add_built(${folder}/etcdc FROM cli/Makefile cli/*.[ch] cli/ctl/*.[ch]
+        RUN rm -rf "${BUILT}/${folder}"
+        COMMAND cp -R cli "${BUILT}/${folder}"
+        COMMAND env -u MAKEFLAGS "PKG_CONFIG_PATH=${STAGE}/lib/pkgconfig" make --silent --always-make -C "${BUILT}/${folder}" ${ARGN})
+endfunction()
+
+add_etcdc(usual)
+add_etcdc(clang CC=clang CFLAGS=-O0)
+add_tiered_test(built_by_clang slow NEEDS clang/etcdc TOOL clang RUN "${BUILT}/clang/etcdc" --version)
+
+find_names(names cli/tests/*.sh)
+list(REMOVE_ITEM names expect)
+
+# add_script(NAME TIER [NO_ETCD] [TOOL PROGRAM]): the test gets an etcd of its own, unless it needs none or starts its servers itself.
+function(add_script name tier)
+    cmake_parse_arguments(PARSE_ARGV 2 arg NO_ETCD "" "")
+    find_files(script cli/tests/${name}.sh)
+    if(NOT arg_NO_ETCD)
+        set(with_etcd scripts/with-etcd)
+    endif()
+    add_tiered_test(${name} ${tier} NEEDS usual/etcdc ${arg_UNPARSED_ARGUMENTS}
+        RUN bash cli/tests/run-one "${BUILT}/usual/etcdc" "${STAGE}" ${with_etcd} bash "${script}")
+    list(REMOVE_ITEM names ${name})
+    set(names ${names} PARENT_SCOPE)
+endfunction()
+
+# These two need the most processor time. The second links with the optimised library in target/release, as `make install` does.
+add_script(leaks long TOOL valgrind)
+add_script(installed long NO_ETCD)
+
+add_script(tls slow NO_ETCD TOOL openssl)
+add_script(with_etcd slow NO_ETCD TOOL openssl)
+foreach(name completion ctl ctl_against_etcdctl ctl_login ctl_scripts ctl_stream dead_member usage watching)
+    add_script(${name} slow NO_ETCD)
+endforeach()
+foreach(name IN LISTS names)
+    add_script(${name} slow)
+endforeach()

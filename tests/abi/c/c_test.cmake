@@ -1,0 +1,27 @@
+# How a test in C is built and run. CC, CFLAGS and LDFLAGS are the compiler (gcc) and what it is told besides.
+depend_on_installed(include/etcd_client.h)
+words_of_variable(cc CC)
+words_of_variable(cflags CFLAGS)
+words_of_variable(ldflags LDFLAGS)
+if(NOT cc)
+    set(cc gcc)
+endif()
+math(EXPR timeout "300 + 0$ENV{ETCD_STRESS_SECONDS}")
+
+# The other generated headers are written with this one.
+add_built(null_calls.h FROM scripts/generate-c-tests include/etcd_client.h packaging/tables/*.py packaging/documentation/*.py
+    RUN scripts/generate-c-tests "${BUILT}")
+
+# add_c_test(NAME TIER [WRAPPER...]) is for NAME.c in the current folder.
+function(add_c_test name tier)
+    file(RELATIVE_PATH source "${TOP}" "${CMAKE_CURRENT_SOURCE_DIR}/${name}.c")
+    add_built(${name} FROM ${source} tests/abi/c/*.h NEEDS null_calls.h
+        RUN ${cc} -std=c99 -Wall -Wextra -pedantic -Werror -g "-I${STAGE}/include" "-I${BUILT}" -Itests/abi/c ${cflags}
+            -c ${source} -o "${BUILT}/${name}.o"
+        # With --as-needed, a program that names no function can load the library itself.
+        COMMAND ${cc} "${BUILT}/${name}.o" ${ldflags} "-L${STAGE}/lib" -Wl,--as-needed -letcd_client -pthread -ldl -lm
+            -o "${BUILT}/${name}")
+    # They run one after another, because they share an etcd and some of them measure time. An equal cost keeps their order.
+    add_tiered_test(${name} ${tier} NEEDS ${name} RUN "${TOP}/scripts/with-etcd" ${ARGN} "${BUILT}/${name}"
+        PROPERTIES RUN_SERIAL ON COST 1 TIMEOUT ${timeout})
+endfunction()
