@@ -14,7 +14,8 @@ from urllib.parse import urlsplit
 import pytest
 from libetcd_client import Client, ClusterError, testing
 from libetcd_client.testing import EtcdServer
-from support import python, state_of, until
+
+from tests.hosts.support import python, state_of, until
 
 
 class Traces:

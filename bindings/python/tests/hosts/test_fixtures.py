@@ -7,7 +7,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from support import PATIENCE, PROGRAMS, python
+
+from tests.hosts.support import PATIENCE, PROGRAMS, python
 
 GUIDE = Path(__file__).parents[4] / "docs/guide/testing.md"
 CONFTEST = """

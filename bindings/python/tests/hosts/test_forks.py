@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 from libetcd_client.testing import EtcdSettings
-from support import python
+
+from tests.hosts.support import python
 
 
 @pytest.mark.parametrize(

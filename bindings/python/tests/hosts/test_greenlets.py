@@ -6,7 +6,8 @@ import re
 
 import pytest
 from libetcd_client.testing import EtcdSettings
-from support import python
+
+from tests.hosts.support import python
 
 
 # gunicorn's gevent worker is the one that patches after the import.

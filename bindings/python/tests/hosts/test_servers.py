@@ -13,7 +13,8 @@ from http.client import HTTPConnection
 import pytest
 from libetcd_client import Client
 from libetcd_client.testing import EtcdSettings
-from support import PATIENCE, Program, python, state_of, until
+
+from tests.hosts.support import PATIENCE, Program, python, state_of, until
 
 # Workers are paused, and must not be taken for dead. At this level of the log, a clean run prints nothing.
 GUNICORN = "-m gunicorn --preload --workers=2 --bind=fd://{fd} --timeout=600 --log-level=warning --no-control-socket"

@@ -17,7 +17,8 @@ from urllib.parse import urlsplit
 import pytest
 from libetcd_client import Client
 from libetcd_client.testing import EtcdServer
-from relay import Relay
+
+from tests.relay import Relay
 
 PATIENCE = 60  # seconds
 LAUNCHER = "-m", "libetcd_client.compat"

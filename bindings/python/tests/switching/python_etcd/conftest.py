@@ -7,7 +7,11 @@ import etcd as original
 import pytest
 from libetcd_client.compat import etcd as layer
 from libetcd_client.testing import EtcdServer
-from relay import Relay
+
+from tests.relay import Relay
+
+# The original's version is pinned, so no change of ours can break the tests that run on it alone.
+SIDES = [pytest.param("original", marks=pytest.mark.long), "v2", "v3"]
 
 
 class Side:
@@ -43,7 +47,7 @@ def _side(request, name):
     return Side(name, request.getfixturevalue("v3_server" if name == "v3" else "v2_server"))
 
 
-@pytest.fixture(params=["original", "v2", "v3"])
+@pytest.fixture(params=SIDES)
 def side(request):
     return _side(request, request.param)
 
@@ -58,7 +62,7 @@ def v3_side(request):
     return _side(request, "v3")
 
 
-@pytest.fixture(params=["original", "v2", "v3"])
+@pytest.fixture(params=SIDES)
 def private_side(request):
     """For a test that changes users."""
     with EtcdServer("etcd" if request.param == "v3" else "etcd-with-v2") as server:

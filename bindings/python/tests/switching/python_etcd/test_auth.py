@@ -63,7 +63,7 @@ def test_only_the_layer_understands_the_lists_of_etcd_2_3_and_newer(side):
     role.delete()
 
 
-@pytest.mark.parametrize("package", [etcd, layer])
+@pytest.mark.parametrize("package", [pytest.param(etcd, marks=pytest.mark.long), layer])
 def test_only_the_original_prints_a_password(package):
     user = package.auth.EtcdUser(package.Client(), "bob")  # it sends nothing
     user.password = "secret"

@@ -40,7 +40,7 @@ def test_the_codes_have_the_same_exceptions():
     assert old == new
 
 
-@pytest.mark.parametrize("package", [original, layer])
+@pytest.mark.parametrize("package", [pytest.param(original, marks=pytest.mark.long), layer])
 def test_the_defaults(package):
     client = package.Client()  # it sends nothing
     assert (client.base_uri, client.host, client.port, client.protocol) == ("http://127.0.0.1:4001", "127.0.0.1", 4001, "http")

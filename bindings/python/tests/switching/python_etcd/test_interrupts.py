@@ -1,8 +1,9 @@
 """Ctrl-C at each step of the layer's locks and watches."""
 
 import pytest
-from interrupts import at_each_step
 from libetcd_client import Client, Txn
+
+from tests.switching.interrupts import at_each_step
 
 
 def queue(side):

@@ -23,7 +23,7 @@ def pytest_itemcollected(item):
     item.add_marker(pytest.mark.filterwarnings("ignore:.*please update etcd3.locks:DeprecationWarning"))
 
 
-@pytest.fixture(params=[original, layer], ids=["original", "layer"])
+@pytest.fixture(params=[pytest.param(original, marks=pytest.mark.long), layer], ids=["original", "layer"])
 def etcd3(request):
     return request.param
 

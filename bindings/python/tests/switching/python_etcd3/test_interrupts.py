@@ -2,7 +2,7 @@
 
 import threading
 
-from interrupts import at_each_step
+from tests.switching.interrupts import at_each_step
 
 from .servers import PATIENCE
 

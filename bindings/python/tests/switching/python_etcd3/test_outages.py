@@ -9,7 +9,8 @@ from urllib.parse import urlsplit
 import grpc
 import pytest
 from libetcd_client.testing import EtcdServer
-from relay import Relay
+
+from tests.relay import Relay
 
 from .packages import layer
 from .servers import PATIENCE
