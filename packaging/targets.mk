@@ -18,6 +18,7 @@ dll: ## use: Build the DLL for Windows, with import libraries and headers
 
 .PHONY: targets
 targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu, wine); type-check for macOS, FreeBSD and MSVC
+	@scripts/install-missing cmake
 	@for system in $(SYSTEMS); do $(WITH_ETCD) scripts/targets/run target/systems/$$system/tree; done
 	@scripts/targets/types
 

@@ -33,15 +33,10 @@ test-deployments: staged ## test-more: The installed library works in each set-u
 differential: test-tools ## test-more: Compare with Go's v2 client and clientv3, and the model with etcd (with more seeds, on each etcd)
 	$(if $(IS_LONG),scripts/differential,$(RUST_TESTS) against_go against_model against_v2)
 
-MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible \
-	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=packaging/valgrind.supp
-SHORT_MEMCHECK := ownership ownership_context ownership_kv ownership_stm async fork log kv_watcher locks
-
 .PHONY: valgrind
-valgrind: ## test-more: The C tests under valgrind: any leak or error fails
-	@scripts/install-missing gcc python3 valgrind
-	built=$$(scripts/build-for-tests); export ETCD_TEST_ONLY=$${ETCD_TEST_ONLY:-$(if $(IS_LONG),,$(SHORT_MEMCHECK))}; \
-		$(WITH_ETCD) scripts/c-tests "$$built" $(MEMCHECK)
+valgrind: staged-debug ## test-more: The C tests under valgrind: any leak or error fails
+	@scripts/install-missing valgrind
+	@$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" memcheck
 
 # These run only at night.
 
@@ -77,7 +72,7 @@ simulate: ## test-nightly: Search for faults in simulated time: SEEDS=FIRST..LAS
 
 .PHONY: sanitize
 sanitize: ## test-nightly: Run the C tests under the address sanitizer, and under the thread sanitizer, which installs a second Rust and clang 22
-	@scripts/install-missing gcc python3
+	@scripts/install-missing gcc cmake python3
 	@$(WITH_ETCD) scripts/sanitize address
 	@if scripts/install-missing clang-22 rust-web; then $(WITH_ETCD) scripts/sanitize thread; \
 	else echo "SKIPPED: the thread sanitizer: Debian 12's clang-22 and rustc-web cannot be had here." >&2; fi
@@ -93,8 +88,8 @@ fuzz: ## test-nightly: Run the decoders of what servers send under libFuzzer, ea
 
 .PHONY: stress
 stress: staged-debug ## test-nightly: Run the C stress tests (forks, exits, signals, many threads), each for ETCD_STRESS_SECONDS (60)
-	export ETCD_STRESS_SECONDS=$${ETCD_STRESS_SECONDS:-60} ETCD_TEST_ONLY=$${ETCD_TEST_ONLY:-exits fork_storm guest hammer hammer_async signals}; \
-		$(WITH_ETCD) scripts/c-tests "$(DEBUG_STAGE)/lib"
+	export ETCD_STRESS_SECONDS=$${ETCD_STRESS_SECONDS:-60} ETCD_TEST_ONLY=$${ETCD_TEST_ONLY:-stress}; \
+		$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" c
 
 .PHONY: test-go-race
 test-go-race: staged-debug ## test-nightly: Run the Go package's tests in the race detector

@@ -31,11 +31,11 @@ SIMULATED_SUITES := timing seeds schedules command
 # Before the first part, so that what is missing is named before any build. A language that cannot be installed is skipped.
 .PHONY: test-tools
 test-tools:
-	@scripts/install-missing cargo etcd gcc pkg-config python3 openssl --optional g++ clang go ruby curl ip
+	@scripts/install-missing cargo etcd gcc pkg-config cmake python3 openssl --optional g++ clang go ruby curl ip
 
 .PHONY: more-tools
 more-tools: test-tools ## prepare: Install the tools of the other parts
-	@scripts/install-missing git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish cmake file puma ruby-async rspec mingw \
+	@scripts/install-missing git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish file puma ruby-async rspec mingw \
 		--optional abidw mandoc libuv libevent glib meson
 	@$(LABORATORY_TOOLS)
 	@command -v etcdctl >/dev/null || { echo "etcdctl is missing: an etcd that Go has built comes without it. Put one into PATH." >&2; exit 1; }
@@ -72,11 +72,11 @@ test-real-etcd: test-tools ## test: Both APIs on a real etcd
 
 .PHONY: test-c
 test-c: staged-debug ## test: The C tests, on an etcd with both APIs
-	@$(WITH_ETCD) scripts/c-tests "$(DEBUG_STAGE)/lib"
+	@$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" c
 
 .PHONY: test-cpp
-test-cpp: staged-debug ## test: The C++ header
-	@$(WITH_ETCD) scripts/check-cpp "$(DEBUG_STAGE)" quick
+test-cpp: staged-debug ## test: The C++ tests: the quick tier of check-cpp
+	@$(WITH_ETCD) env TIER=quick scripts/ctest "$(DEBUG_STAGE)" cpp
 
 .PHONY: scenarios
 scenarios: staged-debug ## test: The same scenarios print the same in every language, with both APIs
@@ -103,36 +103,44 @@ test-catalogue: test-tools ## test-more: The tests of Go's v2 client and of etcd
 test-store: test-tools ## test-more: The catalogue's tests of the v2 store, which test our translation on an etcd without v2
 	$(RUST_TESTS) catalogue::store catalogue::store_watch
 
+# Their long tier has the whole sweeps of interrupts, which take up to an hour. So it runs only if TIER names it.
 .PHONY: test-go test-python test-ruby
 test-go: ## test-more: The Go package and its examples
 test-python: ## test-more: The Python package and its examples
 test-ruby: ## test-more: The Ruby package and its examples
-test-go test-python test-ruby: staged-debug
-	@$(WITH_ETCD) scripts/check-bindings "$(DEBUG_STAGE)" $(@:test-%=%)
+test-go test-python test-ruby: staged-debug newest-etcd
+	@$(if $(filter test-python,$@),scripts/install-missing python3-venv)
+	@$(WITH_ETCD) env TIER=$(or $(TIER),slow) scripts/check-bindings "$(DEBUG_STAGE)" $(@:test-%=%)
 
 .PHONY: test-hosts
 test-hosts: staged-debug ## test-more: The Python and Ruby packages in servers that fork, with greenlets and fibers, and their fixtures
 	@scripts/install-missing python3-venv puma ruby-async rspec
-	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; bindings/python/hosts/run; bindings/ruby/hosts/run
+	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; bindings/python/tests/run tests/hosts; $(if $(ETCD_TEST_ONLY),,bindings/ruby/hosts/run)
 
 .PHONY: test-switching
-test-switching: staged-debug newest-etcd ## test-more: The layers for etcd-cpp-apiv3, python-etcd3 and python-etcd (and the originals of the last two)
+test-switching: test-cpp-switching test-python-switching
+
+.PHONY: test-cpp-switching
+test-cpp-switching: staged-debug ## test-more: The layer for etcd-cpp-apiv3
+	scripts/with-etcd scripts/ctest "$(DEBUG_STAGE)" etcd-cpp-api
+
+.PHONY: test-python-switching
+test-python-switching: staged-debug newest-etcd ## test-more: The layers for python-etcd3 and python-etcd (and their originals)
 	@scripts/install-missing python3-venv
-	scripts/check-etcd-cpp-api "$(DEBUG_STAGE)"
-	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; bindings/python/switching/run
+	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; bindings/python/tests/run tests/switching
 
 .PHONY: test-go-switching
 test-go-switching: staged-debug ## test-more: The replacement for Go's v2 client, over v2 and on the newest etcd (and the original)
 	@bindings/go/switching/run "$(DEBUG_STAGE)" $(or $(ETCD_TEST_SERVER),with-v2 "$$(scripts/newest-etcd)")
 
 .PHONY: check-cpp
-check-cpp: staged test-tools
-	@$(WITH_ETCD) scripts/check-cpp "$(STAGE)" more
+check-cpp: $(TIER_STAGED) test-tools ## test-more: The C++ header with every compiler, its misuse and its examples (and its tests under sanitizers)
+	@$(WITH_ETCD) scripts/ctest "$(TIER_STAGE)" cpp
 
 .PHONY: check-etcdc
 check-etcdc: $(TIER_STAGED) ## test-more: etcdc on real etcds (and under valgrind, and as it is installed)
-	@scripts/install-missing etcd gcc clang valgrind python3 openssl mandoc zsh fish
-	scripts/check-etcdc "$(TIER_STAGE)" $(if $(IS_LONG),,short)
+	@scripts/install-missing etcd gcc cmake clang valgrind python3 openssl mandoc zsh fish
+	scripts/ctest "$(TIER_STAGE)" etcdc
 
 .PHONY: test-commands
 test-commands: test-tools ## test-more: The tests keep away from the user's cluster, name missing tools, and hide no skip
@@ -140,7 +148,8 @@ test-commands: test-tools ## test-more: The tests keep away from the user's clus
 
 .PHONY: check-tiers
 check-tiers: staged-debug ## test-more: The tiers add up: each test runs in `make test`, in CI or at night, as it says
-	tests/lib/commands/tiers
+	@scripts/install-missing python3-venv
+	tests/lib/commands/tiers "$(DEBUG_STAGE)"
 
 .PHONY: check-oldest-rust
 check-oldest-rust: ## test-more: The library compiles with the oldest Rust that Cargo.toml promises
@@ -176,8 +185,8 @@ test-examples: examples ## test-more: The C examples, and the quickstart on the 
 	@ETCD_TEST_SERVER=$$(scripts/newest-etcd) scripts/with-etcd scripts/quickstart "$(STAGE)"
 
 .PHONY: test-scarce-memory
-test-scarce-memory: staged ## test-more: Calls and mirrors under a limit on memory, and their stack, with the optimised library
-	@$(WITH_ETCD) env ETCD_TEST_FOLDER=tests/abi/c-memory scripts/c-tests "$(STAGE)/lib"
+test-scarce-memory: staged test-tools ## test-more: Calls and mirrors under a limit on memory, and their stack, with the optimised library
+	@$(WITH_ETCD) scripts/ctest "$(STAGE)" c-memory
 
 .PHONY: check-binary
 check-binary: staged check-abi etcdc ## test-more: The optimised library: its ABI, size and licences

@@ -11,7 +11,7 @@ if(SUITE STREQUAL "c")
     set_tests_properties(dialer signals PROPERTIES RUN_SERIAL OFF COST 2)
 else()
     set(memcheck valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible
-        --errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=tests/abi/c/valgrind.supp)
+        --errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=packaging/valgrind.supp)
     foreach(name ownership ownership_context ownership_kv ownership_stm async fork log kv_watcher locks)
         add_c_test(${name} slow ${memcheck})
         list(REMOVE_ITEM names ${name})
