@@ -6,7 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-BENCHES = Path(__file__).resolve().parent
+BENCHES = Path(__file__).resolve().parent.parent
+SOURCES = BENCHES / "programs"
 REPOSITORY = BENCHES.parent
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", REPOSITORY / "target")).resolve()
 LIBRARY = TARGET / "release" / "libetcd_client.so"
@@ -22,18 +23,18 @@ def output_of(*command, **settings):
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, **settings).stdout.strip()
 
 
-def compile_program(name: str, *flags: str, folder: Path = PROGRAMS) -> str:
-    """Compiles a C file of benches into the folder."""
+def compile_program(name: str, *flags: str, folder: Path = PROGRAMS, sources: Path = SOURCES / "c") -> str:
+    """Compiles a C file of benches/programs into the folder."""
     folder.mkdir(parents=True, exist_ok=True)
     command = [os.environ.get("CC", "gcc"), "-std=gnu11", "-O2", "-Wall", "-Wextra", "-Werror", "-pthread"]
-    command += [f"-I{REPOSITORY / 'include'}", str(BENCHES / f"{name}.c"), "-o", str(folder / name), *flags]
+    command += [f"-I{REPOSITORY / 'include'}", str(sources / f"{name}.c"), "-o", str(folder / name), *flags]
     subprocess.run(command, check=True)
     return str(folder / name)
 
 
 def compile_cpp_program(name: str, *flags: str) -> str:
     command = [os.environ.get("CXX", "g++"), "-std=gnu++17", "-O2", "-Wall", "-Werror", "-pthread", f"-I{REPOSITORY / 'include'}"]
-    subprocess.run([*command, BENCHES / f"{name}.cc", "-o", PROGRAMS / name, *flags], check=True)
+    subprocess.run([*command, SOURCES / "cpp" / f"{name}.cc", "-o", PROGRAMS / name, *flags], check=True)
     return str(PROGRAMS / name)
 
 
@@ -70,7 +71,7 @@ def build_grpc() -> dict[str, str]:
     if not (plugin and shutil.which("protoc") and has_package("grpc++") and has_package("protobuf")):
         say("SKIPPED: gRPC C++, because it is not installed (scripts/install-missing g++ grpc++).")
         return {}
-    sources, folder = BENCHES / "grpc", PROGRAMS / "grpc"
+    sources, folder = SOURCES / "cpp/grpc", PROGRAMS / "grpc"
     folder.mkdir(parents=True, exist_ok=True)
     calls = folder / "calls.o"
     # The C++ part is slow to compile, so it is kept.
@@ -81,7 +82,7 @@ def build_grpc() -> dict[str, str]:
         command += shlex.split(output_of("pkg-config", "--cflags", "grpc++", "protobuf"))
         subprocess.run([*command, str(sources / "calls.cc"), "kv.pb.cc", "kv.grpc.pb.cc"], check=True, cwd=folder)
     libraries = shlex.split(output_of("pkg-config", "--libs", "grpc++", "protobuf"))
-    return {"grpc": compile_program("grpc/main", str(calls), *libraries, "-lstdc++")}
+    return {"grpc": compile_program("main", str(calls), *libraries, "-lstdc++", folder=folder, sources=sources)}
 
 
 def build_libcurl():
@@ -116,7 +117,7 @@ def build_go():
     if go is None:
         say("SKIPPED: the Go client, because there is no Go here (neither in PATH nor in /usr/local/go/bin, nor by GO).")
         return {}
-    sources = BENCHES / "go"
+    sources = SOURCES / "go"
     fetched = subprocess.run([go, "mod", "download"], cwd=sources, check=False, capture_output=True, text=True)
     if fetched.returncode != 0:
         say(f"SKIPPED: the Go client, because its modules cannot be fetched: {fetched.stderr.strip()}")

@@ -6,7 +6,7 @@ import re
 import shutil
 import subprocess
 
-from building import BENCHES, REPOSITORY, go_command, has_package, output_of
+from building import REPOSITORY, SOURCES, go_command, has_package, output_of
 
 # The versions that all benchmarks share.
 OF_EVERY_RUN = ("rustc", "libc", "go", "libetcd_client", "commit")
@@ -48,7 +48,7 @@ def versions(etcd="etcd", api="v2", packages=("libcurl", "json-c")):
     go = go_command()
     if go is not None:
         found["go"] = first_line(go, "env", "GOVERSION").removeprefix("go")
-        module = first_line(go, "list", "-m", f"go.etcd.io/etcd/client/{api}", cwd=BENCHES / "go")
+        module = first_line(go, "list", "-m", f"go.etcd.io/etcd/client/{api}", cwd=SOURCES / "go")
         found[f"Go's {api} client"] = module.rpartition(" v")[2]
     manifest = (REPOSITORY / "Cargo.toml").read_text(encoding="utf-8")
     found["libetcd_client"] = re.search(r'^version = "(.*)"', manifest, re.M).group(1)

@@ -51,7 +51,7 @@ class Runner:
         return result | companion | {"foreign": foreign}
 
     def run_in_turns(self, commands: list[list[str]], first_warm: float, turns: list[tuple[float, float]]) -> list[dict[str, float]]:
-        """Starts all programs, warms each up, and measures them in turn (benches/turns.h), in random order.
+        """Starts all programs, warms each up, and measures them in turn (benches/programs/c/turns.h), in random order.
         A turn is a pair of seconds: warming up, and measuring. Returns the figures of each program."""
         results, foreign = self.undisturbed(lambda: self.take_turns(commands, [(first_warm, 0), *turns]))
         return [result | {"foreign": foreign} for result in results]

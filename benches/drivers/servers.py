@@ -187,7 +187,7 @@ def put(connection, key, value):
 
 
 def preload(server):
-    """The keys of benches/workload.h."""
+    """The keys of benches/programs/c/workload.h."""
     connection = server.connection()
     put(connection, "/bench/value", VALUE)
     put(connection, "/bench/large", LARGE)
@@ -218,7 +218,7 @@ def encoded(text: str) -> str:
 
 
 def preload_v3(server):
-    """The keys of benches/workload.h, in etcd v3."""
+    """The keys of benches/programs/c/workload.h, in etcd v3."""
 
     def put_v3(key, value):
         post_v3(connection, "put", {"key": encoded(key), "value": encoded(value)})

@@ -12,6 +12,7 @@ import sys
 from typing import Any
 
 sys.dont_write_bytecode = True
+sys.path.append(f"{os.path.dirname(__file__)}/../drivers")
 
 import building  # noqa: E402
 import machine  # noqa: E402
@@ -260,7 +261,7 @@ WRITERS = {
 
 
 def tables(subject: str) -> list[str]:
-    """All that benches/run has measured of a subject, for the terminal."""
+    """All that benches/drivers/keys has measured of a subject, for the terminal."""
     data = Data(subject)
     return [f"### {TITLES[subject]}", "", *WRITERS[subject](data), *conditions(data.head)]
 

@@ -1,4 +1,4 @@
-"""What benches/cluster has measured: a table for the terminal, and the tables and the chart of docs/performance.md."""
+"""What benches/drivers/v3 has measured: a table for the terminal, and the tables and the chart of docs/performance.md."""
 import sys
 
 sys.dont_write_bytecode = True

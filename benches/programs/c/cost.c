@@ -1,7 +1,7 @@
-/* cost URL: the tasks of benches/languages in C. It also does the writing, in two tasks that only it has:
+/* cost URL: the tasks of benches/drivers/languages in C. It also does the writing, in two tasks that only it has:
  *   write PREFIX KEYS PER_TXN    puts that many keys
  *   change PREFIX KEYS SECONDS   puts 1000 random ones a second, and answers with how many it has put */
-#include "../connect.h"
+#include "connect.h"
 
 #include <unistd.h>
 

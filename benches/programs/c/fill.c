@@ -1,4 +1,4 @@
-/* fill URL [NAME=VALUE...]: writes the keys of benches/workload.h. */
+/* fill URL [NAME=VALUE...]: writes the keys of benches/programs/c/workload.h. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "connect.h"

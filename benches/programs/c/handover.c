@@ -1,4 +1,4 @@
-/* handover URL WAITERS HANDOVERS: prints the microseconds of each handover of a lock, as JSON. benches/locks runs it. */
+/* handover URL WAITERS HANDOVERS: prints the microseconds of each handover of a lock, as JSON. benches/drivers/locks runs it. */
 #include "connect.h"
 
 #define NAME "bench-lock"

@@ -3,7 +3,7 @@
  *     PROGRAM WORKLOAD THREADS SECONDS URL [NAME=VALUE...]
  *
  * warm=SECONDS   before the measuring begins (0.1)
- * turns=1        measures in turns, which the standard input asks for (benches/turns.h)
+ * turns=1        measures in turns, which the standard input asks for (benches/programs/c/turns.h)
  * calls=N        N calls on one thread and no measuring: for counting, for the time to the first answer, for peak memory
  * server=PID     the process whose processor time is reported as the server's
  * first=N        the index of the first event that a watch gets (1)

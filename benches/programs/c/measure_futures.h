@@ -3,7 +3,7 @@
  *
  *     PROGRAM WORKLOAD IN_FLIGHT SECONDS URL [warm=SECONDS] [turns=1] [calls=N] [server=PID]
  *
- * Arguments and output are those of benches/measure.h. */
+ * Arguments and output are those of benches/programs/c/measure.h. */
 #ifndef MEASURE_FUTURES_H
 #define MEASURE_FUTURES_H
 

@@ -5,7 +5,7 @@
  *
  * What is under /v2/keys/bench:
  *
- *     value, large, directory, listing   as benches/workload.h says; what is put is as long as `value`
+ *     value, large, directory, listing   as benches/programs/c/workload.h says; what is put is as long as `value`
  *     watch      has an event for every index: one for each request, or a stream without end
  *     emitted    has an event for each that was asked for by GET /emit/COUNT, which tells the index of the last one, or by
  *                PUT .../emitting; all watches get them

@@ -1,4 +1,4 @@
-/* A gRPC server for benches/counts. It sends each response in one piece, so the client's work is the same in every call;
+/* A gRPC server for benches/drivers/counts. It sends each response in one piece, so the client's work is the same in every call;
  * a real etcd groups its frames by timing. It listens on a free loopback port, and prints its URL.
  *
  * It does not decode headers. A request with the key of the workload get receives that key; any other receives a response

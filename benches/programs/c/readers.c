@@ -1,4 +1,5 @@
-/* readers URL READERS: readers wait behind a writer, and another writer behind them. benches/locks runs it, and starts each step. */
+/* readers URL READERS: readers wait behind a writer, and another writer behind them.
+ * benches/drivers/locks runs it, and starts each step. */
 #include "connect.h"
 
 #define NAME "bench-lock"

@@ -1,4 +1,4 @@
-/* What the programs ask for and what has to come back. benches/servers.py and benches/null_server.c hold the same. */
+/* What the programs ask for and what has to come back. benches/drivers/servers.py and benches/programs/c/null_server.c hold the same. */
 #ifndef WORKLOAD_H
 #define WORKLOAD_H
 

@@ -1,6 +1,6 @@
 // mirror URL keys=N bytes=N seconds=S: writes the keys, and reads them in random order from a std::map and from a mirror.
 // Prints the reads per second of each phase.
-#include "connect.h"
+#include "../c/connect.h"
 
 #include <algorithm>
 #include <atomic>

@@ -20,7 +20,7 @@ const (
 	resting
 )
 
-// workload is what benches/workload.h has.
+// workload is what benches/programs/c/workload.h has.
 type workload struct {
 	key                   string
 	valueLength, children int
@@ -80,7 +80,7 @@ func (c *caller) call(event uint64) bool {
 	return len(response.Node.Value) == c.workload.valueLength && len(response.Node.Nodes) == c.workload.children
 }
 
-// measure runs goroutines as benches/measure.h runs threads, and prints the same line.
+// measure runs goroutines as benches/programs/c/measure.h runs threads, and prints the same line.
 func measure(arguments arguments, url, name string, goroutines int, seconds float64) {
 	maker := caller{name: name, workload: workloads[name]}
 	if callerOverV3 != nil {

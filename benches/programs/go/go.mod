@@ -29,4 +29,4 @@ require (
 	google.golang.org/protobuf v1.36.11 // indirect
 )
 
-replace example.org/etcd => ../../bindings/go
+replace example.org/etcd => ../../../bindings/go

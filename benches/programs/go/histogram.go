@@ -7,7 +7,7 @@ const (
 	classes = 40 * parts
 )
 
-// histogram counts durations as benches/histogram.h does.
+// histogram counts durations as benches/programs/c/histogram.h does.
 type histogram struct {
 	count   uint64
 	classes [classes]uint32

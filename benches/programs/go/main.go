@@ -1,9 +1,9 @@
 // The Go clients under the same loop as the programs in C:
 //
-//	bench-go WORKLOAD GOROUTINES SECONDS URL [NAME=VALUE...]    as benches/measure.h
-//	bench-go idle|follow|fan-out N URL [NAME=VALUE...]          as benches/watches.c
-//	bench-go watchers|state|mirror KEYS URL changes=N           as benches/kv_watches.c; needs the tag v3
-//	bench-go stream KEYS URL                                    as benches/scan.c, by RangeStream; needs the tag v3
+//	bench-go WORKLOAD GOROUTINES SECONDS URL [NAME=VALUE...]    as benches/programs/c/measure.h
+//	bench-go idle|follow|fan-out N URL [NAME=VALUE...]          as benches/programs/c/watches.c
+//	bench-go watchers|state|mirror KEYS URL changes=N           as benches/programs/c/kv_watches.c; needs the tag v3
+//	bench-go stream KEYS URL                                    as benches/programs/c/scan.c, by RangeStream; needs the tag v3
 //
 // ca=FILE is the authority of an https URL. pool=wide keeps 256 idle connections instead of net/http's 2. Built with the
 // tag v3, the calls are those of the v3 client.

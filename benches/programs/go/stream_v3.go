@@ -12,7 +12,7 @@ import (
 
 func init() { streamOverV3 = stream }
 
-// stream reads the keys of benches/scan.c with etcd's RangeStream, keeps none, and prints the same figures.
+// stream reads the keys of benches/programs/c/scan.c with etcd's RangeStream, keeps none, and prints the same figures.
 func stream(url string, wanted int) {
 	keys, err := client.New(client.Config{Endpoints: []string{url}})
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// turns is what benches/turns.h has.
+// turns is what benches/programs/c/turns.h has.
 type turns struct {
 	areRead, hasBegun          bool
 	server                     int

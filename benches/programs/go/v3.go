@@ -17,7 +17,7 @@ const childLength = 35
 
 func init() { callerOverV3 = overV3 }
 
-// addOne is the counterpart of benches/update.c.
+// addOne is the counterpart of benches/programs/c/update.c.
 func addOne(stm concurrency.STM) error {
 	count, _ := strconv.Atoi(stm.Get("/bench/counter"))
 	stm.Put("/bench/counter", strconv.Itoa(count+1))

@@ -10,7 +10,7 @@ import (
 	client "go.etcd.io/etcd/client/v2"
 )
 
-// waitForDescriptors waits as benches/watches.c does: a watch has a connection of its own.
+// waitForDescriptors waits as benches/programs/c/watches.c does: a watch has a connection of its own.
 func waitForDescriptors(count int) {
 	for i := 0; descriptorsNow() < count; i++ {
 		if i == 6000 {

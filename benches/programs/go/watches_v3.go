@@ -17,7 +17,7 @@ const (
 
 func init() { watchOverV3 = followKeys }
 
-// followKeys does what benches/kv_watches.c does. The mirror is a hash map of the values.
+// followKeys does what benches/programs/c/kv_watches.c does. The mirror is a hash map of the values.
 func followKeys(workload, url string, keys, changes int) {
 	etcd, err := client.New(client.Config{Endpoints: []string{url}})
 	if err != nil {

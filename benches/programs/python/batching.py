@@ -1,6 +1,6 @@
-"""The Python programs of benches/batching.
+"""The Python programs of benches/drivers/batching.
 
-    batching.py own|put TASKS 0 URL [NAME=VALUE...] turns=1     calls from asyncio tasks, in the turns of benches/turns.h
+    batching.py own|put TASKS 0 URL [NAME=VALUE...] turns=1     calls from asyncio tasks, in the turns of benches/programs/c/turns.h
     batching.py many KEYS,... LOOP_KEYS URL [NAME=VALUE...]     the seconds of put_many and get_many, and of loops
 
 ca, cert and key are files, and the other names are settings.

@@ -1,4 +1,4 @@
-"""cost.py CLIENT URL: each Python client's fastest public way through the tasks of benches/languages."""
+"""cost.py CLIENT URL: each Python client's fastest public way through the tasks of benches/drivers/languages."""
 
 from __future__ import annotations
 

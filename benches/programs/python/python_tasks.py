@@ -1,4 +1,4 @@
-"""The tasks of benches/languages for any Python client, blocking or asynchronous."""
+"""The tasks of benches/drivers/languages for any Python client, blocking or asynchronous."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-# cost.rb ffi|fiddle URL: the tasks of benches/languages in Ruby.
+# cost.rb ffi|fiddle URL: the tasks of benches/drivers/languages in Ruby.
 require ARGV.fetch(0) == "fiddle" ? "etcd_client/fiddle" : "etcd_client"
 abort "The ffi gem is not used." if ARGV.fetch(0) == "ffi" && !defined?(FFI)
 

@@ -1,5 +1,5 @@
 /* gRPC C++ in the measuring loop of the C clients. */
-#include "../measure.h"
+#include "../../c/measure.h"
 
 #include "calls.h"
 

@@ -1,6 +1,6 @@
 //go:build cgo
 
-// Command batching makes calls with our Go package from many goroutines, in the turns of benches/turns.h:
+// Command batching makes calls with our Go package from many goroutines, in the turns of benches/programs/c/turns.h:
 //
 //	batching own|put GOROUTINES 0 URL [NAME=VALUE...] turns=1
 //

@@ -1,4 +1,4 @@
-// The counterpart of benches/handover.c, with concurrency.Mutex: handover URL WAITERS HANDOVERS hold=SECONDS
+// The counterpart of benches/programs/c/handover.c, with concurrency.Mutex: handover URL WAITERS HANDOVERS hold=SECONDS
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Command packages URL runs the tasks of benches/languages: with cgo by our package, and without by clientv3.
+// Command packages URL runs the tasks of benches/drivers/languages: with cgo by our package, and without by clientv3.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// The counterpart of benches/readers.c, with the recipes' RWMutex: readers URL READERS
+// The counterpart of benches/programs/c/readers.c, with the recipes' RWMutex: readers URL READERS
 package main
 
 import (
