@@ -10,6 +10,8 @@ from collections.abc import Callable
 from contextlib import ExitStack
 from typing import Any, TypeVar
 
+import tiny
+
 FOREIGN_LIMIT = 0.12  # of one processor
 # The kernel counts processor time in steps of 10 ms. In a shorter run than this, rounding alone would exceed the limit.
 MIN_JUDGED_SECONDS = 0.25
@@ -31,7 +33,7 @@ class Runner:
     def __init__(self, servers, patience=300):
         self.servers = servers
         # How many seconds may be spent on waiting for a quieter machine.
-        self.patience = patience
+        self.patience = tiny.choose(patience, 0)
         self.runs = self.repeated = self.disturbed = 0
 
     def own_seconds(self):
@@ -61,7 +63,7 @@ class Runner:
             pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
             processes = [stack.enter_context(subprocess.Popen([*command, "turns=1"], text=True, **pipes)) for command in commands]
             lines = [""] * len(commands)
-            for warm, seconds in turns:
+            for warm, seconds in tiny.turns(lines) if tiny.IS_ON else turns:
                 for place in random.sample(range(len(commands)), len(commands)):
                     print(warm, seconds, file=processes[place].stdin, flush=True)
                     if not select.select([processes[place].stdout], [], [], MAX_SECONDS)[0]:

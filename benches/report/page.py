@@ -16,12 +16,15 @@ sys.path.append(f"{os.path.dirname(__file__)}/../drivers")
 
 import building  # noqa: E402
 import machine  # noqa: E402
+import tiny  # noqa: E402
 from running import FOREIGN_LIMIT  # noqa: E402
 
 PAGE = building.REPOSITORY / "docs" / "performance.md"
 # Only `make figures` sets this, so that the whole page is from one commit.
-WRITES = "ETCD_WRITE_FIGURES" in os.environ
-DATA = PAGE.with_name("performance-data") if WRITES else building.PROGRAMS / "data"
+WRITES = "ETCD_WRITE_FIGURES" in os.environ and not tiny.IS_ON
+# A tiny round composes its parts of the page too, and only prints them.
+COMPOSES = WRITES or tiny.IS_ON
+DATA = PAGE.with_name("performance-data") if WRITES else building.PROGRAMS / tiny.choose("data", "tiny-data")
 END = "<!-- end of figures -->"
 NAMES = {
     "raw_socket": "raw socket",

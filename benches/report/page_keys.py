@@ -58,7 +58,8 @@ def write() -> None:
     over_v2, over_v3 = Data("calls"), Data("v3")
     (page.DATA / "keys-api.svg").write_text(chart(over_v2), encoding="utf-8")
     heads = ["call", "per second", "ratio to the closest peer", "to Go's default", "to a raw socket", "over v3, to clientv3"]
-    rows = [calls_row(over_v2, over_v3, *cell) for cell in over_v2.groups("workload", "at_once")]
+    # The workload watch is measured only over v2, and has no row.
+    rows = [calls_row(over_v2, over_v3, *cell) for cell in over_v3.groups("workload", "at_once")]
     parts = [over_v2, over_v3, Data("watches")]
     head = over_v2.head | {name: sum(data.head[name] for data in parts) for name in ("runs", "disturbed")}
     page.publish("keys API", [*table(heads, rows), *watches(parts[2]), *page.conditions(head)])

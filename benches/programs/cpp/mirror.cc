@@ -37,7 +37,7 @@ template <class Read> void measure(const char* phase, const Keys& keys, int thre
         threads.emplace_back([&, number] {
             size_t next = keys.size() * number / thread_count;
             long reads = 0;
-            for (; reads % 1024 != 0 || seconds_since(started) < seconds; reads++) {
+            for (; reads == 0 || reads % 1024 != 0 || seconds_since(started) < seconds; reads++) {
                 if (!read(keys[next])) must(ETCD_ERR_INVALID_RESPONSE, "read", nullptr);
                 if (++next == keys.size()) next = 0;
             }
