@@ -103,80 +103,11 @@ examples: staged ## use: Run each program of examples-c on a private etcd
 etcdc: staged ## use: Build the command-line program stage/bin/etcdc
 	@$(MAKE) --silent install-etcdc $(call INTO,$(STAGE))
 
-FIGURES := bench-v3 bench-v3-member bench-batching bench bench-watch bench-scan bench-locks bench-options bench-languages bench-recovery lock-contest
-
-.PHONY: figures
-figures: export ETCD_WRITE_FIGURES = 1
-figures: ## release: Run every benchmark on a clean commit, and write docs/performance.md (an hour, on a quiet machine, as root)
-	@scripts/install-missing python3 go
-	benches/report/page.py
-	@$(MAKE) --no-print-directory --jobs=1 --keep-going $(FIGURES)
-
-.PHONY: bench-recovery
-bench-recovery: ## release: Measure how soon calls, watchers and mirrors recover from faults, and Go's (5 minutes, as root)
-	@scripts/install-missing etcd gcc
-	@$(LABORATORY_TOOLS)
-	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery -- --nocapture
-	cargo test --workspace --test histories kv_watch::table -- --ignored --nocapture
-
-.PHONY: bench
-bench: ## release: Measure the keys API, a raw socket, libcurl and Go, on a quiet machine (7 minutes)
-	@scripts/install-missing etcd gcc pkg-config python3 openssl
-	@scripts/install-missing --optional libcurl json-c go
-	benches/drivers/keys
-
-.PHONY: bench-v3
-bench-v3: ## release: Measure etcd_kv_* and Go's clientv3 on three members with TLS and a disk, on a quiet machine (7 minutes)
-	@scripts/install-missing gcc python3 go openssl
-	benches/drivers/v3
-
-.PHONY: bench-v3-member
-bench-v3-member: ## release: The same on one member in memory, and beside gRPC C++ (15 minutes)
-	@scripts/install-missing gcc g++ pkg-config python3 go grpc++
-	benches/drivers/v3-member
-
-.PHONY: bench-watch
-bench-watch: ## release: Measure v3 watchers and mirrors, Go's clientv3 and std::map, on a quiet machine (3 minutes)
-	@scripts/install-missing gcc g++ python3 go
-	benches/drivers/watch
-
-.PHONY: bench-scan
-bench-scan: ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
-	@scripts/install-missing etcd gcc python3 go
-	$(BUILD) && benches/drivers/scan $(TARGET)/release
-
-.PHONY: bench-locks
-bench-locks: ## release: Measure the handover of a lock to a writer and to readers, beside Go, on a quiet machine (4 minutes)
-	@scripts/install-missing gcc python3 go
-	$(BUILD) && benches/drivers/locks $(TARGET)/release
-
-.PHONY: bench-options
-bench-options: ## release: Measure receipts, updates, Go's STM, the hook and the nearest member, on a quiet machine (3 minutes)
-	@scripts/install-missing gcc python3 go
-	$(BUILD) && benches/drivers/options $(TARGET)/release
-
-.PHONY: bench-batching
-bench-batching: ## release: Measure batch_reads, batch_writes, get_many and put_many, on a quiet machine (3 minutes)
-	@scripts/install-missing gcc python3 go openssl
-	$(BUILD) && benches/drivers/batching $(TARGET)/release
-
-.PHONY: bench-languages
-bench-languages: ## release: Measure the packages and other clients, on a quiet machine (4 minutes); INSTALLED=PREFIX skips the build
-	@scripts/install-missing gcc pkg-config python3 python3-venv go ruby
-ifdef INSTALLED
-	benches/drivers/languages '$(INSTALLED)'
-else
-	$(MAKE) --no-print-directory staged && benches/drivers/languages '$(STAGE)'
-endif
+include benches/targets.mk
 
 .PHONY: profile
 profile:
 	@echo "There is no call profile any more: 'make build' and 'make install' give the same optimised library as a release."
-
-.PHONY: bench-counts
-bench-counts: ## release: Regenerate benches/counts.txt: instructions, system calls and allocations of a call
-	@scripts/install-missing gcc valgrind strace python3
-	benches/drivers/counts write
 
 .PHONY: generate
 generate: ## develop: Write every generated file: the headers, the tables of the bindings, the ABI lists, messages, pictures

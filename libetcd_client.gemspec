@@ -19,7 +19,7 @@ Gem::Specification.new do |spec|
   unless ENV["ETCD_CLIENT_SYSTEM"] == "1"
     spec.extensions = ["packaging/ruby/extconf.rb"]
     # What the extension needs in a gem from `gem build`. cargo reads the whole workspace, tests included.
-    sources = %w[Cargo.* build.rs Makefile scripts/require-cargo
+    sources = %w[Cargo.* build.rs Makefile benches/targets.mk scripts/require-cargo
                  {src,include,packaging,docs/man,examples-c}/**/* cli/{,ctl/}*.[ch] cli/completions/*
                  bindings/etcd-cpp-api/include/**/* tests/**/*.{rs,toml,mk}]
     spec.files += Dir.glob(sources, base: __dir__).select { |file| File.file?(File.join(__dir__, file)) }.grep_v(/__pycache__/)

@@ -40,7 +40,7 @@ def check(file):
         if not any(re.search(rf"^ *fn {test}\(", path.read_text(), re.MULTILINE) for path in files):
             yield f"{file} names the test {directory}::{module}::{test}, which does not exist."
 
-    for path in re.findall(r"`((?:tests|scripts|bindings|cli)/[\w./-]+)[` ]", text):
+    for path in re.findall(r"`((?:tests|scripts|bindings|cli|benches)/[\w./-]+)[` ]", text):
         if not (ROOT / path).exists():
             yield f"{file} names {path}, which does not exist."
 
