@@ -5,11 +5,12 @@ sys.dont_write_bytecode = True
 
 import page  # noqa: E402
 import plots  # noqa: E402
+import tiny  # noqa: E402
 from page import BASE, Data, median, short, table  # noqa: E402
 from page_v3 import WORKLOADS, Cell, threads  # noqa: E402
 
 SUBJECT = "cluster"
-CALLERS = [1, 16, 64, 256]
+CALLERS = tiny.choose([1, 16, 64, 256], [4])
 
 
 def of_go(data: Data, cell: Cell) -> Cell:

@@ -38,6 +38,15 @@ static inline void set_from_argument(etcd_config *config, int argc, char **argv,
     if (value != NULL) must(etcd_config_set(config, name, value, ETCD_STRLEN, NULL), name, NULL);
 }
 
+/* A tiny round (benches/drivers/tiny.py) must not fail because the machine is slow. */
+static inline void be_patient_if_tiny(etcd_config *config)
+{
+    const char *tiny = getenv("TINY"), *names[] = {"request_timeout", "connect_timeout", "header_timeout"};
+    if (tiny == NULL || *tiny == '\0') return;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        must(etcd_config_set(config, names[i], "60s", ETCD_STRLEN, NULL), names[i], NULL);
+}
+
 static inline etcd_client *connect_client(const char *url, int argc, char **argv)
 {
     const char *authority = text_argument(argc, argv, "ca", NULL), *receipts = text_argument(argc, argv, "receipts", NULL);
@@ -54,6 +63,7 @@ static inline etcd_client *connect_client(const char *url, int argc, char **argv
     if (receipts != NULL) must(etcd_config_set_receipts(config, receipts, ETCD_STRLEN), "receipts", NULL);
     if (number_argument(argc, argv, "nearest", 0) != 0) must(etcd_config_set_selection_mode(config, ETCD_SELECT_NEAREST), "nearest", NULL);
     if (number_argument(argc, argv, "hook", 0) != 0) must(etcd_config_set_hook(config, ignore_call, ignore_call, NULL, NULL), "hook", NULL);
+    be_patient_if_tiny(config);
     must(etcd_client_new(config, &client, &error), "client", &error);
     etcd_config_free(config);
     return client;
