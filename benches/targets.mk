@@ -13,7 +13,7 @@ REFUSE_TINY = $(if $(TINY),$(error $(@:measure-%=%) has no tiny round))
 bench: $(addprefix measure-,$(CHOSEN_BENCHMARK)) ## release: Measure the keys API, or NAME; NAME=list lists the names; TINY=1 only tries it
 
 .PHONY: test-benchmarks
-test-benchmarks: ## develop: Run the tiny round of each benchmark, which shows that it works
+test-benchmarks: ## test-nightly: Run the tiny round of each benchmark, which shows that it works
 	@status=0; for name in $(or $(ETCD_TEST_ONLY),$(DRIVEN_BENCHMARKS)); do \
 		$(MAKE) --no-print-directory bench NAME=$$name TINY=1 || { status=1; echo "Repeat it: make $@ ETCD_TEST_ONLY=$$name"; }; \
 	done; exit $$status
@@ -70,7 +70,7 @@ measure-recovery: ## bench: How soon calls, watchers and mirrors recover from fa
 	@scripts/install-missing etcd gcc
 	@$(LABORATORY_TOOLS)
 	ETCD_FAULT_TABLE=1 scripts/rust-tests recovery -- --nocapture
-	TIER=long scripts/rust-tests histories::kv_watch::long::table -- --nocapture
+	TIER=long scripts/rust-tests histories::kv_watch::table -- --nocapture
 
 measure-lock-contest: ## bench: 20 processes compete for a lock under faults, also against Go's (11 minutes, as root)
 	@$(REFUSE_TINY)
@@ -96,7 +96,7 @@ bench-counts: ## release: Regenerate benches/counts.txt: instructions, system ca
 	benches/drivers/counts write
 
 .PHONY: check-counts
-check-counts: ## test-more: The instructions, system calls and allocations of a call
+check-counts: ## test-nightly: The instructions, system calls and allocations of a call
 	@scripts/install-missing gcc valgrind python3
 	@scripts/install-missing --optional strace
 	scripts/check-counts

@@ -60,11 +60,6 @@ test-counter: ## test-nightly: Let 16 threads count to 100,000 with receipts whi
 	ETCD_TEST_SERVER=$${ETCD_TEST_SERVER:-$$(scripts/newest-etcd)} ETCD_FAULT_COUNT=$${ETCD_FAULT_COUNT:-100000} \
 		scripts/rust-tests histories::counter -- --nocapture
 
-.PHONY: lock-contest
-lock-contest: ## test-nightly: Let 20 processes compete for a lock under faults, also against Go's (11 minutes, as root)
-	@scripts/install-missing etcd gcc go ip nft
-	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-600} TIER=long scripts/rust-tests histories::locks -- --nocapture
-
 .PHONY: simulate
 simulate: ## test-nightly: Search for faults in simulated time: SEEDS=FIRST..LAST or a time (10m); SEED=N or SCHEDULE=FILE runs one
 	@scripts/install-missing gcc

@@ -196,9 +196,3 @@ check-binary: staged check-abi etcdc ## test-more: The optimised library: its AB
 	! grep -q 'a fault that a test asked for' $(SHARED)
 	@# And only it has the seams of the simulation (test-simulation).
 	! grep -q 'would make the simulation differ' $(SHARED)
-
-.PHONY: check-counts
-check-counts: ## test-nightly: The instructions, system calls and allocations of a call
-	@scripts/install-missing gcc valgrind python3
-	@scripts/install-missing --optional strace
-	scripts/check-counts

@@ -1,7 +1,7 @@
 //! Fault by fault: the calls and events that our client loses, and the time that it takes to recover.
 //!
 //! By itself it runs a short form with our client alone. With `ETCD_FAULT_TABLE=1` each fault lasts 15 seconds, the real
-//! Go client runs beside ours, both have a header timeout of 1 s, and the tables are printed: `make bench-recovery`.
+//! Go client runs beside ours, both have a header timeout of 1 s, and the tables are printed: `make bench NAME=recovery`.
 //! `ETCD_FAULT_ONLY` is a part of the names of the faults that are wanted.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 

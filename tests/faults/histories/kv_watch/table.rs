@@ -83,7 +83,7 @@ mod long {
     use super::*;
 
     #[test]
-    #[ignore = "measures for minutes: make bench-recovery"]
+    #[ignore = "measures for minutes: make bench NAME=recovery"]
     fn watchers_and_mirrors_recover_within_10_seconds() {
         let go =
             GoProgram::build().inspect_err(|why| etcd_test_support::report_skip(format_args!("the Go client: {why}")));

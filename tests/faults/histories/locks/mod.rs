@@ -86,7 +86,7 @@ mod long {
     use super::*;
 
     #[test]
-    #[ignore = "long: make lock-contest"]
+    #[ignore = "long: make bench NAME=lock-contest"]
     fn twenty_processes_compete_alone_and_beside_go() {
         let program = stage::compile_c(CONTENDER, &[]);
         let go = go_program::build("tests/lib/go/v3/contender", "go-contender").expect("Go");
