@@ -1,4 +1,4 @@
-// For scripts/lint-new, which lints a file through the one that includes it. It then reads the library's header once, not for each example.
+// For scripts/lint, which lints a file through the one that includes it. It then reads the library's header once, not for each example.
 #include <etcd_client.hpp>
 
 #include <cstdlib>
