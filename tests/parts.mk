@@ -165,10 +165,8 @@ lint-rust: ## test-more: rustfmt and clippy
 
 .PHONY: lint-scripts
 lint-scripts: ## test-more: The linters of the other languages, and mypy
-	@scripts/install-missing shellcheck python3 python3-venv ruby git
-	scripts/lint-packaging
-	scripts/lint-new
-	tests/lint/run
+	@scripts/install-missing python3 git
+	scripts/lint
 
 .PHONY: test-generated
 test-generated: test-tools ## test-more: The generated files are current, and the ABI of every release is intact
