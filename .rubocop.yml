@@ -79,10 +79,10 @@ AllCops:
     - bindings/ruby/lib/etcd_client/worker.rb
     - bindings/ruby/lib/libetcd_client.rb
     - bindings/ruby/libetcd_client.gemspec
-    - bindings/ruby/scenarios.rb
-    - bindings/ruby/scenarios_fiddle.rb
-    - bindings/ruby/scenarios_v3.rb
-    - bindings/ruby/scenarios_v3_fiddle.rb
+    - tests/scenarios/ruby/scenarios.rb
+    - tests/scenarios/ruby/scenarios_fiddle.rb
+    - tests/scenarios/ruby/scenarios_v3.rb
+    - tests/scenarios/ruby/scenarios_v3_fiddle.rb
     - bindings/ruby/test/administration_test.rb
     - bindings/ruby/test/all.rb
     - bindings/ruby/test/arguments_test.rb
@@ -106,5 +106,5 @@ AllCops:
     - packaging/ruby/extconf.rb
     - packaging/ruby/gem
     - packaging/ruby/native_files.rb
-    - tests/packages/debian/upgrade/programs/store.rb
-    - tests/packages/ruby/use.rb
+    - tests/install/packages/debian/upgrade/programs/store.rb
+    - tests/install/packages/ruby/use.rb

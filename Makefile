@@ -78,13 +78,13 @@ staged: ## prepare: Build the optimised library, and install it into stage/
 .PHONY: docs
 docs: ## use: Build the documentation site in target/docs/html
 	@scripts/install-missing python3 python3-venv
-	packaging/site target/docs
+	scripts/generate/site target/docs
 
 .PHONY: man
 man: ## develop: Build the manual pages in target/man, and check them
 	@scripts/install-missing mandoc python3
 	rm -rf target/man
-	packaging/man target/man
+	scripts/generate/man target/man
 	scripts/check-man target/man
 
 include tests/parts.mk
@@ -112,7 +112,7 @@ profile:
 .PHONY: generate
 generate: ## develop: Write every generated file: the headers, the tables of the bindings, the ABI lists, messages, pictures
 	@scripts/install-missing gcc python3
-	scripts/generate
+	scripts/generate/run
 
 include packaging/install.mk
 

@@ -1,4 +1,4 @@
-# The benchmarks, and the counts of a call: contributing/performance.md. `make bench NAME=scan` runs the target measure-scan.
+# The benchmarks, and the counts of a call: docs/contributing/performance.md. `make bench NAME=scan` runs the target measure-scan.
 
 # Each of these has a driver of its name in benches/drivers, and a tiny round.
 DRIVEN_BENCHMARKS := v3 v3-member batching keys watch scan locks options languages

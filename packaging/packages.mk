@@ -1,4 +1,4 @@
-# The packages of a release: contributing/releasing.md.
+# The packages of a release: docs/contributing/releasing.md.
 
 .PHONY: release
 release: ## release: Write every package into target/dist; settings: SIGNING_KEY, RELEASE_URL, GO_MODULE
@@ -21,16 +21,16 @@ test-packages: $(if $(IS_LONG),$(if $(RELEASE),,release),staged) ## release: Ins
 ifneq ($(IS_LONG),)
 	@scripts/install-missing etcd gcc g++ pkg-config cmake ninja git go ruby python3 python3-venv gpg file lintian debhelper mmdebstrap \
 		musl-gcc aarch64-linux-gnu-gcc qemu-aarch64 mingw wine valgrind strace
-	scripts/with-etcd tests/packages/run '$(or $(RELEASE),target/dist)' $(PARTS)
+	scripts/with-etcd tests/install/packages/run '$(or $(RELEASE),target/dist)' $(PARTS)
 else
 	@scripts/install-missing etcd gcc g++ pkg-config cmake git file ruby python3 python3-venv --optional debhelper
-	scripts/with-etcd tests/packages/short $(BUILT)
+	scripts/with-etcd tests/install/packages/short $(BUILT)
 	scripts/check-package-readmes
 endif
 
 .PHONY: reproduce
 reproduce: $(if $(RELEASE),,release) ## release: Make the release again from its source tarball, offline and elsewhere, and compare
-	tests/packages/reproduce '$(or $(RELEASE),target/dist)'
+	tests/install/packages/reproduce '$(or $(RELEASE),target/dist)'
 
 .PHONY: deny
 deny: ## release: Check the licences, versions and sources of all crates by cargo-deny

@@ -1,4 +1,4 @@
-# The binaries of a release, and the C tests on each of their systems: contributing/releasing.md.
+# The binaries of a release, and the C tests on each of their systems: docs/contributing/releasing.md.
 
 ALL_SYSTEMS = $(shell . packaging/release/systems.sh && echo "$${systems[*]}")
 SYSTEMS ?= $(ALL_SYSTEMS)
@@ -19,22 +19,22 @@ dll: ## use: Build the DLL for Windows, with import libraries and headers
 .PHONY: targets
 targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu, wine); type-check for macOS, FreeBSD and MSVC
 	@scripts/install-missing cmake
-	@for system in $(SYSTEMS); do $(WITH_ETCD) scripts/targets/run target/systems/$$system/tree; done
-	@scripts/targets/types
+	@for system in $(SYSTEMS); do $(WITH_ETCD) tests/install/targets/run target/systems/$$system/tree; done
+	@tests/install/targets/types
 
 .PHONY: macos
 macos: ## release: Link a debug build for macOS, and check what `make install`, pip and Bundler make of it; nothing is run
 	@scripts/install-missing clang pkg-config python3 python3-venv ruby unzip
 	@scripts/rust-target aarch64-apple-darwin
 	@[ -x "$$(rustc --print target-libdir)/../bin/llvm-ar" ] || rustup component add llvm-tools
-	cc=$$(scripts/targets/macos-compiler); \
+	cc=$$(tests/install/targets/macos-compiler); \
 		SDKROOT=$$(dirname "$$cc") CC_aarch64_apple_darwin=$$cc CARGO_TARGET_AARCH64_APPLE_DARWIN_LINKER=$$cc \
 		AR_aarch64_apple_darwin=$$(rustc --print target-libdir)/../bin/llvm-ar cargo build --locked --lib --target aarch64-apple-darwin
-	scripts/targets/macos '$(TARGET)/aarch64-apple-darwin/debug'
+	tests/install/targets/macos '$(TARGET)/aarch64-apple-darwin/debug'
 
 .PHONY: windows-unit-tests
 windows-unit-tests: ## release: Run the Rust unit tests under wine
 	@scripts/install-missing mingw wine
 	@scripts/rust-target x86_64-pc-windows-gnu
 	CARGO_ENCODED_RUSTFLAGS="-Cdlltool=$$PWD/packaging/release/dlltool-for-rustc" \
-		CARGO_TARGET_X86_64_PC_WINDOWS_GNU_RUNNER=scripts/targets/wine cargo test --lib --target x86_64-pc-windows-gnu
+		CARGO_TARGET_X86_64_PC_WINDOWS_GNU_RUNNER=tests/install/targets/wine cargo test --lib --target x86_64-pc-windows-gnu

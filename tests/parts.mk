@@ -171,7 +171,7 @@ lint-scripts: ## test-more: The linters of the other languages, and mypy
 .PHONY: test-generated
 test-generated: test-tools ## test-more: The generated files are current, and the ABI of every release is intact
 	@scripts/install-missing git --optional abidw
-	scripts/generate --check
+	scripts/generate/run --check
 
 .PHONY: check-docs
 check-docs: staged ## test-more: The code blocks of the documentation run, and its links and names exist

@@ -1,4 +1,4 @@
-"""The settings of Sphinx for `make docs`. packaging/site writes its input."""
+"""The settings of Sphinx for `make docs`. scripts/generate/site writes its input."""
 
 import re
 from typing import Any

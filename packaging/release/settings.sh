@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The settings of a release, each with its default: contributing/releasing.md. Source it at the top of the repository.
+# The settings of a release, each with its default: docs/contributing/releasing.md. Source it at the top of the repository.
 
 export GO_MODULE=${GO_MODULE:-example.org/etcd}
 export RELEASE_URL=${RELEASE_URL:-https://example.org/libetcd_client/$(packaging/version)}

@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "packaging"))
+sys.path.insert(0, str(ROOT / "scripts/generate"))
 
 from documentation import markdown  # noqa: E402
 
-PATTERNS = ["*.md", "docs/**/*.md", "contributing/*.md", "examples-c/README.md", "bindings/**/README.md", "cli/README.md", "tests/**/README.md"]
+PATTERNS = ["*.md", "docs/**/*.md", "examples-c/README.md", "bindings/**/README.md", "cli/README.md", "tests/**/README.md"]
 
 
 @dataclass(frozen=True)
@@ -68,10 +68,10 @@ def check_indented(file):
 
 
 def check_index():
-    """docs/README.md names every document of docs/."""
+    """docs/README.md names every page of the manual."""
     _, prose = read("docs/README.md")
     listed = {link.target.partition("#")[0] for link in markdown.links_of(prose)}
     for file in all_of_them():
         name = file.removeprefix("docs/")
-        if file.startswith("docs/") and name != "README.md" and name not in listed:
+        if file.startswith("docs/") and not name.startswith(("README.md", "SECURITY.md", "contributing/")) and name not in listed:
             yield f"docs/README.md does not list {file}."

@@ -31,7 +31,7 @@ def check_complete() -> Iterator[str]:
         if missing := [file for file in FILES if not (folder / file).is_file()]:
             yield f"{tabs.FOLDER}/{folder.name} lacks {', '.join(missing)}: write every example in every language."
         elif folder.name not in shown:
-            yield f"No page shows {tabs.FOLDER}/{folder.name}: add an excerpt as contributing/writing.md says, or remove it."
+            yield f"No page shows {tabs.FOLDER}/{folder.name}: add an excerpt as docs/contributing/writing.md says, or remove it."
 
 
 def check_links(file: str) -> Iterator[str]:

@@ -39,7 +39,7 @@ add_program(throwing slow throwing ${sanitized})
 file(CONFIGURE OUTPUT "${BUILT}/twice.cpp" CONTENT "#include <etcd_client.hpp>\n#include <etcd_client.hpp>\n")
 # All tests become one file, each in a namespace of its own: the headers are read once, which is what takes the time.
 find_files(headers ${here}/*.hpp)
-find_files(sources ${here}/*.cpp tests/scenarios/*.cpp)
+find_files(sources ${here}/*.cpp tests/scenarios/cpp/*.cpp)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${headers} ${sources})
 foreach(file IN LISTS headers sources)
     # The system's headers stand in front, since they must not be read inside a namespace.

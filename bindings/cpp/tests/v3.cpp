@@ -1,4 +1,4 @@
-// The v3 API, beyond what tests/scenarios/scenarios_v3.cpp shows. One program, because each costs seconds to compile.
+// The v3 API, beyond what tests/scenarios/cpp/scenarios_v3.cpp shows. One program, because each costs seconds to compile.
 #include "check.hpp"
 #include "silent_server.hpp"
 

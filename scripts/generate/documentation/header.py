@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 HEADER = ROOT / "include" / "etcd_client.h"
 
 DECLARATION = re.compile(r"/\*\*\n(?P<comment>.*?)\n \*/\n(?P<text>#define (?:\\\n|[^\n])*|[^;{]*;)", re.DOTALL)

@@ -15,7 +15,7 @@ STATUSES = (
 
 def beginning(name, number, date, version):
     return [
-        ".\\\" Made by packaging/man from include/etcd_client.h.",
+        ".\\\" Made by scripts/generate/man from include/etcd_client.h.",
         f".Dd {date}",
         f".Dt {name.upper()} {number}",
         f".Os libetcd_client {version}",

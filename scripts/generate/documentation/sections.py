@@ -129,7 +129,7 @@ def section_of(name):
     found = by_name or [section for section in SECTIONS if origin.file in section.files.split()]
     if len(found) != 1:
         pages = ", ".join(section.page for section in found) or "no section"
-        raise SystemExit(f"packaging/documentation/sections.py: {name} of {origin.file} belongs to {pages}; it has to be one.")
+        raise SystemExit(f"scripts/generate/documentation/sections.py: {name} of {origin.file} belongs to {pages}; it has to be one.")
     return found[0]
 
 
@@ -140,5 +140,5 @@ def by_section(declarations):
         belongs[section_of(declaration.name)].append(declaration)
     for section, members in belongs.items():
         if not any(member.name == section.page for member in members):
-            raise SystemExit(f"packaging/documentation/sections.py: there is no {section.page} to give its page the name.")
+            raise SystemExit(f"scripts/generate/documentation/sections.py: there is no {section.page} to give its page the name.")
     return belongs

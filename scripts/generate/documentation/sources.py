@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 from .header import ROOT
 
 FOLDERS = ["examples-c", "docs/examples", "bindings"]
-OTHER_FILES = ["SECURITY.md", "LICENSE-MIT", "LICENSE-APACHE"]
+OTHER_FILES = ["docs/SECURITY.md", "LICENSE-MIT", "LICENSE-APACHE"]
 # These suffixes are also names of their languages for Pygments.
 SUFFIXES = [".c", ".h", ".cpp", ".hpp", ".py", ".go", ".rb", ".sh"]
 # For Sphinx. Without the second line, a search for a function would find every program that calls it.

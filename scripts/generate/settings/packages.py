@@ -157,7 +157,7 @@ CPP = """\
 
 def files() -> dict[str, str]:
     if unknown := {row.kind for row in rows()} - set(KINDS):
-        raise SystemExit(f"The packages do not know the kind {unknown.pop()}. Add it to packaging/settings/packages.py.")
+        raise SystemExit(f"The packages do not know the kind {unknown.pop()}. Add it to scripts/generate/settings/packages.py.")
     return {
         "bindings/python/libetcd_client/_settings.py": python(),
         "bindings/ruby/lib/etcd_client/settings.rb": ruby(),

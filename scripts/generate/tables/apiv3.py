@@ -6,7 +6,7 @@ from pathlib import Path
 
 from . import api
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 HEADERS = ROOT / "bindings/etcd-cpp-api/include"
 TABLE = HEADERS / "etcd/detail/c_api.hpp"
 WIDTH = 140

@@ -96,7 +96,7 @@ def files() -> dict[str, str]:
 
 
 def c_header(name: str, included: str, definitions: list[str]) -> str:
-    notice = "/* Generated from include/etcd_client.h by scripts/generate-c-tests. */"
+    notice = "/* Generated from include/etcd_client.h by scripts/generate/c-tests. */"
     opening = f'{notice}\n#ifndef {name.upper()}_H\n#define {name.upper()}_H\n\n#include "{included}"'
     return "\n\n".join([opening, *definitions, "#endif\n"])
 

@@ -1,4 +1,4 @@
-//! One row for each plain setting. packaging/settings reads this file, so each field of a row stays on one line.
+//! One row for each plain setting. scripts/generate/settings reads this file, so each field of a row stays on one line.
 
 use std::time::Duration;
 

@@ -98,7 +98,7 @@ static etcd_status get_over_tls(const char *endpoint, const char *ca_file, int i
     return status;
 }
 
-/* scripts/targets/windows-programs starts an etcd behind TLS; the certificate of its authority is put into ca.pem. */
+/* tests/install/targets/windows-programs starts an etcd behind TLS; the certificate of its authority is put into ca.pem. */
 static void tls(const char *endpoint)
 {
     static const wchar_t name[] = L"autorit\u00e9.pem";

@@ -9,8 +9,8 @@ endif()
 math(EXPR timeout "300 + 0$ENV{ETCD_STRESS_SECONDS}")
 
 # The other generated headers are written with this one.
-add_built(null_calls.h FROM scripts/generate-c-tests include/etcd_client.h packaging/tables/*.py packaging/documentation/*.py
-    RUN scripts/generate-c-tests "${BUILT}")
+add_built(null_calls.h FROM scripts/generate/c-tests include/etcd_client.h scripts/generate/tables/*.py scripts/generate/documentation/*.py
+    RUN scripts/generate/c-tests "${BUILT}")
 
 # add_c_test(NAME TIER [WRAPPER...]) is for NAME.c in the current folder.
 function(add_c_test name tier)

@@ -1,4 +1,4 @@
-/* In a forked child: what is to be said of objects that the parent made. scripts/generate-c-tests writes inherited_calls.h. */
+/* In a forked child: what is to be said of objects that the parent made. scripts/generate/c-tests writes inherited_calls.h. */
 #ifndef INHERITED_H
 #define INHERITED_H
 

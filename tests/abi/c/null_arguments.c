@@ -1,6 +1,6 @@
 /* Every exported function with NULL in each of its pointer parameters, one at a time: never a crash, but
  * ETCD_ERR_INVALID_ARGUMENT with a message that names the parameter, or the harmless answer that the header promises.
- * scripts/generate-c-tests writes null_calls.h, with NULL as each function's object and as each input of a client's call.
+ * scripts/generate/c-tests writes null_calls.h, with NULL as each function's object and as each input of a client's call.
  * The other cases are here and in null_arguments_*.c. */
 #include "null_calls.h"
 #include "refused.h"

@@ -1,4 +1,4 @@
-/* Arguments and checks for the calls that scripts/generate-c-tests writes. */
+/* Arguments and checks for the calls that scripts/generate/c-tests writes. */
 #ifndef SAMPLES_H
 #define SAMPLES_H
 

@@ -64,7 +64,7 @@ fn it_compiles_for_windows() {
     }
 }
 
-/// The macros of `<windows.h>` that look like ordinary names. `scripts/targets/windows-macros` checks all, but needs mingw.
+/// The macros of `<windows.h>` that look like ordinary names. `tests/install/targets/windows-macros` checks all, but needs mingw.
 const WINDOWS_MACROS: &str = "min(...) max(...) near far pascal cdecl small hyper interface exception_code exception_info \
     ABSOLUTE CALLBACK CONST DELETE DIFFERENCE ERROR FAILED(...) FALSE IGNORE IN INFINITE NO_DATA NO_ERROR OPTIONAL OUT \
     RELATIVE STRICT SUCCEEDED(...) TEXT(...) TRUE TRY_AGAIN VOID WAIT_TIMEOUT \

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What the tests of this folder share. Sourcing it sets $repository, $version and $work, a folder that is removed at the end.
 
-repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)
 version=$("$repository/packaging/version")
 work=$(mktemp -d "${TMPDIR:-/tmp}/etcd-packages.XXXXXX")
 trap 'rm -rf "$work"' EXIT
@@ -13,7 +13,7 @@ fail() {
 
 # fresh_root ARGUMENT...: see fresh-root. This folder is at /tests there.
 fresh_root() {
-    "$repository/tests/packages/fresh-root" --mount "$repository/tests/packages:/tests" "$@"
+    "$repository/tests/install/packages/fresh-root" --mount "$repository/tests/install/packages:/tests" "$@"
 }
 
 # make_clone FOLDER: a git repository with the source as it is now, on the branch main.

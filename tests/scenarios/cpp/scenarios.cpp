@@ -1,7 +1,7 @@
 // The scenarios of README.md in C++. Run by scripts/check-scenarios, which compares the output with expected.txt.
 #include <etcd_client.hpp>
 
-#include "../../bindings/cpp/tests/silent_server.hpp"
+#include "../../../bindings/cpp/tests/silent_server.hpp"
 
 #include <algorithm>
 #include <cstdio>

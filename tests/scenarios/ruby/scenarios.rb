@@ -1,6 +1,6 @@
 # The scenarios of tests/scenarios/README.md in Ruby. Run by scripts/check-scenarios, which compares the output with expected.txt.
 # By the ffi gem; scenarios_fiddle.rb has required the package in its other form before.
-require_relative "lib/etcd_client"
+require_relative "../../../bindings/ruby/lib/etcd_client"
 require "io/wait"
 require "socket"
 

@@ -1,5 +1,5 @@
 # The scenarios of tests/scenarios/v3.md in Ruby. Run by scripts/check-scenarios, which compares the output with expected-v3.txt.
-require_relative "lib/etcd_client"
+require_relative "../../../bindings/ruby/lib/etcd_client"
 
 ENDPOINTS = ENV.fetch("ETCD_ENDPOINTS", "")
 abort "usage: ETCD_ENDPOINTS=URL[,URL...] #{$PROGRAM_NAME} PREFIX" if ARGV.size != 1 || ENDPOINTS.empty?

@@ -1,4 +1,4 @@
-"""tests/packages/release/bill_of_materials.py FILE
+"""tests/install/packages/release/bill_of_materials.py FILE
 
 The bill of materials has what CycloneDX 1.5 requires, and of each crate of the library name, version, licence and checksum.
 """
@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 bill = json.loads(pathlib.Path(sys.argv[1]).read_text())
-root = pathlib.Path(__file__).resolve().parents[3]
+root = pathlib.Path(__file__).resolve().parents[4]
 
 
 def require(condition: bool, promise: str) -> None:

@@ -1,4 +1,4 @@
-"""tests/packages/release/bill_of_materials_schema.py FILE      (with cyclonedx-python-lib[json-validation])
+"""tests/install/packages/release/bill_of_materials_schema.py FILE      (with cyclonedx-python-lib[json-validation])
 
 The bill of materials is valid by the schema of CycloneDX 1.5, which that library brings.
 """

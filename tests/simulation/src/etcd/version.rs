@@ -1,4 +1,4 @@
-//! What releases of etcd do differently, as far as the client can tell. `contributing/assumptions.md` has the sources,
+//! What releases of etcd do differently, as far as the client can tell. `docs/contributing/assumptions.md` has the sources,
 //! and `tests/differential/against_model` holds each switch against those releases.
 
 use serde::{Deserialize, Serialize};

@@ -8,7 +8,7 @@ use crate::machine;
 use crate::network::{self, Host};
 use crate::schedule::{Fault, Kind, Schedule, Work};
 
-/// contributing/design.md: to each of three endpoints, four silent connections, four that are being opened, and one that
+/// docs/contributing/design.md: to each of three endpoints, four silent connections, four that are being opened, and one that
 /// looks for the client's cluster; one for watches, and four for renewals.
 const MAX_SOCKETS: u64 = 3 * (4 + 4 + 1) + 1 + 4;
 

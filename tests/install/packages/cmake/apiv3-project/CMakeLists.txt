@@ -3,5 +3,5 @@ cmake_minimum_required(VERSION 3.16...4.0)
 project(user LANGUAGES CXX)
 
 add_subdirectory("${SOURCE}" libetcd_client)
-add_executable(switched "${SOURCE}/tests/installed/etcd-cpp-api/switched.cpp")
+add_executable(switched "${SOURCE}/tests/install/installed/etcd-cpp-api/switched.cpp")
 target_link_libraries(switched PRIVATE EtcdClient::apiv3)

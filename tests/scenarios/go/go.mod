@@ -1,0 +1,7 @@
+module scenarios
+
+go 1.19
+
+require example.org/etcd v0.0.0
+
+replace example.org/etcd => ../../../bindings/go
