@@ -64,7 +64,8 @@ test-unit: test-tools ## test: The unit tests
 
 .PHONY: test-scripted
 test-scripted: test-tools ## test: The client against scripted servers
-	$(RUST_TESTS) scripted
+	@# With four threads, these tests leave more than one processor idle.
+	RUST_TEST_THREADS=8 scripts/rust-tests scripted
 
 .PHONY: test-real-etcd
 test-real-etcd: test-tools ## test: Both APIs on a real etcd

@@ -6,7 +6,7 @@ use std::sync::{Mutex, MutexGuard, OnceLock, TryLockError};
 use etcd_test_harness::capi::status::{ETCD_ERR_API, ETCD_NOT_APPLIED};
 use etcd_test_harness::{Client, Config, Failure, Node, Response};
 use etcd_test_support::waiting::wait_for;
-use etcd_test_support::{EtcdServer, Oracle};
+use etcd_test_support::{Api, EtcdServer, Oracle, report_skip};
 
 /// A client, an independent look at the same server, and a directory that no other test uses.
 pub(crate) struct Space {
@@ -87,6 +87,20 @@ impl Space {
     pub(crate) fn index(&self) -> u64 {
         self.oracle.index()
     }
+}
+
+/// What a test of the store expects over v2, or else what docs/guide/which-api.md says that it gets over v3.
+pub(crate) fn by_protocol<T>(over_v2: T, over_v3: T) -> T {
+    if Api::of_this_run() == Api::V3 { over_v3 } else { over_v2 }
+}
+
+/// For a test of what only v2 has: returns whether the server lacks v2, and then reports a skip.
+pub(crate) fn skips_over_v3(why: &str) -> bool {
+    let skips = Api::of_this_run() == Api::V3;
+    if skips {
+        report_skip(format_args!("without the v2 API: {why}"));
+    }
+    skips
 }
 
 /// The response's node.

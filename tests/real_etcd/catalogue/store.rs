@@ -7,7 +7,7 @@ use etcd_test_harness::{Delete, Failure, Get, Node, Response, Set};
 use etcd_test_support::{EtcdServer, wait_until};
 
 use crate::scripted::Answer;
-use crate::space::{Space, node, prev_node, refusal};
+use crate::space::{Space, by_protocol, node, prev_node, refusal, skips_over_v3};
 
 const NONE: Set<'_> = Set {
     prev_value: None,
@@ -87,7 +87,8 @@ fn set() {
     let mut before = None;
     for (number, value) in [(1, ""), (2, "bar"), (3, "baz")] {
         let set = space.client.set(&space.key("foo"), value).expect("set");
-        let now = file(space.key("foo"), value, index + number);
+        let created_index = by_protocol(index + number, index + 1);
+        let now = Node { created_index, ..file(space.key("foo"), value, index + number) };
         assert_eq!((told(&set), set.prev_node.as_ref()), (("set", index + number, &now), before.as_ref()));
         before = Some(now);
     }
@@ -356,6 +357,9 @@ fn store_update_value_ttl() {
 
 #[test]
 fn store_update_dir_ttl() {
+    if skips_over_v3("a directory has no TTL") {
+        return;
+    }
     let space = Space::shared();
     space.create_dir("foo");
     space.create("foo/bar", "baz");
@@ -368,6 +372,9 @@ fn store_update_dir_ttl() {
 
 #[test]
 fn store_refresh() {
+    if skips_over_v3("a directory has no TTL") {
+        return;
+    }
     let space = Space::shared();
     space.set_as("foo", "bar", expiring(60_000)).expect("set");
     space.set_as("bar", "", Set { dir: true, ..expiring(60_000) }).expect("a directory");

@@ -6,7 +6,7 @@ use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Delete, Response, Set, Watcher};
 
-use crate::space::{Space, node, prev_node};
+use crate::space::{Space, by_protocol, node, prev_node, skips_over_v3};
 use crate::watching::next;
 
 const NONE: Set<'_> = Set {
@@ -71,12 +71,12 @@ fn store_watch_recursive_create() {
 
 #[test]
 fn store_watch_update() {
-    sees("update", "foo", false, "foo", Some("bar"), |space| space.change("foo", "baz"));
+    sees(by_protocol("update", "set"), "foo", false, "foo", Some("bar"), |space| space.change("foo", "baz"));
 }
 
 #[test]
 fn store_watch_recursive_update() {
-    sees("update", "foo", true, "foo/bar", Some("baz"), |space| space.change("foo/bar", "baz"));
+    sees(by_protocol("update", "set"), "foo", true, "foo/bar", Some("baz"), |space| space.change("foo/bar", "baz"));
 }
 
 #[test]
@@ -92,13 +92,15 @@ fn store_watch_recursive_delete() {
 #[test]
 fn store_watch_compare_and_swap() {
     let swap = Set { prev_value: Some("bar"), ..NONE };
-    sees("compareAndSwap", "foo", false, "foo", Some("bar"), |space| space.put("foo", "baz", swap));
+    sees(by_protocol("compareAndSwap", "set"), "foo", false, "foo", Some("bar"), |space| space.put("foo", "baz", swap));
 }
 
 #[test]
 fn store_watch_recursive_compare_and_swap() {
     let swap = Set { prev_value: Some("baz"), ..NONE };
-    sees("compareAndSwap", "foo", true, "foo/bar", Some("baz"), |space| space.put("foo/bar", "bat", swap));
+    sees(by_protocol("compareAndSwap", "set"), "foo", true, "foo/bar", Some("baz"), |space| {
+        space.put("foo/bar", "bat", swap)
+    });
 }
 
 #[test]
@@ -110,7 +112,7 @@ fn store_watch_stream() {
     assert_eq!((told(&event), event.value()), (("create", space.key("foo"), created), "bar"));
     let updated = space.change("foo", "baz");
     let event = next(&watcher);
-    assert_eq!((told(&event), event.value()), (("update", space.key("foo"), updated), "baz"));
+    assert_eq!((told(&event), event.value()), ((by_protocol("update", "set"), space.key("foo"), updated), "baz"));
     assert_eq!(watcher.next_within(100).expect_err("nothing more").status, ETCD_ERR_DEADLINE_EXCEEDED);
 }
 
@@ -121,7 +123,7 @@ fn store_watch_create_with_hidden_key() {
 
 #[test]
 fn store_watch_update_with_hidden_key() {
-    sees("update", "_foo", false, "_foo", Some("bar"), |space| space.change("_foo", "baz"));
+    sees(by_protocol("update", "set"), "_foo", false, "_foo", Some("bar"), |space| space.change("_foo", "baz"));
 }
 
 #[test]
@@ -143,10 +145,10 @@ fn does_not_see(before: impl Fn(&Space) -> u64, write: impl Fn(&Space) -> u64) {
         write(&space);
         space.put("foo/sentinel", "", NONE)
     });
-    assert_eq!(told(&event), ("set", space.key("foo/sentinel"), sentinel));
+    assert_eq!(told(&event), (by_protocol("set", "create"), space.key("foo/sentinel"), sentinel));
     // Differs from Go: etcd's history would have given them.
     let event = next(&space.watch_after(started, "foo", true));
-    assert_eq!(told(&event), ("set", space.key("foo/sentinel"), sentinel));
+    assert_eq!(told(&event), (by_protocol("set", "create"), space.key("foo/sentinel"), sentinel));
 }
 
 #[test]
@@ -201,6 +203,9 @@ fn expired(space: &Space, name: &str, before: &str) -> (String, String, String) 
 
 #[test]
 fn store_watch_expire() {
+    if skips_over_v3("a directory has no TTL") {
+        return;
+    }
     let space = Space::shared();
     space.put("foo", "bar", ttl(1000));
     space.put("foofoo", "barbarbar", ttl(1000));
@@ -243,7 +248,7 @@ fn store_watch_no_refresh() {
     let created = space.put("foo", "bar", ttl(60_000));
     space.put("foo", "", Set { prev_exist: ETCD_PREV_EXIST, ..ttl(60_000) });
     let watcher = space.watch_after(created, "", true);
-    assert_eq!(next_told(&watcher), ("update".into(), space.key("foo"), "bar".into()));
+    assert_eq!(next_told(&watcher), (by_protocol("update", "set").into(), space.key("foo"), "bar".into()));
 }
 
 #[test]
@@ -277,7 +282,7 @@ fn is_hidden() {
     let watcher = space.watch_after(created, "_foo/foo", true);
     let all = Delete { recursive: true, ..Delete::default() };
     space.client.delete_with(None, &space.key("_foo"), &all).expect("deleted");
-    assert_eq!(told(&next(&watcher)), ("delete", space.key("_foo"), created + 1));
+    assert_eq!(told(&next(&watcher)), ("delete", space.key(by_protocol("_foo", "_foo/foo")), created + 1));
 }
 
 #[test]
@@ -288,14 +293,14 @@ fn watcher() {
         [("foo", true), ("foo", false), ("fo", true)].map(|(name, deep)| space.watch_after(started, name, deep));
     let below = space.put("foo/bar", "", NONE);
     // The event that was sent is the one that comes.
-    assert_eq!(told(&next(&recursive)), ("set", space.key("foo/bar"), below));
+    assert_eq!(told(&next(&recursive)), (by_protocol("set", "create"), space.key("foo/bar"), below));
     space.oracle.delete(&space.key("foo"));
     let itself = space.put("foo", "", NONE);
     // What was below is nothing to a watch that is not recursive; the end of the directory is.
     assert_eq!((next(&exact).action.as_str(), told(&next(&exact)).2), ("delete", itself));
     // "foo" begins with "fo", and is another key.
     let other = space.put("fo/bar", "", NONE);
-    assert_eq!(told(&next(&prefix)), ("set", space.key("fo/bar"), other));
+    assert_eq!(told(&next(&prefix)), (by_protocol("set", "create"), space.key("fo/bar"), other));
 }
 
 /// So many events are in the history of the whole store.
@@ -318,6 +323,9 @@ fn cleared(space: &Space, after_index: u64) {
 
 #[test]
 fn event_queue() {
+    if skips_over_v3("the history ends at a compaction, not after 1000 events") {
+        return;
+    }
     // The oldest events make room for the newest ones.
     let space = Space::alone();
     let first = overwrite_history(&space, 100);
@@ -331,6 +339,9 @@ fn event_queue() {
 
 #[test]
 fn event_index_history_cleared() {
+    if skips_over_v3("the history ends at a compaction, not after 1000 events") {
+        return;
+    }
     let space = Space::alone();
     let first = overwrite_history(&space, 1);
     cleared(&space, first - 1);
