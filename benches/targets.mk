@@ -70,7 +70,7 @@ measure-recovery: ## bench: How soon calls, watchers and mirrors recover from fa
 	@scripts/install-missing etcd gcc
 	@$(LABORATORY_TOOLS)
 	ETCD_FAULT_TABLE=1 scripts/rust-tests recovery -- --nocapture
-	TIER=long scripts/rust-tests histories::kv_watch::table -- --nocapture
+	scripts/rust-tests histories::kv_watch::table -- --nocapture
 
 measure-lock-contest: ## bench: 20 processes compete for a lock under faults, also against Go's (11 minutes, as root)
 	@$(REFUSE_TINY)

@@ -18,7 +18,7 @@ CI_clusters := $(call TOGETHER,build-for-more newest-etcd) \
 	$(call TOGETHER,faults:slow differential:slow test-real-etcd:quick:tls) test-proxies:slow:newest
 CI_packages := $(call TOGETHER,staged-debug newest-etcd) \
 	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-python-switching:slow check-cpp:slow \
-		test-hosts test-cpp-switching check-etcdc:slow test-go-switching:slow)
+		test-hosts:slow test-cpp-switching:slow check-etcdc:slow test-go-switching:slow)
 CI_release := $(call TOGETHER,staged newest-etcd build-for-more) $(call TOGETHER,lint-scripts lint-rust test-generated) \
 	$(call TOGETHER,check-docs check-installed:slow test-examples test-scarce-memory check-binary) test-deployments:slow:newest
 # On one machine, what the last job compiles and lints gets the processor time that the tests of the others leave.
@@ -27,7 +27,7 @@ CI_ALL := more-tools $(firstword $(CI_core)) newest-etcd staged:idle lint-rust:i
 # Each job of the night takes less than an hour, and can be repeated alone.
 NIGHTLY_JOBS := sanitizers miri fuzz stress go python ruby suites transports versions released faults watches proxies counter \
 	deployments differential packaging benchmarks seeds advisories
-NIGHTLY_sanitizers := sanitize valgrind check-cpp:long test-go-race
+NIGHTLY_sanitizers := sanitize valgrind check-cpp test-go-race
 NIGHTLY_miri := miri
 NIGHTLY_fuzz := fuzz
 NIGHTLY_stress := stress
@@ -35,7 +35,7 @@ NIGHTLY_go := test-go:long
 NIGHTLY_python := test-python:long
 NIGHTLY_ruby := test-ruby:long
 NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long scenarios-optimised check-etcdc \
-	test-python-switching:long test-go-switching:long test-go-switching:long:2.3
+	test-hosts test-cpp-switching test-python-switching test-go-switching:long test-go-switching:long:2.3
 NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async
 NIGHTLY_versions := old-etcds test-real-etcd:long \
 	$(foreach etcd,3.5 3.6 3.7,test-real-etcd:quick,slow:$(etcd) examples:$(etcd) check-etcdc:$(etcd)) test-upgrade

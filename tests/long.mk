@@ -17,7 +17,7 @@ ifneq ($(IS_LONG),)
 endif
 
 .PHONY: test-proxies
-test-proxies: test-tools ## test-more: The histories behind nginx and HAProxy (under every fault, also over a slow link)
+test-proxies: newest-etcd ## test-more: The histories behind nginx and HAProxy (under every fault, also over a slow link)
 	@scripts/install-missing nginx haproxy
 	@$(LABORATORY_TOOLS)
 	$(call LONG_LOADS,30) $(if $(IS_LONG),RUST_TEST_THREADS=2 scripts/rust-tests,$(RUST_TESTS)) histories::proxies

@@ -68,7 +68,7 @@ test-scripted: test-tools ## test: The client against scripted servers
 	RUST_TEST_THREADS=8 scripts/rust-tests scripted
 
 .PHONY: test-real-etcd
-test-real-etcd: test-tools ## test: Both APIs on a real etcd
+test-real-etcd: test-tools $(if $(filter-out quick,$(or $(TIER),all)),newest-etcd) ## test: Both APIs on a real etcd
 	$(RUST_TESTS) real_etcd
 
 .PHONY: test-c
@@ -88,7 +88,7 @@ scenarios: staged-debug ## test: The same scenarios print the same in every lang
 .PHONY: test-other-suites
 test-other-suites: test-tools ## test-more: The Rust suites that no other part names: the C API, the header, the layers, loom, tests/lib
 	@scripts/install-missing valgrind
-	$(RUST_TESTS) all --except lib scripted real_etcd catalogue committed $(SIMULATED_SUITES) histories recovery \
+	$(RUST_TESTS) all --except lib scripted real_etcd catalogue $(SIMULATED_SUITES) histories recovery \
 		against_go against_model against_v2 deployments availability
 
 .PHONY: test-simulation
@@ -114,21 +114,21 @@ test-go test-python test-ruby: staged-debug newest-etcd
 	@$(WITH_ETCD) env TIER=$(or $(TIER),slow) scripts/check-bindings "$(DEBUG_STAGE)" $(@:test-%=%)
 
 .PHONY: test-hosts
-test-hosts: staged-debug ## test-more: The Python and Ruby packages in servers that fork, with greenlets and fibers, and their fixtures
+test-hosts: $(TIER_STAGED) ## test-more: The Python and Ruby packages in servers that fork, with greenlets and fibers, and their fixtures
 	@scripts/install-missing python3-venv puma ruby-async rspec
-	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; bindings/python/tests/run tests/hosts; $(if $(ETCD_TEST_ONLY),,bindings/ruby/hosts/run)
+	@. scripts/use-stage.sh; use_stage "$(TIER_STAGE)"; bindings/python/tests/run tests/hosts; $(if $(ETCD_TEST_ONLY),,bindings/ruby/hosts/run)
 
 .PHONY: test-switching
 test-switching: test-cpp-switching test-python-switching
 
 .PHONY: test-cpp-switching
-test-cpp-switching: staged-debug ## test-more: The layer for etcd-cpp-apiv3
-	scripts/with-etcd scripts/ctest "$(DEBUG_STAGE)" etcd-cpp-api
+test-cpp-switching: $(TIER_STAGED) test-tools ## test-more: The layer for etcd-cpp-apiv3
+	scripts/with-etcd scripts/ctest "$(TIER_STAGE)" etcd-cpp-api
 
 .PHONY: test-python-switching
-test-python-switching: staged-debug newest-etcd ## test-more: The layers for python-etcd3 and python-etcd (and their originals)
+test-python-switching: $(TIER_STAGED) newest-etcd ## test-more: The layers for python-etcd3 and python-etcd (and their originals)
 	@scripts/install-missing python3-venv
-	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; bindings/python/tests/run tests/switching
+	@. scripts/use-stage.sh; use_stage "$(TIER_STAGE)"; bindings/python/tests/run tests/switching
 
 .PHONY: test-go-switching
 test-go-switching: staged-debug ## test-more: The replacement for Go's v2 client, over v2 and on the newest etcd (and the original)
