@@ -77,7 +77,7 @@ def number_type(c_type: str) -> str:
         return plain
     if plain in ("int32_t", "uint32_t", "int64_t", "uint64_t"):
         return plain.removesuffix("_t")
-    raise SystemExit(f"The bindings do not know the type `{c_type}`. Add it to scripts/generate/tables/api.py and to Ruby's native_fiddle.rb.")
+    raise SystemExit(f"The bindings do not know the type `{c_type}`. Add it to tables/api.py and to Ruby's native_fiddle.rb.")
 
 
 def constants(pattern: str) -> list[Constant]:

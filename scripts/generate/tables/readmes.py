@@ -22,7 +22,7 @@ def readme(language: str, folder: str, methods: Callable[[str], Iterator[str]]) 
         for file in found["files"].split():
             public = [name for name in methods((package / folder / file).read_text(encoding="utf-8")) if not name.startswith("_")]
             if not public:
-                raise SystemExit(f"bindings/{language}/README.md lists the methods of {file}, but scripts/generate/tables/readmes.py finds none.")
+                raise SystemExit(f"bindings/{language}/README.md lists the methods of {file}, but tables/readmes.py finds none.")
             names += public
         return found["opening"] + ", ".join(f"`{name}`" for name in dict.fromkeys(names)) + found["closing"]
 

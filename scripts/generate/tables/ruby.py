@@ -130,7 +130,7 @@ def constants() -> str:
 def names_by_value(enumeration: str) -> str:
     members = api.enumerations()[enumeration]
     if [int(member.value) for member in members] != list(range(len(members))):
-        raise SystemExit(f"The values of etcd_{enumeration} no longer count from 0. Make a Hash of them in scripts/generate/tables/ruby.py.")
+        raise SystemExit(f"The values of etcd_{enumeration} no longer count from 0. Make a Hash of them in tables/ruby.py.")
     return " ".join(member.short_name.lower() for member in members)
 
 
