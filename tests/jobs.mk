@@ -19,10 +19,11 @@ CI_clusters := $(call TOGETHER,build-for-more newest-etcd) \
 CI_packages := $(call TOGETHER,staged-debug newest-etcd) \
 	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-python-switching:slow check-cpp:slow \
 		test-hosts:slow test-cpp-switching:slow check-etcdc:slow test-go-switching:slow)
-CI_release := $(call TOGETHER,staged newest-etcd build-for-more) $(call TOGETHER,lint-scripts lint-rust test-generated) \
+CI_release := $(call TOGETHER,staged lint-scripts build-for-more newest-etcd lint-rust test-generated) \
 	$(call TOGETHER,check-docs check-installed:slow test-examples test-scarce-memory check-binary) test-deployments:slow:newest
 # On one machine, what the last job compiles and lints gets the processor time that the tests of the others leave.
-CI_ALL := more-tools $(firstword $(CI_core)) newest-etcd staged:idle lint-rust:idle lint-scripts:idle $(foreach job,$(CI_JOBS),$(CI_$(job)))
+CI_ALL := more-tools staged:idle lint-scripts:idle $(call TOGETHER,build-for-more check-oldest-rust newest-etcd) \
+	$(foreach job,$(CI_JOBS),$(CI_$(job)))
 
 # Each job of the night takes less than an hour, and can be repeated alone.
 NIGHTLY_JOBS := sanitizers miri fuzz stress go python ruby suites transports versions released faults watches proxies counter \

@@ -161,8 +161,7 @@ lint-rust: ## test-more: rustfmt and clippy
 	@scripts/install-missing gcc
 	cargo fmt --all --check
 	rustfmt --edition 2024 --check tests/abi/fuzz/src/main.rs
-	@# In a folder of its own, so that it does not lock out the tests.
-	cargo clippy --workspace --all-targets --target-dir "$(TARGET)/clippy" -- -D warnings
+	cargo clippy --workspace --all-targets -- -D warnings
 
 .PHONY: lint-scripts
 lint-scripts: ## test-more: The linters of the other languages, and mypy

@@ -49,7 +49,7 @@ mod long {
     use super::*;
 
     #[test]
-    #[ignore = "takes 40 seconds: make faults"]
+    #[ignore = "takes 40 seconds: make test-scripted TIER=long"]
     fn tcp_keepalive_notices_a_connection_that_was_cut_off() {
         /// More than the kernel needs, and less than the time after which the client closes an idle connection.
         const IDLE: Duration = Duration::from_secs(38);
