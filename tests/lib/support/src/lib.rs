@@ -20,6 +20,7 @@ pub mod fault_page;
 pub mod gate;
 pub mod go_program;
 pub mod grpc_proxy;
+mod in_turn;
 pub mod laboratory;
 pub mod oracle;
 mod peer_proposal;

@@ -19,6 +19,7 @@ pub use reply::GrpcReply;
 use socket2::SockRef;
 
 use crate::gate::{Gate, wait_for_any};
+use crate::in_turn::InTurn;
 use crate::scripted_server::{Cut, Phase, send_fin, shut};
 use crate::waiting::CEILING;
 
@@ -94,7 +95,7 @@ type Cutter = dyn Fn(usize) -> Option<Cut> + Send + Sync;
 struct Script {
     hasty: Box<Hasty>,
     cut: Box<Cutter>,
-    answer: Mutex<Box<Answerer>>,
+    answer: InTurn<Box<Answerer>>,
 }
 
 #[derive(Debug)]
@@ -175,7 +176,7 @@ impl ScriptedGrpc {
         hasty: impl Fn(&GrpcCall) -> Option<GrpcReply> + Send + Sync + 'static,
         answer: impl FnMut(&GrpcCall) -> GrpcReply + Send + 'static,
     ) -> Self {
-        Self::start(Script { hasty: Box::new(hasty), cut: Box::new(|_| None), answer: Mutex::new(Box::new(answer)) })
+        Self::start(Script { hasty: Box::new(hasty), cut: Box::new(|_| None), answer: InTurn::new(Box::new(answer)) })
     }
 
     /// Asks the first function, before each call, whether the connection breaks in its middle, by the number of calls that have
@@ -184,7 +185,7 @@ impl ScriptedGrpc {
         cut: impl Fn(usize) -> Option<Cut> + Send + Sync + 'static,
         answer: impl FnMut(&GrpcCall) -> GrpcReply + Send + 'static,
     ) -> Self {
-        Self::start(Script { hasty: Box::new(|_| None), cut: Box::new(cut), answer: Mutex::new(Box::new(answer)) })
+        Self::start(Script { hasty: Box::new(|_| None), cut: Box::new(cut), answer: InTurn::new(Box::new(answer)) })
     }
 
     fn start(script: Script) -> Self {

@@ -12,7 +12,7 @@ mod request;
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::os::fd::AsFd;
 use std::panic;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
 use connection::Connection;
@@ -25,6 +25,7 @@ pub use request::Request;
 use socket2::SockRef;
 
 use crate::gate::wait_for_any;
+use crate::in_turn::InTurn;
 
 /// What happens to a connection before any byte of it was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,7 +56,7 @@ type Answerer = dyn FnMut(&Request) -> Reply + Send;
 pub(crate) struct Script {
     welcome: Box<dyn Fn(usize) -> Welcome + Send + Sync>,
     cut: Box<dyn Fn(usize) -> Option<Cut> + Send + Sync>,
-    answer: Mutex<Box<Answerer>>,
+    answer: InTurn<Box<Answerer>>,
 }
 
 /// A server on a free port of 127.0.0.1; dropping it ends all its connections and threads.
@@ -104,7 +105,7 @@ impl ScriptedServer {
         answer: impl FnMut(&Request) -> Reply + Send + 'static,
     ) -> Self {
         let cut = Box::new(|_| None);
-        Self::start(Script { welcome: Box::new(welcome), cut, answer: Mutex::new(Box::new(answer)) })
+        Self::start(Script { welcome: Box::new(welcome), cut, answer: InTurn::new(Box::new(answer)) })
     }
 
     /// Asks the first function, before each request, whether the connection breaks in its middle, by the number of
@@ -114,7 +115,7 @@ impl ScriptedServer {
         answer: impl FnMut(&Request) -> Reply + Send + 'static,
     ) -> Self {
         let welcome = Box::new(|_| Welcome::Serve);
-        Self::start(Script { welcome, cut: Box::new(cut), answer: Mutex::new(Box::new(answer)) })
+        Self::start(Script { welcome, cut: Box::new(cut), answer: InTurn::new(Box::new(answer)) })
     }
 
     fn start(script: Script) -> Self {

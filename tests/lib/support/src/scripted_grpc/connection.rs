@@ -140,14 +140,12 @@ impl Connection {
 
     /// A call that is cut off after its end is recorded but not answered. Returns whether the reply ends the call.
     fn serve_call<'a>(&'a self, scope: &'a Scope<'a, '_>, call: GrpcCall, is_cut_off: bool) -> Result<bool, Over> {
-        self.record.change(|book| book.calls.push(call.clone()));
+        let record = || self.record.change(|book| book.calls.push(call.clone()));
         if is_cut_off {
+            record();
             return Err(Over);
         }
-        let reply = {
-            let mut answer = self.script.answer.lock().unwrap_or_else(PoisonError::into_inner);
-            answer(&call)
-        };
+        let reply = self.script.answer.ask(record, |answer| answer(&call));
         let ends = reply.ends();
         self.answer(scope, &call, reply)?;
         Ok(ends)

@@ -3,7 +3,7 @@
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpStream};
 use std::os::fd::AsFd;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::endings::send_reset;
@@ -49,11 +49,7 @@ impl Connection {
         }
         let request = self.read_request()?;
         let (to_head, close) = (request.method == "HEAD", request.wants_close());
-        self.record.add_request(request.clone());
-        let reply = {
-            let mut answer = script.answer.lock().unwrap_or_else(PoisonError::into_inner);
-            answer(&request)
-        };
+        let reply = script.answer.ask(|| self.record.add_request(request.clone()), |answer| answer(&request));
         self.send(&reply.plan(to_head))?;
         if close { Err(Over) } else { Ok(()) }
     }
