@@ -25,7 +25,7 @@ CI_release := $(call TOGETHER,staged lint-scripts build-for-more newest-etcd lin
 CI_ALL := more-tools staged:idle lint-scripts:idle $(call TOGETHER,build-for-more check-oldest-rust newest-etcd) \
 	$(foreach job,$(CI_JOBS),$(CI_$(job)))
 
-# Each job of the night takes less than an hour, and can be repeated alone.
+# Each job of the night can be repeated alone. Split one that grows past an hour.
 NIGHTLY_JOBS := sanitizers miri fuzz stress go python ruby suites transports versions released faults watches proxies counter \
 	deployments differential packaging benchmarks seeds advisories
 NIGHTLY_sanitizers := sanitize valgrind check-cpp test-go-race
