@@ -13,7 +13,7 @@ faults: test-tools ## test-more: Break real clusters under load, check the histo
 	@$(LABORATORY_TOOLS)
 	$(call LONG_LOADS,60) $(if $(IS_LONG),scripts/rust-tests,$(RUST_TESTS)) histories recovery --except $(OTHER_HISTORIES)
 ifneq ($(IS_LONG),)
-	ETCD_FAULT_ONLY=member scripts/rust-tests recovery
+	ETCD_FAULT_ONLY=member TIER=slow scripts/rust-tests recovery
 endif
 
 .PHONY: test-proxies
