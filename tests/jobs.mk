@@ -2,7 +2,7 @@
 # scripts/run-parts explains the words behind a part's name.
 #
 # Each list has its steps in their order. The parts of one step run two at a time, so the longest comes first. Many tests measure time:
-# none shares a step with a build of the library, and the strictest have a step of their own.
+# only an idle build of the library runs beside them, and the strictest have a step of their own.
 
 EMPTY :=
 TOGETHER = $(subst $(EMPTY) ,+,$(strip $1))
