@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::keys::response::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Delete, Failure, Response, Set, Watch, Watcher};
+use etcd_test_harness::{Client, Delete, Response, Set, Watch, Watcher};
 use etcd_test_support::{EtcdServer, Oracle, wait_until};
 
 use crate::without_v2::{STATISTICS, removed_with, told_as};
@@ -161,11 +161,6 @@ fn a_deleted_directory_wakes_the_watches_below_it_and_not_those_beside_it() {
     assert_eq!(next(&beside).action, "set", "etcd's history gives the deletion of /pfx here");
 }
 
-/// What is lost or disordered cannot hide: the values are numbers.
-fn follow(watcher: &Watcher, count: usize) -> Result<Vec<usize>, Failure> {
-    (0..count).map(|_| watcher.next_within(PATIENCE_MS).map(|event| event.value().parse().expect("a number"))).collect()
-}
-
 /// Writes 2400 events that concern no watch, at most 1600 a second: a watch needs 200 ms to check the history of 1000.
 fn write_a_burst(client: &Client) {
     let write = || {
@@ -181,6 +176,9 @@ fn write_a_burst(client: &Client) {
 mod slow {
     use super::*;
 
+    /// Writers wait for a reader that is so far behind, because etcd's history holds only 1000 events.
+    const NEAR: usize = 500;
+
     #[test]
     fn a_burst_of_three_thousand_events_arrives_complete_and_in_order() {
         const COUNT: usize = 3000;
@@ -190,14 +188,19 @@ mod slow {
             let start = client.set("/start", "").expect("set").index;
             let options = Watch { stream, ..recursive_after(start) };
             let watcher = client.watch("/burst", &options).expect("a watcher");
-            let seen = thread::scope(|scope| {
-                let reader = scope.spawn(|| follow(&watcher, COUNT));
+            let read = AtomicUsize::new(0);
+            thread::scope(|scope| {
+                scope.spawn(|| {
+                    for number in 0..COUNT {
+                        assert_eq!(next(&watcher).value(), number.to_string(), "stream: {stream}");
+                        read.fetch_add(1, Ordering::Relaxed);
+                    }
+                });
                 for number in 0..COUNT {
+                    wait_until("the reader keeps up", || number < read.load(Ordering::Relaxed) + NEAR);
                     client.set(&format!("/burst/{}", number % 7), &number.to_string()).expect("set");
                 }
-                reader.join().expect("no panic")
             });
-            assert_eq!(seen.expect("no failure"), (0..COUNT).collect::<Vec<_>>(), "stream: {stream}");
         }
     }
 
@@ -205,8 +208,6 @@ mod slow {
     fn a_burst_of_many_writers_arrives_complete_and_in_the_order_of_its_indexes() {
         const WRITERS: usize = 16;
         const EACH: usize = 250;
-        /// A reader that keeps up is never farther behind; the history holds 1000 events.
-        const NEAR: usize = 500;
         let server = EtcdServer::start();
         let client = Client::of(&server.endpoint());
         let start = client.set("/start", "").expect("set").index;
