@@ -191,7 +191,11 @@ fn reachable_from<'a>(imports: &'a Imports, start: &'a Path) -> BTreeSet<&'a Pat
 /// The imports that leave a folder, and from which others lead back to the importing file.
 fn circles_across_folders(imports: &Imports) -> Vec<String> {
     let all = imports.iter().flat_map(|(from, imported)| imported.iter().map(move |to| (from, to)));
-    all.filter(|(from, to)| from.parent() != to.parent() && reachable_from(imports, to).contains(from.as_path()))
+    let mut reachable = BTreeMap::new();
+    all.filter(|(from, to)| from.parent() != to.parent())
+        .filter(|(from, to)| {
+            reachable.entry(*to).or_insert_with(|| reachable_from(imports, to)).contains(from.as_path())
+        })
         .map(|(from, to)| format!("{} imports {}, which leads back to it", from.display(), to.display()))
         .collect()
 }

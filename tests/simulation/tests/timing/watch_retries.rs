@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, KvWatch, Watch, Watcher};
+use etcd_test_harness::{Client, KvPut, KvWatch, Watch, Watcher};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::RangeRequest;
@@ -247,7 +247,10 @@ fn a_state_is_read_again_if_its_later_pages_are_from_a_cluster_without_keys() {
 #[test]
 fn a_large_state_is_compared_if_its_count_has_left_time_for_a_restore() {
     on_cluster(|world| {
-        as_other_client(world, |client| (0..50_001).for_each(|n| drop(client.kv().put(format!("k{n}"), "v"))));
+        as_other_client(world, |client| {
+            let keys: Vec<_> = (0..50_001).map(|n| format!("k{n}")).collect();
+            client.kv().put_many(&keys, &vec!["v"; keys.len()], &KvPut::default()).expect("the keys");
+        });
         world.etcd.intercept(|request| if Asked::of(request) == Read { ServeAfter(ms(600)) } else { Serve });
         let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
         assert_eq!(watcher.result().expect("no error").events.len(), 50_001);
