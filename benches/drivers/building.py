@@ -126,7 +126,7 @@ def build_go():
     for name, program in built.items():
         tags = ["-tags", "v3"] if name == "go_v3" else []
         # The flags of scripts/etcd-version, so that Go reuses the packages that it compiled for the server.
-        command = [go, "build", "-buildvcs=false", "-mod=readonly", "-trimpath", *tags, "-o", program, "."]
+        command = [go, "build", "-buildvcs=false", "-mod=readonly", *tags, "-o", program, "."]
         subprocess.run(command, cwd=sources, env=os.environ | {"CGO_ENABLED": "0"}, check=True)
     return built
 

@@ -16,7 +16,7 @@ pub fn build(directory: &str, name: &str) -> Result<PathBuf, String> {
     let program = profile_dir().join(name);
     let path = program.to_str().expect("a path that is text");
     // Built as scripts/etcd-version builds etcd, so that Go compiles their common packages once.
-    let built = run_go(&go, directory, &["build", "-buildvcs=false", "-mod=readonly", "-trimpath", "-o", path, "."]);
+    let built = run_go(&go, directory, &["build", "-buildvcs=false", "-mod=readonly", "-o", path, "."]);
     assert!(built.status.success(), "{directory} does not build: {}", text_of(&built));
     Ok(program)
 }
