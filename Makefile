@@ -92,11 +92,11 @@ include tests/long.mk
 include tests/jobs.mk
 
 .PHONY: examples
-examples: staged ## use: Run each program of examples-c on a private etcd
+examples: $(TIER_STAGED) ## use: Run each program of examples-c on a private etcd
 	@scripts/install-missing --optional libuv libevent glib
-	@if command -v clang >/dev/null; then PKG_CONFIG_PATH="$(STAGE)/lib/pkgconfig" $(MAKE) --no-print-directory -C examples-c --always-make CC=clang all; \
+	@if command -v clang >/dev/null; then PKG_CONFIG_PATH="$(TIER_STAGE)/lib/pkgconfig" $(MAKE) --no-print-directory -C examples-c --always-make CC=clang all; \
 	else echo "SKIPPED: clang is missing: the examples are compiled by $(CC) alone" >&2; fi
-	@export PKG_CONFIG_PATH="$(STAGE)/lib/pkgconfig" LD_LIBRARY_PATH="$(STAGE)/lib"; \
+	@export PKG_CONFIG_PATH="$(TIER_STAGE)/lib/pkgconfig" LD_LIBRARY_PATH="$(TIER_STAGE)/lib"; \
 		$(WITH_ETCD) $(MAKE) --no-print-directory -C examples-c --always-make run
 
 .PHONY: etcdc

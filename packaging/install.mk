@@ -138,7 +138,7 @@ uninstall: ## use: Remove what `make install` installed, given the same settings
 	@rmdir '$(DESTDIR)$(LIBDIR)/.debug' '$(DESTDIR)$(PREFIX)/share/cmake' 2>/dev/null || true
 
 .PHONY: check-installed
-check-installed: staged ## test-more: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
+check-installed: staged ## test-nightly: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
 	@scripts/install-missing gcc g++ pkg-config --optional cmake meson
 	scripts/check-static-link
 	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC) $(if $(IS_LONG),,short)

@@ -2,32 +2,34 @@
 # scripts/run-parts explains the words behind a part's name.
 #
 # Each list has its steps in their order. The parts of one step run two at a time, so the longest comes first. Many tests measure time:
-# only an idle build of the library runs beside them, and the strictest have a step of their own.
+# only idle checks run beside them, and the strictest have a step of their own.
 
 EMPTY :=
 TOGETHER = $(subst $(EMPTY) ,+,$(strip $1))
 
 QUICK := build-for-test staged-debug $(call TOGETHER,test-real-etcd:quick test-unit:quick test-c test-cpp scenarios) test-scripted:quick
 
-# Each job of CI also runs alone, on a new machine. Only `release` needs the optimised library.
+# Each job of CI also runs alone, on a new machine. None needs the optimised library, which the night's job `optimised` checks.
 CI_JOBS := core clusters packages release
-CI_core := $(call TOGETHER,build-for-more check-oldest-rust) staged-debug $(call TOGETHER,test-simulation test-commands) \
-	$(call TOGETHER,test-other-suites:slow valgrind:slow check-tiers) test-scripted:slow
+CI_core := build-for-more staged-debug $(call TOGETHER,test-simulation test-commands) \
+	$(call TOGETHER,test-other-suites:slow valgrind:slow check-tiers) test-scripted:slow check-oldest-rust
 CI_clusters := $(call TOGETHER,build-for-more newest-etcd) \
 	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-catalogue:slow test-store:newest) \
-	$(call TOGETHER,faults:slow differential:slow test-real-etcd:quick:tls) test-proxies:slow:newest
+	$(call TOGETHER,faults:slow differential:slow) test-proxies:slow:newest
 CI_packages := $(call TOGETHER,staged-debug newest-etcd) \
 	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-python-switching:slow check-cpp:slow \
 		test-hosts:slow test-cpp-switching:slow check-etcdc:slow test-go-switching:slow)
-CI_release := $(call TOGETHER,staged lint-scripts build-for-more newest-etcd lint-rust test-generated) \
-	$(call TOGETHER,check-docs check-installed:slow test-examples test-scarce-memory check-binary) test-deployments:slow:newest
-# On one machine, what the last job compiles and lints gets the processor time that the tests of the others leave.
-CI_ALL := more-tools staged:idle lint-scripts:idle $(call TOGETHER,build-for-more check-oldest-rust newest-etcd) \
-	$(foreach job,$(CI_JOBS),$(CI_$(job)))
+CI_release := $(call TOGETHER,build-for-more newest-etcd) staged-debug \
+	$(call TOGETHER,check-docs:slow test-examples:slow test-generated check-licences) test-deployments:slow:newest \
+	$(call TOGETHER,lint-rust lint-scripts)
+# On one machine, two checks that only compile get the processor time that the tests leave.
+CI_BUILDS := $(call TOGETHER,build-for-more more-tools newest-etcd)
+CI_ALL := $(CI_BUILDS) lint-scripts:idle check-oldest-rust:idle $(filter-out check-oldest-rust,$(foreach job,$(CI_JOBS),$(CI_$(job))))
 
 # Each job of the night can be repeated alone. Split one that grows past an hour.
-NIGHTLY_JOBS := sanitizers miri fuzz stress go python ruby suites transports versions released faults watches proxies counter \
+NIGHTLY_JOBS := optimised sanitizers miri fuzz stress go python ruby suites transports versions released faults watches proxies counter \
 	deployments differential packaging benchmarks seeds advisories
+NIGHTLY_optimised := staged check-binary test-scarce-memory scenarios-optimised check-installed
 NIGHTLY_sanitizers := sanitize valgrind check-cpp test-go-race
 NIGHTLY_miri := miri
 NIGHTLY_fuzz := fuzz
@@ -35,7 +37,7 @@ NIGHTLY_stress := stress
 NIGHTLY_go := test-go:long
 NIGHTLY_python := test-python:long
 NIGHTLY_ruby := test-ruby:long
-NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long scenarios-optimised check-etcdc \
+NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long check-etcdc \
 	test-hosts test-cpp-switching test-python-switching test-go-switching:long test-go-switching:long:2.3
 NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async
 NIGHTLY_versions := old-etcds test-real-etcd:long \
@@ -47,7 +49,7 @@ NIGHTLY_proxies := test-proxies:3.4 test-proxies:newest
 NIGHTLY_counter := test-counter:newest
 NIGHTLY_deployments := test-deployments:newest
 NIGHTLY_differential := differential
-NIGHTLY_packaging := staged test-packages:slow check-installed check-cinstall site rustdoc
+NIGHTLY_packaging := staged test-packages:slow check-cinstall site rustdoc
 NIGHTLY_benchmarks := staged check-counts test-benchmarks
 # These two can fail without any change of the code.
 NIGHTLY_seeds := simulate
@@ -69,6 +71,10 @@ test-all: test-tools ## develop: Run test and test-more
 
 test-nightly: test-tools ## develop: Run the long tests (hours, as root), or one JOB of them
 	@$(RUN_PARTS) $(if $(JOB),$(call STEPS_OF_JOB,NIGHTLY),more-tools $(foreach job,$(NIGHTLY_JOBS),$(NIGHTLY_$(job))))
+
+.PHONY: build-for-all
+build-for-all: test-tools ## prepare: Build for test and test-more at once, which keeps the processors busier than one after the other
+	@$(RUN_PARTS) $(CI_BUILDS)
 
 .PHONY: lint
 lint: test-tools ## develop: Run all linters: lint-rust and lint-scripts

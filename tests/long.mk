@@ -23,10 +23,10 @@ test-proxies: newest-etcd ## test-more: The histories behind nginx and HAProxy (
 	$(call LONG_LOADS,30) $(if $(IS_LONG),RUST_TEST_THREADS=2 scripts/rust-tests,$(RUST_TESTS)) histories::proxies
 
 .PHONY: test-deployments
-test-deployments: staged ## test-more: The installed library works in each set-up in which Go's clients do (10 minutes, as root)
+test-deployments: $(TIER_STAGED) ## test-more: The installed library works in each set-up in which Go's clients do (10 minutes, as root)
 	@scripts/install-missing nginx haproxy
 	@$(LABORATORY_TOOLS)
-	ETCD_TEST_SERVER=$${ETCD_TEST_SERVER:-$$(scripts/newest-etcd)} ETCD_TEST_STAGE="$(STAGE)" \
+	ETCD_TEST_SERVER=$${ETCD_TEST_SERVER:-$$(scripts/newest-etcd)} ETCD_TEST_STAGE="$(TIER_STAGE)" \
 		$(RUST_TESTS) deployments $(if $(ETCD_FAULT_ONLY),,availability) -- --nocapture
 
 .PHONY: differential
@@ -89,6 +89,18 @@ stress: staged-debug ## test-nightly: Run the C stress tests (forks, exits, sign
 .PHONY: test-go-race
 test-go-race: staged-debug ## test-nightly: Run the Go package's tests in the race detector
 	@$(WITH_ETCD) scripts/check-bindings "$(DEBUG_STAGE)" go race
+
+.PHONY: test-scarce-memory
+test-scarce-memory: staged test-tools ## test-nightly: Calls and mirrors under a limit on memory, and their stack, with the optimised library
+	@$(WITH_ETCD) scripts/ctest "$(STAGE)" c-memory
+
+.PHONY: check-binary
+check-binary: staged check-abi check-licences etcdc ## test-nightly: The optimised library: its ABI, size and licences
+	scripts/check-size $(SHARED)
+	@# Only the tests' build of the library may panic on demand (the feature test-faults).
+	! grep -q 'a fault that a test asked for' $(SHARED)
+	@# And only it has the seams of the simulation (test-simulation).
+	! grep -q 'would make the simulation differ' $(SHARED)
 
 .PHONY: scenarios-optimised
 scenarios-optimised: staged test-tools ## test-nightly: Run the scenarios in every language with the optimised library

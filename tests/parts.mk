@@ -35,7 +35,7 @@ test-tools:
 
 .PHONY: more-tools
 more-tools: test-tools ## prepare: Install the tools of the other parts
-	@scripts/install-missing git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish file puma ruby-async rspec mingw \
+	@scripts/install-missing git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish file puma ruby-async rspec mingw nginx haproxy \
 		--optional abidw mandoc libuv libevent glib meson
 	@$(LABORATORY_TOOLS)
 	@command -v etcdctl >/dev/null || { echo "etcdctl is missing: an etcd that Go has built comes without it. Put one into PATH." >&2; exit 1; }
@@ -174,23 +174,14 @@ test-generated: test-tools ## test-more: The generated files are current, and th
 	scripts/generate/run --check
 
 .PHONY: check-docs
-check-docs: staged ## test-more: The code blocks of the documentation run, and its links and names exist
+check-docs: $(TIER_STAGED) ## test-more: The code blocks of the documentation run, and its links and names exist
 	@scripts/install-missing gcc g++ python3 --optional libuv libevent glib go ruby
-	@$(WITH_ETCD) scripts/check-docs "$(STAGE)"
+	@$(WITH_ETCD) scripts/check-docs "$(TIER_STAGE)"
 
 .PHONY: test-examples
 test-examples: examples ## test-more: The C examples, and the quickstart on the newest etcd
-	@ETCD_TEST_SERVER=$$(scripts/newest-etcd) scripts/with-etcd scripts/quickstart "$(STAGE)"
+	@ETCD_TEST_SERVER=$$(scripts/newest-etcd) scripts/with-etcd scripts/quickstart "$(TIER_STAGE)"
 
-.PHONY: test-scarce-memory
-test-scarce-memory: staged test-tools ## test-more: Calls and mirrors under a limit on memory, and their stack, with the optimised library
-	@$(WITH_ETCD) scripts/ctest "$(STAGE)" c-memory
-
-.PHONY: check-binary
-check-binary: staged check-abi etcdc ## test-more: The optimised library: its ABI, size and licences
-	scripts/check-size $(SHARED)
+.PHONY: check-licences
+check-licences: ## test-more: Each crate has a licence and a source that packaging/deny.toml allows
 	@packaging/cargo-deny
-	@# Only the tests' build of the library may panic on demand (the feature test-faults).
-	! grep -q 'a fault that a test asked for' $(SHARED)
-	@# And only it has the seams of the simulation (test-simulation).
-	! grep -q 'would make the simulation differ' $(SHARED)

@@ -2,5 +2,5 @@
 include("${TOP}/tests/abi/c/c_test.cmake")
 find_names(names tests/abi/c-memory/*.c)
 foreach(name IN LISTS names)
-    add_c_test(${name} slow)
+    add_c_test(${name} long)
 endforeach()
