@@ -23,8 +23,6 @@ fi
 go_root=$(scripts/current-go)
 export PATH="$go_root/bin:$PATH"
 unset GOROOT
-# With cgo in the package net, Go would compile net/http and gRPC again for each set of C flags. No debugger reads these programs.
-export GOFLAGS="${GOFLAGS:-} -tags=netgo,osusergo -gcflags=all=-dwarf=false -ldflags=-w" CGO_CFLAGS=-O0
 
 export ETCD_TEST_ALLOWED_SKIPS=.ci/allowed-skips
 # These would narrow the run.

@@ -159,3 +159,7 @@ check-abi: $(SHARED) ## release: Compare the library and its header with packagi
 check-released: $(TIER_STAGED) ## test-more: The programs of the oldest and the newest release, taken from git, run with this build (and all others)
 	@scripts/install-missing etcd gcc g++ pkg-config python3 python3-venv openssl --optional clang mandoc libuv libevent glib go ruby
 	scripts/check-released "$(TIER_STAGE)" $(if $(IS_LONG),,short)
+
+# One release, as in `make check-released-0.4.0`.
+check-released-%:
+	@ETCD_TEST_ONLY='$*:*' $(MAKE) --no-print-directory check-released

@@ -33,7 +33,7 @@ reproduce: $(if $(RELEASE),,release) ## release: Make the release again from its
 	tests/install/packages/reproduce '$(or $(RELEASE),target/dist)'
 
 .PHONY: deny
-deny: ## release: Check the licences, versions and sources of all crates by cargo-deny
+deny: ## test-more: Check the licences, versions and sources of all crates by cargo-deny
 	@packaging/cargo-deny
 
 .PHONY: advisories

@@ -20,16 +20,17 @@ CI_packages := $(call TOGETHER,staged-debug newest-etcd) \
 	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-python-switching:slow check-cpp:slow \
 		test-hosts:slow test-cpp-switching:slow check-etcdc:slow test-go-switching:slow)
 CI_release := $(call TOGETHER,build-for-more newest-etcd) staged-debug \
-	$(call TOGETHER,check-docs:slow test-examples:slow test-generated check-licences) test-deployments:slow:newest \
+	$(call TOGETHER,check-docs:slow test-examples:slow test-generated deny) test-deployments:slow:newest \
 	$(call TOGETHER,lint-rust lint-scripts)
-# On one machine, two checks that only compile get the processor time that the tests leave.
 CI_BUILDS := $(call TOGETHER,build-for-more more-tools newest-etcd)
+# On one machine, two checks that measure no time get the processor time that the tests leave.
 CI_ALL := $(CI_BUILDS) lint-scripts:idle check-oldest-rust:idle $(filter-out check-oldest-rust,$(foreach job,$(CI_JOBS),$(CI_$(job))))
 
 # Each job of the night can be repeated alone. Split one that grows past an hour.
-NIGHTLY_JOBS := optimised sanitizers miri fuzz stress go python ruby suites transports versions released faults watches proxies counter \
-	deployments differential packaging benchmarks seeds advisories
-NIGHTLY_optimised := staged check-binary test-scarce-memory scenarios-optimised check-installed
+RELEASED_JOBS := $(addprefix released-,$(shell cut -d ' ' -f 1 packaging/releases))
+NIGHTLY_JOBS := optimised sanitizers miri fuzz stress go python ruby suites transports versions $(RELEASED_JOBS) faults recovery \
+	watches watches-old proxies proxies-old counter deployments differential packaging benchmarks seeds advisories
+NIGHTLY_optimised := staged check-binary test-scarce-memory scenarios-optimised check-installed check-docs
 NIGHTLY_sanitizers := sanitize valgrind check-cpp test-go-race
 NIGHTLY_miri := miri
 NIGHTLY_fuzz := fuzz
@@ -42,10 +43,13 @@ NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long 
 NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async
 NIGHTLY_versions := old-etcds test-real-etcd:long \
 	$(foreach etcd,3.5 3.6 3.7,test-real-etcd:quick,slow:$(etcd) examples:$(etcd) check-etcdc:$(etcd)) test-upgrade
-NIGHTLY_released := check-released
-NIGHTLY_faults := faults bench-recovery lock-contest
-NIGHTLY_watches := $(addprefix test-watches:,3.4 3.5.5 3.5 3.6 3.7)
-NIGHTLY_proxies := test-proxies:3.4 test-proxies:newest
+$(foreach job,$(RELEASED_JOBS),$(eval NIGHTLY_$(job) := check-$(job)))
+NIGHTLY_faults := faults
+NIGHTLY_recovery := bench-recovery lock-contest
+NIGHTLY_watches := $(addprefix test-watches:,3.5 3.6 3.7)
+NIGHTLY_watches-old := $(addprefix test-watches:,3.4 3.5.5)
+NIGHTLY_proxies := test-proxies:newest
+NIGHTLY_proxies-old := test-proxies:3.4
 NIGHTLY_counter := test-counter:newest
 NIGHTLY_deployments := test-deployments:newest
 NIGHTLY_differential := differential

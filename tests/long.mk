@@ -52,7 +52,8 @@ test-upgrade: test-tools ## test-nightly: Upgrade clusters from 3.5 over 3.6 to 
 .PHONY: test-watches
 test-watches: test-tools ## test-nightly: Check watchers and mirrors under every fault (as root)
 	@$(LABORATORY_TOOLS)
-	scripts/rust-tests $(addprefix real_etcd::kv::,watchers mirror clientv3) histories::kv_watch --except histories::kv_watch::table
+	scripts/rust-tests $(addprefix real_etcd::kv::,watchers mirror $(addprefix clientv3::,mirror watch_ends watch_events watch_resuming)) \
+		histories::kv_watch --except histories::kv_watch::table
 
 .PHONY: test-counter
 test-counter: ## test-nightly: Let 16 threads count to 100,000 with receipts while members are killed, also behind HAProxy
@@ -95,7 +96,7 @@ test-scarce-memory: staged test-tools ## test-nightly: Calls and mirrors under a
 	@$(WITH_ETCD) scripts/ctest "$(STAGE)" c-memory
 
 .PHONY: check-binary
-check-binary: staged check-abi check-licences etcdc ## test-nightly: The optimised library: its ABI, size and licences
+check-binary: staged check-abi deny etcdc ## test-nightly: The optimised library: its ABI, size and licences
 	scripts/check-size $(SHARED)
 	@# Only the tests' build of the library may panic on demand (the feature test-faults).
 	! grep -q 'a fault that a test asked for' $(SHARED)

@@ -181,7 +181,3 @@ check-docs: $(TIER_STAGED) ## test-more: The code blocks of the documentation ru
 .PHONY: test-examples
 test-examples: examples ## test-more: The C examples, and the quickstart on the newest etcd
 	@ETCD_TEST_SERVER=$$(scripts/newest-etcd) scripts/with-etcd scripts/quickstart "$(TIER_STAGE)"
-
-.PHONY: check-licences
-check-licences: ## test-more: Each crate has a licence and a source that packaging/deny.toml allows
-	@packaging/cargo-deny
