@@ -111,7 +111,10 @@ impl Pair {
         ours.replace(&self.ours.own);
         go.replace(&self.gos.own);
         let expected = self.counts.our_wires(operation, self.gos.wires());
-        assert_eq!(of_the_call(operation, self.ours.wires()), expected, "ours and Go's on the wire: {operation:?}");
+        let mut sent = of_the_call(operation, self.ours.wires());
+        // While a response is late, as when etcd hashes a password, our client asks whether the member is alive.
+        sent.retain(|wire| matches!(operation, Operation::Version) || wire.path != "/version");
+        assert_eq!(sent, expected, "ours and Go's on the wire: {operation:?}");
         self.assert_same_answers(operation, ours, go)
     }
 

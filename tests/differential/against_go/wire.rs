@@ -68,8 +68,7 @@ impl Wire {
     }
 }
 
-/// What a call of ours has sent, without what only our client asks: before the call, which API and version a server has,
-/// and while a response is late, whether the member is alive.
+/// What a call of ours has sent, without what our client alone asks before: which API a server has, and which version.
 pub(crate) fn of_the_call(operation: &Operation, mut wires: Vec<Wire>) -> Vec<Wire> {
     let asks_first = |wire: &Wire| {
         let path = wire.path.as_str();
@@ -78,7 +77,6 @@ pub(crate) fn of_the_call(operation: &Operation, mut wires: Vec<Wire>) -> Vec<Wi
     if !matches!(operation, Operation::Version) {
         let first = wires.iter().position(|wire| !asks_first(wire)).unwrap_or(wires.len());
         wires.drain(..first);
-        wires.retain(|wire| wire.method != "GET" || wire.path != "/version");
     }
     wires
 }
