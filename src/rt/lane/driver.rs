@@ -372,17 +372,23 @@ mod tests {
 
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a listener");
         let address = listener.local_addr().expect("an address");
-        let (mut driver, (sender, receiver)) = (driver(), tokio::sync::oneshot::channel());
-        let beginning = async {
-            let mut socket = LaneSocket::connect_tcp(address).await.expect("connected");
-            rt::spawn(async move {
-                let mut byte = [0];
-                let _ = sender.send(clock::timeout(PAUSE, socket.read(&mut byte)).await.is_ok());
-            });
-            clock::sleep(Duration::from_millis(1)).await;
+        let (mut driver, receiver, mut theirs) = loop {
+            let (mut driver, (sender, receiver)) = (driver(), tokio::sync::oneshot::channel());
+            let beginning = async {
+                let mut socket = LaneSocket::connect_tcp(address).await.expect("connected");
+                rt::spawn(async move {
+                    let mut byte = [0];
+                    let _ = sender.send(clock::timeout(PAUSE, socket.read(&mut byte)).await.is_ok());
+                });
+                clock::sleep(Duration::from_millis(1)).await;
+            };
+            run(&mut driver, beginning);
+            let (theirs, _) = listener.accept().expect("accepted");
+            // If the machine has stalled, the task's time was over before it stood still, which is another case.
+            if driver.latency() < PAUSE {
+                break (driver, receiver, theirs);
+            }
         };
-        run(&mut driver, beginning);
-        let (mut theirs, _) = listener.accept().expect("accepted");
         theirs.write_all(b"x").expect("written");
         thread::sleep(2 * PAUSE);
         assert_eq!(run(&mut driver, receiver), Ok(true));
