@@ -372,7 +372,7 @@ mod tests {
 
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a listener");
         let address = listener.local_addr().expect("an address");
-        let (mut driver, receiver, mut theirs) = loop {
+        let set_up = || {
             let (mut driver, (sender, receiver)) = (driver(), tokio::sync::oneshot::channel());
             let beginning = async {
                 let mut socket = LaneSocket::connect_tcp(address).await.expect("connected");
@@ -385,10 +385,9 @@ mod tests {
             run(&mut driver, beginning);
             let (theirs, _) = listener.accept().expect("accepted");
             // If the machine has stalled, the task's time was over before it stood still, which is another case.
-            if driver.latency() < PAUSE {
-                break (driver, receiver, theirs);
-            }
+            (driver.latency() < PAUSE).then_some((driver, receiver, theirs))
         };
+        let (mut driver, receiver, mut theirs) = (0..100).find_map(|_| set_up()).expect("a set-up without a stall");
         theirs.write_all(b"x").expect("written");
         thread::sleep(2 * PAUSE);
         assert_eq!(run(&mut driver, receiver), Ok(true));
