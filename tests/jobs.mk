@@ -28,8 +28,8 @@ CI_ALL := $(CI_BUILDS) lint-scripts:idle check-oldest-rust:idle $(filter-out che
 
 # Each job of the night can be repeated alone. Split one that grows past an hour.
 RELEASED_JOBS := $(addprefix released-,$(shell cut -d ' ' -f 1 packaging/releases))
-NIGHTLY_JOBS := optimised sanitizers miri fuzz stress go python ruby suites transports versions $(RELEASED_JOBS) faults recovery \
-	watches watches-old proxies proxies-old counter deployments differential packaging benchmarks seeds advisories
+NIGHTLY_JOBS := optimised sanitizers miri fuzz stress go python ruby-ffi ruby-fiddle suites transports versions $(RELEASED_JOBS) \
+	faults recovery watches watches-old proxies proxies-old counter deployments differential packaging benchmarks seeds advisories
 NIGHTLY_optimised := staged check-binary test-scarce-memory scenarios-optimised check-installed check-docs
 NIGHTLY_sanitizers := sanitize valgrind check-cpp test-go-race
 NIGHTLY_miri := miri
@@ -37,7 +37,8 @@ NIGHTLY_fuzz := fuzz
 NIGHTLY_stress := stress
 NIGHTLY_go := test-go:long
 NIGHTLY_python := test-python:long
-NIGHTLY_ruby := test-ruby:long
+NIGHTLY_ruby-ffi := test-ruby-ffi
+NIGHTLY_ruby-fiddle := test-ruby-fiddle
 NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long check-etcdc \
 	test-hosts test-cpp-switching test-python-switching test-go-switching:long test-go-switching:long:2.3
 NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async

@@ -91,6 +91,13 @@ stress: staged-debug ## test-nightly: Run the C stress tests (forks, exits, sign
 test-go-race: staged-debug ## test-nightly: Run the Go package's tests in the race detector
 	@$(WITH_ETCD) scripts/check-bindings "$(DEBUG_STAGE)" go race
 
+# Each has a whole sweep of interrupts, and the two together can take more than an hour.
+.PHONY: test-ruby-ffi test-ruby-fiddle
+test-ruby-ffi: ## test-nightly: The long tier of test-ruby with the ffi gem
+test-ruby-fiddle: ## test-nightly: The long tier of test-ruby with Fiddle
+test-ruby-ffi test-ruby-fiddle: staged-debug
+	@$(WITH_ETCD) env TIER=long scripts/check-bindings "$(DEBUG_STAGE)" ruby $(@:test-ruby-%=%)
+
 .PHONY: test-scarce-memory
 test-scarce-memory: staged test-tools ## test-nightly: Calls and mirrors under a limit on memory, and their stack, with the optimised library
 	@$(WITH_ETCD) scripts/ctest "$(STAGE)" c-memory
