@@ -5,9 +5,12 @@ supp=$(dirname "$0")/../../packaging/valgrind.supp
 check() { # CODE ARGUMENT...
     local wanted=$1 code=0
     shift
+    # valgrind can use up the default timeouts before a command has connected.
+    local timeouts=(--timeout 60)
+    [ "$1" != ctl ] || timeouts=(--command-timeout 60s --dial-timeout 60s)
     timeout 120 valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible --error-exitcode=99 \
         --errors-for-leak-kinds=definite,indirect,possible --suppressions="$supp" \
-        "$ETCDC" "$@" >/dev/null 2>"$SCRATCH/valgrind" </dev/null || code=$?
+        "$ETCDC" "$1" "${timeouts[@]}" "${@:2}" >/dev/null 2>"$SCRATCH/valgrind" </dev/null || code=$?
     [ $code = "$wanted" ] || { echo "leaks.sh: etcdc $*: exit code $code, not $wanted" >&2; cat "$SCRATCH/valgrind" >&2; exit 1; }
 }
 check 0 -v set /v/a 1 --ttl 100

@@ -23,6 +23,10 @@ fn one_member_is_enough_to_find_the_others() {
     client.sync().expect("a sync");
     assert_eq!(sorted(client.endpoints()), sorted(cluster.endpoints()));
     client.set("/synced", "yes").expect("a set");
+    // A plain get answers from what the member has, which need not be the latest write.
+    wait_until("every member has the key", || {
+        cluster.members().iter().all(|member| member.oracle().value("/synced").is_some())
+    });
     cluster[1].kill();
     assert_eq!(client.get("/synced").expect("another member answers").value(), "yes");
     cluster[1].restart();

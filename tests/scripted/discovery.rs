@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Failure, discover};
-use etcd_test_support::{DnsReply, DnsServer, PrivateDir};
+use etcd_test_support::{DnsReply, DnsServer, PrivateDir, holds_unless_stalled};
 
 const ENCRYPTED: &str = "_etcd-client-ssl._tcp.example.com";
 const PLAIN: &str = "_etcd-client._tcp.example.com";
@@ -140,14 +140,20 @@ fn noise_is_passed_over_and_a_truncated_answer_is_fetched_by_tcp() {
 fn a_lookup_ends_by_its_deadline_or_at_once_by_cancelling() {
     let silent = server(DnsReply::Silence, DnsReply::Silence);
     let addresses = [silent.address()];
-    let started = Instant::now();
-    let failure = discover(Some(&Context::with_timeout_ms(500)), Some(&addresses), "example.com", None);
-    let failure = failure.expect_err("silence");
-    // Both lookups have given up just before, and tell more than the deadline would.
-    assert!(failure.status == ETCD_ERR_DNS && failure.message.contains("no answer within"), "{failure:?}");
+    holds_unless_stalled(
+        "the lookups give up just before the deadline, and tell more",
+        Duration::from_millis(10),
+        || {
+            let started = Instant::now();
+            let failure = discover(Some(&Context::with_timeout_ms(500)), Some(&addresses), "example.com", None);
+            let failure = failure.expect_err("silence");
+            failure.status == ETCD_ERR_DNS
+                && failure.message.contains("no answer within")
+                && started.elapsed() < Duration::from_millis(1500)
+        },
+    );
     let over = discover(Some(&Context::with_timeout_ms(0)), Some(&addresses), "example.com", None);
     assert_eq!(over.expect_err("no time at all").status, ETCD_ERR_DEADLINE_EXCEEDED);
-    assert!(started.elapsed() < Duration::from_millis(1500), "{:?}", started.elapsed());
     let context = Context::new();
     thread::scope(|scope| {
         let looking = scope.spawn(|| discover(Some(&context), Some(&addresses), "example.com", None));

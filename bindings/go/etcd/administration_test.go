@@ -47,6 +47,7 @@ func TestV3ALearnerIsAddedAndRemoved(t *testing.T) {
 	peer, _ := silentServer(t)
 	var added attempt[*etcd.Member]
 	eventually(t, "the cluster accepts a learner", func() bool {
+		putKeys(t, client, "a")
 		added = try(client.MemberAddAsLearner(ctx, peer))
 		return !errors.Is(added.err, etcd.ErrMembers)
 	})

@@ -397,14 +397,19 @@ fn an_answer_that_is_kept_takes_no_more_memory_than_it_needs() {
         for length in [60_000, 10_000] {
             let body = "x".repeat(length);
             let response = format!("HTTP/1.1 200 OK\r\nContent-Length: {length}\r\n\r\n{body}");
-            theirs.write_all(response.as_bytes()).await.expect("written");
             connection.prepare(&get(), &target, None, &Default::default()).expect("a request");
+            // Bytes that arrive before the request would make a reused connection count as closed.
+            let serving = tokio::spawn(async move {
+                assert!(theirs.read(&mut [0; 1024]).await.expect("a request") > 0);
+                theirs.write_all(response.as_bytes()).await.expect("written");
+                theirs
+            });
             let head = connection.send(true).await.expect("a head");
             let streaming = StreamingResponse::new(head, connection, None, false);
             let response = streaming.complete(&pool, &target, 1 << 20).await.expect("an answer").detached();
             kept = (length == 10_000).then_some(response);
             connection = pool.take(&target.origin).expect("it rests");
-            let _ = theirs.read(&mut [0; 1024]).await.expect("a request");
+            theirs = serving.await.expect("no panic");
         }
         kept.expect("an answer")
     });

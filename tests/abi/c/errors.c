@@ -60,8 +60,8 @@ static void test_deadline(void)
 {
     test_server hung;
     etcd_client *client;
-    etcd_context *context = etcd_context_with_timeout_ms(NULL, 200);
     int64_t started = now_ms();
+    etcd_context *context = etcd_context_with_timeout_ms(NULL, 200);
 
     server_hang(&hung);
     client = client_of(hung.url, 300);

@@ -303,8 +303,9 @@ static void test_interruptions(void)
     for (until = now_ms() + stress_ms(); now_ms() < until || interruptions <= 100; round++) {
         good += round_trip(client, watcher, key, kv_key, round);
         if (round % 50 == 0) {
-            etcd_context *soon = etcd_context_with_timeout_ms(NULL, 30);
+            /* Read the clock first, because the context's time runs from its creation. */
             int64_t started = now_ms();
+            etcd_context *soon = etcd_context_with_timeout_ms(NULL, 30);
             /* Nothing comes: the wait lasts as long as it was to last, however often it is interrupted. */
             in_time += etcd_watcher_next(watcher, soon, NULL, NULL) == ETCD_ERR_DEADLINE_EXCEEDED && now_ms() - started >= 30;
             etcd_context_free(soon);

@@ -8,7 +8,7 @@ use etcd_test_support::{EtcdServer, EtcdServerBuilder, Laboratory, wait_until};
 use crate::faults::drive;
 use crate::laboratory::laboratory;
 use crate::linearizable::{self, assert_in_order, assert_linearizable};
-use crate::schedule::{ALL, schedule};
+use crate::schedule::{ALL, Kind, Lasts, Step, Victim, schedule};
 use crate::settings::Seed;
 use crate::watch_check;
 use crate::workload::{PlainSets, Workload};
@@ -18,6 +18,19 @@ const PASSWORD: &str = "secret";
 
 fn config(endpoints: &[String]) -> Config {
     watch_check::config(endpoints).credentials(USER, PASSWORD)
+}
+
+/// A member that has begun from a snapshot does not know the client's token, and no login succeeds without a quorum. So if
+/// only that member is left, writes are refused and not left undecided.
+fn with_logins_in_mind(steps: impl Iterator<Item = Step>) -> impl Iterator<Item = Step> {
+    let mut has_new_member = false;
+    steps.map(move |step| {
+        has_new_member |= step.fault.kind == Kind::Replace;
+        match has_new_member && step.fault.victim == Victim::Majority {
+            true => Step { lasts: Lasts::RunningCalls, ..step },
+            false => step,
+        }
+    })
 }
 
 fn check(servers: EtcdServerBuilder, add_user: fn(&EtcdServer)) {
@@ -35,7 +48,7 @@ fn check(servers: EtcdServerBuilder, add_user: fn(&EtcdServer)) {
         let client = config(&cluster.endpoints()).resend_sets(false).build();
         let workload = Workload::new(dir, seed, PlainSets::SentOnce);
         let run = linearizable::during(&client, &workload, dir, |progress| {
-            drive(cluster, &client, schedule(seed, ALL), progress);
+            drive(cluster, &client, with_logins_in_mind(schedule(seed, ALL)), progress);
         });
         assert_linearizable(&run.history);
         assert_in_order(dir, &run);

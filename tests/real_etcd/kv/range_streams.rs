@@ -85,7 +85,8 @@ fn closing_the_client_closes_the_stream_of_a_scan() {
     let (client, keys) = (config(&server).build(), (0..KEYS).map(key).collect::<Vec<_>>());
     client.kv().put_many(&keys, &vec![[b'v'; 100]; KEYS], &KvPut::default()).expect("all puts");
     let relay = Relay::to(server.endpoint());
-    let client = Config::new(&[relay.endpoint()]).build();
+    // With the default timeout, a scan streams only if its first pages have been quick.
+    let client = Config::new(&[relay.endpoint()]).patient().build();
     let scan = start(&client, &KvGet::prefix(), 0);
     read(&scan, 0, 10_000, 4096);
     assert_eq!((streams(&server), established_connections_to(&relay)), (1, 2));

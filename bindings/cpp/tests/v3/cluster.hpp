@@ -60,10 +60,11 @@ static void learners_have_several_urls(const etcd::client& client)
     const silent_server one(silent_server::refusing), two(silent_server::refusing), three(silent_server::refusing);
     const auto added = client.members_add_with_urls({one.endpoint(), two.endpoint()}, true).value();
     CHECK(added.front().peer_urls().size() == 2 && added.front().is_learner(), "a learner has two peer URLs");
-    // Old etcd can drop a member change that directly follows another.
+    // Old etcd can drop a member change that directly follows another, even one that it has refused.
     client.kv().put("a", "1").value();
     const auto refused = client.members_add_with_urls_async({three.endpoint()}, true).await().error();
     CHECK_EQUAL(etcd::api_code::too_many_learners, refused.api_code(), "a future adds a learner too, which is one too many");
+    client.kv().put("a", "1").value();
     CHECK_SUCCESS(client.members_remove(added.front().id()), "it is removed");
 }
 

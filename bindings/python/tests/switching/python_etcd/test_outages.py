@@ -1,7 +1,7 @@
 """Watches and locks of the layer, through an outage after which etcd has forgotten something."""
 
 import shutil
-from unittest.mock import Mock
+from threading import Event
 
 import pytest
 from libetcd_client import Client
@@ -66,8 +66,20 @@ def test_the_wait_for_a_lock_ends_when_etcd_comes_back_empty(side):
     write_elsewhere(side, 10)
     etcd.Lock(side.client, "job").acquire()
     client = side.connect()
-    client._watches.one = watch = Mock(wraps=client._watches.one)
+    watch, has_begun, has_ended = client._watches.one, Event(), Event()
+
+    def observed_watch(*arguments, **options):
+        has_begun.set()
+        try:
+            return watch(*arguments, **options)
+        finally:
+            has_ended.set()
+
+    client._watches.one = observed_watch
     waiting = in_background(etcd.Lock(client, "job").acquire)
-    wait_until(lambda: watch.called)
+    assert has_begun.wait(PATIENCE)
+    # etcd restarts so quickly that the watch could otherwise miss the whole outage, and take its index for one in the future.
+    side.server.stop()
+    assert has_ended.wait(PATIENCE)
     empty(side.server)
     assert type(waiting.exception(PATIENCE)) is etcd.EtcdLockExpired
