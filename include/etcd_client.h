@@ -3471,8 +3471,8 @@ etcd_status etcd_watcher_new(struct etcd_client *client,
  * cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from
  * another cluster. In those cases, create a new watcher that starts after the position.
  *
- * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
- * next call.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. An event that arrived
+ * meanwhile is kept for the next call.
  * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, before or during the wait, or the watcher was freed
  * during the wait. (As with any object, no call may start after the free: stop, join the readers, then free.)
  * ETCD_ERR_BUSY: another call is waiting on this watcher, or etcd_watcher_start has registered a callback.

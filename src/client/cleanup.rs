@@ -21,7 +21,7 @@ use crate::rt::clock;
 use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::context::Context;
 use crate::rt::future::{BoxFuture, First, first};
-use crate::rt::hold::End;
+use crate::rt::ownership::End;
 use crate::rt::wait_group::WaitGroup;
 use crate::types::lease::{LeaseCall, Term};
 use crate::v3::lease::{Lease, is_not_found};
@@ -101,7 +101,7 @@ async fn repeat<'a>(
 /// The read also shows which cluster has come back. Another one may have given the lease's id to somebody else.
 async fn step_after_expiry(dispatcher: Dispatcher, lease: &Lease, step: &Step) -> Result<()> {
     // After a detach, another process may have taken the lease over with its entries.
-    if lease.is_gone() || lease.hold.ended() == Some(End::Detached) {
+    if lease.is_gone() || lease.ownership.ended() == Some(End::Detached) {
         return Ok(());
     }
     match dispatcher.lease(LeaseCall::Get { id: lease.id, with_keys: false }).await {
@@ -149,7 +149,7 @@ pub fn release_all(client: &Arc<Client>) {
     let _starting = client.cleanups.running.enter();
     let mut leases = client.state.v3.leases.close();
     // All end before the first is revoked, or a waiter of this client could still win a lock that has become free.
-    leases.retain(|lease| lease.hold.end(End::Released) != Some(End::Detached));
+    leases.retain(|lease| lease.ownership.end(End::Released) != Some(End::Detached));
     leases.iter().for_each(|lease| revoke(client, lease));
     for id in client.state.v3.receipts.take_leases() {
         revoke(client, &Lease::new(Term { id, ttl: RECEIPTS_TIMEOUT, sent_at: clock::uptime() }));

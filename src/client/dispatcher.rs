@@ -1,9 +1,11 @@
 //! `Dispatcher`: one call of a client, before the protocol is chosen. Its methods are the operations of the C API, in a
 //! file for each API.
 //!
-//! The first call detects which of etcd's APIs the cluster serves, and decides for the client's lifetime: v2 and v3 are
-//! separate stores, so a client that switched would silently lose sight of its data.
+//! Native calls always speak v3. The first of the others detects which of etcd's APIs the cluster serves, and decides
+//! for the client's lifetime: v2 and v3 are separate stores, so a client that switched would silently lose sight of its
+//! data.
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use super::admission::{AsyncAdmission, Pacing};
@@ -12,12 +14,14 @@ use super::turns::Turns;
 use crate::cluster::Cluster;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Protocol;
-use crate::cluster::endpoint::Proof;
+use crate::cluster::health::{Evidence, Proof};
+use crate::cluster::retry::Cause;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::rt::clock::UptimeTimers;
 use crate::rt::context::Context;
+use crate::rt::future::join;
 use crate::v2::not_served::{may_be_grpc_only, with_protocol_advice};
 use crate::v2::watch::state::WatchState;
 use crate::v3::Api;
@@ -106,14 +110,21 @@ impl Dispatcher {
                 let dispatcher = self.with_shared_deadline();
                 let v2_result = v2(dispatcher.caller.clone()).await;
                 let v2_outcome = v2_result.as_ref().err().map_or(Outcome::NotApplied, Error::outcome);
-                match dispatcher.detect_protocol(v2_result.as_ref().err(), effect).await? {
-                    Protocol::V3 if v2_result.is_ok() => Err(protocol_conflict()),
-                    Protocol::V3 => match v3(dispatcher.into_v3()).await {
-                        Ok(value) => Ok((value, v2_outcome)),
-                        Err(error) => Err(error.with_outcome(v2_outcome)),
-                    },
-                    _ => v2_result.map(sent_once),
-                }
+                let detecting = dispatcher.detect_protocol(v2_result.as_ref().err(), effect);
+                let mut over_v3 = pin!(async { v3(dispatcher.v3()).await });
+                // A read does no harm if v3 is not chosen after all, so it does not wait for that.
+                let is_refused = v2_result.as_ref().is_err_and(|error| error.status() == Status::ApiNotServed);
+                let (protocol, early) = match is_refused && effect == Effect::Read {
+                    true => join(detecting, async { Some(over_v3.as_mut().await) }).await,
+                    false => (detecting.await, None),
+                };
+                let v3_result = match (protocol.map_err(|error| error.with_outcome(v2_outcome))?, early) {
+                    (Protocol::V3, _) if v2_result.is_ok() => return Err(protocol_conflict()),
+                    (Protocol::V3, Some(result)) => result,
+                    (Protocol::V3, None) => over_v3.await,
+                    _ => return v2_result.map(sent_once),
+                };
+                v3_result.map(|value| (value, v2_outcome)).map_err(|error| error.with_outcome(v2_outcome))
             }
         }
     }
@@ -151,7 +162,7 @@ impl Dispatcher {
         if protocol.get() != Protocol::Auto {
             return Ok(protocol.get());
         }
-        match self.v3().run(&ServesV3).await {
+        match self.v3().run(&ServesV3 { prepares: effect }).await {
             Err(error) if !is_v3_refusal(&error) => return Err(neither_api_served(not_served, error)),
             _ => {}
         }
@@ -170,7 +181,7 @@ impl Dispatcher {
         let origins: Vec<&str> = refused.filter_map(Error::endpoint).collect();
         for endpoint in self.cluster().ring.current().list() {
             if origins.contains(&&*endpoint.origin().to_string()) {
-                endpoint.health().record_response(Proof::Alive);
+                self.cluster().report(endpoint, Evidence::Response(Proof::Alive));
             }
         }
     }
@@ -189,9 +200,11 @@ fn is_v3_refusal(error: &Error) -> bool {
     matches!(error.status(), Status::Api | Status::Auth)
 }
 
-/// Passes an interruption through. Otherwise reports the missing v2 API first, as the more useful fact.
+/// Passes an interruption or an outage through. Otherwise reports the missing v2 API first, as the more useful fact.
 fn neither_api_served(not_served: &Error, error: Error) -> Error {
-    if error.status().is_interruption() {
+    // A server that breaks off every request of both APIs has given no sign of being etcd.
+    let is_only_broken = not_served.http_status() == 0 && error.list().iter().all(|error| error.status() == Status::Io);
+    if error.status().is_interruption() || (Cause::of(&error) <= Cause::Unreachable && !is_only_broken) {
         return error;
     }
     let text = format!("{}; and v3 cannot be reached either: {}", not_served.message(), error.message());

@@ -58,8 +58,7 @@ impl Dispatcher {
     /// the health of an endpoint.
     async fn possible_leaders(&self) -> Result<Destination> {
         let own = self.cluster().ring.current();
-        let mut round = own.round();
-        let mut found: Vec<_> = std::iter::from_fn(|| round.next_endpoint().cloned()).collect();
+        let mut found: Vec<_> = own.round().cloned().collect();
         match self.member_list_at(Protocol::V3, self.caller.all_endpoints()).await {
             Ok(members) => {
                 let urls = members.client_urls.iter();

@@ -40,7 +40,7 @@ use std::time::Duration;
 use self::auto_sync::AutoSync;
 use self::cleanup::Cleanups;
 use self::dispatcher::{CallState, Dispatcher};
-use self::probe::{ClusterIdProbe, MemberProbe};
+use self::probe::MemberProbe;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::{Config, Protocol, SelectionMode};
 use crate::cluster::{Cluster, balance, config};
@@ -77,7 +77,7 @@ impl Client {
     pub fn new(config: Config) -> Result<Client> {
         let state = Arc::new(CallState::default());
         let probe = MemberProbe { v2_keys: Default::default(), v3: state.v3.clone() };
-        let cluster = Cluster::new(config, Box::new(probe), &ClusterIdProbe)?;
+        let cluster = Cluster::new(config, Box::new(probe))?;
         let background = Background::new(cluster.poison.clone());
         Ok(Client {
             needs_balancing: AtomicBool::new(cluster.config.selection_mode == SelectionMode::Balanced),

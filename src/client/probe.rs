@@ -7,7 +7,7 @@ use std::time::Duration;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::member_check::Probe;
+use crate::cluster::member_check::{Probe, Question};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
@@ -43,10 +43,6 @@ impl MemberProbe {
         self.v3.has_native_calls.load(Ordering::Relaxed)
     }
 
-    fn v3(&self, caller: &Caller) -> v3::Api {
-        v3::Api { caller: caller.clone(), state: self.v3.clone() }
-    }
-
     /// Returns None if the user lacks the permission for a v2 read.
     async fn read_once(&self, caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<Option<u64>> {
         if self.uses_v2(caller) {
@@ -56,7 +52,7 @@ impl MemberProbe {
                 return read;
             }
         }
-        let revision = v3::probes::read_with_quorum(&self.v3(caller), endpoint, timeout).await?;
+        let revision = self.ask_over_v3(caller, endpoint, Question::Quorum, timeout).await?;
         // A v2 watch would take the revision for an index of its own store.
         Ok(Some(if caller.cluster.protocol.get() == Protocol::V3 { revision } else { 0 }))
     }
@@ -85,6 +81,9 @@ impl MemberProbe {
     /// beside those that follow it.
     async fn read_patiently(&self, caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64> {
         let mut earliest = Box::pin(self.read_repeatedly(caller, endpoint, timeout, timeout));
+        if timeout <= RESEND_AFTER {
+            return earliest.await;
+        }
         if let Ok(result) = clock::timeout(RESEND_AFTER, earliest.as_mut()).await {
             return result;
         }
@@ -95,6 +94,42 @@ impl MemberProbe {
             First::Left(Err(error)) => later.await.or(Err(error)),
             First::Right(Err(_)) => earliest.await,
         }
+    }
+
+    async fn ask_over_v3(
+        &self,
+        caller: &Caller,
+        endpoint: &Endpoint,
+        question: Question,
+        timeout: Duration,
+    ) -> Result<u64> {
+        v3::probes::ask(&v3::Api { caller: caller.clone(), state: self.v3.clone() }, endpoint, question, timeout).await
+    }
+
+    async fn ask_over_v2(
+        &self,
+        caller: &Caller,
+        endpoint: &Endpoint,
+        question: Question,
+        timeout: Duration,
+    ) -> Result<u64> {
+        match question {
+            Question::Running | Question::Alive => {
+                match v2::call::send(caller, endpoint, &v2::monitoring::version_request(), timeout).await {
+                    Err(error) if may_lack_v2(&error) && self.has_native_calls() => {}
+                    result => return result.map(|_| 0),
+                }
+            }
+            Question::Quorum => return self.read_patiently(caller, endpoint, timeout).await,
+            Question::Well => return v2::probe::check_health(caller, endpoint, timeout).await.map(|()| 0),
+            // Only a server with the v2 API has an index, or refuses the user.
+            Question::Login => match v2::probe::read_with_quorum(caller, endpoint, &self.v2_keys, timeout).await? {
+                Some(0) => return Err(v2::not_served::error(&endpoint.request_target(String::new()), None)),
+                _ if self.has_native_calls() => {}
+                _ => return Ok(0),
+            },
+        }
+        self.ask_over_v3(caller, endpoint, question, timeout).await
     }
 }
 
@@ -108,75 +143,26 @@ impl Probe for MemberProbe {
         Box::pin(v2::not_served::find_peer_port(caller.sender(), endpoint))
     }
 
-    fn read_with_quorum<'a>(
+    fn ask<'a>(
         &'a self,
         caller: &'a Caller,
         endpoint: &'a Endpoint,
+        question: Question,
         timeout: Duration,
     ) -> BoxFuture<'a, Result<u64>> {
-        if self.uses_v2(caller) && timeout > RESEND_AFTER {
-            Box::pin(self.read_patiently(caller, endpoint, timeout))
-        } else {
-            Box::pin(self.read_repeatedly(caller, endpoint, timeout, RESEND_AFTER))
+        match question {
+            _ if self.uses_v2(caller) => Box::pin(self.ask_over_v2(caller, endpoint, question, timeout)),
+            Question::Quorum => Box::pin(self.read_repeatedly(caller, endpoint, timeout, RESEND_AFTER)),
+            _ => Box::pin(self.ask_over_v3(caller, endpoint, question, timeout)),
         }
-    }
-
-    fn is_well<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint, timeout: Duration) -> BoxFuture<'a, bool> {
-        Box::pin(async move {
-            match self.uses_v2(caller) {
-                true => v2::probe::check_health(caller, endpoint, timeout).await.is_ok(),
-                false => v3::probes::is_well(&self.v3(caller), endpoint, timeout).await,
-            }
-        })
-    }
-
-    fn serves_client<'a>(
-        &'a self,
-        caller: &'a Caller,
-        endpoint: &'a Endpoint,
-        timeout: Duration,
-    ) -> BoxFuture<'a, bool> {
-        Box::pin(async move {
-            let uses_v2 = self.uses_v2(caller);
-            // Only a server with the v2 API has an index, or refuses the user.
-            if uses_v2
-                && matches!(
-                    v2::probe::read_with_quorum(caller, endpoint, &self.v2_keys, timeout).await,
-                    Err(_) | Ok(Some(0))
-                )
-            {
-                return false;
-            }
-            (uses_v2 && !self.has_native_calls())
-                || v3::probes::accepts_login(&self.v3(caller), endpoint, timeout).await
-        })
     }
 
     fn offer_key(&self, path: Arc<str>) {
         self.v2_keys.offer(path);
     }
-
-    fn is_alive<'a>(
-        &'a self,
-        caller: &'a Caller,
-        endpoint: &'a Endpoint,
-        timeout: Duration,
-    ) -> BoxFuture<'a, Result<()>> {
-        Box::pin(async move {
-            if self.uses_v2(caller) {
-                match v2::call::send(caller, endpoint, &v2::monitoring::version_request(), timeout).await {
-                    Err(error) if may_lack_v2(&error) && self.has_native_calls() => {}
-                    result => return result.map(drop),
-                }
-            }
-            v3::probes::is_alive(&self.v3(caller), endpoint, timeout).await
-        })
-    }
 }
 
-pub struct ClusterIdProbe;
-
-impl ClusterIdQuery for ClusterIdProbe {
+impl ClusterIdQuery for MemberProbe {
     fn http_request(&self) -> Request {
         v2::members::list_request()
     }

@@ -2,15 +2,17 @@
 //! idle program show neither, and a call with a short deadline fails on a healthy cluster too.
 
 use std::pin::pin;
-use std::sync::Arc;
 use std::time::Duration;
+
+use tokio::sync::mpsc;
+use tokio::task::coop;
 
 use super::Client;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::config::Protocol;
-use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check;
+use crate::cluster::member_check::Question;
 use crate::cluster::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -18,16 +20,15 @@ use crate::rt::callback::target::CallbackTarget;
 use crate::rt::callback::task::{CallbackTask, next_step};
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
-use crate::rt::event_queue::{EventQueue, Producer};
-use crate::rt::future::{first, join_bounded};
+use crate::rt::future::{first, first_success};
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Longer than an election with etcd's default timers.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// More than the members of any sensible cluster.
-const MAX_CONCURRENT_PROBES: usize = 16;
+/// Probing pauses while this many changes wait for the callback.
+const MAX_UNREPORTED: usize = 1024;
 
 /// Why the cluster has become unreachable, or None if it is reachable again.
 pub type Change = Option<Error>;
@@ -48,19 +49,20 @@ impl Client {
         };
         let _running = self.enter()?;
         let reserved = target.reserve()?;
-        let (context, changes) = (Context::new(context), Arc::<EventQueue<Change>>::default());
+        let (context, (sender, mut changes)) = (Context::new(context), mpsc::channel(MAX_UNREPORTED));
         self.spawn(|pool| {
-            let (dispatcher, changes) = (self.background_dispatcher(pool), Producer(changes.clone()));
+            let dispatcher = self.background_dispatcher(pool);
             let (context, target) = (context.clone(), target.clone());
             async move {
-                let (probing, freed) = (pin!(monitor(&dispatcher, interval, &changes.0)), pin!(target.queue_freed()));
+                let (probing, freed) = (pin!(monitor(&dispatcher, interval, &sender)), pin!(target.queue_freed()));
                 let _ = unless_interrupted(Some(&context), &dispatcher.cluster().closed, first(probing, freed)).await;
             }
         })?;
         let closed = self.cluster.closed.token().clone();
         let delivery = async move {
             let _reserved = reserved;
-            while let Some(change) = changes.take().await
+            // A Rust host may poll its queue inside a task, whose budget must not delay this.
+            while let Some(change) = coop::unconstrained(changes.recv()).await
                 && context.status() == Status::Ok
                 && !closed.is_cancelled()
             {
@@ -73,7 +75,7 @@ impl Client {
     }
 }
 
-async fn monitor(dispatcher: &Dispatcher, interval: Duration, changes: &EventQueue<Change>) {
+async fn monitor(dispatcher: &Dispatcher, interval: Duration, changes: &mpsc::Sender<Change>) {
     let (mut was_reachable, mut asks_all) = (true, false);
     loop {
         let failure = probe(dispatcher, asks_all).await.err();
@@ -81,7 +83,10 @@ async fn monitor(dispatcher: &Dispatcher, interval: Duration, changes: &EventQue
         // The failure of one endpoint is only a reason to ask all of them next time.
         if asks_all && is_reachable != was_reachable {
             was_reachable = is_reachable;
-            changes.add(failure.map(|error| error.redacted(&dispatcher.cluster().secrets)), 0).await;
+            let change = failure.map(|error| error.redacted(&dispatcher.cluster().secrets));
+            if changes.send(change).await.is_err() {
+                return;
+            }
         }
         asks_all = !is_reachable;
         clock::sleep(interval).await;
@@ -99,19 +104,9 @@ async fn probe(dispatcher: &Dispatcher, asks_all: bool) -> Result<()> {
         }
     }
     let endpoints = cluster.ring.current();
-    let (mut round, mut probes) = (endpoints.round(), Vec::new());
-    while let Some(endpoint) = round.next_endpoint().filter(|_| asks_all || probes.is_empty()) {
-        probes.push(failure_of(dispatcher, endpoint));
-    }
-    match join_bounded(probes.into_iter(), MAX_CONCURRENT_PROBES, Vec::new()).await {
-        Ok(failures) => Err(cluster_unavailable(failures)),
-        Err(Reached) => Ok(()),
-    }
-}
-
-/// Ends the other probes.
-struct Reached;
-
-async fn failure_of(dispatcher: &Dispatcher, endpoint: &Endpoint) -> Result<Error, Reached> {
-    member_check::check_without_lock(&dispatcher.caller, endpoint, PROBE_TIMEOUT).await.err().ok_or(Reached)
+    let asked = endpoints.round().take(if asks_all { usize::MAX } else { 1 });
+    let checks: Vec<_> = asked
+        .map(|endpoint| member_check::check(&dispatcher.caller, endpoint, Question::Quorum, PROBE_TIMEOUT))
+        .collect();
+    first_success(checks).await.map(drop).map_err(cluster_unavailable)
 }

@@ -5,10 +5,11 @@
 use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::{fs, io, path};
 
 use ring::digest;
+use tokio::sync::mpsc;
+use tokio::task::coop;
 
 use super::Client;
 use super::dispatcher::Dispatcher;
@@ -16,9 +17,11 @@ use crate::common::error::{Error, Result};
 use crate::common::random;
 use crate::common::status::Status;
 use crate::rt::context::Context;
-use crate::rt::event_queue::{EventQueue, Producer};
 use crate::rt::{callback, park};
 use crate::v3::snapshot::{Received, Snapshot};
+
+/// How far the transfer may be ahead of the disk. etcd's chunks have 32 KiB.
+const MAX_QUEUED_CHUNKS: usize = 32;
 
 /// Takes the bytes received and the bytes that remain.
 type OnProgress<'a> = &'a dyn Fn(u64, u64);
@@ -34,18 +37,18 @@ impl Client {
         callback::check_may_block()?;
         let _running = self.enter()?;
         let file = SnapshotFile::create(path)?;
-        let (context, queue) = (Context::new(context), Arc::<EventQueue<Received>>::default());
-        self.spawn(|pool| receive(self.dispatcher(pool, Some(context.clone())), endpoint, Producer(queue.clone())))?;
-        let saved = self.save(&queue, file, &context, progress);
+        let (context, (sender, mut queue)) = (Context::new(context), mpsc::channel(MAX_QUEUED_CHUNKS));
+        self.spawn(|pool| receive(self.dispatcher(pool, Some(context.clone())), endpoint, sender))?;
+        let saved = self.save(&mut queue, file, &context, progress);
         // The task can end only when the queue has room for its result.
         context.cancel();
-        while next(&queue).is_some() {}
+        while next(&mut queue).is_some() {}
         saved
     }
 
     fn save(
         &self,
-        queue: &EventQueue<Received>,
+        queue: &mut mpsc::Receiver<Received>,
         mut file: SnapshotFile,
         context: &Context,
         progress: OnProgress<'_>,
@@ -73,16 +76,17 @@ impl Client {
     }
 }
 
-async fn receive(dispatcher: Dispatcher, endpoint: String, queue: Producer<Received>) {
+async fn receive(dispatcher: Dispatcher, endpoint: String, queue: mpsc::Sender<Received>) {
     let result = match dispatcher.recipient(Some(&endpoint)) {
-        Ok(member) => member.run(&Snapshot(&queue.0)).await.map(|answered| answered.endpoint),
+        Ok(member) => member.run(&Snapshot(&queue)).await.map(|answered| answered.endpoint),
         Err(error) => Err(error),
     };
-    queue.0.add(Received::End(result), 0).await;
+    drop(queue.send(Received::End(result)).await);
 }
 
-fn next(queue: &EventQueue<Received>) -> Option<Received> {
-    park::wait_until(queue.take(), None).flatten()
+fn next(queue: &mut mpsc::Receiver<Received>) -> Option<Received> {
+    // Inside a task of a Rust host, tokio would stop waking this thread once that task's budget is spent.
+    park::wait_until(coop::unconstrained(queue.recv()), None).flatten()
 }
 
 /// A snapshot ends with the SHA-256 of everything before it. etcd's restore expects it in the file too.

@@ -91,7 +91,7 @@ impl Dispatcher {
         let until = clock::read() + timeout;
         let mut round = endpoints.round();
         for left in (1..=endpoints.preferred().len()).rev() {
-            let Some(endpoint) = round.next_endpoint() else { break };
+            let Some(endpoint) = round.next() else { break };
             let left = u32::try_from(left).unwrap_or(u32::MAX);
             let share = until.saturating_duration_since(clock::read()).checked_div(left).unwrap_or_default();
             if *endpoint.url() == *listed.endpoint {

@@ -10,10 +10,12 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
-use super::Cluster;
 use super::call_log::{CallLog, VisitNumber};
-use super::endpoint::{Endpoint, Proof};
+use super::caller::Caller;
+use super::endpoint::Endpoint;
 use super::failover::{Alive, AttemptResult, Failover, Limits, NextAttempt, OnResult, OnTimeout};
+use super::first_contact::until_overtaken;
+use super::health::Proof;
 use super::ring::Round;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
@@ -81,12 +83,18 @@ pub trait Attempt: Sync {
         false
     }
 
-    /// Whether the caller tries another protocol after this failure of all endpoints, so that waiting would be wrong.
+    /// Whether the caller tries another request after this failure of all endpoints, so that waiting would be wrong.
     fn has_fallback(&self, _error: &Error) -> bool {
         false
     }
 
-    /// Checks whether a slow endpoint is still alive, within the given timeout.
+    /// Whether it may go to another endpoint too, although it was sent and its share has not ended. See
+    /// `first_contact.rs`.
+    fn is_cheap_to_repeat(&self) -> bool {
+        false
+    }
+
+    /// Checks whether a slow endpoint is still alive, within the given timeout. It may report one that is only slow.
     fn is_alive<'a>(
         &'a self,
         _endpoint: &'a Endpoint,
@@ -96,13 +104,13 @@ pub trait Attempt: Sync {
     }
 }
 
-/// Tries endpoints until one responds. Returns the response and that endpoint. `cluster` logs which of them fail.
+/// Tries endpoints until one responds. Returns the response and that endpoint.
 pub async fn run_attempts<'r, A: Attempt>(
     attempt: &A,
     round: &mut Round<'r>,
     limits: &Limits,
     call_log: &mut CallLog<'r>,
-    cluster: Option<&Cluster>,
+    caller: &Caller,
 ) -> Result<(A::Response, Arc<Endpoint>)> {
     let run_attempt = |(number, endpoint, progress): NextAttempt<'r>, budget: Budget| async move {
         let result = attempt.run(endpoint, &budget, &progress).await;
@@ -118,12 +126,24 @@ pub async fn run_attempts<'r, A: Attempt>(
         })
     };
     let mut alive_check: Option<(VisitNumber, _)> = None;
-    let mut failover = Failover::new(attempt, round, limits, call_log, cluster);
+    let all = round.endpoints().list();
+    let watch_first_contact = |(number, endpoint, progress): NextAttempt<'r>| {
+        let may_move = move || match progress.is_sent() {
+            true => attempt.is_cheap_to_repeat() && progress.received() == 0,
+            // A handshake is a sign of life, so a slow login or vote does not count.
+            false => caller.pool.channels().find_busy(endpoint.origin()).is_none(),
+        };
+        (number, boxed_cold(move || until_overtaken(caller, endpoint, all, may_move)))
+    };
+    let mut first_contact = None;
+    let mut failover = Failover::new(attempt, round, limits, call_log, &caller.cluster);
     let mut next_attempt = failover.next_attempt();
     loop {
         if let Some(next_attempt) = next_attempt.take() {
             let label =
                 Label { number: next_attempt.0, progress: attempts.is_one_shot.then(|| next_attempt.2.clone()) };
+            first_contact =
+                failover.is_first_contact(next_attempt.1).then(|| watch_first_contact(next_attempt.clone()));
             attempts.begin(label, run_attempt(next_attempt, failover.budget()));
         }
         failover.show();
@@ -137,6 +157,9 @@ pub async fn run_attempts<'r, A: Attempt>(
             }
             if failover.notice_addresses() {
                 return Poll::Ready(Event::NewShare);
+            }
+            if let Some(Poll::Ready(())) = poll_if_any(&mut first_contact, context) {
+                return Poll::Ready(Event::Overtaken);
             }
             if let Some(checked) = poll_if_any(&mut alive_check, context) {
                 return checked.map(Event::AliveChecked);
@@ -162,6 +185,9 @@ pub async fn run_attempts<'r, A: Attempt>(
                 failover.on_sent(number);
             }
             Event::NewShare => {}
+            Event::Overtaken => {
+                next_attempt = first_contact.take().and_then(|(number, _)| failover.on_overtaken(number))
+            }
             Event::Alarm => match failover.on_timeout() {
                 OnTimeout::Start(next) => next_attempt = Some(next),
                 OnTimeout::CheckAlive(number, endpoint, timeout) => {
@@ -181,10 +207,10 @@ pub async fn run_attempts<'r, A: Attempt>(
 }
 
 fn poll_if_any<F: Future>(
-    alive_check: &mut Option<(VisitNumber, Pin<Box<F>>)>,
+    check: &mut Option<(VisitNumber, Pin<Box<F>>)>,
     context: &mut Context<'_>,
 ) -> Option<Poll<F::Output>> {
-    alive_check.as_mut().map(|(_, check_alive)| check_alive.as_mut().poll(context))
+    check.as_mut().map(|(_, check)| check.as_mut().poll(context))
 }
 
 enum Event<T> {
@@ -192,6 +218,7 @@ enum Event<T> {
     /// A write that must not be sent twice has left in one of several attempts. No other may be polled again.
     Sent(VisitNumber),
     NewShare,
+    Overtaken,
     Alarm,
     AliveChecked((VisitNumber, Result<()>)),
     AllFailed,

@@ -9,7 +9,9 @@ use std::time::{Duration, Instant};
 
 use super::Cluster;
 use super::caller::Caller;
-use super::endpoint::{Endpoint, Proof};
+use super::endpoint::Endpoint;
+use super::health::{Evidence, Proof};
+use super::member_check::{Question, check};
 use crate::common::backoff::pauses;
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
@@ -21,7 +23,8 @@ use crate::rt::resources::Resources;
 /// Each client's trials last between once and twice this time, so that clients return one by one.
 const SHORTEST_TRIAL: Duration = Duration::from_secs(40);
 
-/// A member that needs longer for a check has been stopped, overloaded or without a leader.
+/// A member that needs longer for a check has been stopped, overloaded or without a leader, unless the link or the
+/// whole cluster is that slow.
 const SLOW_CHECK: Duration = Duration::from_secs(1);
 /// The first check also connects, and the last may log in.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
@@ -35,6 +38,8 @@ struct Trial {
     endpoint: Endpoint,
     /// It has a pool of its own. A restart between two checks shows only in that it needs a new connection.
     caller: Caller,
+    /// It uses the client's own pool, to compare with the endpoint in use.
+    client: Caller,
     well_since: Instant,
 }
 
@@ -43,23 +48,35 @@ impl Trial {
         let pool = Arc::new(Pool::for_background(caller.cluster.poison.clone()));
         // A server of another cluster then only fails, and does not make the client ask which cluster is its own.
         let endpoint = endpoint.clone().with_cluster(caller.cluster.identity.id().or(endpoint.cluster()));
-        Trial { endpoint, caller: Caller { pool, ..caller.clone() }.unbounded(), well_since: clock::read() }
+        Trial {
+            endpoint,
+            caller: Caller { pool, ..caller.clone() }.unbounded(),
+            client: caller.clone(),
+            well_since: clock::read(),
+        }
     }
 
     /// Returns for how long the member has been well, or None if it fails.
     async fn check(&mut self) -> Option<Duration> {
         let (started, connects) = (clock::read(), self.caller.pool.connects());
-        self.caller.cluster.probe.is_well(&self.caller, &self.endpoint, CHECK_TIMEOUT).await.then_some(())?;
-        if self.caller.pool.connects() != connects || clock::since(started) > SLOW_CHECK {
+        check(&self.caller, &self.endpoint, Question::Well, CHECK_TIMEOUT).await.ok()?;
+        if self.caller.pool.connects() != connects || self.is_slow(clock::since(started)).await {
             self.well_since = clock::read();
             return Some(Duration::ZERO);
         }
         Some(clock::since(self.well_since))
     }
 
+    async fn is_slow(&self, took: Duration) -> bool {
+        let endpoints = self.caller.cluster.ring.current();
+        let Some(in_use) = endpoints.pinned().filter(|_| took > SLOW_CHECK) else { return false };
+        // In the trial's pool, its connection would count as a restart.
+        check(&self.client, in_use, Question::Well, took / 2).await.is_ok()
+    }
+
     /// Open streams outlast their login, and a restarted member has forgotten some tokens, so a move could end what works.
     async fn is_safe(&self) -> bool {
-        self.caller.cluster.probe.serves_client(&self.caller, &self.endpoint, CHECK_TIMEOUT).await
+        check(&self.caller, &self.endpoint, Question::Login, CHECK_TIMEOUT).await.is_ok()
     }
 }
 
@@ -113,7 +130,7 @@ fn move_to(cluster: &Cluster, target: &Endpoint) {
     let mut from_target = endpoints.list().iter().skip_while(|endpoint| !endpoint.is_same_endpoint(target));
     let Some(target) = from_target.next() else { return };
     reach(Branch::ClientReturnsToFirstChoice);
-    target.health().record_response(Proof::Quorum);
+    cluster.report(target, Evidence::Response(Proof::Quorum));
     endpoints.pin_to(|endpoint| endpoint.is_same_endpoint(target));
     from_target.for_each(|worse| cluster.streams.move_from(worse));
     cluster.config.log.write(Level::Info, &format!("the client moves to {}, which balances the load", target.url()));

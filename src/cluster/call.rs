@@ -70,7 +70,7 @@ pub async fn run<A: Attempt>(
         Err(error) if waits => boxed_cold(|| wait_for_ready(caller, attempt, &info, &mut course, error)).await,
         result => result,
     };
-    if course.attempts > 0 && caller.shared_course.is_none() {
+    if course.attempts > 0 && caller.batch_progress.is_none() {
         course.record(caller, result.is_err());
     }
     result
@@ -145,7 +145,7 @@ async fn run_round<A: Attempt>(
     };
     let mut round = endpoints.round();
     let mut call_log = CallLog::new(info.effect);
-    (call_log.last_round, call_log.shown_in) = (course.last_round.take(), caller.shared_course.as_deref());
+    (call_log.last_round, call_log.shown_in) = (course.last_round.take(), caller.batch_progress.as_deref());
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
@@ -155,7 +155,7 @@ async fn run_round<A: Attempt>(
     start_due_checks(caller, endpoints);
     let race = (config.selection_mode == SelectionMode::Nearest).then(|| Race::start(caller, endpoints)).flatten();
     let result = {
-        let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, Some(&caller.cluster)));
+        let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, caller));
         std::future::poll_fn(|waker| {
             // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
             if let Poll::Ready(result) = attempts.as_mut().poll(waker) {
@@ -167,7 +167,7 @@ async fn run_round<A: Attempt>(
     };
     let answered = if let Ok(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
     course.add(caller, &call_log, answered);
-    if let Some(shared) = &caller.shared_course {
+    if let Some(shared) = &caller.batch_progress {
         let failure = if let Ok(Err(error)) = &result { error.outcome() } else { Outcome::NotApplied };
         shared.end_round(&call_log, answered, call_log.outcome().max(failure));
     }
@@ -189,7 +189,7 @@ async fn run_round<A: Attempt>(
         },
         Err(status) => {
             if status == Status::Canceled && !info.is_lengthy {
-                call_log.mark_cancelled();
+                call_log.report_cancellation(&caller.cluster);
             }
             let blame = Some(&*caller.cluster).filter(|_| !deadline.is_some_and(clock::detect_stall));
             Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, blame))
@@ -255,15 +255,9 @@ fn interrupted(
     blame: Option<&Cluster>,
 ) -> Error {
     if let Some(cluster) = blame.filter(|_| status == Status::DeadlineExceeded) {
-        call_log.mark_silent_endpoints();
-        if let Some((endpoint, activity)) = &call_log.newest_running() {
-            // The endpoint used up the time of this call; the next call starts elsewhere.
-            round.pin_after(endpoint);
-            if endpoint.health().has_failed() {
-                let silence = Error::new(Status::Timeout, format!("{why}, while {activity}"));
-                cluster.log_failure(endpoint, &silence, round.left() == 0);
-            }
-        }
+        call_log.report_silence(cluster, "the deadline passed", round.left() == 0);
+        // The endpoint used up the time of this call; the next call starts elsewhere.
+        call_log.newest_running().into_iter().for_each(|(endpoint, _)| round.pin_after(endpoint));
     }
     interruption_error(status, why, call_log)
 }

@@ -6,9 +6,11 @@ use std::time::{Duration, Instant};
 
 use smallvec::SmallVec;
 
-use super::endpoint::{Endpoint, Symptom};
+use super::Cluster;
+use super::batch_progress::BatchProgress;
+use super::endpoint::Endpoint;
+use super::health::{Evidence, MIN_SILENCE, Symptom};
 use super::retry::Cause;
-use super::shared_course::SharedCourse;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::deadline::MIN_RETRY_TIME;
@@ -28,7 +30,7 @@ pub struct CallLog<'a> {
     /// Why all endpoints have failed, if the call has then waited for the cluster.
     pub last_round: Option<Error>,
     /// Set for the request of a batch.
-    pub shown_in: Option<&'a SharedCourse>,
+    pub shown_in: Option<&'a BatchProgress>,
 }
 
 /// What an interrupted call needs of a `CallLog` that goes on.
@@ -297,11 +299,8 @@ impl<'a> CallLog<'a> {
 
     /// The timeout error for an endpoint that has not responded.
     pub fn no_response_error(&self, number: VisitNumber, why: &str) -> Error {
-        let Some(visit) = self.visits.get(number.0) else {
-            return Error::new(Status::Internal, "an attempt without an endpoint");
-        };
-        let waited = clock::since(visit.started).as_millis();
-        visit.no_response_error(Status::Timeout, &format!("{why} after {waited} ms"))
+        let no_visit = || Error::new(Status::Internal, "an attempt without an endpoint");
+        self.visits.get(number.0).map_or_else(no_visit, |visit| visit.timeout_error(why))
     }
 
     /// Returns one error per unsuccessful endpoint, in the order tried. Pending endpoints get an error made from
@@ -316,25 +315,28 @@ impl<'a> CallLog<'a> {
         visits.filter_map(|visit| visit.into_error(status, why, effect)).collect()
     }
 
-    /// Marks the endpoints that have been pending for a significant time as silent.
-    pub fn mark_silent_endpoints(&self) {
-        for visit in self.visits.iter().filter(|visit| !visit.running.is_empty() && visit.due_at().is_none()) {
-            if let Some(trouble) = Symptom::from_silence(visit.waited()) {
-                visit.endpoint.health().record_failure(trouble);
-                // Once every address has been silent, ending the open connections would only add to their number.
-                match visit.untried_addresses() {
-                    0 => visit.route.iter().for_each(Route::avoid),
-                    _ => visit.leave_address(),
-                }
+    /// Reports the endpoints that have been pending for a significant time. `why` says what has ended the wait, and
+    /// `is_last` that the call has tried them all.
+    pub fn report_silence(&self, cluster: &Cluster, why: &str, is_last: bool) {
+        let is_silent =
+            |visit: &&Visit<'_>| !visit.running.is_empty() && visit.due_at().is_none() && visit.waited() >= MIN_SILENCE;
+        for visit in self.visits.iter().filter(is_silent) {
+            cluster.report(visit.endpoint, Evidence::of_failure(Symptom::Silent, &visit.timeout_error(why), is_last));
+            // Once every address has been silent, ending the open connections would only add to their number.
+            match visit.untried_addresses() {
+                0 => visit.route.iter().for_each(Route::avoid),
+                _ => visit.leave_address(),
             }
         }
     }
 
-    /// Tells the endpoints that have sent nothing that the call was cancelled.
-    pub fn mark_cancelled(&self) {
+    /// Reports the endpoints at which call after call is cancelled before anything has arrived.
+    pub fn report_cancellation(&self, cluster: &Cluster) {
         let is_silent = |visit: &&Visit<'_>| visit.running.iter().map(|progress| progress.received()).max() == Some(0);
         for visit in self.visits.iter().filter(is_silent) {
-            if visit.endpoint.health().record_cancel(clock::wait_start(visit.started), clock::now()) {
+            if visit.endpoint.health().count_cancelled(clock::wait_start(visit.started), clock::now()) {
+                let error = visit.timeout_error("another call without an answer was cancelled");
+                cluster.report(visit.endpoint, Evidence::Failure(Symptom::Silent, &error));
                 visit.leave_address();
             }
         }
@@ -389,6 +391,10 @@ impl Visit<'_> {
     fn no_response_error(&self, status: Status, why: &str) -> Error {
         let url = self.endpoint.url();
         Error::new(status, format!("{url}: {why}, while {}", self.activity())).at(url)
+    }
+
+    fn timeout_error(&self, why: &str) -> Error {
+        self.no_response_error(Status::Timeout, &format!("{why} after {} ms", clock::since(self.started).as_millis()))
     }
 
     fn into_error(self, status: Status, why: &str, effect: Effect) -> Option<Error> {

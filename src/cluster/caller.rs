@@ -7,9 +7,9 @@ use std::task::Poll;
 use std::time::Instant;
 
 use super::Cluster;
+use super::batch_progress::BatchProgress;
 use super::config::Config;
 use super::ring::Endpoints;
-use super::shared_course::SharedCourse;
 use super::trace::Trace;
 use crate::common::error::Result;
 use crate::common::status::Status;
@@ -35,13 +35,13 @@ pub struct Caller {
     pub is_retried: bool,
     pub trace: Option<Arc<Trace>>,
     /// Set for the request of a batch, which is no call itself.
-    pub shared_course: Option<Arc<SharedCourse>>,
+    pub batch_progress: Option<Arc<BatchProgress>>,
 }
 
 impl Caller {
     /// For a call of the application.
     pub fn new(cluster: Arc<Cluster>, pool: Arc<Pool>, context: Option<Context>) -> Caller {
-        Caller { cluster, pool, context, is_background: false, is_retried: false, trace: None, shared_course: None }
+        Caller { cluster, pool, context, is_background: false, is_retried: false, trace: None, batch_progress: None }
     }
 
     pub fn config(&self) -> &Config {
@@ -110,7 +110,7 @@ pub struct Destination {
 pub async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Option<Instant>) -> Status {
     let mut cancelled = pin!(async {
         match context {
-            Some(context) if context.has_hold() => boxed_cold(|| context.cancelled_or_lost()).await,
+            Some(context) if context.has_ownership() => boxed_cold(|| context.cancelled_or_lost()).await,
             Some(context) => context.cancelled().await,
             None => std::future::pending().await,
         }

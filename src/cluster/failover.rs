@@ -3,7 +3,7 @@
 //! `Failover::on_timeout` decides what happens when a share expires.
 //!
 //! `Effect::may_resend` says which requests are safe to send twice. By the same rule, `net/exchange.rs` and
-//! `net/grpc/exchange.rs` resend a request that met a stale pooled connection.
+//! `v3/resends.rs` resend a request that met a stale pooled connection.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,10 +11,11 @@ use std::time::{Duration, Instant};
 use super::Cluster;
 use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
-use super::endpoint::{Endpoint, Symptom};
+use super::endpoint::Endpoint;
+use super::health::{Evidence, State, Symptom};
+use super::member_check::MIN_CHECK_TIMEOUT;
 use super::ring::Round;
 use super::unavailable::cluster_unavailable;
-use super::watch::MIN_CHECK_TIMEOUT;
 use crate::common::error::{Error, Result};
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -77,7 +78,7 @@ pub struct Failover<'a, 'r, A> {
     round: &'a mut Round<'r>,
     limits: &'a Limits,
     call_log: &'a mut CallLog<'r>,
-    cluster: Option<&'a Cluster>,
+    cluster: &'a Cluster,
     /// The endpoint tried last, until it fails or its share expires.
     newest: Option<VisitNumber>,
     /// The bytes received from `newest` when its share began.
@@ -106,7 +107,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         round: &'a mut Round<'r>,
         limits: &'a Limits,
         call_log: &'a mut CallLog<'r>,
-        cluster: Option<&'a Cluster>,
+        cluster: &'a Cluster,
     ) -> Failover<'a, 'r, A> {
         let (newest, share, share_length, alive_check, quiet) = Default::default();
         Failover {
@@ -137,7 +138,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     /// Registers an attempt at the next untried endpoint, or else at another address of one that has failed.
     pub fn next_attempt(&mut self) -> Option<NextAttempt<'r>> {
-        let next = match self.round.next_endpoint() {
+        let next = match self.round.next() {
             Some(endpoint) => {
                 let (number, progress) = self.call_log.begin(endpoint, clock::now());
                 (number, endpoint, progress)
@@ -233,13 +234,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.call_log.record_end(number, &progress);
         let failed = match result {
             Ok(response) => {
-                endpoint.health().record_response(self.attempt.proof(&response));
-                // A member that is cut off still answers plain reads.
-                if let Some(cluster) = self.cluster
-                    && !endpoint.health().has_failed()
-                {
-                    cluster.log_response(endpoint);
-                }
+                self.cluster.report(endpoint, Evidence::Response(self.attempt.proof(&response)));
                 self.round.pin(endpoint);
                 return Ok(OnResult::Answered(response, endpoint));
             }
@@ -256,8 +251,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             Failed::Pending(_) => (true, !effect.is_write()),
         };
         let error = failed.into_error();
-        endpoint.health().record_failure(Symptom::of(&error, self.call_log.waited(number)));
-        self.record_failure(number, error, sent);
+        self.record_failure(number, Symptom::of(&error, self.call_log.waited(number)), error, sent);
         if !may_retry {
             self.round.pin_after(endpoint);
             return Err(self.unknown_outcome_error(number));
@@ -349,9 +343,8 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
         self.share = None;
         let slow = self.newest.take();
-        if let Some(slow) = slow {
-            self.log_slow(slow);
-            self.call_log.mark_silent_endpoints();
+        if slow.is_some() {
+            self.call_log.report_silence(self.cluster, "its share of the deadline passed", false);
         }
         if self.limits.deadline.is_some_and(|deadline| deadline <= clock::now()) {
             // The deadline has passed, perhaps during a stall, so another attempt would be useless.
@@ -389,6 +382,20 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         OnTimeout::Wait
     }
 
+    /// Whether nothing is known about the endpoint of the newest attempt, and the call could go elsewhere.
+    pub fn is_first_contact(&self, endpoint: &Endpoint) -> bool {
+        endpoint.health().state() == State::Unknown && self.round.left() > 0 && self.limits.max_share.is_some()
+    }
+
+    /// Ends the share of an endpoint that has shown no sign of life while another has. Its attempt goes on, and it has
+    /// not failed: it may only be far away.
+    pub fn on_overtaken(&mut self, number: VisitNumber) -> Option<NextAttempt<'r>> {
+        let slow = self.call_log.endpoint(self.newest.filter(|newest| *newest == number)?)?;
+        self.cluster.config.log.debug(format_args!("another endpoint has answered before {}", slow.url()));
+        self.round.endpoints().pin_after(slow);
+        self.next_attempt()
+    }
+
     /// Records that a write has left in this attempt, and that the others were cancelled before they had sent it.
     pub fn on_sent(&mut self, number: VisitNumber) {
         self.call_log.keep_sent(number);
@@ -421,14 +428,11 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             self.share = if self.limits.deadline.is_none() { clock::now().checked_add(MAX_SHARE) } else { None };
             return Ok(Alive::Yes);
         };
-        if let Some(endpoint) = self.call_log.endpoint(number) {
-            endpoint.health().record_failure(Symptom::Silent);
-        }
         reach(Branch::SilentMemberIsGivenUp);
         let error = self.call_log.no_response_error(number, &format!("given up ({})", why.message()));
         let sent = !self.call_log.is_unsent(number);
         self.call_log.record_cancel(number);
-        self.record_failure(number, error, sent);
+        self.record_failure(number, Symptom::Silent, error, sent);
         if !self.call_log.effect().may_resend() {
             if let Some(endpoint) = self.call_log.endpoint(number) {
                 self.round.pin_after(endpoint);
@@ -483,19 +487,11 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.call_log.take_errors(Status::Timeout, "no answer so far")
     }
 
-    /// Records the failure of an attempt.
-    fn record_failure(&mut self, number: VisitNumber, error: Error, sent: bool) {
-        self.log_failure(number, &error, self.round.left() == 0 && self.call_log.running().next().is_none());
-        self.call_log.record_failure(number, error, sent);
-    }
-
-    fn log_slow(&self, number: VisitNumber) {
-        self.log_failure(number, &self.call_log.no_response_error(number, "its share of the deadline passed"), false);
-    }
-
-    fn log_failure(&self, number: VisitNumber, error: &Error, is_last: bool) {
-        if let Some((cluster, endpoint)) = self.cluster.zip(self.call_log.endpoint(number)) {
-            cluster.log_failure(endpoint, error, is_last);
+    fn record_failure(&mut self, number: VisitNumber, symptom: Symptom, error: Error, sent: bool) {
+        let is_last = self.round.left() == 0 && self.call_log.running().next().is_none();
+        if let Some(endpoint) = self.call_log.endpoint(number) {
+            self.cluster.report(endpoint, Evidence::of_failure(symptom, &error, is_last));
         }
+        self.call_log.record_failure(number, error, sent);
     }
 }

@@ -1,5 +1,4 @@
-//! Checks that a member is alive and has a quorum. All watches on the member share one result, so a thousand idle
-//! watches cost no more than one.
+//! Asks one member a `Question`. Callers can share a result, so a thousand idle watches cost no more than one.
 //!
 //! Silent and isolated endpoints are checked again beside the calls, so that these do not spend their own time to
 //! detect a recovery. That needs no thread, because the result matters only while the program makes calls.
@@ -7,14 +6,18 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use tokio::sync::Mutex;
+
 use super::attempt::Failed;
 use super::caller::Caller;
-use super::endpoint::{Check, Endpoint, Proof, Symptom};
+use super::endpoint::Endpoint;
+use super::health::{Evidence, Proof, Symptom};
 use super::ring::Endpoints;
 use crate::common::error::Error;
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::status::Status;
+use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::net::dns::addresses::Route;
 use crate::rt;
@@ -22,40 +25,80 @@ use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::rt::resources::Resources;
 
+/// Enough for a round trip to a distant member plus its quorum read.
+pub const MIN_CHECK_TIMEOUT: Duration = Duration::from_millis(500);
+
 /// How long after a successful check a member's plain reads are trusted.
 const MAX_PROOF_AGE: Duration = Duration::from_secs(3);
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Question {
+    /// Does it run, whatever its store does?
+    Running,
+    /// Does it answer a request that needs no other member?
+    Alive,
+    /// Does it belong to the majority? Only this answer changes the endpoint's health, and has the store's index.
+    Quorum,
+    /// The same without a password or token, so that it costs etcd little. Over v3, a client with a certificate does
+    /// send its token and may log in, because etcd would otherwise take it for the certificate's user.
+    Well,
+    /// Does it serve the APIs that the client uses, and accept its login?
+    Login,
+}
+
+/// When a check started, and either the member's store index (0 if not reported) or the error.
+#[derive(Debug, Clone)]
+pub struct Check {
+    pub started_at: Instant,
+    ended_at: Instant,
+    pub result: Result<u64, Error>,
+}
+
+impl Check {
+    /// A check that has just ended.
+    fn new(started_at: Instant, result: Result<u64, Error>) -> Check {
+        Check { started_at, ended_at: clock::read(), result }
+    }
+
+    pub fn is_younger_than(&self, age: Duration) -> bool {
+        clock::since(self.started_at) < age
+    }
+
+    pub fn has_passed_since(&self, moment: Instant) -> bool {
+        self.result.is_ok() && self.ended_at > moment
+    }
+}
+
+/// Each is locked during a check, so that concurrent callers share its result.
+#[derive(Debug, Default)]
+pub(super) struct LastChecks {
+    quorum: Mutex<Option<Check>>,
+    running: Mutex<Option<Check>>,
+}
+
+impl LastChecks {
+    fn of(&self, question: Question) -> Option<&Mutex<Option<Check>>> {
+        match question {
+            Question::Quorum => Some(&self.quorum),
+            Question::Running => Some(&self.running),
+            Question::Alive | Question::Well | Question::Login => None,
+        }
+    }
+}
+
 /// The requests that check one member. The client implements this, because they depend on the protocol.
-pub trait Probe: Send + Sync {
-    /// Succeeds if the member belongs to the majority. Returns the store's index, or 0 if the member reports none.
-    fn read_with_quorum<'a>(
+pub trait Probe: ClusterIdQuery + Send {
+    /// Fails unless the answer is yes. Returns the store's index, or 0.
+    fn ask<'a>(
         &'a self,
         caller: &'a Caller,
         endpoint: &'a Endpoint,
+        question: Question,
         timeout: Duration,
     ) -> BoxFuture<'a, Result<u64, Error>>;
 
-    /// Like `read_with_quorum`, but etcd checks no password or token for it, so it costs little and changes no login.
-    fn is_well<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint, timeout: Duration) -> BoxFuture<'a, bool>;
-
-    /// Whether the member serves the APIs that the client uses, and accepts its login.
-    fn serves_client<'a>(
-        &'a self,
-        caller: &'a Caller,
-        endpoint: &'a Endpoint,
-        timeout: Duration,
-    ) -> BoxFuture<'a, bool>;
-
     /// Names the v2 path of a key that the user reads or watches, in case a probe may not read its own key.
     fn offer_key(&self, path: Arc<str>);
-
-    /// Succeeds if the member answers a request that needs no other member.
-    fn is_alive<'a>(
-        &'a self,
-        caller: &'a Caller,
-        endpoint: &'a Endpoint,
-        timeout: Duration,
-    ) -> BoxFuture<'a, Result<(), Error>>;
 
     /// Returns the error that says so if the endpoint is a member's peer port.
     fn find_peer_port<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint) -> BoxFuture<'a, Option<Error>>;
@@ -78,27 +121,30 @@ pub async fn explain_missing_grpc(caller: &Caller, endpoint: &Endpoint, budget: 
     }
 }
 
-/// Checks that the member answers, without waiting for a permit that its unanswered requests may hold.
-pub async fn is_alive(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<(), Error> {
-    caller.cluster.probe.is_alive(&caller.unbounded(), endpoint, timeout).await
+/// Runs a new check. It takes no lock meanwhile, so it may be a task that stands still between calls.
+pub async fn check(caller: &Caller, endpoint: &Endpoint, question: Question, timeout: Duration) -> Result<u64, Error> {
+    let check = Box::pin(ask(caller, endpoint, question, timeout)).await;
+    if let Some(Ok(mut last)) = endpoint.last_checks().of(question).map(Mutex::try_lock)
+        && last.as_ref().is_none_or(|last| last.started_at < check.started_at)
+    {
+        *last = Some(check.clone());
+    }
+    check.result
 }
 
-/// Returns the last check if it is younger than `max_age`. Otherwise runs a new one, limited by `timeout`.
-pub async fn check(caller: &Caller, endpoint: &Endpoint, max_age: Duration, timeout: Duration) -> Check {
-    check_unless(caller, endpoint, |check| check.is_younger_than(max_age), timeout).await
-}
-
-/// Like `check`, for a caller that decides by itself whether the last check will do.
-pub async fn check_unless(
+/// Waits for the check of another caller, and returns the last one if that `is_usable`. Otherwise runs a new one.
+pub async fn shared_check(
     caller: &Caller,
     endpoint: &Endpoint,
+    question: Question,
     is_usable: impl FnOnce(&Check) -> bool,
     timeout: Duration,
 ) -> Check {
-    let asked_at = clock::read();
-    // Another watch may be running a check with a longer timeout.
-    let Ok(mut last) = clock::timeout(timeout, endpoint.last_check().lock()).await else {
-        let text = format!("no answer to the question of another watch after {} ms", timeout.as_millis());
+    let (asked_at, unshared) = (clock::read(), Mutex::default());
+    // The other caller may have a longer timeout.
+    let Ok(mut last) = clock::timeout(timeout, endpoint.last_checks().of(question).unwrap_or(&unshared).lock()).await
+    else {
+        let text = format!("no answer to a check that was already running after {} ms", timeout.as_millis());
         return Check::new(asked_at, Err(Error::new(Status::Timeout, text).at(endpoint.url())));
     };
     if let Some(check) = &*last
@@ -109,43 +155,25 @@ pub async fn check_unless(
     // On the background thread, nothing else closes the idle connections that a burst leaves.
     caller.pool.close_idle(clock::read());
     // Boxed, because one task runs the probe while thousands may wait.
-    let check = Check::new(clock::read(), Box::pin(run_probe(caller, endpoint, timeout)).await);
-    *last = Some(check.clone());
-    check
+    last.insert(Box::pin(ask(caller, endpoint, question, timeout)).await).clone()
 }
 
-/// Runs a new check without holding the lock, because this task can be suspended between calls.
-pub async fn check_without_lock(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64, Error> {
-    let check = Check::new(clock::read(), Box::pin(run_probe(caller, endpoint, timeout)).await);
-    if let Ok(mut last) = endpoint.last_check().try_lock()
-        && last.as_ref().is_none_or(|last| last.started_at < check.started_at)
-    {
-        *last = Some(check.clone());
+async fn ask(caller: &Caller, endpoint: &Endpoint, question: Question, timeout: Duration) -> Check {
+    let (cluster, started_at, route) = (&caller.cluster, clock::read(), endpoint.route());
+    // A check must not wait for a permit that the endpoint's unanswered requests may hold.
+    let result = cluster.probe.ask(&caller.unbounded(), endpoint, question, timeout).await;
+    if question == Question::Quorum {
+        route.iter().filter(|_| result.is_err()).for_each(Route::leave);
+        cluster.report(endpoint, evidence_of_quorum_read(started_at, result.as_ref().err()));
     }
-    check.result
+    Check::new(started_at, result)
 }
 
-/// Sends a quorum read and updates the endpoint's health.
-async fn run_probe(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64, Error> {
-    let (started, route) = (clock::read(), endpoint.route());
-    let result = caller.cluster.probe.read_with_quorum(caller, endpoint, timeout).await;
-    route.iter().filter(|_| result.is_err()).for_each(Route::leave);
-    record_result(endpoint, started, result.as_ref().err());
-    match &result {
-        Ok(_) => caller.cluster.log_response(endpoint),
-        Err(error) => caller.cluster.log_failure(endpoint, error, false),
-    }
-    result
-}
-
-/// Updates the endpoint's health after a quorum request. `error` is None if the request succeeded.
-pub fn record_result(endpoint: &Endpoint, asked_at: Instant, error: Option<&Error>) {
-    match error {
-        None => endpoint.health().record_response(Proof::Quorum),
-        // The member is down or cut off. Only a quorum response rules out both.
-        Some(error) if error.status() == Status::Timeout => endpoint.health().record_failure(Symptom::Isolated),
-        Some(error) => endpoint.health().record_failure(Symptom::of(error, clock::since(asked_at))),
-    }
+/// `error` is None if the read has succeeded.
+pub fn evidence_of_quorum_read(started_at: Instant, error: Option<&Error>) -> Evidence<'_> {
+    error.map_or(Evidence::Response(Proof::Quorum), |error| {
+        Evidence::Failure(Symptom::of_quorum_read(error, clock::since(started_at)), error)
+    })
 }
 
 /// Fails unless the member recently belonged to the majority. This limits how stale its plain reads can be.
@@ -153,7 +181,8 @@ pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Bud
     // Finishes within the share, so that a cluster without a majority yields this error and not an expired deadline.
     let share = budget.share_end.and_then(|share| share.checked_duration_since(clock::read()));
     let timeout = share.unwrap_or(MAX_SHARE).mul_f64(0.8);
-    let check = check(&caller.unbounded(), endpoint, MAX_PROOF_AGE, timeout).await;
+    let is_recent = |check: &Check| check.is_younger_than(MAX_PROOF_AGE);
+    let check = shared_check(caller, endpoint, Question::Quorum, is_recent, timeout).await;
     check.result.map(|_| ()).map_err(|error| {
         let (url, why) = (endpoint.url(), error.message());
         let text = format!(
@@ -169,8 +198,7 @@ const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
 /// Starts a check of every endpoint that is due for one.
 pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
     for endpoint in endpoints.list() {
-        if endpoint.health().claim_check() {
-            // The check must not wait for a permit that the endpoint's unanswered requests may hold.
+        if endpoint.health().claim_check(clock::now()) {
             rt::spawn(caller.cluster.poison.guard(recheck(caller.unbounded(), endpoint.clone())));
         }
     }
@@ -179,5 +207,5 @@ pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
 /// Checks the endpoint and updates its health.
 async fn recheck(caller: Caller, endpoint: Arc<Endpoint>) {
     faults::here(Site::Look, endpoint.url().as_bytes());
-    drop(check_without_lock(&caller, &endpoint, RECHECK_TIMEOUT).await);
+    drop(check(&caller, &endpoint, Question::Quorum, RECHECK_TIMEOUT).await);
 }

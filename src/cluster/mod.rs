@@ -6,18 +6,25 @@
 //!
 //! Start reading at `call.rs`: it applies the deadline and wakes a call that is cancelled. `failover.rs` decides
 //! whether a failed write or read is sent again and when to hedge; `attempt.rs` runs those decisions. `call_log.rs`
-//! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `endpoint.rs` marks the failing ones,
-//! and `member_check.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
-//! `nearest.rs` and `standings.rs` find the fastest endpoint. `balance.rs` leads a client back to its first choice, and
-//! `presence.rs` its streams. `trace.rs` has what a hook learns about a call. `watch.rs`
-//! has the parts that v2 and v3 watches share. `retry.rs` repeats a request after all endpoints have failed.
-//! `state_log.rs` decides which failures are logged, and `availability.rs` words those of the endpoints. `denial.rs` names
-//! the user and the key in a refusal. `shared_course.rs` shows the calls of a batch how far their request has got.
+//! tracks whether a write may have been applied. `retry.rs` repeats a request after all endpoints have failed.
+//!
+//! Three files say which server is good. `health.rs` records what is reported about each endpoint, `ring.rs` picks the
+//! next one by that, and `member_check.rs` asks one that no call has told about. `first_contact.rs` leads a new client
+//! past a silent one. `nearest.rs` and `latency_ranking.rs` move the pin to the fastest endpoint. `balance.rs` leads a
+//! client back to its first choice, and `move_signal.rs` its streams.
+//!
+//! `own_cluster.rs` keeps requests away from other clusters. `identity.rs` knows which one is the client's, `vote.rs`
+//! asks all endpoints about that, and `tally.rs` chooses by their answers.
+//!
+//! `config.rs` has the default timeouts and the size limit of a response. `watch/mod.rs` has the parts that v2 and v3
+//! watches share, and `stream_failures.rs` what they share with renewals. `trace.rs` has what a hook learns about a
+//! call, and `state_log.rs` decides which failures are logged. `denial.rs` names the user and the key in a refusal.
+//! `batch_progress.rs` shows the calls of a batch how far their request has got.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
-mod availability;
 pub mod balance;
+pub mod batch_progress;
 pub mod call;
 pub mod call_log;
 pub mod caller;
@@ -25,17 +32,23 @@ pub mod config;
 mod denial;
 pub mod endpoint;
 pub mod failover;
+mod first_contact;
 pub mod given;
+pub mod health;
+pub mod identity;
+mod latency_ranking;
 pub mod member_check;
+pub mod move_signal;
 mod nearest;
-pub mod presence;
+mod own_cluster;
 pub mod retry;
 pub mod ring;
-pub mod shared_course;
-mod standings;
 pub mod state_log;
+pub mod stream_failures;
+mod tally;
 pub mod trace;
 pub mod unavailable;
+mod vote;
 pub mod watch;
 
 use std::collections::HashSet;
@@ -44,23 +57,19 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use self::config::{Config, Decision, SelectionMode};
 use self::endpoint::Endpoint;
+use self::identity::Identity;
 use self::member_check::Probe;
-use self::presence::Streams;
+use self::move_signal::Streams;
 use self::ring::{Order, Ring};
 use self::state_log::StateLog;
 use crate::common::error::Result;
 use crate::common::log::{Level, Log};
 use crate::common::metrics::Metrics;
 use crate::common::secrets::{Credentials, Secrets};
-use crate::net::cluster_check::{ClusterIdQuery, OwnCluster};
 use crate::net::connector::Connector;
-use crate::net::identity::Identity;
-use crate::net::message::Target;
 use crate::net::proxy::Proxies;
-use crate::net::survey::Survey;
 use crate::net::tls::Tls;
-use crate::net::url::{Origin, Url};
-use crate::rt;
+use crate::net::url::Url;
 use crate::rt::clock;
 use crate::rt::context::Closing;
 use crate::rt::poison::Poison;
@@ -93,11 +102,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// Validates the configuration. Sends nothing and starts no thread.
-    pub fn new(
-        mut config: Config,
-        probe: Box<dyn Probe>,
-        cluster_id_query: &'static dyn ClusterIdQuery,
-    ) -> Result<Cluster> {
+    pub fn new(mut config: Config, probe: Box<dyn Probe>) -> Result<Cluster> {
         config.complete()?;
         let proxies = Proxies::new(&config.proxy);
         let secrets = Arc::new(Secrets::default());
@@ -125,14 +130,7 @@ impl Cluster {
             streams: Streams::default(),
             state_log: StateLog::default(),
             identity: Identity::new(config.cluster_id),
-            connector: Connector::new(
-                proxies,
-                config.dialer.clone(),
-                config.headers.clone(),
-                tls,
-                metrics.clone(),
-                cluster_id_query,
-            ),
+            connector: Connector::new(proxies, config.dialer.clone(), config.headers.clone(), tls, metrics.clone()),
             metrics,
             secrets,
             closed: Closing::default(),
@@ -190,33 +188,6 @@ impl Cluster {
         }
         self.identity.changed.notify_waiters();
         Ok(())
-    }
-}
-
-impl OwnCluster for Arc<Cluster> {
-    fn identity(&self) -> &Identity {
-        &self.identity
-    }
-
-    fn has_endpoint(&self, origin: &Origin) -> bool {
-        self.ring.current().list().iter().any(|endpoint| **endpoint.origin() == *origin)
-    }
-
-    fn start_survey(&self, survey: Survey) {
-        let cluster = self.clone();
-        rt::spawn(self.poison.guard(async move { survey.run(&cluster.connector, &cluster).await }));
-    }
-
-    fn endpoint_count(&self) -> usize {
-        self.ring.current().list().len()
-    }
-
-    fn targets(&self) -> Vec<Target> {
-        self.ring.current().list().iter().map(|endpoint| endpoint.request_target(String::new())).collect()
-    }
-
-    fn log(&self) -> &Log {
-        &self.config.log
     }
 }
 

@@ -1,4 +1,5 @@
-//! The ring: the endpoints in shuffled order, with a pin that marks where the next call starts.
+//! Chooses the endpoint for a request. The ring has the endpoints in shuffled order, with a pin that marks where the
+//! next call starts. A `Round` goes from there through those that are healthy, and then through the others.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -6,7 +7,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
 use super::endpoint::Endpoint;
-use super::standings::Standings;
+use super::latency_ranking::LatencyRanking;
 use super::unavailable::has_reached_no_member;
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
@@ -66,7 +67,7 @@ pub struct Endpoints {
     list: Vec<Arc<Endpoint>>,
     preferred: usize,
     pin: AtomicUsize,
-    standings: Mutex<Standings>,
+    ranking: Mutex<LatencyRanking>,
     /// Of all calls, since the last response.
     failed_retries: AtomicUsize,
     /// The end of the last round that found the cluster down.
@@ -91,8 +92,8 @@ impl Endpoints {
         let count = preferred.len();
         let mut list = preferred;
         list.extend(last_resort);
-        let (pin, standings, failed_retries, down_at) = Default::default();
-        Endpoints { list, preferred: count, pin, standings, failed_retries, down_at }
+        let (pin, ranking, failed_retries, down_at) = Default::default();
+        Endpoints { list, preferred: count, pin, ranking, failed_retries, down_at }
     }
 
     /// Whether a call has just found the cluster down, so that one that pauses need not try too.
@@ -116,8 +117,8 @@ impl Endpoints {
         }
     }
 
-    pub(super) fn standings(&self) -> &Mutex<Standings> {
-        &self.standings
+    pub(super) fn ranking(&self) -> &Mutex<LatencyRanking> {
+        &self.ranking
     }
 
     pub fn list(&self) -> &[Arc<Endpoint>] {
@@ -150,6 +151,11 @@ impl Endpoints {
         position.inspect(|position| self.pin.store(*position, Ordering::Relaxed)).is_some()
     }
 
+    /// The endpoint that a call would try after those in `tried`, for work that has no round of its own.
+    pub fn pick(&self, tried: &[Arc<Endpoint>]) -> Option<&Arc<Endpoint>> {
+        self.round().find(|endpoint| !tried.iter().any(|tried| tried.is_same_endpoint(endpoint)))
+    }
+
     /// Starts a round at the pin.
     pub fn round(&self) -> Round<'_> {
         Round { endpoints: self, start: self.pin.load(Ordering::Relaxed), order: Vec::new(), step: 0 }
@@ -180,8 +186,10 @@ pub struct Round<'a> {
     step: usize,
 }
 
-impl<'a> Round<'a> {
-    pub fn next_endpoint(&mut self) -> Option<&'a Arc<Endpoint>> {
+impl<'a> Iterator for Round<'a> {
+    type Item = &'a Arc<Endpoint>;
+
+    fn next(&mut self) -> Option<&'a Arc<Endpoint>> {
         let pinned = self.endpoints.list.get(self.start)?;
         if self.step == 0 && pinned.health().is_healthy() {
             self.step = 1;
@@ -194,7 +202,9 @@ impl<'a> Round<'a> {
         self.step += 1;
         self.endpoints.list.get(position)
     }
+}
 
+impl<'a> Round<'a> {
     /// All positions in ring order, with the unhealthy ones last. Those already tried stay in front.
     fn order_by_health(&self) -> Vec<usize> {
         let count = self.endpoints.list.len();
@@ -207,6 +217,10 @@ impl<'a> Round<'a> {
             untried.sort_by_cached_key(|position| !is_healthy(position));
         }
         order
+    }
+
+    pub fn endpoints(&self) -> &'a Endpoints {
+        self.endpoints
     }
 
     /// How many endpoints have not been tried.
@@ -321,7 +335,7 @@ impl Ring {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::endpoint::{Proof, Symptom};
+    use crate::cluster::health::Symptom;
     use crate::net::url::Url;
 
     fn ring(count: usize) -> Ring {
@@ -331,8 +345,7 @@ mod tests {
     }
 
     fn round_order(endpoints: &Endpoints) -> Vec<String> {
-        let mut round = endpoints.round();
-        std::iter::from_fn(|| round.next_endpoint().map(|endpoint| endpoint.url().to_owned())).collect()
+        endpoints.round().map(|endpoint| endpoint.url().to_owned()).collect()
     }
 
     #[test]
@@ -340,8 +353,8 @@ mod tests {
         let endpoints = ring(3).current();
         let first = round_order(&endpoints);
         let mut round = endpoints.round();
-        round.next_endpoint();
-        let answered = round.next_endpoint().expect("a second one");
+        round.next();
+        let answered = round.next().expect("a second one");
         round.pin(answered);
         let second = round_order(&endpoints);
         assert_eq!(second, [first[1].clone(), first[2].clone(), first[0].clone()]);
@@ -411,9 +424,9 @@ mod tests {
         let endpoints = ring(3).current();
         let mut round = endpoints.round();
         assert_eq!(round.left(), 3);
-        round.next_endpoint();
+        round.next();
         assert_eq!(round.left(), 2);
-        while round.next_endpoint().is_some() {}
+        while round.next().is_some() {}
         assert_eq!(round.left(), 0);
     }
 
@@ -421,25 +434,33 @@ mod tests {
     fn bad_endpoints_are_asked_last_and_each_is_asked_all_the_same() {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c", "d"]), Vec::new());
         let health = |position: usize| endpoints.list[position].health();
-        health(0).record_failure(Symptom::Silent);
+        health(0).set_symptom(Some(Symptom::Silent));
         assert_eq!(names(&endpoints), "b c d a");
-        health(2).record_failure(Symptom::Isolated);
+        health(2).set_symptom(Some(Symptom::Isolated));
         assert_eq!(names(&endpoints), "b d a c");
-        health(1).record_failure(Symptom::Silent);
-        health(3).record_failure(Symptom::Silent);
+        health(1).set_symptom(Some(Symptom::Silent));
+        health(3).set_symptom(Some(Symptom::Silent));
         assert_eq!(names(&endpoints), "a b c d");
-        health(2).record_response(Proof::Quorum);
+        health(2).set_symptom(None);
         assert_eq!(names(&endpoints), "c a b d");
+    }
+
+    #[test]
+    fn a_pick_passes_over_what_was_tried_and_prefers_what_is_healthy() {
+        let endpoints = Endpoints::in_order(named(&["a", "b", "c"]), Vec::new());
+        endpoints.list[1].health().set_symptom(Some(Symptom::Silent));
+        let pick = |tried| endpoints.pick(&named(tried)).map(|endpoint| &**endpoint.host_header());
+        assert_eq!([&["a"][..], &["a", "c"], &["a", "b", "c"]].map(pick), [Some("c"), Some("b"), None]);
     }
 
     #[test]
     fn an_endpoint_that_turns_bad_during_a_walk_is_not_asked_twice() {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c"]), Vec::new());
         let mut round = endpoints.round();
-        let mut tried = vec![&**round.next_endpoint().expect("a").host_header()];
-        endpoints.list[0].health().record_failure(Symptom::Silent);
-        endpoints.list[1].health().record_failure(Symptom::Silent);
-        tried.extend(std::iter::from_fn(|| round.next_endpoint().map(|endpoint| &**endpoint.host_header())));
+        let mut tried = vec![&**round.next().expect("a").host_header()];
+        endpoints.list[0].health().set_symptom(Some(Symptom::Silent));
+        endpoints.list[1].health().set_symptom(Some(Symptom::Silent));
+        tried.extend(round.map(|endpoint| &**endpoint.host_header()));
         assert_eq!(tried, ["a", "c", "b"]);
     }
 
@@ -468,7 +489,7 @@ mod tests {
     fn a_last_resort_that_answered_stays_pinned_until_it_fails() {
         let endpoints = Endpoints::in_order(named(&["a", "b"]), named(&["x"]));
         let mut round = endpoints.round();
-        let last = std::iter::from_fn(|| round.next_endpoint()).last().expect("x");
+        let last = round.by_ref().last().expect("x");
         round.pin(last);
         assert_eq!(names(&endpoints), "x a b");
         endpoints.round().pin_after(last);

@@ -43,11 +43,6 @@ impl Backoff {
         self.max
     }
 
-    /// Whether it has given no pause yet.
-    pub fn is_new(&self) -> bool {
-        self.failures == 0
-    }
-
     pub fn reset(&mut self) {
         self.failures = 0;
     }

@@ -100,27 +100,25 @@ fn refusals<'a>(explain: &'a (dyn Fn(&Refusal) -> Option<V2Error> + Sync)) -> Re
 }
 
 fn explain(refusal: &Refusal) -> Option<V2Error> {
-    let contains = |part: &str| refusal.message.contains(part);
     let conflict = |message: &str| {
         let advice = "«etcd_members_list» shows which member has it";
         Some(V2Error { http_status: 409, message: message.to_owned(), advice })
     };
-    match () {
-        () if contains("Peer URLs already exists") => conflict("membership: peerURL exists"),
-        () if contains("member ID already exist") => conflict("membership: ID exists"),
-        () if contains("unhealthy cluster") || contains("not enough started members") => Some(V2Error {
+    match RefusalCode::of(refusal)? {
+        RefusalCode::PeerUrlExists => conflict("membership: peerURL exists"),
+        RefusalCode::MemberExists => conflict("membership: ID exists"),
+        RefusalCode::UnhealthyCluster | RefusalCode::MemberNotEnoughStarted => Some(V2Error {
             http_status: 500,
             message: refusal.message.clone(),
             advice: "the change would cost the cluster its quorum, or its members have met a moment ago: start those \
                      that are down, and try again in some seconds",
         }),
-        () => None,
+        _ => None,
     }
 }
 
 fn explain_with_id(refusal: &Refusal, id: &str) -> Option<V2Error> {
-    let is_missing = refusal.message.contains("member not found");
-    if is_missing { Some(no_such_member(id)) } else { explain(refusal) }
+    if RefusalCode::MemberNotFound.is(refusal) { Some(no_such_member(id)) } else { explain(refusal) }
 }
 
 fn no_such_member(id: &str) -> V2Error {

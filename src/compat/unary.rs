@@ -1,6 +1,5 @@
 //! Runs a call of a single request and translates its refusal. The members and auth APIs use it.
 
-use bytes::Bytes;
 use prost::Message;
 
 use crate::cluster::call::Answered;
@@ -8,14 +7,10 @@ use crate::cluster::caller::Destination;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result, ServerError};
 use crate::common::status::Status;
-use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
-use crate::types::value::Value;
-use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
-use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::request::Request;
 use crate::v3::wire::decode::Decode;
-use crate::v3::wire::describe;
 use crate::v3::{Api, refusal};
 
 /// The v2 equivalent of a v3 refusal.
@@ -70,37 +65,6 @@ impl V2Error {
     }
 }
 
-struct UnaryProcedure<'a> {
-    method: &'static str,
-    message: Bytes,
-    effect: Effect,
-    refusals: Refusals<'a>,
-}
-
-impl Procedure for UnaryProcedure<'_> {
-    fn describe(&self) -> String {
-        describe::request(self.method, &self.message)
-    }
-
-    fn effect(&self) -> Effect {
-        self.effect
-    }
-
-    fn refusal_status(&self) -> Status {
-        self.refusals.status
-    }
-
-    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
-        Box::pin(async move {
-            match attempt.send_encoded(self.method, self.message.clone(), self.effect).await {
-                Ok(answer) => Ok(Value::Message(answer)),
-                Err(AttemptError::Refused(refusal)) => Err(self.refusals.error(refusal, attempt.endpoint).into()),
-                Err(attempt_error) => Err(attempt_error),
-            }
-        })
-    }
-}
-
 /// Runs the call at the client's endpoints and decodes the response.
 pub async fn run<A: Decode>(
     api: &Api,
@@ -123,9 +87,7 @@ pub async fn run_at<A: Decode>(
     effect: Effect,
     refusals: Refusals<'_>,
 ) -> Result<Answered<A>> {
-    let procedure = UnaryProcedure { method, message: encode(request)?, effect, refusals };
-    let Answered { response: answer, endpoint, outcome, errors } = api.run_at(destination, &procedure).await?;
-    let message: Bytes = answer.try_into()?;
-    let answer = decode(&endpoint, method, message, effect, api.config().max_body)?;
-    Ok(Answered { response: answer, endpoint, outcome, errors })
+    let explain = |refusal, endpoint: &Endpoint| refusals.error(refusal, endpoint);
+    let request = Request::new(method, request, effect)?.with_refusals(refusals.status, &explain);
+    request.decode(api, api.run_at(destination, &request).await?)
 }

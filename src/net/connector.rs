@@ -3,16 +3,14 @@
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
-use super::cluster_check::ClusterIdQuery;
 use super::dialer::{Dial, Dialed, Dialer};
-use super::dns::addresses::{Addresses, Resolver, race};
+use super::dns::addresses::{Addresses, Resolution, Resolver, race};
 use super::extra_headers::ExtraHeaders;
 use super::http1::connection::Connection;
 use super::message::Failure;
@@ -53,10 +51,6 @@ pub struct Connector {
     tls: Tls,
     probe: TlsProbe,
     metrics: Arc<Metrics>,
-    pub cluster_id_query: &'static dyn ClusterIdQuery,
-    /// Whether a proxy has found no member for a read and all its repeats, or a request was refused on each new connection
-    /// that it may try, and nothing was answered since.
-    pub(super) is_proxy_without_members: AtomicBool,
 }
 
 impl Connector {
@@ -66,22 +60,11 @@ impl Connector {
         headers: ExtraHeaders,
         tls: Tls,
         metrics: Arc<Metrics>,
-        cluster_id_query: &'static dyn ClusterIdQuery,
     ) -> Connector {
-        let (resolver, probe, is_proxy_without_members) = Default::default();
+        let (resolver, probe) = Default::default();
         let proxies = if dial.is_some() { Proxies::default() } else { proxies };
         let dialer = dial.map(Dialer::new);
-        Connector {
-            resolver,
-            proxies,
-            dialer,
-            headers,
-            tls,
-            probe,
-            metrics,
-            cluster_id_query,
-            is_proxy_without_members,
-        }
+        Connector { resolver, proxies, dialer, headers, tls, probe, metrics }
     }
 
     /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.
@@ -103,10 +86,10 @@ impl Connector {
     }
 
     /// Returns None if the lookup fails, or a connection to `origin` needs none.
-    pub(super) async fn addresses_of(&self, origin: &Origin) -> Option<Vec<SocketAddr>> {
+    pub async fn addresses_of(&self, origin: &Origin) -> Option<Vec<SocketAddr>> {
         match (&origin.address, self.proxies.via(origin)) {
             (Address::Tcp { host, port }, Ok(None)) if self.dialer.is_none() => {
-                self.resolver.resolve(host, *port).await.ok()
+                Some(self.resolver.resolve(host, *port).await.ok()?.addresses)
             }
             _ => None,
         }
@@ -219,10 +202,10 @@ impl Connector {
             }
         };
         let resolved = match addresses.and_then(|addresses| addresses.fixed) {
-            Some(fixed) => Ok(vec![fixed]),
+            Some(fixed) => Ok(Resolution { addresses: vec![fixed], failure: None }),
             None => self.resolver.resolve(host, port).await,
         };
-        let mut resolved = resolved
+        let Resolution { addresses: mut resolved, failure } = resolved
             .map_err(|error| connect_error(Status::Dns, origin, format_args!("cannot resolve '{host}': {error}")))?;
         if let Some(addresses) = addresses {
             resolved = addresses.arrange(&resolved);
@@ -239,7 +222,12 @@ impl Connector {
         let (winner, connection) = race(resolved.into_iter().map(connect).collect()).await.map_err(|errors| {
             // A server that was reached says more than an address that refuses.
             let error = errors.into_iter().max_by_key(|error| error.status() != Status::Connect);
-            error.unwrap_or_else(|| connect_error(Status::Connect, origin, "the name has no address"))
+            let error = error.unwrap_or_else(|| connect_error(Status::Connect, origin, "the name has no address"));
+            let Some(failure) = failure else { return error };
+            error.with_message(format!(
+                "{}; that is its last known address: cannot resolve '{host}': {failure}",
+                error.message()
+            ))
         })?;
         addresses.into_iter().for_each(|addresses| addresses.prefer(winner));
         Ok(connection)

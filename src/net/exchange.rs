@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::body::StreamingResponse;
-use super::cluster_check::OwnCluster;
+use super::cluster_check::{Asking, OwnCluster};
 use super::cluster_id::ClusterId;
 use super::connector;
 use super::connector::Connector;
@@ -20,7 +20,6 @@ use super::message::{Failure, HttpResponse, Request, Target};
 use super::permits::Permit;
 use super::pool::Pool;
 use super::progress::Progress;
-use super::survey::Asking;
 use super::tls::advice;
 use super::url::Origin;
 use crate::common::error::Error;
@@ -69,18 +68,16 @@ impl Sender<'_> {
         let started = clock::now();
         let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
         let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
-        if self.own_cluster.identity().has_former() {
-            boxed_cold(|| self.review_cluster(target, budget, Asking::OverHttp)).await;
-        }
         let (mut is_cluster_checked, mut may_check_again) = (false, true);
         loop {
             let connected = self.connection(peer, target, budget, started).await;
             let mut connection = connected.map_err(|error| failure(error, progress))?;
-            let expected = self.expected_cluster(target);
+            let expected = self.own_cluster.expected_id(target);
             let mut is_verified = expected.is_some_and(|cluster| connection.is_verified_for(cluster, &target.origin));
             // A read at an endpoint of the application does no harm, and its response has the id.
             let is_harmless = target.cluster.is_none() && !request.effect.is_write();
-            if let Some(cluster) = expected.filter(|_| !is_verified && !is_harmless && self.needs_cluster_check(target))
+            if let Some(cluster) =
+                expected.filter(|_| !is_verified && !is_harmless && self.own_cluster.needs_check(target))
             {
                 if !is_cluster_checked {
                     // The pool is a stack, so the check takes this connection and then leaves it for the request.
@@ -116,10 +113,10 @@ impl Sender<'_> {
                         && target.is_for_own_cluster
                         && let Some(reported) = ClusterId::from_headers(&head.headers)
                     {
-                        if self.learn_cluster_id(target, reported) {
+                        if self.own_cluster.learn(target, reported) {
                             connection.set_cluster(reported, &target.origin);
                         } else if is_harmless {
-                            let admitted = boxed_cold(|| self.admit(target, Some(reported), Asking::OverHttp)).await;
+                            let admitted = self.own_cluster.admit(target, Some(reported), Asking::OverHttp).await;
                             admitted.map_err(Failure::NotSent)?;
                         }
                     }

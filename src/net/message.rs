@@ -103,6 +103,11 @@ impl Target {
         Target { is_for_own_cluster: false, ..self.clone() }
     }
 
+    /// For a question that whichever cluster is there may answer. It must not see the credentials.
+    pub fn anonymous(&self) -> Target {
+        Target { credentials: None, cluster: None, ..self.for_any_cluster() }
+    }
+
     /// How many addresses the origin's name had at the last lookup.
     pub fn address_count(&self) -> usize {
         self.addresses.as_ref().map_or(1, |addresses| addresses.count())

@@ -5,11 +5,11 @@
 //! `Failure` (an error, and whether the request may have been sent).
 //!
 //! Start reading at `exchange.rs`, which also decides whether a request is sent again after a stale connection;
-//! `grpc/exchange.rs` does the same for gRPC. `progress.rs` tracks whether a byte was sent. The size of a response is
+//! `grpc/exchange.rs` sends a gRPC request. `progress.rs` tracks whether a byte was sent. The size of a response is
 //! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `permits.rs`, and time in `deadline.rs`.
 //! `connector.rs` opens connections, at the address that `dns/addresses.rs` prefers, and `pool.rs` keeps idle ones.
 //! `dialer.rs` gets the sockets from the application instead, if that has set a dialer.
-//! `cluster_check.rs` keeps requests away from other clusters, and `identity.rs` knows which one is the client's.
+//! `cluster_check.rs` asks the server of a connection which cluster it belongs to.
 #![forbid(unsafe_code)]
 
 pub mod body;
@@ -25,14 +25,12 @@ pub mod extra_headers;
 pub mod fuzz;
 pub mod grpc;
 pub mod http1;
-pub mod identity;
 pub mod message;
 pub mod permits;
 pub mod pool;
 pub mod progress;
 pub mod proxy;
 mod socket;
-pub mod survey;
 pub mod tls;
 mod transport;
 pub mod url;

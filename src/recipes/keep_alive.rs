@@ -16,7 +16,7 @@ use crate::rt::clock;
 use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::context::within;
 use crate::rt::future::hedge;
-use crate::rt::hold::Hold;
+use crate::rt::ownership::Ownership;
 use crate::types::keys::{Operation, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl};
 
 pub struct KeepAlive {
@@ -75,7 +75,7 @@ impl KeepAlive {
                 return Err(error.with_outcome(outcome));
             }
             // It ends before the timeout only after a suspend.
-            let key = Hold::until(lost_at + CHECK_INTERVAL);
+            let key = Ownership::until(lost_at + CHECK_INTERVAL);
             let limited = within(Some(&key.context(context)), Some(timeout.min(lost_at - sent_at)));
             match self.refresh_hedged(dispatcher.with_context(limited), patience).await {
                 Ok(sent_at) => {

@@ -1,8 +1,8 @@
 //! Sessions: leases that renew themselves while the process lives. A session that cannot be opened leaves no lease
 //! behind.
 //!
-//! `rt/hold.rs` decides when a session is lost, and `v3/lease/keeper.rs` renews it. `client/cleanup.rs` revokes its
-//! lease in the background.
+//! `rt/ownership.rs` decides when a session is lost, and `v3/lease/keeper.rs` renews it. `client/cleanup.rs` revokes
+//! its lease in the background.
 
 use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
@@ -23,7 +23,7 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
 use crate::rt::future::BoxFuture;
-use crate::rt::hold::{End, Hold, Loss};
+use crate::rt::ownership::{End, Loss, Ownership};
 use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
 use crate::types::value::{Kind, Output, Value};
 use crate::v3::kv::NewLease;
@@ -42,7 +42,7 @@ pub enum Source {
 pub struct Session {
     client: Arc<Client>,
     lease: Arc<Lease>,
-    handle_hold: Hold,
+    handle_ownership: Ownership,
     handle_life: HandleLife,
     is_resumed: bool,
     /// Of a resumed session: the locks in whose queue it has looked for the entries of its former process.
@@ -95,10 +95,10 @@ impl Session {
             }
             return Err(error);
         }
-        lease.hold.count_loss_in(client.cluster.metrics.clone());
+        lease.ownership.count_loss_in(client.cluster.metrics.clone());
         Ok(Arc::new(Session {
             client,
-            handle_hold: lease.hold.child(),
+            handle_ownership: lease.ownership.child(),
             handle_life: HandleLife::default(),
             lease,
             is_resumed,
@@ -124,19 +124,19 @@ impl Session {
         &self.former_keys
     }
 
-    /// The hold on the lease.
-    pub fn hold(&self) -> &Hold {
-        &self.lease.hold
+    /// The ownership of the lease.
+    pub fn ownership(&self) -> &Ownership {
+        &self.lease.ownership
     }
 
-    /// Like `hold`, but also ends when the application frees the session. Its locks outlast that.
-    pub fn handle_hold(&self) -> &Hold {
-        &self.handle_hold
+    /// Like `ownership`, but also ends when the application frees the session. Its locks outlast that.
+    pub fn handle_ownership(&self) -> &Ownership {
+        &self.handle_ownership
     }
 
     /// Ends the calls that wait on the session, because the application frees it.
     pub fn end_calls(&self) {
-        self.handle_hold.end(End::Released);
+        self.handle_ownership.end(End::Released);
         self.handle_life.end();
     }
 
@@ -152,12 +152,12 @@ impl Session {
 
     pub fn detach(&self) -> Result<()> {
         self.client.ensure_open()?;
-        self.hold().end(End::Detached).map_or(Ok(()), |end| Err(end.error()))
+        self.ownership().end(End::Detached).map_or(Ok(()), |end| Err(end.error()))
     }
 
     /// Ends the session at once, so that its holders know before etcd does.
     pub fn close(self: &Arc<Session>) -> Result<Closing> {
-        let Some(end) = self.hold().end(End::Released) else { return Ok(Closing(self.clone())) };
+        let Some(end) = self.ownership().end(End::Released) else { return Ok(Closing(self.clone())) };
         // etcd may still have a lease that counts as lost here.
         if end.loss().is_some() {
             cleanup::revoke(&self.client, &self.lease);
@@ -165,7 +165,7 @@ impl Session {
         Err(end.error())
     }
 
-    /// For a session whose hold has been ended, and whose lease is still to be revoked.
+    /// For a session whose ownership has been ended, and whose lease is still to be revoked.
     pub fn closing(self: &Arc<Session>) -> Closing {
         Closing(self.clone())
     }
@@ -186,7 +186,7 @@ impl Session {
 
     /// Ends the session and makes sure that its lease is gone, even if it counts as lost.
     pub async fn discard(&self, dispatcher: &Dispatcher) -> Result<()> {
-        self.hold().end(End::Released);
+        self.ownership().end(End::Released);
         cleanup::discard(dispatcher, &self.lease).await
     }
 
@@ -210,7 +210,7 @@ impl From<Arc<Session>> for Value {
 
 impl Drop for Session {
     fn drop(&mut self) {
-        if self.hold().end(End::Released) != Some(End::Detached) && *self.revokes_on_drop.get_mut() {
+        if self.ownership().end(End::Released) != Some(End::Detached) && *self.revokes_on_drop.get_mut() {
             cleanup::revoke(&self.client, &self.lease);
         }
     }
@@ -343,11 +343,11 @@ fn revoke_later(client: &Client, id: i64, is_unused: impl FnOnce() -> bool + Sen
 
 /// Lasts until the handle is freed, even if its object has been closed.
 #[derive(Clone)]
-pub struct HandleLife(Hold);
+pub struct HandleLife(Ownership);
 
 impl Default for HandleLife {
     fn default() -> HandleLife {
-        HandleLife(Hold::until(Duration::MAX))
+        HandleLife(Ownership::until(Duration::MAX))
     }
 }
 
@@ -362,9 +362,9 @@ impl HandleLife {
         body: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Call<()> {
         let call = Call::write(|dispatcher| async move {
-            let (hold, dispatcher) = (self.0, dispatcher.with_shared_deadline());
-            match body(dispatcher.with_context(Some(hold.context(dispatcher.caller.context.as_ref())))).await {
-                Err(error) if error.status().is_interruption() && hold.ended().is_some() => {
+            let (ownership, dispatcher) = (self.0, dispatcher.with_shared_deadline());
+            match body(dispatcher.with_context(Some(ownership.context(dispatcher.caller.context.as_ref())))).await {
+                Err(error) if error.status().is_interruption() && ownership.ended().is_some() => {
                     let text = "the object was freed while it was being closed; its lease is revoked in the background";
                     Err(Error::new(Status::Closed, text).with_outcome(error.outcome()))
                 }

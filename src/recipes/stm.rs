@@ -32,7 +32,7 @@ use crate::types::kv::options::{PutOptions, Query};
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::{KvResponse, Part, PartKind, Responder};
 use crate::types::kv::txn::{Fence, MAX_OPERATIONS, Txn};
-use crate::v3::premise::Premise;
+use crate::v3::read_set::ReadSet;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::commits::Moment;
 use crate::v3::wire::messages;
@@ -116,6 +116,23 @@ impl Stm {
 
     pub fn failure(&self) -> Option<Error> {
         self.run.lock().failure.clone()
+    }
+
+    /// Runs the application's function and commits, until there is no conflict. The function returns its status, or
+    /// None for a number that is none.
+    pub fn repeat(&self, function: &dyn Fn() -> Result<Option<Status>>, commit: &dyn Fn() -> Result<()>) -> Result<()> {
+        loop {
+            let status = function()?;
+            // The commit reports the failure of a read, and starts again if that was a conflict.
+            if status != Some(Status::Ok) && self.failure().is_none() {
+                let status = status.ok_or_else(|| Error::invalid_argument("fn", "has returned no status"))?;
+                return Err(Error::new(status, "the function has given up, so nothing was written"));
+            }
+            match commit() {
+                Err(conflict) if conflict.status() == Status::Condition => {}
+                result => return result,
+            }
+        }
     }
 
     /// Without a lease in `options`, the key keeps the one that it has.
@@ -336,7 +353,7 @@ impl Stm {
         };
         txn.fence = self.fence.as_ref().map(Fence::try_clone).transpose()?;
         let mut request = self.client.request_with_receipt(&KvCall::Commit(&txn))?;
-        request.premise = self.run.lock().premise(api)?;
+        request.read_set = self.run.lock().read_set(api)?;
         let response = kv::run(api, &request).await?;
         if !response.root.succeeded {
             reach(Branch::UpdateMeetsConflict);
@@ -394,7 +411,7 @@ impl Run {
     }
 
     /// None if no key that it has read exists.
-    fn premise(&self, api: &Api) -> Result<Option<Box<Premise>>> {
+    fn read_set(&self, api: &Api) -> Result<Option<Box<ReadSet>>> {
         let mut keys = Vec::new();
         for KeyValue { buffer, entry } in
             self.keys.values().filter(|key| key.is_read).filter_map(|key| key.stored.as_ref()?.as_ref())
@@ -408,7 +425,7 @@ impl Run {
         Ok(self
             .read_at
             .filter(|_| !keys.is_empty())
-            .map(|read_at| Box::new(Premise { keys, read_at, cluster_id: self.responder.cluster_id })))
+            .map(|read_at| Box::new(ReadSet { keys, read_at, cluster_id: self.responder.cluster_id })))
     }
 
     /// None if the run changes nothing. For `ignores_leases`, see `Api::prefers_ignore_lease`.

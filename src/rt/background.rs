@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 
 use super::callback::deferred::Deferring;
-use super::future::{First, first};
+use super::future::{BoxFuture, First, first};
 use super::inbox::Inbox;
 use super::park;
 use super::poison::Poison;
@@ -79,11 +79,9 @@ impl<R: Resources> Background<R> {
         call: impl FnOnce(Arc<R>) -> F,
     ) -> Result<T> {
         let (inbox, resources) = self.ensure_started()?;
-        let (sender, receiver) = oneshot::channel();
-        inbox.put(Box::pin(panics::then(call(resources), move |result| drop(sender.send(result)))));
-        // Inside a task of a Rust host, tokio would stop waking this thread once that task's budget is spent.
-        let result = park::wait_until(tokio::task::coop::unconstrained(receiver), None).and_then(Result::ok);
-        result.unwrap_or_else(|| Err(Error::new(Status::Internal, "the internal runtime ended before the call")))
+        let (call, (sender, mut receiver)) = (call(resources), oneshot::channel());
+        run_to_end(&inbox, Box::pin(async move { drop(sender.send(call.await)) }))?;
+        receiver.try_recv().map_err(|_| ended_early())
     }
 
     /// Spawns a detached task, which runs until it finishes or the thread stops.
@@ -131,6 +129,19 @@ impl<R> Drop for Background<R> {
             worker.stop.cancel();
         }
     }
+}
+
+/// Not generic, so that it is compiled once and not for each call.
+fn run_to_end(inbox: &Inbox, call: BoxFuture<'static, ()>) -> Result<()> {
+    let (sender, receiver) = oneshot::channel();
+    inbox.put(Box::pin(panics::then(call, move |result| drop(sender.send(result)))));
+    // Inside a task of a Rust host, tokio would stop waking this thread once that task's budget is spent.
+    let result = park::wait_until(tokio::task::coop::unconstrained(receiver), None).and_then(Result::ok);
+    result.unwrap_or_else(|| Err(ended_early()))
+}
+
+fn ended_early() -> Error {
+    Error::new(Status::Internal, "the internal runtime ended before the call")
 }
 
 fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Worker<R>> {

@@ -239,7 +239,7 @@ pub async fn timeout<F: Future>(limit: Duration, future: F) -> Result<F::Output,
     }
 }
 
-/// Timers stop during a suspend, so a wait for the end of a hold reads the clock at least this often.
+/// Timers stop during a suspend, so a wait for the end of an ownership reads the clock at least this often.
 pub const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The two clocks differ by less without a suspend.

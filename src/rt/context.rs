@@ -19,7 +19,7 @@ use super::clock;
 use super::clock::CHECK_INTERVAL;
 use super::context_end::Listeners;
 use super::future::first;
-use super::hold::{Dependent, End, Hold, Loss};
+use super::ownership::{Dependent, End, Loss, Ownership};
 #[cfg(unix)]
 use super::poll_set;
 use crate::common::status::Status;
@@ -39,11 +39,11 @@ struct Node {
     /// When and with which status this context itself was cancelled.
     cancellation: OnceLock<(Instant, Status)>,
     /// The lease or lock with which this context ends.
-    hold: Option<Hold>,
-    /// See `Hold::kept_context`.
-    is_hold_kept: bool,
-    /// Whether this context or an ancestor has a hold.
-    has_hold: bool,
+    ownership: Option<Ownership>,
+    /// See `Ownership::kept_context`.
+    is_ownership_kept: bool,
+    /// Whether this context or an ancestor has an ownership.
+    has_ownership: bool,
     /// Whether calls continue while their client closes.
     is_for_cleanup: bool,
     /// When the call started, if this context was created by `for_call`.
@@ -95,12 +95,12 @@ impl Context {
         self.0.is_for_cleanup
     }
 
-    pub(super) fn with_hold(parent: Option<&Context>, hold: &Hold, is_kept: bool) -> Context {
+    pub(super) fn with_ownership(parent: Option<&Context>, ownership: &Ownership, is_kept: bool) -> Context {
         let mut context = Context::new(parent);
         if let Some(node) = Arc::get_mut(&mut context.0) {
-            (node.hold, node.is_hold_kept, node.has_hold) = (Some(hold.clone()), is_kept, true);
+            (node.ownership, node.is_ownership_kept, node.has_ownership) = (Some(ownership.clone()), is_kept, true);
         }
-        hold.add_dependent(context.0.clone());
+        ownership.add_dependent(context.0.clone());
         context
     }
 
@@ -145,9 +145,9 @@ impl Context {
             token,
             deadline,
             cancellation: OnceLock::new(),
-            hold: None,
-            is_hold_kept: false,
-            has_hold: parent.is_some_and(Context::has_hold),
+            ownership: None,
+            is_ownership_kept: false,
+            has_ownership: parent.is_some_and(Context::has_ownership),
             is_for_cleanup: parent.is_some_and(Context::is_for_cleanup),
             call_began: None,
             listeners: OnceLock::new(),
@@ -163,7 +163,7 @@ impl Context {
         if self.is_inherited() {
             return;
         }
-        self.check_holds();
+        self.check_ownerships();
         self.0.cancel(Status::Canceled);
     }
 
@@ -176,7 +176,7 @@ impl Context {
         if self.is_inherited() {
             return Status::Forked;
         }
-        self.check_holds();
+        self.check_ownerships();
         let deadline_passed = |at: Instant| self.0.deadline.is_some_and(|deadline| deadline <= at);
         if self.0.token.is_cancelled() {
             let (cancelled_at, status) = self.earliest_cancellation().unwrap_or((clock::read(), Status::Canceled));
@@ -195,27 +195,28 @@ impl Context {
 
     /// Why the session or lock that has ended the context was lost.
     pub fn loss(&self) -> Option<Loss> {
-        self.with_ancestors().find_map(|node| node.hold.as_ref()?.loss())
+        self.with_ancestors().find_map(|node| node.ownership.as_ref()?.loss())
     }
 
-    pub fn has_hold(&self) -> bool {
-        self.0.has_hold
+    pub fn has_ownership(&self) -> bool {
+        self.0.has_ownership
     }
 
-    /// Cancels the context if one of its holds has ended. Returns how soon to check again, or None if that is needless.
-    pub(super) fn check_holds(&self) -> Option<Duration> {
+    /// Cancels the context if one of its ownerships has ended. Returns how soon to check again, or None if that is
+    /// needless.
+    pub(super) fn check_ownerships(&self) -> Option<Duration> {
         let check = |node: &Node| {
-            let hold = node.hold.as_ref()?;
-            // The thread that has ended the hold may not have reached this context yet.
-            hold.ended().into_iter().for_each(|end| node.end_with(end));
-            (!node.is_hold_kept).then(|| hold.left().min(CHECK_INTERVAL))
+            let ownership = node.ownership.as_ref()?;
+            // The thread that has ended the ownership may not have reached this context yet.
+            ownership.ended().into_iter().for_each(|end| node.end_with(end));
+            (!node.is_ownership_kept).then(|| ownership.left().min(CHECK_INTERVAL))
         };
-        self.with_ancestors().take_while(|node| node.has_hold).filter_map(check).min()
+        self.with_ancestors().take_while(|node| node.has_ownership).filter_map(check).min()
     }
 
-    /// Like `cancelled`, but does not rely on another thread to notice that a hold has expired. Needs `clock`.
+    /// Like `cancelled`, but does not rely on another thread to notice that an ownership has expired. Needs `clock`.
     pub async fn cancelled_or_lost(&self) {
-        while let Some(pause) = self.check_holds().filter(|_| !self.0.token.is_cancelled()) {
+        while let Some(pause) = self.check_ownerships().filter(|_| !self.0.token.is_cancelled()) {
             first(pin!(self.cancelled()), pin!(clock::sleep(pause))).await;
         }
         self.cancelled().await;

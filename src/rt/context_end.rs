@@ -49,7 +49,7 @@ pub fn wait(context: &Context, timeout: PollTimeout) -> Result<()> {
         callback::check_may_block()?;
         let until = if let PollTimeout::Until(until) = timeout { Some(until) } else { None };
         while !has_ended(context)? && until.is_none_or(|until| clock::read() < until) {
-            let next_check = context.check_holds().map(|pause| clock::read() + pause);
+            let next_check = context.check_ownerships().map(|pause| clock::read() + pause);
             park::wait_until(context.cancelled(), [until, context.deadline(), next_check].into_iter().flatten().min());
         }
     }

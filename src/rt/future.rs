@@ -89,6 +89,28 @@ pub async fn join_bounded<T, E, F: Future<Output = Result<T, E>>>(
     .await
 }
 
+/// More than the members of any sensible cluster.
+const MAX_RACING: usize = 16;
+
+/// Returns the first success, or else all errors.
+pub async fn first_success<T, E>(futures: Vec<impl Future<Output = Result<T, E>>>) -> Result<T, Vec<E>> {
+    let swapped: Vec<_> = futures.into_iter().map(swap).collect();
+    swap(join_bounded(swapped.into_iter(), MAX_RACING, Vec::new())).await
+}
+
+async fn swap<T, E>(future: impl Future<Output = Result<T, E>>) -> Result<E, T> {
+    future.await.map_or_else(Ok, Err)
+}
+
+/// Runs both futures to their end.
+pub async fn join<A: Future, B: Future>(left: A, right: B) -> (A::Output, B::Output) {
+    let (mut left, mut right) = (pin!(left), pin!(right));
+    match first(left.as_mut(), right.as_mut()).await {
+        First::Left(output) => (output, right.await),
+        First::Right(output) => (left.await, output),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::cell::Cell;

@@ -10,9 +10,9 @@
 //!
 //! Start reading at `lane/mod.rs`, then `background.rs`. A cancelled call is woken by the token in `context.rs`, which
 //! reaches a lane through `lane/wakeup.rs`. `clock.rs` has timeouts and stall detection. `completion.rs` holds the
-//! result of an asynchronous call, `event_queue.rs` buffers watch events, and `callback/mod.rs` runs the application's
-//! callbacks. `poison.rs` disables a client after a panic. `context_end.rs` tells the application that a context has
-//! ended, and `hold.rs` ends contexts with a lease or a lock. `waiter.rs` gives a wait its two forms.
+//! result of an asynchronous call, and `callback/mod.rs` runs the application's callbacks. `poison.rs` disables a client
+//! after a panic. `context_end.rs` tells the application that a context has ended, and `ownership.rs` ends contexts
+//! with a lease or a lock. `waiter.rs` gives a wait its two forms.
 #![forbid(unsafe_code)]
 
 pub mod background;
@@ -21,12 +21,11 @@ pub mod clock;
 pub mod completion;
 pub mod context;
 pub mod context_end;
-pub mod event_queue;
 pub mod future;
-pub mod hold;
 mod inbox;
 pub mod lane;
 pub mod one_shot;
+pub mod ownership;
 pub mod park;
 pub mod poison;
 #[cfg(unix)]

@@ -4,7 +4,7 @@ use std::any::Any;
 
 use bytes::Bytes;
 
-use super::kv::events::EventsClaim;
+use super::kv::events::Events;
 use super::kv::response::{KvResponse, PageClaim};
 use super::lease::{LeaseInfo, Term};
 use super::maintenance::ServerVersion;
@@ -14,11 +14,11 @@ use super::role::RolePrefixes;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 
-/// Takes an event of the keys API, or gives it back with the reason.
-pub type ReceiveEvent<'a> = &'a dyn Fn(Response) -> std::result::Result<(), (Error, Response)>;
+/// Converts a watcher's event or batch for the application. It may move the content out, unless it fails.
+pub type Receive<'a, T> = &'a mut dyn FnMut(&mut T) -> Result<()>;
 
-/// The right to take the next event of a watcher of the keys API. Dropping it leaves the event to the next call.
-pub type EventClaim = Box<dyn FnOnce(ReceiveEvent<'_>) -> Result<()> + Send>;
+/// The right to take a watcher's oldest event or batch. Dropping it leaves that to the next call.
+pub type Claim<T> = Box<dyn FnOnce(Receive<'_, T>) -> Result<()> + Send>;
 
 /// Gives the revision of a mirror's change. Only then does the change count as reported.
 pub type ChangeClaim = Box<dyn FnOnce() -> i64 + Send>;
@@ -32,8 +32,8 @@ pub enum Value {
     /// A v3 response that is not decoded yet.
     Message(Bytes),
     Kv(Box<KvResponse>),
-    Event(EventClaim),
-    Events(Box<dyn EventsClaim>),
+    Event(Claim<Response>),
+    Events(Claim<Events>),
     Change(ChangeClaim),
     /// A page of a scan, or its end.
     Page(PageClaim),
@@ -119,7 +119,7 @@ macro_rules! outputs {
 }
 
 outputs! {
-    Box<dyn EventsClaim> => Value::Events, Kind::KvEvents;
+    Claim<Events> => Value::Events, Kind::KvEvents;
     ChangeClaim => Value::Change, Kind::Revision;
     Box<KvResponse> => Value::Kv, Kind::KvResponse;
     PageClaim => Value::Page, Kind::KvResponse;

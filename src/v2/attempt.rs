@@ -1,6 +1,7 @@
 //! One attempt at one endpoint: sends the request, follows redirects and classifies the result. The debug log shows the
 //! request as a cURL command.
 
+use std::future::ready;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -8,14 +9,17 @@ use super::{failure, keys, monitoring, not_served, redirect};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
-use crate::cluster::endpoint::{Endpoint, Proof};
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::health::Proof;
 use crate::cluster::member_check;
+use crate::cluster::member_check::Question;
 use crate::cluster::ring::Endpoints;
 use crate::common::error::Error;
 use crate::common::log::{Level, Log};
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
+use crate::net::cluster_check::Asking;
 use crate::net::cluster_id::ClusterId;
 use crate::net::connector::Connector;
 use crate::net::deadline::Budget;
@@ -25,7 +29,7 @@ use crate::net::progress::Progress;
 use crate::net::url::{Address, Origin};
 use crate::net::{exchange, tls};
 use crate::rt::clock;
-use crate::rt::future::boxed_cold;
+use crate::rt::future::{boxed_cold, join};
 use crate::types::api_code::RAFT_INTERNAL;
 use crate::v2;
 
@@ -74,8 +78,16 @@ impl Attempt for HttpAttempt<'_> {
             && not_served::may_be_grpc_only(error)
     }
 
+    /// The server says nothing before it has the request, so only a read can be repeated. With a password it costs etcd
+    /// a hash.
+    fn is_cheap_to_repeat(&self) -> bool {
+        self.caller.cluster.protocol.get() == Protocol::Auto
+            && !self.request.effect.is_write()
+            && self.credentials.is_none()
+    }
+
     async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> Result<(), Error> {
-        member_check::is_alive(self.caller, endpoint, timeout).await
+        member_check::check(self.caller, endpoint, Question::Alive, timeout).await.map(drop)
     }
 }
 
@@ -110,6 +122,9 @@ impl<'a> HttpAttempt<'a> {
         progress: &Progress,
     ) -> Result<(StreamingResponse, Target), Failed> {
         let mut target = self.first_target(endpoint);
+        if self.caller.cluster.identity.has_former() {
+            boxed_cold(|| self.caller.cluster.review(&target, budget, Asking::OverHttp)).await;
+        }
         let mut followed = 0;
         loop {
             if self.log.is_enabled(Level::Debug) {
@@ -181,15 +196,15 @@ impl<'a> HttpAttempt<'a> {
     }
 
     /// Finds out what kind of server lacks the v2 API, for the error message.
-    async fn diagnose_missing_v2(&self, endpoint: &Endpoint, target: &Target, budget: &Budget) -> Failed {
+    async fn diagnose_missing_v2(&self, endpoint: &Endpoint, target: &Target, budget: &Budget) -> Error {
         let members = self.send_diagnostic(not_served::peer_port_request(), endpoint, target, budget).await;
         if let Some(error) = members.and_then(|response| not_served::peer_port_error(target, &response)) {
-            return Failed::NotSent(error);
+            return error;
         }
         let response = self.send_diagnostic(monitoring::version_request(), endpoint, target, budget).await;
         let version =
             response.and_then(|response| monitoring::decode_version(&response, "").ok()).map(|version| version.server);
-        self.not_served(not_served::error(target, version.as_deref()), endpoint, budget).await
+        not_served::error(target, version.as_deref())
     }
 
     /// Checks the server version before a client's first refresh. Later refreshes repeat the check until a server
@@ -260,10 +275,15 @@ impl<'a> HttpAttempt<'a> {
             ));
         }
         if not_served::is_grpc_only(&response) {
-            return Err(boxed_cold(|| self.not_served(not_served::grpc_only_error(target), endpoint, budget)).await);
+            return Err(
+                boxed_cold(|| self.not_served(ready(not_served::grpc_only_error(target)), endpoint, budget)).await
+            );
         }
         if self.request.path != monitoring::VERSION_PATH && not_served::is_not_served(&response) {
-            return Err(boxed_cold(|| self.diagnose_missing_v2(endpoint, target, budget)).await);
+            return Err(boxed_cold(|| {
+                self.not_served(self.diagnose_missing_v2(endpoint, target, budget), endpoint, budget)
+            })
+            .await);
         }
         Ok(response)
     }
@@ -279,11 +299,11 @@ impl<'a> HttpAttempt<'a> {
         let is_cut_off = error.status() == Status::Io || tls::advice::is_alpn_rejected(error);
         let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
         if may_be_grpc && self.sender.connector.speaks_only_http2(&target.origin).await {
-            return self.not_served(exchange::grpc_only_error(target), endpoint, budget).await;
+            return self.not_served(ready(exchange::grpc_only_error(target)), endpoint, budget).await;
         }
         match Failed::classify(failure, self.request.effect) {
             Failed::NotSent(error) if error.status() == Status::ApiNotServed => {
-                self.not_served(error, endpoint, budget).await
+                self.not_served(ready(error), endpoint, budget).await
             }
             failed => failed,
         }
@@ -291,18 +311,20 @@ impl<'a> HttpAttempt<'a> {
 
     /// Decides whether to fail over, since another member may serve the API. While the protocol is undecided, all other
     /// endpoints are checked at once: if none serves v2, failover would only wait for the unresponsive ones.
-    async fn not_served(&self, error: Error, endpoint: &Endpoint, budget: &Budget) -> Failed {
-        let protocol = self.caller.cluster.protocol.get();
-        if protocol == Protocol::V2 && self.caller.config().protocol == Protocol::Auto {
-            return Failed::NotSent(not_served::no_longer_served(&error));
+    /// The `diagnosis` and the connection for v3 run beside that, so that the round trips of a start do not add up.
+    async fn not_served(&self, diagnosis: impl Future<Output = Error>, endpoint: &Endpoint, budget: &Budget) -> Failed {
+        if self.caller.cluster.protocol.get() != Protocol::Auto {
+            let error = diagnosis.await;
+            let was_detected =
+                self.caller.cluster.protocol.get() == Protocol::V2 && self.caller.config().protocol == Protocol::Auto;
+            let is_gone = was_detected && error.status() == Status::ApiNotServed;
+            return Failed::NotSent(if is_gone { not_served::no_longer_served(&error) } else { error });
         }
-        let others =
-            || self.endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint)).cloned().collect();
-        match protocol == Protocol::Auto
-            && !not_served::is_served_elsewhere(self.sender, others(), budget.deadline).await
-        {
-            true => Failed::Final(error),
-            false => Failed::NotSent(error),
+        self.caller.connect_ahead(endpoint, budget);
+        let others = self.endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint)).cloned().collect();
+        match join(diagnosis, not_served::is_served_elsewhere(self.sender, others, budget.deadline)).await {
+            (error, false) if error.status() == Status::ApiNotServed => Failed::Final(error),
+            (error, _) => Failed::NotSent(error),
         }
     }
 }

@@ -4,9 +4,7 @@
 //! The endpoint may also be a member's peer port. Up to etcd 3.5 that port serves gRPC to clients, so a client would
 //! silently choose v3 there and see a different store than at the client port.
 
-use std::pin::Pin;
 use std::sync::Arc;
-use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use super::json::Value;
@@ -21,6 +19,7 @@ use crate::net::http1::headers::Name;
 use crate::net::message::{HttpResponse, Request, Target};
 use crate::net::progress::Progress;
 use crate::rt::clock;
+use crate::rt::future::first_success;
 
 /// Go's HTTP server sends exactly this for an unknown path; etcd's own responses are JSON.
 pub fn is_not_served(response: &HttpResponse) -> bool {
@@ -98,25 +97,11 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 pub async fn is_served_elsewhere(sender: Sender<'_>, others: Vec<Arc<Endpoint>>, deadline: Option<Instant>) -> bool {
     let left = deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 4);
     let timeout = left.map_or(PROBE_TIMEOUT, |left| left.min(PROBE_TIMEOUT));
-    let probe = |endpoint: Arc<Endpoint>| -> Pin<Box<dyn Future<Output = bool> + Send + '_>> {
-        Box::pin(async move { is_served_by(sender, &endpoint, timeout).await })
-    };
-    let mut pending: Vec<_> = others.into_iter().map(probe).collect();
-    let first = std::future::poll_fn(|context| {
-        let mut is_served = false;
-        pending.retain_mut(|future| match future.as_mut().poll(context) {
-            Poll::Ready(serves) => {
-                is_served |= serves;
-                false
-            }
-            Poll::Pending => true,
-        });
-        if is_served || pending.is_empty() { Poll::Ready(is_served) } else { Poll::Pending }
-    });
-    clock::timeout(timeout, first).await.unwrap_or(false)
+    let probes: Vec<_> = others.iter().map(|endpoint| require_v2(sender, endpoint, timeout)).collect();
+    matches!(clock::timeout(timeout, first_success(probes)).await, Ok(Ok(())))
 }
 
-async fn is_served_by(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) -> bool {
+async fn require_v2(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) -> Result<(), ()> {
     let request = members::list_request();
     let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
     let limit = Some(timeout);
@@ -125,7 +110,7 @@ async fn is_served_by(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration
     let progress = Progress::default();
     let sender = Sender { long_lived_body: false, ..sender };
     let response = sender.send(&request, &target, &budget, &progress).await;
-    response.is_ok_and(|response| !is_not_served(&response) && !is_grpc_only(&response))
+    response.is_ok_and(|response| !is_not_served(&response) && !is_grpc_only(&response)).then_some(()).ok_or(())
 }
 
 const PEER_PATH: &str = "/members";

@@ -1,50 +1,36 @@
 //! Sends the requests of one attempt to one endpoint. At most one of them, the main request, may apply the call's
 //! write.
 
-use std::pin::pin;
-use std::time::Duration;
-
 use bytes::Bytes;
 use http::HeaderValue;
 use prost::Message;
 
-use super::logins::held_refusal;
-use super::refusal::Elections;
+use super::logins::stale_token_refusal;
 use super::refusal_code::RefusalKind;
+use super::send::{LoggedIn, send};
 use super::wire::decode::{Decode, DecodeError};
 use super::wire::{decode, method};
-use super::{Api, login, refusal};
+use super::{Api, probes, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::identity::Stage;
 use crate::cluster::member_check::explain_missing_grpc;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
 use crate::common::secrets::Credentials;
-use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
+use crate::net::cluster_check::Asking;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
+use crate::net::grpc::exchange::Exchange;
 use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
-use crate::net::survey::Asking;
 use crate::rt::clock;
-use crate::rt::future::{First, boxed_cold, first};
-
-/// How often a request is resent with the same token after it raced with a change of users or roles. Such races are
-/// brief.
-const MAX_RACES: u32 = 5;
-
-/// How often a request is resent with a new token.
-pub const MAX_RENEWALS: u32 = 2;
-
-/// A token that an outage has held up for this long may have expired on its way, so its refusal does not count.
-const LATE_REFUSAL: Duration = Duration::from_secs(1);
-/// The limit that includes such tokens.
-const MAX_ALL_RENEWALS: u32 = 8;
+use crate::rt::future::boxed_cold;
 
 /// Why an attempt ends early.
 #[derive(Debug, Clone)]
@@ -60,6 +46,17 @@ pub enum AttemptError {
 }
 
 impl AttemptError {
+    /// For work that has no `Procedure` to explain its refusals.
+    pub fn into_error(self, endpoint: &Endpoint) -> Error {
+        match self {
+            AttemptError::Refused(refused) | AttemptError::MaybeApplied(refused) => {
+                refusal::numbered(refused, endpoint, Status::Api)
+            }
+            AttemptError::Answered(error) => error,
+            AttemptError::Failed(failed) => failed.into_error(),
+        }
+    }
+
     /// Whether the server lacks the method, or a proxy does not let it through.
     pub fn is_method_barred(&self) -> bool {
         match self {
@@ -142,7 +139,7 @@ impl EndpointAttempt<'_> {
         // A login is the main request of an attempt of its own.
         let auxiliary =
             EndpointAttempt { progress: if is_login { self.progress } else { &Progress::default() }, ..*self };
-        let response = auxiliary.send_request(&request, self.api.config().max_body).await.map_err(as_not_sent)?;
+        let response = auxiliary.send_request(request, self.api.config().max_body, None).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
     }
 
@@ -150,7 +147,6 @@ impl EndpointAttempt<'_> {
         Ok(decode(self.endpoint.url(), method, response, effect, self.api.config().max_body)?)
     }
 
-    /// Resends a request that was refused for an outdated login, since it had no effect.
     async fn send_logged_in(
         &self,
         method: &'static str,
@@ -164,77 +160,59 @@ impl EndpointAttempt<'_> {
             let bytes = message.len();
             log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
         }
-        self.choose_cluster(effect.is_write() || matches!(method, method::LEASE_GRANT | method::LEASE_KEEP_ALIVE))
-            .await?;
-        let mut asked_at = self.credentials.map(|_| clock::now());
-        let mut login = self.login(None).await?;
-        let (mut races, mut renewals, mut all_renewals) = (0, 0, 0);
-        loop {
-            let token = login.as_ref().and_then(|login| login.token()).cloned();
-            let is_streaming = method == method::LEASE_KEEP_ALIVE;
-            let traceparent = self.api.caller.traceparent();
-            // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast elections.
-            let has_choice =
-                self.budget.has_next_endpoint || (self.budget.is_unresolved && self.endpoint.address_count() > 1);
-            let needs_leader =
-                self.budget.needs_leader || (effect.is_write() && has_choice && method != method::MEMBER_PROMOTE);
-            let request = GrpcRequest {
-                effect,
-                is_streaming,
-                needs_leader,
-                traceparent,
-                ..GrpcRequest::read(method, message.clone(), token)
-            };
-            let sent = login.as_ref().map(|login| (login, clock::now()));
-            let ended = {
-                let response = pin!(self.send_request(&request, max_response));
-                first(response, pin!(self.until_held(login.as_ref()))).await
-            };
-            let response = match ended {
-                First::Left(response) => response,
-                First::Right(()) => Err(self.give_up_held(&request)),
-            };
-            if !matches!(response, Err(AttemptError::Failed(_))) {
-                sent.iter().for_each(|(login, at)| login.on_response(clock::now().saturating_duration_since(*at)));
-            }
-            match (response, &login) {
-                // Also without a login, for a user whom a certificate names.
-                (Err(AttemptError::Refused(refusal)), _)
-                    if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>
-                {
-                    races += 1;
-                }
-                (Err(AttemptError::Refused(refusal)), Some(outdated))
-                    if renewals < MAX_RENEWALS && all_renewals < MAX_ALL_RENEWALS && outdated.is_outdated(&refusal) =>
-                {
-                    reach(Branch::TokenIsRenewed);
-                    let is_late = asked_at.replace(clock::now()).is_some_and(|at| clock::since(at) >= LATE_REFUSAL);
-                    (renewals, all_renewals) = (renewals + u32::from(!is_late), all_renewals + 1);
-                    login = self.login(Some(outdated)).await?;
-                }
-                (response, _) => return response,
-            }
+        let is_binding = effect.is_write() || matches!(method, method::LEASE_GRANT | method::LEASE_KEEP_ALIVE);
+        let awaits_vote = self.choose_cluster(is_binding).await?;
+        let wanted_at = clock::now();
+        let login = self.login(None).await?;
+        // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast
+        // elections.
+        let has_choice =
+            self.budget.has_next_endpoint || (self.budget.is_unresolved && self.endpoint.address_count() > 1);
+        let request = GrpcRequest {
+            effect,
+            is_streaming: method == method::LEASE_KEEP_ALIVE,
+            needs_leader: self.budget.needs_leader
+                || (effect.is_write() && has_choice && method != method::MEMBER_PROMOTE),
+            traceparent: self.api.caller.traceparent(),
+            ..GrpcRequest::read(method, message, login.as_ref().and_then(|login| login.token()).cloned())
+        };
+        let response =
+            self.send_request(request, max_response, Some(LoggedIn { attempt: self, login, wanted_at })).await?;
+        if awaits_vote {
+            boxed_cold(|| self.confirm_first_read(&response)).await?;
         }
+        Ok(response)
     }
 
-    /// Compares the clusters at the endpoints, if that is due. `is_binding` is whether the request writes or holds a lease.
-    pub async fn choose_cluster(&self, is_binding: bool) -> Result<()> {
-        if self.api.cluster().identity.is_settled() {
-            return Ok(());
+    /// Lets the endpoints vote on the client's cluster, if that is due. A request that writes or holds a lease
+    /// `is_binding`, and waits for the first vote. A read runs beside it. Returns whether its response must wait.
+    pub async fn choose_cluster(&self, is_binding: bool) -> Result<bool> {
+        let (caller, cluster) = (&self.api.caller, &self.api.caller.cluster);
+        if cluster.identity.is_settled() {
+            return Ok(false);
         }
         let choosing = || async move {
-            let (sender, target) = (self.api.caller.sender(), grpc_target(self.endpoint, method::WATCH));
-            if is_binding && sender.must_compare(&target) {
-                let connected = sender.connect_and_compare(&target, self.budget).await;
-                if let Err(error) = connected {
+            let target = grpc_target(self.endpoint, method::WATCH);
+            if is_binding && cluster.needs_first_vote(&target, Stage::Bound) {
+                let read_from = cluster.identity.id().filter(|_| cluster.identity.stage() == Stage::Read);
+                if let Err(error) = caller.connect_and_vote(&target, self.budget).await {
                     return Err(self.failed(Failure::NotSent(error), Effect::Read).await);
+                }
+                if read_from.is_some_and(|former| cluster.identity.id() != Some(former)) {
+                    return Err(AttemptError::Failed(Failed::Final(read_from_stray_member(self.endpoint))));
                 }
                 self.progress.mark_prepared(clock::now());
             }
-            sender.review_cluster(&target, self.budget, Asking::OverGrpc).await;
-            Ok(())
+            cluster.review(&target, self.budget, Asking::OverGrpc).await;
+            Ok(!is_binding && cluster.needs_first_vote(&target, Stage::Read))
         };
         boxed_cold(choosing).await
+    }
+
+    async fn confirm_first_read(&self, response: &[u8]) -> Result<()> {
+        let (target, reported) = (grpc_target(self.endpoint, method::WATCH), probes::cluster_id_in(response));
+        let confirmed = self.api.caller.cluster.confirm_first_read(&target, self.budget, self.progress, reported).await;
+        confirmed.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))
     }
 
     async fn failed(&self, failure: Failure, effect: Effect) -> AttemptError {
@@ -245,43 +223,41 @@ impl EndpointAttempt<'_> {
         )
     }
 
+    /// Returns the refusal of a blocked request that may be sent again.
+    ///
     /// The former cluster may have applied the request, and a restored one may have inherited that. Of the writes that
     /// must not be repeated, only a grant does no harm twice.
     #[cold]
-    fn give_up_held(&self, request: &GrpcRequest) -> AttemptError {
-        let refusal = held_refusal();
+    pub(super) fn give_up_blocked(&self, request: &GrpcRequest) -> std::result::Result<Refusal, Failed> {
+        let refusal = stale_token_refusal();
         if !request.effect.may_resend() && request.method != method::LEASE_GRANT {
             let url = self.endpoint.url();
-            return AttemptError::Failed(Failed::Unknown(
-                Error::new(Status::Timeout, format!("{url}: {}", refusal.message)).at(url),
-            ));
+            return Err(Failed::Unknown(Error::new(Status::Timeout, format!("{url}: {}", refusal.message)).at(url)));
         }
         if request.effect.is_write() {
             self.progress.start_resend();
         }
-        AttemptError::Refused(refusal)
+        Ok(refusal)
     }
 
-    async fn send_request(&self, request: &GrpcRequest, max_response: usize) -> Result<Bytes> {
+    async fn send_request(
+        &self,
+        request: GrpcRequest,
+        max_response: usize,
+        user: Option<LoggedIn<'_>>,
+    ) -> Result<Bytes> {
+        let (method, effect, size) = (request.method, request.effect, request.message.len().saturating_sub(PREFIX_LEN));
         let sender = Sender { max_body: max_response, ..self.api.caller.sender() };
-        let (target, mut elections) = (grpc_target(self.endpoint, request.method), Elections::default());
-        let response = loop {
-            match sender.send_grpc(request, &target, self.budget, self.progress).await {
-                Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
-                response => break response,
-            }
-        };
-        match response {
+        let target = grpc_target(self.endpoint, method);
+        let exchange = Exchange::new(sender, request, &target, self.budget, self.progress);
+        match send(self.api.cluster(), self.endpoint, exchange, user).await? {
             Ok(Ok(response)) => Ok(response),
             // A follower also says this after it has passed the promotion to a leader that then died.
-            Ok(Err(refusal)) if request.method == method::MEMBER_PROMOTE && refusal.message.contains("no leader") => {
+            Ok(Err(refusal)) if method == method::MEMBER_PROMOTE && refusal.message.contains("no leader") => {
                 Err(AttemptError::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))))
             }
-            Ok(Err(refusal)) => {
-                let request_size = request.message.len().saturating_sub(PREFIX_LEN);
-                Err(self.refusal_error(refusal::compare_size(refusal, request_size), request.effect))
-            }
-            Err(failure) => Err(self.failed(failure, request.effect).await),
+            Ok(Err(refusal)) => Err(self.refusal_error(refusal::compare_size(refusal, size), effect)),
+            Err(failure) => Err(self.failed(failure, effect).await),
         }
     }
 
@@ -296,6 +272,13 @@ impl EndpointAttempt<'_> {
             RefusalKind::Unknown => AttemptError::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
         }
     }
+}
+
+/// A first write may be derived from what the client has read before.
+fn read_from_stray_member(endpoint: &Endpoint) -> Error {
+    let text = "the client has so far read from another cluster than that of most endpoints, probably from a member that has \
+                lost its data; nothing was written, so read again and repeat the call";
+    Error::new(Status::InvalidResponse, text).at(endpoint.url())
 }
 
 /// The target of a gRPC method at an endpoint.

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use super::refusal_code::RefusalCode;
 use super::wire::messages::{StatusRequest, StatusResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
@@ -113,7 +114,7 @@ impl EndpointAttempt<'_> {
     pub async fn ask_for_release(&self) -> Result<Option<Release>> {
         let release = match self.send_auxiliary::<StatusResponse>(method::STATUS, &StatusRequest {}).await {
             Ok(status) => Release::parse(&status.version),
-            Err(AttemptError::Refused(refusal)) if refusal.message.contains("permission denied") => None,
+            Err(AttemptError::Refused(refusal)) if RefusalCode::PermissionDenied.is(&refusal) => None,
             Err(attempt_error) if attempt_error.is_method_barred() => None,
             Err(attempt_error) => return Err(attempt_error),
         };

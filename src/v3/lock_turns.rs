@@ -10,7 +10,7 @@ use tokio::sync::{RwLock, Semaphore};
 
 use super::lock_queue::{EntryKey, LockQueue};
 use crate::common::mutex::Mutex;
-use crate::rt::hold::Hold;
+use crate::rt::ownership::Ownership;
 
 /// etcd reads a whole queue for each request on it, so more at once would only delay other calls.
 const MAX_REQUESTS: usize = 32;
@@ -104,14 +104,14 @@ pub struct LockKey {
 #[derive(Default)]
 struct State {
     /// Of the acquisition that had the turn last.
-    user: Option<Hold>,
+    user: Option<Ownership>,
     /// Of the task that removes the entries which requests without an answer may still create.
-    late_watch: Option<Hold>,
+    late_watch: Option<Ownership>,
 }
 
 impl LockKey {
-    pub fn set_user(&self, hold: &Hold) {
-        self.state.lock().user = Some(hold.clone());
+    pub fn set_user(&self, ownership: &Ownership) {
+        self.state.lock().user = Some(ownership.clone());
     }
 
     /// Whether an acquisition holds the lock or waits for it, and is not just leaving.
@@ -119,16 +119,16 @@ impl LockKey {
         is_active(self.state.lock().user.as_ref())
     }
 
-    /// Returns the hold for a new task that removes late entries, unless one is running.
-    pub fn claim_late_watch(&self, session: &Hold) -> Option<Hold> {
+    /// Returns the ownership for a new task that removes late entries, unless one is running.
+    pub fn claim_late_watch(&self, session: &Ownership) -> Option<Ownership> {
         let mut state = self.state.lock();
 
         (!is_active(state.late_watch.as_ref())).then(|| state.late_watch.insert(session.child()).clone())
     }
 }
 
-fn is_active(hold: Option<&Hold>) -> bool {
-    hold.is_some_and(|hold| hold.ended().is_none())
+fn is_active(ownership: Option<&Ownership>) -> bool {
+    ownership.is_some_and(|ownership| ownership.ended().is_none())
 }
 
 impl Drop for LockKey {

@@ -7,10 +7,11 @@ use std::time::{Duration, Instant};
 
 use http::HeaderValue;
 
+use super::refusal_code::RefusalCode;
 use crate::common::silence::Silence;
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::MIN_RETRY_TIME;
-use crate::net::grpc::status::{Code, Refusal};
+use crate::net::grpc::status::Refusal;
 
 /// The result of a login.
 #[derive(Debug, Default)]
@@ -27,7 +28,7 @@ pub struct Login {
     pub has_had_quick_response: AtomicBool,
     /// The client's cluster at that time. The trust does not pass to another.
     pub cluster: Option<ClusterId>,
-    /// Whoever gets a response to a request with the token ends it.
+    /// How long requests with this token have gone without a response.
     pub silence: Silence,
     /// Whether a probe has found the token invalid.
     pub is_expired: AtomicBool,
@@ -54,11 +55,6 @@ impl Login {
             && !self.has_had_quick_response.load(Ordering::Relaxed)
     }
 
-    /// etcd logs warnings for each use of an expired token, and a refusal for want of one serves a probe as well.
-    pub fn token_for_probes(&self) -> Option<HeaderValue> {
-        self.token.clone().filter(|_| !self.is_expired())
-    }
-
     pub fn is_expired(&self) -> bool {
         self.is_expired.load(Ordering::Relaxed)
     }
@@ -69,27 +65,20 @@ impl Login {
 
     /// Whether a new login may resolve the refusal. If so, the refused request had no effect.
     pub fn is_outdated(&self, refusal: &Refusal) -> bool {
-        let contains = |part: &str| refusal.message.contains(part);
-        match refusal.code {
+        match RefusalCode::of(refusal) {
             _ if self.is_given => false,
-            Code::UNAUTHENTICATED => true,
-            _ if contains("invalid auth token") || is_auth_revision_old(refusal) => true,
+            Some(RefusalCode::InvalidAuthToken | RefusalCode::AuthOldRevision) => true,
             // Auth was enabled after the login. With a client certificate, the request may have run as another user.
-            Code::PERMISSION_DENIED => self.token.is_none(),
-            _ => self.token.is_none() && (contains("user name is empty") || contains("auth: permission denied")),
+            Some(RefusalCode::PermissionDenied | RefusalCode::UserEmpty) => self.token.is_none(),
+            _ => false,
         }
     }
-}
-
-/// Whether users or roles changed while the request was in flight, or after its token was signed.
-pub fn is_auth_revision_old(refusal: &Refusal) -> bool {
-    let contains = |part: &str| refusal.message.contains(part);
-    contains("revision of auth store is old") || contains("revision in header is old")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::net::grpc::status::Code;
 
     fn refusal(code: Code, message: &str) -> Refusal {
         Refusal::new(code, &format!("etcdserver: {message}"))

@@ -10,6 +10,7 @@ use http::HeaderValue;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::login::Login;
+use super::refusal_code::RefusalCode;
 use super::wire::messages::{AuthenticateRequest, AuthenticateResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
@@ -137,10 +138,10 @@ impl Exchange {
             sending.as_mut().poll(context)
         });
         let response: AuthenticateResponse = match answered.await {
-            Err(AttemptError::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
+            Err(AttemptError::Refused(refusal)) if RefusalCode::AuthNotEnabled.is(&refusal) => {
                 return Ok(Login::default());
             }
-            Err(AttemptError::Refused(refusal)) if refusal.message.contains("authentication failed") => {
+            Err(AttemptError::Refused(refusal)) if RefusalCode::AuthFailed.is(&refusal) => {
                 let refusal = self.name_user(refusal, attempt);
                 // The password may have been changed while the refusal was on its way, or while this process stood still.
                 if !self.is_overdue() && clock::since(sent_at) < self.limit {

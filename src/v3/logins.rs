@@ -1,6 +1,6 @@
 //! Gives a request or a stream the latest login of its user, and decides when another is needed.
 //!
-//! etcd holds back a request until it has applied the log entry that its token names. A cluster that was restored or
+//! etcd blocks a request until it has applied the log entry that its token names. A cluster that was restored or
 //! rebuilt may never get that far, and so never rejects the token of a former cluster. An outage looks the same, so
 //! requests keep waiting while the client logs in again. A new token that names an earlier entry proves that the log
 //! has gone back.
@@ -105,8 +105,8 @@ impl EndpointAttempt<'_> {
         }
     }
 
-    /// Completes if etcd holds back the request that is now sent with `login`. The client then has a new login.
-    pub async fn until_held(&self, login: Option<&Arc<Login>>) {
+    /// Completes if etcd blocks the request that is now sent with `login`. The client then has a new login.
+    pub async fn until_token_proves_stale(&self, login: Option<&Arc<Login>>) {
         let Some(login) = login.filter(|login| login.log_index.is_some() && !login.is_given) else {
             return std::future::pending().await;
         };
@@ -114,7 +114,7 @@ impl EndpointAttempt<'_> {
         // The silence adds up across requests, each of which may have a shorter deadline.
         self.replace_if_silent(login, sent_at);
         clock::sleep_until(sent_at + MAX_SILENCE).await;
-        if !Box::pin(self.proves_held(login, sent_at)).await {
+        if !Box::pin(self.proves_token_stale(login, sent_at)).await {
             std::future::pending::<()>().await;
         }
         reach(Branch::TokenIsOfFormerCluster);
@@ -137,7 +137,7 @@ impl EndpointAttempt<'_> {
         Err(AttemptError::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url))))
     }
 
-    async fn proves_held(&self, login: &Arc<Login>, sent_at: Instant) -> bool {
+    async fn proves_token_stale(&self, login: &Arc<Login>, sent_at: Instant) -> bool {
         let (logins, Some(credentials)) = (&self.api.state.logins, self.credentials) else { return false };
         loop {
             let changed = logins.changed.notified();
@@ -155,12 +155,19 @@ impl EndpointAttempt<'_> {
     fn replace_if_silent(&self, login: &Arc<Login>, sent_at: Instant) {
         let now = clock::now();
         if !login.is_trusted(now, self.api.cluster().identity.id())
-            && let Some(credentials) = self.credentials
             // Otherwise the attempts at a frozen member could take every turn.
             && !self.api.state.logins.is_running_at(self.endpoint, now)
             && login.silence.has_reached(MAX_SILENCE, sent_at, now)
+        {
+            self.start_login(Some(login));
+        }
+    }
+
+    /// Starts a login that nobody waits for, unless one is running or `outdated` has been replaced.
+    pub fn start_login(&self, outdated: Option<&Arc<Login>>) {
+        if let Some(credentials) = self.credentials
             && let Next::Start(exchange) =
-                self.api.state.logins.next(credentials, &self.endpoint.server(), Some(login), true)
+                self.api.state.logins.next(credentials, &self.endpoint.server(), outdated, true)
         {
             exchange.start(self);
         }
@@ -287,7 +294,7 @@ fn is_same(login: &Arc<Login>, other: Option<&Arc<Login>>) -> bool {
 }
 
 /// What etcd would answer if it got as far as the token.
-pub fn held_refusal() -> Refusal {
+pub fn stale_token_refusal() -> Refusal {
     let text = "no answer with the token of a former cluster; the cluster was restored or rebuilt, and the client has \
                 logged in again";
     Refusal::new(Code::UNAUTHENTICATED, text)

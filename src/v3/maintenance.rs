@@ -2,12 +2,13 @@
 //! downgrades and leadership. Only the leader accepts a transfer of the leadership, so that call goes on until it meets
 //! the leader.
 
-use bytes::Bytes;
+use prost::Message;
 
-use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt};
 use super::probes::ServesV3;
 use super::procedure::{Procedure, ProcedureFuture};
 use super::refusal_code::RefusalCode;
+use super::request::Request;
 use super::wire::decode::Decode;
 use super::wire::messages::alarm_request::AlarmAction;
 use super::wire::messages::downgrade_request::DowngradeAction;
@@ -28,7 +29,6 @@ use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::maintenance::{Alarm, Downgrade, KvHash, MemberStatus};
 use crate::types::value::Value;
-use crate::v3::wire::describe;
 
 /// The server that a maintenance call is for.
 pub struct Recipient {
@@ -52,7 +52,7 @@ impl Recipient {
                 destination.with_credentials = true;
             } else if RefusalCode::NotSupportedForLearner.is_in(&error) && std::mem::take(&mut may_need_token) {
                 // A learner refuses logins, but accepts the token of a login at another member.
-                self.api.run(&ServesV3).await?;
+                self.api.run(&ServesV3 { prepares: Effect::Read }).await?;
             } else {
                 return Err(error);
             }
@@ -70,44 +70,19 @@ impl Recipient {
         Err(refusal.with_message(format!("{}; {why}", refusal.message())))
     }
 
-    pub(super) async fn send<A: Decode>(&self, method: &'static str, message: Bytes, effect: Effect) -> Result<A> {
-        let Answered { response, endpoint, .. } = self.run(&Request { method, message, effect }).await?;
-        decode(&endpoint, method, response.try_into()?, effect, self.api.config().max_body)
-    }
-}
-
-struct Request {
-    method: &'static str,
-    message: Bytes,
-    effect: Effect,
-}
-
-impl Procedure for Request {
-    fn describe(&self) -> String {
-        describe::request(self.method, &self.message)
-    }
-
-    fn effect(&self) -> Effect {
-        self.effect
-    }
-
-    fn needs_quorum(&self) -> bool {
-        [method::ALARM, method::DOWNGRADE].contains(&self.method)
-    }
-
-    fn is_lengthy(&self) -> bool {
-        self.method == method::DEFRAGMENT
-    }
-
-    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
-        Box::pin(async move {
-            attempt.send_encoded(self.method, self.message.clone(), self.effect).await.map(Value::Message)
-        })
+    pub(super) async fn send<A: Decode>(
+        &self,
+        method: &'static str,
+        request: &impl Message,
+        effect: Effect,
+    ) -> Result<A> {
+        let request = Request::new(method, request, effect)?;
+        Ok(request.decode(&self.api, self.run(&request).await?)?.response)
     }
 }
 
 pub async fn status(member: Recipient) -> Result<MemberStatus> {
-    let status: StatusResponse = member.send(method::STATUS, encode(&StatusRequest {})?, Effect::Read).await?;
+    let status: StatusResponse = member.send(method::STATUS, &StatusRequest {}, Effect::Read).await?;
     let header = status.header.unwrap_or_default();
     let downgrade = status.downgrade_info.unwrap_or_default();
     Ok(MemberStatus {
@@ -131,8 +106,7 @@ pub async fn status(member: Recipient) -> Result<MemberStatus> {
 }
 
 pub async fn hash_kv(member: Recipient, revision: i64) -> Result<KvHash> {
-    let hashed: HashKvResponse =
-        member.send(method::HASH_KV, encode(&HashKvRequest { revision })?, Effect::Read).await?;
+    let hashed: HashKvResponse = member.send(method::HASH_KV, &HashKvRequest { revision }, Effect::Read).await?;
     // Before 3.6, etcd does not say which revision it has hashed.
     let revision = match (hashed.hash_revision, revision) {
         (0, 0) => hashed.header.unwrap_or_default().revision,
@@ -143,11 +117,11 @@ pub async fn hash_kv(member: Recipient, revision: i64) -> Result<KvHash> {
 
 /// Never sent twice, because each run blocks the member.
 pub async fn defragment(member: Recipient) -> Result<()> {
-    member.send(method::DEFRAGMENT, encode(&DefragmentRequest {})?, Effect::OneShotWrite).await
+    member.send(method::DEFRAGMENT, &DefragmentRequest {}, Effect::OneShotWrite).await
 }
 
 pub async fn list_alarms(cluster: &Recipient) -> Result<Vec<Alarm>> {
-    let response: AlarmResponse = cluster.send(method::ALARM, encode(&AlarmRequest::default())?, Effect::Read).await?;
+    let response: AlarmResponse = cluster.send(method::ALARM, &AlarmRequest::default(), Effect::Read).await?;
     let alarms = response.alarms.iter().map(|raised| Alarm { member_id: raised.member_id, kind: raised.alarm });
     memory::collect(alarms, "a list of alarms")
 }
@@ -162,8 +136,8 @@ pub async fn disarm(cluster: &Recipient, member_id: Option<u64>, kind: Option<i3
         .retain(|alarm| member_id.is_none_or(|id| id == alarm.member_id) && kind.is_none_or(|kind| kind == alarm.kind));
     let mut outcome = Outcome::NotApplied;
     for Alarm { member_id, kind } in alarms {
-        let request = encode(&AlarmRequest { action: AlarmAction::Deactivate.into(), member_id, alarm: kind })?;
-        let disarmed = cluster.send::<AlarmResponse>(method::ALARM, request, Effect::OneShotWrite).await;
+        let request = AlarmRequest { action: AlarmAction::Deactivate.into(), member_id, alarm: kind };
+        let disarmed = cluster.send::<AlarmResponse>(method::ALARM, &request, Effect::OneShotWrite).await;
         disarmed.map_err(|error| error.with_outcome(outcome))?;
         outcome = Outcome::MaybeApplied;
     }
@@ -177,8 +151,8 @@ pub async fn downgrade(cluster: &Recipient, step: Downgrade) -> Result<String> {
         Downgrade::Enable(version) => (DowngradeAction::Enable, version, Effect::OneShotWrite),
         Downgrade::Cancel => (DowngradeAction::Cancel, String::new(), Effect::OneShotWrite),
     };
-    let request = encode(&DowngradeRequest { action: action.into(), version })?;
-    Ok(cluster.send::<DowngradeResponse>(method::DOWNGRADE, request, effect).await?.version)
+    let request = DowngradeRequest { action: action.into(), version };
+    Ok(cluster.send::<DowngradeResponse>(method::DOWNGRADE, &request, effect).await?.version)
 }
 
 pub struct MoveLeader {

@@ -4,16 +4,17 @@
 //! Main types: `Api` (the entry point of every call), `Procedure` (the steps of a call at one endpoint) and
 //! `EndpointAttempt` (sends a procedure's requests).
 //!
-//! Start reading at `api.rs`, then `procedure.rs` and `endpoint_attempt.rs`. `logins.rs` explains how all of them share
-//! one token. `refusal.rs` and `refusal_code.rs` decide whether a refused request may have been applied. `stream.rs`
-//! opens the streams of watches, leases and snapshots. `watch/mod.rs` explains how watches survive a reconnect.
-//! `features.rs` refuses a request that its server is too old for. `receipts/` makes writes safe to repeat, and
-//! `cluster/retry.rs` repeats them. `batch/` lets concurrent calls share a request.
+//! Start reading at `api.rs`, then `procedure.rs` and `endpoint_attempt.rs`. `send.rs` sends each request, and
+//! `resends.rs` decides whether it goes to the same server again. `logins.rs` explains how all requests share one
+//! token. `refusal.rs` and `refusal_code.rs` decide whether a refused request may have been applied. `stream.rs` opens
+//! the streams of watches, leases and snapshots. `watch/mod.rs` explains how watches survive a reconnect. `features.rs`
+//! refuses a request that its server is too old for. `receipts/` makes writes safe to repeat, and `cluster/retry.rs`
+//! repeats them. `batch/` lets concurrent calls share a request.
 //!
-//! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service;
-//! `maintenance.rs` has examples. Add its path to `wire/method.rs`, its messages to `wire/etcd.proto` (`make generate`
-//! regenerates `wire/messages.rs`) and its response to `wire/decode.rs`. CONTRIBUTING.md has the steps above this
-//! folder.
+//! A new native operation goes here, not in compat. Write it in a file named after its etcd service, as a `Request` or,
+//! if it takes several, as a `Procedure`. `maintenance.rs` has both. Add its path to `wire/method.rs`, its messages to
+//! `wire/etcd.proto` (`make generate` regenerates `wire/messages.rs`) and its response to `wire/decode.rs`.
+//! CONTRIBUTING.md has the steps above this folder.
 #![forbid(unsafe_code)]
 
 mod api;
@@ -30,14 +31,16 @@ mod login;
 mod login_exchange;
 mod logins;
 pub mod maintenance;
-pub mod premise;
 pub mod probes;
 pub mod procedure;
+pub mod read_set;
 pub mod receipts;
 pub mod refusal;
 pub mod refusal_code;
-
+pub mod request;
+mod resends;
 pub mod scan;
+mod send;
 mod server_limits;
 pub mod snapshot;
 pub mod stream;

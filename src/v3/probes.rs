@@ -13,27 +13,31 @@ use prost::encoding::decode_varint;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode, grpc_target};
 use super::login::Login;
 use super::procedure::{Procedure, ProcedureFuture};
-use super::refusal::Elections;
 use super::refusal_code::RefusalKind;
-use super::watch::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, probe};
+use super::send::send_as_given;
+use super::watch::requests::{MIN_RESPONSE_LIMIT, anonymous_probe};
 use super::wire::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
 use super::wire::method;
 use super::{Api, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::member_check::Question;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
+use crate::net::cluster_check::OwnCluster;
 use crate::net::cluster_id::{ClusterId, Reported};
 use crate::net::deadline::Budget;
 use crate::net::grpc::call::{Call, Next};
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::exchange::Exchange;
 use crate::net::grpc::message::{MessageBuffer, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::message::Failure;
 use crate::net::progress::Progress;
 use crate::rt::clock;
+use crate::rt::future::join;
 use crate::types::maintenance::ServerVersion;
 use crate::types::value::Value;
 
@@ -84,7 +88,10 @@ impl Procedure for Health {
     }
 }
 
-pub struct ServesV3;
+pub struct ServesV3 {
+    /// The effect of the call that follows. A write will need the server's release.
+    pub prepares: Effect,
+}
 
 impl Procedure for ServesV3 {
     fn has_v2_codes(&self) -> bool {
@@ -94,7 +101,14 @@ impl Procedure for ServesV3 {
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let request = probe_read(true);
-            let mut result = attempt.send_auxiliary::<RangeResponse>(method::RANGE, &request).await;
+            let asking_for_release = async {
+                if self.prepares.is_write() {
+                    // The write asks again if this fails.
+                    drop(attempt.ask_for_release().await);
+                }
+            };
+            let (mut result, ()) =
+                join(attempt.send_auxiliary::<RangeResponse>(method::RANGE, &request), asking_for_release).await;
             // kine lacks serializable reads. etcd gets one first, because it needs no quorum.
             if let Err(AttemptError::Failed(Failed::NotSent(error))) = &result
                 && Code(error.grpc_code()) == Code::UNIMPLEMENTED
@@ -119,44 +133,40 @@ pub fn probe_read(serializable: bool) -> RangeRequest {
     RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() }
 }
 
-/// Returns the member's revision after a quorum read, or 0 if it reports none.
-pub async fn read_with_quorum(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<u64> {
-    match read(api, endpoint, &probe_read(false), last_login(api, endpoint), timeout).await? {
-        Ok(response) => {
-            let header = response.header.unwrap_or_default();
-            Ok(u64::try_from(header.revision).unwrap_or(0))
-        }
-        Err(refusal) if proves_quorum(&refusal) => Ok(0),
+/// Fails unless the answer is yes. Returns the member's revision, or 0 if it reports none.
+pub async fn ask(api: &Api, endpoint: &Endpoint, question: Question, timeout: Duration) -> Result<u64> {
+    let (request, login) = match question {
+        // etcd refuses a read without a key before it looks at the store or the user.
+        Question::Running => (RangeRequest { serializable: true, ..RangeRequest::default() }, None),
+        Question::Alive => (probe_read(true), login_for_probes(api, endpoint)),
+        Question::Well if !has_certificate(api, endpoint) => (probe_read(false), None),
+        Question::Quorum | Question::Well => (probe_read(false), login_for_probes(api, endpoint)),
+        Question::Login => return in_time(endpoint, timeout, require_login(api, endpoint, timeout)).await.map(|()| 0),
+    };
+    match in_time(endpoint, timeout, read(api, endpoint, &request, login, timeout)).await? {
+        Ok(response) => Ok(u64::try_from(response.header.unwrap_or_default().revision).unwrap_or(0)),
+        Err(refusal) if request.serializable || proves_quorum(&refusal) => Ok(0),
         Err(refusal) => Err(refusal::failure(refusal, endpoint)),
     }
 }
 
-/// Checks that the member responds to a read that needs no other member.
-pub async fn is_alive(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
-    read(api, endpoint, &probe_read(true), last_login(api, endpoint), timeout).await.map(|_| ())
+async fn in_time<T>(endpoint: &Endpoint, timeout: Duration, asking: impl Future<Output = Result<T>>) -> Result<T> {
+    clock::timeout(timeout, asking).await.unwrap_or_else(|_| {
+        let text = format!("{} did not answer within {} ms", endpoint.url(), timeout.as_millis());
+        Err(Error::new(Status::Timeout, text).at(endpoint.url()))
+    })
 }
 
-/// Checks that the member runs, whatever its store does: etcd refuses a read without a key before it looks there.
-pub async fn is_running(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
-    let request = RangeRequest { serializable: true, ..RangeRequest::default() };
-    read(api, endpoint, &request, last_login(api, endpoint), timeout).await.map(drop)
-}
-
-/// Whether the member has a quorum. The read has no token.
-pub async fn is_well(api: &Api, endpoint: &Endpoint, timeout: Duration) -> bool {
-    let result = read(api, endpoint, &probe_read(false), None, timeout).await;
-    result.is_ok_and(|response| response.err().is_none_or(|refusal| proves_quorum(&refusal)))
-}
-
-/// Whether the member knows the client's token, or gives it a new one. The user need not be allowed to read the probe's key.
-pub async fn accepts_login(api: &Api, endpoint: &Endpoint, timeout: Duration) -> bool {
+/// Fails unless the member knows the client's token, or gives it a new one. The user need not be allowed to read the
+/// probe's key.
+async fn require_login(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
     let credentials = api.cluster().credentials_at(endpoint);
     let (budget, progress) = (&Budget::for_one_member(timeout), &Progress::default());
     let attempt = EndpointAttempt { api, endpoint, credentials: credentials.as_ref(), budget, progress };
-    match clock::timeout(timeout, attempt.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(false))).await {
-        Ok(Ok(_)) => true,
-        Ok(Err(AttemptError::Refused(refusal))) => refusal.code == Code::PERMISSION_DENIED,
-        _ => false,
+    match attempt.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(false)).await {
+        Ok(_) => Ok(()),
+        Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => Ok(()),
+        Err(attempt_error) => Err(attempt_error.into_error(endpoint)),
     }
 }
 
@@ -165,8 +175,29 @@ pub fn quorum_request() -> Result<GrpcRequest> {
     Ok(GrpcRequest::read(method::RANGE, encode(&probe_read(false))?, None))
 }
 
-pub fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
-    api.state.logins.last(&api.cluster().credentials_at(endpoint)?)
+/// The client's latest login, unless a probe has found it expired. etcd logs warnings for each use of such a token, and
+/// a refusal for want of one serves a probe as well.
+///
+/// But etcd takes a request without a token for one of the user whom its certificate names, and logs an error if there
+/// is none. So a client with a certificate logs in again, without waiting for that.
+pub fn login_for_probes(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
+    // A server that only a call has named gets no credentials unless it asks for them.
+    let credentials =
+        api.cluster().credentials_at(endpoint).filter(|_| api.caller.cluster.has_endpoint(endpoint.origin()))?;
+    let login = api.state.logins.last(&credentials);
+    if !has_certificate(api, endpoint) {
+        return login.filter(|login| !login.is_expired());
+    }
+    if login.as_ref().is_none_or(|login| login.is_expired()) {
+        let (budget, progress) = (&Budget::default(), &Progress::default());
+        EndpointAttempt { api, endpoint, credentials: Some(&credentials), budget, progress }
+            .start_login(login.as_ref());
+    }
+    login
+}
+
+fn has_certificate(api: &Api, endpoint: &Endpoint) -> bool {
+    api.cluster().connector.offers_certificate(endpoint.origin())
 }
 
 async fn read(
@@ -176,24 +207,11 @@ async fn read(
     login: Option<Arc<Login>>,
     timeout: Duration,
 ) -> Result<Result<RangeResponse, Refusal>> {
-    let request = GrpcRequest::read(method::RANGE, encode(read)?, login.as_deref().and_then(Login::token_for_probes));
+    let request = GrpcRequest::read(method::RANGE, encode(read)?, login.as_deref().and_then(Login::token).cloned());
     let budget = Budget::for_one_member(timeout);
     let sender = api.caller.sender();
     let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
-    let sending = async {
-        let mut elections = Elections::default();
-        loop {
-            match sender.send_grpc(&request, &target, &budget, &progress).await {
-                Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
-                result => return result,
-            }
-        }
-    };
-    let result = clock::timeout(timeout, sending).await.map_err(|_| {
-        let text = format!("{url} did not answer within {} ms", timeout.as_millis());
-        Error::new(Status::Timeout, text).at(url)
-    })?;
-    match result {
+    match send_as_given(api.cluster(), endpoint, Exchange::new(sender, request, &target, &budget, &progress)).await {
         Ok(Ok(response)) => Ok(Ok(decode(url, method::RANGE, response, Effect::Read, api.config().max_body)?)),
         Ok(Err(refusal)) => {
             login.iter().for_each(|login| login.on_refused_probe(&refusal));
@@ -205,7 +223,7 @@ async fn read(
 
 /// Asks by a watch, which needs neither a login nor a quorum.
 pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Reported, ConnectionError> {
-    let message = encode(&probe(FIRST_ID, ABSENT_KEY.into()))?;
+    let message = encode(&anonymous_probe(ABSENT_KEY.into()))?;
     let request = GrpcRequest { is_streaming: true, ..GrpcRequest::read(method::WATCH, message, None) };
     let mut call = Call::start(channel, request, MIN_RESPONSE_LIMIT);
     // The call is dropped after the first message, which ends it.

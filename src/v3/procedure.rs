@@ -5,10 +5,12 @@ use std::time::Duration;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::refusal_code::RefusalCode;
-use super::{Api, probes, refusal};
+use super::{Api, refusal};
 use crate::cluster::attempt::{Attempt, Failed};
-use crate::cluster::endpoint::{Endpoint, Proof, Symptom};
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::health::{Evidence, Proof, Symptom};
 use crate::cluster::member_check;
+use crate::cluster::member_check::Question;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
@@ -53,6 +55,11 @@ pub trait Procedure: Send + Sync {
 
     /// See `Attempt::may_take_long`.
     fn may_take_long(&self) -> bool {
+        false
+    }
+
+    /// See `Attempt::has_fallback`.
+    fn has_fallback(&self) -> bool {
         false
     }
 
@@ -142,13 +149,19 @@ impl Attempt for GrpcAttempt<'_> {
         self.procedure.may_take_long()
     }
 
+    fn has_fallback(&self, _: &Error) -> bool {
+        self.procedure.has_fallback()
+    }
+
     async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> std::result::Result<(), Error> {
+        let ask = |question, timeout| member_check::check(&self.api.caller, endpoint, question, timeout);
         // A member whose disk is slow will still answer this call. Later calls are better off elsewhere.
         let is_running = async {
-            probes::is_running(&self.api.with_caller(self.api.caller.unbounded()), endpoint, timeout / 2).await?;
-            endpoint.health().record_failure(Symptom::Silent);
-            Ok(())
+            let running = ask(Question::Running, timeout / 2).await?;
+            let error = Error::new(Status::Timeout, "it runs, but its store does not answer").at(endpoint.url());
+            self.api.cluster().report(endpoint, Evidence::Failure(Symptom::Silent, &error));
+            Ok(running)
         };
-        hedge(member_check::is_alive(&self.api.caller, endpoint, timeout), timeout / 2, is_running).await
+        hedge(ask(Question::Alive, timeout), timeout / 2, is_running).await.map(drop)
     }
 }

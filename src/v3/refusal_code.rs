@@ -22,6 +22,13 @@ pub enum RefusalKind {
     Unknown,
 }
 
+impl RefusalKind {
+    /// Whether it is about the request, and not about the server.
+    pub fn is_final(self) -> bool {
+        matches!(self, RefusalKind::Refused | RefusalKind::MaybeApplied)
+    }
+}
+
 #[derive(Debug, Clone, Copy)]
 pub struct KnownRefusal {
     /// The message may continue after this text.
@@ -219,6 +226,11 @@ impl RefusalCode {
     /// Whether the error is this refusal.
     pub fn is_in(self, error: &Error) -> bool {
         error.server().is_some_and(|server| server.code == self.number())
+    }
+
+    /// Like `is_in`, for a refusal that has not become an error yet.
+    pub fn is(self, refusal: &Refusal) -> bool {
+        RefusalCode::of(refusal) == Some(self)
     }
 
     /// The text decides, because the gRPC code of a refusal differs between versions and behind a proxy.

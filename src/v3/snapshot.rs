@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use tokio::sync::mpsc;
 
 use super::endpoint_attempt;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
@@ -16,7 +17,6 @@ use crate::net::deadline::MAX_WAIT;
 use crate::net::grpc::call::Next;
 use crate::net::grpc::error::ConnectionError;
 use crate::rt::clock;
-use crate::rt::event_queue::EventQueue;
 use crate::types::value::Value;
 
 /// etcd sends 32 KiB at a time, so a client's limit on responses is raised to at least this.
@@ -30,7 +30,7 @@ pub enum Received {
 }
 
 /// Must run at a single endpoint, because another member cannot continue the stream.
-pub struct Snapshot<'a>(pub &'a EventQueue<Received>);
+pub struct Snapshot<'a>(pub &'a mpsc::Sender<Received>);
 
 impl Procedure for Snapshot<'_> {
     fn describe(&self) -> String {
@@ -86,11 +86,11 @@ impl Snapshot<'_> {
                 Next::Message(message) => message,
                 Next::End(status) => return status.map_err(|refusal| attempt.refusal_error(refusal, Effect::Read)),
             };
-            let weight = message.len();
             let chunk: SnapshotResponse =
                 decode(attempt.endpoint.url(), method::SNAPSHOT, message, Effect::Read, limit)?;
             *has_begun = true;
-            self.0.add(Received::Chunk { bytes: chunk.blob, remaining: chunk.remaining_bytes }, weight).await;
+            // The receiver reads until this task has ended.
+            drop(self.0.send(Received::Chunk { bytes: chunk.blob, remaining: chunk.remaining_bytes }).await);
         }
     }
 }

@@ -13,32 +13,37 @@ use prost::Message;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target};
 use super::login::Login;
-use super::logins::held_refusal;
+use super::logins::stale_token_refusal;
 use super::refusal::Elections;
+use super::resends::MAX_PROXY_REPEATS;
+use super::send::send_as_given;
 use super::{Api, probes};
 use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::presence::Presence;
+use crate::cluster::health::Evidence;
+use crate::cluster::identity::Stage;
+use crate::cluster::member_check::Question;
+use crate::cluster::move_signal::MoveSignal;
 use crate::common::backoff::pauses;
 use crate::common::error::Error;
 use crate::common::log::Level;
 use crate::common::mutex::Mutex;
 use crate::common::secrets::Credentials;
 use crate::common::simulation::{Branch, reach};
-use crate::net::cluster_check::OwnCluster;
+use crate::common::status::Status;
+use crate::net::cluster_check::{Asking, OwnCluster};
 use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::net::dns::addresses::Route;
 use crate::net::exchange::Sender;
 use crate::net::grpc::call::{Call, CallResult, Next};
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
-use crate::net::grpc::exchange::{MAX_PROXY_REPEATS, is_unavailable_at_proxy};
+use crate::net::grpc::exchange::Exchange;
 use crate::net::grpc::message::{MessageBuffer, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
-use crate::net::survey::Asking;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 
@@ -54,7 +59,7 @@ pub struct Purpose {
     pub phase: &'static str,
 }
 
-type Held = Pin<Box<dyn Future<Output = ()> + Send + Sync>>;
+type Blocked = Pin<Box<dyn Future<Output = ()> + Send + Sync>>;
 
 pub struct Stream {
     caller: Caller,
@@ -63,13 +68,13 @@ pub struct Stream {
     purpose: Purpose,
     channel: Arc<Channel>,
     endpoint: Endpoint,
-    presence: Presence,
+    move_signal: MoveSignal,
     credentials: Option<Credentials>,
     pub target: Target,
     /// The login, which is fixed for the life of the stream.
     pub login: Option<Arc<Login>>,
-    /// Until the first response: completes if etcd holds the stream back because of its token.
-    held: Option<Held>,
+    /// Until the first response: completes if etcd blocks the stream because of its token.
+    blocked: Option<Blocked>,
     /// Starts with the first request.
     call: Option<Call>,
     /// What has arrived of the next responses.
@@ -97,13 +102,13 @@ impl Stream {
         if log.is_enabled(Level::Debug) {
             log.write(Level::Debug, &format!("gRPC {}", target.url()));
         }
-        let sender = attempt.api.caller.sender();
-        sender.begin_comparison(&target);
+        let (cluster, sender) = (&attempt.api.caller.cluster, attempt.api.caller.sender());
+        cluster.begin_first_vote(&target, Stage::Bound);
         let connected = Box::pin(sender.own_channel(&target, attempt.budget)).await;
         let channel = connected.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))?;
-        Box::pin(sender.finish_comparison(&target)).await;
+        Box::pin(cluster.finish_first_vote(&target, Stage::Bound)).await;
         attempt.progress.start_sending(channel.byte_counts());
-        let held = login.clone().map(|login| until_held(attempt, login));
+        let blocked = login.clone().map(|login| until_token_proves_stale(attempt, login));
         let (caller, admission) = (attempt.api.caller.clone(), Mutex::new(Admission::Due));
         Ok(Stream {
             caller,
@@ -111,11 +116,11 @@ impl Stream {
             purpose,
             channel,
             endpoint: attempt.endpoint.clone(),
-            presence: attempt.api.cluster().streams.arrive_at(attempt.endpoint),
+            move_signal: attempt.api.cluster().streams.arrive_at(attempt.endpoint),
             credentials: attempt.credentials.cloned(),
             target,
             login,
-            held,
+            blocked,
             call: None,
             incoming: MessageBuffer::default(),
         })
@@ -129,11 +134,11 @@ impl Stream {
             purpose: self.purpose,
             channel: self.channel.clone(),
             endpoint: self.endpoint.clone(),
-            presence: self.presence.clone(),
+            move_signal: self.move_signal.clone(),
             credentials: self.credentials.clone(),
             target: self.target.clone(),
             login: self.login.clone(),
-            held: None,
+            blocked: None,
             call: None,
             incoming: MessageBuffer::default(),
         }
@@ -143,13 +148,18 @@ impl Stream {
         &self.endpoint
     }
 
+    /// Reports what the stream has shown about its endpoint.
+    pub fn report(&self, evidence: Evidence<'_>) {
+        self.caller.cluster.report(&self.endpoint, evidence);
+    }
+
     pub fn channel(&self) -> &Channel {
         &self.channel
     }
 
     /// Whether a balanced client has returned to another endpoint.
     pub fn should_move(&self) -> bool {
-        self.presence.should_move()
+        self.move_signal.should_move()
     }
 
     /// Completes when the client has left the stream's cluster or endpoint. With `follows_user`, also when it has logged in as
@@ -192,7 +202,7 @@ impl Stream {
 
     pub fn send_encoded(&mut self, message: Bytes) {
         // A client may have nothing but streams.
-        self.caller.sender().start_review(&self.target, Asking::OverGrpc);
+        self.caller.cluster.start_review(&self.target, Asking::OverGrpc);
         match &self.call {
             Some(call) => call.send_message(message),
             None => {
@@ -246,12 +256,12 @@ impl Stream {
     async fn receive(&mut self) -> std::result::Result<Next, ConnectionError> {
         let Some(call) = &mut self.call else { return std::future::pending().await };
         let next = pin!(call.next(&mut self.incoming, self.purpose.max_response));
-        let Some(held) = &mut self.held else { return next.await };
-        let ended = first(next, Pin::new(held)).await;
-        self.held = None;
+        let Some(blocked) = &mut self.blocked else { return next.await };
+        let ended = first(next, Pin::new(blocked)).await;
+        self.blocked = None;
         match ended {
             First::Left(next) => next.inspect(|_| self.login.iter().for_each(|login| login.silence.end())),
-            First::Right(()) => Ok(Next::End(Err(held_refusal()))),
+            First::Right(()) => Ok(Next::End(Err(stale_token_refusal()))),
         }
     }
 
@@ -265,20 +275,25 @@ impl Stream {
     /// A proxy may send it to any member anyway, so only its header says what it proves.
     pub fn ask(&self, request: GrpcRequest, max_response: usize) -> BoxFuture<'static, CallResult> {
         let (caller, channel, target) = (self.caller.clone(), self.channel.clone(), self.target.clone());
+        let endpoint = self.endpoint.clone();
         Box::pin(async move {
             let (mut elections, mut undelivered) = (Elections::default(), 0);
             loop {
                 let mut call = Call::start(channel.clone(), request.clone(), max_response);
                 let mut result = std::future::poll_fn(|context| call.poll_response(context)).await;
-                if let Err(ConnectionError::NotTaken(_)) = result {
+                let is_untaken = matches!(result, Err(ConnectionError::NotTaken(_)));
+                if is_untaken {
                     reach(Branch::CheckTakesOtherConnection);
                     let (sender, budget) =
                         (Sender { max_body: max_response, ..caller.sender() }, Budget::for_one_member(MAX_SHARE));
-                    let sent = Box::pin(sender.send_grpc(&request, &target, &budget, &Progress::default())).await;
+                    let progress = Progress::default();
+                    let exchange = Exchange::new(sender, request.clone(), &target, &budget, &progress);
+                    let sent = Box::pin(send_as_given(&caller.cluster, &endpoint, exchange)).await;
                     result = sent.map_err(|(Failure::NotSent(error) | Failure::Unknown(error))| error.into());
                 }
                 match result {
-                    Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
+                    // `send_as_given` has already outlasted the elections.
+                    Ok(Err(refusal)) if !is_untaken && elections.allow_resend(&refusal) => {}
                     result if is_undelivered(&result) && undelivered < MAX_PROXY_REPEATS => undelivered += 1,
                     result => return result,
                 }
@@ -297,24 +312,27 @@ impl Stream {
     }
 }
 
-fn until_held(attempt: &EndpointAttempt<'_>, login: Arc<Login>) -> Held {
+fn until_token_proves_stale(attempt: &EndpointAttempt<'_>, login: Arc<Login>) -> Blocked {
     let (api, endpoint, budget) = (attempt.api.clone(), attempt.endpoint.clone(), *attempt.budget);
     Box::pin(async move {
         let (credentials, progress) = (api.cluster().credentials_at(&endpoint), &Progress::default());
         let credentials = credentials.as_ref();
         let attempt = EndpointAttempt { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress };
-        attempt.until_held(Some(&login)).await;
+        attempt.until_token_proves_stale(Some(&login)).await;
     })
 }
 
 async fn admit(caller: Caller, target: Target, response: Bytes) -> std::result::Result<Bytes, Error> {
-    caller.sender().admit(&target, probes::cluster_id_in(&response), Asking::OverGrpc).await?;
+    caller.cluster.admit(&target, probes::cluster_id_in(&response), Asking::OverGrpc).await?;
     Ok(response)
 }
 
 /// Whether a proxy could not pass a request on. HAProxy resets it if its member is gone.
 pub fn is_undelivered(result: &CallResult) -> bool {
-    is_unavailable_at_proxy(result) || matches!(result, Err(ConnectionError::Reset(_)))
+    match result {
+        Ok(answer) => answer.as_ref().is_err_and(|refusal| refusal.is_unavailable_at_proxy()),
+        Err(cause) => cause.is_unavailable_at_proxy() || matches!(cause, ConnectionError::Reset(_)),
+    }
 }
 
 /// A new password changes no permission.
@@ -322,11 +340,20 @@ fn is_same_user(one: Option<&Credentials>, other: Option<&Credentials>) -> bool 
     one.map(|one| (one.username(), one.token())) == other.map(|other| (other.username(), other.token()))
 }
 
+/// Completes when etcd has accepted the user. A token needs no login, so a request has to show that.
 async fn log_in(api: &Api, endpoint: &Endpoint, credentials: Option<&Credentials>) {
     let (budget, progress) = (&Budget::for_one_member(MAX_SHARE), &Progress::default());
     let attempt = EndpointAttempt { api, endpoint, credentials, budget, progress };
+    let is_accepted = async || match attempt.login(None).await {
+        Ok(Some(login)) if login.is_given => {
+            // A proxy may let nothing but watches through.
+            let refused = probes::ask(api, endpoint, Question::Login, MAX_SHARE).await.err();
+            refused.is_none_or(|error| error.status() == Status::ApiNotServed || error.http_status() == 403)
+        }
+        login => login.is_ok(),
+    };
     let mut pauses = pauses::BACKGROUND;
-    while attempt.login(None).await.is_err() {
+    while !is_accepted().await {
         api.config().log.write(Level::Warn, "new watches wait, because the user that was set cannot log in yet");
         clock::sleep(pauses.next_pause()).await;
     }

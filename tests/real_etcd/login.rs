@@ -6,7 +6,7 @@ use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::refusal_codes::{ETCD_API_INVALID_AUTH_TOKEN, ETCD_API_PERMISSION_DENIED};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Delete, Failure, KvWatch, Watch, Watcher};
-use etcd_test_support::{EtcdServer, wait_until};
+use etcd_test_support::{EtcdServer, TlsFiles, wait_until};
 
 /// Of v3 alone, with the user root, who may do everything.
 fn start(arguments: &[&str]) -> EtcdServer {
@@ -200,6 +200,22 @@ fn a_watch_that_begins_when_the_token_has_expired_logs_in_again_and_the_others_g
     let second = watch("/second");
     next(&second, "/second");
     next(&first, "/first");
+}
+
+/// etcd would take a check without a token for one of the certificate's user, and log an error about that.
+#[test]
+fn the_checks_of_a_client_with_a_certificate_get_a_new_token() {
+    let files = TlsFiles::new();
+    let builder = EtcdServer::builder().plain().enable_v2(false).client_cert_auth(&files).auth("root", "toor");
+    let server = builder.extra_args(["--auth-token-ttl=1", "--logger=zap"]).start();
+    let identity = files.authority().client("stranger");
+    let config = Config::new(&[]).endpoints(&[server.endpoint()]).ca_file(&files.ca_path()).credentials("root", "toor");
+    let client = config.client_cert_pem(&identity.certificate, &identity.key).build();
+    let watcher = client.kv().watch("k", &KvWatch::default()).expect("a watcher");
+    watcher.ready().expect("ready");
+    let before = logins(&server);
+    wait_until("another login", || logins(&server) > before);
+    assert!(!server.log().contains("cannot find a user"), "{}", server.log());
 }
 
 /// etcd holds back a request until its log has reached the entry that the token names.

@@ -2,16 +2,18 @@
 //! is not so, and none may be carried out twice that must not.
 
 use std::fmt;
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::SeqCst;
 use std::sync::{Arc, OnceLock};
 use std::thread;
 
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Cut, Place};
+use etcd_test_support::{Cut, Place, wait_until};
 
 use crate::member::Does::{Answers, HangsUpAt, ResetsAt};
-use crate::member::Protocol;
+use crate::member::{Asked, Protocol};
 use crate::operations::Effect::{self, OneShot, PlainSet, Read};
 
 /// A call of one request.
@@ -72,20 +74,19 @@ impl Case {
     /// the other one.
     fn check(&self) {
         let (answered, breaks, by_reset) = (usize::from(self.is_reused), self.breaks, self.by_reset);
-        // How many requests had come when the case itself began.
-        let began = Arc::new(OnceLock::new());
-        let (cutting, answering) = (began.clone(), began.clone());
-        let cut = move |come: usize| match breaks {
-            Where::Request(after) if cutting.get().is_some_and(|before| come >= before + answered) => {
+        // The calls since the case itself began. After a stall the client may also check the member, which must not count.
+        let come = Arc::new(OnceLock::<AtomicUsize>::new());
+        let (cutting, answering) = (come.clone(), come.clone());
+        let cut = move |_| match breaks {
+            Where::Request(after) if cutting.get().is_some_and(|come| come.load(SeqCst) >= answered) => {
                 Some(Cut { after, by_reset })
             }
             _ => None,
         };
-        let mut come = 0;
-        let broken = self.protocol.member_that_breaks(cut, move |_| {
-            come += usize::from(answering.get().is_some());
+        let broken = self.protocol.member_that_breaks(cut, move |asked| {
+            let come = answering.get().filter(|_| asked != Asked::Check);
             match breaks {
-                _ if come <= answered => Answers,
+                _ if come.is_none_or(|come| come.fetch_add(1, SeqCst) < answered) => Answers,
                 Where::Answer(count) if by_reset => ResetsAt(Place::AfterBytes(count)),
                 Where::Answer(count) => HangsUpAt(Place::AfterBytes(count)),
                 Where::Request(_) => panic!("a request came whole and unbroken"),
@@ -99,11 +100,10 @@ impl Case {
         if self.has_other && self.protocol == Protocol::V3 {
             // Before its first write a client compares its endpoints, which must not use up the break.
             client.create("/first", "v").expect("a write");
-            broken.close_idle_connections();
-            broken.wait_for_ended(broken.connections());
+            wait_until("no connection is left", || broken.close_idle_connections() == 0);
         }
         let earlier_calls = broken.calls();
-        began.set(broken.asked().len()).expect("once");
+        come.set(AtomicUsize::new(0)).expect("once");
         if self.is_reused {
             client.get("/warm").unwrap_or_else(|failure| panic!("{self}: {failure:?}"));
         }

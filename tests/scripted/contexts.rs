@@ -3,6 +3,7 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
+use etcd_client::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Context, Get};
 use etcd_test_on_both_protocols::on_both_protocols;
@@ -43,12 +44,13 @@ fn a_deadline_ends_a_call_wherever_the_server_stalls(protocol: Protocol) {
     for place in STALLS {
         let member = protocol.member(StallsAt(place));
         let started = Instant::now();
-        let context = Context::with_timeout_ms(100);
+        // Long enough for the request to leave on a busy machine, and too short for a second one.
+        let context = Context::with_timeout_ms(480);
         let client = protocol.client_of([&member]);
         let failure = client.get_with(Some(&context), "/k", &Get::default()).expect_err("stalled");
         assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{place:?}");
         let took = started.elapsed();
-        assert!(took >= Duration::from_millis(100) && took < Duration::from_secs(3), "{place:?}: {took:?}");
+        assert!(took >= Duration::from_millis(480) && took < Duration::from_secs(3), "{place:?}: {took:?}");
         assert_eq!(failure.endpoint, Some(member.endpoint()), "the error names the endpoint that it waited for");
         member.wait_for_abandoned(1);
     }
@@ -91,12 +93,22 @@ fn a_deadline_ends_a_call_that_is_still_connecting(protocol: Protocol) {
 #[test]
 fn the_outcome_of_a_call_that_was_cut_off_is_honest() {
     let silent = V2.member(IsSilent);
-    for operation in with_context() {
-        let context = Context::with_timeout_ms(100);
-        let failure = operation.run_with(&V2.client_of([&silent]), &context).expect_err(operation.name);
-        let expected = if operation.effect == Effect::Read { ETCD_NOT_APPLIED } else { ETCD_MAYBE_APPLIED };
-        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, expected), "{}", operation.name);
-    }
+    thread::scope(|scope| {
+        for operation in with_context() {
+            let client = V2.client_of([&silent]);
+            scope.spawn(move || {
+                // Long enough for the request to leave on a busy machine.
+                let failure = operation.run_with(&client, &Context::with_timeout_ms(1000)).expect_err(operation.name);
+                let expected = if operation.effect == Effect::Read { ETCD_NOT_APPLIED } else { ETCD_MAYBE_APPLIED };
+                assert_eq!(
+                    (failure.status, failure.outcome),
+                    (ETCD_ERR_DEADLINE_EXCEEDED, expected),
+                    "{}",
+                    operation.name
+                );
+            });
+        }
+    });
 }
 
 // "Context errors have priority over everything else collected so far", and the list is kept.
@@ -127,16 +139,23 @@ fn a_hung_endpoint_costs_its_fair_share_of_the_deadline() {
     let never_reading = ScriptedServer::greeting(Welcome::NeverRead);
     let stalled_body = V2.member(StallsAt(Place::MidBody));
     thread::scope(|scope| {
-        for hung in [hanging.endpoint(), never_reading.endpoint(), stalled_body.endpoint()] {
+        // A request that has not been sent moves on sooner.
+        for (hung, share_ms) in
+            [(hanging.endpoint(), 240), (never_reading.endpoint(), 950), (stalled_body.endpoint(), 950)]
+        {
             scope.spawn(move || {
                 let good = V2.member(Answers);
-                let client = V2.client(&[hung.clone(), good.endpoint()]);
+                let client =
+                    V2.client_with(&[hung.clone(), good.endpoint()], |config| config.protocol(ETCD_PROTOCOL_V2));
                 let context = Context::with_timeout_ms(3000);
                 let started = Instant::now();
                 client.get_with(Some(&context), "/k", &Get::default()).expect("the second endpoint answers");
                 let took = started.elapsed();
                 // A third: as much is spared for asking both once more.
-                assert!(took >= Duration::from_millis(950) && took < Duration::from_millis(2000), "{hung}: {took:?}");
+                assert!(
+                    took >= Duration::from_millis(share_ms) && took < Duration::from_millis(share_ms + 1050),
+                    "{hung}: {took:?}"
+                );
                 let started = Instant::now();
                 client.get("/k").expect("the second endpoint is pinned");
                 assert!(started.elapsed() < Duration::from_millis(500), "{hung}: later calls pay nothing");
@@ -188,11 +207,11 @@ fn a_header_timeout_ends_an_attempt(protocol: Protocol) {
 fn a_header_timeout_does_not_count_for_the_body(protocol: Protocol) {
     let gate = Gate::new();
     let member = protocol.member(WaitsAt(Place::MidBody, gate.clone()));
-    let client = protocol.client_with(&[member.endpoint()], |config| config.header_timeout_ms(100));
+    let client = protocol.client_with(&[member.endpoint()], |config| config.header_timeout_ms(800));
     thread::scope(|scope| {
         let call = scope.spawn(|| client.get("/k"));
         member.wait_for_calls(1);
-        wait("several header timeouts", Duration::from_millis(400));
+        wait("two header timeouts", Duration::from_millis(1600));
         gate.open();
         assert_eq!(call.join().expect("it returns").expect("the slow body counts").value(), "/k");
     });

@@ -221,7 +221,12 @@ impl Member {
 
     /// How often the library has asked whether it is alive.
     pub(crate) fn checks(&self) -> usize {
-        self.count(Asked::Check)
+        let Member::V3(server) = self else { return self.count(Asked::Check) };
+        server
+            .calls()
+            .iter()
+            .filter(|call| v3::asked(call) == Some(Asked::Check) && !v3::asks_for_cluster_id(call))
+            .count()
     }
 
     /// How often it was asked for the members.

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use etcd_client::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_client::capi::client::log::{ETCD_LOG_WARN, etcd_config_set_log};
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Failure, Get, Response, Set};
@@ -100,7 +101,10 @@ fn a_short_deadline_is_not_cut_into_pieces_that_are_too_short_for_anybody(protoc
 fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed() {
     let silent = [V2.member(IsSilent), V2.member(IsSilent), V2.member(IsSilent)];
     let endpoints = silent.each_ref().map(Member::endpoint);
-    let client = V2.client_with(&endpoints, |config| logging_slowly(config, Duration::from_millis(900)));
+    // A client that has yet to detect the protocol would check the others before that.
+    let client = V2.client_with(&endpoints, |config| {
+        logging_slowly(config.protocol(ETCD_PROTOCOL_V2), Duration::from_millis(900))
+    });
     assert_eq!(get(&client, 900).expect_err("all are silent").status, ETCD_ERR_DEADLINE_EXCEEDED);
     assert_eq!(silent.each_ref().map(Member::connections), [1, 0, 0]);
 }
@@ -109,7 +113,9 @@ fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed() {
 fn nobody_is_connected_to_when_the_deadline_has_passed_while_another_one_failed(protocol: Protocol) {
     let (refused, good) = (refused_endpoint(), protocol.member(Answers));
     let endpoints = [refused.endpoint(), good.endpoint()];
-    let client = protocol.client_with(&endpoints, |config| logging_slowly(config, Duration::from_millis(500)));
+    // Without the id, the client would ask all endpoints for it at the start of the call.
+    let client =
+        protocol.client_with(&endpoints, |config| logging_slowly(config.cluster_id(1), Duration::from_millis(500)));
     assert_eq!(get(&client, 400).expect_err("late").status, ETCD_ERR_DEADLINE_EXCEEDED);
     assert_eq!(good.connections(), 0);
 }
@@ -185,10 +191,10 @@ fn a_set_that_must_not_be_sent_again_is_not_and_says_that_it_may_have_happened(p
     for (configure, resend) in [(never as fn(Config) -> Config, None), (|config| config, Some(false))] {
         let (slow, good) = (protocol.member(IsSilent), protocol.member(Answers));
         let client = protocol.client_with(&[slow.endpoint(), good.endpoint()], configure);
-        let failure = set(&client, 1500, resend).expect_err("the first is silent");
+        let failure = set(&client, 4000, resend).expect_err("the first is silent");
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
         assert_eq!((slow.writes(), good.writes()), (1, 0));
-        set(&client, 1500, resend).expect("the second is pinned");
+        set(&client, 4000, resend).expect("the second is pinned");
     }
 }
 

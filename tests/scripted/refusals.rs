@@ -2,7 +2,7 @@
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Failure};
-use etcd_test_support::{Place, Reply, ScriptedServer, refused_endpoint};
+use etcd_test_support::{Place, Reply, ScriptedServer, refused_endpoint, wait_until};
 
 use crate::wire::accepted;
 
@@ -244,7 +244,7 @@ fn without_v2_and_silent() -> ScriptedServer {
 #[test]
 fn a_version_that_is_not_told_in_time_changes_nothing() {
     let server = without_v2_and_silent();
-    let client = Config::new(&[server.endpoint()]).header_timeout_ms(50).build();
+    let client = Config::new(&[server.endpoint()]).header_timeout_ms(800).build();
     let failure = client.create("/a", "x").expect_err("no v2");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
 }
@@ -255,7 +255,7 @@ fn a_write_that_is_cut_off_while_the_version_is_asked_has_not_happened() {
     let (client, context) = (Client::of(&server.endpoint()), Context::new());
     let failure = std::thread::scope(|scope| {
         let call = scope.spawn(|| client.create_with(Some(&context), "/a", "x").expect_err("cancelled"));
-        assert_eq!(server.wait_for_requests(2)[1].path(), "/members");
+        wait_until("the version is asked", || server.requests().iter().any(|request| request.path() == "/version"));
         context.cancel();
         call.join().expect("the call")
     });

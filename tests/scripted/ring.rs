@@ -207,7 +207,8 @@ fn each_endpoint_is_asked_once_per_call(protocol: Protocol) {
         return;
     }
     let servers = [(); 2].map(|()| ScriptedServer::greeting(Welcome::Close));
-    let client = protocol.client(&servers.each_ref().map(ScriptedServer::endpoint));
+    // Without the id, the client would open more connections to ask for it.
+    let client = protocol.client_with(&servers.each_ref().map(ScriptedServer::endpoint), |config| config.cluster_id(1));
     client.get("/k").expect_err("nobody answers");
     // The second connection was to find out that they do not speak TLS, which is known from now on.
     servers.iter().for_each(|server| server.wait_for_connections(2));

@@ -12,9 +12,15 @@ use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
 use crate::member::Protocol::V3;
+use crate::member::v3::is_on_a_watch_stream;
 
 const KEYS: [&str; 5] = ["k1", "k2", "k3", "k4", "k5"];
 const REVISION: i64 = 7;
+
+/// Without the question for the cluster id.
+fn pages_asked_of(server: &ScriptedGrpc) -> Vec<RangeRequest> {
+    server.calls().iter().filter(|call| !is_on_a_watch_stream(call)).map(request).collect()
+}
 
 fn request(call: &GrpcCall) -> RangeRequest {
     RangeRequest::decode(call.message()).expect("a range request")
@@ -101,8 +107,8 @@ fn a_member_that_lags_is_passed_over() {
     let first = ScriptedGrpc::by(move |call| if request(call).revision == 0 { answer(call) } else { stopped.clone() });
     let (lagging, current) = (ScriptedGrpc::always(behind()), ScriptedGrpc::by(answer));
     assert_eq!(remaining_keys(&scan_of(&[&first, &lagging, &current])), KEYS);
-    assert!(!lagging.calls().is_empty());
-    assert!(current.calls().iter().map(request).all(|request| request.revision == REVISION && request.serializable));
+    assert!(!pages_asked_of(&lagging).is_empty());
+    assert!(pages_asked_of(&current).iter().all(|request| request.revision == REVISION && request.serializable));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::{fs, thread};
 use etcd_client::capi::status::*;
 use etcd_client::testing::messages::SnapshotResponse;
 use etcd_test_harness::{Client, Config, Context};
-use etcd_test_support::{GrpcReply, PrivateDir, ScriptedGrpc};
+use etcd_test_support::{GrpcReply, PrivateDir, ScriptedGrpc, wait_until};
 use prost::Message;
 use ring::digest::{SHA256, digest};
 
@@ -57,6 +57,19 @@ fn chunks_may_have_any_size() {
         Client::of(&server.endpoint()).maintenance().snapshot(&server.endpoint(), &path, |_, _| ()).expect("saved");
         assert_eq!(fs::read(&path).expect("a file"), content());
     }
+}
+
+// tokio stops waking a task that has taken 128 messages from its channels without yielding.
+#[test]
+fn a_task_of_a_rust_host_can_save_many_chunks() {
+    let saving = thread::spawn(|| {
+        let (server, directory) = (ScriptedGrpc::always(stream(&content(), 1).status(0, "")), PrivateDir::on_disk());
+        let (client, path) = (Client::of(&server.endpoint()), directory.path().join("a.db"));
+        let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
+        runtime.block_on(async { client.maintenance().snapshot(&server.endpoint(), &path, |_, _| ()) }).expect("saved");
+    });
+    wait_until("the snapshot has ended", || saving.is_finished());
+    saving.join().expect("no panic");
 }
 
 #[test]

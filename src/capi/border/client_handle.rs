@@ -53,11 +53,6 @@ impl ClientHandle {
         self.poison_on_panic(|| body(&self.client))
     }
 
-    /// Runs library code outside a C call. A panic poisons the client.
-    pub(crate) fn catch_panic<T>(&self, body: impl FnOnce() -> T) -> Result<T> {
-        panics::catch(body).inspect_err(|panic| self.client.poison().set(panic))
-    }
-
     /// Runs `body`, and poisons the client if it panics or returns a panic error.
     pub(crate) fn poison_on_panic<T>(&self, body: impl FnOnce() -> Result<T>) -> Result<T> {
         let result = panics::catch(body).and_then(|result| result);

@@ -279,12 +279,12 @@ pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut 
     take(future, None, error, |value, _| match value {
         // A malformed response is an error even if the caller discards it.
         Value::Unparsed(parse) => parse().map(drop),
-        Value::Event(claim) => claim(&|_| Ok(())),
+        Value::Event(claim) => claim(&mut |_| Ok(())),
         Value::Change(claim) => {
             claim();
             Ok(())
         }
-        Value::Events(claim) => claim.take(&mut |_| Ok(())),
+        Value::Events(claim) => claim(&mut |_| Ok(())),
         Value::Page(claim) => claim.take(&|_| Ok(())),
         _ => Ok(()),
     })

@@ -351,7 +351,7 @@ pub unsafe extern "C" fn etcd_future_take_response(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     future::take(future, Some(Kind::Response), error, |value, finished| match value {
-        Value::Event(claim) => claim(&|event| response::put_event(response, event)),
+        Value::Event(claim) => claim(&mut |event| response::put_event(response, event)),
         value => response::put(response, value.into_response()?, finished),
     })
 }

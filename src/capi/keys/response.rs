@@ -8,7 +8,7 @@ use once_cell::race::OnceBox;
 
 use crate::capi::border::client_handle::Finished;
 use crate::capi::border::guard;
-use crate::common::error::{Error, Result};
+use crate::common::error::Result;
 use crate::common::faults::Site;
 use crate::common::{faults, memory};
 use crate::ffi::handle::{Handle, Object};
@@ -85,14 +85,12 @@ impl Handle for etcd_node {
 }
 
 impl ResponseObject {
-    /// When out of memory, returns the response with the error, so that a watch can deliver it later.
-    pub(crate) fn new(response: Response) -> Result<Arc<ResponseObject>, (Error, Response)> {
+    /// Moves the content out of `response`, unless there is no memory. A watch can then deliver it later.
+    pub(crate) fn new(response: &mut Response) -> Result<Arc<ResponseObject>> {
         faults::here(Site::Give, response.node().map(|node| response.text(node.key)).unwrap_or_default());
         let count = response.nodes().len();
-        let children = match memory::vec_with_capacity(count, "the nodes of a response") {
-            Ok(children) => children,
-            Err(error) => return Err((error, response)),
-        };
+        let children = memory::vec_with_capacity(count, "the nodes of a response")?;
+        let response = std::mem::take(response);
         let placeholder = || view(ptr::null());
         let (node, prev_node, json) = (placeholder(), placeholder(), OnceBox::new());
         let mut object = Arc::new(ResponseObject { response, node, prev_node, children, json });
@@ -129,18 +127,19 @@ fn view(object: *const ResponseObject) -> Object<NodeView> {
     Object::borrowed::<etcd_node>(NodeView { object })
 }
 
-pub(crate) unsafe fn put(output: *mut *mut etcd_response, response: Response, finished: Finished<'_>) -> Result<()> {
-    out::put_with(output, || match ResponseObject::new(response) {
+pub(crate) unsafe fn put(
+    output: *mut *mut etcd_response,
+    mut response: Response,
+    finished: Finished<'_>,
+) -> Result<()> {
+    out::put_with(output, || match ResponseObject::new(&mut response) {
         Ok(object) => Ok(handle::give(object)),
-        Err((error, _)) => Err(finished.after_success(error)),
+        Err(error) => Err(finished.after_success(error)),
     })
 }
 
-/// Like `put`, but gives the event back if there is no memory for it.
-pub(crate) unsafe fn put_event(
-    output: *mut *mut etcd_response,
-    event: Response,
-) -> std::result::Result<(), (Error, Response)> {
+/// Like `put`, but leaves the event in place if there is no memory for it.
+pub(crate) unsafe fn put_event(output: *mut *mut etcd_response, event: &mut Response) -> Result<()> {
     if !output.is_null() {
         out::put(output, handle::give(ResponseObject::new(event)?));
     }
@@ -364,8 +363,8 @@ mod tests {
         strings::text("key", etcd_node_key(node, ptr::null_mut())).expect("a key")
     }
 
-    fn give(response: Response) -> *mut etcd_response {
-        handle::give(ResponseObject::new(response).map_err(|(error, _)| error).expect("room"))
+    fn give(mut response: Response) -> *mut etcd_response {
+        handle::give(ResponseObject::new(&mut response).expect("room"))
     }
 
     #[test]

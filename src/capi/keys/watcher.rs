@@ -14,9 +14,10 @@ use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
 use crate::capi::border::{call, guard, queue};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
-use crate::client::watcher::Watcher;
+use crate::client::watcher::keys::KeysWatcher;
 use crate::cluster::config::timeout_from_ms;
 use crate::common::error::{Error, Result};
+use crate::common::status::Status;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out, strings};
 use crate::rt::callback;
@@ -39,7 +40,7 @@ pub struct etcd_watcher_options {
 /// A watcher and its client, which checks for forks and panics.
 pub struct WatcherHandle {
     pub(crate) client: Arc<ClientHandle>,
-    pub(crate) watcher: Arc<Watcher>,
+    pub(crate) watcher: Arc<KeysWatcher>,
 }
 
 impl Handle for etcd_watcher {
@@ -50,9 +51,9 @@ impl Handle for etcd_watcher {
 
 impl Subject for etcd_watcher {
     const ARGUMENT: &str = "watcher";
-    type Object = Arc<Watcher>;
+    type Object = Arc<KeysWatcher>;
 
-    fn share(handle: &Arc<WatcherHandle>) -> (Arc<ClientHandle>, Arc<Watcher>) {
+    fn share(handle: &Arc<WatcherHandle>) -> (Arc<ClientHandle>, Arc<KeysWatcher>) {
         (handle.client.clone(), handle.watcher.clone())
     }
 }
@@ -176,7 +177,7 @@ pub unsafe extern "C" fn etcd_watcher_new(
         let key = strings::text("key", key)?;
         let options = guard::optional("options", options)?.cloned().unwrap_or_default();
         client.call(|core| {
-            let core = Watcher::new(core.clone(), key, options)?;
+            let core = KeysWatcher::new(core.clone(), key, options)?;
             let created = WatcherHandle { client: client.clone(), watcher: Arc::new(core) };
             out::put(watcher, handle::give(Arc::new(created)));
             Ok(())
@@ -201,8 +202,8 @@ pub unsafe extern "C" fn etcd_watcher_new(
 /// cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from
 /// another cluster. In those cases, create a new watcher that starts after the position.
 ///
-/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
-/// next call.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. An event that arrived
+/// meanwhile is kept for the next call.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, before or during the wait, or the watcher was freed
 /// during the wait. (As with any object, no call may start after the free: stop, join the readers, then free.)
 /// ETCD_ERR_BUSY: another call is waiting on this watcher, or etcd_watcher_start has registered a callback.
@@ -222,7 +223,9 @@ pub unsafe extern "C" fn etcd_watcher_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    call::with(watcher, context, error, |watcher, context| watcher.next(context, &|event| put_event(response, event)))
+    call::with(watcher, context, error, |watcher, context| {
+        watcher.next(context, &mut |event| put_event(response, event))
+    })
 }
 
 /// Starts etcd_watcher_next asynchronously; see etcd_keys_get_async. A NULL context means no time limit.
@@ -325,32 +328,28 @@ pub unsafe extern "C" fn etcd_watcher_start(
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         handle.client.call(|client| {
             let place = CallbackTarget::new(queue?, client.callbacks().clone());
-            let owner = Arc::clone(&handle.client);
+            let owner = Arc::clone(&handle);
             handle.watcher.start(place, move |event| call(&owner, function, &user_data, event))
         })
     };
     guard::fallible(error, start)
 }
 
-/// Runs the callback. Its arguments are marked as borrowed, so freeing them does nothing. Returns the event if there
-/// was no memory to deliver it.
-fn call(
-    client: &ClientHandle,
-    function: WatchFunction,
-    user_data: &UserData,
-    event: Result<Response>,
-) -> Option<Response> {
-    let (mut response, mut error, mut kept) = (None, None, None);
-    match event.and_then(|event| client.catch_panic(|| ResponseObject::new(event))) {
-        Ok(Ok(object)) => response = Some(Object::borrowed::<etcd_response>(object)),
-        Ok(Err((no_memory, event))) => (error, kept) = (Some(borrowed(client.redact(no_memory))), Some(event)),
-        Err(failure) => error = Some(borrowed(client.redact(failure))),
-    }
+/// Runs the callback. Its arguments are marked as borrowed, so freeing them does nothing. Returns why it has
+/// left an event in the watcher, if it has.
+fn call(handle: &WatcherHandle, function: WatchFunction, user_data: &UserData, event: Result<()>) -> Option<Status> {
+    let (has_event, mut response) = (event.is_ok(), None);
+    let mut receive = |event: &mut Response| {
+        ResponseObject::new(event).map(|object| response = Some(Object::borrowed::<etcd_response>(object)))
+    };
+    let taken = handle.client.poison_on_panic(|| event.and_then(|()| handle.watcher.take(&mut receive)));
+    let failure = taken.as_ref().err().filter(|_| has_event).map(Error::status);
+    let error = taken.err().map(borrowed);
     let response = response.as_ref().map_or(ptr::null(), handle::inside::<etcd_response>);
     let error = error.as_ref().map_or(ptr::null(), handle::inside::<etcd_error>);
     // SAFETY: the application registered the function with this user data, and both objects outlive the call.
     callback::call(|| unsafe { function(user_data.pointer(), response, error) });
-    kept
+    failure
 }
 
 pub(crate) fn borrowed(error: Error) -> Object<ErrorText> {

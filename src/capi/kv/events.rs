@@ -17,9 +17,9 @@ use crate::common::error::Result;
 use crate::common::memory;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
-use crate::types::kv::events::{EVENTS, Events, EventsClaim};
+use crate::types::kv::events::{EVENTS, Events};
 use crate::types::kv::response::Packed;
-use crate::types::value::Kind;
+use crate::types::value::{Claim, Kind};
 
 /// A batch of an etcd_kv_watcher: the whole state, or all changes of one or more revisions, in order. Its key-values
 /// are borrowed from it. Immutable: any number of threads may read it. Every accessor accepts NULL and then returns
@@ -172,6 +172,6 @@ pub unsafe extern "C" fn etcd_future_take_kv_events(
 ) -> etcd_status {
     out::put(events, ptr::null_mut());
     future::take(future, Some(Kind::KvEvents), error, |value, _| {
-        Box::<dyn EventsClaim>::try_from(value)?.take(&mut |batch| put(events, batch))
+        Claim::<Events>::try_from(value)?(&mut |batch| put(events, batch))
     })
 }

@@ -17,7 +17,7 @@ use crate::capi::border::{builder, call, guard, queue};
 use crate::capi::client::etcd_client;
 use crate::capi::keys::watcher;
 use crate::capi::status::etcd_status;
-use crate::client::watcher::kv_watcher::KvWatcher;
+use crate::client::watcher::kv::KvWatcher;
 use crate::cluster::config::timeout_from_ms;
 use crate::common::error::{Error, Result};
 use crate::ffi::handle::{Handle, Object};
@@ -199,12 +199,14 @@ pub unsafe extern "C" fn etcd_kv_watcher_start(
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         let deliver = move |event: Result<()>| {
             let has_batch = event.is_ok();
-            let result = handle.callback_argument(event).map_err(watcher::borrowed);
+            let result = handle.callback_argument(event);
+            let failure = result.as_ref().err().filter(|_| has_batch).map(Error::status);
+            let result = result.map_err(watcher::borrowed);
             let events = result.as_ref().ok().and_then(Option::as_ref).map_or(ptr::null(), handle::inside);
             let error = result.as_ref().err().map_or(ptr::null(), handle::inside);
             // SAFETY: the application registered the function with this user data, and both objects outlive the call.
             callback::call(|| unsafe { function(user_data.pointer(), events, error) });
-            (has_batch && result.is_err()).then_some(())
+            failure
         };
         client.call(|client| {
             watcher.start(CallbackTarget::new(queue::optional(queue)?, client.callbacks().clone()), deliver)

@@ -458,7 +458,7 @@ pub unsafe extern "C" fn etcd_lock_set_value_async(
 pub unsafe extern "C" fn etcd_lock_status(lock: *const etcd_lock) -> etcd_status {
     guard::status(|| {
         let LockHandle { lock, client } = guard::required("lock", lock)?;
-        client.call(|_| lock.0.hold().check())
+        client.call(|_| lock.0.ownership().check())
     })
 }
 
@@ -487,7 +487,7 @@ pub unsafe extern "C" fn etcd_lock_revision(lock: *const etcd_lock) -> i64 {
 /// becomes ETCD_ERR_CANCELED when the lock is released or freed, its session closed or detached, or its client closed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_lock_context(lock: *const etcd_lock, parent: *const etcd_context) -> *mut etcd_context {
-    session::hold_context(handle::borrow(lock).map(|handle| (&*handle.client, handle.lock.0.hold())), parent)
+    session::ownership_context(handle::borrow(lock).map(|handle| (&*handle.client, handle.lock.0.ownership())), parent)
 }
 
 /// Frees a lock. If it is still held, the background thread releases it; call etcd_client_close before the process

@@ -19,7 +19,7 @@ use crate::ffi::{handle, out};
 use crate::recipes::session::{Session, Source};
 use crate::rt::callback;
 use crate::rt::context::Context;
-use crate::rt::hold::Hold;
+use crate::rt::ownership::Ownership;
 use crate::types::lease::to_ms;
 use crate::types::value::Kind;
 
@@ -79,16 +79,16 @@ unsafe fn open(
 }
 
 /// Creates the context of a session or lock. `held` is None if that is NULL.
-pub(crate) unsafe fn hold_context(
-    held: Option<(&ClientHandle, &Hold)>,
+pub(crate) unsafe fn ownership_context(
+    held: Option<(&ClientHandle, &Ownership)>,
     parent: *const etcd_context,
 ) -> *mut etcd_context {
     guard::infallible(ptr::null_mut(), || {
         handle::give(match (held, guard::optional_or_inherited("parent", parent)) {
             (Some((client, _)), _) if client.is_inherited() => Context::inherited(client.process),
-            (Some((_, hold)), Ok(parent)) => hold.context(parent),
+            (Some((_, ownership)), Ok(parent)) => ownership.context(parent),
             // NULL would mean "no limit" to the calls that get it.
-            _ => Hold::until(Duration::ZERO).context(None),
+            _ => Ownership::until(Duration::ZERO).context(None),
         })
     })
 }
@@ -196,7 +196,7 @@ pub unsafe extern "C" fn etcd_session_status(session: *const etcd_session) -> et
     guard::status(|| {
         // Cloned because a loss that this call detects starts callbacks, which may free the session.
         let SessionHandle { client, session } = guard::required("session", session)?.clone();
-        client.call_even_if_poisoned(|_| session.hold().check())
+        client.call_even_if_poisoned(|_| session.ownership().check())
     })
 }
 
@@ -204,7 +204,7 @@ pub unsafe extern "C" fn etcd_session_status(session: *const etcd_session) -> et
 /// etcd_session_status is not ETCD_OK, as for NULL. Never blocks.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_left_ms(session: *const etcd_session) -> i64 {
-    guard::infallible(0, || usable(session).map_or(0, |session| to_ms(session.hold().left())))
+    guard::infallible(0, || usable(session).map_or(0, |session| to_ms(session.ownership().left())))
 }
 
 /// Creates a context that ends with the session or with `parent`, which may be NULL. Its status, which every call that
@@ -218,7 +218,10 @@ pub unsafe extern "C" fn etcd_session_context(
     session: *const etcd_session,
     parent: *const etcd_context,
 ) -> *mut etcd_context {
-    hold_context(handle::borrow(session).map(|handle| (&*handle.client, handle.session.handle_hold())), parent)
+    ownership_context(
+        handle::borrow(session).map(|handle| (&*handle.client, handle.session.handle_ownership())),
+        parent,
+    )
 }
 
 /// Ends the session and revokes its lease, which deletes its keys and frees its locks at once. If the request fails, the

@@ -202,7 +202,7 @@ pub unsafe extern "C" fn etcd_kv_transact(
     })
 }
 
-/// Runs the application's function and commits, until there is no conflict.
+/// See `Stm::repeat`.
 unsafe fn repeat(
     owner: &Arc<ClientHandle>,
     stm: &Arc<Stm>,
@@ -211,27 +211,10 @@ unsafe fn repeat(
     function: &dyn Fn() -> Result<etcd_status>,
 ) -> Result<()> {
     callback::check_may_block()?;
-    loop {
-        let status = function()?;
-        owner.call(|_| Ok(()))?;
-        // The commit reports the failure of a read, and starts again if that was a conflict.
-        if status != Status::Ok.number() && stm.failure().is_none() {
-            let status =
-                Status::from_number(status).ok_or_else(|| Error::invalid_argument("fn", "has returned no status"))?;
-            return Err(Error::new(status, "the function has given up, so nothing was written"));
-        }
-        let finished = Finished { owner, is_write: true };
-        match finished.catch(|| {
-            put_commit(
-                response,
-                *owner.run(c"kv_stm_commit", stm.clone().commit(context.is_some()), context)?,
-                finished,
-            )
-        }) {
-            Err(conflict) if conflict.status() == Status::Condition => {}
-            result => return result,
-        }
-    }
+    let function = || function().and_then(|status| owner.call(|_| Ok(Status::from_number(status))));
+    let finished = Finished { owner, is_write: true };
+    let commit = || owner.run(c"kv_stm_commit", stm.clone().commit(context.is_some()), context);
+    stm.repeat(&function, &|| finished.catch(|| put_commit(response, *commit()?, finished)))
 }
 
 unsafe fn put_commit(output: *mut *mut etcd_kv_response, committed: KvResponse, finished: Finished<'_>) -> Result<()> {

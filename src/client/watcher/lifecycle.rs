@@ -30,15 +30,19 @@ pub struct Lifecycle {
     callback_thread: Mutex<Option<usize>>,
 }
 
-/// Runs when the task ends for any reason, to wake the reader.
-type OnEnd = Box<dyn Fn() + Send>;
+/// Gives the reader the reason for which the task has ended, unless it was stopped: the reader sees that by itself.
+type OnEnd = Box<dyn Fn(Error) + Send>;
 
-struct RunOnDrop(OnEnd);
+struct RunOnDrop<F: Fn()>(F);
 
-impl Drop for RunOnDrop {
+impl<F: Fn()> Drop for RunOnDrop<F> {
     fn drop(&mut self) {
         self.0();
     }
+}
+
+fn ended_by_itself() -> Error {
+    Error::new(Status::Internal, "the watch has ended by itself")
 }
 
 impl Lifecycle {
@@ -80,7 +84,13 @@ impl Lifecycle {
         }
         self.client.spawn(|pool| {
             let (task, on_end) = make_task(self.client.background_dispatcher(pool));
-            let (on_end, stopped, poison) = (RunOnDrop(on_end), self.stopped.clone(), self.client.shared_poison());
+            let (token, poison) = (self.stopped.clone(), self.client.shared_poison());
+            let on_end = RunOnDrop(move || {
+                if !token.is_cancelled() {
+                    on_end(poison.check().err().unwrap_or_else(ended_by_itself));
+                }
+            });
+            let (stopped, poison) = (self.stopped.clone(), self.client.shared_poison());
             async move {
                 // Dropped after a panic is recorded, so that the woken reader sees the panic.
                 let _on_end = on_end;
@@ -97,7 +107,7 @@ impl Lifecycle {
             return None;
         }
         let reason = self.client.ensure_open().and_then(|()| self.client.poison().check());
-        reason.err().or_else(|| Some(Error::new(Status::Internal, "the watch has ended by itself")))
+        Some(reason.err().unwrap_or_else(ended_by_itself))
     }
 
     /// Ends the watch without waiting for anything.

@@ -1,186 +1,107 @@
-//! The application's side of a watch. A task on the background thread follows the keys and queues events. One reader
-//! takes them, by a call, a future or a callback. This file has the watcher of the keys API, which also chooses the
-//! protocol.
+//! The application's side of a watch of either API. A task on the background thread follows the keys and fills an inbox.
+//! One reader at a time takes from it: a thread, a future or a callback.
 //!
-//! Main types: `Watcher` (the handle that reads and stops a watch), `WatchTask` (the task that fills its queue) and
-//! `KvWatcher` (the handle of a native watch).
+//! Main types: `Watcher` (the handle that reads and stops a watch) and `Source` (what differs between the two APIs).
 //!
-//! Start reading at `Watcher::next`, then `kv_watcher.rs`. Both start and stop through `lifecycle.rs`, and `push.rs`
-//! delivers their events to a callback. Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
+//! Start reading at `Watcher::next`. `keys.rs` and `kv.rs` have the tasks, and `cluster/watch/inbox.rs` decides what a
+//! call returns. A watcher starts and stops through `lifecycle.rs`, and `push.rs` delivers its events to a callback.
+//! Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
 
-mod inbox;
-pub mod kv_watcher;
-pub(super) mod lifecycle;
-pub(super) mod push;
-mod readers;
+pub mod keys;
+pub mod kv;
+mod lifecycle;
+mod push;
 
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Instant;
 
 use self::lifecycle::Lifecycle;
-use self::push::{Callback, Source};
-use self::readers::{Reader, Readers};
-use super::Client;
 use super::call::{Call, PendingCall};
 use super::dispatcher::Dispatcher;
-use crate::cluster::config::Protocol;
-use crate::cluster::retry::may_be_starting;
-use crate::cluster::watch::{Events, report};
-use crate::common::backoff::pauses;
-use crate::common::error::{Effect, Error, Result};
-use crate::common::mutex::Mutex;
+use crate::cluster::watch::inbox::{Contents, Inbox, PollContents, Queued};
+use crate::cluster::watch::readers::Reader;
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::compat;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::context::Context;
-use crate::rt::future::{First, first};
+use crate::rt::future::{BoxFuture, First, first};
 use crate::rt::waiter::Waiter;
-use crate::rt::{callback, clock, park};
-use crate::types::keys::WatchOptions;
-use crate::types::response::Response;
-use crate::types::value::{ReceiveEvent, Value};
-use crate::v2::watch::follower::HttpWatch;
-use crate::v2::watch::opening::WatchedKey;
+use crate::rt::{callback, clock};
+use crate::types::value::{Claim, Receive, Value};
 
-pub struct Watcher {
-    pub lifecycle: Lifecycle,
-    key: String,
-    watched: WatchedKey,
-    options: WatchOptions,
-    events: Arc<Events>,
-    readers: Arc<Mutex<Readers>>,
+pub trait Source: Send + Sync + 'static {
+    /// What one read returns: an event, or a batch of them.
+    type Item: Send;
+
+    /// Whether a call fails for its ended context before it fails for a stopped watcher or for another reader.
+    const TELLS_CONTEXT_FIRST: bool;
+    /// Whether a ready future keeps its item or error when the next future starts. Otherwise that one gets it.
+    const FUTURE_KEEPS_RESULT: bool;
+
+    /// The key that errors name.
+    fn key(&self) -> Option<&str>;
+
+    /// Makes the task that fills the inbox.
+    fn task(&self, dispatcher: Dispatcher, inbox: Arc<Inbox<Self::Item>>) -> BoxFuture<'static, ()>;
+
+    fn into_value(claim: Claim<Self::Item>) -> Value;
+
+    /// Runs while the inbox is locked.
+    fn on_taken(&self, _taken: &Queued<Self::Item>, _rest: &Contents<Self::Item>) {}
+
+    fn after_callback(&self) {}
 }
 
-impl Watcher {
-    /// Creates a watcher. Sends nothing until the first `next` or `start`.
-    pub fn new(client: Arc<Client>, key: &str, options: WatchOptions) -> Result<Watcher> {
-        let lifecycle = Lifecycle::new(client)?;
-        let watched = WatchedKey::new(&lifecycle.client.cluster().config.keys.prefix, key, options.recursive)?;
-        let (events, readers) = Default::default();
-        Ok(Watcher { lifecycle, key: key.to_owned(), watched, options, events, readers })
+pub struct Watcher<S: Source> {
+    pub lifecycle: Lifecycle,
+    source: S,
+    inbox: Arc<Inbox<S::Item>>,
+}
+
+impl<S: Source> Watcher<S> {
+    fn of(lifecycle: Lifecycle, source: S) -> Watcher<S> {
+        let inbox = Arc::new(Inbox::new(lifecycle.client.cluster.config.waits_for_ready));
+        Watcher { lifecycle, source, inbox }
     }
 
-    /// Waits for the next event, and passes it to `receive`. An error ends only this call; the next call resumes at the
-    /// same position.
-    pub fn next(&self, context: Option<&Context>, receive: ReceiveEvent<'_>) -> Result<()> {
-        // A call that may not block must not take the event of a ready future.
+    /// Waits for the next item, and passes it to `receive`. After an error that is not final, the next call resumes at
+    /// the same position.
+    pub fn next(&self, context: Option<&Context>, receive: Receive<'_, S::Item>) -> Result<()> {
+        // A call that may not block must not take the item of a ready future.
         callback::check_may_block()?;
         let _entered = self.lifecycle.enter();
-        let reader = self.enter(Reader::Thread, context)?;
-        Waiter::block(|waiter| self.wait(waiter, context))?;
-        self.take(reader.call, receive)
+        let _reader = self.enter(Reader::Thread, context)?;
+        Waiter::block(|waiter| self.wait(waiter, context, &Contents::poll))?;
+        self.take(receive)
     }
 
-    /// Like `next`, but the event stays in the queue until the result is taken.
+    /// Like `next`, but the result is a claim: the item stays in the inbox until the result is taken.
     pub fn start_next(self: Arc<Self>, context: Option<&Context>) -> Result<PendingCall> {
         let pending = PendingCall::new(Context::for_call(context, None), false);
         let _starting = pending.result.clone();
-        let reader = self.enter(Reader::future(&pending), Some(&pending.context))?;
-        // Otherwise each event of a backlog would cost two switches between threads.
-        if self.events.skip(|event| self.is_skipped(event)) {
-            pending.result.complete(Ok(self.claim(reader)));
+        let reader = self.enter(Reader::future(&pending.context, &pending.result), Some(&pending.context))?;
+        let call = reader.call;
+        let claim = move |contents: &mut Contents<S::Item>| contents.claim(call, !S::FUTURE_KEEPS_RESULT);
+        // Otherwise each item of a backlog would cost two switches between threads.
+        if let Some(result) = self.begin_wait(Some(&pending.context), &claim)? {
+            drop(reader);
+            pending.result.complete(result.map(|()| self.claimed(call)));
             return Ok(pending);
         }
         let client = self.lifecycle.client.clone();
-        let wait = |context: Option<Context>| async move {
-            self.wait(Waiter::Task, context.as_ref()).await?;
-            Ok(self.claim(reader))
+        let wait = move |context: Option<Context>| async move {
+            let _reader = reader;
+            self.wait(Waiter::Task, context.as_ref(), &claim).await?;
+            Ok(self.claimed(call))
         };
         client.start(Call::wait(wait), &pending)?;
         Ok(pending)
     }
 
-    fn claim(self: Arc<Self>, reader: ReadGuard) -> Value {
-        let call = reader.call;
-        Value::Event(Box::new(move |receive| self.take(call, receive)))
-    }
-
-    /// Whether a call waits through this outage.
-    fn is_skipped(&self, event: &Result<Response>) -> bool {
-        self.lifecycle.client.cluster.config.waits_for_ready && event.as_ref().is_err_and(may_be_starting)
-    }
-
-    fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard> {
-        self.ensure_active(context, clock::read())?;
-        let call = self.readers.lock().enter(reader)?;
-        // The cluster may have recovered since an outage that was reported to a future which nobody took.
-        self.events.skip(|event| event.as_ref().is_err_and(|error| error.status() == Status::Cluster));
-        Ok(ReadGuard { readers: self.readers.clone(), call })
-    }
-
-    /// Starts the watch, and waits until the queue begins with an event or an error for the reader.
-    async fn wait(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
-        let started = clock::read();
-        let mut filled = pin!(self.events.filled(|event| self.is_skipped(event)));
-        // The wait begins before the task starts, because the task reports an outage only to a waiting reader.
-        let mut has_event = park::poll_once(filled.as_mut());
-        self.start_task()?;
-        if has_event.is_none() {
-            let interrupted = pin!(self.lifecycle.interrupted(context));
-            let ended = waiter.until(first(filled, interrupted), context.and_then(Context::deadline)).await;
-            has_event = Some(ended == Some(First::Left(true)));
-        }
-        if has_event == Some(true) {
-            return Ok(());
-        }
-        self.ensure_active(context, started)?;
-        self.lifecycle.client.poison().check()?;
-        Err(Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key)))
-    }
-
-    /// Passes the first event of the queue to `receive`, or returns its first error.
-    fn take(&self, call: u64, receive: ReceiveEvent<'_>) -> Result<()> {
-        // Held to the end, so that no later call passes an event that is put back.
-        let readers = self.readers.lock();
-        let Some(event) = readers.is_latest(call).then(|| self.events.pop()).flatten() else {
-            return Err(Error::new(Status::AlreadyTaken, "a later call on the watcher gets this event"));
-        };
-        receive(event?).map_err(|(error, event)| {
-            self.put_back(event);
-            error
-        })
-    }
-
-    /// Puts back an event that the caller had no memory for. The next call returns it again.
-    fn put_back(&self, event: Response) {
-        let weight = event.weight();
-        self.events.put_back(Ok(event), weight);
-    }
-
-    /// Fails if the context, the client or the watcher has ended. A context error takes precedence, even over a queued
-    /// event, which remains for the next call.
-    fn ensure_active(&self, context: Option<&Context>, started: Instant) -> Result<()> {
-        let waited = format!("after {} ms of waiting for an event of {}", clock::since(started).as_millis(), self.key);
-        match context.map_or(Status::Ok, Context::status) {
-            Status::Ok => {}
-            Status::DeadlineExceeded => {
-                return Err(Error::new(Status::DeadlineExceeded, format!("the deadline passed {waited}")));
-            }
-            status => return Err(Error::new(status, format!("the context was cancelled {waited}"))),
-        }
-        self.lifecycle.client.ensure_open()?;
-        match self.lifecycle.is_stopped() {
-            true => Err(Error::new(Status::Closed, format!("the watcher of {} was stopped", self.key))),
-            false => Ok(()),
-        }
-    }
-
-    fn start_task(&self) -> Result<()> {
-        self.lifecycle.start_task(&|dispatcher| {
-            let (key, watched, options) = (self.key.clone(), self.watched.clone(), self.options.clone());
-            let events = self.events.clone();
-            let task = WatchTask { dispatcher, key, watched, options, events: events.clone() };
-            (Box::pin(task.run()), Box::new(move || events.close()))
-        })
-    }
-
-    /// Starts delivering events to `callback`. `next` can no longer be used afterwards.
-    pub fn start(
-        self: &Arc<Watcher>,
-        target: CallbackTarget,
-        callback: impl Callback<Response> + 'static,
-    ) -> Result<()> {
+    /// Starts calling `callback` for each error, and with Ok for each item, which it gets from `take`. No other reader
+    /// is admitted afterwards.
+    pub fn start(self: &Arc<Self>, target: CallbackTarget, callback: impl push::Callback + 'static) -> Result<()> {
         // Either `close` waits for this call, or the call sees the close.
         let _running = self.lifecycle.client.enter()?;
         let mut reader = self.enter(Reader::Callback, None)?;
@@ -191,90 +112,126 @@ impl Watcher {
         push::begin(self.clone(), target, reserved, callback);
         Ok(())
     }
-}
 
-impl Source for Watcher {
-    type Event = Response;
-
-    fn lifecycle(&self) -> &Lifecycle {
-        &self.lifecycle
+    /// Passes the oldest item to `receive`. If that fails, the next read gets the item again.
+    pub fn take(&self, receive: Receive<'_, S::Item>) -> Result<()> {
+        self.inbox.read(|contents| self.take_from(contents, receive))
     }
 
-    fn next_event(&self) -> impl Future<Output = Option<Result<Response>>> {
-        self.events.take()
+    fn take_from(&self, contents: &mut Contents<S::Item>, receive: Receive<'_, S::Item>) -> Result<()> {
+        let taken = contents.take(receive)?;
+        self.source.on_taken(&taken, contents);
+        Ok(())
     }
 
-    fn after_callback(&self, returned: Option<Response>) -> bool {
-        returned.into_iter().for_each(|event| self.put_back(event));
-        true
+    fn claimed(self: Arc<Self>, call: u64) -> Value {
+        let claim = ClaimGuard { watcher: self, call: Some(call) };
+        S::into_value(Box::new(move |receive| claim.take(receive)))
+    }
+
+    fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard<S::Item>> {
+        self.ensure_active(context.filter(|_| S::TELLS_CONTEXT_FIRST), None)?;
+        let keeps_claims = S::FUTURE_KEEPS_RESULT && matches!(reader, Reader::Future { .. });
+        let call = self.inbox.read(|contents| contents.enter(reader, keeps_claims))?;
+        Ok(ReadGuard { inbox: self.inbox.clone(), call })
+    }
+
+    /// Starts the watch, and waits until `poll` has a result.
+    async fn wait(&self, waiter: Waiter, context: Option<&Context>, poll: PollContents<'_, S::Item>) -> Result<()> {
+        if let Some(result) = self.begin_wait(context, poll)? {
+            return result;
+        }
+        let started = Some(clock::read());
+        let (interrupted, polled) = (pin!(self.lifecycle.interrupted(context)), pin!(self.inbox.wait(poll)));
+        match waiter.until(first(interrupted, polled), context.and_then(Context::deadline)).await {
+            Some(First::Right(result)) => result,
+            Some(First::Left(())) | None => {
+                self.ensure_active(context, started)?;
+                Err(self.context_error(Status::DeadlineExceeded, None, started))
+            }
+        }
+    }
+
+    /// Starts the watch, and polls once. An ended context takes precedence over an item, which stays for the next call.
+    fn begin_wait(&self, context: Option<&Context>, poll: PollContents<'_, S::Item>) -> Result<Option<Result<()>>> {
+        self.ensure_active(context, None)?;
+        self.start_task()?;
+        Ok(self.inbox.read(poll))
+    }
+
+    /// Fails if the context, the client or the watcher has ended.
+    fn ensure_active(&self, context: Option<&Context>, waiting_since: Option<Instant>) -> Result<()> {
+        let status = context.map_or(Status::Ok, Context::status);
+        if status == Status::Ok || !S::TELLS_CONTEXT_FIRST {
+            self.ensure_open()?;
+        }
+        if status == Status::Ok { Ok(()) } else { Err(self.context_error(status, context, waiting_since)) }
+    }
+
+    fn ensure_open(&self) -> Result<()> {
+        if let Some(error) = self.inbox.lock().final_error() {
+            return Err(error.clone());
+        }
+        self.lifecycle.client.ensure_open()?;
+        if self.lifecycle.is_stopped() {
+            let of_key = self.source.key().map(|key| format!(" of {key}")).unwrap_or_default();
+            return Err(Error::new(Status::Closed, format!("the watcher{of_key} was stopped")));
+        }
+        Ok(())
+    }
+
+    fn context_error(&self, status: Status, context: Option<&Context>, waiting_since: Option<Instant>) -> Error {
+        let loss = context.filter(|_| status == Status::LeaseLost).and_then(Context::loss);
+        let cause = loss.map(|loss| format!("{}, so ", loss.cause())).unwrap_or_default();
+        let what = match status {
+            Status::DeadlineExceeded => "the deadline passed",
+            Status::Canceled => "the context was cancelled",
+            _ => "the lock or session of the context was lost",
+        };
+        let ms = waiting_since.map_or(0, |since| clock::since(since).as_millis());
+        let awaited = self.source.key().map_or_else(|| "a watch".to_owned(), |key| format!("an event of {key}"));
+        Error::new(status, format!("{cause}{what} after {ms} ms of waiting for {awaited}"))
+    }
+
+    fn start_task(&self) -> Result<()> {
+        self.lifecycle.start_task(&|dispatcher| {
+            let inbox = self.inbox.clone();
+            let on_end = move |error| inbox.fill(|contents| contents.fail(error, true));
+            (self.source.task(dispatcher, self.inbox.clone()), Box::new(on_end))
+        })
     }
 }
 
 /// Lets the next reader in when it is dropped.
-struct ReadGuard {
-    readers: Arc<Mutex<Readers>>,
+struct ReadGuard<T> {
+    inbox: Arc<Inbox<T>>,
     call: u64,
 }
 
-impl Drop for ReadGuard {
+impl<T> Drop for ReadGuard<T> {
     fn drop(&mut self) {
-        self.readers.lock().leave(self.call);
+        self.inbox.lock().leave(self.call);
     }
 }
 
-pub struct WatchTask {
-    pub dispatcher: Dispatcher,
-    pub key: String,
-    pub watched: WatchedKey,
-    pub options: WatchOptions,
-    pub events: Arc<Events>,
+/// Leaves the item to the next call when it is dropped. `call` is None once the claim is used.
+struct ClaimGuard<S: Source> {
+    watcher: Arc<Watcher<S>>,
+    call: Option<u64>,
 }
 
-impl WatchTask {
-    /// Runs until it is dropped, or until the keeper of the v3 stream is gone. Each API's future is boxed separately, so
-    /// that a watch allocates only what it needs.
-    pub async fn run(self) {
-        let WatchTask { dispatcher, key, watched, options, events } = self;
-        if dispatcher.cluster().protocol.get() != Protocol::V3 {
-            let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
-            let mut follower = HttpWatch::new(caller, state, &key, watched, options.clone(), events.clone());
-            let dispatcher = &dispatcher;
-            Box::pin(async move {
-                while let Some(error) = follower.run_until_error().await {
-                    if let Some(error) = Box::pin(detect_protocol(dispatcher, error)).await {
-                        follower.report(error).await;
-                    }
-                }
-            })
-            .await;
-        }
-        let state = dispatcher.state.compat.clone();
-        match compat::watch::CompatWatch::new(dispatcher.into_v3(), state, key, options, events.clone()) {
-            Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
-            // The keys prefix is valid only on v2.
-            Err(error) => {
-                let mut pauses = pauses::BACKGROUND;
-                loop {
-                    report(&events, &mut pauses, error.clone()).await;
-                }
-            }
-        }
+impl<S: Source> ClaimGuard<S> {
+    fn take(mut self, receive: Receive<'_, S::Item>) -> Result<()> {
+        self.watcher.inbox.read(|contents| match self.call.take().is_some_and(|call| contents.end_claim(call)) {
+            true => self.watcher.take_from(contents, receive),
+            false => Err(Error::new(Status::AlreadyTaken, "a later call on the watcher gets the result of this one")),
+        })
     }
 }
 
-/// Learns from the error of a v2 watch which API the cluster serves. Returns None if the watch continues on v3.
-async fn detect_protocol(dispatcher: &Dispatcher, error: Error) -> Option<Error> {
-    match dispatcher.cluster().protocol.get() {
-        Protocol::Auto => {}
-        // Another call or watch has detected v3 meanwhile.
-        Protocol::V3 if error.status() == Status::ApiNotServed => {}
-        Protocol::V2 | Protocol::V3 => return Some(error),
-    }
-    let dispatcher =
-        Dispatcher { caller: dispatcher.caller.bounded().with_shared_deadline(), state: dispatcher.state.clone() };
-    match dispatcher.detect_protocol(Some(&error), Effect::Read).await {
-        Ok(Protocol::V3) => None,
-        Ok(_) => Some(error),
-        Err(error) => Some(error),
+impl<S: Source> Drop for ClaimGuard<S> {
+    /// Wakes the readers also after a `take`, which leaves the item if it fails.
+    fn drop(&mut self) {
+        self.watcher.inbox.fill(|contents| _ = self.call.map(|call| contents.end_claim(call)));
     }
 }

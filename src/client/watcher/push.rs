@@ -10,59 +10,53 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 
 use super::lifecycle::Lifecycle;
+use super::{Source, Watcher};
+use crate::cluster::watch::inbox::Contents;
 use crate::common::error::Result;
+use crate::common::status::Status;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::callback::task::{CallbackTask, next_step};
 use crate::rt::callback::thread::Reservation;
 use crate::rt::clock;
 
-/// Returns the event if there was no memory for it. The event is then delivered again.
-pub trait Callback<E>: FnMut(Result<E>) -> Option<E> + Send {}
+/// Returns the status of the error, if it has failed to take an item. A panic ends the watch. After any other failure
+/// the item is delivered again.
+pub trait Callback: FnMut(Result<()>) -> Option<Status> + Send {}
 
-impl<E, F: FnMut(Result<E>) -> Option<E> + Send> Callback<E> for F {}
-
-/// A watcher of either API.
-pub trait Source: Send + Sync + 'static {
-    type Event: Send;
-
-    fn lifecycle(&self) -> &Lifecycle;
-
-    /// Returns None if the watcher's task has ended.
-    fn next_event(&self) -> impl Future<Output = Option<Result<Self::Event>>> + Send;
-
-    /// Keeps an event that the callback has returned. Returns whether more events may follow.
-    fn after_callback(&self, returned: Option<Self::Event>) -> bool;
-}
+impl<F: FnMut(Result<()>) -> Option<Status> + Send> Callback for F {}
 
 /// Starts delivering the watcher's events to `callback`.
 pub fn begin<S: Source>(
-    watcher: Arc<S>,
+    watcher: Arc<Watcher<S>>,
     target: CallbackTarget,
     reserved: Option<Reservation>,
-    callback: impl Callback<S::Event> + 'static,
+    callback: impl Callback + 'static,
 ) {
-    let poison = watcher.lifecycle().client.shared_poison();
+    let poison = watcher.lifecycle.client.shared_poison();
     let delivery = deliver(StopOnDrop(watcher), target.clone(), reserved, callback);
     // Not wrapped in an async block, which would store the future twice.
     CallbackTask::begin(target, poison.guard(delivery));
 }
 
 fn run_callback<S: Source>(
-    watcher: &S,
-    event: Option<Result<S::Event>>,
-    callback: &mut impl Callback<S::Event>,
+    watcher: &Watcher<S>,
+    event: Option<Result<()>>,
+    callback: &mut impl Callback,
 ) -> AfterCallback {
-    let lifecycle = watcher.lifecycle();
+    let lifecycle = &watcher.lifecycle;
     // Entered before the check, so that `stop` either waits for this callback or prevents it.
     let _reading = lifecycle.reading.enter();
     let is_last = event.is_none() || lifecycle.is_stopped();
     let event = if is_last { lifecycle.final_error().map(Err) } else { event };
-    let returned = event.and_then(|event| {
+    let failure = event.and_then(|event| {
         let _calling = lifecycle.enter_callback();
         callback(event)
     });
-    let next = if returned.is_some() { AfterCallback::Retry } else { AfterCallback::Next };
-    if watcher.after_callback(returned) && !is_last { next } else { AfterCallback::Stop }
+    watcher.source.after_callback();
+    if is_last || failure == Some(Status::Panic) || watcher.inbox.lock().final_error().is_some() {
+        return AfterCallback::Stop;
+    }
+    if failure.is_some() { AfterCallback::Retry } else { AfterCallback::Next }
 }
 
 impl Lifecycle {
@@ -94,7 +88,7 @@ async fn deliver<S: Source>(
     stop_on_drop: StopOnDrop<S>,
     target: CallbackTarget,
     _reserved: Option<Reservation>,
-    mut callback: impl Callback<S::Event>,
+    mut callback: impl Callback,
 ) {
     // A local is dropped before the callback, so the watch has ended when the application hears of that.
     let guard = stop_on_drop;
@@ -102,10 +96,10 @@ async fn deliver<S: Source>(
     loop {
         let event = {
             // Polled side by side, because nested futures are larger and thousands of idle watches wait here.
-            let mut event = pin!(watcher.next_event());
-            let (mut stopped, mut gone) = (pin!(watcher.lifecycle().stopped.cancelled()), pin!(target.queue_freed()));
+            let mut event = pin!(watcher.inbox.wait(&Contents::poll));
+            let (mut stopped, mut gone) = (pin!(watcher.lifecycle.stopped.cancelled()), pin!(target.queue_freed()));
             poll_fn(|waker| match event.as_mut().poll(waker) {
-                Poll::Ready(event) => Poll::Ready(event),
+                Poll::Ready(event) => Poll::Ready(Some(event)),
                 Poll::Pending if stopped.as_mut().poll(waker).is_ready() => Poll::Ready(None),
                 // A target that is gone cannot run further steps.
                 Poll::Pending => gone.as_mut().poll(waker).map(|()| None),
@@ -115,18 +109,18 @@ async fn deliver<S: Source>(
         match run_callback(watcher, event, &mut callback) {
             AfterCallback::Next => next_step().await,
             // Boxed, so that this rare path does not enlarge the task.
-            AfterCallback::Retry => Box::pin(watcher.lifecycle().pause()).await,
+            AfterCallback::Retry => Box::pin(watcher.lifecycle.pause()).await,
             AfterCallback::Stop => return,
         }
     }
 }
 
 /// Stops the watch when delivery ends, even if the task is dropped early.
-struct StopOnDrop<S: Source>(Arc<S>);
+struct StopOnDrop<S: Source>(Arc<Watcher<S>>);
 
 impl<S: Source> Drop for StopOnDrop<S> {
     fn drop(&mut self) {
-        self.0.lifecycle().stopped.cancel();
+        self.0.lifecycle.stopped.cancel();
     }
 }
 

@@ -23,6 +23,7 @@ use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::Decode;
 use crate::v3::wire::messages::{
     AuthDoneResponse, AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest,
@@ -42,7 +43,7 @@ pub async fn enable(api: Api) -> Result<()> {
     let root = Subject { user: ROOT, role: ROOT };
     match root.write(&api, method::AUTH_ENABLE, &AuthEmptyRequest {}).await {
         // In v2 the user root has the root role from the start.
-        Err(error) if error.server().is_some_and(|server| server.message.contains("does not have root role")) => {}
+        Err(error) if RefusalCode::RootRoleMissing.is_in(&error) => {}
         enabled => return enabled,
     }
     let request = AuthUserGrantRoleRequest { user: ROOT.to_owned(), role: ROOT.to_owned() };
@@ -109,7 +110,7 @@ impl Procedure for IsEnabled {
 async fn refuses_logins(attempt: EndpointAttempt<'_>) -> endpoint_attempt::Result<bool> {
     let request = AuthenticateRequest::default();
     match attempt.send_with_token::<AuthenticateResponse>(method::AUTHENTICATE, &request, None).await {
-        Err(AttemptError::Refused(refusal)) => Ok(!refusal.message.contains("authentication is not enabled")),
+        Err(AttemptError::Refused(refusal)) => Ok(!RefusalCode::AuthNotEnabled.is(&refusal)),
         response => response.map(|_| true),
     }
 }
@@ -149,35 +150,32 @@ impl Subject<'_> {
 
     fn explain(self, refusal: &Refusal) -> Option<V2Error> {
         let Subject { user, role } = self;
-        let contains = |part: &str| refusal.message.contains(part);
         let v2_error = |http_status, message: String, advice| Some(V2Error { http_status, message, advice });
-        match () {
-            () if contains("user name already exists") => v2_error(
+        match RefusalCode::of(refusal)? {
+            RefusalCode::UserExists => v2_error(
                 409,
                 format!("auth: User {user} already exists."),
                 "its password was kept: change it with «etcd_auth_user_change_password»",
             ),
-            () if contains("user name not found") => {
+            RefusalCode::UserNotFound => {
                 v2_error(404, format!("auth: User {user} does not exist."), "«etcd_auth_user_list» shows the users")
             }
-            () if contains("role name already exists") => {
-                v2_error(409, format!("auth: Role {role} already exists."), "")
-            }
-            () if contains("role name not found") => {
+            RefusalCode::RoleExists => v2_error(409, format!("auth: Role {role} already exists."), ""),
+            RefusalCode::RoleNotFound => {
                 v2_error(404, format!("auth: Role {role} does not exist."), "add it with «etcd_auth_role_add»")
             }
-            () if contains("role is not granted") => {
+            RefusalCode::RoleNotGranted => {
                 v2_error(409, format!("auth: Revoking ungranted role {role} for user {user}"), "")
             }
-            () if contains("root user does not exist") => v2_error(
+            RefusalCode::RootUserMissing => v2_error(
                 409,
                 "auth: No root user available, please create one".to_owned(),
                 "call «etcd_auth_user_add» for the user root first",
             ),
-            () if contains("invalid auth management") && role.is_empty() => {
+            RefusalCode::InvalidAuthManagement if role.is_empty() => {
                 v2_error(403, "auth: Cannot delete root user while auth is enabled.".to_owned(), "disable auth first")
             }
-            () => None,
+            _ => None,
         }
     }
 }

@@ -24,6 +24,7 @@ use crate::net::grpc::status::{Code, Refusal};
 use crate::types::response::Builder;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::messages::request_op::Request;
 use crate::v3::wire::messages::{KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest};
 use crate::v3::wire::method;
@@ -55,7 +56,8 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
     }
     for _ in 1..MAX_TRIES {
         match get_with_lookup(call, options).await {
-            Err(AttemptError::Refused(refusal)) if refusal.message.contains("required revision") => {}
+            Err(AttemptError::Refused(refusal))
+                if matches!(RefusalCode::of(&refusal), Some(RefusalCode::Compacted | RefusalCode::FutureRevision)) => {}
             other => return other,
         }
     }

@@ -12,9 +12,9 @@ use crate::rt::clock;
 use crate::types::keys::Ttl;
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use crate::v3::lease::auxiliary;
 use crate::v3::wire::messages::{
-    LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
-    LeaseRevokeResponse, LeaseTimeToLiveResponse, ResponseHeader,
+    LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseTimeToLiveResponse, ResponseHeader,
 };
 use crate::v3::wire::method;
 
@@ -70,12 +70,9 @@ pub async fn grant(attempt: EndpointAttempt<'_>, spares: &SpareLeases, ttl: Ttl,
     }
     let ttl = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
     loop {
-        let request = LeaseGrantRequest { ttl, id: new_id(reason) };
-        match attempt.send_auxiliary::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await {
-            Ok(granted) => return Ok(Lease { id: granted.id, ttl: granted.ttl, is_spare: false }),
-            // Two random ids collide about once in 10^12.
-            Err(AttemptError::Refused(refusal)) if refusal.message.contains("lease already exists") => {}
-            Err(attempt_error) => return Err(attempt_error),
+        // Two random ids collide about once in 10^12.
+        if let Some(granted) = auxiliary::grant(attempt, new_id(reason), ttl).await? {
+            return Ok(Lease { id: granted.id, ttl: granted.ttl, is_spare: false });
         }
     }
 }
@@ -96,7 +93,7 @@ pub fn release(attempt: EndpointAttempt<'_>, spares: &SpareLeases, info: &LeaseT
     if !is_ours(info.id) || !info.keys.is_empty() {
         return;
     }
-    match was_deleted {
+    match was_deleted || spares.was_taken(info.id) {
         false => spawn_revoke(attempt, info.id),
         true if info.id & REFRESH_BIT != 0 => {}
         true => {
@@ -132,11 +129,8 @@ async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
     let credentials = api.cluster().credentials_at(&endpoint);
     let (api, endpoint, credentials) = (&api, &endpoint, credentials.as_ref());
     let attempt = EndpointAttempt { api, endpoint, credentials, budget: &budget, progress: &progress };
-    let request = LeaseRevokeRequest { id };
-    // The lease expires anyway, so this is not worth a login.
-    let revoking = attempt.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, attempt.last_token());
     // If this fails, the lease expires on its own.
-    drop(clock::timeout(REVOKE_TIMEOUT, revoking).await);
+    drop(clock::timeout(REVOKE_TIMEOUT, auxiliary::revoke(attempt, id)).await);
 }
 
 #[cfg(test)]

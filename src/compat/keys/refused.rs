@@ -15,6 +15,7 @@ use crate::types::api_code;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::refusal;
 use crate::v3::refusal::is_auth_failure;
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::messages::{Compare, TxnRequest, TxnResponse};
 use crate::v3::wire::method;
 
@@ -93,15 +94,14 @@ impl StoreError {
 
 /// The error for a request that v3 refuses and v2 would have accepted: the server's text, with advice for known limits.
 pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeKey) -> Error {
-    let contains = |part: &str| refusal.message.contains(part);
-    let advice: Cow<'_, str> = if is_too_deep(&refusal.message) {
+    let advice: Cow<'_, str> = if RefusalCode::TooManyOps.is(&refusal) {
         let depth = tree_key.depth();
         format!("the key lies in {depth} directories; etcd takes some 42, unless its --max-txn-ops allows more").into()
     } else if let Some(advice) = refusal::size_advice(&refusal) {
         advice.into()
-    } else if contains("request is too large") {
+    } else if refusal.message.contains("request is too large") {
         "etcd v3 takes 1.5 MiB in one request, unless its --max-request-bytes says otherwise".into()
-    } else if contains("database space exceeded") {
+    } else if RefusalCode::NoSpace.is(&refusal) {
         "the store is full: compact and defragment it, then disarm its alarm (etcdctl alarm disarm)".into()
     } else {
         return refusal::refused(refusal, endpoint, Status::Api);
@@ -146,15 +146,10 @@ impl KeysCall<'_> {
             .send_auxiliary::<TxnResponse>(method::TXN, &TxnRequest { compare, ..Default::default() })
             .await
         {
-            Err(AttemptError::Refused(refusal)) if !is_too_deep(&refusal.message) => Ok(()),
+            Err(AttemptError::Refused(refusal)) if !RefusalCode::TooManyOps.is(&refusal) => Ok(()),
             response => response.map(drop),
         }
     }
-}
-
-/// Whether the server refused a transaction for having too many operations.
-fn is_too_deep(refusal: &str) -> bool {
-    refusal.contains("too many operations in txn")
 }
 
 /// The total length of the names of the key's ancestors.

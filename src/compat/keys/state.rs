@@ -5,9 +5,10 @@
 //!
 //! A lease whose last key was deleted is not revoked, because watches use it to distinguish a delete from an expiry.
 //! Until it expires, the next key with the same TTL can reuse it, so a lock that is taken and released all day needs
-//! only one lease.
+//! only one lease. It is not revoked when that next key is overwritten either, because a watch may not have got to the
+//! delete yet.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, VecDeque};
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
@@ -103,7 +104,11 @@ impl OverwriteHint {
 const MAX_SPARES: usize = 1024;
 
 #[derive(Debug, Default)]
-pub struct SpareLeases(Mutex<Vec<Spare>>);
+pub struct SpareLeases {
+    unused: Mutex<Vec<Spare>>,
+    /// The ids of those that were taken last, oldest first. A watch is least likely to lag behind the oldest.
+    taken: Mutex<VecDeque<i64>>,
+}
 
 #[derive(Debug, Clone, Copy)]
 struct Spare {
@@ -116,7 +121,7 @@ impl SpareLeases {
     pub fn keep(&self, lease: Lease, remaining: Duration) {
         let now = clock::read();
         let Some(expires_at) = now.checked_add(remaining) else { return };
-        let mut spares = self.0.lock();
+        let mut spares = self.unused.lock();
         if spares.len() >= MAX_SPARES {
             spares.retain(|spare| spare.expires_at > now);
         }
@@ -128,10 +133,21 @@ impl SpareLeases {
     /// Takes the newest lease with this TTL, so that the older ones expire.
     pub fn take(&self, ttl: Ttl) -> Option<Lease> {
         let now = clock::read();
-        let mut spares = self.0.lock();
+        let mut spares = self.unused.lock();
         let fits = |spare: &Spare| u64::try_from(spare.lease.ttl).ok() == Some(ttl.seconds()) && spare.expires_at > now;
         let position = spares.iter().rposition(fits)?;
-        Some(spares.remove(position).lease)
+        let (lease, mut taken) = (spares.remove(position).lease, self.taken.lock());
+        taken.retain(|id| *id != lease.id);
+        if taken.len() >= MAX_SPARES {
+            taken.pop_front();
+        }
+        taken.push_back(lease.id);
+        Some(lease)
+    }
+
+    /// Whether the lease was a spare before its present key got it.
+    pub fn was_taken(&self, id: i64) -> bool {
+        self.taken.lock().contains(&id)
     }
 }
 
@@ -181,6 +197,16 @@ mod tests {
         assert_eq!(spares.take(minute).map(|lease| lease.id), Some(1));
         assert!(spares.take(minute).is_none());
         (0..5000).for_each(|id| keep(id, 60, 60));
-        assert_eq!(spares.0.lock().len(), MAX_SPARES);
+        assert_eq!(spares.unused.lock().len(), MAX_SPARES);
+    }
+
+    #[test]
+    fn the_latest_leases_that_were_taken_are_remembered_and_leave_room_for_others() {
+        let (spares, minute) = (SpareLeases::default(), Ttl::from_ms(60_000).expect("a TTL"));
+        for id in (1..=2000).chain([7; 2000]) {
+            spares.keep(Lease { id, ttl: 60, is_spare: false }, Duration::from_secs(60));
+            assert_eq!(spares.take(minute).map(|lease| lease.id), Some(id));
+        }
+        assert_eq!([1, 7, 1000, 2001].map(|id| spares.was_taken(id)), [false, true, true, false]);
     }
 }

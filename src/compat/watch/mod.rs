@@ -20,7 +20,8 @@ use super::keys::refused::StoreError;
 use super::keys::tree_key::TreeKey;
 use super::{State, keys};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::watch::{Events, report};
+use crate::cluster::watch::inbox::Contents;
+use crate::cluster::watch::{Events, deliver, report};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Quoted, Result};
 use crate::common::log::Level;
@@ -92,7 +93,7 @@ impl CompatWatch {
                 Ok(Update::Events(batch)) => self.on_batch(batch, &mut delivered).await,
                 Ok(Update::TooSlow) => {
                     // Wait for the reader, or the new subscription would overflow at once.
-                    self.events.emptied().await;
+                    self.events.until(Contents::is_empty).await;
                     Ok(())
                 }
                 Ok(_) => Ok(()),
@@ -139,8 +140,7 @@ impl CompatWatch {
                 return Err(Error::new(Status::TooLarge, text));
             }
             let event = change.event(nodes, self.watch.details.cluster_id, config.keys.new_keys_as_set)?;
-            let weight = event.weight();
-            self.events.add(Ok(event.with_more_follow(number < count)), weight).await;
+            deliver(&self.events, event.with_more_follow(number < count)).await;
         }
         Ok(())
     }
@@ -203,8 +203,7 @@ impl CompatWatch {
             Err(error) => return Err(error),
         }?;
         self.watch.continue_after_state(revision(state.index()));
-        let weight = state.weight();
-        self.events.add(Ok(state), weight).await;
+        deliver(&self.events, state).await;
         Ok(())
     }
 }

@@ -162,14 +162,22 @@ struct Lookups {
     known: HashMap<Name, Vec<SocketAddr>>,
 }
 
+#[derive(Debug)]
+pub struct Resolution {
+    pub addresses: Vec<SocketAddr>,
+    /// Why the lookup has failed, if these are only the last known addresses.
+    pub failure: Option<Arc<io::Error>>,
+}
+
 #[derive(Debug, Default)]
 pub struct Resolver(Arc<Mutex<Lookups>>);
 
 impl Resolver {
     /// Returns the last known addresses if the lookup fails or is slow: the servers need not be down with the name server.
-    pub async fn resolve(&self, host: &str, port: u16) -> Resolved {
+    pub async fn resolve(&self, host: &str, port: u16) -> Result<Resolution, Arc<io::Error>> {
+        let found = |addresses| Resolution { addresses, failure: None };
         if let Ok(address) = host.parse::<IpAddr>() {
-            return Ok(vec![SocketAddr::new(address, port)]);
+            return Ok(found(vec![SocketAddr::new(address, port)]));
         }
         let name = (host.to_owned(), port);
         let known = self.0.lock().known.get(&name).cloned();
@@ -177,12 +185,14 @@ impl Resolver {
             let receiver = self.join_lookup(name).map_err(Arc::new)?;
             receiver.await.unwrap_or_else(|_| Err(Arc::new(io::Error::other("the lookup was abandoned"))))
         };
-        let Some(known) = known else { return lookup.await };
-        if let Ok(Ok(addresses)) = clock::timeout(HEAD_START, lookup).await {
-            return Ok(addresses);
-        }
+        let Some(known) = known else { return lookup.await.map(found) };
+        let failure = match clock::timeout(HEAD_START, lookup).await {
+            Ok(Ok(addresses)) => return Ok(found(addresses)),
+            Ok(Err(failure)) => Some(failure),
+            Err(_) => None,
+        };
         reach(Branch::KnownAddressesAreUsed);
-        Ok(known)
+        Ok(Resolution { addresses: known, failure })
     }
 
     /// Joins the running lookup of this name, or starts one.
@@ -269,20 +279,20 @@ mod tests {
 
     #[test]
     fn addresses_are_not_looked_up() {
-        let resolved = block_on(Resolver::default().resolve("::1", 2379)).expect("an address");
+        let resolved = block_on(Resolver::default().resolve("::1", 2379)).expect("an address").addresses;
         assert_eq!(resolved, ["[::1]:2379".parse().expect("an address")]);
     }
 
     #[cfg(target_os = "linux")]
     #[test]
     fn an_address_may_have_the_interface_that_leads_there() {
-        let resolved = block_on(Resolver::default().resolve("fe80::1%lo", 2379)).expect("an address");
+        let resolved = block_on(Resolver::default().resolve("fe80::1%lo", 2379)).expect("an address").addresses;
         assert_eq!(resolved, ["[fe80::1%1]:2379".parse().expect("an address")]);
     }
 
     #[test]
     fn localhost_is_a_loopback_address() {
-        let resolved = block_on(Resolver::default().resolve("localhost", 2379)).expect("a name");
+        let resolved = block_on(Resolver::default().resolve("localhost", 2379)).expect("a name").addresses;
         assert!(!resolved.is_empty() && resolved.iter().all(|address| address.ip().is_loopback()));
     }
 

@@ -35,6 +35,11 @@ impl ConnectionError {
     pub fn is_http_response(&self) -> bool {
         matches!(self, ConnectionError::HttpOnly | ConnectionError::HttpStatus(_))
     }
+
+    /// Whether something before etcd has said "unavailable". gRPC maps all but the first two of these to that code.
+    pub fn is_unavailable_at_proxy(&self) -> bool {
+        matches!(self, ConnectionError::HttpStatus(408 | 421 | 429 | 502..=504))
+    }
 }
 
 impl From<Malformed> for ConnectionError {

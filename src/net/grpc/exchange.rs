@@ -1,8 +1,7 @@
-//! One gRPC request and its response. As in HTTP/1.1, the point of failure decides whether it may be sent again. A
-//! request that finds no channel ready gets one from `opening.rs`.
+//! One gRPC request at one server. An `Exchange` sends a copy of it and says how that has ended; `v3/resends.rs`
+//! decides whether another follows. A request that finds no channel ready gets one from `opening.rs`.
 
-use std::sync::atomic::Ordering;
-use std::time::Duration;
+use std::time::Instant;
 
 use bytes::Bytes;
 
@@ -13,186 +12,195 @@ use super::error::{ConnectionError, is_closed_at_once};
 use super::request::GrpcRequest;
 use super::status::{Code, Refusal};
 use super::stream::{MAX_SMALL_REQUEST, Stream};
-use crate::common::backoff::pauses;
-use crate::common::error::{Effect, Error};
+use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
-use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Sender, failure, suspend_if_expired, timeout, within};
 use crate::net::message::{Failure, Target, means_later_or_elsewhere};
+use crate::net::permits::Permit;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
 
-/// A server that ends this many connections under one request has failed, even if each looked merely stale.
-const MAX_STALE_CONNECTIONS: usize = 10;
-/// How many of them it may end with an error.
-const MAX_COMPLAINTS: u32 = 2;
-/// How many new connections may refuse a request during an outage.
-const MAX_REFUSALS_IN_OUTAGE: usize = 2;
+/// The server's response or refusal, or why there is neither.
+pub type Reply = Result<Result<Bytes, Refusal>, Failure>;
 
-/// How often a read is sent again to a proxy that has found its member unavailable. With one member of three down, a
-/// proxy that chooses at random fails one read in a million.
-pub const MAX_PROXY_REPEATS: u32 = 12;
+pub struct Exchange<'a> {
+    pub sender: Sender<'a>,
+    pub request: GrpcRequest,
+    target: &'a Target,
+    pub budget: &'a Budget,
+    pub progress: &'a Progress,
+    /// The latest copy, once it has ended.
+    copy: Option<TrackedCall<'a>>,
+    /// None before the first copy, and again after `restart`.
+    started: Option<Instant>,
+    permit: Option<Permit>,
+    overtakings: u32,
+    /// The target, if its cluster is no longer checked.
+    unchecked: Option<Box<Target>>,
+}
 
-/// The pause before a repeat is this much longer than the one before. The first has none.
-const PROXY_PAUSE_STEP: Duration = Duration::from_millis(2);
+/// A break that may be due to the connection's age or load, and so says nothing about the server.
+#[derive(Debug, Clone, Copy)]
+pub struct Stale {
+    pub kind: StaleKind,
+    pub may_be_processed: bool,
+    /// Whether the server has named an error, such as ENHANCE_YOUR_CALM.
+    pub has_complaint: bool,
+}
 
-/// How many connections a request tries in all. Other calls may take a connection's last stream first, which is no
-/// fault of the server, so this limit is generous.
-pub(super) const MAX_TRIES: usize = 100;
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StaleKind {
+    /// The connection works, or did for other calls that were quicker.
+    Contended,
+    /// It has ended after earlier calls.
+    Ended,
+    /// It was new, and has ended without taking a call.
+    Refusing,
+}
+
+impl<'a> Exchange<'a> {
+    pub fn new(
+        sender: Sender<'a>,
+        request: GrpcRequest,
+        target: &'a Target,
+        budget: &'a Budget,
+        progress: &'a Progress,
+    ) -> Exchange<'a> {
+        let (copy, started, permit, overtakings, unchecked) = Default::default();
+        Exchange { sender, request, target, budget, progress, copy, started, permit, overtakings, unchecked }
+    }
+
+    /// Sends a copy and reads its single response message. Err is a reply that no further copy would change.
+    pub async fn send_copy(&mut self) -> Result<CallResult, Reply> {
+        let (sender, target, budget, progress) = (&self.sender, self.target, self.budget, self.progress);
+        let failed = |error| Err(failure(error, progress));
+        let started = self.started.unwrap_or_else(clock::now);
+        if self.started.replace(started).is_none() {
+            progress.next_request();
+            if sender.pool.is_bounded() {
+                self.permit = sender.permit(&target.origin, target, budget, started).await.map_err(failed)?;
+            }
+        }
+        let (checked, is_large) = (self.unchecked.as_deref().unwrap_or(target), self.is_large());
+        let channel = match sender.pool.channels().find(&checked.origin, is_large) {
+            Found::Channel(channel) if sender.is_verified(&channel, checked) => channel,
+            found => {
+                let opening = || sender.verified_channel(found, is_large, checked, budget, started);
+                boxed_cold(opening).await.map_err(failed)?
+            }
+        };
+        if budget.opened_by.is_some_and(|latest| channel.opened_at > latest) {
+            return Err(Ok(Err(new_connection_refusal())));
+        }
+        suspend_if_expired(budget.deadline).await;
+        let (now, round_trip) = (clock::now(), channel.round_trip());
+        progress.start_queued(now + round_trip + round_trip / 4);
+        let time_left = budget.deadline.map(|deadline| deadline.saturating_duration_since(now));
+        let uploaded_before = self.is_upload().then(|| channel.uploaded());
+        let request =
+            GrpcRequest { time_left, expects_large_response: budget.expects_large_response, ..self.request.clone() };
+        let call = Call::start(channel, request, sender.max_body);
+        let mut tracked = TrackedCall { call, progress, has_head: false, received: 0, uploaded_before };
+        if let Some(limit) = budget.header_limit(started)
+            && within(Some(limit), tracked.wait(Until::Head)).await.is_err()
+        {
+            drop(tracked);
+            return Err(failed(timeout(target, limit, started, "waiting for the answer")));
+        }
+        let result = tracked.response(self.request.is_streaming, sender.max_body).await;
+        sender.pool.channels().on_call_ended();
+        self.copy = Some(tracked);
+        Ok(result)
+    }
+
+    fn is_upload(&self) -> bool {
+        self.request.message.len() > MAX_SMALL_REQUEST
+    }
+
+    fn is_large(&self) -> bool {
+        self.is_upload() || self.budget.expects_large_response
+    }
+
+    /// Call this once for a copy that has broken. Returns None if the server is at fault.
+    pub fn examine_break(&mut self, cause: &ConnectionError) -> Option<Stale> {
+        let is_large = self.is_large();
+        let call = &mut self.copy.as_mut().filter(|copy| !copy.has_head && copy.call.may_be_stale(cause))?.call;
+        // A server may close each connection after a few requests.
+        let was_overtaken = call.was_overtaken(cause);
+        self.overtakings += u32::from(was_overtaken);
+        if was_overtaken
+            && self.overtakings == 2
+            && self.target.address_count() == 1
+            && !self.sender.own_cluster.is_named()
+        {
+            // This server may allow one request per connection, so do not spend it on the check of the cluster's id.
+            // The server has just passed that check.
+            self.unchecked = Some(Box::new(self.target.for_any_cluster()));
+        }
+        let kind = match call.channel().availability(is_large, clock::now()) {
+            Availability::Retired if !was_overtaken && call.is_first() => StaleKind::Refusing,
+            Availability::Retired if !was_overtaken => StaleKind::Ended,
+            _ => StaleKind::Contended,
+        };
+        let has_complaint = call.with_connection(|connection, _| connection.has_complaint());
+        Some(Stale { kind, may_be_processed: call.close(), has_complaint })
+    }
+
+    /// Call this before another copy follows one whose result is ignored.
+    pub fn discard_copy(&mut self) {
+        self.copy = None;
+    }
+
+    /// Makes the next copy a new request, with its own time and permit.
+    pub fn restart(&mut self) {
+        (self.started, self.permit, self.overtakings, self.unchecked) = Default::default();
+    }
+
+    /// Draws the conclusions from the last copy, and restarts.
+    pub fn finish(&mut self, result: CallResult) -> Reply {
+        let reply = self.conclude(result);
+        self.restart();
+        reply
+    }
+
+    fn conclude(&mut self, result: CallResult) -> Reply {
+        let copy = self.copy.take();
+        if let Some(channel) = copy.as_ref().map(|copy| copy.call.channel()) {
+            match &result {
+                Ok(Ok(message)) => self.sender.learn_from_response(channel, self.target, message),
+                // The member may be cut off from its cluster, and a balancer may give a new connection another one.
+                Ok(Err(refusal)) if refusal.message.contains("request timed out") => channel.retire(),
+                // A new connection may reach another proxy.
+                Err(cause) if cause.is_http_response() => channel.retire(),
+                _ => {}
+            }
+        }
+        let cause = match result {
+            Ok(response) => {
+                // Any complete response ends this request. Later failures do not concern it.
+                self.progress.next_request();
+                return Ok(response);
+            }
+            Err(cause) => cause,
+        };
+        let Some(copy) = copy.filter(|copy| copy.has_head) else {
+            return Err(failure(
+                self.sender.explain_grpc_error(cause, self.target, "before the answer"),
+                self.progress,
+            ));
+        };
+        if matches!(cause, ConnectionError::Socket(_)) {
+            // The response had begun, even if none of its frames was complete.
+            self.progress.set_received(copy.received.max(1));
+        }
+        Err(Failure::Unknown(self.sender.explain_grpc_error(cause, self.target, "in the middle of the answer")))
+    }
+}
 
 impl Sender<'_> {
-    /// Takes the result of every request, to learn whether repeats help. In an outage they would only multiply the load.
-    fn is_worth_repeating(&self, result: &CallResult, may_repeat: bool, repeats: u32) -> bool {
-        let (is_unavailable, is_outage) = (is_unavailable_at_proxy(result), &self.connector.is_proxy_without_members);
-        if is_outage.load(Ordering::Relaxed) {
-            is_outage.store(is_unavailable || result.is_err(), Ordering::Relaxed);
-            return is_unavailable && may_repeat && repeats == 0;
-        }
-        if is_unavailable && repeats == MAX_PROXY_REPEATS {
-            is_outage.store(true, Ordering::Relaxed);
-        }
-        is_unavailable && may_repeat && repeats < MAX_PROXY_REPEATS
-    }
-
-    /// Whether a request may try another connection after so many new ones have refused it. Dead connections of the pool
-    /// do not count, because they say nothing about an outage.
-    fn is_worth_reconnecting(&self, refusals: usize) -> bool {
-        let is_outage = &self.connector.is_proxy_without_members;
-        if refusals >= MAX_STALE_CONNECTIONS {
-            is_outage.store(true, Ordering::Relaxed);
-        }
-        refusals < MAX_REFUSALS_IN_OUTAGE || !is_outage.load(Ordering::Relaxed)
-    }
-
-    /// Sends a request and reads its single response message.
-    pub async fn send_grpc(
-        &self,
-        request: &GrpcRequest,
-        target: &Target,
-        budget: &Budget,
-        progress: &Progress,
-    ) -> Result<Result<Bytes, Refusal>, Failure> {
-        let started = clock::now();
-        let is_upload = request.message.len() > MAX_SMALL_REQUEST;
-        let (is_large, expects_large_response) =
-            (is_upload || budget.expects_large_response, budget.expects_large_response);
-        let failed = |error| failure(error, progress);
-        progress.next_request();
-        let mut _permit = None;
-        if self.pool.is_bounded() {
-            _permit = self.permit(&target.origin, target, budget, started).await.map_err(failed)?;
-        }
-        let (mut tries, mut stale_connections, mut proxy_repeats, mut overtakings) = (0, 0, 0, 0);
-        let (mut complaints, mut refusals, mut pauses) = (0, 0, pauses::WAITER);
-        let mut unchecked: Option<Box<Target>> = None;
-        loop {
-            let checked = unchecked.as_deref().unwrap_or(target);
-            let channel = match self.pool.channels().find(&checked.origin, is_large) {
-                Found::Channel(channel) if self.is_verified(&channel, checked) => channel,
-                found => {
-                    let opening = || self.verified_channel(found, is_large, checked, budget, started);
-                    boxed_cold(opening).await.map_err(failed)?
-                }
-            };
-            if budget.opened_by.is_some_and(|latest| channel.opened_at > latest) {
-                return Ok(Err(new_connection_refusal()));
-            }
-            suspend_if_expired(budget.deadline).await;
-            let (now, round_trip) = (clock::now(), channel.round_trip());
-            progress.start_queued(now + round_trip + round_trip / 4);
-            let time_left = budget.deadline.map(|deadline| deadline.saturating_duration_since(now));
-            let uploaded_before = is_upload.then(|| channel.uploaded());
-            let call = Call::start(
-                channel,
-                GrpcRequest { time_left, expects_large_response, ..request.clone() },
-                self.max_body,
-            );
-            let mut tracked = TrackedCall { call, progress, has_head: false, received: 0, uploaded_before };
-            if let Some(limit) = budget.header_limit(started)
-                && within(Some(limit), tracked.wait(Until::Head)).await.is_err()
-            {
-                drop(tracked);
-                return Err(failed(timeout(target, limit, started, "waiting for the answer")));
-            }
-            let result = tracked.response(request.is_streaming, self.max_body).await;
-            self.pool.channels().on_call_ended();
-            let may_repeat = request.effect == Effect::Read && !budget.has_next_endpoint;
-            if self.is_worth_repeating(&result, may_repeat, proxy_repeats) {
-                reach(Branch::ReadIsResentToProxy);
-                drop(tracked);
-                boxed_cold(|| clock::sleep(PROXY_PAUSE_STEP * proxy_repeats)).await;
-                proxy_repeats += 1;
-                continue;
-            }
-            let cause = match result {
-                Ok(response) => {
-                    match &response {
-                        Ok(message) => self.learn_from_response(tracked.call.channel(), target, message),
-                        // The member may be cut off from its cluster, and a balancer may give a new connection another one.
-                        Err(refusal) if refusal.message.contains("request timed out") => {
-                            tracked.call.channel().retire()
-                        }
-                        Err(_) => {}
-                    }
-                    // Any complete response ends this request. Later failures do not concern it.
-                    progress.next_request();
-                    return Ok(response);
-                }
-                Err(cause) => cause,
-            };
-            if cause.is_http_response() {
-                // A new connection may reach another proxy.
-                tracked.call.channel().retire();
-            }
-            // The only endpoint may be a balancer, whose next connection leads to another member.
-            let is_cut = matches!(cause, ConnectionError::Socket(_)) && self.own_cluster.endpoint_count() == 1;
-            if is_cut && may_repeat && stale_connections == 0 {
-                stale_connections += 1;
-                continue;
-            }
-            if tracked.has_head {
-                if matches!(cause, ConnectionError::Socket(_)) {
-                    // The response had begun, even if none of its frames was complete.
-                    progress.set_received(tracked.received.max(1));
-                }
-                return Err(Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")));
-            }
-            let availability = tracked.call.channel().availability(is_large, clock::now());
-            // A server may close each connection after a few requests. It works, and other calls were quicker.
-            let was_overtaken = tracked.call.was_overtaken(&cause);
-            overtakings += u32::from(was_overtaken);
-            if was_overtaken
-                && overtakings == 2
-                && target.address_count() == 1
-                && !self.own_cluster.identity().is_named()
-            {
-                // It may take only one, which would always be the check of its cluster. It has just passed that.
-                unchecked = Some(Box::new(target.for_any_cluster()));
-            }
-            let is_stale = availability == Availability::Retired && !was_overtaken;
-            stale_connections += usize::from(is_stale);
-            refusals += usize::from(is_stale && tracked.call.is_first());
-            tries += 1;
-            // A server that names an error, such as ENHANCE_YOUR_CALM, is not helped by more connections.
-            let has_complaint = tracked.call.with_connection(|connection, _| connection.has_complaint());
-            complaints += u32::from(has_complaint);
-            if !tracked.prepare_retry(request, &cause)
-                || complaints > MAX_COMPLAINTS
-                || !self.is_worth_reconnecting(refusals)
-                || stale_connections >= MAX_STALE_CONNECTIONS
-                || tries >= MAX_TRIES
-            {
-                return Err(failed(self.explain_grpc_error(cause, target, "before the answer")));
-            }
-            if has_complaint {
-                boxed_cold(|| clock::sleep(pauses.next_pause())).await;
-            }
-        }
-    }
-
     pub fn explain_grpc_error(&self, cause: ConnectionError, target: &Target, phase: &str) -> Error {
         let origin = target.origin.to_string();
         let error = |status: Status, text: String| Error::new(status, text).at(&origin);
@@ -254,16 +262,6 @@ pub fn new_connection_refusal() -> Refusal {
     Refusal::new(Code::FAILED_PRECONDITION, "the request was not sent, because its connection is new")
 }
 
-/// Whether something before etcd has said "unavailable". It may send the next request to another member.
-pub fn is_unavailable_at_proxy(result: &CallResult) -> bool {
-    match result {
-        Ok(Ok(_)) => false,
-        Ok(Err(refusal)) => refusal.code == Code::UNAVAILABLE && !refusal.message.contains("etcdserver: "),
-        // gRPC maps all but the first two to UNAVAILABLE.
-        Err(error) => matches!(error, ConnectionError::HttpStatus(408 | 421 | 429 | 502..=504)),
-    }
-}
-
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Until {
     Head,
@@ -304,24 +302,6 @@ impl TrackedCall<'_> {
         }
         self.wait(Until::End).await;
         self.call.take_response()
-    }
-
-    /// Returns whether the request goes to the same server again, on another connection. A stale connection says
-    /// nothing about the server's health. A request that may have been processed is sent again only if that is harmless.
-    fn prepare_retry(mut self, request: &GrpcRequest, cause: &ConnectionError) -> bool {
-        if !self.call.may_be_stale(cause) {
-            return false;
-        }
-        if !self.call.close() {
-            reach(Branch::UntakenRequestIsResent);
-            return true;
-        }
-        let may_resend = request.effect.may_resend() && !self.progress.was_sent_before();
-        let is_resent = may_resend && matches!(cause, ConnectionError::Socket(_) | ConnectionError::Silent(_));
-        if is_resent {
-            self.progress.start_resend();
-        }
-        is_resent
     }
 }
 

@@ -4,7 +4,7 @@
 //! Main types: `GrpcRequest` (a method and an encoded message), `Channel` (a connection that calls share), `Call` (one
 //! request on a channel) and `Refusal` (an error status from the server).
 //!
-//! Start reading at `exchange.rs`, which sends a request and decides whether it is sent again after a stale connection.
+//! Start reading at `exchange.rs`, which sends one copy of a request and says how it has ended.
 //! `channels.rs` chooses the channel, and `channel/mod.rs` decides which call reads and writes. `connection/mod.rs` and
 //! `stream.rs` hold the state of HTTP/2 and do no I/O; `channel/io.rs` does that. `message.rs` frames messages and
 //! limits their size.

@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 use super::channel::{Channel, SILENCE_LIMIT, Sharing};
 use super::channels::Found;
 use super::error::ConnectionError;
-use super::exchange::MAX_TRIES;
 use super::request::Authority;
 use crate::common::error::Error;
 use crate::common::status::Status;
@@ -18,6 +17,9 @@ use crate::net::tls::Alpn;
 use crate::net::transport::Transport;
 use crate::rt::future::{BoxFuture, hedge};
 use crate::rt::{clock, lane};
+
+/// How many connections may turn out to be useless. Other calls may take their streams first, so this is generous.
+const MAX_TRIES: usize = 100;
 
 /// How long a new connection may take before an open one is tried beside it, and how long that has to answer.
 const SHARE_AFTER: Duration = Duration::from_millis(500);
@@ -76,10 +78,10 @@ impl Sender<'_> {
 
     /// Whether the channel's server is known to be one that the request may go to.
     pub(super) fn is_verified(&self, channel: &Channel, target: &Target) -> bool {
-        match (self.expected_cluster(target), channel.cluster.get()) {
+        match (self.own_cluster.expected_id(target), channel.cluster.get()) {
             (None, _) => true,
             (Some(expected), Some(known)) => known == expected,
-            (Some(_), None) => !self.needs_cluster_check(target),
+            (Some(_), None) => !self.own_cluster.needs_check(target),
         }
     }
 
@@ -111,7 +113,7 @@ impl Sender<'_> {
     }
 
     /// Returns an open channel, or opens one.
-    pub(in crate::net) async fn channel(
+    pub async fn channel(
         &self,
         is_large_request: bool,
         target: &Target,
@@ -154,7 +156,7 @@ impl Sender<'_> {
 
     async fn answering_channel(&self, target: &Target) -> Option<Arc<Channel>> {
         let channel = self.pool.channels().find_busy(&target.origin)?;
-        let asking = self.connector.cluster_id_query.send_grpc(channel.clone());
+        let asking = self.own_cluster.query().send_grpc(channel.clone());
         matches!(clock::timeout(SHARE_AFTER + channel.round_trip(), asking).await, Ok(Ok(_))).then_some(channel)
     }
 
@@ -167,14 +169,14 @@ impl Sender<'_> {
         sharing: Sharing,
     ) -> Result<Arc<Channel>, Error> {
         let channel = self.connect_grpc(target, sharing).await?;
-        if self.needs_cluster_check(target) {
+        if self.own_cluster.needs_check(target) {
             self.check_cluster_id_by_grpc(&channel, target, budget, started).await?;
         }
         Ok(channel)
     }
 
     /// Opens a channel. Even a plain one tunnels through a proxy, because proxies do not take HTTP/2 requests.
-    pub(in crate::net) fn connect_grpc<'a>(
+    pub fn connect_grpc<'a>(
         &'a self,
         target: &'a Target,
         sharing: Sharing,

@@ -38,4 +38,9 @@ impl Refusal {
         let end = message.char_indices().nth(MAX_CHARS).map_or(message.len(), |(end, _)| end);
         Refusal { code, message: one_line(message.get(..end).unwrap_or(message)), explanation: None }
     }
+
+    /// Whether something before etcd has said "unavailable". It may send the next request to another member.
+    pub fn is_unavailable_at_proxy(&self) -> bool {
+        self.code == Code::UNAVAILABLE && !self.message.contains("etcdserver: ")
+    }
 }

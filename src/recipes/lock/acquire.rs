@@ -28,7 +28,7 @@ use crate::recipes::session::{Session, Source};
 use crate::rt::clock;
 use crate::rt::context::within;
 use crate::rt::future::first;
-use crate::rt::hold::{End, Loss};
+use crate::rt::ownership::{End, Loss};
 use crate::types::kv::KvCall;
 use crate::types::kv::range::is_receipt;
 use crate::v3::lock_queue::{Access, EntryKey, LockQueue, Mode, Section};
@@ -63,7 +63,7 @@ impl Acquisition {
     pub fn prepare(owner: Owner, access: Access, mode: Mode, name: &[u8], value: &[u8]) -> Result<Call<OwnedLock>> {
         let queue = LockQueue::new(name)?;
         if let Owner::Shared(session) = &owner {
-            session.hold().check()?;
+            session.ownership().check()?;
         }
         let acquisition = Acquisition { owner, access, mode, queue, value: memory::copy_bytes(value, "a value")? };
         let call = Call::write(|dispatcher| acquisition.run(dispatcher));
@@ -83,16 +83,16 @@ impl Acquisition {
                 (with_timeout(&dispatcher, open).await?, true)
             }
         };
-        let context = session.handle_hold().kept_context(dispatcher.caller.context.as_ref());
+        let context = session.handle_ownership().kept_context(dispatcher.caller.context.as_ref());
         let dispatcher = dispatcher.with_context(Some(context));
         let writers_key = dispatcher.state.locks.lock_key(EntryKey::writer(queue, session.lease()));
         let taking = Box::pin(turn::take(&dispatcher, &session, &writers_key, access, mode));
         let (Turn { lock_key, permit, stored }, entering) = taking.await.map_err(|error| explain(&session, error))?;
         let mut entry = Entry::new(session.clone(), owns_session, lock_key.clone(), permit);
         entry.stored = stored;
-        let handle = session.hold().child();
-        let hold = handle.child();
-        lock_key.set_user(&hold);
+        let handle = session.ownership().child();
+        let ownership = handle.child();
+        lock_key.set_user(&ownership);
 
         let candidate = Candidate { dispatcher: &dispatcher, session: &session, lock_key: &lock_key, mode };
         match candidate.win(&mut entry, &value, entering).await {
@@ -106,7 +106,7 @@ impl Acquisition {
                     rivals,
                     awaited,
                     handle,
-                    hold,
+                    ownership,
                     entry,
                     explained: CancellationToken::new(),
                 });
@@ -181,7 +181,7 @@ impl Candidate<'_> {
             awaited = Box::pin(self.writers_at_creation(revision, &rivals)).await?;
         }
         // The answer may be older than the end of the session.
-        self.session.handle_hold().check()?;
+        self.session.handle_ownership().check()?;
         Ok(Win { revision, rivals, awaited, deletion })
     }
 
@@ -273,9 +273,9 @@ async fn give_up(dispatcher: &Dispatcher, entry: Entry, own_session: Option<&Arc
 
 fn explain(session: &Session, error: Error) -> Error {
     if RefusalCode::LeaseNotFound.is_in(&error) {
-        session.hold().end(End::Lost(Loss::LeaseGone));
+        session.ownership().end(End::Lost(Loss::LeaseGone));
     }
-    match session.handle_hold().ended() {
+    match session.handle_ownership().ended() {
         None => error,
         Some(End::Lost(loss)) => lock_lost(loss).with_outcome(error.outcome()),
         Some(_) => Error::new(Status::Closed, "the session was freed, closed or detached during the call")

@@ -19,7 +19,7 @@ use crate::common::simulation::{Branch, reach};
 use crate::recipes::request;
 use crate::recipes::session::{FormerKeys, Session};
 use crate::rt::clock;
-use crate::rt::hold::{End, Hold, Loss};
+use crate::rt::ownership::{End, Loss, Ownership};
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::options::WatchSettings;
@@ -82,20 +82,20 @@ impl Entry {
         reach(Branch::LockEntryMayArriveLate);
         self.stored = Stored::Maybe;
         self.session.former_keys().has_late_copies.store(true, Ordering::Relaxed);
-        if let Some(hold) = self.lock_key.claim_late_watch(self.session.hold()) {
+        if let Some(ownership) = self.lock_key.claim_late_watch(self.session.ownership()) {
             let (remover, background) = (self.remover(), dispatcher.with_context(None));
 
-            let while_needed = dispatcher.with_context(Some(hold.kept_context(None)));
+            let while_needed = dispatcher.with_context(Some(ownership.kept_context(None)));
             let task = async move {
                 _ = remover.remove_late_entries(background).await;
-                hold.end(End::Released);
+                ownership.end(End::Released);
             };
             super::spawn(dispatcher, Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }));
         }
     }
 
     fn remover(&self) -> Remover {
-        Remover::new(self.lock_key.clone(), self.session.hold().clone())
+        Remover::new(self.lock_key.clone(), self.session.ownership().clone())
     }
 
     fn remember_key(&self) {
@@ -110,7 +110,7 @@ impl Drop for Entry {
         self.remember_key();
         let until_removed = (self.turn.take(), self.removed.clone().drop_guard());
         // The entry of a closed session goes with its lease, and that of a detached one stays for its next process.
-        if self.stored != Stored::No && matches!(self.session.hold().ended(), None | Some(End::Lost(_))) {
+        if self.stored != Stored::No && matches!(self.session.ownership().ended(), None | Some(End::Lost(_))) {
             let (remover, stored) = (self.remover(), self.stored);
             self.session.clean_up(Box::new(move |dispatcher| {
                 let _captured = &until_removed;
@@ -124,11 +124,11 @@ impl Drop for Entry {
 #[derive(Clone)]
 pub struct Remover {
     lock_key: Arc<LockKey>,
-    session: Hold,
+    session: Ownership,
 }
 
 impl Remover {
-    pub fn new(lock_key: Arc<LockKey>, session: Hold) -> Remover {
+    pub fn new(lock_key: Arc<LockKey>, session: Ownership) -> Remover {
         Remover { lock_key, session }
     }
 
@@ -223,7 +223,7 @@ pub async fn set_value(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i6
 }
 
 /// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the key's turn.
-pub async fn delete(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i64, session: &Hold) -> Result<bool> {
+pub async fn delete(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i64, session: &Ownership) -> Result<bool> {
     let (key, mut mod_revision) = (&lock_key.key, lock_key.mod_revision.load(Ordering::Relaxed));
     loop {
         let (response, has_other_copy) =
@@ -251,7 +251,7 @@ pub async fn delete(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i64, 
 }
 
 /// A plain delete that has no answer can still arrive and remove the session's next entry, so there must be none.
-struct LoseOnDrop<'a>(Option<&'a Hold>);
+struct LoseOnDrop<'a>(Option<&'a Ownership>);
 
 impl Drop for LoseOnDrop<'_> {
     fn drop(&mut self) {
@@ -266,15 +266,19 @@ const START_DELAY: Duration = Duration::from_secs(1);
 
 /// Records that a session gives up an entry. From the first one on, a task looks for them after each reconnect.
 pub fn remember(session: &Session, key: &[u8]) {
-    if session.hold().ended().is_some() || !session.former_keys().add(key) {
+    if session.ownership().ended().is_some() || !session.former_keys().add(key) {
         return;
     }
-    let (client, hold) = (session.client(), session.hold());
+    let (client, ownership) = (session.client(), session.ownership());
     // Without a background thread nothing renews the session either.
     _ = client.spawn(|pool| {
-        let dispatcher = client.background_dispatcher(pool).with_context(Some(hold.kept_context(None)));
-        let search =
-            Search { dispatcher, lease: session.lease(), hold: hold.clone(), keys: session.former_keys().clone() };
+        let dispatcher = client.background_dispatcher(pool).with_context(Some(ownership.kept_context(None)));
+        let search = Search {
+            dispatcher,
+            lease: session.lease(),
+            ownership: ownership.clone(),
+            keys: session.former_keys().clone(),
+        };
         let watched = key.to_vec();
         async move { drop(search.run(&watched).await) }
     });
@@ -284,7 +288,7 @@ pub fn remember(session: &Session, key: &[u8]) {
 struct Search {
     dispatcher: Dispatcher,
     lease: i64,
-    hold: Hold,
+    ownership: Ownership,
     keys: Arc<FormerKeys>,
 }
 
@@ -326,6 +330,7 @@ impl Search {
     }
 
     fn remove(&self, key: EntryKey) {
-        Remover::new(self.dispatcher.state.locks.lock_key(key), self.hold.clone()).remove_when_unused(&self.dispatcher);
+        Remover::new(self.dispatcher.state.locks.lock_key(key), self.ownership.clone())
+            .remove_when_unused(&self.dispatcher);
     }
 }

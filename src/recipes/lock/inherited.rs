@@ -29,7 +29,7 @@ pub async fn take(
     let queue = &writers_key.key.queue;
     let is_first = !session.searched_names.contains(queue.name());
     let background = session.client().background_dispatcher(dispatcher.caller.pool.clone());
-    let background = background.with_context(Some(session.hold().kept_context(None)));
+    let background = background.with_context(Some(session.ownership().kept_context(None)));
     if is_first {
         let response = send_limited(dispatcher, &KvCall::Single(queue.get_readers(session.lease())?)).await?;
         let keys = response.root.entries.iter().map(|entry| entry.key.of(&response.buffer));
@@ -38,7 +38,7 @@ pub async fn take(
         session.searched_names.add(queue.name());
         let remove = |lock_key: Arc<LockKey>| {
             remember(session, lock_key.key.bytes());
-            Remover::new(lock_key, session.hold().clone()).remove_when_unused(&background);
+            Remover::new(lock_key, session.ownership().clone()).remove_when_unused(&background);
         };
         match access {
             Access::Exclusive => readers.for_each(|key| remove(dispatcher.state.locks.lock_key(key))),
@@ -60,12 +60,13 @@ pub async fn take(
 
 /// The task holds no `Session`, which would keep the lease renewed.
 fn remove_rest_after(background: Dispatcher, session: &Session, writers_key: Arc<LockKey>, oldest: Arc<LockKey>) {
-    let (hold, former_keys, dispatcher) = (session.hold().clone(), session.former_keys().clone(), background.clone());
+    let (ownership, former_keys, dispatcher) =
+        (session.ownership().clone(), session.former_keys().clone(), background.clone());
     let removal = async move {
         drop(oldest.turn.acquire().await);
         for key in writers_key.inherited.lock().await.drain(..) {
             former_keys.add(key.bytes());
-            Remover::new(dispatcher.state.locks.lock_key(key), hold.clone()).remove_when_unused(&dispatcher);
+            Remover::new(dispatcher.state.locks.lock_key(key), ownership.clone()).remove_when_unused(&dispatcher);
         }
     };
     super::spawn(&background.clone(), Box::pin(async move { _ = wait(&background, Box::pin(removal)).await }));

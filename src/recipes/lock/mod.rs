@@ -34,7 +34,7 @@ use crate::common::status::Status;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
-use crate::rt::hold::{End, Hold, Loss};
+use crate::rt::ownership::{End, Loss, Ownership};
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::Relation;
 use crate::types::kv::options::{WatchSettings, non_negative};
@@ -57,11 +57,11 @@ pub struct Lock {
     /// For a reader's fence: the last few writers that it waited for.
     awaited: Vec<KeyValue>,
     /// Ends with the session, or when the lock is freed. That interrupts the calls on the lock.
-    handle: Hold,
+    handle: Ownership,
     /// Ends with `handle`, or when the lock is released or its entry deleted.
-    hold: Hold,
+    ownership: Ownership,
     entry: Mutex<Option<Entry>>,
-    /// Cancelled when `hold` has ended and no more can be learned about the cause.
+    /// Cancelled when `ownership` has ended and no more can be learned about the cause.
     explained: CancellationToken,
 }
 
@@ -95,13 +95,13 @@ impl Lock {
         self.revision
     }
 
-    pub fn hold(&self) -> &Hold {
-        &self.hold
+    pub fn ownership(&self) -> &Ownership {
+        &self.ownership
     }
 
     pub fn fence(&self) -> Result<Fence> {
         // The entry may belong to the process that has resumed the session, and etcd cannot tell the two apart.
-        if self.session.hold().ended() == Some(End::Detached) {
+        if self.session.ownership().ended() == Some(End::Detached) {
             return Err(End::Detached.error());
         }
         let (mut fence, namespace) = (Fence::default(), &self.session.client().cluster().config.namespace);
@@ -126,7 +126,7 @@ impl Lock {
     /// Gives the lock up at once. The call removes the entry; if it fails or never runs, the background thread does.
     pub fn release(self: Arc<Lock>) -> Result<Call<()>> {
         let mut entry = self.entry.lock();
-        if let Some(end) = self.hold.end(End::Released) {
+        if let Some(end) = self.ownership.end(End::Released) {
             drop(entry);
             if end.loss().is_some() {
                 self.remove_in_background();
@@ -138,7 +138,7 @@ impl Lock {
     }
 
     pub fn set_value(self: Arc<Lock>, value: &[u8]) -> Result<Call<()>> {
-        self.hold.check()?;
+        self.ownership.check()?;
         let value = memory::copy_bytes(value, "a value")?;
         let call = Call::write(|dispatcher| async move {
             let call = dispatcher.with_shared_deadline();
@@ -172,14 +172,14 @@ impl Lock {
     /// Ends the lock when the store says that it is lost, and passes on the turn when the session ends.
     fn watch_entry(self: &Arc<Lock>, dispatcher: &Dispatcher, mut deletion: Box<Changes>) {
         dispatcher.cluster().config.log.debug(format_args!("lock {} is held", self.name()));
-        let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.hold.kept_context(None))));
+        let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.ownership.kept_context(None))));
         spawn(
             dispatcher,
             Box::pin(async move {
                 if let Ok(loss) = lock.wait_for_loss(&held, &mut deletion).await {
                     lock.lose(loss);
                 }
-                if lock.session.hold().ended().is_some() {
+                if lock.session.ownership().ended().is_some() {
                     // Removing the entry now would take away the holder's time to stop its work.
                     lock.forget_entry();
                 }
@@ -195,22 +195,22 @@ impl Lock {
     /// Runs when the lock has ended, so that the holder does not wait for the cause of a loss before it stops.
     async fn finish(&self, dispatcher: &Dispatcher) {
         let _explained = self.explained.clone().drop_guard();
-        let is_own_loss = matches!(self.hold.loss(), Some(Loss::KeyGone | Loss::Displaced));
+        let is_own_loss = matches!(self.ownership.loss(), Some(Loss::KeyGone | Loss::Displaced));
         let closing = (self.owns_session && is_own_loss).then(|| self.session.closing());
-        if self.hold.loss() == Some(Loss::KeyGone) {
+        if self.ownership.loss() == Some(Loss::KeyGone) {
             let loss = self.session.explain_missing_key(dispatcher, closing).await;
-            self.hold.explain_loss(loss);
+            self.ownership.explain_loss(loss);
             self.handle.explain_loss(loss);
         }
         let log = &dispatcher.cluster().config.log;
-        write_end(log, format_args!("lock {}", self.name()), self.hold.loss().map(Loss::cause));
+        write_end(log, format_args!("lock {}", self.name()), self.ownership.loss().map(Loss::cause));
     }
 
     /// The cause that `finish` has found, if the call has the time to wait for it.
     async fn explained_loss(&self, call: &Dispatcher) -> Loss {
         let explained = clock::timeout(EXPLANATION_TIMEOUT, self.explained.cancelled());
         _ = unless_interrupted(call.caller.context.as_ref(), &call.cluster().closed, explained).await;
-        self.hold.loss().unwrap_or(Loss::KeyGone)
+        self.ownership.loss().unwrap_or(Loss::KeyGone)
     }
 
     async fn wait_for_loss(&self, dispatcher: &Dispatcher, deletion: &mut Changes) -> Result<Loss> {
@@ -232,12 +232,12 @@ impl Lock {
     }
 
     fn lose(&self, loss: Loss) {
-        if self.hold.end(End::Lost(loss)).is_none() {
+        if self.ownership.end(End::Lost(loss)).is_none() {
             if self.owns_session {
                 // Calls in progress must report the loss, and not the closing of the session.
                 self.handle.end(End::Lost(loss));
                 // `finish` revokes the lease, because the answer tells whether that had ended before.
-                self.session.hold().end(End::Released);
+                self.session.ownership().end(End::Released);
             }
             match loss {
                 Loss::Displaced => drop(self.entry.lock().take()),
@@ -251,7 +251,7 @@ impl Lock {
         drop(self.entry.lock().take());
         // etcd may still have a lease that counts as lost here, for a whole TTL after an election.
         if !self.owns_session
-            && self.session.hold().loss().is_some()
+            && self.session.ownership().loss().is_some()
             && let Ok(turn) = self.lock_key.turn.clone().try_acquire_owned()
         {
             let mut entry = Entry::new(self.session.clone(), false, self.lock_key.clone(), turn);
@@ -281,7 +281,8 @@ impl Release {
     async fn run(mut self, dispatcher: Dispatcher) -> Result<()> {
         let lock = &self.lock;
         let deleted =
-            entry::delete(&lock.until_freed(&dispatcher), &lock.lock_key, lock.revision, lock.session.hold()).await;
+            entry::delete(&lock.until_freed(&dispatcher), &lock.lock_key, lock.revision, lock.session.ownership())
+                .await;
         let was_held = deleted.map_err(|error| lock.explain(error))?;
         self.entry.take().into_iter().for_each(Entry::forget);
         let closing = lock.owns_session.then(|| lock.session.close().ok()).flatten();

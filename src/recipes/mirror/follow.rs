@@ -48,7 +48,7 @@ const EVENTS_PER_TURN: usize = 2048;
 pub async fn run(replica: &Replica, api: &Api) {
     let log = &api.config().log;
     let idle_timeout = Some(api.config().max_mirror_age.max(DEFAULT_IDLE_TIMEOUT));
-    let settings = WatchSettings { state: true, idle_timeout, reports: Reports::Currency, ..WatchSettings::default() };
+    let settings = WatchSettings { state: true, idle_timeout, reports: Reports::Freshness, ..WatchSettings::default() };
     loop {
         match KvWatch::new(api, &replica.range(), settings) {
             Ok(mut watch) => {

@@ -30,7 +30,7 @@ use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::context::Context;
 use crate::rt::future::first;
-use crate::rt::hold::End;
+use crate::rt::ownership::End;
 use crate::rt::waiter::Waiter;
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::Operation;
@@ -221,7 +221,7 @@ fn leave_key(sessions: &[Arc<Session>], reason: &Error) {
     let lease = reason.key_value().map(|found| found.entry.lease);
     for session in sessions.iter().filter(|session| Some(session.lease()) == lease) {
         session.keep_lease_on_drop();
-        session.hold().end(End::Detached);
+        session.ownership().end(End::Detached);
     }
 }
 

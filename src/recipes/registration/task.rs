@@ -25,7 +25,7 @@ use crate::recipes::session::{Session, Source};
 use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{BoxFuture, first};
-use crate::rt::hold::{End, Loss};
+use crate::rt::ownership::{End, Loss};
 use crate::rt::wait_group::OwnedWaitGuard;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::options::{PutOptions, WatchSettings};
@@ -172,7 +172,7 @@ impl Task {
     /// Makes sure that etcd has the key. Returns a context that ends with its session or with the registration.
     async fn ensure_stored(&mut self, value: Bytes) -> Result<Context> {
         let session = self.session().await?;
-        let (lease, context) = (session.lease(), session.hold().kept_context(Some(&self.registration.active)));
+        let (lease, context) = (session.lease(), session.ownership().kept_context(Some(&self.registration.active)));
         let dispatcher = self.dispatcher_for(&context);
         if self.has(lease, &value) {
             match self.registration.read(&dispatcher).await {
@@ -186,7 +186,7 @@ impl Task {
                 Err(error) if error.status() == Status::Condition => self.observe(error.key_value().cloned())?,
                 Err(error) if is_not_found(&error) => {
                     reach(Branch::RegistrationLosesItsLease);
-                    session.hold().end(End::Lost(Loss::LeaseGone));
+                    session.ownership().end(End::Lost(Loss::LeaseGone));
                     return Err(Error::new(Status::LeaseLost, "its lease has ended, so it takes a new one"));
                 }
                 result => result?,
@@ -209,7 +209,7 @@ impl Task {
         let registration = &self.registration;
         let current = registration.state.lock().sessions.last().cloned();
         if let Some(session) = current {
-            let Some(end) = session.hold().ended() else { return Ok(session) };
+            let Some(end) = session.ownership().ended() else { return Ok(session) };
             if let Some(loss) = end.loss().filter(|_| self.lost_lease != session.lease()) {
                 self.lost_lease = session.lease();
                 self.log_failure(Trouble::Loss, "has lost its lease, and takes a new one", &loss.cause());

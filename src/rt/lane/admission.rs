@@ -164,10 +164,14 @@ impl Waiter {
 
     /// True if admitted, false if the wait timed out. Never waits past the deadline.
     pub fn wait(&self, deadline: Option<Instant>) -> bool {
-        let until = [clock::read().checked_add(MAX_WAIT), deadline].into_iter().flatten().min();
+        let until = end_of_wait(clock::read(), deadline);
         let is_admitted = self.is_admitted.lock();
         *wait_while(&self.admitted, &self.is_admitted, is_admitted, until, |is_admitted| !*is_admitted)
     }
+}
+
+fn end_of_wait(now: Instant, deadline: Option<Instant>) -> Option<Instant> {
+    [now.checked_add(MAX_WAIT), deadline].into_iter().flatten().min()
 }
 
 #[cfg(test)]
@@ -207,7 +211,7 @@ mod tests {
     fn the_thread_that_runs_may_go_on_but_not_two_places_stay_empty() {
         let mut admission = admission(FAST);
         fill(&mut admission);
-        let now = Instant::now();
+        let now = admission.waiting[0].0;
         assert!(admission.leave(now).is_none(), "it may come back at once");
         assert!(admission.leave(now).is_some(), "it did not");
     }
@@ -231,7 +235,7 @@ mod tests {
         let mut admission = admission(FAST);
         fill(&mut admission);
         let is_admitted = |ms| admission.enter(&|| Instant::now().checked_add(Duration::from_millis(ms))).is_none();
-        assert_eq!([5, 0, 1000].map(is_admitted), [true, true, false]);
+        assert_eq!([5, 0, 60_000].map(is_admitted), [true, true, false]);
         assert_eq!((admission.active, admission.waiting.len()), (8, 2));
     }
 
@@ -267,8 +271,9 @@ mod tests {
 
     #[test]
     fn nobody_waits_beyond_his_deadline() {
-        let began = Instant::now();
-        assert!(!Waiter::default().wait(Some(began)));
-        assert!(began.elapsed() < MAX_WAIT / 2, "{:?}", began.elapsed());
+        let now = Instant::now();
+        assert_eq!(end_of_wait(now, Some(now)), Some(now));
+        assert_eq!(end_of_wait(now, Some(now + 2 * MAX_WAIT)), Some(now + MAX_WAIT));
+        assert!(!Waiter::default().wait(Some(now)));
     }
 }

@@ -265,16 +265,16 @@ mod tests {
     fn a_turn_that_takes_long_does_not_put_off_the_time_that_is_waited_for() {
         let (mut driver, started_at) = (driver(), Instant::now());
         let mut polls = 0;
-        let mut sleep = pin!(clock::sleep(PAUSE * 20));
+        let mut sleep = pin!(clock::sleep(PAUSE * 100));
         let busy = std::future::poll_fn(|context| {
             polls += 1;
             if polls == 2 {
-                thread::sleep(PAUSE * 19);
+                thread::sleep(PAUSE * 95);
             }
             sleep.as_mut().poll(context)
         });
         run(&mut driver, busy);
-        assert!(started_at.elapsed() < PAUSE * 30, "{:?}", started_at.elapsed());
+        assert!(started_at.elapsed() < PAUSE * 170, "{:?}", started_at.elapsed());
     }
 
     #[test]

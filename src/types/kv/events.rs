@@ -36,14 +36,6 @@ pub struct Event<'a> {
     pub is_delete: bool,
 }
 
-/// Converts a batch for the application. It may move the chunks out, unless it fails.
-pub type Receive<'a> = &'a mut dyn FnMut(&mut Events) -> Result<()>;
-
-/// The right to take a watcher's oldest batch. Dropping it leaves the batch to the next call.
-pub trait EventsClaim: Send {
-    fn take(self: Box<Self>, receive: Receive<'_>) -> Result<()>;
-}
-
 impl Events {
     pub fn len(&self) -> usize {
         self.chunks.iter().map(|chunk| chunk.entries.len()).sum()

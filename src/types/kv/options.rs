@@ -171,7 +171,7 @@ pub enum Reports {
     /// The revision up to which nothing has changed.
     Progress,
     /// The time at which the watcher had all that the cluster had committed.
-    Currency,
+    Freshness,
 }
 
 impl Default for WatchSettings {

@@ -13,7 +13,7 @@ use super::follower::HttpWatch;
 use super::silence::HISTORY_WAIT;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::member_check::check;
+use crate::cluster::member_check::{Check, Question, shared_check};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::faults;
 use crate::common::status::Status;
@@ -134,10 +134,12 @@ impl HttpWatch {
 async fn acquire_permit(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Permit>> {
     let pool = caller.pool.bounded();
     let mut permit = pin!(pool.permit(endpoint.origin()));
+    let is_recent = |check: &Check| check.is_younger_than(HISTORY_WAIT);
+    let check = || shared_check(caller, endpoint, Question::Quorum, is_recent, DEFAULT_IDLE_TIMEOUT);
     loop {
         match clock::timeout(HISTORY_WAIT, permit.as_mut()).await {
             Ok(permit) => return Ok(permit),
-            Err(_) => Box::pin(check(caller, endpoint, HISTORY_WAIT, DEFAULT_IDLE_TIMEOUT)).await.result?,
+            Err(_) => Box::pin(check()).await.result?,
         };
     }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::event;
 use super::event::DocumentSplitter;
 use super::opening::{OpenResult, StreamSupport, WatchAttempt, WatchedKey};
+use super::position::{EventSource, Position, StaleEvent};
 use super::schedule::CheckSchedule;
 use super::silence::{HISTORY_WAIT, Missed, SilenceMonitor, WaitResult};
 use super::state::WatchState;
@@ -16,7 +17,8 @@ use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
-use crate::cluster::watch::{EventSource, Events, Failures, Position, StaleEvent, report};
+use crate::cluster::stream_failures::Failures;
+use crate::cluster::watch::{Events, deliver, report};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Effect, Error, Quoted, Result};
 use crate::common::faults;
@@ -255,8 +257,7 @@ impl HttpWatch {
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, max_share: None };
         let mut round = endpoints.round();
         let mut call_log = CallLog::new(Effect::Read);
-        let (opened, endpoint) =
-            run_attempts(&attempt, &mut round, &limits, &mut call_log, Some(&self.caller.cluster)).await?;
+        let (opened, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut call_log, &self.caller).await?;
         Ok((opened, endpoint, call_log.take_errors(Status::Timeout, "")))
     }
 
@@ -265,7 +266,7 @@ impl HttpWatch {
             .map_err(|header| invalid_response(endpoint, &format!("a watch with the X-Etcd-Index '{header}'")))?;
         self.position.on_registered(index);
         let mut schedule = CheckSchedule::new(index);
-        schedule.presence = self.caller.cluster.streams.arrive_at(endpoint);
+        schedule.move_signal = self.caller.cluster.streams.arrive_at(endpoint);
         Ok(schedule)
     }
 
@@ -386,8 +387,7 @@ impl HttpWatch {
             Error::new(Status::InvalidResponse, text)
         })?;
         if source == EventSource::Live || event::is_visible_to(&self.watched, &event) {
-            let weight = event.weight();
-            self.events.add(Ok(event), weight).await;
+            deliver(&self.events, event).await;
         }
         self.events_delivered += 1;
         self.history_streak = if source == EventSource::History { self.history_streak.saturating_add(1) } else { 0 };
@@ -442,8 +442,7 @@ impl HttpWatch {
         // Set only after a successful read: until then the position belongs to the previous cluster.
         self.cluster_id = answered.response.headers.get(Name::EtcdClusterId).map(<[u8]>::to_vec);
         self.position.on_snapshot(state.index());
-        let weight = state.weight();
-        self.events.add(Ok(state), weight).await;
+        deliver(&self.events, state).await;
         Ok(())
     }
 }

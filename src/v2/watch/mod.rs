@@ -7,7 +7,8 @@
 //!
 //! Start reading at `follower.rs`, which opens, reads and reconnects. `silence.rs` detects a dead member or connection
 //! and limits the size of an event. `catch_up.rs` reads a backlog from the history, and `opening.rs` decides when to
-//! fall back to one request per event. `schedule.rs` says when a watch needs a check, and `turns.rs` when it gets one.
+//! fall back to one request per event. `position.rs` knows where to resume. `schedule.rs` says when a watch needs a
+//! check, and `turns.rs` when it gets one.
 
 mod catch_up;
 mod event;
@@ -15,6 +16,7 @@ pub mod follower;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 pub mod opening;
+mod position;
 mod schedule;
 mod silence;
 pub mod state;

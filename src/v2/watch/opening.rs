@@ -6,11 +6,11 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::position::Position;
 use super::schedule::CheckSchedule;
 use super::silence::{Missed, SilenceMonitor};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::watch::Position;
 use crate::common::error::Result;
 use crate::common::percent;
 use crate::net::body::StreamingResponse;

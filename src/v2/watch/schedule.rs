@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::watch::Receiver;
 
+use super::position::Position;
 use super::silence::{HISTORY_WAIT, SILENCE_SHARE};
 use super::turns::{Need, Turn};
-use crate::cluster::presence::Presence;
-use crate::cluster::watch::Position;
+use crate::cluster::move_signal::MoveSignal;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 
@@ -45,7 +45,7 @@ struct QueuedCheck {
 }
 
 pub struct CheckSchedule {
-    pub presence: Presence,
+    pub move_signal: MoveSignal,
     opened_at: Instant,
     /// Events received since it was last certain that none was missing.
     events: u32,
@@ -69,7 +69,7 @@ impl CheckSchedule {
     pub fn new(index: u64) -> CheckSchedule {
         let now = clock::read();
         CheckSchedule {
-            presence: Presence::default(),
+            move_signal: MoveSignal::default(),
             opened_at: now,
             events: 0,
             last_index: (now, index),
@@ -189,12 +189,16 @@ impl CheckSchedule {
     pub fn record_member_check(&mut self, asked_at: Instant, index: u64) {
         self.has_passed_check = true;
         self.checked_at = Some(asked_at);
-        let (at, before) = std::mem::replace(&mut self.last_index, (clock::read(), index));
-        self.max_interval = clock::since(at).saturating_mul(2);
+        self.record_index(clock::read(), index);
+    }
+
+    fn record_index(&mut self, now: Instant, index: u64) {
+        let (at, before) = std::mem::replace(&mut self.last_index, (now, index));
+        let elapsed = now.saturating_duration_since(at);
+        self.max_interval = elapsed.saturating_mul(2);
         if before > 0 {
             let events = u32::try_from(index.saturating_sub(before)).unwrap_or(u32::MAX);
-            self.time_for_events =
-                clock::since(at).checked_div(events).and_then(|each| each.checked_mul(EVENTS_BETWEEN_CHECKS));
+            self.time_for_events = elapsed.checked_div(events).and_then(|each| each.checked_mul(EVENTS_BETWEEN_CHECKS));
         }
     }
 
@@ -203,7 +207,7 @@ impl CheckSchedule {
             return remaining;
         }
         // A watch follows its client after a check, for which its events may leave little time.
-        let grown = if self.presence.should_move() { MIN_INTERVAL } else { self.max_interval.max(MIN_INTERVAL) };
+        let grown = if self.move_signal.should_move() { MIN_INTERVAL } else { self.max_interval.max(MIN_INTERVAL) };
         let limit = limit.mul_f64(SILENCE_SHARE).min(grown);
         self.time_for_events.map_or(limit, |time| limit.min(time.max(MIN_BUSY_INTERVAL)))
     }
@@ -239,7 +243,7 @@ mod tests {
                 max_interval: limit,
                 ..CheckSchedule::new(1000)
             };
-            schedule.record_member_check(Instant::now(), 1000 + events);
+            schedule.record_index(since + limit, 1000 + events);
             schedule.interval(limit)
         };
         let interval = limit.mul_f64(SILENCE_SHARE);

@@ -8,13 +8,15 @@ use tokio::sync::watch::Receiver;
 use super::event;
 use super::event::DocumentSplitter;
 use super::opening::WatchedKey;
+use super::position::Position;
 use super::schedule::{CheckSchedule, Due};
 use super::state::WatchState;
 use super::turns::Need;
 use crate::cluster::caller::Caller;
-use crate::cluster::endpoint::{Check, Endpoint};
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check;
-use crate::cluster::watch::{Position, check_timeout};
+use crate::cluster::member_check::{Check, Question};
+use crate::cluster::watch::check_timeout;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
@@ -119,7 +121,7 @@ impl SilenceMonitor<'_> {
 
     /// Whether a balanced client has moved, and a new request there would find the position in the history.
     fn can_follow_client(&self, endpoint: &Endpoint, position: &Position, schedule: &CheckSchedule) -> bool {
-        schedule.presence.should_move()
+        schedule.move_signal.should_move()
             && position.is_near(schedule.recent_index())
             && (self.caller.cluster.credentials_at(endpoint).is_none()
                 || self.state.opening() < MAX_MOVES_WITH_PASSWORD)
@@ -295,10 +297,13 @@ impl SilenceMonitor<'_> {
     async fn check_unless(&self, endpoint: &Endpoint, is_usable: impl FnOnce(&Check) -> bool) -> Check {
         self.caller.cluster.probe.offer_key(self.watched.path());
         let timeout = check_timeout(self.idle_timeout, SILENCE_SHARE);
-        let mut check = member_check::check_unless(self.caller, endpoint, is_usable, timeout).await;
+        let mut check = member_check::shared_check(self.caller, endpoint, Question::Quorum, is_usable, timeout).await;
         check.result = check.result.map_err(|error| {
-            let text =
-                format!("{} has been silent and cannot speak for its cluster: {}", endpoint.url(), error.message());
+            let text = format!(
+                "{} has been silent, and has failed a check of its quorum: {}",
+                endpoint.url(),
+                error.message()
+            );
             Error::new(Status::Timeout, text).at(endpoint.url()).with_http_status(error.http_status())
         });
         check

@@ -70,7 +70,7 @@ async fn run_seated(
     };
     let result = match (left, seat.ending()) {
         (Some((status, is_in_request)), _) => {
-            Err(seat.course().interrupted(status, describe_interruption(status, started, context), is_in_request))
+            Err(seat.progress().interrupted(status, describe_interruption(status, started, context), is_in_request))
         }
         (None, Some((Ending::Answered(response), Some(part)))) => kv::part_of(response, part),
         (None, Some((Ending::Failed(error), Some(_)))) => Err(error.clone()),
@@ -81,6 +81,6 @@ async fn run_seated(
             return ticket.finish(candidate, Box::pin(kv::run(&api, candidate.request)).await, sent_at);
         }
     };
-    seat.course().record_call(caller, started, result.is_err());
+    seat.progress().record_call(caller, started, result.is_err());
     result
 }

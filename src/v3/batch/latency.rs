@@ -5,9 +5,9 @@
 
 use std::time::Duration;
 
-/// The hold if requests do not queue at all, and what is added if they do nothing else.
-const MIN_HOLD: Duration = Duration::from_millis(1);
-const HOLD_FOR_QUEUEING: Duration = Duration::from_millis(24);
+/// The delay if requests do not queue at all, and what is added if they do nothing else.
+const MIN_DELAY: Duration = Duration::from_millis(1);
+const DELAY_FOR_QUEUEING: Duration = Duration::from_millis(24);
 
 #[derive(Default)]
 pub struct Latency {
@@ -27,10 +27,10 @@ impl Latency {
         self.usual = self.lowest.max((7 * self.usual + time) / 8);
     }
 
-    /// How long after its departure a request holds others back.
-    pub fn hold(&self) -> Duration {
+    /// How long after its departure a request delays the next batch.
+    pub fn delay(&self) -> Duration {
         let queued = (self.usual - self.lowest).as_micros() * 1000 / self.usual.as_micros().max(1);
-        MIN_HOLD + HOLD_FOR_QUEUEING * queued as u32 / 1000
+        MIN_DELAY + DELAY_FOR_QUEUEING * queued as u32 / 1000
     }
 }
 
@@ -38,17 +38,17 @@ impl Latency {
 mod tests {
     use super::*;
 
-    fn hold_after(latency: &mut Latency, requests: usize, micros: u64) -> u128 {
+    fn delay_after(latency: &mut Latency, requests: usize, micros: u64) -> u128 {
         (0..requests).for_each(|_| latency.record(Duration::from_micros(micros)));
-        latency.hold().as_millis()
+        latency.delay().as_millis()
     }
 
     #[test]
     fn requests_that_queue_hold_others_back_and_distant_ones_do_not() {
         let mut latency = Latency::default();
-        assert_eq!(hold_after(&mut latency, 1, 1000), 1);
-        assert!(hold_after(&mut latency, 20, 4000) > 15);
-        assert_eq!(hold_after(&mut latency, 500, 30_000), 1);
-        assert_eq!(hold_after(&mut latency, 3, 31_000), 1);
+        assert_eq!(delay_after(&mut latency, 1, 1000), 1);
+        assert!(delay_after(&mut latency, 20, 4000) > 15);
+        assert_eq!(delay_after(&mut latency, 500, 30_000), 1);
+        assert_eq!(delay_after(&mut latency, 3, 31_000), 1);
     }
 }

@@ -5,12 +5,12 @@
 //!
 //! Main types: `Batches` (a client's open batches), `Batch` and `Seat` (one call's place in it).
 //!
-//! Start reading at `call.rs`. `queue.rs` decides whether a call waits and when its batch leaves, and `caution.rs` when
+//! Start reading at `call.rs`. `queue.rs` decides whether a call waits and when its batch leaves, and `backoff.rs` when
 //! calls had better go alone. `seats.rs` lets the calls of a batch run its request without a thread. `transaction.rs`
 //! sends it, within the limits that `v3/server_limits.rs` has learned. `many.rs` uses that for one call with many keys.
 
+mod backoff;
 mod call;
-mod caution;
 mod latency;
 pub mod many;
 mod queue;

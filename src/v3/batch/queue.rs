@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use super::caution::Caution;
+use super::backoff::BatchBackoff;
 use super::latency::Latency;
 use super::seats::{Batch, Seat};
 use crate::common::error::Result;
@@ -24,7 +24,7 @@ use crate::v3::kv::{KeyCall, KvRequest};
 const MIN_CROWD: usize = 2;
 
 /// A call waits only if it has this many times the longest wait left.
-const MIN_HOLDS_LEFT: u32 = 8;
+const MIN_DELAYS_LEFT: u32 = 8;
 
 /// Leaves room for a receipt in a request that does not count as an upload.
 const MAX_BYTES: usize = MAX_SMALL_REQUEST * 3 / 4;
@@ -56,7 +56,7 @@ pub struct Batches(Mutex<State>);
 #[derive(Default)]
 struct State {
     lines: Vec<Line>,
-    caution: Caution,
+    backoff: BatchBackoff,
 }
 
 /// The calls of one kind and one sort of runners.
@@ -74,7 +74,7 @@ struct Open {
     batch: Arc<Batch>,
     /// The logarithm of the time that its calls have left. A request moves to another endpoint after a share of the latest
     /// deadline, which would be too late for a much earlier one.
-    patience: u32,
+    deadline_bucket: u32,
     /// Other calls may leave all the time, which must not put this off.
     leaves_by: Instant,
 }
@@ -95,9 +95,9 @@ impl Batches {
     ) -> (Ticket<'a>, Entry<'a>) {
         let mut state = self.0.lock();
         let number = state.find_line((call.kind, call.runners), now);
-        let State { lines, caution } = &mut *state;
+        let State { lines, backoff } = &mut *state;
         let entry = lines.get_mut(number).map_or(Entry::Alone, |line| {
-            let seat = line.join(self, api, number, call, caution, now);
+            let seat = line.join(self, api, number, call, backoff, now);
             line.calls += 1;
             seat.map(Entry::Seated).unwrap_or_else(|| {
                 line.last_departure = now;
@@ -120,15 +120,15 @@ impl Batches {
     }
 
     pub(super) fn on_answered_batch(&self, line: usize, response: &KvResponse, sent_at: Instant) {
-        let State { lines, caution } = &mut *self.0.lock();
+        let State { lines, backoff } = &mut *self.0.lock();
         if let Some(line) = lines.get_mut(line) {
             line.latency.record(clock::since(sent_at));
-            caution.on_answered_batch(line.id.0, response);
+            backoff.on_answered_batch(line.id.0, response);
         }
     }
 
     pub(super) fn on_failed_batch(&self, calls: usize) {
-        self.0.lock().caution.on_failed_batch(calls);
+        self.0.lock().backoff.on_failed_batch(calls);
     }
 }
 
@@ -149,28 +149,28 @@ impl Line {
         api: &'a Api,
         number: usize,
         call: &Candidate<'_>,
-        caution: &mut Caution,
+        backoff: &mut BatchBackoff,
         now: Instant,
     ) -> Option<Seat<'a>> {
-        let (may_share, is_crowded) = (caution.admits(call), self.is_crowded());
+        let (may_share, is_crowded) = (backoff.admits(call), self.is_crowded());
         if !may_share || (!is_crowded && self.open.is_empty()) {
             return None;
         }
-        let (hold, left) = (
-            self.latency.hold(),
+        let (delay, left) = (
+            self.latency.delay(),
             call.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(now)),
         );
         let mut room = api.state.server_limits.room(api.cluster(), call.kind.is_write());
-        room.operations = room.operations.min(caution.max_calls(call.kind));
-        if left < MIN_HOLDS_LEFT * hold || room.operations < 2 {
+        room.operations = room.operations.min(backoff.max_calls(call.kind));
+        if left < MIN_DELAYS_LEFT * delay || room.operations < 2 {
             return None;
         }
-        let (patience, leaves_by) = (left.as_millis().ilog2(), self.last_departure + hold);
-        let position = match self.open.iter().position(|open| open.patience == patience) {
+        let (deadline_bucket, leaves_by) = (left.as_millis().ilog2(), self.last_departure + delay);
+        let position = match self.open.iter().position(|open| open.deadline_bucket == deadline_bucket) {
             Some(position) => position,
             None if !is_crowded || now >= leaves_by => return None,
             None => {
-                self.open.push(Open { batch: Batch::new(call, number), patience, leaves_by });
+                self.open.push(Open { batch: Batch::new(call, number), deadline_bucket, leaves_by });
                 self.open.len() - 1
             }
         };
@@ -207,7 +207,7 @@ impl Ticket<'_> {
             if let Some(line) = state.lines.get_mut(self.line).filter(|_| result.is_ok()) {
                 line.latency.record(time);
             }
-            state.caution.on_lone_call(call, &mut result);
+            state.backoff.on_lone_call(call, &mut result);
             leave_line(state, self.line);
         }
         result

@@ -12,9 +12,9 @@ use bytes::Bytes;
 
 use super::queue::{Batches, Candidate, Runners};
 use super::transaction;
+use crate::cluster::batch_progress::BatchProgress;
 use crate::cluster::caller::Caller;
 use crate::cluster::retry::may_be_starting;
-use crate::cluster::shared_course::SharedCourse;
 use crate::common::error::{Error, Outcome};
 use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
@@ -49,7 +49,7 @@ pub struct Batch {
     /// The position of each seat's operation in the request, from the moment that it is made.
     parts: OnceLock<Vec<Option<usize>>>,
     ending: OnceLock<Ending>,
-    course: Arc<SharedCourse>,
+    progress: Arc<BatchProgress>,
 }
 
 #[derive(Default)]
@@ -86,8 +86,8 @@ pub struct Seat<'a> {
 impl Batch {
     pub fn new(call: &Candidate<'_>, line: usize) -> Arc<Batch> {
         let (state, request, parts, ending) = Default::default();
-        let course = Arc::new(SharedCourse::new(call.kind.is_write()));
-        Arc::new(Batch { line, kind: call.kind, runners: call.runners, state, request, parts, ending, course })
+        let progress = Arc::new(BatchProgress::new(call.kind.is_write()));
+        Arc::new(Batch { line, kind: call.kind, runners: call.runners, state, request, parts, ending, progress })
     }
 
     /// Also returns the calls and bytes of the batch. Returns None for a second write of a key, which etcd would refuse.
@@ -138,7 +138,7 @@ impl Batch {
         let caller = Caller {
             // Calls that wait for their cluster do that alone.
             is_retried: true,
-            shared_course: Some(self.course.clone()),
+            batch_progress: Some(self.progress.clone()),
             ..Caller::new(api.caller.cluster.clone(), api.caller.pool.clone(), Some(Context::since(now, deadline)))
         };
         Box::pin(send(batches.clone(), api.with_caller(caller), self.kind, self.line, messages))
@@ -146,7 +146,7 @@ impl Batch {
 
     /// Takes back a request that no server can have got, so that a write is not sent after its call has returned.
     fn withdraw(&self, request: &mut Option<BoxFuture<'static, Ending>>) -> bool {
-        let is_withdrawn = request.take_if(|_| self.course.outcome() == Outcome::NotApplied).is_some();
+        let is_withdrawn = request.take_if(|_| self.progress.outcome() == Outcome::NotApplied).is_some();
         if is_withdrawn {
             self.end(Ending::Dissolved);
         }
@@ -313,8 +313,8 @@ impl Seat<'_> {
         Some((self.batch.ending.get()?, self.part()))
     }
 
-    pub fn course(&self) -> &SharedCourse {
-        &self.batch.course
+    pub fn progress(&self) -> &BatchProgress {
+        &self.batch.progress
     }
 }
 

@@ -72,7 +72,7 @@ impl Procedure for KvRequest {
                 boxed_cold(|| attempt.require(feature)).await?;
             }
             let message =
-                attempt.send_if(self.premise.as_deref(), self.method(), self.message.clone(), self.effect).await?;
+                attempt.send_if(self.read_set.as_deref(), self.method(), self.message.clone(), self.effect).await?;
             Ok(Value::Kv(Box::new(self.result(message, attempt.api.config(), attempt.endpoint.url())?)))
         })
     }

@@ -20,11 +20,9 @@ use crate::rt::future::BoxFuture;
 use crate::types::kv::response::{KvResponse, PartKind};
 use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
+use crate::v3::endpoint_attempt::EndpointAttempt;
+use crate::v3::lease::auxiliary;
 use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::refusal_code::RefusalCode;
-use crate::v3::wire::messages::{LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeRequest, LeaseRevokeResponse};
-use crate::v3::wire::method;
 
 /// The result of the call is already known and the lease expires anyway, so a revocation gets little time.
 const REVOKE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -81,7 +79,7 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
 async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) -> Result<Box<KvResponse>> {
     for lease in &request.leases {
         let grant = |caller| -> BoxFuture<'_, _> {
-            Box::pin(async move { api.with_caller(caller).run(&LeaseCall::Grant(*lease)).await })
+            Box::pin(async move { api.with_caller(caller).run(&TtlCall::Grant(*lease)).await })
         };
         let result = match request.receipt_write {
             Some(_) => Retries::for_call().run(&api.caller, &grant).await.map(drop),
@@ -103,7 +101,7 @@ fn was_interrupted_in_flight(error: &Error) -> bool {
 async fn revoke(api: &Api, leases: &mut Vec<i64>) {
     while let Some(&id) = leases.last() {
         let api = api.with_context(within(api.caller.context.as_ref(), Some(REVOKE_TIMEOUT)));
-        if api.run(&LeaseCall::Revoke(id)).await.is_err_and(|error| error.status() != Status::Api) {
+        if api.run(&TtlCall::Revoke(id)).await.is_err_and(|error| error.status() != Status::Api) {
             return;
         }
         leases.pop();
@@ -111,12 +109,12 @@ async fn revoke(api: &Api, leases: &mut Vec<i64>) {
 }
 
 /// Counts as a read: it is safe to repeat, and cannot apply the caller's write.
-enum LeaseCall {
+enum TtlCall {
     Grant(NewLease),
     Revoke(i64),
 }
 
-impl Procedure for LeaseCall {
+impl Procedure for TtlCall {
     fn needs_quorum(&self) -> bool {
         true
     }
@@ -124,20 +122,9 @@ impl Procedure for LeaseCall {
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             match *self {
-                LeaseCall::Grant(NewLease { id, ttl_seconds }) => {
-                    let request = LeaseGrantRequest { id, ttl: ttl_seconds };
-                    match attempt.send_auxiliary::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await {
-                        // An earlier copy of this request was applied.
-                        Err(AttemptError::Refused(refusal))
-                            if RefusalCode::of(&refusal) == Some(RefusalCode::LeaseExists) => {}
-                        result => drop(result?),
-                    }
-                }
-                LeaseCall::Revoke(id) => {
-                    // The lease expires anyway, so this is not worth a login.
-                    let (request, token) = (LeaseRevokeRequest { id }, attempt.last_token());
-                    attempt.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, token).await?;
-                }
+                // If the lease exists, an earlier copy of this request was applied.
+                TtlCall::Grant(NewLease { id, ttl_seconds }) => _ = auxiliary::grant(attempt, id, ttl_seconds).await?,
+                TtlCall::Revoke(id) => _ = auxiliary::revoke(attempt, id).await?,
             }
             Ok(Value::Nothing)
         })

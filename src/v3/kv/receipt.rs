@@ -47,7 +47,7 @@ pub async fn send(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
 /// Like `send`, but a full store refuses deletes too.
 pub async fn send_with_receipt(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     let Some(write) = &request.receipt_write else { return api.run(request).await?.try_into() };
-    let Delivered { message, endpoint } = deliver(api, write, request.needs, request.premise.as_deref()).await?;
+    let Delivered { message, endpoint } = deliver(api, write, request.needs, request.read_set.as_deref()).await?;
     request.result(message, api.config(), &endpoint).map(Box::new)
 }
 

@@ -17,7 +17,7 @@ use crate::types::kv::range::{KeyRange, Namespace};
 use crate::types::kv::response::{Part, PartKind};
 use crate::types::kv::txn::{Fence, Step, Txn, Visitor};
 use crate::v3::features::Feature;
-use crate::v3::premise::Premise;
+use crate::v3::read_set::ReadSet;
 use crate::v3::receipts::write::Write;
 
 /// How the request differs from what the caller asked for. The response is converted back.
@@ -59,7 +59,7 @@ pub struct KvRequest {
     /// Set if it is sent with a receipt.
     pub(super) receipt_write: Option<Box<Write>>,
     /// Set for the commit of an update.
-    pub premise: Option<Box<Premise>>,
+    pub read_set: Option<Box<ReadSet>>,
     /// Set if it can share a transaction with other requests.
     pub single_key: Option<SingleKey>,
 }
@@ -80,7 +80,7 @@ impl KvRequest {
             leases: Vec::new(),
             steps: 0,
             receipt_write: None,
-            premise: None,
+            read_set: None,
             single_key: None,
         }
     }

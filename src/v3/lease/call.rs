@@ -127,7 +127,7 @@ impl Procedure for LeaseCall {
                 match (attempt.send_encoded(method, request, call.effect()).await, call) {
                     // An earlier copy of the request was applied, at an unknown time.
                     (Err(AttemptError::Refused(refusal)), LeaseCall::GrantOwn { id, .. })
-                        if RefusalCode::of(&refusal) == Some(RefusalCode::LeaseExists) =>
+                        if RefusalCode::LeaseExists.is(&refusal) =>
                     {
                         reach(Branch::GrantFindsItsOwnLease);
                         call = LeaseCall::KeepAlive(id);

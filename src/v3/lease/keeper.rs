@@ -3,7 +3,8 @@
 //! It normally has one stream. If that is silent, or a lease has no proven renewal after another third, the keeper adds
 //! a stream to the next member and sends on both. The first that brings a proven renewal, and keeps up, remains.
 //!
-//! The keeper also ends the holds whose time has run out, so that the locks and registrations of a client need no timers.
+//! The keeper also ends the ownerships whose time has run out, so that the locks and registrations of a client need no
+//! timers.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -14,7 +15,9 @@ use std::time::Duration;
 use super::registry::Lease;
 use super::stream::Renewals;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::health::{Evidence, Proof};
 use crate::cluster::state_log::{StateLog, Trouble};
+use crate::cluster::stream_failures::Failures;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::random;
 use crate::common::simulation::{Branch, reach};
@@ -48,14 +51,13 @@ pub struct Keeper {
     /// Oldest first.
     members: Vec<Member>,
     streams_opened: u64,
-    /// The endpoint that was tried last, if none has answered since.
-    last_tried: Option<Arc<Endpoint>>,
+    /// The endpoints that have got a stream since one kept up, that one included.
+    tried: Vec<Arc<Endpoint>>,
     pause: Pause,
     pauses: Backoff,
     /// A login that a member has rejected.
     outdated: Option<Arc<Login>>,
-    /// How many streams have failed since the last renewal.
-    failures: usize,
+    failures: Failures,
     /// Whether etcd refuses renewals. Other failures are those of an endpoint.
     state_log: StateLog,
     /// All times are by `uptime`.
@@ -108,11 +110,11 @@ impl Keeper {
             api,
             members: Vec::new(),
             streams_opened: 0,
-            last_tried: None,
+            tried: Vec::new(),
             pause: Pause::AfterFailure { since: Duration::ZERO, length: Duration::ZERO, spread: 1.0 },
             pauses: pauses::LEASE,
             outdated: None,
-            failures: 0,
+            failures: Failures::default(),
             state_log: StateLog::default(),
             next_pass: Duration::ZERO,
         }
@@ -148,12 +150,12 @@ impl Keeper {
         self.next_pass = self.next_pass.min(at);
     }
 
-    /// Ends the holds that have expired, sends the renewals that are due, and plans the next pass.
+    /// Ends the ownerships that have expired, sends the renewals that are due, and plans the next pass.
     fn pass(&mut self, leases: &[Arc<Lease>]) {
         let (now, mut is_needed) = (clock::uptime(), false);
         self.next_pass = now + MAX_PASS_INTERVAL;
         for lease in leases {
-            if lease.hold.ended().is_some() {
+            if lease.ownership.ended().is_some() {
                 lease.log_end(&self.api.config().log);
                 continue;
             }
@@ -173,6 +175,7 @@ impl Keeper {
         self.next_pass = self.next_pass.max(now + PASS_DELAY);
         if !is_needed {
             self.members.clear();
+            self.tried.clear();
         }
     }
 
@@ -203,7 +206,7 @@ impl Keeper {
 
     fn add_member(&mut self, now: Duration) {
         self.pause = Pause::AfterOpening(now);
-        let Some(endpoint) = self.next_endpoint() else { return };
+        let Some(endpoint) = self.pick_endpoint() else { return };
         if !self.members.is_empty() {
             reach(Branch::RenewalRacesMembers);
         }
@@ -216,19 +219,18 @@ impl Keeper {
         }
         self.api.config().log.debug(format_args!("renews leases at {}", endpoint.url()));
         let opening = Box::pin(Renewals::open(self.api.clone(), endpoint.clone(), self.outdated.clone()));
-        self.last_tried = Some(endpoint.clone());
         self.members.push(Member { endpoint, link: Link::Opening(opening) });
     }
 
-    /// The endpoint after the last one. If there is only one, a new connection to it may still reach another member.
-    fn next_endpoint(&self) -> Option<Arc<Endpoint>> {
+    /// Each endpoint has its turn. If there is only one, a new connection to it may still reach another member.
+    fn pick_endpoint(&mut self) -> Option<Arc<Endpoint>> {
         let endpoints = self.api.cluster().ring.current();
-        let (list, last) =
-            (endpoints.list(), self.last_tried.as_ref().or(self.members.last().map(|last| &last.endpoint)));
-        match last.and_then(|last| list.iter().position(|endpoint| endpoint.url() == last.url())) {
-            Some(position) => list.get(position + 1).or(list.first()).cloned(),
-            None => endpoints.round().next_endpoint().cloned(),
+        if endpoints.pick(&self.tried).is_none() {
+            self.tried.drain(..self.tried.len().saturating_sub(1));
         }
+        let endpoint = endpoints.pick(&self.tried).or(endpoints.pinned())?.clone();
+        self.tried.push(endpoint.clone());
+        Some(endpoint)
     }
 
     /// Handles one event of a stream. Returns false if there is none.
@@ -250,13 +252,13 @@ impl Keeper {
                     Poll::Ready(Ok(Some((lease, term))))
                         if is_due_again(&term) && *number < lease.sent_on.load(Ordering::Relaxed) =>
                     {
-                        if lease.hold.ended().is_none() {
+                        if lease.ownership.ended().is_none() {
                             stream.send(&lease);
                         }
                         self.accept(&lease, term);
                     }
                     Poll::Ready(Ok(Some((lease, term)))) => {
-                        self.api.cluster().log_response(&member.endpoint);
+                        self.api.cluster().report(&member.endpoint, Evidence::Response(Proof::Quorum));
                         if stream.waiting_since().is_none_or(|since| clock::uptime() < since + lease.term().ttl / 3) {
                             self.keep_only(position);
                         }
@@ -264,7 +266,9 @@ impl Keeper {
                         self.accept(&lease, term);
                     }
                     Poll::Ready(Ok(None)) => {
-                        self.members.remove(position);
+                        // Nothing has failed, so the next stream may go to the same endpoint.
+                        let left = self.members.remove(position).endpoint;
+                        self.tried.retain(|tried| !tried.is_same_endpoint(&left));
                         self.plan_pass(clock::uptime() + PASS_DELAY);
                     }
                     Poll::Ready(Err(why)) => self.fail(position, why),
@@ -278,12 +282,12 @@ impl Keeper {
     fn keep_only(&mut self, position: usize) {
         self.members.swap(0, position);
         self.members.truncate(1);
-        self.last_tried = None;
+        self.tried = self.members.iter().map(|member| member.endpoint.clone()).collect();
         self.pauses.reset();
     }
 
     fn accept(&mut self, lease: &Lease, term: Term) {
-        self.failures = 0;
+        self.failures.clear();
         self.state_log.recover(&self.api.config().log, format_args!("leases are renewed again"));
         if term.ttl.is_zero() {
             lease.set_gone();
@@ -311,26 +315,21 @@ impl Keeper {
         if !is_refused {
             link.with_route(Route::leave);
         }
-        let error = match why {
-            AttemptError::Refused(refused) | AttemptError::MaybeApplied(refused) => {
-                refusal::numbered(refused, &endpoint, Status::Api)
-            }
-            AttemptError::Answered(error) => error,
-            AttemptError::Failed(failed) => failed.into_error(),
-        };
+        let error = why.into_error(&endpoint);
         let (cluster, log) = (self.api.cluster(), &self.api.config().log);
-        if is_outdated {
+        // A balancer ends connections now and then. That must not drive the calls from an endpoint.
+        if is_outdated
+            || (error.status() == Status::Io && matches!(&link, Link::Open { stream, .. } if stream.has_renewed()))
+        {
             log.debug(format_args!("keep-alive stream: {error}"));
         } else if is_refused {
             let operation = || refused_id.map_or("renew leases".to_owned(), |id| format!("renew lease {id:x}"));
             let error = cluster.explain_denial(error, &operation);
             self.state_log.fail(log, Trouble::of(&error), format_args!("a lease cannot be renewed: {error}"));
         } else {
-            self.failures = self.failures.saturating_add(1);
-            // One broken stream does not show that the only endpoint is down.
-            cluster.log_failure(&endpoint, &error, self.failures >= cluster.ring.current().list().len().max(2));
+            // The keeper goes on even if no endpoint is left.
+            _ = self.failures.fail_over(cluster, error, &endpoint);
         }
-        self.last_tried.get_or_insert(endpoint);
         let spread = 0.5 + random::generator().f64() / 2.0;
         self.pause = Pause::AfterFailure { since: clock::uptime(), length: self.pauses.next_pause(), spread };
         self.next_pass = Duration::ZERO;

@@ -3,10 +3,12 @@
 //! Main types: `Lease` (a lease that this client renews), `Leases` (all of them) and `Keeper` (the task that renews
 //! them).
 //!
-//! Start reading at `keeper.rs`, which decides when a renewal is sent and to which member. `stream.rs` has the
-//! renewals of one connection. `proof.rs` says when a renewal counts, and `confirmer.rs` asks for that. `registry.rs` has
-//! what the keeper shares with the sessions, and `call.rs` has the single calls.
+//! Start reading at `keeper.rs`, which decides when a renewal is sent and to which member. `stream.rs` has the renewals
+//! of one connection. `proof.rs` says when a renewal counts, and `confirmer.rs` asks for that. `registry.rs` has what
+//! the keeper shares with the sessions, and `call.rs` has the single calls. `auxiliary.rs` has the requests for the
+//! leases behind TTLs.
 
+pub mod auxiliary;
 mod call;
 mod confirmer;
 mod keeper;

@@ -15,13 +15,13 @@ use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
 use crate::rt::clock;
-use crate::rt::hold::{End, Hold, Loss};
+use crate::rt::ownership::{End, Loss, Ownership};
 use crate::types::lease::Term;
 
 pub struct Lease {
     pub id: i64,
     /// The lease is renewed while this is active.
-    pub hold: Hold,
+    pub ownership: Ownership,
     /// Set for the lease of a session: the client's cluster when that began, if it was known.
     pub session_cluster: OnceLock<Option<ClusterId>>,
     term: Mutex<Term>,
@@ -37,7 +37,7 @@ impl Lease {
     pub fn new(term: Term) -> Arc<Lease> {
         Arc::new(Lease {
             id: term.id,
-            hold: Hold::until(term.lost_at()),
+            ownership: Ownership::until(term.lost_at()),
             session_cluster: OnceLock::new(),
             term: Mutex::new(term),
             is_gone: AtomicBool::new(false),
@@ -53,13 +53,13 @@ impl Lease {
 
     pub(super) fn renew(&self, term: Term) {
         *self.term.lock() = term;
-        self.hold.extend(term.lost_at());
+        self.ownership.extend(term.lost_at());
     }
 
     /// Records that etcd no longer has the lease.
     pub fn set_gone(&self) {
         self.is_gone.store(true, Ordering::Relaxed);
-        self.hold.end(End::Lost(Loss::LeaseGone));
+        self.ownership.end(End::Lost(Loss::LeaseGone));
     }
 
     /// For the lease of a session that the application has opened.
@@ -68,9 +68,9 @@ impl Lease {
         log.debug(format_args!("session {:x} is open", self.id));
     }
 
-    /// The keeper calls this, because whoever else ends a hold may have a lock that the log's callback needs.
+    /// The keeper calls this, because whoever else ends an ownership may have a lock that the log's callback needs.
     pub(super) fn log_end(&self, log: &Log) {
-        if let Some(end) = self.hold.ended()
+        if let Some(end) = self.ownership.ended()
             && self.is_end_unlogged.swap(false, Ordering::Relaxed)
         {
             write_end(log, format_args!("session {:x}", self.id), end.loss().map(Loss::cause));
@@ -124,8 +124,8 @@ impl Leases {
     /// Removes the ended sessions of a lease, because a new session decides what becomes of it.
     pub fn forget_ended(&self, id: i64) {
         let sessions: Vec<_> = self.state.lock().list.iter().filter(|lease| lease.id == id).cloned().collect();
-        // Asking a hold can end it and drop callbacks of the application, so the list is not locked meanwhile.
-        for ended in sessions.iter().filter(|lease| lease.hold.ended().is_some()) {
+        // Asking an ownership can end it and drop callbacks of the application, so the list is not locked meanwhile.
+        for ended in sessions.iter().filter(|lease| lease.ownership.ended().is_some()) {
             self.state.lock().list.retain(|lease| !Arc::ptr_eq(lease, ended));
         }
     }

@@ -126,6 +126,10 @@ impl Renewals {
         self.queued.push_back(Renewal { lease, number: self.sent, sent_at: clock::uptime(), is_repeat });
     }
 
+    pub fn has_renewed(&self) -> bool {
+        self.confirmer.term_after(1).is_some()
+    }
+
     /// When the oldest renewal was queued that still waits.
     pub fn waiting_since(&self) -> Option<Duration> {
         let unanswered = self.more.iter().chain([&self.first]).map(|stream| stream.unanswered.front());

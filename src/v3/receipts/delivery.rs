@@ -21,7 +21,7 @@ use crate::rt::future::boxed_cold;
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::decode_error;
 use crate::v3::features::Feature;
-use crate::v3::premise::Premise;
+use crate::v3::read_set::ReadSet;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::{Decode, DecodeError};
 use crate::v3::wire::messages::request_op::Request::RequestDeleteRange;
@@ -38,10 +38,15 @@ pub struct Delivered {
 }
 
 /// `api` must have the deadline of the whole call. `needs` is the newest feature that the write itself uses.
-pub async fn deliver(api: &Api, write: &Write, needs: Option<Feature>, premise: Option<&Premise>) -> Result<Delivered> {
+pub async fn deliver(
+    api: &Api,
+    write: &Write,
+    needs: Option<Feature>,
+    read_set: Option<&ReadSet>,
+) -> Result<Delivered> {
     let (receipt, is_in_doubt, has_late_copy) = Default::default();
     let mut delivery =
-        Delivery { api, write, needs, premise, retries: Retries::for_call(), receipt, is_in_doubt, has_late_copy };
+        Delivery { api, write, needs, read_set, retries: Retries::for_call(), receipt, is_in_doubt, has_late_copy };
     let result = delivery.run().await;
     let Answer { response, endpoint, .. } = result.map_err(|error| match delivery.is_in_doubt {
         true => error.with_outcome(Outcome::MaybeApplied),
@@ -65,7 +70,7 @@ struct Delivery<'a> {
     api: &'a Api,
     write: &'a Write,
     needs: Option<Feature>,
-    premise: Option<&'a Premise>,
+    read_set: Option<&'a ReadSet>,
     retries: Retries,
     /// Goes back to the pool however the call ends.
     receipt: Option<Receipt>,
@@ -177,7 +182,7 @@ impl<'a> Delivery<'a> {
             let needs = self.needs.max((layout != Layout::Flat).then_some(Feature::NestedTransaction));
             let needs = needs.max(keeps_lease.then_some(Feature::IgnoreValueOrLease));
             let mut request = Request::write(&txn, needs, self.write.permission_checks(layout))?;
-            request.premise = self.premise;
+            request.read_set = self.read_set;
             let result = request.send::<TxnResponse>(self.api, &mut self.retries).await;
             let has_late_copy =
                 result.as_ref().map_or_else(|error| error.outcome() != Outcome::NotApplied, |one| one.has_late_copy);

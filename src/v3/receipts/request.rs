@@ -15,8 +15,8 @@ use crate::types::value::Value;
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
 use crate::v3::features::Feature;
-use crate::v3::premise::Premise;
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::read_set::ReadSet;
 use crate::v3::wire::decode::Decode;
 use crate::v3::wire::describe;
 use crate::v3::wire::messages::{TxnRequest, TxnResponse};
@@ -33,7 +33,7 @@ pub struct Request<'p> {
     permission_checks: Vec<TxnRequest>,
     /// Whether etcd has sent a refusal that it also sends after applying a write.
     is_refusal_ambiguous: AtomicBool,
-    pub premise: Option<&'p Premise>,
+    pub read_set: Option<&'p ReadSet>,
 }
 
 pub struct Answer<T> {
@@ -53,7 +53,7 @@ impl<'p> Request<'p> {
             needs,
             permission_checks,
             is_refusal_ambiguous,
-            premise: None,
+            read_set: None,
         })
     }
 
@@ -122,7 +122,7 @@ impl Procedure for Request<'_> {
                     boxed_cold(|| attempt.send_auxiliary::<TxnResponse>(method::TXN, check)).await?;
                 }
             }
-            match attempt.send_if(self.premise, self.method, self.message.clone(), self.effect).await {
+            match attempt.send_if(self.read_set, self.method, self.message.clone(), self.effect).await {
                 Err(AttemptError::MaybeApplied(refusal)) if self.effect.may_resend() => {
                     self.is_refusal_ambiguous.store(true, Ordering::Relaxed);
                     Err(AttemptError::Refused(refusal))

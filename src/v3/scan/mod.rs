@@ -88,7 +88,9 @@ async fn fetch(api: &Api, cursor: &mut Cursor, thirds: u32, arrived: &AtomicU64)
         let (may_lag, max_response) = (cursor.has_started() && query.serializable, cursor.max_response());
         arrived.store(0, Ordering::Relaxed);
         let is_large = cursor.expects_large_page();
-        let result = api.run(&PageRequest { request, range: &range, may_lag, max_response, is_large, arrived }).await;
+        let result = api
+            .run(&PageRequest { request, range: &range, limit: query.limit, may_lag, max_response, is_large, arrived })
+            .await;
         match result.and_then(Box::<KvResponse>::try_from) {
             Ok(response)
                 if cursor.cluster_id != 0 && ![0, cursor.cluster_id].contains(&response.responder.cluster_id) =>
@@ -141,6 +143,7 @@ fn is_future_revision(error: &Error) -> bool {
 struct PageRequest<'a> {
     request: KvRequest,
     range: &'a KeyRange<'a>,
+    limit: i64,
     may_lag: bool,
     max_response: usize,
     is_large: bool,
@@ -180,6 +183,11 @@ impl Procedure for PageRequest<'_> {
 
     fn is_plain_read(&self) -> bool {
         self.request.is_plain_read()
+    }
+
+    /// A page that has broken off is followed by a smaller one.
+    fn has_fallback(&self) -> bool {
+        self.limit > 1 && self.arrived.load(Ordering::Relaxed) > 0
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {

@@ -9,8 +9,8 @@ use bytes::Bytes;
 use super::side_read::{SideRead, quorum_read};
 use super::stream::Stream;
 use super::stream_loop::{STABLE_AFTER, StreamEnd};
-use crate::cluster::member_check;
-use crate::cluster::watch::{MIN_CHECK_TIMEOUT, check_timeout};
+use crate::cluster::member_check::{MIN_CHECK_TIMEOUT, evidence_of_quorum_read};
+use crate::cluster::watch::check_timeout;
 use crate::common::error::Error;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -92,9 +92,6 @@ impl Checks {
     }
 
     pub fn on_response(&mut self, response: Result<Bytes, Refusal>, stream: &Stream) -> Result<(), StreamEnd> {
-        if let (Err(refusal), Some(login)) = (&response, &stream.open.grpc.login) {
-            login.on_refused_probe(refusal);
-        }
         if let Some(refusal) = response.err().filter(|refusal| !proves_quorum(refusal)) {
             return Err(self.fail(&refusal::failure(refusal, &stream.endpoint), stream));
         }
@@ -161,7 +158,7 @@ impl Checks {
         }
         if now >= self.next_check(stream) {
             let grpc = &stream.open.grpc;
-            let read = || quorum_read(grpc, ABSENT_KEY.into(), grpc.login.as_deref()).map_err(StreamEnd::Broken);
+            let read = || quorum_read(api, grpc, ABSENT_KEY.into()).map_err(StreamEnd::Broken);
             let read = Box::pin(hedge(read()?, self.timeout().mul_f64(RESEND_FRACTION), read()?));
             self.running = Some(Check { read, began_at: now, next: now + self.timeout() });
         }
@@ -205,7 +202,7 @@ impl Checks {
 
     fn record_result(&self, failure: Option<&Error>, stream: &Stream) {
         if let Some(check) = &self.running {
-            member_check::record_result(&stream.endpoint, check.began_at, failure);
+            stream.open.grpc.report(evidence_of_quorum_read(check.began_at, failure));
         }
     }
 
@@ -213,7 +210,7 @@ impl Checks {
         reach(Branch::WatchMemberIsDistrusted);
         self.record_result(Some(error), stream);
         let url = stream.endpoint.url();
-        let text = format!("{url} has been silent and cannot speak for its cluster: {}", error.message());
+        let text = format!("{url} has been silent, and has failed a check of its quorum: {}", error.message());
         StreamEnd::Distrusted(Error::new(Status::Timeout, text).at(url).with_http_status(error.http_status()))
     }
 }

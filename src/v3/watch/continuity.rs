@@ -202,7 +202,7 @@ impl Continuity {
         if !self.is_same_stream(creation) || creation.revision < settings.after_revision {
             return false;
         }
-        match self.summary.as_ref().filter(|_| settings.reports == Reports::Currency) {
+        match self.summary.as_ref().filter(|_| settings.reports == Reports::Freshness) {
             Some(summary) => matches!(summary.compare(history, creation.revision).await, Ok(Comparison::Same)),
             None => matches!(history.is_unchanged(settings.after_revision, creation.revision).await, Ok(true)),
         }

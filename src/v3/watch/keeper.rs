@@ -19,7 +19,7 @@ use crate::common::backoff::pauses;
 use super::stream::Stream;
 use super::stream_loop::{STABLE_AFTER, StreamEnd, StreamLoop};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
-use super::subscriptions::Setbacks;
+use super::subscriptions::ReconnectState;
 use crate::cluster::attempt::{Attempt, Failed, run_attempts};
 use crate::cluster::call_log::CallLog;
 use crate::cluster::endpoint::Endpoint;
@@ -36,18 +36,19 @@ use crate::net::progress::Progress;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::{First, first, hedge};
-use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, MAX_RENEWALS};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::login::Login;
-use crate::v3::logins::held_refusal;
+use crate::v3::logins::stale_token_refusal;
 use crate::v3::probes::ABSENT_KEY;
+use crate::v3::resends::MAX_RENEWALS;
 use crate::v3::stream::{Purpose, Stream as GrpcStream, is_undelivered};
 use crate::v3::wire::messages::{WatchRequest, WatchResponse};
 use crate::v3::wire::{decode, method};
 use crate::v3::{Api, refusal};
 
-/// How long `Setbacks` are kept for the next keeper: longer than a watcher pauses after an error.
-const SETBACKS_LAST: Duration = Duration::from_secs(5);
-const _: () = assert!(pauses::BACKGROUND.longest().as_millis() < SETBACKS_LAST.as_millis());
+/// How long a `ReconnectState` is kept for the next keeper: longer than a watcher pauses after an error.
+const STATE_LASTS: Duration = Duration::from_secs(5);
+const _: () = assert!(pauses::BACKGROUND.longest().as_millis() < STATE_LASTS.as_millis());
 
 /// The probe that opens a stream uses a watched key. A longer one might be too large for the member, and so fail the
 /// other watchers too.
@@ -68,7 +69,7 @@ pub struct Keeper {
     api: Api,
     /// The subscriptions that are not on a stream yet.
     waiting: Vec<Arc<Subscription>>,
-    setbacks: Setbacks,
+    reconnects: ReconnectState,
     /// Set if the last stream could not be opened because etcd refused the login.
     login_refusal: OnceLock<Refusal>,
     /// Set on a normal exit, after which another keeper may be running.
@@ -94,21 +95,23 @@ impl Drop for Keeper {
 
 impl Keeper {
     fn new(api: Api) -> Keeper {
-        let is_recent = |setbacks: &Setbacks| setbacks.left_at.is_some_and(|at| clock::since(at) < SETBACKS_LAST);
-        let setbacks = api.state.watches.replace_setbacks(None).filter(is_recent).unwrap_or_default();
-        Keeper { api, waiting: Vec::new(), setbacks, login_refusal: OnceLock::new(), has_ended: false }
+        let is_recent =
+            |reconnects: &ReconnectState| reconnects.left_at.is_some_and(|at| clock::since(at) < STATE_LASTS);
+        let reconnects = api.state.watches.replace_reconnect_state(None).filter(is_recent).unwrap_or_default();
+        Keeper { api, waiting: Vec::new(), reconnects, login_refusal: OnceLock::new(), has_ended: false }
     }
 
     async fn run(mut self) {
         loop {
             self.waiting.extend(self.api.state.watches.take().added);
             self.waiting.retain(|subscription| !subscription.is_released());
-            self.setbacks.oversized.iter().for_each(|oversized| oversized.turn_away(&mut self.waiting));
+            self.reconnects.oversized.iter().for_each(|oversized| oversized.turn_away(&mut self.waiting));
             if self.waiting.is_empty() {
                 self.has_ended = self.api.state.watches.try_stop_keeper();
                 if self.has_ended {
-                    let setbacks = Setbacks { left_at: Some(clock::read()), ..std::mem::take(&mut self.setbacks) };
-                    self.api.state.watches.replace_setbacks(Some(setbacks));
+                    let reconnects =
+                        ReconnectState { left_at: Some(clock::read()), ..std::mem::take(&mut self.reconnects) };
+                    self.api.state.watches.replace_reconnect_state(Some(reconnects));
                     return;
                 }
                 continue;
@@ -122,10 +125,10 @@ impl Keeper {
                 }),
             };
             if let Some(ending) = ending {
-                self.setbacks.failures.clear();
+                self.reconnects.failures.clear();
                 self.waiting.drain(..).for_each(|waiting| waiting.end(ending.clone()));
             }
-            clock::sleep(self.setbacks.pauses.next_pause()).await;
+            clock::sleep(self.reconnects.pauses.next_pause()).await;
         }
     }
 
@@ -135,25 +138,25 @@ impl Keeper {
         let (open, endpoint) = Box::pin(self.open()).await?;
         // Opening consumed the notification for the subscriptions added meanwhile, so take them now.
         self.waiting.extend(self.api.state.watches.take().added);
-        let mut stream = Stream::new(open, endpoint, self.setbacks.renewals < MAX_LOGINS_IN_A_ROW);
+        let mut stream = Stream::new(open, endpoint, self.reconnects.renewals < MAX_LOGINS_IN_A_ROW);
         let (ended, progressed, was_trusted) = {
-            let Setbacks { silent_streams, oversized, .. } = &mut self.setbacks;
+            let ReconnectState { silent_streams, oversized, .. } = &mut self.reconnects;
             let mut stream_loop = StreamLoop::new(&self.api, &mut stream, *silent_streams, oversized.as_ref());
             let ended = stream_loop.serve(std::mem::take(&mut self.waiting)).await;
             *silent_streams = stream_loop.checks.silent_streams;
             (ended, stream_loop.has_progressed(), stream_loop.was_trusted())
         };
         if was_trusted {
-            self.setbacks.failures.clear();
+            self.reconnects.failures.clear();
         }
         if progressed {
-            self.setbacks.pauses.reset();
-            self.setbacks.renewals = 0;
+            self.reconnects.pauses.reset();
+            self.reconnects.renewals = 0;
         }
         if matches!(ended, StreamEnd::Broken(_) | StreamEnd::Distrusted(_)) {
             self.api.cluster().metrics.watch_reconnects.add(1);
             // The next member may have another limit.
-            self.setbacks.oversized = None;
+            self.reconnects.oversized = None;
         }
         if matches!(ended, StreamEnd::Distrusted(_)) {
             // A NAT that has forgotten this connection has probably also forgotten the one for logins and reads.
@@ -168,12 +171,12 @@ impl Keeper {
             StreamEnd::Replaced => Ok(()),
             StreamEnd::OutdatedLogin => {
                 reach(Branch::WatchLoginIsOutdated);
-                *self.setbacks.outdated.lock() = stream.open.grpc.login.clone();
-                self.setbacks.renewals += 1;
+                *self.reconnects.outdated.lock() = stream.open.grpc.login.clone();
+                self.reconnects.renewals += 1;
                 Ok(())
             }
             StreamEnd::Oversized(oversized) => {
-                self.setbacks.oversized = Some(oversized);
+                self.reconnects.oversized = Some(oversized);
                 Ok(())
             }
             StreamEnd::Broken(error) if progressed => {
@@ -200,16 +203,16 @@ impl Keeper {
         let mut keys = self.waiting.iter().map(|waiting| &waiting.keys.start);
         let key = keys.find(|key| key.len() <= MAX_PROBE_KEY_LEN).cloned().unwrap_or(ABSENT_KEY.into());
         let (api, login_refusal) = (&self.api, &self.login_refusal);
-        let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: &self.setbacks.outdated, login_refusal };
+        let attempt =
+            StreamAttempt { api, idle_timeout, key: &key, outdated: &self.reconnects.outdated, login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, max_share: Some(HEDGE_AFTER) };
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
-        let opened =
-            run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, Some(api.cluster())).await?;
+        let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &api.caller).await?;
         // Only now, because a login that has failed has replaced nothing.
-        *self.setbacks.outdated.lock() = None;
-        call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.setbacks.failures.record(error));
+        *self.reconnects.outdated.lock() = None;
+        call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.reconnects.failures.record(error));
         Ok(opened)
     }
 
@@ -219,7 +222,7 @@ impl Keeper {
     }
 
     fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<(), Error> {
-        self.setbacks.failures.fail_over(self.api.cluster(), error, endpoint)
+        self.reconnects.failures.fail_over(self.api.cluster(), error, endpoint)
     }
 }
 
@@ -369,7 +372,7 @@ impl StreamAttempt<'_> {
         let fail = |failed| if is_undelivered { Ok(Start::Undelivered(failed)) } else { Err(failed) };
         let message = match response {
             Ok(Ok(message)) => message,
-            Ok(Err(refused)) if refused == held_refusal() => return Ok(Start::OutdatedLogin(refused)),
+            Ok(Err(refused)) if refused == stale_token_refusal() => return Ok(Start::OutdatedLogin(refused)),
             Ok(Err(refused)) => return fail(Failed::NotSent(refusal::failure(refused, endpoint))),
             Err(error) => return fail(broken(&stream, error)),
         };

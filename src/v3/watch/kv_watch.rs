@@ -52,7 +52,7 @@ pub enum Update {
     Unconfirmed(Moment),
     /// The cluster is another one, or an older copy. A state follows.
     Replaced,
-    /// The stream has broken. Only with `Reports::Currency`.
+    /// The stream has broken. Only with `Reports::Freshness`.
     Interrupted,
     /// The reader was too slow for the stream, and should catch up before it asks again. Only with `Front::Keys`.
     TooSlow,
@@ -322,7 +322,7 @@ impl KvWatch {
             return Ok(self.on_lost(lost));
         }
         // `Created` tells a mirror that history may have changed, which cannot happen on the same stream.
-        let is_news = self.settings.reports != Reports::Currency || !continuity.is_same_stream(&creation);
+        let is_news = self.settings.reports != Reports::Freshness || !continuity.is_same_stream(&creation);
         continuity.accept(creation);
         self.unchecked = None;
         Ok(Some(if is_news { Update::Created(self.position()) } else { Update::Progress(self.position()) }))
@@ -390,7 +390,7 @@ impl KvWatch {
                 } else {
                     self.pause(true)
                 }
-                return Ok((self.settings.reports == Reports::Currency).then_some(Update::Interrupted));
+                return Ok((self.settings.reports == Reports::Freshness).then_some(Update::Interrupted));
             }
             SubscriptionEnd::Compacted(first) => {
                 reach(Branch::WatchHistoryIsCompacted);

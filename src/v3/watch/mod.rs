@@ -30,7 +30,7 @@
 //! | `requests.rs`, `refusals.rs` | what is sent, and why a watch was refused |
 //! | `events.rs` | decodes events and joins fragments |
 //! | `checks.rs` | whether the stream still works |
-//! | `progress.rs`, `standing.rs`, `commits.rs` | advance the watches whose keys do not change, and give mirrors their age |
+//! | `progress.rs`, `position.rs`, `commits.rs` | advance the watches whose keys do not change, and give mirrors their age |
 //! | `continuity.rs` | whether history has gone back after a reconnect |
 //! | `reads.rs`, `side_read.rs` | the reads of the watchers, and those of the stream itself |
 
@@ -42,12 +42,12 @@ mod events;
 pub mod fuzz;
 pub mod keeper;
 pub mod kv_watch;
+mod position;
 mod progress;
 pub mod reads;
 mod refusals;
 pub mod requests;
 mod side_read;
-mod standing;
 mod stream;
 mod stream_loop;
 pub mod subscription;

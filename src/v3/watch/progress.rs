@@ -1,5 +1,6 @@
 //! How far the watches of a stream have got while they receive no events. `Reporting` schedules the *rounds* in which
-//! the stream asks for a report of progress, `Rounds` interprets the reports, and `standing.rs` applies them to one watch.
+//! the stream asks for a report of progress, `Rounds` interprets the reports, and `position.rs` applies them to one
+//! watch.
 //!
 //! For mirrors a round begins with a quorum read, and goes on only if a watch is behind that read's revision. Each
 //! round is later *reviewed*: the mirrors and watchers that it has not advanced are told so, and then use reads of
@@ -17,15 +18,15 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::commits::Moment;
+use super::position::Report;
 use super::side_read::{SideRead, quorum_read};
-use super::standing::Report;
 use super::stream::Stream;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Code;
 use crate::rt::clock;
 use crate::types::kv::options::Reports;
 use crate::v3::Api;
-use crate::v3::probes::{ABSENT_KEY, last_login, proves_quorum};
+use crate::v3::probes::{ABSENT_KEY, proves_quorum};
 use crate::v3::wire::decode::index;
 use crate::v3::wire::messages::{RangeResponse, ResponseHeader};
 
@@ -48,7 +49,7 @@ const SERVER_QUEUE: usize = 128;
 pub struct Reporting {
     /// The most that any watcher of the stream wants.
     pub reports: Reports,
-    currency_interval: Duration,
+    freshness_interval: Duration,
     /// How long the last quorum read took.
     round_trip: Duration,
     opened_at: Instant,
@@ -75,7 +76,7 @@ impl Reporting {
     pub fn new(max_mirror_age: Duration) -> Reporting {
         Reporting {
             reports: Reports::Changes,
-            currency_interval: max_mirror_age.saturating_sub(REVIEW_AFTER + TIME_FOR_OWN_READS),
+            freshness_interval: max_mirror_age.saturating_sub(REVIEW_AFTER + TIME_FOR_OWN_READS),
             round_trip: Duration::ZERO,
             opened_at: clock::read(),
             began_at: None,
@@ -98,9 +99,9 @@ impl Reporting {
             Reports::Changes => default_interval,
             Reports::Progress => PROGRESS_INTERVAL,
             // After a reconnect the mirrors are already old.
-            Reports::Currency if self.began_at.is_none() => FOLLOW_UP_AFTER,
-            Reports::Currency => self
-                .currency_interval
+            Reports::Freshness if self.began_at.is_none() => FOLLOW_UP_AFTER,
+            Reports::Freshness => self
+                .freshness_interval
                 .saturating_sub(TIME_FOR_OWN_READS.min(ROUND_TRIPS_FOR_OWN_READS * self.round_trip)),
         }
     }
@@ -137,19 +138,17 @@ impl Reporting {
     }
 
     fn begin_round(&mut self, api: &Api, stream: &mut Stream) -> Result<(), ConnectionError> {
-        let is_for_mirrors = self.reports == Reports::Currency;
+        let is_for_mirrors = self.reports == Reports::Freshness;
         (self.began_at, self.quorum_read) = (Some(Moment::now()), None);
         (self.needs_review, self.may_follow_up) = (self.reports != Reports::Changes, !is_for_mirrors);
         if is_for_mirrors { self.start_read(api, stream) } else { stream.request_progress() }
     }
 
     fn start_read(&mut self, api: &Api, stream: &Stream) -> Result<(), ConnectionError> {
-        let mut mirrors = stream.watchers().filter(|subscription| subscription.reports == Reports::Currency);
+        let mut mirrors = stream.watchers().filter(|subscription| subscription.reports == Reports::Freshness);
         let watched =
             mirrors.next().filter(|_| self.reads_watched_key).map(|subscription| subscription.keys.start.clone());
-        // The stream's own login may have expired, which its watches survive.
-        let login = last_login(api, &stream.endpoint);
-        let read = quorum_read(&stream.open.grpc, watched.unwrap_or(ABSENT_KEY.into()), login.as_deref())?;
+        let read = quorum_read(api, &stream.open.grpc, watched.unwrap_or(ABSENT_KEY.into()))?;
         self.quorum_read = Some((read, stream.store_revision()));
         Ok(())
     }

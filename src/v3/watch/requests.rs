@@ -52,6 +52,12 @@ pub fn empty_probe(watch_id: i64, key: Bytes) -> WatchRequest {
     request(RequestUnion::CreateRequest(create))
 }
 
+/// Like `empty_probe`. Newer servers refuse its revision before they look at the user, and so log nothing about that.
+pub fn anonymous_probe(key: Bytes) -> WatchRequest {
+    let create = WatchCreateRequest { range_end: key.clone(), start_revision: -1, ..probe_request(FIRST_ID, key) };
+    request(RequestUnion::CreateRequest(create))
+}
+
 fn probe_request(watch_id: i64, key: Bytes) -> WatchCreateRequest {
     let filters = vec![FilterType::Noput.into(), FilterType::Nodelete.into()];
     WatchCreateRequest { key, filters, watch_id, ..Default::default() }

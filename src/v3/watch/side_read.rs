@@ -8,7 +8,9 @@ use crate::net::grpc::call::CallResult;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::request::GrpcRequest;
 use crate::rt::future::BoxFuture;
+use crate::v3::Api;
 use crate::v3::login::Login;
+use crate::v3::probes::login_for_probes;
 use crate::v3::stream::Stream;
 use crate::v3::wire::messages::RangeRequest;
 use crate::v3::wire::method;
@@ -20,11 +22,21 @@ pub fn side_read(stream: &Stream, read: &RangeRequest, token: Option<http::Heade
     Ok(stream.ask(GrpcRequest::read(method::RANGE, encode(read)?, token), MIN_RESPONSE_LIMIT))
 }
 
-/// A linearizable read of one key, without its value.
-pub fn quorum_read(stream: &Stream, key: Bytes, login: Option<&Login>) -> Result<SideRead> {
-    side_read(
-        stream,
-        &RangeRequest { key, keys_only: true, ..RangeRequest::default() },
-        login.and_then(Login::token_for_probes),
-    )
+/// A linearizable read of one key, without its value. The stream's own login may have expired, which its watches
+/// survive.
+pub fn quorum_read(api: &Api, stream: &Stream, key: Bytes) -> Result<SideRead> {
+    let login = match stream.has_former_user() {
+        // etcd has not accepted the new one yet.
+        true => stream.login.clone().filter(|login| !login.is_expired()),
+        false => login_for_probes(api, stream.endpoint()),
+    };
+    let token = login.as_deref().and_then(Login::token).cloned();
+    let read = side_read(stream, &RangeRequest { key, keys_only: true, ..RangeRequest::default() }, token)?;
+    Ok(Box::pin(async move {
+        let result = read.await;
+        if let (Ok(Err(refusal)), Some(login)) = (&result, login) {
+            login.on_refused_probe(refusal);
+        }
+        result
+    }))
 }

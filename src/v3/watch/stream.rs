@@ -10,18 +10,18 @@ use prost::Message;
 use super::commits::{Commits, Moment};
 use super::events::Envelope;
 use super::keeper::OpenStream;
+use super::position::Report;
 use super::progress::Rounds;
 use super::reads::MAX_COMPARED_REVISIONS;
 use super::refusals::{is_ambiguous, parse_refusal, refused_ending, refuses_chosen_id};
 use super::requests;
 use super::requests::{Unanswered, response_limit};
-use super::standing::Report;
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, TooSlow};
 use super::subscriptions::Changes;
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::watch::MIN_CHECK_TIMEOUT;
+use crate::cluster::member_check::MIN_CHECK_TIMEOUT;
 use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
 use crate::common::simulation::{Branch, reach};
@@ -39,9 +39,6 @@ use crate::v3::wire::messages::WatchResponse;
 
 /// The watch id of a response that applies to all watches on the stream.
 const ALL_WATCHES: i64 = -1;
-
-/// A move to a new stream connects, creates the watches and compares their history.
-const ROUND_TRIPS_OF_MOVE: u32 = 10;
 
 /// An older report does not show where the store is.
 const MAX_REPORT_AGE: Duration = Duration::from_millis(100);
@@ -70,7 +67,7 @@ pub struct Stream {
     last_report_at: Instant,
     /// The revision of the last report, if the store had that at about the same time.
     current_report: Option<u64>,
-    /// False if the GOAWAY has come so soon that the next connection would be no better.
+    /// False if the GOAWAY has come before the stream had begun. The next connection would be no better.
     heeds_go_away: bool,
     /// Whether the last message was a fragment that the next continues.
     is_between_fragments: bool,
@@ -92,7 +89,7 @@ enum Create {
 
 /// What a response shows about the member.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Evidence {
+pub enum Heard {
     /// The stream is alive.
     Alive,
     /// The member delivers events, new or from its history.
@@ -225,8 +222,8 @@ impl Stream {
 
     /// Whether a report could move a watch to a revision that the store is known to have.
     pub fn can_advance(&self) -> bool {
-        let mut standings = self.registered.values().map(|subscription| subscription.standing());
-        standings.any(|(complete, is_synced)| complete < self.store_revision && (is_synced || self.rounds.is_ordered()))
+        let mut positions = self.registered.values().map(|subscription| subscription.position());
+        positions.any(|(complete, is_synced)| complete < self.store_revision && (is_synced || self.rounds.is_ordered()))
     }
 
     pub fn request_progress(&mut self) -> Result<(), ConnectionError> {
@@ -257,15 +254,8 @@ impl Stream {
     }
 
     /// Whether the server has asked the client to leave, and no response is under way.
-    pub fn can_leave(&mut self) -> bool {
-        let channel = self.open.grpc.channel();
-        if !channel.is_going_away() {
-            return false;
-        }
-        // On a long link, the watches would spend much of their time between connections that age quickly.
-        let move_time = ROUND_TRIPS_OF_MOVE * channel.round_trip();
-        self.heeds_go_away &= move_time < STABLE_AFTER || clock::since(self.opened_at) >= 10 * move_time;
-        self.heeds_go_away && self.is_between_responses()
+    pub fn can_leave(&self) -> bool {
+        self.heeds_go_away && self.open.grpc.channel().is_going_away() && self.is_between_responses()
     }
 
     /// Whether a balanced client has moved, and the watches can follow. Nothing forces them to, so no compaction may have passed
@@ -274,7 +264,7 @@ impl Stream {
         let Some(revision) = self.current_report.filter(|_| self.open.grpc.should_move()) else { return false };
         clock::since(self.last_report_at) < MAX_REPORT_AGE
             && self.is_between_responses()
-            && self.registered.values().all(|watch| watch.standing().0 >= revision && !watch.has_unread_events())
+            && self.registered.values().all(|watch| watch.position().0 >= revision && !watch.has_unread_events())
     }
 
     fn is_between_responses(&self) -> bool {
@@ -293,7 +283,7 @@ impl Stream {
 
     /// Whether no watch waits for its history.
     pub fn is_synced(&self) -> bool {
-        self.registered.values().all(|subscription| subscription.standing().1)
+        self.registered.values().all(|subscription| subscription.position().1)
     }
 
     fn end_round(&mut self, store_revision: u64) {
@@ -324,10 +314,10 @@ impl Stream {
     /// Sends `Unconfirmed` to the mirrors and watchers that the round which began at this time has left behind.
     pub fn review(&self, at: Moment) {
         for subscription in self.registered.values().filter(|subscription| subscription.reports != Reports::Changes) {
-            let complete = subscription.standing().0;
+            let complete = subscription.position().0;
             let stuck_reviews = if self.unanswered.uses_requested_ids() { subscription.on_review() } else { 0 };
             let is_due = match subscription.reports {
-                Reports::Currency => self.commits.current_at(complete.cast_signed()) < Some(at),
+                Reports::Freshness => self.commits.current_at(complete.cast_signed()) < Some(at),
                 _ => {
                     let gap = self.store_revision.saturating_sub(complete).cast_signed();
                     stuck_reviews == 1 && !self.rounds.is_ordered() && (1..=MAX_COMPARED_REVISIONS).contains(&gap)
@@ -388,7 +378,7 @@ impl Stream {
     }
 
     /// Decodes a response and routes it to its subscription.
-    pub fn dispatch(&mut self, message: Bytes, config: &Config) -> Result<Evidence, ConnectionError> {
+    pub fn dispatch(&mut self, message: Bytes, config: &Config) -> Result<Heard, ConnectionError> {
         self.last_message_at = clock::read();
         if let Some(envelope) = Envelope::of_events(&message) {
             self.store_revision = self.store_revision.max(index(envelope.revision));
@@ -396,18 +386,18 @@ impl Stream {
             self.rounds.on_events(index(envelope.revision));
             let id = envelope.watch_id;
             // The watcher may have left while the response was in flight.
-            let Some(subscription) = self.registered.get(&id) else { return Ok(Evidence::Events) };
+            let Some(subscription) = self.registered.get(&id) else { return Ok(Heard::Events) };
             match subscription.push_message(message, &envelope, config, self.rounds.is_congested()) {
                 Ok(Ok(())) => {}
                 Ok(Err(TooSlow)) => self.cancel(id)?,
                 Err(why) => self.on_decode_error(id, why, subscription.size_limit(config))?,
             }
-            return Ok(Evidence::Events);
+            return Ok(Heard::Events);
         }
         let limit = response_limit(config);
         match decode::read(message.clone(), limit) {
             Ok(response) => self.on_response(response),
-            Err(why) => self.on_decode_error(peek_watch_id(&message), why, limit).map(|()| Evidence::Events),
+            Err(why) => self.on_decode_error(peek_watch_id(&message), why, limit).map(|()| Heard::Events),
         }
     }
 
@@ -422,7 +412,7 @@ impl Stream {
     }
 
     /// Handles a response without events.
-    fn on_response(&mut self, response: WatchResponse) -> Result<Evidence, ConnectionError> {
+    fn on_response(&mut self, response: WatchResponse) -> Result<Heard, ConnectionError> {
         let revision = response.header.as_ref().map_or(0, |header| index(header.revision));
         if response.created {
             return self.on_created(response);
@@ -430,9 +420,9 @@ impl Stream {
         self.store_revision = self.store_revision.max(revision);
         if response.watch_id == ALL_WATCHES {
             self.end_round(revision);
-            return Ok(Evidence::Alive);
+            return Ok(Heard::Alive);
         }
-        let Some(subscription) = self.registered.get(&response.watch_id) else { return Ok(Evidence::Alive) };
+        let Some(subscription) = self.registered.get(&response.watch_id) else { return Ok(Heard::Alive) };
         if response.canceled {
             subscription.end(match response.compact_revision {
                 0 => SubscriptionEnd::Interrupted,
@@ -440,24 +430,24 @@ impl Stream {
             });
             // etcd keeps a compacted watch until it is cancelled, and ignores progress requests meanwhile.
             self.cancel(response.watch_id)?;
-            return Ok(Evidence::Alive);
+            return Ok(Heard::Alive);
         }
         if !response.events.is_empty() {
             return Err(ConnectionError::Malformed("events in an encoding that etcd does not use".to_owned()));
         }
         subscription.on_notification(revision);
-        Ok(Evidence::Alive)
+        Ok(Heard::Alive)
     }
 
     /// Handles the response to a create request.
-    fn on_created(&mut self, response: WatchResponse) -> Result<Evidence, ConnectionError> {
+    fn on_created(&mut self, response: WatchResponse) -> Result<Heard, ConnectionError> {
         let id = response.watch_id;
         let resolved = self.unanswered.resolve(id);
         let (requested_id, create) =
             resolved.ok_or_else(|| ConnectionError::Malformed("a watch that nobody has asked for".to_owned()))?;
         self.rounds.on_created(requested_id);
         self.waiting_since = (!self.unanswered.is_empty()).then_some(self.last_message_at);
-        let (header, mut evidence) = (response.header.unwrap_or_default(), Evidence::Alive);
+        let (header, mut evidence) = (response.header.unwrap_or_default(), Heard::Alive);
         if !matches!(&create, Create::Watch(subscription) if subscription.is_echoed_by(&header)) {
             self.store_revision = self.store_revision.max(index(header.revision));
         }
@@ -487,7 +477,7 @@ impl Stream {
     /// The new watch takes over only if it has missed nothing. Otherwise the store has reached the old one anyway.
     fn on_restarted(&mut self, subscription: Arc<Subscription>, id: i64, revision: u64) -> Result<(), ConnectionError> {
         // The old watch can get its first event after this response was made, and both would bring it.
-        let is_ahead = revision.max(subscription.standing().0) < subscription.start_revision;
+        let is_ahead = revision.max(subscription.position().0) < subscription.start_revision;
         let is_needed = is_ahead && subscription.id().is_some_and(|old| self.is_registered(old, &subscription));
         if !is_needed {
             return self.open.send(&requests::cancel(id));
@@ -499,22 +489,22 @@ impl Stream {
         if self.unanswered.is_empty() { self.request_progress() } else { Ok(()) }
     }
 
-    fn on_refused(&mut self, subscription: Arc<Subscription>, id: i64, reason: &str) -> Evidence {
+    fn on_refused(&mut self, subscription: Arc<Subscription>, id: i64, reason: &str) -> Heard {
         let refusal = parse_refusal(reason);
         // The limit on logins only prevents a quick loop, so it does not apply to a stream that has lasted.
         let may_log_in_again = self.may_log_in_again || clock::since(self.opened_at) >= STABLE_AFTER;
         if let Some(login) = self.open.grpc.login.as_ref().filter(|_| may_log_in_again) {
             if login.is_outdated(&refusal) {
                 subscription.end(SubscriptionEnd::Interrupted);
-                return Evidence::OutdatedLogin;
+                return Heard::OutdatedLogin;
             }
             if is_ambiguous(id, login) {
                 self.ambiguous = Some((subscription, refusal));
-                return Evidence::Alive;
+                return Heard::Alive;
             }
         }
         subscription.end(refused_ending(refusal, &self.endpoint));
-        Evidence::Alive
+        Heard::Alive
     }
 
     /// The refused watch that the caller must explain before it dispatches another response.

@@ -10,7 +10,7 @@ use super::checks::{Checks, response_timeout};
 use super::progress::{Finding, Reporting};
 use super::refusals::{Cause, find_cause, oversized};
 use super::requests::response_limit;
-use super::stream::{Evidence, Stream};
+use super::stream::{Heard, Stream};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
 use super::subscriptions::{Changes, Oversized};
 use crate::common::error::Error;
@@ -198,9 +198,9 @@ impl<'a> StreamLoop<'a> {
             Event::Received(Ok(Next::Message(message))) => {
                 self.bytes_since_yield = self.bytes_since_yield.saturating_add(message.len().max(MIN_RESPONSE_WEIGHT));
                 match self.stream.dispatch(message, self.api.config()).map_err(|error| self.on_error(error))? {
-                    Evidence::Alive => {}
-                    Evidence::OutdatedLogin => return Err(StreamEnd::OutdatedLogin),
-                    Evidence::Events => {
+                    Heard::Alive => {}
+                    Heard::OutdatedLogin => return Err(StreamEnd::OutdatedLogin),
+                    Heard::Events => {
                         self.has_delivered = true;
                         self.checks.on_events(self.stream.last_message_at());
                     }
@@ -216,10 +216,7 @@ impl<'a> StreamLoop<'a> {
                 let text = format!("the revision of the cluster at {} has fallen", self.stream.endpoint.url());
                 return Err(StreamEnd::Broken(Error::new(Status::InvalidResponse, text)));
             }
-            Event::Checked(Ok(response)) => {
-                self.checks.on_response(response, self.stream)?;
-                self.api.cluster().log_response(&self.stream.endpoint);
-            }
+            Event::Checked(Ok(response)) => self.checks.on_response(response, self.stream)?,
             Event::Timer => self.on_timer()?,
             Event::Leave => return Err(StreamEnd::Replaced),
         }
@@ -234,7 +231,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     fn next_check(&self) -> Option<Instant> {
-        self.checks.next_timer(self.stream, self.reporting.reports == Reports::Currency)
+        self.checks.next_timer(self.stream, self.reporting.reports == Reports::Freshness)
     }
 
     /// A running check would mistake the bytes of reports for a download, and wait longer. So none is requested during

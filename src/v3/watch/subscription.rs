@@ -10,8 +10,8 @@ use tokio::sync::Notify;
 
 use super::commits::{Commits, Moment};
 use super::events::{Assembler, Envelope, EventDecoder};
+use super::position::{Report, WatchPosition};
 use super::requests::response_limit;
-use super::standing::{Report, Standing};
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
@@ -67,7 +67,7 @@ struct State {
     weight: usize,
     /// The watch id on the stream.
     id: Option<i64>,
-    standing: Standing,
+    position: WatchPosition,
     /// Whether the watch was requested anew, from now on.
     is_restarted: bool,
     assembler: Assembler,
@@ -177,7 +177,7 @@ impl Subscription {
         let after = self.start_revision.checked_sub(1).unwrap_or(now);
         let mut state = self.state.lock();
         state.id = Some(id);
-        state.standing = Standing::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
+        state.position = WatchPosition::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
         state.assembler = Assembler::after(i64::try_from(after).unwrap_or(i64::MAX).max(self.skipped_through));
         let revision = if self.is_echoed_by(&header) { 0 } else { header.revision };
         self.push(state, SubscriptionUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits), 0);
@@ -213,7 +213,7 @@ impl Subscription {
         // The keys API counts each message as it arrives, or a slow reader would collect a revision of any size.
         let message_weight = (self.front == Front::Keys).then(|| keys_weight(&chunk));
         let batch = state.assembler.add(chunk, envelope.is_fragment).map_err(DecodeError::Failed)?;
-        state.standing.on_events(envelope, batch.as_ref().map_or(0, |batch| batch.revision), is_congested);
+        state.position.on_events(envelope, batch.as_ref().map_or(0, |batch| batch.revision), is_congested);
         let Some(weight) = message_weight.or_else(|| batch.as_ref().map(Events::weight)) else { return Ok(Ok(())) };
         // Also reserves room for the reports and the end that may follow.
         if !self.has_room(&state, weight) || state.queue.try_reserve(4).is_err() {
@@ -274,17 +274,17 @@ impl Subscription {
 
     /// Records a progress notification for this one watch.
     pub fn on_notification(&self, revision: u64) {
-        self.advance(|standing| standing.on_notification(revision));
+        self.advance(|position| position.on_notification(revision));
     }
 
     pub fn on_report(&self, report: Report) {
-        self.advance(|standing| standing.on_report(report));
+        self.advance(|position| position.on_report(report));
     }
 
     /// A report replaces an unread one, so that they do not pile up for a watcher that nobody reads.
-    fn advance(&self, new_position: impl FnOnce(&mut Standing) -> Option<u64>) {
+    fn advance(&self, new_position: impl FnOnce(&mut WatchPosition) -> Option<u64>) {
         let mut state = self.state.lock();
-        if let Some(revision) = new_position(&mut state.standing) {
+        if let Some(revision) = new_position(&mut state.position) {
             if matches!(state.queue.back(), Some((SubscriptionUpdate::Progress(_), _))) {
                 state.queue.pop_back();
             }
@@ -297,14 +297,14 @@ impl Subscription {
     }
 
     /// The revision up to which all events have arrived, and whether the watch is known to be synced.
-    pub fn standing(&self) -> (u64, bool) {
-        let standing = &self.state.lock().standing;
-        (standing.complete(), standing.is_synced())
+    pub fn position(&self) -> (u64, bool) {
+        let position = &self.state.lock().position;
+        (position.complete(), position.is_synced())
     }
 
-    /// See `Standing::on_review`.
+    /// See `WatchPosition::on_review`.
     pub fn on_review(&self) -> u32 {
-        self.state.lock().standing.on_review()
+        self.state.lock().position.on_review()
     }
 
     pub fn on_unconfirmed(&self, at: Moment, is_stuck: bool) {

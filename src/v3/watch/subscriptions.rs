@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::{Notify, Semaphore};
 
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
-use crate::cluster::watch::Failures;
+use crate::cluster::stream_failures::Failures;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::mutex::Mutex;
 use crate::v3::login::Login;
@@ -24,7 +24,7 @@ struct State {
     /// Whether a keeper task is running.
     has_keeper: bool,
     /// What the last keeper has left for the next one.
-    setbacks: Option<Setbacks>,
+    reconnects: Option<ReconnectState>,
 }
 
 /// The changes since the last `Subscriptions::take`.
@@ -77,9 +77,9 @@ impl Subscriptions {
         !state.has_keeper
     }
 
-    /// Passes the setbacks from one keeper to the next. Returns the previous ones.
-    pub fn replace_setbacks(&self, setbacks: Option<Setbacks>) -> Option<Setbacks> {
-        std::mem::replace(&mut self.state.lock().setbacks, setbacks)
+    /// Passes the state from one keeper to the next. Returns the previous one.
+    pub fn replace_reconnect_state(&self, reconnects: Option<ReconnectState>) -> Option<ReconnectState> {
+        std::mem::replace(&mut self.state.lock().reconnects, reconnects)
     }
 
     /// Records that the keeper ended early. Returns the changes that it did not take.
@@ -92,7 +92,7 @@ impl Subscriptions {
 
 /// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between
 /// subscriptions.
-pub struct Setbacks {
+pub struct ReconnectState {
     pub failures: Failures,
     pub pauses: Backoff,
     /// The login that a member rejected. `renewals` counts such rejections in a row.
@@ -105,10 +105,10 @@ pub struct Setbacks {
     pub left_at: Option<Instant>,
 }
 
-impl Default for Setbacks {
-    fn default() -> Setbacks {
+impl Default for ReconnectState {
+    fn default() -> ReconnectState {
         let (failures, pauses, outdated) = (Failures::default(), pauses::BACKGROUND, Mutex::default());
-        Setbacks { failures, pauses, outdated, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
+        ReconnectState { failures, pauses, outdated, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::ffi::{c_char, c_void};
 use std::ptr::{null, null_mut};
-use std::sync::Mutex;
+use std::sync::{Mutex, mpsc};
 use std::thread;
 use std::time::Duration;
 
@@ -174,6 +174,19 @@ fn in_an_event_of_a_watcher_its_reader_is_told() {
 }
 
 #[test]
+fn while_an_event_is_made_for_a_callback_that_callback_is_the_last() {
+    let server = server();
+    let (client, (sender, received)) = (Client::of(&server.endpoint()), mpsc::channel());
+    let watcher = client.watch_key("/pushed-and-panics");
+    panic_once(Site::Give, "/pushed-and-panics");
+    let (started, told) = watcher.start(None, move |result| sender.send(result).expect("a receiver"));
+    started.expect("started");
+    wait_until("the callback is dropped", || told.dropped() == 1);
+    let [only] = &received.iter().collect::<Vec<_>>()[..] else { panic!("not one callback") };
+    is_panic_at("src/capi/keys/response.rs", only.as_ref().expect_err("a panic"));
+}
+
+#[test]
 fn while_a_watcher_reads_what_it_has_missed_its_reader_is_told() {
     let event = r#"{"action":"set","node":{"key":"/missed-and-panics","value":"one","modifiedIndex":31}}"#;
     // The first response ends after its event; meanwhile the store has advanced to index 40.
@@ -295,5 +308,5 @@ fn nothing_is_written_to_stderr() {
     let output = stage::run(program, &["panics::", "--nocapture"], &[(SHOWN, "1")], Duration::from_secs(120));
     let text = stage::text_of(&output);
     assert!(output.status.success() && output.stderr.is_empty(), "{text}");
-    assert!(text.contains("16 passed"), "the tests of this file: {text}");
+    assert!(text.contains("17 passed"), "the tests of this file: {text}");
 }

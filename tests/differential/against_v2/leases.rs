@@ -41,6 +41,33 @@ fn a_lock_that_is_taken_and_released_needs_one_lease_and_a_watch_tells_a_delete_
 }
 
 #[test]
+fn a_late_watcher_is_told_a_delete_although_the_lease_was_reused_and_replaced() {
+    let (server, v3) = start();
+    let endpoint = server.endpoint();
+    let after_index = v3.get("/").expect("the root").index;
+    take(&v3, "/lock");
+    let reused = lease_of(&endpoint, "/lock");
+    v3.delete("/lock").expect("released");
+    take(&v3, "/reuses");
+    assert_eq!(lease_of(&endpoint, "/reuses"), reused);
+    take(&v3, "/other");
+    let other = lease_of(&endpoint, "/other").to_string();
+    // Leases are given back in the order of the calls.
+    for key in ["/reuses", "/other"] {
+        v3.set(key, "for good").expect("set");
+    }
+    wait_until("the other lease is revoked", || {
+        v3.get("/other").is_ok() && !native::leases(&endpoint).contains(&other)
+    });
+
+    let watcher = v3.watch("/lock", &Watch { after_index, ..Watch::default() }).expect("a watcher");
+    let action = || watcher.next_within(30_000).expect("an event").action;
+    assert_eq!([action(), action()], ["create", "delete"]);
+    take(&v3, "/lock");
+    assert_eq!(lease_of(&endpoint, "/lock"), reused);
+}
+
+#[test]
 fn who_fails_to_take_a_lock_has_the_lease_for_the_next_try() {
     let (server, v3) = start();
     take(&v3, "/mine");

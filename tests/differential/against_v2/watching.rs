@@ -37,8 +37,9 @@ fn watches_of_v3_are_told_what_those_of_v2_are_told() {
     let first = number("ETCD_DIFFERENTIAL_SEED", 1);
     for seed in first..first + number("ETCD_DIFFERENTIAL_SEEDS", SEEDS) {
         let mut stores = Stores::start();
-        let watchers = [&stores.v2, &stores.v3].map(watch_everything);
-        let [of_v2, of_v3] = thread::scope(|scope| {
+        let starts = [&stores.v2, &stores.v3].map(root_index);
+        let watchers = watch_both(&stores, starts);
+        let events = thread::scope(|scope| {
             let reading = watchers.each_ref().map(|watchers| {
                 watchers.iter().map(|watcher| scope.spawn(|| read_to_end(watcher))).collect::<Vec<_>>()
             });
@@ -46,18 +47,32 @@ fn watches_of_v3_are_told_what_those_of_v2_are_told() {
             reading
                 .map(|readers| readers.into_iter().map(|reader| reader.join().expect("no panic")).collect::<Vec<_>>())
         });
-        for (((key, recursive), of_v2), of_v3) in WATCHED.into_iter().zip(of_v2).zip(of_v3) {
-            let (expected, told) = comparable(&stores, key, of_v2, of_v3);
-            for (expected, told) in expected.iter().zip(&told) {
-                assert_eq!(expected, told, "seed {seed}, a watch of {key}, recursive: {recursive}");
-            }
-            assert_eq!(expected.len(), told.len(), "seed {seed}, a watch of {key}, recursive: {recursive}");
-        }
+        assert_same(&stores, events, &format!("seed {seed}, a watch"));
+        // A watcher on a busy machine is somewhere between one that keeps up and one that begins at the end.
+        let late = watch_both(&stores, starts).map(|watchers| watchers.iter().map(read_to_end).collect());
+        assert_same(&stores, late, &format!("seed {seed}, a late watch"));
     }
 }
 
-fn watch_everything(client: &Client) -> Vec<Watcher> {
-    let after_index = client.get("/").expect("the root").index;
+fn assert_same(stores: &Stores, [of_v2, of_v3]: [Vec<Vec<Response>>; 2], what: &str) {
+    for (((key, recursive), of_v2), of_v3) in WATCHED.into_iter().zip(of_v2).zip(of_v3) {
+        let (expected, told) = comparable(stores, key, of_v2, of_v3);
+        for (expected, told) in expected.iter().zip(&told) {
+            assert_eq!(expected, told, "{what} of {key}, recursive: {recursive}");
+        }
+        assert_eq!(expected.len(), told.len(), "{what} of {key}, recursive: {recursive}");
+    }
+}
+
+fn watch_both(stores: &Stores, [of_v2, of_v3]: [u64; 2]) -> [Vec<Watcher>; 2] {
+    [watch_everything(&stores.v2, of_v2), watch_everything(&stores.v3, of_v3)]
+}
+
+fn root_index(client: &Client) -> u64 {
+    client.get("/").expect("the root").index
+}
+
+fn watch_everything(client: &Client, after_index: u64) -> Vec<Watcher> {
     let watch = |(key, recursive)| client.watch(key, &Watch { after_index, recursive, ..Watch::default() });
     WATCHED.map(watch).into_iter().map(|watcher| watcher.expect("a watcher")).collect()
 }
@@ -108,7 +123,7 @@ fn comparable(
         watched.strip_prefix(key.as_str()).is_some_and(|rest| rest.starts_with('/'))
     };
     // v2 tells a watch that a directory above it is gone, and v3 that its own key is, if there was one.
-    let (above, mut expected): (Vec<_>, Vec<_>) = of_v2.into_iter().partition(is_above);
+    let (above, mut expected): (Vec<_>, Vec<_>) = of_v2.into_iter().map(at_its_own_index).partition(is_above);
     let above: Vec<u64> = above.into_iter().map(|event| index(&stores.told(event))).collect();
     expected.iter_mut().for_each(|event| {
         event.action = match (&*event.action, &event.prev_node) {
@@ -128,6 +143,13 @@ fn comparable(
     };
     let expected = expected.into_iter().map(without_lifetimes).map(|event| stores.told(event)).collect();
     (expected, told.map(without_lifetimes).map(Answer::Response).collect())
+}
+
+/// An event that v2 takes from its history has the index that the store had when the watch asked.
+fn at_its_own_index(event: Response) -> Response {
+    let index = event.node.as_ref().expect("a node").modified_index;
+    assert!(event.index >= index, "{event:?}");
+    Response { index, ..event }
 }
 
 fn index(answer: &Answer) -> u64 {

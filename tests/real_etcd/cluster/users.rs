@@ -52,6 +52,21 @@ fn ranges_are_whole_keys_whatever_the_namespace() {
 }
 
 #[test]
+fn a_client_with_a_password_and_a_certificate_of_no_user_leaves_no_error_in_the_log() {
+    let files = TlsFiles::new();
+    let server = builder().client_cert_auth(&files).auth("root", "toor").extra_args(["--logger=zap"]).start();
+    let identity = files.authority().client("stranger");
+    // Two endpoints make the client ask for the id of their cluster.
+    let endpoints = [server.endpoint(), server.endpoint().replace("127.0.0.1", "localhost")];
+    let config = Config::new(&[]).endpoints(&endpoints).ca_file(&files.ca_path()).patient().credentials("root", "toor");
+    let client = config.client_cert_pem(&identity.certificate, &identity.key).protocol(ETCD_PROTOCOL_V3).build();
+    client.kv().put("k", "v").expect("a put");
+    // Older servers look at the user before they refuse that question.
+    let is_old = client.version().expect("a version").0.starts_with("3.4.");
+    assert!(is_old || !server.log().contains("cannot find a user"), "{}", server.log());
+}
+
+#[test]
 fn a_user_without_a_password_is_known_by_the_certificate() {
     let files = TlsFiles::new();
     let server = builder().client_cert_auth(&files).start();

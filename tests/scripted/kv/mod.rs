@@ -7,4 +7,5 @@ mod open_connections;
 mod outcomes;
 mod probes;
 mod server;
+mod watch_readers;
 mod watchers;

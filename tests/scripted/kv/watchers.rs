@@ -16,7 +16,7 @@ use crate::member::Protocol::V3;
 use crate::watching::{after, fails, next};
 
 /// Without checks of the member, which a stalled machine could fail.
-fn unchecked() -> KvWatch<'static> {
+pub(super) fn unchecked() -> KvWatch<'static> {
     KvWatch { idle_timeout_ms: Some(0), ..KvWatch::default() }
 }
 
@@ -25,15 +25,15 @@ fn at(revision: i64) -> WatchResponse {
     WatchResponse { header, ..WatchResponse::default() }
 }
 
-fn created(revision: i64) -> WatchResponse {
+pub(super) fn created(revision: i64) -> WatchResponse {
     WatchResponse { created: true, ..at(revision) }
 }
 
-fn cancelled() -> WatchResponse {
+pub(super) fn cancelled() -> WatchResponse {
     WatchResponse { canceled: true, ..at(REVISION) }
 }
 
-fn puts(revisions: &[i64]) -> WatchResponse {
+pub(super) fn puts(revisions: &[i64]) -> WatchResponse {
     let kv = |mod_revision| Some(KeyValue { key: "k".into(), mod_revision, ..KeyValue::default() });
     let events = revisions.iter().map(|revision| Event { kv: kv(*revision), ..Event::default() }).collect();
     WatchResponse { events, ..at(REVISION) }
@@ -50,7 +50,7 @@ fn fragment(revisions: &[i64]) -> WatchResponse {
 }
 
 /// Gives each watch the next list of responses, and repeats the last one. It ignores progress requests.
-fn serving(mut script: Vec<Vec<WatchResponse>>) -> ScriptedGrpc {
+pub(super) fn serving(mut script: Vec<Vec<WatchResponse>>) -> ScriptedGrpc {
     ScriptedGrpc::by(move |call| {
         if method(call) != "Watch" {
             return answer(call);
@@ -68,7 +68,7 @@ fn serving(mut script: Vec<Vec<WatchResponse>>) -> ScriptedGrpc {
     })
 }
 
-fn watch(server: &ScriptedGrpc, options: KvWatch<'_>) -> KvWatcher {
+pub(super) fn watch(server: &ScriptedGrpc, options: KvWatch<'_>) -> KvWatcher {
     Config::new(&[server.endpoint()]).patient().build().kv().watch("k", &options).expect("a watcher")
 }
 
@@ -106,12 +106,12 @@ fn fragments_are_joined_and_an_unfinished_revision_is_asked_for_again() {
 }
 
 /// A watcher of the keys API, at a client whose namespace must not apply to it.
-fn watch_tree(server: &ScriptedGrpc) -> Watcher {
+pub(super) fn watch_tree(server: &ScriptedGrpc) -> Watcher {
     let client = V3.client_with(&[server.endpoint()], |config| config.namespace("other").max_response_bytes(1000));
     client.watch("/", &Watch { recursive: true, idle_timeout_ms: 0, ..after(10) }).expect("a watcher")
 }
 
-fn in_tree(mut response: WatchResponse) -> WatchResponse {
+pub(super) fn in_tree(mut response: WatchResponse) -> WatchResponse {
     response.events.iter_mut().for_each(|event| event.kv.as_mut().expect("a key").key = "/k".into());
     response
 }

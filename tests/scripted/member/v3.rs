@@ -14,7 +14,9 @@ use etcd_test_support::scripted_grpc::frame::END_STREAM;
 use etcd_test_support::{GrpcCall, GrpcReply, Place, ScriptedGrpc};
 use prost::Message;
 
-pub(crate) use watches::{begins_as, brings_history, brings_together, refuses_by_name, store_is_at, wanted_key};
+pub(crate) use watches::{
+    asks_for_cluster_id, begins_as, brings_history, brings_together, refuses_by_name, store_is_at, wanted_key,
+};
 
 use super::{Asked, Does, LARGE, NOWHERE};
 

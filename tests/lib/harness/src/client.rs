@@ -322,6 +322,13 @@ impl Client {
         self.0
     }
 
+    pub fn set_token(&self, token: &str) -> Result<(), Failure> {
+        let mut error = null_mut();
+        // SAFETY: the client is alive, the string lives for the call.
+        let status = unsafe { etcd_client_set_token(self.0, c(token).as_ptr(), &mut error) };
+        outcome(status, error)
+    }
+
     pub fn set_credentials(&self, username: &str, password: &str) -> Result<(), Failure> {
         let mut error = null_mut();
         // SAFETY: the client is alive, the strings live for the call.

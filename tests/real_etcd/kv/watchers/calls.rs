@@ -57,3 +57,17 @@ fn a_callback_on_a_queue_gets_the_batches_and_excludes_other_readers() {
     wait_until("the callback is dropped", || queue.poll(0, 0) >= 0 && told.dropped() == 1);
     assert_eq!((told.called(), watcher.revision()), (1, store.base + 1));
 }
+
+#[test]
+fn the_watchers_of_both_apis_say_that_the_session_of_their_context_was_lost() {
+    let store = Store::empty();
+    let session = store.client.session(None, 1000).expect("a session");
+    let context = session.context(None);
+    let (native, of_keys) = (ready(&store.client, "k", KvWatch::default()), store.client.watch_key("/k"));
+    store.oracle.revoke(session.lease());
+    for failure in [native.next_with(Some(&context)).err(), of_keys.next_with(Some(&context)).err()] {
+        let failure = failure.expect("no event");
+        assert_eq!(failure.status, ETCD_ERR_LEASE_LOST);
+        assert!(failure.message.contains("the lock or session of the context was lost"), "{failure:?}");
+    }
+}

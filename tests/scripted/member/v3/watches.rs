@@ -19,6 +19,11 @@ pub(super) fn asked(call: &GrpcCall) -> Option<Asked> {
     }
 }
 
+pub(crate) fn asks_for_cluster_id(call: &GrpcCall) -> bool {
+    let request = (call.method == METHOD).then(|| decode::<WatchRequest>(call).request_union);
+    matches!(request, Some(Some(RequestUnion::CreateRequest(create))) if create.start_revision < 0)
+}
+
 pub(super) fn reply(does: Does, call: &GrpcCall) -> GrpcReply {
     let from = match asked(call) {
         Some(Asked::Watch(from)) => from,
@@ -101,7 +106,7 @@ pub(crate) fn refuses_by_name(call: &GrpcCall) -> GrpcReply {
 fn check(does: Does, call: &GrpcCall) -> GrpcReply {
     let head = if call.earlier == 0 { GrpcReply::head() } else { GrpcReply::default() };
     match does {
-        Does::Answers => begun_behind(head, call, 30, ""),
+        Does::Answers | Does::Drips(..) => begun_behind(head, call, 30, ""),
         Does::Refuses => begun_behind(head, call, 0, "etcdserver: permission denied"),
         Does::IsBehindABrokenGateway => GrpcReply::http_status(502),
         Does::HasNoLeader | Does::IsUndecided => head.status(UNAVAILABLE, "etcdserver: no leader"),

@@ -152,6 +152,10 @@ impl Etcd {
         Ref::map(self.requests.borrow(), Vec::as_slice)
     }
 
+    pub fn forget_requests(&self) {
+        self.requests.borrow_mut().clear();
+    }
+
     /// Lets a test decide about each request from now on.
     pub fn intercept(&self, interceptor: impl FnMut(&Request) -> Treatment + 'static) {
         self.interceptor.replace(Some(Box::new(interceptor)));

@@ -46,7 +46,8 @@ pub struct Shared {
 
 impl Shared {
     pub fn new(schedule: Schedule, world: Rc<World>, judge: Rc<Judge>) -> Shared {
-        let (calls, holders, open_calls, effort, trouble, sessions, lulls, lull_ended, is_over) = Default::default();
+        let (calls, holders, open_calls, effort, sessions, lulls, lull_ended, is_over) = Default::default();
+        let trouble = Trouble::new(&schedule);
         Shared {
             schedule,
             world,

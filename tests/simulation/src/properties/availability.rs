@@ -2,6 +2,7 @@
 //!
 //! A member *serves* a client while it has a quorum and the client can reach it. Once one member has served a client for
 //! `SETTLING`, and for as long as it goes on, that client's calls must succeed, its sessions live and its watchers advance.
+//! `schedule/extremes.rs` has the exception.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -58,6 +59,7 @@ impl Availability {
             self.0.borrow().get(&(client, member)).is_some_and(|from| *from <= since) && serves(shared, member, client)
         };
         (0..shared.schedule.setup.members).any(has_served)
+            && !shared.schedule.has_two_extremes(client, since, machine::now())
             && !kinds().any(|kind| interrupts(shared, kind, client))
             && kinds().map(|kind| delay(shared, kind, client)).sum::<Duration>() <= limit / 2
     }

@@ -1,6 +1,7 @@
 //! All that decides a run: the cluster, the load and the faults. `generate.rs` makes one from a seed, and its text is
 //! what `schedules/` keeps.
 
+mod extremes;
 mod generate;
 
 use std::fmt::{self, Debug};

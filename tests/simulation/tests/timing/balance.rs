@@ -6,7 +6,7 @@ use std::time::Duration;
 use etcd_test_harness::capi::status::ETCD_OK;
 use etcd_test_harness::{Client, Config, KvWatch};
 use etcd_test_simulation::etcd::messages::Member;
-use etcd_test_simulation::etcd::{Command, PASSWORD, USER, Version, member_id};
+use etcd_test_simulation::etcd::{Command, PASSWORD, Treatment, USER, Version, member_id};
 use etcd_test_simulation::machine::{self, now};
 use etcd_test_simulation::network::{Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
@@ -88,6 +88,19 @@ fn a_client_at_its_first_choice_checks_nothing() {
         let checks = times_of(world, QuorumCheck).len();
         assert_eq!((moves(world, &client[0], 300), times_of(world, QuorumCheck).len()), (vec![], checks));
     });
+}
+
+#[test]
+fn slow_checks_keep_a_client_away_only_if_its_own_member_is_quicker() {
+    for (slow, last) in [(&[0, 1, 2][..], 1), (&[1], 2)] {
+        on_cluster(move |world| {
+            let client = [client_with(world, &[1, 2, 0], balanced)];
+            restart(world, 1, &client);
+            treat_at(world, slow, QuorumCheck, Treatment::ServeAfter(ms(1500)));
+            sleep(200 * SECOND);
+            assert_eq!(member_of(world, &client[0]), last);
+        });
+    }
 }
 
 #[test]

@@ -60,8 +60,9 @@ fn a_compaction_may_take_longer() {
 #[test]
 fn a_member_that_hangs_gets_no_write_on_a_new_connection() {
     on_cluster(|world| {
+        let client = familiar_client_of(world, &[1, 2]);
         Outage::Frozen.strike(world, 1);
-        update(&client_of(world, &[1, 2]), &Context::with_timeout_ms(2000)).expect("the other member");
+        update(&client, &Context::with_timeout_ms(2000)).expect("the other member");
         assert_eq!(asked(world), [(ms(1000), 2, Write)]);
     });
 }

@@ -52,11 +52,10 @@ fn the_outcome_of_a_call_that_was_cut_off_is_honest() {
 fn what_must_not_be_sent_twice_goes_elsewhere_while_it_has_not_been_sent() {
     for (name, call) in ONE_SHOTS {
         on_cluster(move |world| {
+            let client = familiar_client_of(world, &[1, 2]);
             Outage::Unreachable.strike(world, 1);
-            let response = call(&client_of(world, &[1, 2]), Some(&Context::with_timeout_ms(2000))).expect(name);
-            // A refresh begins with a read, so the endpoints are compared only when it has reached the second.
-            let sent_at = ms(if name == "refresh" { 1300 } else { 1000 });
-            assert_eq!((asked_for(world, Write), response.was_resent), (vec![(sent_at, 2)], false), "{name}");
+            let response = call(&client, Some(&Context::with_timeout_ms(2000))).expect(name);
+            assert_eq!((asked_for(world, Write), response.was_resent), (vec![(ms(1000), 2)], false), "{name}");
         });
     }
 }
@@ -64,6 +63,8 @@ fn what_must_not_be_sent_twice_goes_elsewhere_while_it_has_not_been_sent() {
 #[test]
 fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed() {
     on_cluster(|world| {
+        let client = familiar_client_of(world, &[0, 1, 2]);
+        let before = network::traffic(CLIENT).connects;
         treat(world, |_, _| Ignore);
         let process = Process::current();
         // From just before the end of the first share, and too briefly to count as a stall, which would renew the share.
@@ -73,8 +74,8 @@ fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed() {
             machine::sleep_until(ms(600)).await;
             process.resume();
         });
-        let failure = get(&client_of(world, &[0, 1, 2]), 600).expect_err("all are silent");
+        let failure = get(&client, 600).expect_err("all are silent");
         assert_eq!((now(), failure.status), (ms(600), ETCD_ERR_DEADLINE_EXCEEDED));
-        assert_eq!((failure.list.len(), network::traffic(CLIENT).connects), (1, 1));
+        assert_eq!((failure.list.len(), network::traffic(CLIENT).connects - before), (1, 1));
     });
 }

@@ -52,6 +52,15 @@ pub fn client_of(world: &World, members: &[usize]) -> Client {
     client_with(world, members, |config| config)
 }
 
+/// Like `client_of`, but the first member has answered it before. It has no connection.
+pub fn familiar_client_of(world: &World, members: &[usize]) -> Client {
+    let client = client_of(world, members);
+    client.kv().delete("absent").expect("a write that changes nothing");
+    network::reset_connections(CLIENT);
+    world.etcd.forget_requests();
+    client
+}
+
 pub fn client_with(world: &World, members: &[usize], configure: impl Fn(Config) -> Config) -> Client {
     let endpoints: Vec<_> = members.iter().map(|member| world.endpoints[*member].clone()).collect();
     // A client shuffles its endpoints.

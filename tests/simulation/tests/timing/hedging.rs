@@ -14,8 +14,8 @@ use crate::fixture::*;
 fn a_hung_endpoint_costs_its_fair_share_of_the_deadline() {
     for outage in [Outage::Unreachable, Outage::Frozen] {
         on_cluster(move |world| {
+            let client = familiar_client_of(world, &[1, 2]);
             outage.strike(world, 1);
-            let client = client_of(world, &[1, 2]);
             get(&client, 3000).expect("the second answers");
             get(&client, 3000).expect("the second is pinned");
             assert_eq!(asked(world), [(ms(1000), 2, Read); 2], "{outage:?}");
@@ -79,8 +79,7 @@ fn without_a_deadline_a_read_gives_a_frozen_endpoint_up() {
 // The first call goes to v2. Once a member has said that it has none, the others get a second to contradict it.
 #[test]
 fn members_that_are_down_or_silent_do_not_keep_a_client_from_v3() {
-    for (outage, share, wait) in [(Outage::Down, 0, 0), (Outage::Unreachable, 2000, 1000), (Outage::Frozen, 2000, 1000)]
-    {
+    for (outage, share, wait) in [(Outage::Down, 0, 0), (Outage::Unreachable, 250, 1000), (Outage::Frozen, 250, 1000)] {
         for (members, expected) in [([1, 2], ms(share + wait)), ([2, 1], ms(wait))] {
             on_cluster(move |world| {
                 outage.strike(world, 1);

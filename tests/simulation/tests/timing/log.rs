@@ -18,6 +18,10 @@ const TTL_MS: i64 = 15_000;
 
 /// A client that asks the members in their order, and a function that takes what it has logged up to INFO.
 fn logging_client(world: &World) -> (Client, impl Fn() -> Vec<String>) {
+    logging_client_of(world, &(0..world.endpoints.len()).collect::<Vec<_>>())
+}
+
+pub fn logging_client_of(world: &World, members: &[usize]) -> (Client, impl Fn() -> Vec<String> + use<>) {
     unsafe extern "C" fn write(lines: *mut c_void, _: i32, message: *const c_char) {
         // SAFETY: the user data are lines that are never freed, and the message is a C string.
         let (lines, message) = unsafe { (&*lines.cast::<Lines>(), CStr::from_ptr(message)) };
@@ -27,8 +31,7 @@ fn logging_client(world: &World) -> (Client, impl Fn() -> Vec<String>) {
     let user_data = std::ptr::from_ref(lines).cast_mut().cast();
     // SAFETY: the configuration is alive.
     let set_log = |config| unsafe { etcd_config_set_log(config, ETCD_LOG_INFO, Some(write), user_data, None) };
-    let members: Vec<_> = (0..world.endpoints.len()).collect();
-    let client = client_with(world, &members, |config| config.change(set_log));
+    let client = client_with(world, members, |config| config.change(set_log));
     (client, || std::mem::take(&mut *lines.lock().expect("the lines")))
 }
 

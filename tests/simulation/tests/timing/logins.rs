@@ -246,3 +246,19 @@ fn a_watcher_leaves_a_member_that_refuses_all_new_tokens() {
         watcher.ready().expect("a watch");
     });
 }
+
+#[test]
+fn a_token_that_etcd_refuses_does_not_stop_a_watcher() {
+    // etcd blocks the second one, which names an entry that its log has not reached.
+    for token in ["unknown.1", "unknown.100000"] {
+        with_users(move |world| {
+            let client = client_of(world, &[0]);
+            let watcher = client.kv().watch("k", &KvWatch::default()).expect("a watcher");
+            watcher.ready().expect("ready");
+            client.set_token(token).expect("set");
+            sleep(ms(30_000));
+            as_other_client(world, |other| drop(other.kv().put("k", "v").expect("a put")));
+            assert_eq!(watcher.next_within(1000).expect("the event").events.len(), 1);
+        });
+    }
+}

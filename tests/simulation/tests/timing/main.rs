@@ -7,6 +7,7 @@ mod balance;
 mod batches;
 mod connections;
 mod deadlines;
+mod first_calls;
 mod fixture;
 mod health;
 mod hedging;

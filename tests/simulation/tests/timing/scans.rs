@@ -73,6 +73,17 @@ fn a_scan_passes_a_link_that_breaks_under_large_pages() {
 }
 
 #[test]
+fn a_scan_passes_such_a_link_also_if_its_client_waits_for_the_cluster() {
+    on_cluster(|world| {
+        fill(world, "s/", 1000, 1000);
+        cut_responses(200_000);
+        let client = client_with(world, &[0], |config| config.wait_for_ready());
+        let pages = client.kv().scan("s/", &KvGet::prefix(), 0).expect("a scan").pages();
+        assert_eq!(pages.iter().map(|page| page.kvs.len()).sum::<usize>(), 1000);
+    });
+}
+
+#[test]
 fn a_state_passes_a_link_that_breaks_under_large_pages() {
     on_cluster(|world| {
         fill(world, "s/", 300, 200);

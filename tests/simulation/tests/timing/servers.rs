@@ -21,7 +21,7 @@ fn client_of_name(world: &World) -> Client {
     world.config_for(&[network::add_name("etcd.test", [1, 2, 0].map(Host::Member).into())]).build()
 }
 
-fn make_stray(world: &World, member: usize) {
+pub fn make_stray(world: &World, member: usize) {
     world.etcd.kill(member);
     world.etcd.make_stray(member);
     world.etcd.start_again(member);
@@ -38,6 +38,21 @@ fn a_new_connection_passes_over_an_address_that_does_not_answer() {
             assert_eq!(asked(world), [(ms(wait), 2, Write)], "{outage:?}");
         });
     }
+}
+
+#[test]
+fn a_name_that_has_lost_its_address_says_so_when_the_last_one_refuses() {
+    on_cluster(|world| {
+        let client = world.config_for(&[network::add_name("etcd.test", vec![Host::Member(1)])]).build();
+        get(&client, 3000).expect("a get");
+        let _unknown = Condition::NoNameServer.impose();
+        world.etcd.kill(1);
+        let failure = get(&client, 3000).expect_err("no server");
+        assert!(
+            ["refused", "cannot resolve 'etcd.test'"].iter().all(|part| failure.message.contains(part)),
+            "{failure:?}"
+        );
+    });
 }
 
 #[test]

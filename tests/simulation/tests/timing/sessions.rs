@@ -250,3 +250,19 @@ fn a_session_lives_while_renewals_are_answered_only_twice_in_its_ttl() {
         assert!(streams(world).len() < 100, "{} renewals", streams(world).len());
     });
 }
+
+#[test]
+fn renewals_pass_over_a_member_that_calls_have_found_silent() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1, 2, 0]);
+        let lock = client.lock(None, "job", "", 30_000).expect("a lock");
+        sleep(ms(11_000));
+        Outage::Unreachable.strike(world, 2);
+        treat_at(world, &[1], Read, Refuse(Refusal::NO_LEADER));
+        get(&client, 3000).expect("the third member");
+        world.etcd.kill(1);
+        sleep(ms(10_000));
+        assert_eq!(asked_for(world, Renew).last().map(|(_, member)| *member), Some(0));
+        assert_eq!(lock.status(), ETCD_OK);
+    });
+}

@@ -64,8 +64,9 @@ fn without_an_idle_timeout_silence_is_trusted_as_in_go() {
 fn a_member_that_opens_no_stream_costs_at_most_the_idle_timeout() {
     for (outage, at_ms) in [(Outage::Unreachable, 1600), (Outage::Frozen, 1600)] {
         on_cluster(move |world| {
+            let client = familiar_client_of(world, &[1, 2]);
             outage.strike(world, 1);
-            assert_moves_at(world, &watch(&client_of(world, &[1, 2]), SHORT_IDLE_MS), at_ms);
+            assert_moves_at(world, &watch(&client, SHORT_IDLE_MS), at_ms);
         });
     }
 }
@@ -98,8 +99,8 @@ fn a_member_that_falls_silent_after_events_is_left_without_loss() {
 #[test]
 fn one_watch_that_waits_long_for_its_beginning_does_not_hold_up_another_that_does_not() {
     on_cluster(|world| {
+        let client = familiar_client_of(world, &[1, 2]);
         Outage::Frozen.strike(world, 1);
-        let client = client_of(world, &[1, 2]);
         let _patient = watch(&client, 60_000);
         sleep_until(ms(1200));
         // The time counts from the beginning of the stream that they share.

@@ -16,7 +16,7 @@ pub enum Report {
 
 /// How far one watch is known to be.
 #[derive(Default)]
-pub struct Standing {
+pub struct WatchPosition {
     /// All events up to this revision have arrived.
     complete: u64,
     is_synced: bool,
@@ -30,12 +30,12 @@ pub struct Standing {
     quiet_reviews: Option<u32>,
 }
 
-impl Standing {
+impl WatchPosition {
     /// For a watch of the events after revision `after`.
-    pub fn new(after: u64, created_at: u64, is_filtered: bool, earlier_reports: u32) -> Standing {
+    pub fn new(after: u64, created_at: u64, is_filtered: bool, earlier_reports: u32) -> WatchPosition {
         let is_synced = after >= created_at;
         let quiet_reviews = Some(0);
-        Standing {
+        WatchPosition {
             complete: after,
             is_synced,
             is_filtered,
@@ -111,15 +111,15 @@ mod tests {
 
     #[test]
     fn a_report_that_may_be_older_than_a_watch_does_not_pass_its_history() {
-        let mut standing = Standing::new(5, 10, false, 2);
-        assert_eq!([10; 3].map(|revision| standing.on_report(Ordered(revision))), [None, None, Some(10)]);
-        assert_eq!(Standing::new(5, 10, false, 2).on_report(Ordered(11)), Some(11));
+        let mut position = WatchPosition::new(5, 10, false, 2);
+        assert_eq!([10; 3].map(|revision| position.on_report(Ordered(revision))), [None, None, Some(10)]);
+        assert_eq!(WatchPosition::new(5, 10, false, 2).on_report(Ordered(11)), Some(11));
     }
 
     #[test]
     fn a_full_batch_announces_more_unless_it_reaches_the_revision_of_the_store() {
-        let mut standing = Standing::new(1, 9, false, 0);
-        assert_eq!(standing.on_report(Settled(9)), None);
+        let mut position = WatchPosition::new(1, 9, false, 0);
+        assert_eq!(position.on_report(Settled(9)), None);
         for (event_count, is_fragment, last, is_congested, is_synced) in [
             (1000, false, 7, false, false),
             (900, true, 7, false, false),
@@ -129,8 +129,8 @@ mod tests {
             (1, false, 9, true, false),
         ] {
             let envelope = Envelope { revision: 9, is_fragment, event_count, ..Envelope::default() };
-            standing.on_events(&envelope, last, is_congested);
-            assert_eq!(standing.is_synced(), is_synced, "after {event_count} events");
+            position.on_events(&envelope, last, is_congested);
+            assert_eq!(position.is_synced(), is_synced, "after {event_count} events");
         }
     }
 }

@@ -1,7 +1,8 @@
-//! `Hold`: the period for which this process has a lease or a lock. It ends once, by a call or when its time runs out.
+//! `Ownership`: the period for which this process has a lease or a lock. It ends once, by a call or when its time runs
+//! out.
 //!
-//! Whoever asks reads the clock and ends an expired hold. So the answer is right even if no other thread has run since
-//! the process was stopped.
+//! Whoever asks reads the clock and ends an expired ownership. So the answer is right even if no other thread has run
+//! since the process was stopped.
 
 use std::mem;
 use std::sync::{Arc, Weak};
@@ -14,7 +15,7 @@ use crate::common::metrics::Metrics;
 use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 
-/// Why a hold has ended.
+/// Why an ownership has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
     Lost(Loss),
@@ -72,17 +73,18 @@ impl End {
     }
 }
 
-/// Something that ends with a hold: a context or another hold. The client's metrics hear of the end in this way too.
+/// Something that ends with an ownership: a context or another ownership. The client's metrics hear of the end in this
+/// way too.
 pub(super) trait Dependent: Send + Sync {
     fn end_with(&self, end: End);
 }
 
 #[derive(Debug, Clone)]
-pub struct Hold(Arc<Node>);
+pub struct Ownership(Arc<Node>);
 
 #[derive(Debug)]
 struct Node {
-    parent: Option<Hold>,
+    parent: Option<Ownership>,
     state: Mutex<State>,
 }
 
@@ -94,34 +96,35 @@ struct State {
     dependents: Vec<Weak<dyn Dependent>>,
 }
 
-impl Hold {
-    /// A hold that is lost when `uptime` reaches `expires_at`.
-    pub fn until(expires_at: Duration) -> Hold {
-        Hold::new(None, expires_at)
+impl Ownership {
+    /// An ownership that is lost when `uptime` reaches `expires_at`.
+    pub fn until(expires_at: Duration) -> Ownership {
+        Ownership::new(None, expires_at)
     }
 
-    fn new(parent: Option<Hold>, expires_at: Duration) -> Hold {
-        Hold(Arc::new(Node { parent, state: Mutex::new(State { end: None, expires_at, dependents: Vec::new() }) }))
+    fn new(parent: Option<Ownership>, expires_at: Duration) -> Ownership {
+        Ownership(Arc::new(Node { parent, state: Mutex::new(State { end: None, expires_at, dependents: Vec::new() }) }))
     }
 
-    /// A hold that ends with this one, and can also end alone.
-    pub fn child(&self) -> Hold {
-        let child = Hold::new(Some(self.clone()), Duration::MAX);
+    /// An ownership that ends with this one, and can also end alone.
+    pub fn child(&self) -> Ownership {
+        let child = Ownership::new(Some(self.clone()), Duration::MAX);
         self.add_dependent(child.0.clone());
         child
     }
 
-    /// A context that ends with this hold or with `parent`.
+    /// A context that ends with this ownership or with `parent`.
     pub fn context(&self, parent: Option<&Context>) -> Context {
-        Context::with_hold(parent, self, false)
+        Context::with_ownership(parent, self, false)
     }
 
-    /// Like `context`, for a task on the thread of the keeper that ends this hold in time. Waiting for it needs no timer.
+    /// Like `context`, for a task on the thread of the keeper that ends this ownership in time. Waiting for it needs no
+    /// timer.
     pub fn kept_context(&self, parent: Option<&Context>) -> Context {
-        Context::with_hold(parent, self, true)
+        Context::with_ownership(parent, self, true)
     }
 
-    /// Counts a lost lease if this hold is lost.
+    /// Counts a lost lease if this ownership is lost.
     pub fn count_loss_in(&self, metrics: Arc<Metrics>) {
         self.add_dependent(metrics);
     }
@@ -141,7 +144,7 @@ impl Hold {
         }
     }
 
-    /// Ends the hold. If it had ended before, changes nothing and returns that end.
+    /// Ends the ownership. If it had ended before, changes nothing and returns that end.
     pub fn end(&self, end: End) -> Option<End> {
         self.0.active_state().map(|state| finish(state, end)).err()
     }
@@ -174,7 +177,7 @@ impl Hold {
         }
     }
 
-    /// The time until the hold expires; zero if it has ended.
+    /// The time until the ownership expires; zero if it has ended.
     pub fn left(&self) -> Duration {
         let own =
             self.0.active_state().map_or(Duration::ZERO, |state| state.expires_at.saturating_sub(clock::uptime()));
@@ -183,9 +186,9 @@ impl Hold {
 }
 
 impl Node {
-    /// Locks the state of a hold that is still active, or returns its end.
+    /// Locks the state of an ownership that is still active, or returns its end.
     fn active_state(&self) -> Result<MutexGuard<'_, State>, End> {
-        let inherited = self.parent.as_ref().and_then(Hold::ended);
+        let inherited = self.parent.as_ref().and_then(Ownership::ended);
         let state = self.state.lock();
         match state
             .end
@@ -234,15 +237,18 @@ mod tests {
     }
 
     #[test]
-    fn an_expired_hold_cannot_be_extended_or_released() {
-        let hold = Hold::until(clock::uptime());
-        hold.extend(Duration::MAX);
-        assert_eq!((hold.end(End::Released), hold.left()), (Some(End::Lost(Loss::Unrenewed)), Duration::ZERO));
+    fn an_expired_ownership_cannot_be_extended_or_released() {
+        let ownership = Ownership::until(clock::uptime());
+        ownership.extend(Duration::MAX);
+        assert_eq!(
+            (ownership.end(End::Released), ownership.left()),
+            (Some(End::Lost(Loss::Unrenewed)), Duration::ZERO)
+        );
     }
 
     #[test]
     fn a_derived_context_notices_the_expiry_by_itself_and_wakes_the_others() {
-        let session = Hold::until(Duration::MAX);
+        let session = Ownership::until(Duration::MAX);
         let (derived, other) = (Context::new(Some(&session.child().context(None))), session.child().context(None));
         assert_eq!(derived.status(), Status::Ok);
         session.extend(clock::uptime());
@@ -252,14 +258,14 @@ mod tests {
 
     #[test]
     fn a_wait_ends_at_the_expiry_without_another_thread() {
-        let context = Hold::until(clock::uptime() + Duration::from_millis(20)).context(None);
+        let context = Ownership::until(clock::uptime() + Duration::from_millis(20)).context(None);
         context_end::wait(&context, PollTimeout::Infinite).unwrap();
         assert_eq!(context.status(), Status::LeaseLost);
     }
 
     #[test]
     fn a_child_ends_alone_and_keeps_its_end() {
-        let session = Hold::until(Duration::MAX);
+        let session = Ownership::until(Duration::MAX);
         let lock = session.child();
         assert_eq!((lock.end(End::Released), session.end(End::Lost(Loss::LeaseGone))), (None, None));
         assert_eq!(lock.context(None).status(), Status::Canceled);
@@ -267,8 +273,8 @@ mod tests {
 
     #[test]
     fn dropped_contexts_do_not_accumulate() {
-        let hold = Hold::until(Duration::MAX);
-        (0..1000).for_each(|_| drop(hold.context(None)));
-        assert!(hold.0.active_state().unwrap().dependents.capacity() < 10);
+        let ownership = Ownership::until(Duration::MAX);
+        (0..1000).for_each(|_| drop(ownership.context(None)));
+        assert!(ownership.0.active_state().unwrap().dependents.capacity() < 10);
     }
 }

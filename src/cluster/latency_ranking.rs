@@ -24,7 +24,7 @@ const MAX_DOUBLINGS: u32 = 8;
 pub type Times = Vec<Option<Duration>>;
 
 #[derive(Debug, Default)]
-pub struct Standings {
+pub struct LatencyRanking {
     races: u32,
     next_race: Option<Instant>,
     /// How often in a row each endpoint has beaten the pinned one.
@@ -33,7 +33,7 @@ pub struct Standings {
     last_move: Option<(Instant, u32)>,
 }
 
-impl Standings {
+impl LatencyRanking {
     /// Returns whether a race is due. The caller must then run it.
     pub fn claim_race(&mut self, now: Instant) -> bool {
         let is_due = self.next_race.is_none_or(|due| due <= now);
@@ -77,10 +77,10 @@ mod tests {
 
     /// Runs a race each second, and returns the seconds in which the pin moved. `ms` gets the second and the pin.
     fn moves(seconds: u64, ms: impl Fn(u64, usize) -> [u64; 3]) -> Vec<(u64, usize)> {
-        let (mut standings, mut pin, start) = (Standings::default(), 0, Instant::now());
+        let (mut ranking, mut pin, start) = (LatencyRanking::default(), 0, Instant::now());
         let race = |second| {
             let times = ms(second, pin).map(|ms| Some(Duration::from_millis(ms))).to_vec();
-            pin = standings.record(&times, times[pin], start + Duration::from_secs(second))?;
+            pin = ranking.record(&times, times[pin], start + Duration::from_secs(second))?;
             Some((second, pin))
         };
         (0..seconds).filter_map(race).collect()

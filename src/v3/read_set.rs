@@ -21,7 +21,7 @@ use crate::net::grpc::exchange::new_connection_refusal;
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
 
-pub struct Premise {
+pub struct ReadSet {
     /// The keys that existed, with the namespace.
     pub keys: Vec<KeyValue>,
     /// When the first read was answered.
@@ -29,7 +29,7 @@ pub struct Premise {
     pub cluster_id: u64,
 }
 
-impl Premise {
+impl ReadSet {
     /// A key that has merely changed is left to the commit, which may be the cause.
     fn is_contradicted_by(&self, response: &TxnResponse) -> bool {
         let revision = response.header.unwrap_or_default().revision;
@@ -44,39 +44,39 @@ impl Premise {
 }
 
 impl EndpointAttempt<'_> {
-    /// Like `send_encoded`, but fails with `Status::Condition` if the premise is from another history.
+    /// Like `send_encoded`, but fails with `Status::Condition` if the read set is from another history.
     pub async fn send_if(
         &self,
-        premise: Option<&Premise>,
+        read_set: Option<&ReadSet>,
         method: &'static str,
         message: Bytes,
         effect: Effect,
     ) -> Result<Bytes> {
-        match premise {
-            Some(premise) => boxed_cold(|| self.send_checked(premise, method, message, effect)).await,
+        match read_set {
+            Some(read_set) => boxed_cold(|| self.send_checked(read_set, method, message, effect)).await,
             None => self.send_encoded(method, message, effect).await,
         }
     }
 
     async fn send_checked(
         &self,
-        premise: &Premise,
+        read_set: &ReadSet,
         method: &'static str,
         message: Bytes,
         effect: Effect,
     ) -> Result<Bytes> {
         self.choose_cluster(true).await?;
-        let is_same_cluster = self.api.cluster().identity.id().is_none_or(|id| id.number() == premise.cluster_id);
+        let is_same_cluster = self.api.cluster().identity.id().is_none_or(|id| id.number() == read_set.cluster_id);
         let began = clock::read();
-        let mut opened_by = match is_same_cluster && premise.read_at.age() < MIN_RESTORE_TIME {
-            true => premise.read_at.instant,
-            false => self.read_again(premise, began).await?,
+        let mut opened_by = match is_same_cluster && read_set.read_at.age() < MIN_RESTORE_TIME {
+            true => read_set.read_at.instant,
+            false => self.read_again(read_set, began).await?,
         };
         loop {
             let attempt = EndpointAttempt { budget: &Budget { opened_by: Some(opened_by), ..*self.budget }, ..*self };
             match attempt.send_encoded(method, message.clone(), effect).await {
                 Err(AttemptError::Refused(refusal)) if refusal == new_connection_refusal() => {
-                    opened_by = self.read_again(premise, began).await?
+                    opened_by = self.read_again(read_set, began).await?
                 }
                 result => return result,
             }
@@ -85,13 +85,13 @@ impl EndpointAttempt<'_> {
 
     /// Returns the time until which a new connection is trusted. A server may take just one request on each, so that is as
     /// far ahead as the attempt has taken since it `began`.
-    async fn read_again(&self, premise: &Premise, began: Instant) -> Result<Instant> {
+    async fn read_again(&self, read_set: &ReadSet, began: Instant) -> Result<Instant> {
         let get = |read: &KeyValue| RequestOp {
             request: Some(RequestRange(RangeRequest { key: read.key.clone(), ..RangeRequest::default() })),
         };
-        let gets = TxnRequest { success: premise.keys.iter().map(get).collect(), ..TxnRequest::default() };
+        let gets = TxnRequest { success: read_set.keys.iter().map(get).collect(), ..TxnRequest::default() };
         match self.send_auxiliary::<TxnResponse>(method::TXN, &gets).await {
-            Ok(response) if premise.is_contradicted_by(&response) => {
+            Ok(response) if read_set.is_contradicted_by(&response) => {
                 reach(Branch::UpdateFindsOtherHistory);
                 let text = "the cluster was restored or replaced after a key was read; run the function again";
                 Err(Error::new(Status::Condition, text).at(self.endpoint.url()).into())

@@ -14,30 +14,30 @@ use crate::v3::kv::KeyCall;
 const FIRST_PAUSE_FACTOR: usize = 8;
 const MAX_DOUBLINGS: u32 = 7;
 
-const MAX_LONERS: usize = 64;
+const MAX_UNBATCHABLE_KEYS: usize = 64;
 
 /// A key with a larger value is read alone.
 const LARGE_VALUE: usize = 32 << 10;
 
 #[derive(Default)]
-pub struct Caution {
+pub struct BatchBackoff {
     /// The calls that go alone before the next batch.
     pause: usize,
     doublings: u32,
     /// The calls that were refused, or had a large response, when they last went alone. Oldest first.
-    loners: VecDeque<(KeyCall, u64)>,
+    unbatchable_keys: VecDeque<(KeyCall, u64)>,
     /// A moving average of the responses to gets.
     bytes_per_get: usize,
     /// Who has answered the last batch.
     responder: Responder,
 }
 
-impl Caution {
+impl BatchBackoff {
     /// Counts a call, and returns whether it may share a request.
     pub fn admits(&mut self, call: &Candidate<'_>) -> bool {
         let is_paused = self.pause > 0;
         self.pause = self.pause.saturating_sub(1);
-        !is_paused && self.find_loner(call).is_none()
+        !is_paused && self.find_unbatchable(call).is_none()
     }
 
     /// So many calls probably have half of the response that a batch may have.
@@ -58,7 +58,7 @@ impl Caution {
     }
 
     pub fn on_lone_call(&mut self, call: &Candidate<'_>, result: &mut Result<Box<KvResponse>>) {
-        let is_loner = match result {
+        let is_unbatchable = match result {
             Ok(response) => {
                 // grpc-proxy also caches the parts of a transaction, which do not name their member.
                 if response.responder.cluster_id == 0 {
@@ -73,21 +73,21 @@ impl Caution {
             Err(error) if Cause::of(error) == Cause::Refused => true,
             Err(_) => return,
         };
-        if let Some(position) = self.find_loner(call) {
-            self.loners.remove(position);
+        if let Some(position) = self.find_unbatchable(call) {
+            self.unbatchable_keys.remove(position);
         }
-        if is_loner {
-            if self.loners.len() == MAX_LONERS {
-                self.loners.pop_front();
+        if is_unbatchable {
+            if self.unbatchable_keys.len() == MAX_UNBATCHABLE_KEYS {
+                self.unbatchable_keys.pop_front();
             }
-            self.loners.push_back((call.kind, call.request.key_hash()));
+            self.unbatchable_keys.push_back((call.kind, call.request.key_hash()));
         }
     }
 
-    fn find_loner(&self, call: &Candidate<'_>) -> Option<usize> {
+    fn find_unbatchable(&self, call: &Candidate<'_>) -> Option<usize> {
         // Nearly every call can skip the hash.
-        self.loners.front()?;
+        self.unbatchable_keys.front()?;
         let wanted = (call.kind, call.request.key_hash());
-        self.loners.iter().position(|loner| *loner == wanted)
+        self.unbatchable_keys.iter().position(|key| *key == wanted)
     }
 }

@@ -1,5 +1,5 @@
 //! Which cluster a client is for, and how sure it is. A member that has lost its data can come back as a cluster of its
-//! own, so one response decides only for the moment. `survey.rs` asks all endpoints.
+//! own, so one response decides only for the moment. `vote.rs` asks all endpoints.
 //!
 //! The choice is *settled* when most servers have had that id, or the application has named it. A settled
 //! client leaves its cluster only when no endpoint answers with its id. An unsettled one asks again from time to time.
@@ -9,15 +9,13 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::Notify;
 
-use super::cluster_id::{ClusterId, SharedClusterId};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::mutex::Mutex;
+use crate::net::cluster_id::{ClusterId, SharedClusterId};
 use crate::rt::clock;
 
-/// A survey on a lane stands still between calls. After so long without a sign of it, another may start.
+/// A vote on a lane stands still between calls. After so long without a sign of it, another may start.
 pub const MAX_STANDSTILL: Duration = Duration::from_millis(500);
-/// A client that only reads compares its endpoints after this time, so that a short program needs just one connection.
-const FIRST_REVIEW: Duration = Duration::from_secs(5);
 
 pub struct Identity {
     /// Unknown until a server has reported it.
@@ -26,19 +24,27 @@ pub struct Identity {
     /// Lets the usual request skip the lock.
     is_settled: AtomicBool,
     state: Mutex<State>,
-    /// Notified when a survey has ended, and when the cluster, the endpoints or the credentials have changed.
+    /// Notified when a vote has ended, and when the cluster, the endpoints or the credentials have changed.
     pub changed: Notify,
 }
 
+/// Which requests have had their first vote since the endpoints were set. Once the choice is settled, none needs one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Stage {
+    New,
+    Read,
+    /// Writes, leases and streams. Members that were out of reach at the first read may be back by then.
+    Bound,
+}
+
 struct State {
-    /// Whether the endpoints have been compared since they were set.
-    is_compared: bool,
+    stage: Stage,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,
-    /// Rises when a survey ends or the endpoints are replaced, which makes the running surveys void.
+    /// Rises when a vote ends or the endpoints are replaced, which makes the running votes void.
     round: u64,
     concluded: u64,
-    /// When the running survey has last shown that it runs.
+    /// When the running vote has last shown that it runs.
     ticked_at: Option<Instant>,
     review_at: Option<Instant>,
     pauses: Backoff,
@@ -47,7 +53,7 @@ struct State {
 impl State {
     fn new() -> State {
         State {
-            is_compared: false,
+            stage: Stage::New,
             former: None,
             round: 0,
             concluded: 0,
@@ -58,17 +64,17 @@ impl State {
     }
 }
 
-/// What the client knew when a survey began.
-#[derive(Clone, Copy)]
+/// What the client knew when a vote began.
+#[derive(Debug, Clone, Copy, Default)]
 pub struct Knowledge {
     pub round: u64,
     pub own: Option<ClusterId>,
     pub former: Option<ClusterId>,
-    pub is_compared: bool,
+    pub has_voted: bool,
     pub is_settled: bool,
 }
 
-/// What a survey has decided.
+/// What a vote has decided.
 pub struct Decision {
     /// None leaves the choice as it is.
     pub id: Option<ClusterId>,
@@ -102,8 +108,8 @@ impl Identity {
         self.is_settled.load(Ordering::Relaxed)
     }
 
-    pub fn is_compared(&self) -> bool {
-        self.is_settled() || self.state.lock().is_compared
+    pub fn stage(&self) -> Stage {
+        if self.is_settled() { Stage::Bound } else { self.state.lock().stage }
     }
 
     /// Whether the client may be with a stray member, and looks for the cluster that it had before.
@@ -111,7 +117,7 @@ impl Identity {
         !self.is_settled() && self.state.lock().former.is_some()
     }
 
-    pub fn surveys_concluded(&self) -> u64 {
+    pub fn votes_concluded(&self) -> u64 {
         self.state.lock().concluded
     }
 
@@ -127,38 +133,37 @@ impl Identity {
         is_replaced
     }
 
-    /// Lets requests go ahead although no survey has got an answer. A later one makes up for it.
-    pub fn skip_comparison(&self) {
-        self.state.lock().is_compared = true;
+    /// Lets these requests go ahead, even if their vote has got no answer. A later one makes up for it.
+    pub fn reach(&self, stage: Stage) {
+        let mut state = self.state.lock();
+        state.stage = state.stage.max(stage);
     }
 
-    /// For new endpoints. The id holds only until they have been compared.
+    /// For new endpoints. The id holds only until they have voted.
     pub fn decide_anew(&self) {
         let mut state = self.state.lock();
         *state = State { round: state.round + 1, concluded: state.concluded, ..State::new() };
         self.is_settled.store(self.is_named, Ordering::Relaxed);
     }
 
-    /// Whether an unsettled client should ask its endpoints again. `is_urgent` skips the wait before the first time.
-    pub fn is_review_due(&self, is_urgent: bool) -> bool {
-        let (now, mut state) = (clock::now(), self.state.lock());
-        !self.is_settled()
-            && (*state.review_at.get_or_insert(now + FIRST_REVIEW) <= now || (is_urgent && state.pauses.is_new()))
+    /// Whether an unsettled client should ask its endpoints.
+    pub fn is_vote_due(&self) -> bool {
+        !self.is_settled() && self.state.lock().review_at.is_none_or(|at| at <= clock::now())
     }
 
-    /// Returns None if a survey is running. Otherwise the caller must start one.
-    pub fn claim_survey(&self) -> Option<Knowledge> {
+    /// Returns None if a vote is running. Otherwise the caller must start one.
+    pub fn claim_vote(&self) -> Option<Knowledge> {
         let (now, mut state) = (clock::read(), self.state.lock());
         if state.ticked_at.is_some_and(|at| now.saturating_duration_since(at) < MAX_STANDSTILL) {
             return None;
         }
-        // A survey that stands still is replaced when somebody waits for it, and not at each call.
+        // A vote that stands still is replaced when somebody waits for it, and not at each call.
         (state.ticked_at, state.review_at) = (Some(now), Some(now + state.pauses.next_pause()));
-        let State { round, former, is_compared, .. } = *state;
-        Some(Knowledge { round, own: self.id(), former, is_compared, is_settled: self.is_settled() })
+        let State { round, former, stage, .. } = *state;
+        Some(Knowledge { round, own: self.id(), former, has_voted: stage > Stage::New, is_settled: self.is_settled() })
     }
 
-    /// Records that a survey runs. Returns false if it is void.
+    /// Records that a vote runs. Returns false if it is void.
     pub fn tick(&self, round: u64) -> bool {
         let mut state = self.state.lock();
         if state.round == round {
@@ -167,7 +172,7 @@ impl Identity {
         state.round == round
     }
 
-    /// Ends a survey. Returns the cluster that the client has left, if any.
+    /// Ends a vote. Returns the cluster that the client has left, if any.
     pub fn conclude(&self, round: u64, decision: &Decision) -> Option<ClusterId> {
         let mut state = self.state.lock();
         if state.round != round {
@@ -184,7 +189,7 @@ impl Identity {
         self.is_settled.store(is_settled, Ordering::Relaxed);
         (state.round, state.ticked_at) = (round + 1, None);
         state.concluded += 1;
-        state.is_compared |= decision.has_answers;
+        state.stage = state.stage.max(if decision.has_answers { Stage::Read } else { Stage::New });
         drop(state);
         self.changed.notify_waiters();
         left

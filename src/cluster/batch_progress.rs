@@ -14,7 +14,7 @@ use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::clock;
 
-pub struct SharedCourse(Mutex<State>);
+pub struct BatchProgress(Mutex<State>);
 
 #[derive(Default)]
 struct State {
@@ -29,9 +29,9 @@ struct State {
     endpoint: Option<Arc<str>>,
 }
 
-impl SharedCourse {
-    pub fn new(has_writes: bool) -> SharedCourse {
-        SharedCourse(Mutex::new(State { has_writes, ..State::default() }))
+impl BatchProgress {
+    pub fn new(has_writes: bool) -> BatchProgress {
+        BatchProgress(Mutex::new(State { has_writes, ..State::default() }))
     }
 
     /// Call this whenever an attempt has begun or ended.

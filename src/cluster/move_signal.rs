@@ -10,9 +10,9 @@ use crate::net::url::Origin;
 
 /// Kept by a stream for as long as it is at its endpoint.
 #[derive(Default, Clone)]
-pub struct Presence(Option<Arc<AtomicBool>>);
+pub struct MoveSignal(Option<Arc<AtomicBool>>);
 
-impl Presence {
+impl MoveSignal {
     pub fn should_move(&self) -> bool {
         self.0.as_ref().is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
@@ -23,11 +23,11 @@ impl Presence {
 pub struct Streams(Mutex<Vec<(Arc<Origin>, Weak<AtomicBool>)>>);
 
 impl Streams {
-    pub fn arrive_at(&self, endpoint: &Endpoint) -> Presence {
+    pub fn arrive_at(&self, endpoint: &Endpoint) -> MoveSignal {
         let mut all = self.0.lock();
         all.retain(|(_, flag)| flag.strong_count() > 0);
         let known = all.iter().filter(|(origin, _)| origin == endpoint.origin()).find_map(|(_, flag)| flag.upgrade());
-        Presence(Some(known.unwrap_or_else(|| {
+        MoveSignal(Some(known.unwrap_or_else(|| {
             let flag = Arc::default();
             all.push((endpoint.origin().clone(), Arc::downgrade(&flag)));
             flag

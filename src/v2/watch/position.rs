@@ -1,25 +1,6 @@
-//! What v2 and v3 watches share: where to resume, how to report errors, and when to change endpoints. The reconnect
-//! loops are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
-//!
-//! No event is lost as long as every new request starts at `Position::wait_index`. Only responses to the watch itself
-//! advance it: a store index seen on another connection does not show what a dead connection has missed.
-
-use std::pin::pin;
-use std::sync::Arc;
-use std::time::Duration;
-
-use super::Cluster;
-use super::endpoint::{Endpoint, Symptom};
-use super::ring::Endpoints;
-use super::unavailable::{cluster_unavailable, timeout_as_outage};
-use crate::common::backoff::Backoff;
-use crate::common::error::{Error, Result};
-use crate::common::status::Status;
-use crate::rt::clock;
-use crate::rt::event_queue::EventQueue;
-use crate::rt::future::first;
-use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
-use crate::types::response::Response;
+//! Where a watch over v2 resumes. No event is lost as long as every new request starts at `Position::wait_index`. Only
+//! responses to the watch itself advance it: a store index seen on another connection does not show what a dead
+//! connection has missed.
 
 /// etcd v2 keeps 1000 events for the whole store. An idle watch that lags by more than this checks the history, which
 /// advances its position.
@@ -170,90 +151,6 @@ impl Position {
         *self = Position { next, lowest: self.lowest, registered: index, after_gap: None, highest: index };
     }
 }
-
-/// A reader that returns during an outage cuts the backoff to this length.
-const SHORTENED_PAUSE: Duration = Duration::from_millis(200);
-
-/// Reports the error if the reader needs it, then waits until the watch may retry. Returns whether it was reported.
-pub async fn report(events: &Events, backoff: &mut Backoff, error: Error) -> bool {
-    let error = timeout_as_outage(error);
-    // An outage is not reported while no reader waits, because the cluster may recover before the next read.
-    if error.status() == Status::Cluster && !events.is_awaited() {
-        let pause = backoff.next_pause();
-        // Always sleep a little, so that a polling reader cannot cause a busy loop.
-        clock::sleep(pause.min(SHORTENED_PAUSE)).await;
-        let mut pause = pin!(clock::sleep(pause.saturating_sub(SHORTENED_PAUSE)));
-        first(pause.as_mut(), pin!(events.awaited())).await;
-        return false;
-    }
-    events.add(Err(error), 0).await;
-    // Retry only after the reader has taken the error and asked for the next event.
-    events.emptied().await;
-    clock::sleep(backoff.next_pause()).await;
-    true
-}
-
-/// The failures since a member last delivered data or passed a check.
-#[derive(Default)]
-pub struct Failures {
-    list: Vec<Error>,
-    had_second_chance: bool,
-    /// How often the watch has gone on only because a name has more addresses.
-    other_addresses_tried: usize,
-}
-
-impl Failures {
-    pub fn clear(&mut self) {
-        *self = Failures::default();
-    }
-
-    /// Records an error, replacing any earlier one from the same endpoint.
-    pub fn record(&mut self, error: Error) {
-        self.list.retain(|failure| failure.endpoint() != error.endpoint());
-        self.list.push(error);
-    }
-
-    /// Marks the endpoint as failed and moves the pin past it. Returns an error only once every endpoint has failed.
-    pub fn fail_over(&mut self, cluster: &Cluster, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
-        let endpoints = cluster.ring.current();
-        // Keep the symptom that a member check may already have recorded.
-        if endpoint.health().is_healthy() {
-            endpoint.health().record_failure(Symptom::of(&error, Duration::ZERO));
-        }
-        endpoints.pin_after(endpoint);
-        self.record(error.clone().at(endpoint.url()));
-        let goes_on = self.list.len() < endpoints.list().len()
-            || self.tries_other_address(&endpoints)
-            || self.gives_second_chance();
-        cluster.log_failure(endpoint, &error, !goes_on);
-        if goes_on {
-            return Ok(());
-        }
-        Err(cluster_unavailable(std::mem::take(self).list))
-    }
-
-    fn tries_other_address(&mut self, endpoints: &Endpoints) -> bool {
-        let others = endpoints.list().iter().map(|endpoint| endpoint.address_count().saturating_sub(1)).sum();
-        let has_one = self.other_addresses_tried < others;
-        self.other_addresses_tried += usize::from(has_one);
-        has_one
-    }
-
-    /// The endpoints that failed before the last one may be back, so the watch tries them before it says that none answers.
-    fn gives_second_chance(&mut self) -> bool {
-        self.list.len() > 1 && !std::mem::replace(&mut self.had_second_chance, true)
-    }
-}
-
-/// Enough for a round trip to a distant member plus its quorum read.
-pub const MIN_CHECK_TIMEOUT: Duration = Duration::from_millis(500);
-
-/// The part of the idle timeout that remains after the watch has been silent for `silent_part` of it.
-pub fn check_timeout(idle_timeout: Option<Duration>, silent_part: f64) -> Duration {
-    idle_timeout.unwrap_or(DEFAULT_IDLE_TIMEOUT).mul_f64(1.0 - silent_part).max(MIN_CHECK_TIMEOUT)
-}
-
-pub type Events = EventQueue<Result<Response>>;
 
 #[cfg(test)]
 mod tests {

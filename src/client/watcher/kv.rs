@@ -1,0 +1,171 @@
+//! The watcher of the native API. Beside reading, it can wait until etcd has accepted the watch, and it knows the
+//! revision up to which the application has got all changes. Reconnects and states are in `v3/watch/kv_watch.rs`.
+
+use std::sync::Arc;
+
+use super::lifecycle::Lifecycle;
+use super::{Source, Watcher};
+use crate::client::Client;
+use crate::client::call::Call;
+use crate::client::dispatcher::Dispatcher;
+use crate::cluster::watch::inbox::{Contents, Inbox, Queued};
+use crate::common::error::{Error, Result};
+use crate::common::metrics::Metrics;
+use crate::common::mutex::Mutex;
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::context::{Context, within};
+use crate::rt::future::BoxFuture;
+use crate::rt::waiter::Waiter;
+use crate::types::kv::events::Events;
+use crate::types::kv::options::{Reports, WatchSettings, WatcherOptions, conflict};
+use crate::types::kv::range::{KeyRange, UNBOUNDED};
+use crate::types::value::{Claim, Value};
+use crate::v3::watch::kv_watch::{KvWatch, Update};
+
+/// Above this many bytes in the inbox, further batches wait in the watcher's subscription on the stream.
+const MAX_WEIGHT: usize = 256 << 10;
+
+pub type KvWatcher = Watcher<KvSource>;
+
+pub struct KvSource {
+    range: KeyRange<'static>,
+    settings: WatchSettings,
+    /// Locked after the inbox, if both are.
+    revisions: Arc<Mutex<Revisions>>,
+    metrics: Arc<Metrics>,
+}
+
+struct Revisions {
+    /// All changes up to this revision are in the inbox or were taken.
+    received: i64,
+    /// All changes up to this revision were taken.
+    delivered: i64,
+    /// `delivered` before the callback that is running.
+    before_callback: Option<i64>,
+}
+
+impl Revisions {
+    fn advance(&mut self, revision: i64, contents: &Contents<Events>) {
+        self.received = revision;
+        if contents.is_empty() {
+            self.delivered = self.delivered.max(revision);
+        }
+    }
+}
+
+impl Watcher<KvSource> {
+    /// Sends nothing until the first call.
+    pub fn new(client: Arc<Client>, key: &[u8], options: &WatcherOptions) -> Result<KvWatcher> {
+        let range = KeyRange::new(key, options.range.end()?)?.try_to_owned()?;
+        if !matches!(&*range.end, [] | UNBOUNDED) && range.end <= range.key {
+            return Err(Error::invalid_argument(
+                "options",
+                "the range is empty: «_set_range_end» must sort after the key",
+            ));
+        }
+        if options.settings.after_revision != 0 && options.settings.start_revision != 0 {
+            return Err(conflict("«_set_after_revision»", "«_set_start_revision»"));
+        }
+        let settings = WatchSettings { reports: Reports::Progress, ..options.settings };
+        let start = settings.after_revision.max(settings.start_revision - 1);
+        let revisions = Arc::new(Mutex::new(Revisions { received: start, delivered: start, before_callback: None }));
+        let metrics = client.cluster.metrics.clone();
+        Ok(Watcher::of(Lifecycle::new(client)?, KvSource { range, settings, revisions, metrics }))
+    }
+
+    /// Waits until etcd has the watch.
+    pub fn ready(&self, context: Option<&Context>) -> Result<()> {
+        let _entered = self.lifecycle.enter();
+        let context = context.cloned().or_else(|| within(None, self.lifecycle.client.cluster.config.request_timeout));
+        Waiter::block(|waiter| self.wait_until_created(waiter, context.as_ref()))
+    }
+
+    /// The asynchronous form of `ready`.
+    pub fn ready_call(self: Arc<Self>) -> Call<()> {
+        Call::wait(|context| async move { self.wait_until_created(Waiter::Task, context.as_ref()).await })
+            .with_default_timeout()
+    }
+
+    async fn wait_until_created(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
+        let known_failures = self.inbox.lock().known_failures();
+        self.wait(waiter, context, &|contents| contents.poll_created(known_failures)).await
+    }
+
+    /// Other threads do not count the batch of a running callback, because they may save the result.
+    pub fn revision(&self) -> i64 {
+        let is_in_callback = self.lifecycle.is_in_callback();
+        let revisions = self.source.revisions.lock();
+        revisions.before_callback.filter(|_| !is_in_callback).unwrap_or(revisions.delivered)
+    }
+}
+
+impl Source for KvSource {
+    type Item = Events;
+
+    const TELLS_CONTEXT_FIRST: bool = false;
+    const FUTURE_KEEPS_RESULT: bool = true;
+
+    fn key(&self) -> Option<&str> {
+        None
+    }
+
+    fn task(&self, dispatcher: Dispatcher, inbox: Arc<Inbox<Events>>) -> BoxFuture<'static, ()> {
+        let follower = KvWatch::new(&dispatcher.into_v3(), &self.range, self.settings).map(Box::new);
+        Box::pin(follow(follower, inbox, self.revisions.clone()))
+    }
+
+    fn into_value(claim: Claim<Events>) -> Value {
+        Value::Events(claim)
+    }
+
+    fn on_taken(&self, Queued { item: batch, added_at, .. }: &Queued<Events>, rest: &Contents<Events>) {
+        let revisions = &mut *self.revisions.lock();
+        if rest.readers.is_callback() {
+            revisions.before_callback = Some(revisions.delivered);
+        }
+        // The state of a restored cluster has a lower revision.
+        revisions.delivered = if batch.is_state { batch.revision } else { revisions.delivered.max(batch.revision) };
+        revisions.advance(revisions.received, rest);
+        self.metrics.watch_lag.observe(clock::since(*added_at));
+    }
+
+    fn after_callback(&self) {
+        self.revisions.lock().before_callback = None;
+    }
+}
+
+/// Fills the inbox until the watch ends.
+async fn follow(follower: Result<Box<KvWatch>>, inbox: Arc<Inbox<Events>>, revisions: Arc<Mutex<Revisions>>) {
+    let mut follower = match follower {
+        Ok(follower) => follower,
+        Err(error) => return inbox.fill(|contents| contents.fail(error, true)),
+    };
+    while !follower.has_ended() {
+        inbox.until(wants_more).await;
+        match follower.next().await {
+            Ok(Update::Created(revision)) => inbox.fill(|contents| {
+                contents.on_created();
+                revisions.lock().advance(revision, contents);
+            }),
+            Ok(Update::Events(batch)) => inbox.fill(|contents| {
+                revisions.lock().received = batch.revision;
+                let weight = batch.weight();
+                contents.add(batch, weight);
+            }),
+            Ok(Update::Progress(revision)) => {
+                let contents = inbox.lock();
+                revisions.lock().advance(revision, &contents);
+            }
+            Ok(Update::Unconfirmed(_) | Update::Replaced | Update::Interrupted | Update::TooSlow) => {}
+            Err(error) => inbox.fill(|contents| contents.fail(error, follower.has_ended())),
+        }
+    }
+}
+
+/// Whether the task may continue. Only an outage is retried before the application has heard of it.
+fn wants_more(contents: &Contents<Events>) -> bool {
+    // A large first state must not keep the watch from being created.
+    let has_room = contents.weight() < MAX_WEIGHT || (!contents.is_created && contents.len() == 1);
+    has_room && contents.unreported_failure().is_none_or(|error| error.status() == Status::Cluster)
+}

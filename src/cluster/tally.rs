@@ -1,0 +1,158 @@
+//! Counts the answers of a vote, and chooses the client's cluster from them. It does no I/O: `vote.rs` asks the
+//! servers.
+
+use std::sync::Arc;
+
+use super::identity::{Decision, Knowledge};
+use crate::net::cluster_id::ClusterId;
+use crate::net::url::Origin;
+
+/// A server's endpoint, and the id that it has reported.
+pub type ServerId = (Arc<Origin>, ClusterId);
+
+#[derive(Default)]
+pub struct Tally {
+    pub known: Knowledge,
+    /// The server whose id has caused the vote, if one has.
+    pub foreign_server: Option<ServerId>,
+    /// Those that can tell an id. A name counts as one until it is resolved.
+    pub servers: usize,
+    /// Those that have neither answered nor failed.
+    pub silent: usize,
+    /// Those that have shaken hands and owe their id. A member tells it only between two commits to its disk.
+    pub busy: usize,
+    /// Whether a server has answered, with an id or without.
+    pub has_answers: bool,
+    pub ids: Vec<ServerId>,
+    /// The clusters that have proven a quorum.
+    pub with_quorum: Vec<ClusterId>,
+    pub open_proofs: usize,
+}
+
+impl Tally {
+    pub fn count(&self, id: Option<ClusterId>) -> usize {
+        self.ids.iter().filter(|(_, other)| Some(*other) == id).count()
+    }
+
+    fn has_majority(&self, id: Option<ClusterId>) -> bool {
+        2 * self.count(id) > self.servers
+    }
+
+    /// The id that more servers have than any other.
+    pub fn leading(&self) -> Option<ClusterId> {
+        let ids = || self.ids.iter().map(|(_, id)| Some(*id));
+        let most = ids().max_by_key(|id| self.count(*id))?;
+        most.filter(|_| ids().all(|id| id == most || self.count(id) < self.count(most)))
+    }
+
+    fn agrees(&self) -> bool {
+        self.foreign_server.is_none() && self.count(self.known.own.or(self.leading())) == self.ids.len()
+    }
+
+    /// Whether nothing so far suggests that the client might have to change its cluster.
+    pub fn is_clear(&self) -> bool {
+        self.agrees() && (self.ids.is_empty() || self.busy <= self.ids.len())
+    }
+
+    /// Whether no further answer is worth waiting for. Servers that refuse are, if they could change the result.
+    pub fn is_decided(&self) -> bool {
+        let Knowledge { own, is_settled, has_voted, .. } = self.known;
+        if is_settled {
+            return self.count(own) > 0;
+        }
+        let is_chosen = |id| id == own || !has_voted || self.open_proofs == 0;
+        (self.has_majority(self.leading()) && is_chosen(self.leading()))
+            || (self.silent == 0 && self.agrees() && (2 * self.ids.len() >= self.servers || self.ids.is_empty()))
+    }
+
+    pub fn decision(&self) -> Decision {
+        let id = self.choose();
+        Decision {
+            id,
+            missing: self.known.own.filter(|own| self.count(Some(*own)) == 0),
+            is_settled: self.has_majority(id) || self.servers == 0,
+            has_answers: self.has_answers,
+        }
+    }
+
+    fn choose(&self) -> Option<ClusterId> {
+        let Knowledge { own, former, is_settled, has_voted, .. } = self.known;
+        let has_quorum = |id: &ClusterId| self.with_quorum.contains(id);
+        // Keep our cluster if only new connections to it fail.
+        let is_missing = own.is_some() && self.count(own) == 0;
+        if is_missing && has_voted && self.busy > 0 && !self.has_majority(self.leading()) {
+            return own;
+        }
+        if is_missing && (self.foreign_server.is_some() || !has_voted) {
+            return self.leading().or(self.foreign_server.as_ref().or(self.ids.first()).map(|(_, id)| *id));
+        }
+        if is_settled || self.has_majority(own) {
+            return own;
+        }
+        let leading = self.leading().filter(|id| !is_missing || self.has_majority(Some(*id)));
+        former.filter(has_quorum).or(leading.filter(|id| !has_voted || has_quorum(id))).or(own)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::net::url::Url;
+
+    fn id(name: char) -> Option<ClusterId> {
+        ClusterId::new(name.to_ascii_lowercase().into())
+    }
+
+    /// `answers` has a letter for each server, in upper case if its cluster has proven a quorum. `.` refuses, `-` is
+    /// silent and `?` is busy.
+    fn tally(known: Knowledge, foreign: Option<char>, answers: &str) -> Tally {
+        let origin = Url::parse("http://h:1").expect("valid").origin().clone();
+        let server = |name| Some((origin.clone(), id(name)?));
+        Tally {
+            known,
+            foreign_server: foreign.and_then(server),
+            servers: answers.len(),
+            silent: answers.matches(['-', '?']).count(),
+            busy: answers.matches('?').count(),
+            has_answers: true,
+            ids: answers.chars().filter(char::is_ascii_alphabetic).filter_map(server).collect(),
+            with_quorum: answers.chars().filter(char::is_ascii_uppercase).filter_map(id).collect(),
+            open_proofs: 0,
+        }
+    }
+
+    #[test]
+    fn the_choice_follows_the_table() {
+        let new = Knowledge::default();
+        let after_read = Knowledge { own: id('a'), ..new };
+        let unsettled = Knowledge { has_voted: true, ..after_read };
+        let settled = Knowledge { is_settled: true, ..unsettled };
+        let with_stray = Knowledge { former: id('b'), ..unsettled };
+        for (known, foreign, answers, chosen, is_settled) in [
+            (new, None, "abb", Some('b'), true),
+            (new, None, "a..", Some('a'), false),
+            (new, None, "ab.", None, false),
+            (after_read, None, "abb", Some('b'), true),
+            (after_read, None, "ab.", Some('a'), false),
+            (unsettled, None, "abb", Some('a'), false),
+            (unsettled, None, "aBB", Some('b'), true),
+            (unsettled, None, ".B.", Some('a'), false),
+            (with_stray, None, "ab.", Some('a'), false),
+            (with_stray, None, "aB.", Some('b'), false),
+            (settled, Some('b'), "abb", Some('a'), false),
+            (settled, Some('b'), "-b.", Some('b'), false),
+            (settled, Some('b'), "?b.", Some('a'), false),
+            (settled, Some('b'), "?bb", Some('b'), true),
+        ] {
+            let decision = tally(known, foreign, answers).decision();
+            assert_eq!((decision.id, decision.is_settled), (chosen.and_then(id), is_settled), "{known:?} {answers}");
+        }
+    }
+
+    #[test]
+    fn a_first_vote_waits_only_for_servers_that_could_change_it() {
+        for (answers, is_decided) in [("aa-", true), ("a.", true), ("a-", false), ("a..", false), ("ab-", false)] {
+            assert_eq!(tally(Knowledge::default(), None, answers).is_decided(), is_decided, "{answers}");
+        }
+    }
+}

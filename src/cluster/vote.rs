@@ -1,0 +1,194 @@
+//! A vote asks every address of every endpoint for the id of its cluster, and `tally.rs` says which one the client then
+//! follows. It is a task of its own, because it can take longer than the calls that wait for it.
+
+use std::convert::Infallible;
+use std::net::SocketAddr;
+use std::pin::pin;
+use std::sync::{Arc, OnceLock};
+use std::task::Poll;
+use std::time::Duration;
+
+use super::Cluster;
+use super::caller::Caller;
+use super::endpoint::Endpoint;
+use super::identity::Knowledge;
+use super::tally::{ServerId, Tally};
+use crate::common::error::short_list;
+use crate::common::log::Level;
+use crate::common::mutex::Mutex;
+use crate::net::cluster_check::Asking;
+use crate::net::cluster_id::{ClusterId, Reported};
+use crate::net::deadline::{Budget, MIN_RETRY_TIME};
+use crate::net::dns::addresses::Addresses;
+use crate::net::exchange::Sender;
+use crate::net::grpc::channel::{Channel, Sharing};
+use crate::net::message::Target;
+use crate::net::pool::Pool;
+use crate::rt::clock;
+use crate::rt::future::join_bounded;
+use crate::rt::resources::Resources;
+
+/// Time is counted in ticks. A task on a lane stands still between calls, and such a pause counts as one, however long.
+const TICK: Duration = Duration::from_millis(100);
+/// After the first answer, the others have so many ticks if the client might have to change its cluster.
+const TICKS_IN_DOUBT: u32 = 15;
+/// They have so many if all answers agree, so that an endpoint that is down holds up a new client only briefly.
+const TICKS_IN_AGREEMENT: u32 = 3;
+/// A list of members is far smaller.
+const MAX_RESPONSE: usize = 1 << 20;
+
+pub struct Vote {
+    caller: Caller,
+    endpoints: Vec<Arc<Endpoint>>,
+    known: Knowledge,
+    asking: Asking,
+    tally: Mutex<Tally>,
+}
+
+impl Vote {
+    pub fn new(cluster: Arc<Cluster>, known: Knowledge, foreign_server: Option<ServerId>, asking: Asking) -> Vote {
+        let endpoints = cluster.ring.current().list().to_vec();
+        let tally =
+            Tally { known, foreign_server, servers: endpoints.len(), silent: endpoints.len(), ..Tally::default() };
+        // New connections, because an old one may be silent, and the calls that wait may hold all permits of their
+        // pool.
+        let caller = Caller::new(cluster, Arc::new(Pool::for_lane(Arc::default())), None);
+        Vote { caller, endpoints, known, asking, tally: Mutex::new(tally) }
+    }
+
+    pub async fn run(self) {
+        let asking: Vec<_> = self.endpoints.iter().map(|endpoint| self.ask_endpoint(endpoint)).collect();
+        let (mut asking, mut waiting) = (pin!(join_all(asking)), pin!(self.wait()));
+        std::future::poll_fn(|context| {
+            match asking.as_mut().poll(context).is_ready() || self.tally.lock().is_decided() {
+                true => Poll::Ready(()),
+                false => waiting.as_mut().poll(context),
+            }
+        })
+        .await;
+        let tally = std::mem::take(&mut *self.tally.lock());
+        self.conclude(&tally);
+    }
+
+    /// Completes when the silent servers have had their time, or the vote is void.
+    async fn wait(&self) {
+        let (mut before_first, mut since_first) = (0, 0);
+        while self.caller.cluster.identity.tick(self.known.round) {
+            clock::sleep(TICK).await;
+            let tally = self.tally.lock();
+            *if tally.has_answers { &mut since_first } else { &mut before_first } += 1;
+            let allowed = if tally.is_clear() { TICKS_IN_AGREEMENT + before_first } else { TICKS_IN_DOUBT };
+            if since_first >= allowed || before_first >= 2 * TICKS_IN_DOUBT {
+                return;
+            }
+        }
+    }
+
+    fn conclude(&self, tally: &Tally) {
+        let (cluster, decision) = (&self.caller.cluster, tally.decision());
+        if !tally.ids.is_empty() && tally.leading().is_none() && !self.known.is_settled {
+            let list: Vec<_> = tally.ids.iter().map(|(origin, id)| format!("{origin} has {id}")).collect();
+            let text = format!(
+                "the endpoints belong to different clusters, and none has most of them: {}; remove the wrong ones, or \
+                 name the right id with «etcd_config_set_cluster_id»",
+                short_list(&list, ", ")
+            );
+            cluster.config.log.write(Level::Warn, &text);
+        }
+        if let Some(old) = cluster.identity.conclude(self.known.round, &decision)
+            && let Some((origin, new)) =
+                tally.foreign_server.iter().chain(&tally.ids).find(|(_, id)| Some(*id) == decision.id)
+        {
+            cluster.log_replacement(origin, old, *new, tally.count(Some(old)) > 0);
+        }
+    }
+
+    fn sender(&self) -> Sender<'_> {
+        Sender { max_body: MAX_RESPONSE, ..self.caller.sender() }
+    }
+
+    async fn ask_endpoint(&self, endpoint: &Endpoint) {
+        let target = endpoint.request_target(String::new());
+        let at = |address| Target { addresses: Some(Addresses::only(address)), ..target.clone() };
+        let addresses = self.caller.cluster.connector.addresses_of(&target.origin).await.unwrap_or_default();
+        let (v4, v6): (Vec<_>, Vec<_>) = addresses.into_iter().partition(SocketAddr::is_ipv4);
+        let mut families: Vec<Vec<Target>> = [v4, v6].map(|family| family.into_iter().map(at).collect()).into();
+        families.retain(|family| !family.is_empty());
+        if families.is_empty() {
+            families.push(vec![target.clone()]);
+        }
+        self.tally.lock().servers += families.iter().map(Vec::len).max().unwrap_or(1) - 1;
+        self.tally.lock().silent += families.iter().map(Vec::len).sum::<usize>() - 1;
+        // A server can have an address of each family and listen on one, so only the family that answers first is
+        // counted.
+        let counted = &OnceLock::new();
+        let mut asking = Vec::new();
+        for (number, family) in families.iter().enumerate() {
+            for target in family {
+                asking.push(self.ask_server(target, move || *counted.get_or_init(|| number) == number));
+            }
+        }
+        join_all(asking).await;
+    }
+
+    /// Asks until it has an answer.
+    async fn ask_server(&self, target: &Target, is_counted: impl Fn() -> bool) {
+        let (advertised_by, target, tally) = (target.cluster, &target.anonymous(), &self.tally);
+        let mut answer = self.ask_for_id(target).await;
+        tally.lock().silent -= 1;
+        let (id, channel) = loop {
+            if let Some(answer) = answer {
+                break answer;
+            }
+            clock::sleep(MIN_RETRY_TIME).await;
+            answer = self.ask_for_id(target).await;
+        };
+        if !is_counted() {
+            return;
+        }
+        tally.lock().has_answers = true;
+        // An advertised address, such as localhost, may lead to an unrelated cluster from here.
+        let Some(id) = id.filter(|id| advertised_by.is_none() || [advertised_by, self.known.own].contains(&Some(*id)))
+        else {
+            tally.lock().servers -= 1;
+            return;
+        };
+        tally.lock().ids.push((target.origin.clone(), id));
+        if self.known.has_voted && !self.known.is_settled && Some(id) != self.known.own {
+            tally.lock().open_proofs += 1;
+            let has_quorum = match channel {
+                Some(channel) => self.caller.cluster.probe.has_quorum(channel).await,
+                None => self.sender().is_healthy_over_http(target).await,
+            };
+            let mut tally = tally.lock();
+            tally.open_proofs -= 1;
+            tally.with_quorum.extend(has_quorum.then_some(id));
+        }
+    }
+
+    /// Returns None without an answer. Otherwise returns the id, if the server has one, and the channel of a gRPC
+    /// request.
+    async fn ask_for_id(&self, target: &Target) -> Option<(Option<ClusterId>, Option<Arc<Channel>>)> {
+        let sender = self.sender();
+        match self.asking {
+            Asking::OverHttp => Some((sender.fetch_cluster_id(target, &Budget::default()).await.ok()?, None)),
+            Asking::OverGrpc => {
+                let channel = sender.connect_grpc(target, Sharing::OneTask).await.ok()?;
+                self.tally.lock().busy += 1;
+                let reported = self.caller.cluster.probe.send_grpc(channel.clone()).await;
+                self.tally.lock().busy -= 1;
+                Some((reported.ok().filter(|reported| *reported != Reported::NotYet)?.id(), Some(channel)))
+            }
+        }
+    }
+}
+
+async fn join_all(futures: Vec<impl Future<Output = ()>>) {
+    let futures: Vec<_> = futures.into_iter().map(infallible).collect();
+    let Ok(_) = join_bounded(futures.into_iter(), usize::MAX, Vec::new()).await;
+}
+
+async fn infallible(future: impl Future<Output = ()>) -> Result<(), Infallible> {
+    future.await;
+    Ok(())
+}

@@ -1,0 +1,299 @@
+//! What the task of a watcher has received and the application has not taken yet, and who may take it. It does no I/O.
+//! Each task has its own limit on what it puts here.
+
+use std::collections::VecDeque;
+use std::time::Instant;
+
+use tokio::sync::Notify;
+
+use super::readers::{Reader, Readers};
+use crate::cluster::retry::may_be_starting;
+use crate::common::error::{Error, Result};
+use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::types::value::Receive;
+
+pub struct Inbox<T> {
+    contents: Mutex<Contents<T>>,
+    wakes_readers: Notify,
+    wakes_task: Notify,
+}
+
+/// Returns None if the reader has to wait.
+pub type PollContents<'a, T> = &'a (dyn Fn(&mut Contents<T>) -> Option<Result<()>> + Sync);
+
+impl<T> Inbox<T> {
+    pub fn new(waits_for_ready: bool) -> Inbox<T> {
+        let contents = Contents {
+            items: VecDeque::new(),
+            weight: 0,
+            is_created: false,
+            failure: None,
+            failures: 0,
+            readers: Readers::default(),
+            is_awaited: false,
+            claims: 0,
+            first_valid_claim: 0,
+            waits_for_ready,
+        };
+        Inbox { contents: Mutex::new(contents), wakes_readers: Notify::new(), wakes_task: Notify::new() }
+    }
+
+    /// For whatever nobody waits for.
+    pub fn lock(&self) -> MutexGuard<'_, Contents<T>> {
+        self.contents.lock()
+    }
+
+    /// Makes a change that a reader may be waiting for.
+    pub fn fill(&self, change: impl FnOnce(&mut Contents<T>)) {
+        change(&mut self.lock());
+        self.wakes_readers.notify_waiters();
+    }
+
+    /// Makes a change that the task may be waiting for.
+    pub fn read<R>(&self, change: impl FnOnce(&mut Contents<T>) -> R) -> R {
+        let result = change(&mut self.lock());
+        self.wakes_task.notify_one();
+        result
+    }
+
+    /// Lets the task wait for the readers.
+    pub async fn until(&self, condition: impl Fn(&Contents<T>) -> bool) {
+        while !condition(&self.lock()) {
+            self.wakes_task.notified().await;
+        }
+    }
+
+    /// Lets a reader wait until `poll` has a result.
+    pub async fn wait(&self, poll: PollContents<'_, T>) -> Result<()> {
+        loop {
+            // Created first, so that it sees a change that follows the poll.
+            let changed = self.wakes_readers.notified();
+            if let Some(result) = self.read(poll) {
+                return result;
+            }
+            changed.await;
+        }
+    }
+}
+
+pub struct Contents<T> {
+    items: VecDeque<Queued<T>>,
+    weight: usize,
+    /// Whether etcd has accepted the watch at least once. Only a native watch says so.
+    pub is_created: bool,
+    /// The last failure since the watch last worked. It comes after the items.
+    failure: Option<Failure>,
+    /// The number of failures so far.
+    failures: u64,
+    pub readers: Readers,
+    is_awaited: bool,
+    /// The number of futures that are ready and have not been taken.
+    claims: usize,
+    /// The claims of earlier calls are void.
+    first_valid_claim: u64,
+    /// Whether calls wait through an outage. A callback still hears of it.
+    waits_for_ready: bool,
+}
+
+pub struct Queued<T> {
+    pub item: T,
+    pub added_at: Instant,
+    weight: usize,
+}
+
+struct Failure {
+    error: Error,
+    is_final: bool,
+    is_reported: bool,
+}
+
+/// The side of the task that follows the keys.
+impl<T> Contents<T> {
+    pub fn add(&mut self, item: T, weight: usize) {
+        self.weight = self.weight.saturating_add(weight);
+        self.items.push_back(Queued { item, added_at: clock::read(), weight });
+        self.failure = None;
+    }
+
+    pub fn on_created(&mut self) {
+        (self.is_created, self.failure) = (true, None);
+    }
+
+    pub fn fail(&mut self, error: Error, is_final: bool) {
+        if !self.failure.as_ref().is_some_and(|failure| failure.is_final) {
+            self.failures += 1;
+            self.failure = Some(Failure { error, is_final, is_reported: false });
+        }
+    }
+
+    pub fn len(&self) -> usize {
+        self.items.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.items.is_empty()
+    }
+
+    /// The size of the items in bytes.
+    pub fn weight(&self) -> usize {
+        self.weight
+    }
+
+    pub fn unreported_failure(&self) -> Option<&Error> {
+        self.failure.as_ref().filter(|failure| !failure.is_reported).map(|failure| &failure.error)
+    }
+
+    /// Whether a call is in progress, or a callback has nothing to do.
+    pub fn is_awaited(&self) -> bool {
+        self.is_awaited
+    }
+}
+
+/// The side of the application.
+impl<T> Contents<T> {
+    /// Admits one reader at a time, and returns the number of its call.
+    pub fn enter(&mut self, reader: Reader, keeps_claims: bool) -> Result<u64> {
+        let call = self.readers.enter(reader)?;
+        self.is_awaited = !self.readers.is_callback();
+        if !keeps_claims {
+            (self.claims, self.first_valid_claim) = (0, call);
+        }
+        // The cluster may have recovered since an outage that no call has returned.
+        if let Some(failure) = self.failure.as_mut().filter(|failure| failure.is_outage()) {
+            failure.is_reported = true;
+        }
+        Ok(call)
+    }
+
+    pub fn leave(&mut self, call: u64) {
+        self.readers.leave(call);
+        self.is_awaited &= !self.readers.is_empty();
+    }
+
+    /// Ok if there is an item to take. None if the reader has to wait.
+    pub fn poll(&mut self) -> Option<Result<()>> {
+        let result = if self.has_unclaimed_item() { Some(Ok(())) } else { self.due_failure().map(Failure::report) };
+        self.is_awaited = result.is_none();
+        result
+    }
+
+    /// Like `poll`, for a future. Ok gives it a claim, with which `take` returns the item, or a failure that was left.
+    pub fn claim(&mut self, call: u64, leaves_failure: bool) -> Option<Result<()>> {
+        if !self.readers.is_latest(call) {
+            return None;
+        }
+        if !self.has_unclaimed_item() {
+            let failure = self.due_failure()?;
+            if failure.is_final || !leaves_failure {
+                return Some(failure.report());
+            }
+        }
+        self.claims += 1;
+        Some(Ok(()))
+    }
+
+    /// Ends the claim of a call. Returns whether it was valid.
+    pub fn end_claim(&mut self, call: u64) -> bool {
+        let is_valid = call >= self.first_valid_claim;
+        self.claims -= usize::from(is_valid);
+        is_valid
+    }
+
+    /// Passes the oldest item to `receive`, and returns what that has left of it. The item stays if `receive` fails.
+    pub fn take(&mut self, receive: Receive<'_, T>) -> Result<Queued<T>> {
+        match self.items.front_mut() {
+            Some(oldest) => receive(&mut oldest.item)?,
+            None => self.failure.as_mut().map_or(Ok(()), Failure::report)?,
+        }
+        let taken = self.items.pop_front().ok_or_else(|| Error::new(Status::Internal, "a watcher has no event"))?;
+        self.weight = self.weight.saturating_sub(taken.weight);
+        if self.items.is_empty() {
+            // Release the memory that a burst needed.
+            self.items = VecDeque::new();
+        }
+        Ok(taken)
+    }
+
+    /// Begins a wait for `poll_created`, and returns its argument.
+    pub fn known_failures(&self) -> u64 {
+        let is_news = |failure: &Failure| failure.is_final || !(failure.is_reported || failure.is_outage());
+        self.failures - u64::from(self.failure.as_ref().is_some_and(is_news))
+    }
+
+    /// Ok once etcd has accepted the watch. None if the caller has to wait.
+    pub fn poll_created(&mut self, known_failures: u64) -> Option<Result<()>> {
+        if self.is_created {
+            return Some(Ok(()));
+        }
+        let failure = self.failure.as_mut().filter(|_| self.failures > known_failures)?;
+        failure.is_reported |= self.readers.is_empty();
+        (!self.waits_for_ready || !may_be_starting(&failure.error)).then(|| Err(failure.error.clone()))
+    }
+
+    /// The error that has ended the watch, once the application has heard of it.
+    pub fn final_error(&self) -> Option<&Error> {
+        self.failure.as_ref().filter(|failure| failure.is_final && failure.is_reported).map(|failure| &failure.error)
+    }
+
+    fn has_unclaimed_item(&self) -> bool {
+        self.items.len() > self.claims
+    }
+
+    /// The failure that the reader has to hear of. One that it waits through counts as reported.
+    fn due_failure(&mut self) -> Option<&mut Failure> {
+        let failure = self.failure.as_mut().filter(|failure| failure.is_final || !failure.is_reported)?;
+        if self.waits_for_ready && !self.readers.is_callback() && may_be_starting(&failure.error) {
+            failure.is_reported = true;
+            return None;
+        }
+        Some(failure)
+    }
+}
+
+impl Failure {
+    fn is_outage(&self) -> bool {
+        self.error.status() == Status::Cluster
+    }
+
+    fn report(&mut self) -> Result<()> {
+        self.is_reported = true;
+        Err(self.error.clone())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn items_come_in_order_before_the_failure_and_leave_no_memory_behind() {
+        let inbox = Inbox::new(false);
+        let mut contents = inbox.lock();
+        (0..1000).for_each(|number| contents.add(number, 1));
+        contents.fail(Error::new(Status::Closed, "the end"), true);
+        for number in 0..1000 {
+            assert!(matches!(contents.poll(), Some(Ok(()))));
+            assert_eq!(contents.take(&mut |_| Ok(())).expect("an item").item, number);
+        }
+        assert!(matches!(contents.poll(), Some(Err(_))));
+        assert_eq!((contents.weight(), contents.items.capacity()), (0, 0));
+    }
+
+    #[test]
+    fn a_call_waits_until_it_leaves_and_a_callback_while_it_has_nothing_to_do() {
+        let inbox = Inbox::new(false);
+        let mut contents = inbox.lock();
+        let call = contents.enter(Reader::Thread, false).expect("the first reader");
+        assert!(contents.is_awaited());
+        contents.leave(call);
+        assert!(!contents.is_awaited());
+
+        contents.enter(Reader::Callback, false).expect("the only reader");
+        assert!(!contents.is_awaited());
+        assert!(contents.poll().is_none() && contents.is_awaited());
+        contents.add((), 1);
+        assert!(contents.poll().is_some() && !contents.is_awaited());
+    }
+}

@@ -1,0 +1,134 @@
+//! The loop that sends a gRPC request to one server, for as long as `resends.rs` says.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use super::login::Login;
+use super::refusal;
+use super::resends::{Ending, Resends, Situation, Step, Token};
+use crate::cluster::Cluster;
+use crate::cluster::endpoint::Endpoint;
+use crate::common::error::Error;
+use crate::common::status::Status;
+use crate::net::grpc::call::CallResult;
+use crate::net::grpc::exchange::{Exchange, Reply};
+use crate::net::message::Failure;
+use crate::rt::clock;
+use crate::rt::future::{First, boxed_cold, first};
+
+/// The login whose token a request has, and the attempt that can get another.
+#[derive(Clone)]
+pub struct LoggedIn<'a> {
+    pub attempt: &'a EndpointAttempt<'a>,
+    pub login: Option<Arc<Login>>,
+    /// When the request began to wait for the login.
+    pub wanted_at: Instant,
+}
+
+/// Sends a request with the token that it has. Never logs in.
+pub async fn send_as_given(cluster: &Cluster, endpoint: &Endpoint, exchange: Exchange<'_>) -> Reply {
+    let no_login = |_| Err(Failure::NotSent(Error::new(Status::Internal, "a request has logged in unasked")));
+    send(cluster, endpoint, exchange, None).await.unwrap_or_else(no_login)
+}
+
+/// Fails if a login does, or if etcd has blocked the request for its token.
+pub async fn send(
+    cluster: &Cluster,
+    endpoint: &Endpoint,
+    mut exchange: Exchange<'_>,
+    mut user: Option<LoggedIn<'_>>,
+) -> Result<Reply> {
+    let mut sent_at = clock::now();
+    let mut resends = Resends::new(user.as_ref().map_or(sent_at, |user| user.wanted_at));
+    let (mut pause, mut blocked) = (None, pin!(until_blocked(user.clone())));
+    loop {
+        let ended = first(pin!(send_copy(&mut exchange, pause.take())), blocked.as_mut()).await;
+        let token = user.as_ref().map_or(Token::Given, |user| Token::Of(user.login.as_deref()));
+        let (step, reply) = match ended {
+            First::Left(Ok(result)) => {
+                match decide(&mut resends, (cluster, endpoint), &mut exchange, Some(&result), token) {
+                    step @ (Step::Repeat(next_pause) | Step::RepeatInDoubt(next_pause)) => {
+                        if matches!(step, Step::RepeatInDoubt(_)) {
+                            exchange.progress.start_resend();
+                        }
+                        exchange.discard_copy();
+                        pause = next_pause;
+                        continue;
+                    }
+                    step => (step, exchange.finish(result)),
+                }
+            }
+            First::Left(Err(reply)) => (Step::Stop, reply),
+            First::Right(attempt) => {
+                exchange.restart();
+                let refusal = attempt.give_up_blocked(&exchange.request).map_err(AttemptError::Failed)?;
+                (decide(&mut resends, (cluster, endpoint), &mut exchange, None, token), Ok(Err(refusal)))
+            }
+        };
+        let is_token_served = is_token_served(&reply);
+        if is_token_served && let Token::Of(Some(login)) = token {
+            login.on_response(clock::now().saturating_duration_since(sent_at));
+        }
+        match (step, &mut user) {
+            (Step::LogIn, Some(LoggedIn { attempt, login, .. })) => {
+                blocked.set(until_blocked(None));
+                *login = attempt.login(login.as_ref()).await?;
+                exchange.request.token = login.as_ref().and_then(|login| login.token()).cloned();
+            }
+            (Step::Resend, _) => {}
+            _ => return Ok(reply),
+        }
+        if is_token_served {
+            sent_at = clock::now();
+            blocked.set(until_blocked(user.clone()));
+        }
+    }
+}
+
+async fn send_copy(exchange: &mut Exchange<'_>, pause: Option<Duration>) -> std::result::Result<CallResult, Reply> {
+    if let Some(pause) = pause {
+        boxed_cold(|| clock::sleep(pause)).await;
+    }
+    exchange.send_copy().await
+}
+
+/// `result` is None for a copy that was blocked.
+fn decide(
+    resends: &mut Resends,
+    (cluster, endpoint): (&Cluster, &Endpoint),
+    exchange: &mut Exchange<'_>,
+    result: Option<&CallResult>,
+    token: Token<'_>,
+) -> Step {
+    let ending = match result {
+        Some(Ok(Ok(_))) => Ending::Response,
+        Some(Ok(Err(refusal))) => Ending::Refusal(refusal),
+        Some(Err(cause)) => Ending::Broken(cause, exchange.examine_break(cause)),
+        None => Ending::Blocked,
+    };
+    // Only a break needs these two, and each takes a lock.
+    let is_broken = matches!(ending, Ending::Broken(..));
+    let situation = Situation {
+        effect: exchange.request.effect,
+        was_sent_before: is_broken && exchange.progress.was_sent_before(),
+        has_next_endpoint: exchange.budget.has_next_endpoint,
+        is_only_endpoint: is_broken && cluster.ring.current().list().len() == 1,
+        token,
+        is_outage: &endpoint.health().is_proxy_without_members,
+        now: clock::now(),
+    };
+    resends.decide(ending, &situation)
+}
+
+/// Whether etcd has got as far as the request's token.
+fn is_token_served(reply: &Reply) -> bool {
+    reply.as_ref().is_ok_and(|answer| answer.as_ref().err().is_none_or(|refusal| refusal::classify(refusal).is_final()))
+}
+
+async fn until_blocked(user: Option<LoggedIn<'_>>) -> &EndpointAttempt<'_> {
+    let Some(LoggedIn { attempt, login: Some(login), .. }) = user else { return std::future::pending().await };
+    attempt.until_token_proves_stale(Some(&login)).await;
+    attempt
+}
