@@ -7,7 +7,7 @@ use super::sync::endpoint_for;
 use crate::cluster::caller::Destination;
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::ring::Endpoints;
+use crate::cluster::selection::Endpoints;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::url::Url;
@@ -58,7 +58,7 @@ impl Dispatcher {
     /// the health of an endpoint.
     async fn possible_leaders(&self) -> Result<Destination> {
         let own = self.cluster().ring.current();
-        let mut found: Vec<_> = own.round().cloned().collect();
+        let mut found: Vec<_> = own.round().collect();
         match self.member_list_at(Protocol::V3, self.caller.all_endpoints()).await {
             Ok(members) => {
                 let urls = members.client_urls.iter();

@@ -7,7 +7,7 @@ use super::sync::no_leader;
 use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::ring::Endpoints;
+use crate::cluster::selection::Endpoints;
 use crate::cluster::unavailable::unwrap_single_error;
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url;

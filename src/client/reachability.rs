@@ -103,9 +103,9 @@ async fn probe(dispatcher: &Dispatcher, asks_all: bool) -> Result<()> {
             return listed.map(drop);
         }
     }
-    let endpoints = cluster.ring.current();
-    let asked = endpoints.round().take(if asks_all { usize::MAX } else { 1 });
+    let asked: Vec<_> = cluster.ring.current().round().take(if asks_all { usize::MAX } else { 1 }).collect();
     let checks: Vec<_> = asked
+        .iter()
         .map(|endpoint| member_check::check(&dispatcher.caller, endpoint, Question::Quorum, PROBE_TIMEOUT))
         .collect();
     first_success(checks).await.map(drop).map_err(cluster_unavailable)

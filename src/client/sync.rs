@@ -10,7 +10,8 @@ use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::config::{Protocol, SelectionMode};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::ring::{Endpoints, Order};
+use crate::cluster::ring::Order;
+use crate::cluster::selection::Endpoints;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::redacted_url;
@@ -87,11 +88,17 @@ impl Dispatcher {
 
     /// Pins the first reachable endpoint, or else the one that returned the member list. An advertised address may be
     /// unreachable from here (a container's localhost, an address behind NAT) and must not delay the next call.
-    async fn pin_reachable(&self, protocol: Protocol, endpoints: &Endpoints, listed: &MemberList, timeout: Duration) {
+    async fn pin_reachable(
+        &self,
+        protocol: Protocol,
+        endpoints: &Arc<Endpoints>,
+        listed: &MemberList,
+        timeout: Duration,
+    ) {
         let until = clock::read() + timeout;
         let mut round = endpoints.round();
         for left in (1..=endpoints.preferred().len()).rev() {
-            let Some(endpoint) = round.next() else { break };
+            let Some(endpoint) = &round.next() else { break };
             let left = u32::try_from(left).unwrap_or(u32::MAX);
             let share = until.saturating_duration_since(clock::read()).checked_div(left).unwrap_or_default();
             if *endpoint.url() == *listed.endpoint {

@@ -10,13 +10,11 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
-use super::call_log::{CallLog, VisitNumber};
-use super::caller::Caller;
+use super::call_log::{NextAttempt, VisitNumber};
 use super::endpoint::Endpoint;
-use super::failover::{Alive, AttemptResult, Failover, Limits, NextAttempt, OnResult, OnTimeout};
+use super::failover::{Alive, Failover, OnTimeout};
 use super::first_contact::until_overtaken;
 use super::health::Proof;
-use super::ring::Round;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
@@ -90,7 +88,7 @@ pub trait Attempt: Sync {
 
     /// Whether it may go to another endpoint too, although it was sent and its share has not ended. See
     /// `first_contact.rs`.
-    fn is_cheap_to_repeat(&self) -> bool {
+    fn is_cheap_to_repeat(&self, _endpoint: &Endpoint) -> bool {
         false
     }
 
@@ -105,46 +103,34 @@ pub trait Attempt: Sync {
 }
 
 /// Tries endpoints until one responds. Returns the response and that endpoint.
-pub async fn run_attempts<'r, A: Attempt>(
+pub(super) async fn run_attempts<A: Attempt>(
     attempt: &A,
-    round: &mut Round<'r>,
-    limits: &Limits,
-    call_log: &mut CallLog<'r>,
-    caller: &Caller,
+    failover: &mut Failover<'_>,
 ) -> Result<(A::Response, Arc<Endpoint>)> {
-    let run_attempt = |(number, endpoint, progress): NextAttempt<'r>, budget: Budget| async move {
-        let result = attempt.run(endpoint, &budget, &progress).await;
-        AttemptResult { number, progress, result }
+    let run_attempt = |next: NextAttempt, budget: Budget| async move {
+        let result = attempt.run(&next.endpoint, &budget, &next.progress).await;
+        (next, result)
     };
     let first = pin!(None);
-    let mut attempts = Attempts::new(first, !call_log.effect().may_resend());
+    let mut attempts = Attempts::new(first, !failover.call_log.effect().may_resend());
     let mut alarm: Option<(Instant, Timeout)> = None;
-    let check_alive = |number: VisitNumber, endpoint: &'r Arc<Endpoint>, timeout: Duration| {
-        boxed_cold(move || async move {
-            let alive = attempt.is_alive(endpoint, timeout).await;
-            (number, alive)
-        })
+    let check_alive = |number: VisitNumber, endpoint: Arc<Endpoint>, timeout: Duration| {
+        boxed_cold(move || async move { (number, attempt.is_alive(&endpoint, timeout).await) })
     };
     let mut alive_check: Option<(VisitNumber, _)> = None;
-    let all = round.endpoints().list();
-    let watch_first_contact = |(number, endpoint, progress): NextAttempt<'r>| {
-        let may_move = move || match progress.is_sent() {
-            true => attempt.is_cheap_to_repeat() && progress.received() == 0,
-            // A handshake is a sign of life, so a slow login or vote does not count.
-            false => caller.pool.channels().find_busy(endpoint.origin()).is_none(),
-        };
-        (number, boxed_cold(move || until_overtaken(caller, endpoint, all, may_move)))
+    let caller = failover.caller;
+    let watch_first_contact = |next: NextAttempt, all| {
+        let is_cheap_to_repeat = attempt.is_cheap_to_repeat(&next.endpoint);
+        (next.number, boxed_cold(move || until_overtaken(caller, next, all, is_cheap_to_repeat)))
     };
     let mut first_contact = None;
-    let mut failover = Failover::new(attempt, round, limits, call_log, &caller.cluster);
     let mut next_attempt = failover.next_attempt();
     loop {
-        if let Some(next_attempt) = next_attempt.take() {
-            let label =
-                Label { number: next_attempt.0, progress: attempts.is_one_shot.then(|| next_attempt.2.clone()) };
-            first_contact =
-                failover.is_first_contact(next_attempt.1).then(|| watch_first_contact(next_attempt.clone()));
-            attempts.begin(label, run_attempt(next_attempt, failover.budget()));
+        if let Some(next) = next_attempt.take() {
+            let label = Label { number: next.number, progress: attempts.is_one_shot.then(|| next.progress.clone()) };
+            let watch = || watch_first_contact(next.clone(), failover.round.endpoints().clone());
+            first_contact = failover.is_first_contact(&next.endpoint).then(watch);
+            attempts.begin(label, run_attempt(next, failover.budget()));
         }
         failover.show();
         let at = failover.alarm();
@@ -170,14 +156,14 @@ pub async fn run_attempts<'r, A: Attempt>(
             }
         });
         match event.await {
-            Event::Finished(finished) => {
-                // An endpoint that has responded or failed needs no liveness check.
+            Event::Finished((finished, Ok(response))) => {
+                failover.on_response(&finished, attempt.proof(&response));
+                return Ok((response, finished.endpoint));
+            }
+            Event::Finished((finished, Err(failed))) => {
+                // An endpoint that has failed needs no liveness check.
                 alive_check.take_if(|(checked, _)| *checked == finished.number);
-                match failover.on_result(finished)? {
-                    OnResult::Answered(response, endpoint) => return Ok((response, endpoint.clone())),
-                    OnResult::Start(next) => next_attempt = Some(next),
-                    OnResult::Wait => {}
-                }
+                next_attempt = failover.on_failure(finished, failed)?;
             }
             Event::Sent(number) => {
                 alive_check = None;
@@ -197,11 +183,17 @@ pub async fn run_attempts<'r, A: Attempt>(
             },
             Event::AliveChecked((number, alive)) => {
                 alive_check = None;
-                if failover.on_alive_check(number, alive)? == Alive::No {
+                if failover.on_alive_check(number, alive, attempt.may_take_long())? == Alive::No {
                     attempts.cancel(|label| label.number == number);
                 }
             }
-            Event::AllFailed => return Err(failover.on_all_failed()),
+            Event::AllFailed => {
+                (alive_check, first_contact) = (None, None);
+                match failover.on_all_failed() {
+                    error if attempt.has_fallback(&error) => return Err(error),
+                    error => next_attempt = boxed_cold(|| failover.next_round(error)).await?,
+                }
+            }
         }
     }
 }
@@ -214,7 +206,7 @@ fn poll_if_any<F: Future>(
 }
 
 enum Event<T> {
-    Finished(AttemptResult<T>),
+    Finished(T),
     /// A write that must not be sent twice has left in one of several attempts. No other may be polled again.
     Sent(VisitNumber),
     NewShare,
@@ -245,7 +237,7 @@ impl Label {
     }
 }
 
-impl<'a, T, F: Future<Output = AttemptResult<T>>> Attempts<'a, F> {
+impl<'a, T, F: Future<Output = T>> Attempts<'a, F> {
     /// `first` is the storage for the first attempt.
     fn new(first: Pin<&'a mut Option<F>>, is_one_shot: bool) -> Attempts<'a, F> {
         Attempts { first: (Label::default(), first), more: Vec::new(), is_one_shot }

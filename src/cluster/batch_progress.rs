@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::call::interruption_error;
-use super::call_log::{CallLog, Snapshot};
+use super::call_log::CallLog;
 use super::caller::Caller;
 use super::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Outcome};
@@ -19,7 +19,7 @@ pub struct BatchProgress(Mutex<State>);
 #[derive(Default)]
 struct State {
     /// Of the round that is running, or else of the last one.
-    round: Option<Snapshot>,
+    round: Option<CallLog>,
     /// Whether a round that has ended may have applied the writes.
     may_be_applied: bool,
     has_writes: bool,
@@ -35,11 +35,11 @@ impl BatchProgress {
     }
 
     /// Call this whenever an attempt has begun or ended.
-    pub(super) fn show(&self, round: Snapshot) {
+    pub(super) fn show(&self, round: CallLog) {
         self.0.lock().round = Some(round);
     }
 
-    pub(super) fn end_round(&self, call_log: &CallLog<'_>, answered: Option<&Arc<Endpoint>>, outcome: Outcome) {
+    pub(super) fn end_round(&self, call_log: &CallLog, answered: Option<&Arc<Endpoint>>, outcome: Outcome) {
         let mut state = self.0.lock();
         state.may_be_applied |= outcome != Outcome::NotApplied || (answered.is_some() && call_log.effect().is_write());
         (state.attempts, state.failovers) = (call_log.attempts(), call_log.failovers());
@@ -49,23 +49,23 @@ impl BatchProgress {
     /// It stays true only while nobody polls the request.
     pub fn outcome(&self) -> Outcome {
         let state = self.0.lock();
-        let running = state.round.as_ref().map_or(Outcome::NotApplied, |round| round.call_log().outcome());
+        let running = state.round.as_ref().map_or(Outcome::NotApplied, CallLog::outcome);
         if state.may_be_applied { Outcome::MaybeApplied } else { running }
     }
 
     /// The error of a call that has left its batch. `is_in_request` is whether the request goes on with its operation.
     pub fn interrupted(&self, status: Status, why: String, is_in_request: bool) -> Error {
         let state = self.0.lock();
-        let call_log = state.round.as_ref().map_or(CallLog::new(Effect::Read), Snapshot::call_log);
-        let error = interruption_error(status, why, call_log);
+        let mut call_log = state.round.clone().unwrap_or(CallLog::new(Effect::Read));
+        let error = interruption_error(status, why, &mut call_log);
         if is_in_request && state.has_writes { error.with_outcome(Outcome::MaybeApplied) } else { error.not_applied() }
     }
 
     /// Adds a call that began at `started` to the metrics and to its trace.
     pub fn record_call(&self, caller: &Caller, started: Instant, has_failed: bool) {
         let state = self.0.lock();
-        let running = state.round.as_ref().filter(|_| state.attempts == 0).map(Snapshot::call_log);
-        let (attempts, endpoint) = match &running {
+        let running = state.round.as_ref().filter(|_| state.attempts == 0);
+        let (attempts, endpoint) = match running {
             Some(round) => (round.attempts(), round.last_tried().map(|endpoint| endpoint.shared_url())),
             None => (state.attempts, state.endpoint.as_ref()),
         };

@@ -6,17 +6,15 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use super::Cluster;
 use super::attempt::{Attempt, run_attempts};
 use super::call_log::CallLog;
 use super::caller::{Caller, interruption};
 use super::config::SelectionMode;
 use super::endpoint::Endpoint;
-use super::failover::Limits;
+use super::failover::{Failover, Limits};
 use super::member_check::start_due_checks;
 use super::nearest::Race;
-use super::retry::{Retries, may_be_starting};
-use super::ring::{Endpoints, Round};
+use super::selection::Endpoints;
 use super::unavailable::describe_others;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
@@ -27,7 +25,7 @@ use crate::net::deadline::MAX_SHARE;
 use crate::net::message::HttpResponse;
 use crate::rt::clock;
 use crate::rt::context::{Closing, Context};
-use crate::rt::future::{boxed_cold, first};
+use crate::rt::future::{First, first};
 
 /// A response, with the details that are needed to report an error about it.
 #[derive(Debug)]
@@ -60,140 +58,84 @@ pub async fn run<A: Attempt>(
     caller: &Caller,
     attempt: &A,
     info: CallInfo<'_>,
-    endpoints: &Endpoints,
+    endpoints: &Arc<Endpoints>,
 ) -> Result<Answered<A::Response>> {
     // Refreshes the cached time, because building a large request can be slow.
-    let mut course = Course { started: clock::refresh(), attempts: 0, endpoints_tried: 0, last_round: None };
-    // A call that names a member wants to know about that one now.
-    let waits = caller.waits_for_ready() && std::ptr::eq(endpoints, &*caller.cluster.ring.current());
-    let result = match run_round(caller, attempt, &info, endpoints, &mut course).await {
-        Err(error) if waits => boxed_cold(|| wait_for_ready(caller, attempt, &info, &mut course, error)).await,
-        result => result,
-    };
-    if course.attempts > 0 && caller.batch_progress.is_none() {
-        course.record(caller, result.is_err());
-    }
-    result
-}
-
-/// What the rounds of one call have in common.
-struct Course {
-    started: Instant,
-    attempts: u64,
-    endpoints_tried: u64,
-    /// Why all endpoints have failed, if the call has then waited for the cluster.
-    last_round: Option<Error>,
-}
-
-impl Course {
-    fn add(&mut self, caller: &Caller, call_log: &CallLog<'_>, answered: Option<&Arc<Endpoint>>) {
-        self.attempts += u64::from(call_log.attempts());
-        self.endpoints_tried += call_log.failovers() + 1;
-        if let Some(trace) = &caller.trace {
-            trace.record(call_log.attempts(), answered.or(call_log.last_tried()).map(|endpoint| endpoint.shared_url()));
-        }
-    }
-
-    /// Adds the call to the metrics.
-    fn record(&self, caller: &Caller, has_failed: bool) {
-        let call = CallRecord {
-            duration: clock::now().saturating_duration_since(self.started),
-            attempts: self.attempts,
-            failovers: self.endpoints_tried.saturating_sub(1),
-            has_failed,
-        };
-        caller.cluster.metrics.record_call(caller.trace.as_ref().map(|trace| trace.operation), &call);
-    }
-}
-
-/// Begins further rounds, each at the endpoints that the client has by then.
-async fn wait_for_ready<A: Attempt>(
-    caller: &Caller,
-    attempt: &A,
-    info: &CallInfo<'_>,
-    course: &mut Course,
-    mut error: Error,
-) -> Result<Answered<A::Response>> {
-    let (mut retries, context) = (Retries::for_call(), caller.context.as_ref());
-    while may_be_starting(&error) && !attempt.has_fallback(&error) {
-        let ended = pin!(interruption(context, &caller.cluster.closed, caller.deadline(course.started)));
-        // The next round reports an interruption.
-        first(ended, pin!(retries.pause(caller, error.clone()))).await;
-        course.last_round = Some(error);
-        match run_round(caller, attempt, info, &caller.cluster.ring.current(), course).await {
-            Ok(answered) => return Ok(answered),
-            Err(next) => error = next,
-        }
-    }
-    Err(error)
-}
-
-async fn run_round<A: Attempt>(
-    caller: &Caller,
-    attempt: &A,
-    info: &CallInfo<'_>,
-    endpoints: &Endpoints,
-    course: &mut Course,
-) -> Result<Answered<A::Response>> {
-    let (config, context, started) = (caller.config(), caller.context.as_ref(), course.started);
+    let (config, context, started) = (caller.config(), caller.context.as_ref(), clock::refresh());
     let deadline = caller.deadline(started);
     let limits = Limits {
         deadline,
         header_timeout: config.header_timeout.filter(|_| !info.is_lengthy),
         connect_timeout: config.connect_timeout,
         max_share: (!info.is_lengthy).then_some(MAX_SHARE),
+        // A call that names a member wants to know about that one now.
+        waits_for_ready: caller.waits_for_ready() && Arc::ptr_eq(endpoints, &caller.cluster.ring.current()),
     };
-    let mut round = endpoints.round();
-    let mut call_log = CallLog::new(info.effect);
-    (call_log.last_round, call_log.shown_in) = (course.last_round.take(), caller.batch_progress.as_deref());
+    let mut failover = Failover::new(caller, endpoints.round(), info.effect, limits);
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
-        return Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, None));
+        return Err(interruption_error(
+            status,
+            describe_interruption(status, started, context),
+            &mut failover.call_log,
+        ));
     }
     faults::here(Site::Call, info.fault_text);
     start_due_checks(caller, endpoints);
     let race = (config.selection_mode == SelectionMode::Nearest).then(|| Race::start(caller, endpoints)).flatten();
-    let result = {
-        let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, caller));
-        std::future::poll_fn(|waker| {
-            // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
-            if let Poll::Ready(result) = attempts.as_mut().poll(waker) {
-                return Poll::Ready(Ok(result));
-            }
-            interruption.as_mut().poll(waker).map(Err)
-        })
-        .await
-    };
-    let answered = if let Ok(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
-    course.add(caller, &call_log, answered);
+    // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
+    let result = first(pin!(run_attempts(attempt, &mut failover)), interruption.as_mut()).await;
+    let Failover { call_log, round, .. } = &mut failover;
+    let answered = if let First::Left(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
+    record(caller, call_log, answered, started);
     if let Some(shared) = &caller.batch_progress {
-        let failure = if let Ok(Err(error)) = &result { error.outcome() } else { Outcome::NotApplied };
-        shared.end_round(&call_log, answered, call_log.outcome().max(failure));
+        let failure = if let First::Left(Err(error)) = &result { error.outcome() } else { Outcome::NotApplied };
+        shared.end_round(call_log, answered, call_log.outcome().max(failure));
     }
     if let Some(race) = race {
         race.finish(caller, endpoints, answered.filter(|_| call_log.attempts() == 1));
     }
     match result {
-        Ok(Ok((answer, endpoint))) => {
+        First::Left(Ok((answer, endpoint))) => {
             let outcome = call_log.outcome();
             let errors = call_log.take_errors(Status::Timeout, "overtaken by another endpoint");
             Ok(Answered { response: answer, endpoint: endpoint.shared_url().clone(), outcome, errors })
         }
         // An interruption takes precedence over the errors of the attempts.
-        Ok(Err(error)) => match poll_once(interruption.as_mut()).await {
+        First::Left(Err(error)) => match poll_once(interruption.as_mut()).await {
             Poll::Ready(status) => {
                 Err(interrupted_after_failure(status, &describe_interruption(status, started, context), error))
             }
             Poll::Pending => Err(error),
         },
-        Err(status) => {
+        First::Right(status) => {
             if status == Status::Canceled && !info.is_lengthy {
                 call_log.report_cancellation(&caller.cluster);
             }
-            let blame = Some(&*caller.cluster).filter(|_| !deadline.is_some_and(clock::detect_stall));
-            Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, blame))
+            if status == Status::DeadlineExceeded && !deadline.is_some_and(clock::detect_stall) {
+                call_log.report_silence(&caller.cluster, "the deadline passed", round.left() == 0);
+                // The endpoint used up the time of this call; the next call starts elsewhere.
+                call_log.newest_running().into_iter().for_each(|(endpoint, _)| round.pin_after(endpoint));
+            }
+            Err(interruption_error(status, describe_interruption(status, started, context), call_log))
         }
+    }
+}
+
+/// Adds a call to its trace and to the metrics. The request of a batch is no call.
+fn record(caller: &Caller, call_log: &CallLog, answered: Option<&Arc<Endpoint>>, started: Instant) {
+    if let Some(trace) = &caller.trace {
+        trace.record(call_log.attempts(), answered.or(call_log.last_tried()).map(|endpoint| endpoint.shared_url()));
+    }
+    if call_log.attempts() > 0 && caller.batch_progress.is_none() {
+        let call = CallRecord {
+            duration: clock::now().saturating_duration_since(started),
+            attempts: call_log.attempts().into(),
+            failovers: call_log.failovers(),
+            has_failed: answered.is_none(),
+        };
+        caller.cluster.metrics.record_call(caller.trace.as_ref().map(|trace| trace.operation), &call);
     }
 }
 
@@ -245,25 +187,9 @@ pub fn describe_interruption(status: Status, started: Instant, context: Option<&
     }
 }
 
-/// Builds the error of an interrupted call. With `blame`, an expired deadline counts against those of its endpoints that
-/// have not responded.
-fn interrupted(
-    status: Status,
-    why: String,
-    round: &Round<'_>,
-    call_log: CallLog<'_>,
-    blame: Option<&Cluster>,
-) -> Error {
-    if let Some(cluster) = blame.filter(|_| status == Status::DeadlineExceeded) {
-        call_log.report_silence(cluster, "the deadline passed", round.left() == 0);
-        // The endpoint used up the time of this call; the next call starts elsewhere.
-        call_log.newest_running().into_iter().for_each(|(endpoint, _)| round.pin_after(endpoint));
-    }
-    interruption_error(status, why, call_log)
-}
-
-pub(super) fn interruption_error(status: Status, why: String, mut call_log: CallLog<'_>) -> Error {
-    let (outcome, newest) = (call_log.outcome(), call_log.newest_running());
+pub(super) fn interruption_error(status: Status, why: String, call_log: &mut CallLog) -> Error {
+    let outcome = call_log.outcome();
+    let newest = call_log.newest_running().map(|(endpoint, activity)| (endpoint.clone(), activity));
     let entry = if status == Status::DeadlineExceeded { Status::Timeout } else { status };
     let list = call_log.take_errors(entry, &why);
     if let Some(failure) = call_log.last_round.take().filter(|_| outcome == Outcome::NotApplied) {

@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 use smallvec::SmallVec;
 
 use super::Cluster;
-use super::batch_progress::BatchProgress;
 use super::endpoint::Endpoint;
 use super::health::{Evidence, MIN_SILENCE, Symptom};
 use super::retry::Cause;
@@ -18,51 +17,37 @@ use crate::net::dns::addresses::Route;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
-pub struct CallLog<'a> {
+#[derive(Clone)]
+pub struct CallLog {
     effect: Effect,
     /// Nearly always holds one entry.
-    visits: SmallVec<[Visit<'a>; 1]>,
+    visits: SmallVec<[Visit; 1]>,
     outcome: Outcome,
     /// Counted apart from `visits`, which `take_errors` empties.
     endpoints_tried: u32,
     resends: u32,
-    last_tried: Option<&'a Arc<Endpoint>>,
+    /// The last endpoint of the visits that `take_errors` has removed.
+    last_tried: Option<Arc<Endpoint>>,
     /// Why all endpoints have failed, if the call has then waited for the cluster.
     pub last_round: Option<Error>,
-    /// Set for the request of a batch.
-    pub shown_in: Option<&'a BatchProgress>,
 }
 
-/// What an interrupted call needs of a `CallLog` that goes on.
-pub struct Snapshot {
-    effect: Effect,
-    outcome: Outcome,
-    visits: Vec<(Arc<Endpoint>, Running, Option<Error>)>,
-}
-
-type Running = SmallVec<[Arc<Progress>; 1]>;
-
-impl Snapshot {
-    pub fn call_log(&self) -> CallLog<'_> {
-        let mut call_log = CallLog { outcome: self.outcome, ..CallLog::new(self.effect) };
-        for (endpoint, running, error) in &self.visits {
-            call_log.begin(endpoint, clock::now());
-            if let Some(visit) = call_log.visits.last_mut() {
-                (visit.running, visit.error) = (running.clone(), error.clone());
-            }
-        }
-        call_log
-    }
+/// An attempt that the log has registered.
+#[derive(Clone)]
+pub struct NextAttempt {
+    pub number: VisitNumber,
+    pub endpoint: Arc<Endpoint>,
+    pub progress: Arc<Progress>,
 }
 
 /// The call's attempts at one endpoint: one for each address of its name, and another if the request was resent while
 /// one was pending.
-#[derive(Debug)]
-struct Visit<'a> {
-    endpoint: &'a Arc<Endpoint>,
+#[derive(Debug, Clone)]
+struct Visit {
+    endpoint: Arc<Endpoint>,
     started: Instant,
     /// The attempts that are running.
-    running: Running,
+    running: SmallVec<[Arc<Progress>; 1]>,
     was_resent: bool,
     /// The address of the newest attempt.
     route: Option<Route>,
@@ -77,28 +62,10 @@ struct Visit<'a> {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct VisitNumber(usize);
 
-impl<'a> CallLog<'a> {
-    pub fn new(effect: Effect) -> CallLog<'a> {
-        let (visits, endpoints_tried, resends, last_tried, last_round, shown_in) = Default::default();
-        CallLog {
-            effect,
-            visits,
-            outcome: Outcome::NotApplied,
-            endpoints_tried,
-            resends,
-            last_tried,
-            last_round,
-            shown_in,
-        }
-    }
-
-    /// Lets the calls that share the request see the attempts as they are now.
-    pub fn show(&self) {
-        if let Some(shared) = self.shown_in {
-            let visits =
-                self.visits.iter().map(|visit| (visit.endpoint.clone(), visit.running.clone(), visit.error.clone()));
-            shared.show(Snapshot { effect: self.effect, outcome: self.outcome, visits: visits.collect() });
-        }
+impl CallLog {
+    pub fn new(effect: Effect) -> CallLog {
+        let (visits, endpoints_tried, resends, last_tried, last_round) = Default::default();
+        CallLog { effect, visits, outcome: Outcome::NotApplied, endpoints_tried, resends, last_tried, last_round }
     }
 
     pub fn effect(&self) -> Effect {
@@ -109,8 +76,8 @@ impl<'a> CallLog<'a> {
         self.endpoints_tried.saturating_add(self.resends)
     }
 
-    pub fn last_tried(&self) -> Option<&'a Arc<Endpoint>> {
-        self.last_tried
+    pub fn last_tried(&self) -> Option<&Arc<Endpoint>> {
+        self.visits.last().map(|visit| &visit.endpoint).or(self.last_tried.as_ref())
     }
 
     pub fn failovers(&self) -> u64 {
@@ -119,19 +86,19 @@ impl<'a> CallLog<'a> {
 
     /// The combined outcome of all attempts, including the running ones.
     pub fn outcome(&self) -> Outcome {
-        let is_sent = |visit: &Visit<'_>| visit.running.iter().any(|progress| progress.is_sent());
+        let is_sent = |visit: &Visit| visit.running.iter().any(|progress| progress.is_sent());
         match self.effect.is_write() && self.visits.iter().any(is_sent) {
             true => self.outcome.max(Outcome::MaybeApplied),
             false => self.outcome,
         }
     }
 
-    pub fn begin(&mut self, endpoint: &'a Arc<Endpoint>, started: Instant) -> (VisitNumber, Arc<Progress>) {
+    pub fn begin(&mut self, endpoint: Arc<Endpoint>) -> NextAttempt {
         let progress = Arc::new(Progress::default());
-        (self.endpoints_tried, self.last_tried) = (self.endpoints_tried.saturating_add(1), Some(endpoint));
+        self.endpoints_tried = self.endpoints_tried.saturating_add(1);
         self.visits.push(Visit {
-            endpoint,
-            started,
+            endpoint: endpoint.clone(),
+            started: clock::now(),
             running: SmallVec::from_buf([progress.clone()]),
             was_resent: false,
             route: endpoint.route(),
@@ -140,18 +107,18 @@ impl<'a> CallLog<'a> {
             was_returned_to: false,
             error: None,
         });
-        (VisitNumber(self.visits.len().saturating_sub(1)), progress)
+        NextAttempt { number: VisitNumber(self.visits.len().saturating_sub(1)), endpoint, progress }
     }
 
     /// Registers a second attempt at the first pending endpoint that has had only one, beginning at `from`.
-    pub fn begin_resend(&mut self, from: VisitNumber) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+    pub fn begin_resend(&mut self, from: VisitNumber) -> Option<NextAttempt> {
         let number = from.0 + self.visits.get(from.0..)?.iter().position(Visit::can_resend)?;
         self.visits.get_mut(number)?.was_resent = true;
         self.begin_again(number)
     }
 
     /// Registers an attempt at the first endpoint that has failed or is slow at one address, and has more.
-    pub fn begin_at_other_address(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+    pub fn begin_at_other_address(&mut self) -> Option<NextAttempt> {
         let number = self.visits.iter().position(Visit::has_other_address)?;
         let visit = self.visits.get_mut(number)?;
         (visit.started, visit.addresses_tried) = (clock::now(), visit.addresses_tried + 1);
@@ -160,9 +127,9 @@ impl<'a> CallLog<'a> {
 
     /// Registers an attempt at an endpoint that failed a while ago, or that the call has left during an election. Each
     /// endpoint gets one such attempt.
-    pub fn begin_return(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+    pub fn begin_return(&mut self) -> Option<NextAttempt> {
         let has_left_election = self.has_left_election();
-        let is_due = |visit: &Visit<'_>| {
+        let is_due = |visit: &Visit| {
             let is_old = |at| clock::since(at) >= MIN_RETRY_TIME;
             visit.may_return()
                 && if has_left_election { visit.lacks_leader() } else { visit.failed_at.is_some_and(is_old) }
@@ -197,12 +164,12 @@ impl<'a> CallLog<'a> {
             .is_some_and(|visit| visit.running.iter().any(|progress| progress.take_upload_advance()))
     }
 
-    fn begin_again(&mut self, number: usize) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+    fn begin_again(&mut self, number: usize) -> Option<NextAttempt> {
         let (visit, progress) = (self.visits.get_mut(number)?, Arc::new(Progress::default()));
         visit.running.push(progress.clone());
         visit.route = visit.endpoint.route();
         self.resends += 1;
-        Some((VisitNumber(number), visit.endpoint, progress))
+        Some(NextAttempt { number: VisitNumber(number), endpoint: visit.endpoint.clone(), progress })
     }
 
     /// How many endpoints qualify for `begin_resend`.
@@ -258,12 +225,12 @@ impl<'a> CallLog<'a> {
             visit.failed_at = may_pass.then(clock::now);
             // The first attempt may have been applied, however the second one failed.
             let before = visit.error.as_ref().map_or(Outcome::NotApplied, Error::outcome);
-            visit.error = Some(with_configured_url(error, visit.endpoint).with_outcome(outcome.max(before)));
+            visit.error = Some(with_configured_url(error, &visit.endpoint).with_outcome(outcome.max(before)));
         }
     }
 
-    pub fn endpoint(&self, number: VisitNumber) -> Option<&'a Arc<Endpoint>> {
-        self.visits.get(number.0).map(|visit| visit.endpoint)
+    pub fn endpoint(&self, number: VisitNumber) -> Option<&Arc<Endpoint>> {
+        self.visits.get(number.0).map(|visit| &visit.endpoint)
     }
 
     pub fn error(&self, number: VisitNumber) -> Option<&Error> {
@@ -287,7 +254,7 @@ impl<'a> CallLog<'a> {
 
     /// How many bytes of the response have arrived.
     pub fn received(&self, number: VisitNumber) -> u64 {
-        let received = |visit: &Visit<'_>| visit.running.iter().map(|progress| progress.received()).sum();
+        let received = |visit: &Visit| visit.running.iter().map(|progress| progress.received()).sum();
         self.visits.get(number.0).map_or(0, received)
     }
 
@@ -311,6 +278,7 @@ impl<'a> CallLog<'a> {
         if self.visits.iter().all(|visit| visit.error.is_none() && visit.running.is_empty()) {
             return Vec::new();
         }
+        self.last_tried = self.last_tried().cloned();
         let visits = std::mem::take(&mut self.visits).into_iter();
         visits.filter_map(|visit| visit.into_error(status, why, effect)).collect()
     }
@@ -319,9 +287,9 @@ impl<'a> CallLog<'a> {
     /// `is_last` that the call has tried them all.
     pub fn report_silence(&self, cluster: &Cluster, why: &str, is_last: bool) {
         let is_silent =
-            |visit: &&Visit<'_>| !visit.running.is_empty() && visit.due_at().is_none() && visit.waited() >= MIN_SILENCE;
+            |visit: &&Visit| !visit.running.is_empty() && visit.due_at().is_none() && visit.waited() >= MIN_SILENCE;
         for visit in self.visits.iter().filter(is_silent) {
-            cluster.report(visit.endpoint, Evidence::of_failure(Symptom::Silent, &visit.timeout_error(why), is_last));
+            cluster.report(&visit.endpoint, Evidence::of_failure(Symptom::Silent, &visit.timeout_error(why), is_last));
             // Once every address has been silent, ending the open connections would only add to their number.
             match visit.untried_addresses() {
                 0 => visit.route.iter().for_each(Route::avoid),
@@ -332,24 +300,24 @@ impl<'a> CallLog<'a> {
 
     /// Reports the endpoints at which call after call is cancelled before anything has arrived.
     pub fn report_cancellation(&self, cluster: &Cluster) {
-        let is_silent = |visit: &&Visit<'_>| visit.running.iter().map(|progress| progress.received()).max() == Some(0);
+        let is_silent = |visit: &&Visit| visit.running.iter().map(|progress| progress.received()).max() == Some(0);
         for visit in self.visits.iter().filter(is_silent) {
             if visit.endpoint.health().count_cancelled(clock::wait_start(visit.started), clock::now()) {
                 let error = visit.timeout_error("another call without an answer was cancelled");
-                cluster.report(visit.endpoint, Evidence::Failure(Symptom::Silent, &error));
+                cluster.report(&visit.endpoint, Evidence::Failure(Symptom::Silent, &error));
                 visit.leave_address();
             }
         }
     }
 
     /// The most recently tried endpoint that is still pending, and a description of what its attempt is doing.
-    pub fn newest_running(&self) -> Option<(&'a Arc<Endpoint>, &'static str)> {
+    pub fn newest_running(&self) -> Option<(&Arc<Endpoint>, &'static str)> {
         let visit = self.visits.iter().rev().find(|visit| !visit.running.is_empty())?;
-        Some((visit.endpoint, visit.activity()))
+        Some((&visit.endpoint, visit.activity()))
     }
 }
 
-impl Visit<'_> {
+impl Visit {
     fn waited(&self) -> Duration {
         clock::now().saturating_duration_since(clock::wait_start(self.started))
     }
@@ -420,8 +388,8 @@ mod tests {
     fn a_second_question_that_fails_does_not_undo_what_the_first_may_have_done() {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
         let mut call_log = CallLog::new(Effect::IdempotentWrite);
-        let (number, first) = call_log.begin(&endpoint, Instant::now());
-        let (_, _, second) = call_log.begin_resend(number).expect("it owes its answer");
+        let NextAttempt { number, progress: first, .. } = call_log.begin(endpoint.clone());
+        let NextAttempt { progress: second, .. } = call_log.begin_resend(number).expect("it owes its answer");
         call_log.record_end(number, &first);
         call_log.record_failure(number, Error::new(Status::Io, "reset"), true);
         call_log.record_end(number, &second);
@@ -436,10 +404,10 @@ mod tests {
     fn an_endpoint_is_asked_again_once_and_only_while_it_owes_its_answer() {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
         let mut call_log = CallLog::new(Effect::Read);
-        let (number, first) = call_log.begin(&endpoint, Instant::now());
+        let NextAttempt { number, progress: first, .. } = call_log.begin(endpoint.clone());
         assert_eq!(call_log.resendable_count(), 1);
         assert!(call_log.begin_resend(number).is_some() && call_log.begin_resend(number).is_none());
-        let (other, progress) = call_log.begin(&endpoint, Instant::now());
+        let NextAttempt { number: other, progress, .. } = call_log.begin(endpoint.clone());
         call_log.record_end(other, &progress);
         assert!(call_log.begin_resend(number).is_none());
         assert_eq!(call_log.running().next(), Some(number));

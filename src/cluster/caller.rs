@@ -9,7 +9,7 @@ use std::time::Instant;
 use super::Cluster;
 use super::batch_progress::BatchProgress;
 use super::config::Config;
-use super::ring::Endpoints;
+use super::selection::Endpoints;
 use super::trace::Trace;
 use crate::common::error::Result;
 use crate::common::status::Status;

@@ -1,5 +1,5 @@
 //! The retry policy: decides when a call tries the next endpoint, hedges or gives up. Each attempt gets a share of the
-//! time until the deadline. `Failover::on_result` decides whether a failed request, such as a write, is sent again;
+//! time until the deadline. `Failover::on_failure` decides whether a failed request, such as a write, is sent again;
 //! `Failover::on_timeout` decides what happens when a share expires.
 //!
 //! `Effect::may_resend` says which requests are safe to send twice. By the same rule, `net/exchange.rs` and
@@ -8,19 +8,19 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::Cluster;
-use super::attempt::{Attempt, Failed};
-use super::call_log::{CallLog, VisitNumber, with_configured_url};
+use super::attempt::Failed;
+use super::call_log::{CallLog, NextAttempt, VisitNumber, with_configured_url};
+use super::caller::Caller;
 use super::endpoint::Endpoint;
-use super::health::{Evidence, State, Symptom};
-use super::member_check::MIN_CHECK_TIMEOUT;
-use super::ring::Round;
+use super::health::{Evidence, Proof, State, Symptom};
+use super::member_check::{MIN_CHECK_TIMEOUT, start_due_checks};
+use super::retry::{Retries, may_be_starting};
+use super::selection::Round;
 use super::unavailable::cluster_unavailable;
-use crate::common::error::{Error, Result};
+use crate::common::error::{Effect, Error, Result};
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE, MAX_WAIT, MIN_RETRY_TIME, fair_share};
-use crate::net::progress::Progress;
 use crate::rt::clock;
 
 /// An endpoint that delivers this much during its share is sending a large response. Hedging would only repeat it.
@@ -30,38 +30,23 @@ const MIN_PROGRESS_BYTES: u64 = 64 << 10;
 const ALIVE_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The time limits of a call.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub struct Limits {
     pub deadline: Option<Instant>,
     pub header_timeout: Option<Duration>,
     pub connect_timeout: Option<Duration>,
     /// The longest wait before a slow endpoint is hedged. None for requests that are expected to wait.
     pub max_share: Option<Duration>,
-}
-
-/// An attempt to start.
-pub type NextAttempt<'r> = (VisitNumber, &'r Arc<Endpoint>, Arc<Progress>);
-
-/// The result of a finished attempt.
-pub struct AttemptResult<T> {
-    pub number: VisitNumber,
-    pub progress: Arc<Progress>,
-    pub result: Result<T, Failed>,
-}
-
-/// What to do after an attempt has finished.
-pub enum OnResult<'r, T> {
-    Answered(T, &'r Arc<Endpoint>),
-    Start(NextAttempt<'r>),
-    Wait,
+    /// Whether further rounds follow while the cluster may be starting.
+    pub waits_for_ready: bool,
 }
 
 /// What to do when the alarm fires.
-pub enum OnTimeout<'r> {
+pub enum OnTimeout {
     /// Hedge: start another attempt and keep the running ones.
-    Start(NextAttempt<'r>),
+    Start(NextAttempt),
     /// No other endpoint may be tried. Check within this timeout that the member is alive.
-    CheckAlive(VisitNumber, &'r Arc<Endpoint>, Duration),
+    CheckAlive(VisitNumber, Arc<Endpoint>, Duration),
     Wait,
 }
 
@@ -73,18 +58,19 @@ pub enum Alive {
 }
 
 /// The failover state of one call.
-pub struct Failover<'a, 'r, A> {
-    attempt: &'a A,
-    round: &'a mut Round<'r>,
-    limits: &'a Limits,
-    call_log: &'a mut CallLog<'r>,
-    cluster: &'a Cluster,
+pub struct Failover<'a> {
+    pub caller: &'a Caller,
+    pub round: Round,
+    limits: Limits,
+    pub call_log: CallLog,
+    /// The pauses between its rounds, once it has begun to wait for its cluster.
+    retries: Option<Box<Retries>>,
     /// The endpoint tried last, until it fails or its share expires.
     newest: Option<VisitNumber>,
     /// The bytes received from `newest` when its share began.
     received: u64,
     /// The endpoint of `newest`, if its share was set before its name had been resolved.
-    unresolved: Option<&'r Arc<Endpoint>>,
+    unresolved: Option<Arc<Endpoint>>,
     /// When the current share expires.
     share: Option<Instant>,
     share_length: Duration,
@@ -101,24 +87,19 @@ struct ScheduledCheck {
     timeout: Duration,
 }
 
-impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
-    pub fn new(
-        attempt: &'a A,
-        round: &'a mut Round<'r>,
-        limits: &'a Limits,
-        call_log: &'a mut CallLog<'r>,
-        cluster: &'a Cluster,
-    ) -> Failover<'a, 'r, A> {
-        let (newest, share, share_length, alive_check, quiet) = Default::default();
+impl<'a> Failover<'a> {
+    pub fn new(caller: &'a Caller, round: Round, effect: Effect, limits: Limits) -> Failover<'a> {
+        let (retries, newest, unresolved, share, share_length, alive_check, quiet) = Default::default();
+        let call_log = CallLog::new(effect);
         Failover {
-            attempt,
+            caller,
             round,
             limits,
             call_log,
-            cluster,
+            retries,
             newest,
             received: 0,
-            unresolved: None,
+            unresolved,
             share,
             share_length,
             alive_check,
@@ -126,9 +107,9 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
     }
 
-    /// See `CallLog::show`.
+    /// Lets the calls that share the request see the attempts as they are now.
     pub fn show(&self) {
-        self.call_log.show();
+        self.caller.batch_progress.iter().for_each(|batch| batch.show(self.call_log.clone()));
     }
 
     /// When `on_timeout` is next due.
@@ -137,27 +118,25 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     /// Registers an attempt at the next untried endpoint, or else at another address of one that has failed.
-    pub fn next_attempt(&mut self) -> Option<NextAttempt<'r>> {
+    pub fn next_attempt(&mut self) -> Option<NextAttempt> {
         let next = match self.round.next() {
-            Some(endpoint) => {
-                let (number, progress) = self.call_log.begin(endpoint, clock::now());
-                (number, endpoint, progress)
-            }
+            Some(endpoint) => self.call_log.begin(endpoint),
             None => self.call_log.begin_at_other_address().inspect(|_| reach(Branch::CallTriesOtherAddress))?,
         };
         Some(self.with_share(next))
     }
 
     /// Registers an attempt at an endpoint that has failed, and may have recovered.
-    fn go_back(&mut self) -> Option<NextAttempt<'r>> {
+    fn go_back(&mut self) -> Option<NextAttempt> {
         let next = self.call_log.begin_return()?;
         reach(Branch::CallGoesBack);
         Some(self.with_share(next))
     }
 
-    fn with_share(&mut self, next: NextAttempt<'r>) -> NextAttempt<'r> {
-        (self.received, self.unresolved) = (0, Some(next.1).filter(|endpoint| endpoint.address_count() == 0));
-        self.restart_share(next.0);
+    fn with_share(&mut self, next: NextAttempt) -> NextAttempt {
+        (self.received, self.unresolved) =
+            (0, Some(&next.endpoint).filter(|endpoint| endpoint.address_count() == 0).cloned());
+        self.restart_share(next.number);
         next
     }
 
@@ -178,17 +157,17 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     /// Registers a second attempt at a pending endpoint, because etcd may have lost the first request.
-    fn resend(&mut self, from: VisitNumber) -> Option<NextAttempt<'r>> {
+    fn resend(&mut self, from: VisitNumber) -> Option<NextAttempt> {
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
         // Without a deadline, the call can wait for etcd to report the lost request.
         if remaining.is_none_or(|left| left < MIN_RETRY_TIME) {
             return None;
         }
-        let (number, endpoint, progress) = self.call_log.begin_resend(from)?;
+        let next = self.call_log.begin_resend(from)?;
         reach(Branch::CallIsResentToSlowMember);
-        self.received = self.call_log.received(number);
-        self.start_share(number, clock::now(), self.call_log.resendable_count().saturating_add(1), false);
-        Some((number, endpoint, progress))
+        self.received = self.call_log.received(next.number);
+        self.start_share(next.number, clock::now(), self.call_log.resendable_count().saturating_add(1), false);
+        Some(next)
     }
 
     fn start_share(&mut self, number: VisitNumber, start: Instant, left: usize, spare: bool) {
@@ -227,61 +206,53 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
     }
 
-    /// Records an attempt's result and decides whether to retry. An error ends the call.
-    pub fn on_result(&mut self, finished: AttemptResult<A::Response>) -> Result<OnResult<'r, A::Response>> {
-        let AttemptResult { number, progress, result } = finished;
-        let Some(endpoint) = self.call_log.endpoint(number) else { return Ok(OnResult::Wait) };
-        self.call_log.record_end(number, &progress);
-        let failed = match result {
-            Ok(response) => {
-                self.cluster.report(endpoint, Evidence::Response(self.attempt.proof(&response)));
-                self.round.pin(endpoint);
-                return Ok(OnResult::Answered(response, endpoint));
-            }
-            Err(Failed::Final(error)) => {
-                let error = with_configured_url(error, endpoint).with_outcome(self.call_log.outcome());
-                return Err(error.with_list(self.take_errors()));
-            }
-            Err(failed) => failed,
-        };
-        let effect = self.call_log.effect();
-        let (sent, may_retry) = match &failed {
-            Failed::NotSent(_) => (progress.was_sent_before(), true),
-            Failed::Unknown(_) | Failed::Final(_) => (true, effect.may_resend()),
-            Failed::Pending(_) => (true, !effect.is_write()),
-        };
-        let error = failed.into_error();
-        self.record_failure(number, Symptom::of(&error, self.call_log.waited(number)), error, sent);
-        if !may_retry {
-            self.round.pin_after(endpoint);
-            return Err(self.unknown_outcome_error(number));
-        }
-        Ok(self.after_failure(number))
+    pub fn on_response(&mut self, NextAttempt { number, endpoint, progress }: &NextAttempt, proof: Proof) {
+        self.call_log.record_end(*number, progress);
+        self.caller.cluster.report(endpoint, Evidence::Response(proof));
+        self.round.endpoints().outage.on_response();
+        self.round.pin(endpoint);
     }
 
-    fn after_failure(&mut self, number: VisitNumber) -> OnResult<'r, A::Response> {
+    /// Decides between moving on, waiting for the other attempts (None) and giving up (an error).
+    pub fn on_failure(&mut self, attempt: NextAttempt, failed: Failed) -> Result<Option<NextAttempt>> {
+        let (NextAttempt { number, endpoint, progress }, effect) = (attempt, self.call_log.effect());
+        self.call_log.record_end(number, &progress);
+        let (error, sent, may_move_on) = match failed {
+            Failed::NotSent(error) => (error, progress.was_sent_before(), true),
+            Failed::Unknown(error) => (error, true, effect.may_resend()),
+            Failed::Pending(error) => (error, true, !effect.is_write()),
+            Failed::Final(error) => {
+                let error = with_configured_url(error, &endpoint).with_outcome(self.call_log.outcome());
+                return Err(error.with_list(self.take_errors()));
+            }
+        };
+        self.record_failure(number, Symptom::of(&error, self.call_log.waited(number)), error, sent);
+        if may_move_on { Ok(self.after_failure(number)) } else { Err(self.give_up_write(number)) }
+    }
+
+    fn after_failure(&mut self, number: VisitNumber) -> Option<NextAttempt> {
         if self.newest != Some(number) && self.call_log.running().next().is_some() {
             if self.share.is_none() && self.limits.deadline.is_none() {
                 // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
                 self.share = clock::now().checked_add(MAX_SHARE);
             }
-            return OnResult::Wait;
+            return None;
         }
         (self.newest, self.alive_check) = (None, None);
         let is_alone = self.call_log.running().next().is_none();
         if let Some(next) = self.next_attempt().or_else(|| is_alone.then(|| self.go_back())?) {
-            return OnResult::Start(next);
+            return Some(next);
         }
         // The pending endpoints get more time before the request is resent to them.
         self.share = match self.call_log.resendable_count() {
             0 => None,
             count => self.share_end(clock::now(), count.saturating_add(1), false),
         };
-        OnResult::Wait
+        None
     }
 
     /// Decides what to do when the time given by `alarm` is reached.
-    pub fn on_timeout(&mut self) -> OnTimeout<'r> {
+    pub fn on_timeout(&mut self) -> OnTimeout {
         // A copy would take the link away from an upload, and a check would wait behind it.
         if let Some(newest) = self.newest.filter(|newest| self.call_log.has_upload_advanced(*newest)) {
             reach(Branch::UploadExtendsShare);
@@ -296,7 +267,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     /// A write that was sent and must not be resent keeps waiting unless its endpoint is dead. The check determines
     /// that by the end of the share, unless that is too soon for a healthy member.
-    fn on_check_due(&mut self, timeout: Duration) -> OnTimeout<'r> {
+    fn on_check_due(&mut self, timeout: Duration) -> OnTimeout {
         if self.share.zip(self.limits.deadline).is_some_and(|(share, deadline)| share >= deadline) {
             // The deadline ends the wait. But a request that prepares the write may hang on a connection that has died.
             let is_preparing =
@@ -313,14 +284,14 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
     }
 
-    fn check_alive(&mut self, number: VisitNumber, timeout: Duration) -> OnTimeout<'r> {
+    fn check_alive(&mut self, number: VisitNumber, timeout: Duration) -> OnTimeout {
         self.share = None;
         self.call_log
             .endpoint(number)
-            .map_or(OnTimeout::Wait, |endpoint| OnTimeout::CheckAlive(number, endpoint, timeout))
+            .map_or(OnTimeout::Wait, |endpoint| OnTimeout::CheckAlive(number, endpoint.clone(), timeout))
     }
 
-    fn on_share_expired(&mut self) -> OnTimeout<'r> {
+    fn on_share_expired(&mut self) -> OnTimeout {
         if let Some(newest) = self.newest {
             // A write may take several requests, and each of them gets a share.
             if !self.call_log.effect().may_resend()
@@ -344,7 +315,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.share = None;
         let slow = self.newest.take();
         if slow.is_some() {
-            self.call_log.report_silence(self.cluster, "its share of the deadline passed", false);
+            self.call_log.report_silence(&self.caller.cluster, "its share of the deadline passed", false);
         }
         if self.limits.deadline.is_some_and(|deadline| deadline <= clock::now()) {
             // The deadline has passed, perhaps during a stall, so another attempt would be useless.
@@ -367,7 +338,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     /// A write that must not be sent twice is offered to another endpoint only while it is unsent. The slow attempt
     /// goes on, because on a long link every endpoint needs more than a share.
-    fn on_one_shot_share_expired(&mut self, slow: VisitNumber) -> OnTimeout<'r> {
+    fn on_one_shot_share_expired(&mut self, slow: VisitNumber) -> OnTimeout {
         // It was sent in the second half of the share, or a request that prepares it hangs.
         if !self.call_log.is_unsent(slow) || self.call_log.waited(slow) >= MAX_WAIT {
             return self.check_alive(slow, ALIVE_CHECK_TIMEOUT);
@@ -389,9 +360,9 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     /// Ends the share of an endpoint that has shown no sign of life while another has. Its attempt goes on, and it has
     /// not failed: it may only be far away.
-    pub fn on_overtaken(&mut self, number: VisitNumber) -> Option<NextAttempt<'r>> {
+    pub fn on_overtaken(&mut self, number: VisitNumber) -> Option<NextAttempt> {
         let slow = self.call_log.endpoint(self.newest.filter(|newest| *newest == number)?)?;
-        self.cluster.config.log.debug(format_args!("another endpoint has answered before {}", slow.url()));
+        self.caller.cluster.config.log.debug(format_args!("another endpoint has answered before {}", slow.url()));
         self.round.endpoints().pin_after(slow);
         self.next_attempt()
     }
@@ -413,7 +384,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
     }
 
-    fn check_alive_if_no_deadline(&mut self) -> OnTimeout<'r> {
+    fn check_alive_if_no_deadline(&mut self) -> OnTimeout {
         let oldest = self.call_log.running().next();
         match oldest.filter(|_| self.limits.deadline.is_none()) {
             Some(number) => self.check_alive(number, ALIVE_CHECK_TIMEOUT),
@@ -421,9 +392,10 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
     }
 
-    pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>) -> Result<Alive> {
+    /// For `may_take_long`, see `Attempt`.
+    pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>, may_take_long: bool) -> Result<Alive> {
         let alive = alive.or_else(|why| if self.is_worth_waiting_for(number) { Ok(()) } else { Err(why) });
-        let Err(why) = alive.and_then(|()| self.check_progress(number)) else {
+        let Err(why) = alive.and_then(|()| if may_take_long { Ok(()) } else { self.check_progress(number) }) else {
             // Wait for a live endpoint until the deadline. Without a deadline, check it again later.
             self.share = if self.limits.deadline.is_none() { clock::now().checked_add(MAX_SHARE) } else { None };
             return Ok(Alive::Yes);
@@ -434,10 +406,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.call_log.record_cancel(number);
         self.record_failure(number, Symptom::Silent, error, sent);
         if !self.call_log.effect().may_resend() {
-            if let Some(endpoint) = self.call_log.endpoint(number) {
-                self.round.pin_after(endpoint);
-            }
-            return Err(self.unknown_outcome_error(number));
+            return Err(self.give_up_write(number));
         }
         self.share = Some(clock::now());
         Ok(Alive::No)
@@ -459,7 +428,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             true => self.call_log.waited(number),
             false => clock::now().saturating_duration_since(clock::wait_start(since)),
         };
-        if self.attempt.may_take_long() || silence < MAX_WAIT {
+        if silence < MAX_WAIT {
             return Ok(());
         }
         let text = format!("it answers checks, but has sent nothing for this call in {} s", MAX_WAIT.as_secs());
@@ -470,12 +439,28 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     pub fn on_all_failed(&mut self) -> Error {
         let outcome = self.call_log.outcome();
         let error = cluster_unavailable(self.take_errors()).with_outcome(outcome);
-        self.round.fail(error.list());
+        self.round.endpoints().outage.on_failed_round(error.list());
+        self.round.fail();
         error
     }
 
+    /// Pauses, and begins a round at the endpoints that the client has by then. Fails with `error`, which has ended the
+    /// last round, if the call does not wait for its cluster or is interrupted.
+    pub async fn next_round(&mut self, error: Error) -> Result<Option<NextAttempt>> {
+        if !self.limits.waits_for_ready || !may_be_starting(&error) {
+            return Err(error);
+        }
+        self.call_log.last_round = Some(error.clone());
+        let retries = self.retries.get_or_insert_with(|| Box::new(Retries::for_call()));
+        retries.pause(self.caller, error.clone()).await.or(Err(error))?;
+        (self.round, self.quiet) = (self.caller.cluster.ring.current().round(), None);
+        start_due_checks(self.caller, self.round.endpoints());
+        Ok(self.next_attempt())
+    }
+
     /// The error for a write that must not be resent: that of the endpoint which has it, with all errors in its list.
-    fn unknown_outcome_error(&mut self, number: VisitNumber) -> Error {
+    fn give_up_write(&mut self, number: VisitNumber) -> Error {
+        self.call_log.endpoint(number).into_iter().for_each(|endpoint| self.round.pin_after(endpoint));
         let outcome = self.call_log.outcome();
         let Some(error) = self.call_log.error(number).cloned() else {
             return Error::new(Status::Internal, "an attempt left no error");
@@ -490,7 +475,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     fn record_failure(&mut self, number: VisitNumber, symptom: Symptom, error: Error, sent: bool) {
         let is_last = self.round.left() == 0 && self.call_log.running().next().is_none();
         if let Some(endpoint) = self.call_log.endpoint(number) {
-            self.cluster.report(endpoint, Evidence::of_failure(symptom, &error, is_last));
+            self.caller.cluster.report(endpoint, Evidence::of_failure(symptom, &error, is_last));
         }
         self.call_log.record_failure(number, error, sent);
     }

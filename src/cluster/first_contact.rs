@@ -5,9 +5,11 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::call_log::NextAttempt;
 use super::caller::Caller;
 use super::endpoint::Endpoint;
 use super::member_check::{Check, Question, shared_check};
+use super::selection::Endpoints;
 use crate::common::error::Result;
 use crate::net::deadline::MAX_SHARE;
 use crate::rt::clock;
@@ -20,8 +22,14 @@ const HEAD_START: Duration = Duration::from_millis(125);
 /// The calls that start together share their checks.
 const MAX_CHECK_AGE: Duration = Duration::from_secs(1);
 
-/// Completes if another endpoint shows that it runs before `endpoint` does, and the attempt there still `may_move`.
-pub async fn until_overtaken(caller: &Caller, endpoint: &Endpoint, all: &[Arc<Endpoint>], may_move: impl Fn() -> bool) {
+/// Completes if another endpoint shows that it runs before that of the attempt does, and the request may still move.
+pub async fn until_overtaken(caller: &Caller, attempt: NextAttempt, all: Arc<Endpoints>, is_cheap_to_repeat: bool) {
+    let (NextAttempt { endpoint, progress, .. }, all) = (&attempt, all.list());
+    let may_move = || match progress.is_sent() {
+        true => is_cheap_to_repeat && progress.received() == 0,
+        // A handshake is a sign of life, so a slow login or vote does not count.
+        false => caller.pool.channels().find_busy(endpoint.origin()).is_none(),
+    };
     clock::sleep(HEAD_START).await;
     if may_move() {
         let others = all.iter().filter(|other| other.health().is_healthy() && !other.is_same_endpoint(endpoint));

@@ -12,7 +12,7 @@ use super::attempt::Failed;
 use super::caller::Caller;
 use super::endpoint::Endpoint;
 use super::health::{Evidence, Proof, Symptom};
-use super::ring::Endpoints;
+use super::selection::Endpoints;
 use crate::common::error::Error;
 use crate::common::faults;
 use crate::common::faults::Site;

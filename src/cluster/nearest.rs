@@ -12,7 +12,7 @@ use super::endpoint::Endpoint;
 use super::latency_ranking::Times;
 use super::member_check;
 use super::member_check::Question;
-use super::ring::Endpoints;
+use super::selection::Endpoints;
 use crate::common::log::Level;
 use crate::common::mutex::Mutex;
 use crate::rt;
@@ -29,7 +29,7 @@ impl Race {
     /// Starts a race if one is due.
     pub fn start(caller: &Caller, endpoints: &Endpoints) -> Option<Box<Race>> {
         let started = clock::read();
-        if endpoints.list().len() < 2 || caller.is_background || !endpoints.ranking().lock().claim_race(started) {
+        if endpoints.list().len() < 2 || caller.is_background || !endpoints.ranking.lock().claim_race(started) {
             return None;
         }
         let times = Arc::new(Mutex::new(vec![None; endpoints.list().len()]));
@@ -56,7 +56,7 @@ impl Race {
         let pinned_time = answered.filter(is_pinned).and_then(|pinned| endpoints.position_of(pinned)).map(|position| {
             times.get(position).copied().flatten().unwrap_or(now.saturating_duration_since(self.started))
         });
-        let winner = endpoints.ranking().lock().record(&times, pinned_time, now);
+        let winner = endpoints.ranking.lock().record(&times, pinned_time, now);
         if let Some(winner) = winner.and_then(|position| endpoints.list().get(position)) {
             endpoints.pin_to(|endpoint| std::ptr::eq(endpoint, &**winner));
             caller.config().log.write(Level::Info, &format!("calls now start at {}, which is nearer", winner.url()));

@@ -168,13 +168,13 @@ impl Retries {
     pub async fn pause(&mut self, caller: &Caller, error: Error) -> Result<()> {
         let ring = &caller.cluster.ring;
         if std::mem::replace(&mut self.has_paused, true) {
-            ring.current().record_failed_retry(&error);
+            ring.current().outage.on_failed_retry(&error);
         }
         let has_deadline = caller.context.as_ref().and_then(Context::deadline).is_some();
         let waits_for_ready = caller.waits_for_ready() && may_be_starting(&error);
         while has_deadline || waits_for_ready || self.gives_up_at.is_none_or(|at| clock::read() < at) {
             pause_after(caller, error.clone(), self.pauses.next_pause()).await?;
-            if !ring.current().are_known_down() {
+            if !ring.current().outage.was_just_seen() {
                 return Ok(());
             }
         }

@@ -13,7 +13,7 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Proof;
 use crate::cluster::member_check;
 use crate::cluster::member_check::Question;
-use crate::cluster::ring::Endpoints;
+use crate::cluster::selection::Endpoints;
 use crate::common::error::Error;
 use crate::common::log::{Level, Log};
 use crate::common::secrets::Credentials;
@@ -80,10 +80,10 @@ impl Attempt for HttpAttempt<'_> {
 
     /// The server says nothing before it has the request, so only a read can be repeated. With a password it costs etcd
     /// a hash.
-    fn is_cheap_to_repeat(&self) -> bool {
+    fn is_cheap_to_repeat(&self, endpoint: &Endpoint) -> bool {
         self.caller.cluster.protocol.get() == Protocol::Auto
             && !self.request.effect.is_write()
-            && self.credentials.is_none()
+            && self.credentials_of(endpoint).is_none()
     }
 
     async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> Result<(), Error> {

@@ -30,8 +30,9 @@ pub struct Login {
     pub cluster: Option<ClusterId>,
     /// How long requests with this token have gone without a response.
     pub silence: Silence,
-    /// Whether a probe has found the token invalid.
-    pub is_expired: AtomicBool,
+    /// Whether a member has rejected it for a probe or a stream. These then do without it, or get another. Calls still try
+    /// it, because their member may know the token while no quorum gives a new one.
+    pub is_rejected: AtomicBool,
 }
 
 impl Login {
@@ -55,12 +56,16 @@ impl Login {
             && !self.has_had_quick_response.load(Ordering::Relaxed)
     }
 
-    pub fn is_expired(&self) -> bool {
-        self.is_expired.load(Ordering::Relaxed)
+    pub fn is_rejected(&self) -> bool {
+        self.is_rejected.load(Ordering::Relaxed)
+    }
+
+    pub fn set_rejected(&self) {
+        self.is_rejected.store(true, Ordering::Relaxed);
     }
 
     pub fn on_refused_probe(&self, refusal: &Refusal) {
-        self.is_expired.fetch_or(refusal.message.contains("invalid auth token"), Ordering::Relaxed);
+        self.is_rejected.fetch_or(RefusalCode::InvalidAuthToken.is(refusal), Ordering::Relaxed);
     }
 
     /// Whether a new login may resolve the refusal. If so, the refused request had no effect.

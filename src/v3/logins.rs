@@ -55,6 +55,13 @@ impl EndpointAttempt<'_> {
         }
     }
 
+    /// Logs in for a stream that the library keeps open. Trying a rejected login again would cost each attempt the same
+    /// few connections, and a balancer that takes its members in turn could then give every new login to an isolated one.
+    pub async fn replace_rejected_login(&self) -> Result<()> {
+        let last = self.credentials.and_then(|credentials| self.api.state.logins.last(credentials));
+        self.login(last.filter(|login| login.is_rejected()).as_ref()).await.map(drop)
+    }
+
     /// The latest token, for a request that must not wait for a login.
     pub fn last_token(&self) -> Option<HeaderValue> {
         self.api.state.logins.last(self.credentials?)?.token().cloned()

@@ -186,9 +186,9 @@ pub fn login_for_probes(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
         api.cluster().credentials_at(endpoint).filter(|_| api.caller.cluster.has_endpoint(endpoint.origin()))?;
     let login = api.state.logins.last(&credentials);
     if !has_certificate(api, endpoint) {
-        return login.filter(|login| !login.is_expired());
+        return login.filter(|login| !login.is_rejected());
     }
-    if login.as_ref().is_none_or(|login| login.is_expired()) {
+    if login.as_ref().is_none_or(|login| login.is_rejected()) {
         let (budget, progress) = (&Budget::default(), &Progress::default());
         EndpointAttempt { api, endpoint, credentials: Some(&credentials), budget, progress }
             .start_login(login.as_ref());

@@ -48,7 +48,8 @@ impl Procedure for Snapshot<'_> {
                 Purpose { method: method::SNAPSHOT, needs_leader: false, max_response, phase: "during a snapshot" };
             let mut outdated = None;
             loop {
-                let mut stream = Stream::open(&attempt, purpose, outdated.as_ref()).await?;
+                attempt.login(outdated.as_ref()).await?;
+                let mut stream = Stream::open(&attempt, purpose).await?;
                 let mut has_begun = false;
                 match self.receive(&attempt, &mut stream, max_response, &mut has_begun).await {
                     Err(AttemptError::Refused(refusal))

@@ -90,14 +90,10 @@ enum Admission {
 }
 
 impl Stream {
-    /// Logs in, and connects to a server of the right cluster. `outdated` is a login that a member has just rejected.
-    pub async fn open(
-        attempt: &EndpointAttempt<'_>,
-        purpose: Purpose,
-        outdated: Option<&Arc<Login>>,
-    ) -> Result<Stream> {
+    /// Logs in, and connects to a server of the right cluster.
+    pub async fn open(attempt: &EndpointAttempt<'_>, purpose: Purpose) -> Result<Stream> {
         attempt.api.cluster().warn_of_paths();
-        let login = attempt.login(outdated).await?;
+        let login = attempt.login(None).await?;
         let (target, log) = (grpc_target(attempt.endpoint, purpose.method), &attempt.api.config().log);
         if log.is_enabled(Level::Debug) {
             log.write(Level::Debug, &format!("gRPC {}", target.url()));

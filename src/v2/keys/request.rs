@@ -9,7 +9,7 @@ use http::Method;
 use super::parser::MAX_DEPTH;
 use crate::cluster::Cluster;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::ring::Endpoints;
+use crate::cluster::selection::Endpoints;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::percent;
 use crate::common::status::Status;

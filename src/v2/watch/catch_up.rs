@@ -90,13 +90,13 @@ impl HttpWatch {
                     LookupResult::Event(event, index) if index <= self.position.live_after() => {
                         self.deliver(event, index).await?;
                         delivered += 1;
-                        self.backoff.reset();
+                        self.reconnector.pauses.reset();
                     }
                     // The live stream will deliver it.
                     LookupResult::Event(_, index) => self.position.skip_to(index),
                     LookupResult::Pending(waiting) => return Ok(Round::EndOfHistory(waiting)),
                     LookupResult::Empty => {
-                        clock::sleep(self.backoff.next_pause()).await;
+                        clock::sleep(self.reconnector.pauses.next_pause()).await;
                         return Ok(Round::Events(delivered, count));
                     }
                 }

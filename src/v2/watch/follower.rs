@@ -11,15 +11,13 @@ use super::position::{EventSource, Position, StaleEvent};
 use super::schedule::CheckSchedule;
 use super::silence::{HISTORY_WAIT, Missed, SilenceMonitor, WaitResult};
 use super::state::WatchState;
-use crate::cluster::attempt::run_attempts;
-use crate::cluster::call_log::CallLog;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::failover::Limits;
-use crate::cluster::stream_failures::Failures;
+use crate::cluster::reconnector;
+use crate::cluster::reconnector::Reconnector;
 use crate::cluster::watch::{Events, deliver, report};
-use crate::common::backoff::{Backoff, pauses};
+use crate::common::backoff::pauses;
 use crate::common::error::{Effect, Error, Quoted, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
@@ -52,8 +50,7 @@ pub struct HttpWatch {
     events_delivered: u64,
     /// The cluster on which the watch started. Its position is meaningless on any other.
     pub(super) cluster_id: Option<Vec<u8>>,
-    failures: Failures,
-    pub(super) backoff: Backoff,
+    pub(super) reconnector: Reconnector,
 }
 
 /// The kind of watch request.
@@ -107,8 +104,7 @@ impl HttpWatch {
             stream_support: StreamSupport::default(),
             events_delivered: 0,
             cluster_id: None,
-            failures: Failures::default(),
-            backoff: pauses::BACKGROUND,
+            reconnector: Reconnector::new(pauses::BACKGROUND),
         }
     }
 
@@ -122,15 +118,15 @@ impl HttpWatch {
                 Ok(false) => {}
                 Err(error) => return Some(error),
             }
-            clock::sleep(self.backoff.next_pause()).await;
+            clock::sleep(self.reconnector.pauses.next_pause()).await;
         }
         None
     }
 
     /// Reports an error to the reader, and waits until the watch may continue.
     pub async fn report(&mut self, error: Error) {
-        if report(&self.events, &mut self.backoff, error).await {
-            self.failures.clear();
+        if report(&self.events, &mut self.reconnector.pauses, error).await {
+            self.reconnector.forget_failures();
         }
     }
 
@@ -149,7 +145,7 @@ impl HttpWatch {
         let mode = self.mode();
         let (mut body, target, endpoint) = {
             let (opened, endpoint, failed_before) = self.open_throttled(mode).await?;
-            failed_before.into_iter().for_each(|error| self.failures.record(error));
+            failed_before.into_iter().for_each(|error| self.reconnector.record(error));
             match opened {
                 OpenResult::Open(body, target) => (body, target, endpoint),
                 OpenResult::Buffered(position) => {
@@ -211,11 +207,11 @@ impl HttpWatch {
             self.stream_support.record_unbuffered_head();
         }
         if delivered || schedule.has_passed_check() {
-            self.failures.clear();
+            self.reconnector.forget_failures();
         }
         let progressed = delivered || schedule.is_established();
         if progressed {
-            self.backoff.reset();
+            self.reconnector.pauses.reset();
         }
         if !matches!(ended, WatchEnd::Clean) {
             self.caller.cluster.metrics.watch_reconnects.add(1);
@@ -243,7 +239,6 @@ impl HttpWatch {
 
     /// Opens the watch with failover. Also returns the errors of the endpoints that failed first.
     async fn open(&self, mode: RequestMode) -> Result<(OpenResult, Arc<Endpoint>, Vec<Error>)> {
-        let config = self.caller.config();
         let wait_index = if mode == RequestMode::CatchUp { 0 } else { self.position.wait_index() };
         let request = self.watched.request(wait_index, mode != RequestMode::Single);
         let endpoints = self.caller.cluster.ring.current();
@@ -253,12 +248,7 @@ impl HttpWatch {
             position: &self.position,
             is_stream: mode != RequestMode::Single,
         };
-        let connect_timeout = [config.connect_timeout, self.options.idle_timeout].into_iter().flatten().min();
-        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, max_share: None };
-        let mut round = endpoints.round();
-        let mut call_log = CallLog::new(Effect::Read);
-        let (opened, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut call_log, &self.caller).await?;
-        Ok((opened, endpoint, call_log.take_errors(Status::Timeout, "")))
+        reconnector::open(&self.caller, &attempt, self.options.idle_timeout, None).await
     }
 
     fn register(&mut self, head: &HttpResponse, endpoint: &Endpoint) -> Result<CheckSchedule> {
@@ -400,7 +390,7 @@ impl HttpWatch {
     }
 
     fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
-        self.failures.fail_over(&self.caller.cluster, error, endpoint)
+        self.reconnector.fail_over(&self.caller.cluster, error, endpoint)
     }
 
     pub(super) async fn handle_refusal(&mut self, error: Error) -> Result<()> {
@@ -413,7 +403,7 @@ impl HttpWatch {
     /// Delivers the whole state and moves the position to its index.
     pub(super) async fn resync(&mut self, cause: &Error) -> Result<()> {
         // Pause before the read, because events after it must still be in the history when the watch resumes.
-        clock::sleep(self.backoff.next_pause()).await;
+        clock::sleep(self.reconnector.pauses.next_pause()).await;
         let log = &self.caller.config().log;
         log.write(
             Level::Info,

@@ -16,9 +16,9 @@ use super::registry::Lease;
 use super::stream::Renewals;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::{Evidence, Proof};
+use crate::cluster::reconnector::Reconnector;
 use crate::cluster::state_log::{StateLog, Trouble};
-use crate::cluster::stream_failures::Failures;
-use crate::common::backoff::{Backoff, pauses};
+use crate::common::backoff::pauses;
 use crate::common::random;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -28,7 +28,6 @@ use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::future::BoxFuture;
 use crate::types::lease::Term;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
-use crate::v3::login::Login;
 use crate::v3::refusal_code::RefusalKind;
 use crate::v3::{Api, refusal};
 
@@ -54,10 +53,7 @@ pub struct Keeper {
     /// The endpoints that have got a stream since one kept up, that one included.
     tried: Vec<Arc<Endpoint>>,
     pause: Pause,
-    pauses: Backoff,
-    /// A login that a member has rejected.
-    outdated: Option<Arc<Login>>,
-    failures: Failures,
+    reconnector: Reconnector,
     /// Whether etcd refuses renewals. Other failures are those of an endpoint.
     state_log: StateLog,
     /// All times are by `uptime`.
@@ -112,9 +108,7 @@ impl Keeper {
             streams_opened: 0,
             tried: Vec::new(),
             pause: Pause::AfterFailure { since: Duration::ZERO, length: Duration::ZERO, spread: 1.0 },
-            pauses: pauses::LEASE,
-            outdated: None,
-            failures: Failures::default(),
+            reconnector: Reconnector::new(pauses::LEASE),
             state_log: StateLog::default(),
             next_pass: Duration::ZERO,
         }
@@ -218,7 +212,7 @@ impl Keeper {
             self.members.remove(1);
         }
         self.api.config().log.debug(format_args!("renews leases at {}", endpoint.url()));
-        let opening = Box::pin(Renewals::open(self.api.clone(), endpoint.clone(), self.outdated.clone()));
+        let opening = Box::pin(Renewals::open(self.api.clone(), endpoint.clone()));
         self.members.push(Member { endpoint, link: Link::Opening(opening) });
     }
 
@@ -228,7 +222,7 @@ impl Keeper {
         if endpoints.pick(&self.tried).is_none() {
             self.tried.drain(..self.tried.len().saturating_sub(1));
         }
-        let endpoint = endpoints.pick(&self.tried).or(endpoints.pinned())?.clone();
+        let endpoint = endpoints.pick(&self.tried).or(endpoints.pinned().cloned())?;
         self.tried.push(endpoint.clone());
         Some(endpoint)
     }
@@ -283,11 +277,11 @@ impl Keeper {
         self.members.swap(0, position);
         self.members.truncate(1);
         self.tried = self.members.iter().map(|member| member.endpoint.clone()).collect();
-        self.pauses.reset();
+        self.reconnector.pauses.reset();
     }
 
     fn accept(&mut self, lease: &Lease, term: Term) {
-        self.failures.clear();
+        self.reconnector.forget_failures();
         self.state_log.recover(&self.api.config().log, format_args!("leases are renewed again"));
         if term.ttl.is_zero() {
             lease.set_gone();
@@ -302,8 +296,9 @@ impl Keeper {
         let Member { endpoint, link } = self.members.remove(position);
         let (mut is_outdated, mut refused_id) = (false, None);
         if let (Link::Open { stream, .. }, AttemptError::Refused(refused)) = (&link, &why) {
-            if stream.grpc().login.as_ref().is_some_and(|login| login.is_outdated(refused)) {
-                (self.outdated, is_outdated) = (stream.grpc().login.clone(), true);
+            if let Some(login) = stream.grpc().login.as_ref().filter(|login| login.is_outdated(refused)) {
+                login.set_rejected();
+                is_outdated = true;
             } else if let Some(lease) = &stream.refused {
                 // etcd ends the stream if the user may not renew one lease. That must not hold up the others.
                 self.api.state.leases.move_to_end(lease);
@@ -328,10 +323,11 @@ impl Keeper {
             self.state_log.fail(log, Trouble::of(&error), format_args!("a lease cannot be renewed: {error}"));
         } else {
             // The keeper goes on even if no endpoint is left.
-            _ = self.failures.fail_over(cluster, error, &endpoint);
+            _ = self.reconnector.fail_over(cluster, error, &endpoint);
         }
         let spread = 0.5 + random::generator().f64() / 2.0;
-        self.pause = Pause::AfterFailure { since: clock::uptime(), length: self.pauses.next_pause(), spread };
+        self.pause =
+            Pause::AfterFailure { since: clock::uptime(), length: self.reconnector.pauses.next_pause(), spread };
         self.next_pass = Duration::ZERO;
     }
 }

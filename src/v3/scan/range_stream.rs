@@ -81,7 +81,7 @@ async fn open(api: &Api, cursor: &Cursor) -> Option<Box<RangeStream>> {
     let purpose = Purpose { method: method::RANGE_STREAM, needs_leader: false, max_response, phase: "during a scan" };
     // Nobody reads the stream between calls, which would hold up others on a shared connection.
     let mut grpc =
-        Stream::open(&attempt, purpose, None).await.ok().filter(|grpc| grpc.channel().sharing() == Sharing::OneTask)?;
+        Stream::open(&attempt, purpose).await.ok().filter(|grpc| grpc.channel().sharing() == Sharing::OneTask)?;
 
     let (range, query) = cursor.rest();
     let get = Operation { action: Action::Get(query), range, value: b"" };

@@ -13,19 +13,16 @@ use super::checks::response_timeout;
 use super::refusals::parse_refusal;
 use super::requests;
 use super::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, response_limit};
-use crate::cluster::member_check::explain_missing_grpc;
-use crate::common::backoff::pauses;
-
 use super::stream::Stream;
 use super::stream_loop::{STABLE_AFTER, StreamEnd, StreamLoop};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
 use super::subscriptions::ReconnectState;
-use crate::cluster::attempt::{Attempt, Failed, run_attempts};
-use crate::cluster::call_log::CallLog;
+use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::failover::Limits;
-use crate::common::error::{Effect, Error};
-use crate::common::mutex::Mutex;
+use crate::cluster::member_check::explain_missing_grpc;
+use crate::cluster::reconnector;
+use crate::common::backoff::pauses;
+use crate::common::error::Error;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
@@ -37,7 +34,6 @@ use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::{First, first, hedge};
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
-use crate::v3::login::Login;
 use crate::v3::logins::stale_token_refusal;
 use crate::v3::probes::ABSENT_KEY;
 use crate::v3::resends::MAX_RENEWALS;
@@ -125,10 +121,10 @@ impl Keeper {
                 }),
             };
             if let Some(ending) = ending {
-                self.reconnects.failures.clear();
+                self.reconnects.reconnector.forget_failures();
                 self.waiting.drain(..).for_each(|waiting| waiting.end(ending.clone()));
             }
-            clock::sleep(self.reconnects.pauses.next_pause()).await;
+            clock::sleep(self.reconnects.reconnector.pauses.next_pause()).await;
         }
     }
 
@@ -147,10 +143,10 @@ impl Keeper {
             (ended, stream_loop.has_progressed(), stream_loop.was_trusted())
         };
         if was_trusted {
-            self.reconnects.failures.clear();
+            self.reconnects.reconnector.forget_failures();
         }
         if progressed {
-            self.reconnects.pauses.reset();
+            self.reconnects.reconnector.pauses.reset();
             self.reconnects.renewals = 0;
         }
         if matches!(ended, StreamEnd::Broken(_) | StreamEnd::Distrusted(_)) {
@@ -171,7 +167,7 @@ impl Keeper {
             StreamEnd::Replaced => Ok(()),
             StreamEnd::OutdatedLogin => {
                 reach(Branch::WatchLoginIsOutdated);
-                *self.reconnects.outdated.lock() = stream.open.grpc.login.clone();
+                stream.open.grpc.login.iter().for_each(|login| login.set_rejected());
                 self.reconnects.renewals += 1;
                 Ok(())
             }
@@ -198,22 +194,15 @@ impl Keeper {
     }
 
     async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>), Error> {
-        let config = self.api.config();
         let idle_timeout = shortest_idle_timeout(self.waiting.iter());
         let mut keys = self.waiting.iter().map(|waiting| &waiting.keys.start);
         let key = keys.find(|key| key.len() <= MAX_PROBE_KEY_LEN).cloned().unwrap_or(ABSENT_KEY.into());
         let (api, login_refusal) = (&self.api, &self.login_refusal);
-        let attempt =
-            StreamAttempt { api, idle_timeout, key: &key, outdated: &self.reconnects.outdated, login_refusal };
-        let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
-        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, max_share: Some(HEDGE_AFTER) };
-        let endpoints = self.api.cluster().ring.current();
-        let mut call_log = CallLog::new(Effect::Read);
-        let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &api.caller).await?;
-        // Only now, because a login that has failed has replaced nothing.
-        *self.reconnects.outdated.lock() = None;
-        call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.reconnects.failures.record(error));
-        Ok(opened)
+        let attempt = StreamAttempt { api, idle_timeout, key: &key, login_refusal };
+        let (open, endpoint, errors) =
+            reconnector::open(&api.caller, &attempt, idle_timeout, Some(HEDGE_AFTER)).await?;
+        errors.into_iter().for_each(|error| self.reconnects.reconnector.record(error));
+        Ok((open, endpoint))
     }
 
     /// The next stream shows whether the endpoint has failed.
@@ -222,7 +211,7 @@ impl Keeper {
     }
 
     fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<(), Error> {
-        self.reconnects.failures.fail_over(self.api.cluster(), error, endpoint)
+        self.reconnects.reconnector.fail_over(self.api.cluster(), error, endpoint)
     }
 }
 
@@ -258,9 +247,6 @@ struct StreamAttempt<'a> {
     idle_timeout: Option<Duration>,
     /// The key of one of the waiting watchers.
     key: &'a Bytes,
-    /// The last login that a member has rejected. Trying it again would cost each attempt the same few connections, and a
-    /// balancer that takes its members in turn could then give every new login to the same isolated one.
-    outdated: &'a Mutex<Option<Arc<Login>>>,
     /// Set if etcd refuses the login.
     login_refusal: &'a OnceLock<Refusal>,
 }
@@ -290,19 +276,15 @@ impl StreamAttempt<'_> {
             Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
         let (mut renewals, mut undelivered) = (0, 0);
         loop {
-            let outdated = self.outdated.lock().clone();
             let not_opened = |attempt_error| self.not_opened(attempt_error, endpoint);
             // A login has its own time limit.
-            attempt.login(outdated.as_ref()).await.map_err(not_opened)?;
-            let stream = self
-                .in_time(endpoint, GrpcStream::open(&attempt, purpose, outdated.as_ref()))
-                .await?
-                .map_err(not_opened)?;
+            attempt.replace_rejected_login().await.map_err(not_opened)?;
+            let stream = self.in_time(endpoint, GrpcStream::open(&attempt, purpose)).await?.map_err(not_opened)?;
             let login = stream.login.clone();
             match self.in_time(endpoint, self.start_stream(stream, endpoint)).await?? {
                 Start::Open(open) => return Ok(*open),
                 Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => {
-                    *self.outdated.lock() = login;
+                    login.iter().for_each(|login| login.set_rejected());
                     renewals += 1;
                 }
                 Start::OutdatedLogin(refused) if budget.has_next_endpoint => {

@@ -27,7 +27,7 @@ pub fn side_read(stream: &Stream, read: &RangeRequest, token: Option<http::Heade
 pub fn quorum_read(api: &Api, stream: &Stream, key: Bytes) -> Result<SideRead> {
     let login = match stream.has_former_user() {
         // etcd has not accepted the new one yet.
-        true => stream.login.clone().filter(|login| !login.is_expired()),
+        true => stream.login.clone().filter(|login| !login.is_rejected()),
         false => login_for_probes(api, stream.endpoint()),
     };
     let token = login.as_deref().and_then(Login::token).cloned();

@@ -250,7 +250,7 @@ impl Stream {
     }
 
     pub fn has_expired_login(&self) -> bool {
-        self.open.grpc.login.as_ref().is_some_and(|login| login.is_expired())
+        self.open.grpc.login.as_ref().is_some_and(|login| login.is_rejected())
     }
 
     /// Whether the server has asked the client to leave, and no response is under way.

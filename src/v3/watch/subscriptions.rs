@@ -7,10 +7,9 @@ use std::time::{Duration, Instant};
 use tokio::sync::{Notify, Semaphore};
 
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
-use crate::cluster::stream_failures::Failures;
-use crate::common::backoff::{Backoff, pauses};
+use crate::cluster::reconnector::Reconnector;
+use crate::common::backoff::pauses;
 use crate::common::mutex::Mutex;
-use crate::v3::login::Login;
 
 #[derive(Default)]
 pub struct Subscriptions {
@@ -93,10 +92,8 @@ impl Subscriptions {
 /// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between
 /// subscriptions.
 pub struct ReconnectState {
-    pub failures: Failures,
-    pub pauses: Backoff,
-    /// The login that a member rejected. `renewals` counts such rejections in a row.
-    pub outdated: Mutex<Option<Arc<Login>>>,
+    pub reconnector: Reconnector,
+    /// How many logins in a row a member has rejected.
     pub renewals: u32,
     /// See `Checks`.
     pub silent_streams: u32,
@@ -107,8 +104,8 @@ pub struct ReconnectState {
 
 impl Default for ReconnectState {
     fn default() -> ReconnectState {
-        let (failures, pauses, outdated) = (Failures::default(), pauses::BACKGROUND, Mutex::default());
-        ReconnectState { failures, pauses, outdated, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
+        let reconnector = Reconnector::new(pauses::BACKGROUND);
+        ReconnectState { reconnector, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
     }
 }
 
