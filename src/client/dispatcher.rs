@@ -181,7 +181,7 @@ impl Dispatcher {
         let origins: Vec<&str> = refused.filter_map(Error::endpoint).collect();
         for endpoint in self.cluster().ring.current().list() {
             if origins.contains(&&*endpoint.origin().to_string()) {
-                self.cluster().report(endpoint, Evidence::Response(Proof::Alive));
+                self.cluster().report(endpoint.as_ref(), Evidence::Response(Proof::Alive));
             }
         }
     }

@@ -130,7 +130,7 @@ fn move_to(cluster: &Cluster, target: &Endpoint) {
     let mut from_target = endpoints.list().iter().skip_while(|endpoint| !endpoint.is_same_endpoint(target));
     let Some(target) = from_target.next() else { return };
     reach(Branch::ClientReturnsToFirstChoice);
-    cluster.report(target, Evidence::Response(Proof::Quorum));
+    cluster.report(target.as_ref(), Evidence::Response(Proof::Quorum));
     endpoints.pin_to(|endpoint| endpoint.is_same_endpoint(target));
     from_target.for_each(|worse| cluster.streams.move_from(worse));
     cluster.config.log.write(Level::Info, &format!("the client moves to {}, which balances the load", target.url()));

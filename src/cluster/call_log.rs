@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use smallvec::SmallVec;
 
 use super::Cluster;
-use super::endpoint::Endpoint;
-use super::health::{Evidence, MIN_SILENCE, Symptom};
+use super::endpoint::{Endpoint, Server};
+use super::health::{Evidence, MIN_SILENCE, Symptom, concerns_all_addresses};
 use super::retry::Cause;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
@@ -211,10 +211,8 @@ impl CallLog {
         let outcome = if sent && self.effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
         self.outcome = self.outcome.max(outcome);
         if let Some(visit) = self.visits.get_mut(number.0) {
-            // Connecting has already tried every address.
-            match error.status() {
-                Status::Connect | Status::Dns | Status::Tls => visit.addresses_tried = usize::MAX,
-                _ => visit.leave_address(),
+            if concerns_all_addresses(&error) {
+                visit.addresses_tried = usize::MAX;
             }
             // An endpoint that has let a timeout pass would cost that time again.
             let may_pass = match Cause::of(&error) {
@@ -231,6 +229,10 @@ impl CallLog {
 
     pub fn endpoint(&self, number: VisitNumber) -> Option<&Arc<Endpoint>> {
         self.visits.get(number.0).map(|visit| &visit.endpoint)
+    }
+
+    pub fn server(&self, number: VisitNumber) -> Option<Server<'_>> {
+        self.visits.get(number.0).map(Visit::server)
     }
 
     pub fn error(&self, number: VisitNumber) -> Option<&Error> {
@@ -289,12 +291,7 @@ impl CallLog {
         let is_silent =
             |visit: &&Visit| !visit.running.is_empty() && visit.due_at().is_none() && visit.waited() >= MIN_SILENCE;
         for visit in self.visits.iter().filter(is_silent) {
-            cluster.report(&visit.endpoint, Evidence::of_failure(Symptom::Silent, &visit.timeout_error(why), is_last));
-            // Once every address has been silent, ending the open connections would only add to their number.
-            match visit.untried_addresses() {
-                0 => visit.route.iter().for_each(Route::avoid),
-                _ => visit.leave_address(),
-            }
+            cluster.report(visit.server(), Evidence::of_failure(Symptom::Silent, &visit.timeout_error(why), is_last));
         }
     }
 
@@ -304,8 +301,7 @@ impl CallLog {
         for visit in self.visits.iter().filter(is_silent) {
             if visit.endpoint.health().count_cancelled(clock::wait_start(visit.started), clock::now()) {
                 let error = visit.timeout_error("another call without an answer was cancelled");
-                cluster.report(&visit.endpoint, Evidence::Failure(Symptom::Silent, &error));
-                visit.leave_address();
+                cluster.report(visit.server(), Evidence::Failure(Symptom::Silent, &error));
             }
         }
     }
@@ -326,10 +322,8 @@ impl Visit {
         !self.running.is_empty() && !self.was_resent
     }
 
-    fn leave_address(&self) {
-        // On a long link, connecting takes more than a share. If that ended the open connections, it would never stop.
-        let is_connecting = self.running.last().is_some_and(|progress| progress.is_connecting());
-        self.route.iter().for_each(if is_connecting { Route::avoid } else { Route::leave });
+    fn server(&self) -> Server<'_> {
+        Server { endpoint: &self.endpoint, route: self.route.as_ref() }
     }
 
     fn due_at(&self) -> Option<Instant> {
@@ -341,7 +335,7 @@ impl Visit {
     }
 
     fn has_other_address(&self) -> bool {
-        self.route.as_ref().is_some_and(Route::is_avoided) && self.untried_addresses() > 0
+        self.route.as_ref().is_some_and(|route| !route.is_in_use()) && self.untried_addresses() > 0
     }
 
     fn may_return(&self) -> bool {

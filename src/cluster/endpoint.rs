@@ -12,7 +12,21 @@ use crate::net::message::Target;
 use crate::net::url::{Address, Origin, Url};
 
 /// An origin, and which of the addresses of its name.
-pub type Server = (Arc<Origin>, u64);
+pub type ServerKey = (Arc<Origin>, u64);
+
+/// Where a request or a stream has gone.
+#[derive(Clone, Copy)]
+pub struct Server<'a> {
+    pub endpoint: &'a Endpoint,
+    /// None if the host is no name, or the address is not known.
+    pub route: Option<&'a Route>,
+}
+
+impl<'a> From<&'a Endpoint> for Server<'a> {
+    fn from(endpoint: &'a Endpoint) -> Server<'a> {
+        Server { endpoint, route: None }
+    }
+}
 
 /// Clones share their addresses, their health and their last checks.
 #[derive(Debug, Clone)]
@@ -45,7 +59,7 @@ impl Endpoint {
     }
 
     /// The server that it leads to now.
-    pub fn server(&self) -> Server {
+    pub fn server_key(&self) -> ServerKey {
         (self.origin().clone(), self.addresses.as_ref().map_or(0, |addresses| addresses.position()))
     }
 

@@ -208,7 +208,7 @@ impl<'a> Failover<'a> {
 
     pub fn on_response(&mut self, NextAttempt { number, endpoint, progress }: &NextAttempt, proof: Proof) {
         self.call_log.record_end(*number, progress);
-        self.caller.cluster.report(endpoint, Evidence::Response(proof));
+        self.caller.cluster.report(endpoint.as_ref(), Evidence::Response(proof));
         self.round.endpoints().outage.on_response();
         self.round.pin(endpoint);
     }
@@ -373,6 +373,7 @@ impl<'a> Failover<'a> {
         let others: Vec<_> = self.call_log.running().filter(|other| *other != number).collect();
         for other in others {
             let error = self.call_log.no_response_error(other, "another endpoint was quicker");
+            self.report(other, Evidence::Doubt);
             self.call_log.record_cancel(other);
             self.call_log.record_failure(other, error, false);
         }
@@ -474,9 +475,11 @@ impl<'a> Failover<'a> {
 
     fn record_failure(&mut self, number: VisitNumber, symptom: Symptom, error: Error, sent: bool) {
         let is_last = self.round.left() == 0 && self.call_log.running().next().is_none();
-        if let Some(endpoint) = self.call_log.endpoint(number) {
-            self.caller.cluster.report(endpoint, Evidence::of_failure(symptom, &error, is_last));
-        }
+        self.report(number, Evidence::of_failure(symptom, &error, is_last));
         self.call_log.record_failure(number, error, sent);
+    }
+
+    fn report(&self, number: VisitNumber, evidence: Evidence<'_>) {
+        self.call_log.server(number).into_iter().for_each(|server| self.caller.cluster.report(server, evidence));
     }
 }

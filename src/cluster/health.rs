@@ -1,5 +1,6 @@
 //! The health of each endpoint. Calls, watches, renewals and checks all tell `Cluster::report` what they have seen, and
-//! only that changes a state and logs the change. `ring.rs` orders the endpoints by their states.
+//! only that changes a state, logs the change, and moves a name on to its next address. `selection.rs` orders the
+//! endpoints by their states.
 //!
 //! The record is passive: nothing here sends a request or runs a timer.
 
@@ -9,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use super::Cluster;
 use super::config::Protocol;
-use super::endpoint::Endpoint;
+use super::endpoint::{Endpoint, Server};
 use super::state_log::{StateLog, Trouble};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::Error;
@@ -17,6 +18,7 @@ use crate::common::log::Level;
 use crate::common::mutex::Mutex;
 use crate::common::silence::Silence;
 use crate::common::status::Status;
+use crate::net::dns::addresses::Route;
 use crate::rt::clock;
 
 /// The shortest wait that counts against an endpoint. A shorter one only shows that the call had little time.
@@ -73,7 +75,7 @@ pub enum Proof {
     Quorum,
 }
 
-/// What a request has shown about its endpoint.
+/// What a request has shown about its server.
 #[derive(Clone, Copy)]
 pub enum Evidence<'a> {
     Response(Proof),
@@ -81,6 +83,12 @@ pub enum Evidence<'a> {
     /// The same, from a reporter that has tried every other endpoint. Their states alone do not show that the cluster
     /// is down, because nobody asks an endpoint that has failed while another one answers.
     LastFailure(Symptom, &'a Error),
+    /// It has not failed for certain, but another address of its name is the better choice.
+    Doubt,
+    /// It is a proxy that has found no member for all the repeats of a request, or has found one again.
+    Proxy {
+        has_members: bool,
+    },
 }
 
 impl<'a> Evidence<'a> {
@@ -96,9 +104,7 @@ pub struct Health {
     down: Mutex<Option<Down>>,
     of_cancelled_calls: Silence,
     state_log: StateLog,
-    /// Whether the endpoint is a proxy that has found no member for all the repeats of a request, and has answered
-    /// nothing since. `v3/resends.rs` then repeats fewer.
-    pub is_proxy_without_members: AtomicBool,
+    is_proxy_without_members: AtomicBool,
 }
 
 #[derive(Debug)]
@@ -125,6 +131,11 @@ impl Health {
 
     fn is_up(&self) -> bool {
         self.is_up.load(Ordering::Relaxed)
+    }
+
+    /// See `Evidence::Proxy`.
+    pub fn is_proxy_without_members(&self) -> bool {
+        self.is_proxy_without_members.load(Ordering::Relaxed)
     }
 
     /// Whether a call should try it before those that are down.
@@ -170,9 +181,15 @@ impl Health {
     }
 }
 
+/// Connecting fails only after it has tried every address of a name.
+pub(super) fn concerns_all_addresses(error: &Error) -> bool {
+    matches!(error.status(), Status::Connect | Status::Dns | Status::Tls)
+}
+
 impl Cluster {
     #[inline]
-    pub fn report(&self, endpoint: &Endpoint, evidence: Evidence<'_>) {
+    pub fn report<'a>(&self, server: impl Into<Server<'a>>, evidence: Evidence<'_>) {
+        let Server { endpoint, route } = server.into();
         let health = endpoint.health();
         match evidence {
             Evidence::Response(proof) => {
@@ -182,8 +199,11 @@ impl Cluster {
             }
             Evidence::Failure(symptom, error) | Evidence::LastFailure(symptom, error) => {
                 health.on_failure(symptom, clock::read());
+                route.filter(|_| !concerns_all_addresses(error)).into_iter().for_each(Route::leave);
                 self.log_failure(endpoint.url(), error, matches!(evidence, Evidence::LastFailure(..)));
             }
+            Evidence::Doubt => route.into_iter().for_each(Route::leave),
+            Evidence::Proxy { has_members } => health.is_proxy_without_members.store(!has_members, Ordering::Relaxed),
         }
     }
 
@@ -235,7 +255,7 @@ impl Cluster {
 
 #[cfg(test)]
 impl Health {
-    /// For the tests of the ring, which have no cluster to report to.
+    /// For the tests of the selection, which have no cluster to report to.
     pub(super) fn set_symptom(&self, symptom: Option<Symptom>) {
         match symptom {
             Some(symptom) => self.on_failure(symptom, clock::read()),

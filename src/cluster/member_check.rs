@@ -10,7 +10,7 @@ use tokio::sync::Mutex;
 
 use super::attempt::Failed;
 use super::caller::Caller;
-use super::endpoint::Endpoint;
+use super::endpoint::{Endpoint, Server};
 use super::health::{Evidence, Proof, Symptom};
 use super::selection::Endpoints;
 use crate::common::error::Error;
@@ -19,7 +19,6 @@ use crate::common::faults::Site;
 use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::deadline::{Budget, MAX_SHARE};
-use crate::net::dns::addresses::Route;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
@@ -163,8 +162,8 @@ async fn ask(caller: &Caller, endpoint: &Endpoint, question: Question, timeout: 
     // A check must not wait for a permit that the endpoint's unanswered requests may hold.
     let result = cluster.probe.ask(&caller.unbounded(), endpoint, question, timeout).await;
     if question == Question::Quorum {
-        route.iter().filter(|_| result.is_err()).for_each(Route::leave);
-        cluster.report(endpoint, evidence_of_quorum_read(started_at, result.as_ref().err()));
+        let server = Server { endpoint, route: route.as_ref() };
+        cluster.report(server, evidence_of_quorum_read(started_at, result.as_ref().err()));
     }
     Check::new(started_at, result)
 }

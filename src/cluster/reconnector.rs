@@ -70,7 +70,7 @@ impl Reconnector {
             State::Down(symptom) if !endpoint.health().is_healthy() => symptom,
             _ => Symptom::of(&error, Duration::ZERO),
         };
-        cluster.report(endpoint, Evidence::of_failure(symptom, &error, !goes_on));
+        cluster.report(endpoint.as_ref(), Evidence::of_failure(symptom, &error, !goes_on));
         if goes_on {
             return Ok(());
         }

@@ -215,7 +215,7 @@ impl Connector {
             Box::pin(async move {
                 let mut transport = connect_tcp(address).await.map_err(|error| self.tcp_error(origin, port, &error))?;
                 self.metrics.connections.add(1);
-                transport.route.clone_from(route);
+                transport.route = route.as_ref().map(|route| route.to(address));
                 Ok((address, handshake(transport).await?))
             })
         };

@@ -137,14 +137,19 @@ impl Pool {
     pub fn take(&self, origin: &Arc<Origin>) -> Option<Box<Connection>> {
         let mut idle = self.inner.idle.lock();
         let connections = idle.get_mut(origin)?;
-        std::iter::from_fn(|| connections.pop()).find(|connection| !connection.is_left())
+        Some(connections.remove(connections.iter().rposition(|connection| !connection.is_left())?))
     }
 
     pub fn put(&self, origin: &Arc<Origin>, connection: Box<Connection>) {
         let mut idle = self.inner.idle.lock();
         match idle.get_mut(origin) {
-            Some(connections) if connections.len() < MAX_IDLE_PER_ORIGIN => connections.push(connection),
-            Some(_) => {}
+            Some(connections) => {
+                // The oldest goes, because it may be at an address that the client has left.
+                if connections.len() >= MAX_IDLE_PER_ORIGIN {
+                    connections.remove(0);
+                }
+                connections.push(connection);
+            }
             None => idle.by_origin.push((origin.clone(), vec![connection])),
         }
         self.start_reaper_for(&mut idle);

@@ -76,11 +76,6 @@ impl Progress {
         self.0.lock().due_at = Some(due_at);
     }
 
-    pub fn is_connecting(&self) -> bool {
-        let state = self.0.lock();
-        state.running_auxiliary().map_or(state.phase == Phase::Connecting, Progress::is_connecting)
-    }
-
     /// When the answer is due, if the request has not yet had the time for a round trip.
     pub fn due_after(&self, now: Instant) -> Option<Instant> {
         let state = self.0.lock();

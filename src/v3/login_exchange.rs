@@ -14,7 +14,7 @@ use super::refusal_code::RefusalCode;
 use super::wire::messages::{AuthenticateRequest, AuthenticateResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
-use crate::cluster::endpoint::Server;
+use crate::cluster::endpoint::ServerKey;
 use crate::common::error::{Error, one_line};
 use crate::common::log::Level;
 use crate::common::secrets::Credentials;
@@ -45,7 +45,7 @@ const MAX_STANDSTILL: Duration = Duration::from_millis(750);
 #[derive(Debug)]
 pub(super) struct Exchange {
     pub credentials: Credentials,
-    pub server: Server,
+    pub server: ServerKey,
     /// The login that it replaces.
     pub outdated: Option<Arc<Login>>,
     limit: Duration,
@@ -58,7 +58,7 @@ impl Exchange {
     /// `previous` is the last exchange at this server, if no login has succeeded since.
     pub fn new(
         credentials: &Credentials,
-        server: &Server,
+        server: &ServerKey,
         outdated: Option<Arc<Login>>,
         previous: Option<&Exchange>,
     ) -> Exchange {

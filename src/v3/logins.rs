@@ -19,7 +19,7 @@ use super::probes::probe_read;
 use super::wire::messages::RangeResponse;
 use super::wire::method;
 use crate::cluster::attempt::Failed;
-use crate::cluster::endpoint::{Endpoint, Server};
+use crate::cluster::endpoint::{Endpoint, ServerKey};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
@@ -84,7 +84,7 @@ impl EndpointAttempt<'_> {
         let (mut earlier, mut is_first): (Option<Arc<Exchange>>, bool) = (None, true);
         loop {
             let changed = logins.changed.notified();
-            let exchange = match logins.next(credentials, &self.endpoint.server(), outdated, is_background) {
+            let exchange = match logins.next(credentials, &self.endpoint.server_key(), outdated, is_background) {
                 Next::Use(login) => return Ok(login),
                 Next::Fail(refusal) => return Err(AttemptError::Refused(refusal)),
                 Next::Await(exchange) if is_first => earlier.insert(exchange).clone(),
@@ -174,7 +174,7 @@ impl EndpointAttempt<'_> {
     pub fn start_login(&self, outdated: Option<&Arc<Login>>) {
         if let Some(credentials) = self.credentials
             && let Next::Start(exchange) =
-                self.api.state.logins.next(credentials, &self.endpoint.server(), outdated, true)
+                self.api.state.logins.next(credentials, &self.endpoint.server_key(), outdated, true)
         {
             exchange.start(self);
         }
@@ -227,7 +227,7 @@ impl Logins {
     pub(super) fn next(
         &self,
         credentials: &Credentials,
-        server: &Server,
+        server: &ServerKey,
         outdated: Option<&Arc<Login>>,
         is_background: bool,
     ) -> Next {
@@ -244,7 +244,7 @@ impl Logins {
 
     fn is_running_at(&self, endpoint: &Endpoint, now: Instant) -> bool {
         let is_running =
-            |exchange: &Arc<Exchange>| exchange.server == endpoint.server() && exchange.is_worth_waiting_for(now);
+            |exchange: &Arc<Exchange>| exchange.server == endpoint.server_key() && exchange.is_worth_waiting_for(now);
         self.users.lock().iter().flat_map(|user| &user.exchanges).any(is_running)
     }
 
@@ -276,7 +276,7 @@ impl User {
         User { credentials: credentials.clone(), last, exchanges: Vec::new(), wrong_password: None, pauses: PAUSES }
     }
 
-    fn next(&mut self, server: &Server, outdated: Option<&Arc<Login>>, is_background: bool) -> Next {
+    fn next(&mut self, server: &ServerKey, outdated: Option<&Arc<Login>>, is_background: bool) -> Next {
         let now = clock::now();
         if let Some(last) = self.last.as_ref().filter(|last| last.is_given || !is_same(last, outdated)) {
             return Next::Use(last.clone());

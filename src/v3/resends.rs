@@ -3,7 +3,6 @@
 //!
 //! A write that must not be repeated is sent again only if the server has refused it, or has certainly not taken it.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use super::login::Login;
@@ -74,8 +73,8 @@ pub struct Situation<'a> {
     pub has_next_endpoint: bool,
     pub is_only_endpoint: bool,
     pub token: Token<'a>,
-    /// See `Health::is_proxy_without_members`. In an outage, repeats would only multiply the load.
-    pub is_outage: &'a AtomicBool,
+    /// Whether the endpoint is a proxy without members, where repeats would only multiply the load. `decide` updates it.
+    pub is_outage: bool,
     pub now: Instant,
 }
 
@@ -120,9 +119,9 @@ impl Resends {
         }
     }
 
-    pub fn decide(&mut self, ending: Ending<'_>, situation: &Situation<'_>) -> Step {
+    pub fn decide(&mut self, ending: Ending<'_>, situation: &mut Situation<'_>) -> Step {
         let may_repeat = situation.effect == Effect::Read && !situation.has_next_endpoint;
-        let proxy_repeats = self.proxy_repeats_allowed(ending, situation.is_outage);
+        let proxy_repeats = self.proxy_repeats_allowed(ending, &mut situation.is_outage);
         match ending {
             _ if may_repeat && self.proxy_repeats < proxy_repeats => {
                 reach(Branch::ReadIsResentToProxy);
@@ -145,16 +144,16 @@ impl Resends {
     }
 
     /// Takes every ending, to learn whether repeats help.
-    fn proxy_repeats_allowed(&self, ending: Ending<'_>, is_outage: &AtomicBool) -> u32 {
+    fn proxy_repeats_allowed(&self, ending: Ending<'_>, is_outage: &mut bool) -> u32 {
         let (is_unavailable, is_answered) = match ending {
             Ending::Response => (false, true),
             Ending::Refusal(refusal) => (refusal.is_unavailable_at_proxy(), !refusal.is_unavailable_at_proxy()),
             Ending::Broken(cause, _) => (cause.is_unavailable_at_proxy(), false),
             Ending::Blocked => (false, false),
         };
-        let was_outage = is_outage.load(Ordering::Relaxed);
+        let was_outage = *is_outage;
         if (was_outage && is_answered) || (is_unavailable && self.proxy_repeats == MAX_PROXY_REPEATS) {
-            is_outage.store(is_unavailable, Ordering::Relaxed);
+            *is_outage = is_unavailable;
         }
         match (is_unavailable, was_outage) {
             (false, _) => 0,
@@ -163,7 +162,7 @@ impl Resends {
         }
     }
 
-    fn after_stale_connection(&mut self, cause: &ConnectionError, stale: Stale, situation: &Situation<'_>) -> Step {
+    fn after_stale_connection(&mut self, cause: &ConnectionError, stale: Stale, situation: &mut Situation<'_>) -> Step {
         let is_harmless = situation.effect.may_resend()
             && !situation.was_sent_before
             && matches!(cause, ConnectionError::Socket(_) | ConnectionError::Silent(_));
@@ -175,10 +174,8 @@ impl Resends {
         if (stale.may_be_processed && !is_harmless) || self.complaints > MAX_COMPLAINTS {
             return Step::Stop;
         }
-        if self.refusing_connections >= MAX_ENDED_CONNECTIONS {
-            situation.is_outage.store(true, Ordering::Relaxed);
-        }
-        if (self.refusing_connections >= MAX_REFUSING_IN_OUTAGE && situation.is_outage.load(Ordering::Relaxed))
+        situation.is_outage |= self.refusing_connections >= MAX_ENDED_CONNECTIONS;
+        if (self.refusing_connections >= MAX_REFUSING_IN_OUTAGE && situation.is_outage)
             || self.ended_connections >= MAX_ENDED_CONNECTIONS
             || self.connections >= MAX_CONNECTIONS
         {
@@ -226,20 +223,20 @@ mod tests {
     use crate::common::error::Effect::{IdempotentWrite, OneShotWrite, Read};
     use crate::net::grpc::status::Code;
 
-    fn situation(effect: Effect, is_outage: &AtomicBool) -> Situation<'_> {
+    fn situation(effect: Effect) -> Situation<'static> {
         Situation {
             effect,
             was_sent_before: false,
             has_next_endpoint: false,
             is_only_endpoint: false,
             token: Token::Of(None),
-            is_outage,
+            is_outage: false,
             now: Instant::now(),
         }
     }
 
     /// How often a request is sent again if each copy ends in the same way.
-    fn resends(ending: Ending<'_>, situation: &Situation<'_>) -> usize {
+    fn resends(ending: Ending<'_>, situation: &mut Situation<'_>) -> usize {
         let mut resends = Resends::new(situation.now);
         (0..1000).take_while(|_| resends.decide(ending, situation) != Step::Stop).count()
     }
@@ -276,18 +273,17 @@ mod tests {
             ("a closed connection", Ending::Broken(&untaken, stale(StaleKind::Ended, false)), [9, 9, 9]),
             ("a complaint", Ending::Broken(&untaken, complaint), [2, 2, 2]),
         ] {
-            let found = [Read, IdempotentWrite, OneShotWrite]
-                .map(|effect| resends(ending, &situation(effect, &AtomicBool::new(false))));
+            let found = [Read, IdempotentWrite, OneShotWrite].map(|effect| resends(ending, &mut situation(effect)));
             assert_eq!(found, limits, "{what}");
         }
     }
 
     #[test]
     fn what_the_server_may_have_got_is_repeated_once_and_only_if_that_is_harmless() {
-        let (cut, is_outage) = (socket_error(), AtomicBool::new(false));
+        let cut = socket_error();
         let step = |effect, was_sent_before| {
-            let situation = Situation { was_sent_before, ..situation(effect, &is_outage) };
-            Resends::new(situation.now).decide(Ending::Broken(&cut, stale(StaleKind::Ended, true)), &situation)
+            let mut situation = Situation { was_sent_before, ..situation(effect) };
+            Resends::new(situation.now).decide(Ending::Broken(&cut, stale(StaleKind::Ended, true)), &mut situation)
         };
         assert_eq!([step(Read, false), step(IdempotentWrite, false)], [Step::RepeatInDoubt(None); 2]);
         assert_eq!([step(OneShotWrite, false), step(IdempotentWrite, true), step(Read, true)], [Step::Stop; 3]);
@@ -295,28 +291,30 @@ mod tests {
 
     #[test]
     fn a_read_gets_a_second_connection_to_the_only_endpoint() {
-        let (cut, is_outage) = (socket_error(), AtomicBool::new(false));
-        let alone = |effect| Situation { is_only_endpoint: true, ..situation(effect, &is_outage) };
-        assert_eq!([Read, IdempotentWrite].map(|effect| resends(Ending::Broken(&cut, None), &alone(effect))), [1, 0]);
+        let cut = socket_error();
+        let alone = |effect| Situation { is_only_endpoint: true, ..situation(effect) };
+        assert_eq!(
+            [Read, IdempotentWrite].map(|effect| resends(Ending::Broken(&cut, None), &mut alone(effect))),
+            [1, 0]
+        );
     }
 
     #[test]
     fn an_outage_shortens_the_repeats_until_something_is_answered() {
-        let (untaken, is_outage) = (ConnectionError::NotTaken("it is closing".into()), AtomicBool::new(false));
+        let (untaken, mut situation) = (ConnectionError::NotTaken("it is closing".into()), situation(Read));
         let unavailable = Ending::Broken(&ConnectionError::HttpStatus(503), None);
         let refusing = Ending::Broken(&untaken, stale(StaleKind::Refusing, false));
         let endings = [unavailable, unavailable, refusing, Ending::Response, refusing, refusing, unavailable];
-        assert_eq!(endings.map(|ending| resends(ending, &situation(Read, &is_outage))), [12, 1, 1, 0, 9, 1, 1]);
+        assert_eq!(endings.map(|ending| resends(ending, &mut situation)), [12, 1, 1, 0, 9, 1, 1]);
     }
 
     #[test]
     fn tokens_that_were_refused_late_have_a_higher_limit() {
-        let is_outage = AtomicBool::new(false);
-        let mut situation = situation(Read, &is_outage);
+        let mut situation = situation(Read);
         let mut resends = Resends::new(situation.now);
         let logins = (0..1000).take_while(|_| {
             situation.now += LATE_REFUSAL;
-            resends.decide(Ending::Blocked, &situation) == Step::LogIn
+            resends.decide(Ending::Blocked, &mut situation) == Step::LogIn
         });
         assert_eq!(logins.count(), 8);
     }

@@ -10,6 +10,7 @@ use super::refusal;
 use super::resends::{Ending, Resends, Situation, Step, Token};
 use crate::cluster::Cluster;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::health::Evidence;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::grpc::call::CallResult;
@@ -110,16 +111,21 @@ fn decide(
     };
     // Only a break needs these two, and each takes a lock.
     let is_broken = matches!(ending, Ending::Broken(..));
-    let situation = Situation {
+    let was_outage = endpoint.health().is_proxy_without_members();
+    let mut situation = Situation {
         effect: exchange.request.effect,
         was_sent_before: is_broken && exchange.progress.was_sent_before(),
         has_next_endpoint: exchange.budget.has_next_endpoint,
         is_only_endpoint: is_broken && cluster.ring.current().list().len() == 1,
         token,
-        is_outage: &endpoint.health().is_proxy_without_members,
+        is_outage: was_outage,
         now: clock::now(),
     };
-    resends.decide(ending, &situation)
+    let step = resends.decide(ending, &mut situation);
+    if situation.is_outage != was_outage {
+        cluster.report(endpoint, Evidence::Proxy { has_members: !situation.is_outage });
+    }
+    step
 }
 
 /// Whether etcd has got as far as the request's token.

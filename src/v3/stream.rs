@@ -20,7 +20,7 @@ use super::send::send_as_given;
 use super::{Api, probes};
 use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
-use crate::cluster::endpoint::Endpoint;
+use crate::cluster::endpoint::{Endpoint, Server};
 use crate::cluster::health::Evidence;
 use crate::cluster::identity::Stage;
 use crate::cluster::member_check::Question;
@@ -34,7 +34,6 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::cluster_check::{Asking, OwnCluster};
 use crate::net::deadline::{Budget, MAX_SHARE};
-use crate::net::dns::addresses::Route;
 use crate::net::exchange::Sender;
 use crate::net::grpc::call::{Call, CallResult, Next};
 use crate::net::grpc::channel::Channel;
@@ -144,9 +143,9 @@ impl Stream {
         &self.endpoint
     }
 
-    /// Reports what the stream has shown about its endpoint.
+    /// Reports what the stream has shown about its server.
     pub fn report(&self, evidence: Evidence<'_>) {
-        self.caller.cluster.report(&self.endpoint, evidence);
+        self.caller.cluster.report(Server { endpoint: &self.endpoint, route: self.channel.route.as_ref() }, evidence);
     }
 
     pub fn channel(&self) -> &Channel {
@@ -259,11 +258,6 @@ impl Stream {
             First::Left(next) => next.inspect(|_| self.login.iter().for_each(|login| login.silence.end())),
             First::Right(()) => Ok(Next::End(Err(stale_token_refusal()))),
         }
-    }
-
-    /// Call this when the member has failed. If the endpoint's name has other addresses, connections then go to the next.
-    pub fn leave_address(&self) {
-        self.channel.route.iter().for_each(Route::leave);
     }
 
     /// Sends a read about the stream. It takes the stream's connection, because through a balancer another one could reach

@@ -32,8 +32,6 @@ pub struct Addresses {
     order: Mutex<Vec<SocketAddr>>,
     /// How often the address in use was left.
     moves: AtomicU64,
-    /// How often it was left or avoided.
-    turns: AtomicU64,
     /// Takes the place of a lookup.
     pub fixed: Option<SocketAddr>,
 }
@@ -43,7 +41,8 @@ pub struct Addresses {
 pub struct Route {
     addresses: Arc<Addresses>,
     moves: u64,
-    turns: u64,
+    /// Where a connection has led. An attempt does not know that when it begins.
+    address: Option<SocketAddr>,
 }
 
 impl Addresses {
@@ -63,8 +62,7 @@ impl Addresses {
     }
 
     pub fn route(self: &Arc<Self>) -> Route {
-        let [moves, turns] = [&self.moves, &self.turns].map(|count| count.load(Ordering::Relaxed));
-        Route { addresses: self.clone(), moves, turns }
+        Route { addresses: self.clone(), moves: self.moves.load(Ordering::Relaxed), address: None }
     }
 
     /// Takes the result of a lookup, and returns it in the order in which to try it.
@@ -90,31 +88,34 @@ impl Addresses {
 }
 
 impl Route {
-    /// Makes new connections prefer the next address. A hundred calls that fail together move on by one.
-    pub fn avoid(&self) {
-        let mut order = self.addresses.order.lock();
-        if order.len() > 1 && !self.is_avoided() {
-            order.rotate_left(1);
-            self.addresses.turns.fetch_add(1, Ordering::Relaxed);
-        }
+    /// The route of a connection.
+    pub fn to(&self, address: SocketAddr) -> Route {
+        Route { address: Some(address), ..self.clone() }
     }
 
-    /// Like `avoid`, and the open connections get no more calls.
+    /// Makes requests go to the next address. A hundred calls that fail together move on by one. Only `Cluster::report`
+    /// calls this.
     pub fn leave(&self) {
-        self.avoid();
-        if self.addresses.count() > 1 {
-            _ = self.addresses.moves.compare_exchange(self.moves, self.moves + 1, Ordering::Relaxed, Ordering::Relaxed);
+        let mut order = self.addresses.order.lock();
+        if order.len() > 1 && (self.is_newest() || self.is_first_of(&order)) {
+            let failed = self.address.or(order.first().copied());
+            order.sort_by_key(|address| Some(*address) == failed);
+            self.addresses.moves.fetch_add(1, Ordering::Relaxed);
         }
     }
 
-    /// Whether a new connection would begin at another address.
-    pub fn is_avoided(&self) -> bool {
-        self.addresses.turns.load(Ordering::Relaxed) != self.turns
+    /// Whether requests go this way. As at another endpoint, a connection at an address that was left stays open, and
+    /// serves again when the client returns.
+    pub fn is_in_use(&self) -> bool {
+        self.is_newest() || self.is_first_of(&self.addresses.order.lock())
     }
 
-    /// Whether a connection on this route should get no more calls.
-    pub fn is_left(&self) -> bool {
-        self.addresses.moves.load(Ordering::Relaxed) != self.moves
+    fn is_newest(&self) -> bool {
+        self.addresses.moves.load(Ordering::Relaxed) == self.moves
+    }
+
+    fn is_first_of(&self, order: &[SocketAddr]) -> bool {
+        self.address.is_some_and(|address| order.first() == Some(&address))
     }
 }
 
@@ -253,7 +254,20 @@ mod tests {
         let routes = [addresses.route(), addresses.route()];
         routes.iter().for_each(Route::leave);
         assert_eq!(addresses.arrange(&at(&[1, 2, 3])), at(&[2, 3, 1]));
-        assert!(routes[1].is_left() && !addresses.route().is_left());
+        assert!(!routes[1].is_in_use() && addresses.route().is_in_use());
+    }
+
+    #[test]
+    fn a_connection_serves_again_when_the_client_returns_to_its_address() {
+        let addresses = Arc::<Addresses>::default();
+        let connection = addresses.route().to(addresses.arrange(&at(&[1, 2, 3]))[0]);
+        let is_in_use_after_leaving = |()| {
+            addresses.route().leave();
+            connection.is_in_use()
+        };
+        assert_eq!([(); 3].map(is_in_use_after_leaving), [false, false, true]);
+        connection.leave();
+        assert_eq!(addresses.arrange(&at(&[1, 2, 3])), at(&[2, 3, 1]));
     }
 
     #[test]
@@ -270,7 +284,7 @@ mod tests {
         addresses.arrange(&at(&[1]));
         let route = addresses.route();
         route.leave();
-        assert!(!route.is_left());
+        assert!(route.is_in_use());
     }
 
     fn block_on<T>(future: impl Future<Output = T>) -> T {

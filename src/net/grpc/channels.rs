@@ -18,6 +18,7 @@ use super::channel::{Availability, Channel};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::ffi::thread;
+use crate::net::dns::addresses::Route;
 use crate::net::permits::PERMITS_PER_ORIGIN;
 use crate::net::url::Origin;
 use crate::rt::clock;
@@ -336,8 +337,10 @@ impl Entry {
         Arc::strong_count(&self.channel) == 1
     }
 
+    /// Each address of a name has its own channels, and its own limits on them.
     fn leads_to(&self, origin: &Arc<Origin>) -> bool {
-        Arc::ptr_eq(&self.origin, origin) || self.origin == *origin
+        (Arc::ptr_eq(&self.origin, origin) || self.origin == *origin)
+            && self.channel.route.as_ref().is_none_or(Route::is_in_use)
     }
 }
 

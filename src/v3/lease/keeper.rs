@@ -22,7 +22,6 @@ use crate::common::backoff::pauses;
 use crate::common::random;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::net::dns::addresses::Route;
 use crate::rt::clock;
 use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::future::BoxFuture;
@@ -93,9 +92,9 @@ enum Link {
 }
 
 impl Link {
-    fn with_route(&self, change: fn(&Route)) {
+    fn report_doubt(&self) {
         if let Link::Open { stream, .. } = self {
-            stream.grpc().channel().route.iter().for_each(change);
+            stream.grpc().report(Evidence::Doubt);
         }
     }
 }
@@ -204,9 +203,7 @@ impl Keeper {
         if !self.members.is_empty() {
             reach(Branch::RenewalRacesMembers);
         }
-        // The later streams may only be young. Leaving their addresses would end the connections of calls again and again.
-        self.members.iter().take(1).for_each(|overdue| overdue.link.with_route(Route::leave));
-        self.members.iter().for_each(|overdue| overdue.link.with_route(Route::avoid));
+        self.members.iter().for_each(|overdue| overdue.link.report_doubt());
         if self.members.len() == MAX_MEMBERS {
             // The oldest stays, because it answers first if all members are slow.
             self.members.remove(1);
@@ -252,7 +249,7 @@ impl Keeper {
                         self.accept(&lease, term);
                     }
                     Poll::Ready(Ok(Some((lease, term)))) => {
-                        self.api.cluster().report(&member.endpoint, Evidence::Response(Proof::Quorum));
+                        stream.grpc().report(Evidence::Response(Proof::Quorum));
                         if stream.waiting_since().is_none_or(|since| clock::uptime() < since + lease.term().ttl / 3) {
                             self.keep_only(position);
                         }
@@ -308,7 +305,7 @@ impl Keeper {
         let is_refused =
             matches!(&why, AttemptError::Refused(refused) if refusal::classify(refused) == RefusalKind::Refused);
         if !is_refused {
-            link.with_route(Route::leave);
+            link.report_doubt();
         }
         let error = why.into_error(&endpoint);
         let (cluster, log) = (self.api.cluster(), &self.api.config().log);

@@ -19,6 +19,7 @@ use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
 use super::subscriptions::ReconnectState;
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::health::Evidence;
 use crate::cluster::member_check::explain_missing_grpc;
 use crate::cluster::reconnector;
 use crate::common::backoff::pauses;
@@ -159,7 +160,7 @@ impl Keeper {
             self.api.caller.pool.channels().forget(&stream.open.grpc.target.origin);
         }
         if matches!(ended, StreamEnd::Distrusted(_)) || (matches!(ended, StreamEnd::Broken(_)) && !progressed) {
-            stream.open.grpc.leave_address();
+            stream.open.grpc.report(Evidence::Doubt);
         }
         let endpoint = stream.endpoint.clone();
         let failed = match ended {

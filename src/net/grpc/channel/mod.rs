@@ -177,11 +177,7 @@ impl Channel {
     pub fn availability(&self, is_large_request: bool, now: Instant) -> Availability {
         let state = self.lock();
         let (counts, is_silent) = (state.connection.counts(), state.is_silent_for(MAX_SILENCE, now));
-        let is_left = self.route.as_ref().is_some_and(Route::is_left);
-        if is_left
-            || state.connection.is_retired()
-            || (counts.waiting == 0 && (is_silent || state.connection.is_full()))
-        {
+        if state.connection.is_retired() || (counts.waiting == 0 && (is_silent || state.connection.is_full())) {
             Availability::Retired
         } else if state.connection.is_full() || state.is_socket_stuck(now) {
             Availability::Unavailable
