@@ -65,13 +65,18 @@ TEST(members_are_listed_added_and_removed)
     const etcdv3::Member only = OK(client.list_member()).members().at(0);
     CHECK(only.get_id() == client.head().member_id() && only.get_name() == "0" && only.get_clientURLs() == Words{cluster.url(0)});
 
+    // Old etcd can drop a member change that directly follows another, so a write comes between them.
+    const auto settled = [&]() -> etcd::SyncClient& {
+        OK(client.put("settled", ""));
+        return client;
+    };
     const Words urls{"http://" + own_address(9401), "http://" + own_address(9402)};
-    const etcdv3::Member added = OK(client.add_member(urls[0] + "," + urls[1], true)).members().at(0);
+    const etcdv3::Member added = OK(settled().add_member(urls[0] + "," + urls[1], true)).members().at(0);
     CHECK(added.get_learner() && added.get_peerURLs() == urls && OK(client.list_member()).members().size() == 2);
-    CHECK(client.add_member(urls[0], true).error_message() == "etcdserver: Peer URLs already exists");
-    OK(client.remove_member(added.get_id()));
+    CHECK(settled().add_member(urls[0], true).error_message() == "etcdserver: Peer URLs already exists");
+    OK(settled().remove_member(added.get_id()));
     CHECK(OK(client.list_member()).members().size() == 1);
-    CHECK(CODE(etcdv3::ERROR_GRPC_NOT_FOUND, client.remove_member(added.get_id())).error_message() == "etcdserver: member not found");
+    CHECK(CODE(etcdv3::ERROR_GRPC_NOT_FOUND, settled().remove_member(added.get_id())).error_message() == "etcdserver: member not found");
 }
 
 TEST(everything_goes_on_after_the_clients_member_is_killed)

@@ -41,19 +41,25 @@ func TestTheLeaderIsPreferredAfterASync(t *testing.T) {
 func TestMembers(t *testing.T) {
 	m := startMember(t)
 	ctx, api := within(t, patience), client.NewMembersAPI(clientAt(t, m.url()))
+	keys := keysAt(t, m.url())
+	// Old etcd can drop a member change that directly follows another, so a write comes between them.
+	settled := func() client.MembersAPI {
+		write(t, keys, "/settled", "yes")
+		return api
+	}
 	leader, err := api.Leader(ctx)
 	check(t, err)
 	moved := []string{"http://" + m.peers.target}
-	check(t, api.Update(ctx, leader.ID, moved))
+	check(t, settled().Update(ctx, leader.ID, moved))
 	listed, err := api.List(ctx)
 	check(t, err)
 	equal(t, listed, []client.Member{{ID: leader.ID, Name: m.name, PeerURLs: moved, ClientURLs: []string{m.url()}}})
-	equal(t, fmt.Sprint(api.Update(ctx, "abc", []string{"http://" + freeAddress()})), "No such member: abc")
-	equal(t, fmt.Sprint(api.Remove(ctx, "abc")), either(ours, "No such member: abc", "unexpected status code 404"))
+	equal(t, fmt.Sprint(settled().Update(ctx, "abc", []string{"http://" + freeAddress()})), "No such member: abc")
+	equal(t, fmt.Sprint(settled().Remove(ctx, "abc")), either(ours, "No such member: abc", "unexpected status code 404"))
 
 	// This comes last, because it costs the cluster its quorum.
 	peerURL := "http://" + freeAddress()
-	added, err := api.Add(ctx, peerURL)
+	added, err := settled().Add(ctx, peerURL)
 	check(t, err)
 	equal(t, *added, client.Member{ID: added.ID, PeerURLs: []string{peerURL}, ClientURLs: []string{}})
 }

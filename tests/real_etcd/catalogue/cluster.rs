@@ -52,8 +52,14 @@ fn passes(failure: &Failure) -> bool {
     failure.http_status >= 500 || failure.list.iter().any(|entry| entry.http_status >= 500)
 }
 
+/// Old etcd can drop a member change that directly follows another, and a health check passes Raft between them.
+fn settle(cluster: &EtcdCluster) {
+    cluster.wait_healthy();
+}
+
 /// Adds a member through the last one that is there, as often as it takes.
 fn grow(cluster: &mut EtcdCluster) {
+    settle(cluster);
     let client = Client::of_all(&cluster.endpoints());
     cluster.grow(|peer_url| {
         wait_until("the cluster takes a member in", || match client.members_add(None, peer_url) {
@@ -70,6 +76,7 @@ fn grow(cluster: &mut EtcdCluster) {
 
 /// Removes a member by the word of the others, as often as it takes.
 fn remove(cluster: &mut EtcdCluster, number: usize) {
+    settle(cluster);
     let (name, endpoint) = (cluster[number].name().to_owned(), cluster[number].endpoint());
     let others: Vec<_> = cluster.endpoints().into_iter().filter(|other| *other != endpoint).collect();
     let client = Client::of_all(&others);

@@ -21,6 +21,11 @@ class Administration(V3Test):
         self.namespace = ""
         self.client = self.new_client(self.url, protocol=3)
 
+    def settled(self) -> libetcd_client.Client:
+        """Old etcd can drop a member change that directly follows another, so a write comes between them."""
+        self.client.kv.put("settled", "")
+        return self.client
+
     def test_a_member_is_compacted_and_inspected(self) -> None:
         kv, maintenance = self.client.kv, self.client.maintenance
         first, second, third = (kv.put("a", value).revision for value in "123")
@@ -62,22 +67,18 @@ class Administration(V3Test):
 
     def test_a_learner_is_added_and_removed(self) -> None:
         with SilentServer() as peer:
-            learner = self.client.add_member(peer.url, learner=True)
+            learner = self.settled().add_member(peer.url, learner=True)
             self.assertTrue(learner.is_learner)
             with self.assertRaises(libetcd_client.MembersError) as raised:
-                self.client.promote_member(learner.id)
+                self.settled().promote_member(learner.id)
             self.assertEqual(Code.LEARNER_NOT_READY, raised.exception.code)
-            # Old etcd can drop a member change that directly follows another, so a write comes between them.
-            self.client.kv.put("settled", "")
-            self.client.remove_member(learner.id)
+            self.settled().remove_member(learner.id)
             self.assertEqual(1, len(self.client.members()))
 
     def test_a_member_may_have_several_peer_urls(self) -> None:
         with SilentServer() as first, SilentServer() as second:
-            learner = self.client.add_member([first.url, second.url], learner=True)
-            self.client.kv.put("settled", "")
-            self.client.remove_member(learner.id)
-            self.client.kv.put("settled", "")
+            learner = self.settled().add_member([first.url, second.url], learner=True)
+            self.settled().remove_member(learner.id)
             self.assertEqual((True, {first.url, second.url}), (learner.is_learner, set(learner.peer_urls)))
 
     def test_users_and_roles_are_managed(self) -> None:
@@ -102,7 +103,7 @@ class Administration(V3Test):
 
     def test_peer_urls_are_updated(self) -> None:
         with SilentServer() as peer:
-            self.client.update_member(self.client.leader().id, peer.url)
+            self.settled().update_member(self.client.leader().id, peer.url)
             self.assertEqual((peer.url,), self.client.leader().peer_urls)
 
     def test_authentication_is_turned_on_and_off(self) -> None:

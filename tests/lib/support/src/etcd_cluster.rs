@@ -100,6 +100,8 @@ impl EtcdCluster {
         let builder = builder.first_args(TIMERS).first_args(["--initial-cluster-state=existing"]);
         let (client, peer) = (builder.reserve_port(), builder.reserve_port());
         let body = json!({ "peerURLs": [peer.endpoint()] });
+        // Old etcd can drop a member change that directly follows another, and a health check passes Raft between them.
+        self.members[0].wait_healthy();
         let answer = self.members[0].oracle().request_json("POST", "/v2/members", &body);
         assert_eq!(answer.status, 201, "the cluster refused a member: {answer:?}");
         let list = self.members[0].ask("/v2/members").expect("the members");

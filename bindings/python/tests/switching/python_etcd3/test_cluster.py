@@ -20,15 +20,21 @@ def test_members_and_status(client, etcd, etcd_url):
     assert list(member.active_alarms) == []
 
 
+def settled(client):
+    """Old etcd can drop a member change that directly follows another, so a write comes between them."""
+    client.put("settled", "")
+    return client
+
+
 def test_changes_of_members(connect):
     with EtcdServer() as server, port_of_our_own(listens=False) as moved, port_of_our_own(listens=False) as added:
         client = connect(server.url)
         next(client.members).update([moved])
         assert list(next(client.members).peer_urls) == [moved]
         with pytest.raises(grpc.RpcError) as refusal:
-            client.remove_member(0xABC)
+            settled(client).remove_member(0xABC)
         assert refusal.value.code() is grpc.StatusCode.NOT_FOUND
-        member = client.add_member([added])
+        member = settled(client).add_member([added])
         assert (member.id > 0, member.name, list(member.peer_urls), list(member.client_urls)) == (True, "", [added], [])
 
 

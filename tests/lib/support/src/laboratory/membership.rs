@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::{Fault, Laboratory};
+use crate::Oracle;
 use crate::etcd_server::EtcdServer;
 use crate::waiting::wait_until;
 
@@ -18,7 +19,7 @@ impl Laboratory {
             let body = json!({ "peerURLs": [member.peer_url()] });
             // Two members of one address that were added in the same second have the same id, which etcd refuses.
             wait_until("the cluster takes the member back", || {
-                self.running_oracle(number).request_json("POST", "/v2/members", &body).status == 201
+                self.settled_oracle(number).request_json("POST", "/v2/members", &body).status == 201
             });
             member.forget_data();
             member.start_again_with(&["--initial-cluster-state=existing"]);
@@ -44,7 +45,14 @@ impl Laboratory {
 
     /// Asks another member than `number` to forget one.
     fn delete_member(&self, number: usize, id: &str) {
-        let answer = self.running_oracle(number).request("DELETE", &format!("/v2/members/{id}"), &[]);
+        let answer = self.settled_oracle(number).request("DELETE", &format!("/v2/members/{id}"), &[]);
         assert_eq!(answer.status, 204, "the cluster keeps a member: {answer:?}");
+    }
+
+    /// Old etcd can drop a member change that directly follows another, and a health check passes Raft between them.
+    fn settled_oracle(&self, number: usize) -> Oracle {
+        let oracle = self.running_oracle(number);
+        wait_until("the member that is asked is healthy", || oracle.answers("/health"));
+        oracle
     }
 }
