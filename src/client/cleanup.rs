@@ -11,7 +11,6 @@ use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 
 use super::Client;
-use super::dispatcher::Dispatcher;
 use crate::cluster::caller::Boxed;
 use crate::cluster::retry::{Retries, TRY_TIMEOUT};
 use crate::common::error::Result;
@@ -24,6 +23,7 @@ use crate::rt::future::{BoxFuture, First, first};
 use crate::rt::ownership::End;
 use crate::rt::wait_group::WaitGroup;
 use crate::types::lease::{LeaseCall, Term};
+use crate::v3::Api;
 use crate::v3::lease::{Lease, is_not_found};
 
 const STEP_TIMEOUT: Duration = Duration::from_secs(3);
@@ -38,7 +38,7 @@ const STOP_TIME: Duration = Duration::from_millis(200);
 const RECEIPTS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// One try of a cleanup. It must be safe to repeat.
-pub type Step = Box<dyn Fn(Dispatcher) -> Boxed<()> + Send + Sync>;
+pub type Step = Box<dyn Fn(Api) -> Boxed<()> + Send + Sync>;
 
 pub struct Cleanups {
     running: Arc<WaitGroup>,
@@ -69,28 +69,23 @@ pub fn start(client: &Arc<Client>, lease: &Arc<Lease>, step: Step) {
                 clock::sleep(lease.time_to_live().min(CHECK_INTERVAL)).await;
             }
         };
-        let (dispatcher, steps) = (owner.background_dispatcher(pool), owner.cleanups.steps.clone());
-        let has_expired = first(pin!(repeat(&steps, &dispatcher, &|dispatcher| step(dispatcher))), pin!(time_limit))
-            .await
-            == First::Right(());
+        let (api, steps) = (owner.background_api(pool), owner.cleanups.steps.clone());
+        let has_expired =
+            first(pin!(repeat(&steps, &api, &|api| step(api))), pin!(time_limit)).await == First::Right(());
         drop((running, owner));
         if has_expired && lease.session_cluster.get().is_some() {
-            let late_step = |dispatcher| -> BoxFuture<'_, _> { Box::pin(step_after_expiry(dispatcher, &lease, &step)) };
-            first(pin!(dispatcher.cluster().closed.closed()), pin!(repeat(&steps, &dispatcher, &late_step))).await;
+            let late_step = |api| -> BoxFuture<'_, _> { Box::pin(step_after_expiry(api, &lease, &step)) };
+            first(pin!(api.cluster().closed.closed()), pin!(repeat(&steps, &api, &late_step))).await;
         }
     });
 }
 
-async fn repeat<'a>(
-    steps: &Semaphore,
-    dispatcher: &Dispatcher,
-    step: &(dyn Fn(Dispatcher) -> BoxFuture<'a, Result<()>> + Sync),
-) {
+async fn repeat<'a>(steps: &Semaphore, api: &Api, step: &(dyn Fn(Api) -> BoxFuture<'a, Result<()>> + Sync)) {
     loop {
         // The permit is kept during the pauses, so that many cleanups do not flood a cluster that is down. It passes on now and
         // then, so that those which etcd refuses do not hold up the others.
         let _permit = steps.acquire().await;
-        let turn = dispatcher.with_context(Some(Context::for_cleanup(TRY_TIMEOUT)));
+        let turn = api.with_context(Some(Context::for_cleanup(TRY_TIMEOUT)));
         let mut retries = Retries::until_done().with_timeout(STEP_TIMEOUT);
         if Box::pin(retries.run(&turn.caller, &|caller| step(turn.with_caller(caller)))).await.is_ok() {
             return;
@@ -99,13 +94,13 @@ async fn repeat<'a>(
 }
 
 /// The read also shows which cluster has come back. Another one may have given the lease's id to somebody else.
-async fn step_after_expiry(dispatcher: Dispatcher, lease: &Lease, step: &Step) -> Result<()> {
+async fn step_after_expiry(api: Api, lease: &Lease, step: &Step) -> Result<()> {
     // After a detach, another process may have taken the lease over with its entries.
     if lease.is_gone() || lease.ownership.ended() == Some(End::Detached) {
         return Ok(());
     }
-    match dispatcher.lease(LeaseCall::Get { id: lease.id, with_keys: false }).await {
-        Ok(_) if lease.session_cluster.get() == Some(&dispatcher.cluster().identity.id()) => step(dispatcher).await,
+    match api.lease(LeaseCall::Get { id: lease.id, with_keys: false }).await {
+        Ok(_) if lease.session_cluster.get() == Some(&api.cluster().identity.id()) => step(api).await,
         Err(error) if error.status() != Status::Api => Err(error),
         _ => Ok(()),
     }
@@ -117,17 +112,17 @@ pub fn revoke(client: &Arc<Client>, lease: &Arc<Lease>) {
     let _starting = client.cleanups.running.enter();
     if lease.claim_revocation() {
         let revoked = lease.clone();
-        start(client, lease, Box::new(move |dispatcher| revoke_once(dispatcher, revoked.clone())));
+        start(client, lease, Box::new(move |api| revoke_once(api, revoked.clone())));
     }
 }
 
-fn revoke_once(dispatcher: Dispatcher, lease: Arc<Lease>) -> Boxed<()> {
+fn revoke_once(api: Api, lease: Arc<Lease>) -> Boxed<()> {
     Box::pin(async move {
-        match discard(&dispatcher, &lease).await {
+        match discard(&api, &lease).await {
             // Another try would be refused too.
             Err(error) if error.status() == Status::Api => {
                 let text = format!("lease {:x} stays until it expires: {}", lease.id, error.message());
-                dispatcher.cluster().config.log.write(Level::Warn, &text);
+                api.config().log.write(Level::Warn, &text);
                 Ok(())
             }
             result => result,
@@ -136,8 +131,8 @@ fn revoke_once(dispatcher: Dispatcher, lease: Arc<Lease>) -> Boxed<()> {
 }
 
 /// Revokes a lease that may be gone already.
-pub async fn discard(dispatcher: &Dispatcher, lease: &Lease) -> Result<()> {
-    match dispatcher.lease(LeaseCall::Discard(lease.id)).await {
+pub async fn discard(api: &Api, lease: &Lease) -> Result<()> {
+    match api.lease(LeaseCall::Discard(lease.id)).await {
         Err(error) if !is_not_found(&error) => return Err(error),
         _ => lease.set_gone(),
     }

@@ -26,7 +26,6 @@ use crate::v2::not_served::{may_be_grpc_only, with_protocol_advice};
 use crate::v2::watch::state::WatchState;
 use crate::v3::Api;
 use crate::v3::batch::Batches;
-use crate::v3::lock_turns::Locks;
 use crate::v3::probes::ServesV3;
 use crate::{compat, v3};
 
@@ -35,7 +34,6 @@ use crate::{compat, v3};
 pub struct CallState {
     pub admission: AsyncAdmission,
     pub batches: Arc<Batches>,
-    pub locks: Arc<Locks>,
     pub registrations: Pacing,
     pub streaming_scans: StreamingScans,
     pub update_turns: Arc<Turns>,

@@ -9,7 +9,6 @@ use super::admission::Queue;
 use super::call::Call;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
-use crate::cluster::caller::Boxed;
 use crate::common::error::Result;
 use crate::common::mutex;
 use crate::rt::lane::admission::AnsweredBy;
@@ -22,7 +21,7 @@ use crate::types::value::Value;
 use crate::v3::kv::KvRequest;
 use crate::v3::procedure::Procedure;
 use crate::v3::scan::Cursor;
-use crate::v3::{Api, batch, lease, scan};
+use crate::v3::{Api, batch, scan};
 
 impl Client {
     /// Encodes a call. The request borrows nothing from the caller.
@@ -55,16 +54,10 @@ pub fn put_many(puts: ManyPuts) -> Call<Box<KvResponse>> {
     call.native().without_default_timeout()
 }
 
-impl Dispatcher {
-    pub fn lease(&self, call: LeaseCall) -> Boxed<Value> {
-        lease::run(self.v3(), call)
-    }
-}
-
 /// `convert` turns the call's value into its result.
 pub fn lease_call<T: 'static>(call: LeaseCall, convert: fn(Value) -> Result<T>) -> Call<T> {
-    Call::new(call.effect().is_write(), move |dispatcher| async move { convert(dispatcher.lease(call).await?) })
-        .native()
+    let is_write = call.effect().is_write();
+    Call::new(is_write, move |dispatcher| async move { convert(dispatcher.into_v3().lease(call).await?) }).native()
 }
 
 pub struct Scan {

@@ -58,6 +58,7 @@ use crate::rt::lane::Lanes;
 use crate::rt::poison::Poison;
 use crate::rt::wait_group::{OwnedWaitGuard, WaitGroup, WaitGuard};
 use crate::rt::{callback, clock, lane};
+use crate::v3::Api;
 
 pub struct Client {
     pub cluster: Arc<Cluster>,
@@ -99,6 +100,11 @@ impl Client {
     /// For a task that goes on beside the application's calls.
     pub fn background_dispatcher(&self, pool: Arc<Pool>) -> Dispatcher {
         Dispatcher { caller: Caller::new(self.cluster.clone(), pool, None).unbounded(), state: self.state.clone() }
+    }
+
+    /// The same for work that speaks only v3.
+    pub fn background_api(&self, pool: Arc<Pool>) -> Api {
+        self.background_dispatcher(pool).into_v3()
     }
 
     /// Starts a task on the background thread. A task that runs until the client is dropped must not hold the client.

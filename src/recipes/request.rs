@@ -4,7 +4,6 @@
 
 use std::time::Duration;
 
-use crate::client::dispatcher::Dispatcher;
 use crate::cluster::retry::{Retries, TRY_TIMEOUT};
 use crate::cluster::unavailable::timeout_as_outage;
 use crate::common::error::{Outcome, Result};
@@ -12,20 +11,18 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
 use crate::rt::future::BoxFuture;
+use crate::v3::Api;
 use crate::v3::watch::commits::MIN_RESTORE_TIME;
 
 /// Gives a request the client's request timeout, however long its call may wait for a lock. A call that waits for its
 /// cluster needs all its time, so there only each try of `repeat` has that timeout.
-pub async fn with_timeout<T, F: Future<Output = Result<T>>>(
-    dispatcher: &Dispatcher,
-    send: impl FnOnce(Dispatcher) -> F,
-) -> Result<T> {
-    let context = dispatcher.caller.context.as_ref();
+pub async fn with_timeout<T, F: Future<Output = Result<T>>>(api: &Api, send: impl FnOnce(Api) -> F) -> Result<T> {
+    let context = api.caller.context.as_ref();
     let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(clock::read()));
-    let is_left_to_context = context.is_some() && dispatcher.caller.waits_for_ready();
-    let timeout = dispatcher.caller.config().request_timeout.filter(|_| !is_left_to_context);
+    let is_left_to_context = context.is_some() && api.caller.waits_for_ready();
+    let timeout = api.config().request_timeout.filter(|_| !is_left_to_context);
     let timeout = timeout.filter(|timeout| left.is_none_or(|left| *timeout < left));
-    send(dispatcher.with_context(within(context, timeout))).await.map_err(|error| match context {
+    send(api.with_context(within(context, timeout))).await.map_err(|error| match context {
         // The caller must not take this timeout for the end of its context.
         Some(context) if context.status() == Status::Ok => {
             let outcome = error.outcome();
@@ -37,17 +34,13 @@ pub async fn with_timeout<T, F: Future<Output = Result<T>>>(
 
 /// Sends a request that is safe to repeat until etcd answers, so that its call outlasts an election. Also returns whether a
 /// write may have been applied by a try that has failed.
-pub async fn repeat<'a, T>(
-    dispatcher: Dispatcher,
-    send: &(dyn Fn(Dispatcher) -> BoxFuture<'a, Result<T>> + Sync),
-) -> Result<(T, Outcome)> {
+pub async fn repeat<'a, T>(api: Api, send: &(dyn Fn(Api) -> BoxFuture<'a, Result<T>> + Sync)) -> Result<(T, Outcome)> {
     // These have a loop of their own.
-    if dispatcher.caller.is_background || dispatcher.caller.is_retried {
-        return Ok((send(dispatcher).await?, Outcome::NotApplied));
+    if api.caller.is_background || api.caller.is_retried {
+        return Ok((send(api).await?, Outcome::NotApplied));
     }
-    let mut retries =
-        Retries::for_call().with_timeout(dispatcher.caller.config().request_timeout.unwrap_or(TRY_TIMEOUT));
-    retries.run(&dispatcher.caller, &|caller| send(dispatcher.with_caller(caller))).await
+    let mut retries = Retries::for_call().with_timeout(api.config().request_timeout.unwrap_or(TRY_TIMEOUT));
+    retries.run(&api.caller, &|caller| send(api.with_caller(caller))).await
 }
 
 pub struct Reconnects {

@@ -14,7 +14,6 @@ use std::time::Duration;
 use super::request;
 use crate::client::call::Call;
 use crate::client::cleanup::Step;
-use crate::client::dispatcher::Dispatcher;
 use crate::client::{Client, cleanup};
 use crate::cluster::call::unless_interrupted;
 use crate::common::error::{Error, Outcome, Result};
@@ -26,6 +25,7 @@ use crate::rt::future::BoxFuture;
 use crate::rt::ownership::{End, Loss, Ownership};
 use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
 use crate::types::value::{Kind, Output, Value};
+use crate::v3::Api;
 use crate::v3::kv::NewLease;
 use crate::v3::lease::{Keeper, Lease, is_not_found, run_traced};
 
@@ -55,25 +55,25 @@ impl Session {
     /// It counts as a read, because a failure leaves no lease behind. It leaves a connection on the background thread, which
     /// the renewals can use if they get no other.
     pub fn open_call(client: Arc<Client>, source: Source) -> Call<Arc<Session>> {
-        let open = move |dispatcher| async move {
-            let session = Session::open(client, dispatcher, source).await?;
+        let call = Call::read(move |dispatcher| async move {
+            let session = Session::open(client, dispatcher.into_v3(), source).await?;
             session.lease.log_start(&session.client.cluster.config.log);
             Ok(session)
-        };
-        Call::read(open).native().without_lane()
+        });
+        call.native().without_lane()
     }
 
-    pub async fn open(client: Arc<Client>, dispatcher: Dispatcher, source: Source) -> Result<Arc<Session>> {
-        let (dispatcher, owner) = (dispatcher.with_shared_deadline(), &client);
-        let ask = |dispatcher: Dispatcher| async move {
+    pub async fn open(client: Arc<Client>, api: Api, source: Source) -> Result<Arc<Session>> {
+        let (api, owner) = (api.with_shared_deadline(), &client);
+        let ask = |api: Api| async move {
             match source {
-                Source::Grant { ttl_ms } => grant(owner, &dispatcher, ttl_ms).await,
-                Source::Resume(id) => resume(&dispatcher, id).await,
+                Source::Grant { ttl_ms } => grant(owner, &api, ttl_ms).await,
+                Source::Resume(id) => resume(&api, id).await,
             }
         };
-        let granted = match dispatcher.caller.context.as_ref().and_then(Context::deadline) {
-            Some(_) => ask(dispatcher).await?,
-            None => request::with_timeout(&dispatcher, ask).await?,
+        let granted = match api.caller.context.as_ref().and_then(Context::deadline) {
+            Some(_) => ask(api).await?,
+            None => request::with_timeout(&api, ask).await?,
         };
         let session = Session::start(client, granted.term, matches!(source, Source::Resume(_)))?;
         if granted.has_late_copy {
@@ -88,7 +88,7 @@ impl Session {
         if is_resumed {
             leases.forget_ended(lease.id);
         }
-        let start_keeper = || client.spawn(|pool| Keeper::new(client.background_dispatcher(pool).into_v3()).run());
+        let start_keeper = || client.spawn(|pool| Keeper::new(client.background_api(pool)).run());
         if let Err(error) = leases.add(&lease, &start_keeper) {
             if !is_resumed {
                 cleanup::revoke(&client, &lease);
@@ -171,11 +171,11 @@ impl Session {
     }
 
     /// Finds out why the key of a lock is gone. The lease of a lock's own session is `closing`, and needs no extra request.
-    pub async fn explain_missing_key(&self, dispatcher: &Dispatcher, closing: Option<Closing>) -> Loss {
-        let dispatcher = dispatcher.with_context(within(dispatcher.caller.context.as_ref(), Some(EXPLANATION_TIMEOUT)));
+    pub async fn explain_missing_key(&self, api: &Api, closing: Option<Closing>) -> Loss {
+        let api = api.with_context(within(api.caller.context.as_ref(), Some(EXPLANATION_TIMEOUT)));
         let result = match closing {
-            Some(closing) => Box::pin(closing.revoke(dispatcher)).await,
-            None => Box::pin(dispatcher.lease(LeaseCall::Get { id: self.lease(), with_keys: false })).await.map(drop),
+            Some(closing) => Box::pin(closing.revoke(api)).await,
+            None => Box::pin(api.lease(LeaseCall::Get { id: self.lease(), with_keys: false })).await.map(drop),
         };
         match result {
             Ok(()) => Loss::KeyDeleted,
@@ -185,16 +185,16 @@ impl Session {
     }
 
     /// Ends the session and makes sure that its lease is gone, even if it counts as lost.
-    pub async fn discard(&self, dispatcher: &Dispatcher) -> Result<()> {
+    pub async fn discard(&self, api: &Api) -> Result<()> {
         self.ownership().end(End::Released);
-        cleanup::discard(dispatcher, &self.lease).await
+        cleanup::discard(api, &self.lease).await
     }
 
     /// Like `close`. The call waits for the revocation.
     pub fn close_call(self: Arc<Session>) -> Result<Call<()>> {
         self.client.ensure_open()?;
         let closing = self.close()?;
-        Ok(self.handle_life.clone().limit(|dispatcher| closing.revoke(dispatcher)))
+        Ok(self.handle_life.clone().limit(|api| closing.revoke(api)))
     }
 }
 
@@ -220,16 +220,14 @@ impl Drop for Session {
 pub struct Closing(Arc<Session>);
 
 impl Closing {
-    pub async fn revoke(self, dispatcher: Dispatcher) -> Result<()> {
-        let result =
-            match request::repeat(dispatcher, &|dispatcher| dispatcher.lease(LeaseCall::Discard(self.0.lease()))).await
-            {
-                Ok(_) => Ok(()),
-                // An earlier copy has revoked it.
-                Err(error) if is_not_found(&error) && error.outcome() != Outcome::NotApplied => Ok(()),
-                Err(error) if is_not_found(&error) => Err(End::Lost(Loss::LeaseGone).error()),
-                Err(error) => return Err(error),
-            };
+    pub async fn revoke(self, api: Api) -> Result<()> {
+        let result = match request::repeat(api, &|api| api.lease(LeaseCall::Discard(self.0.lease()))).await {
+            Ok(_) => Ok(()),
+            // An earlier copy has revoked it.
+            Err(error) if is_not_found(&error) && error.outcome() != Outcome::NotApplied => Ok(()),
+            Err(error) if is_not_found(&error) => Err(End::Lost(Loss::LeaseGone).error()),
+            Err(error) => return Err(error),
+        };
         self.0.lease.set_gone();
         result
     }
@@ -283,17 +281,17 @@ pub struct Granted {
     pub has_late_copy: bool,
 }
 
-pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<Granted> {
+pub async fn grant(client: &Arc<Client>, api: &Api, ttl_ms: i64) -> Result<Granted> {
     let ttl_seconds = session_ttl_seconds(ttl_ms)?;
     let id = NewLease::new(ttl_seconds)?.id;
     let was_sent = AtomicBool::new(false);
-    let send = |dispatcher: Dispatcher| -> BoxFuture<'_, _> {
-        Box::pin(run_traced(dispatcher.into_v3(), LeaseCall::GrantOwn { id, ttl_seconds }, &was_sent))
+    let send = |api: Api| -> BoxFuture<'_, _> {
+        Box::pin(run_traced(api, LeaseCall::GrantOwn { id, ttl_seconds }, &was_sent))
     };
-    let granted = request::repeat(dispatcher.clone(), &send).await.map(|(granted, _)| granted);
+    let granted = request::repeat(api.clone(), &send).await.map(|(granted, _)| granted);
     let was_sent = was_sent.into_inner();
     let may_exist = was_sent && !granted.as_ref().is_err_and(|error| error.status() == Status::Api);
-    let term = async { renew_if_late(dispatcher, granted?.into_object()?).await }.await;
+    let term = async { renew_if_late(api, granted?.into_object()?).await }.await;
     if let Some(error) = term.as_ref().err().filter(|_| may_exist) {
         // After a failure of the endpoints, a revocation would now fail too.
         if error.status().is_interruption() {
@@ -311,31 +309,29 @@ fn revoke_late_copy(client: &Client, lease: Arc<Lease>) {
     revoke_later(client, lease.id, move || lease.is_gone());
 }
 
-pub async fn resume(dispatcher: &Dispatcher, id: i64) -> Result<Granted> {
-    Ok(Granted { term: renew_if_late(dispatcher, renew(dispatcher, id).await?).await?, has_late_copy: false })
+pub async fn resume(api: &Api, id: i64) -> Result<Granted> {
+    Ok(Granted { term: renew_if_late(api, renew(api, id).await?).await?, has_late_copy: false })
 }
 
 /// After a very slow answer, the session would be lost from the start.
-async fn renew_if_late(dispatcher: &Dispatcher, term: Term) -> Result<Term> {
+async fn renew_if_late(api: &Api, term: Term) -> Result<Term> {
     if term.lost_at() > clock::uptime() {
         return Ok(term);
     }
-    renew(dispatcher, term.id).await
+    renew(api, term.id).await
 }
 
-async fn renew(dispatcher: &Dispatcher, id: i64) -> Result<Term> {
-    request::repeat(dispatcher.clone(), &|dispatcher| dispatcher.lease(LeaseCall::KeepAlive(id))).await?.0.into_object()
+async fn renew(api: &Api, id: i64) -> Result<Term> {
+    request::repeat(api.clone(), &|api| api.lease(LeaseCall::KeepAlive(id))).await?.0.into_object()
 }
 
 fn revoke_later(client: &Client, id: i64, is_unused: impl FnOnce() -> bool + Send + 'static) {
     // If this fails, the lease expires.
     _ = client.spawn(|pool| {
-        let dispatcher = client.background_dispatcher(pool);
+        let api = client.background_api(pool);
         async move {
-            if unless_interrupted(None, &dispatcher.cluster().closed, clock::sleep(LATE_GRANT)).await.is_ok()
-                && is_unused()
-            {
-                drop(dispatcher.lease(LeaseCall::Discard(id)).await);
+            if unless_interrupted(None, &api.cluster().closed, clock::sleep(LATE_GRANT)).await.is_ok() && is_unused() {
+                drop(api.lease(LeaseCall::Discard(id)).await);
             }
         }
     });
@@ -359,11 +355,11 @@ impl HandleLife {
     /// Makes a write that has one deadline for all its requests, and ends with `Status::Closed` if the handle is freed.
     pub fn limit<F: Future<Output = Result<()>> + Send>(
         self,
-        body: impl FnOnce(Dispatcher) -> F + Send + 'static,
+        body: impl FnOnce(Api) -> F + Send + 'static,
     ) -> Call<()> {
         let call = Call::write(|dispatcher| async move {
-            let (ownership, dispatcher) = (self.0, dispatcher.with_shared_deadline());
-            match body(dispatcher.with_context(Some(ownership.context(dispatcher.caller.context.as_ref())))).await {
+            let (ownership, api) = (self.0, dispatcher.into_v3().with_shared_deadline());
+            match body(api.with_context(Some(ownership.context(api.caller.context.as_ref())))).await {
                 Err(error) if error.status().is_interruption() && ownership.ended().is_some() => {
                     let text = "the object was freed while it was being closed; its lease is revoked in the background";
                     Err(Error::new(Status::Closed, text).with_outcome(error.outcome()))

@@ -5,6 +5,7 @@ use std::sync::atomic::AtomicBool;
 
 use super::features::{Feature, Releases};
 use super::lease::registry::Leases;
+use super::lock_turns::Locks;
 use super::logins::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
 use super::receipts::pool::Receipts;
@@ -26,6 +27,7 @@ pub struct State {
     pub releases: Releases,
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
+    pub locks: Arc<Locks>,
     pub receipts: Receipts,
     pub server_limits: ServerLimits,
     /// The watchers that share the client's watch stream.

@@ -14,7 +14,6 @@ use super::turn::{self, Entering, Turn};
 use super::{Lock, OwnedLock, lock_lost};
 use crate::client::Client;
 use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
 use crate::cluster::Cluster;
 use crate::common::error::{Error, Outcome, Result, ServerError, one_line};
 use crate::common::key_value::KeyValue;
@@ -31,6 +30,7 @@ use crate::rt::future::first;
 use crate::rt::ownership::{End, Loss};
 use crate::types::kv::KvCall;
 use crate::types::kv::range::is_receipt;
+use crate::v3::Api;
 use crate::v3::lock_queue::{Access, EntryKey, LockQueue, Mode, Section};
 use crate::v3::lock_turns::{LockKey, Waiting};
 use crate::v3::refusal_code::RefusalCode;
@@ -66,27 +66,27 @@ impl Acquisition {
             session.ownership().check()?;
         }
         let acquisition = Acquisition { owner, access, mode, queue, value: memory::copy_bytes(value, "a value")? };
-        let call = Call::write(|dispatcher| acquisition.run(dispatcher));
+        let call = Call::write(|dispatcher| acquisition.run(dispatcher.into_v3()));
         Ok(if mode == Mode::Wait { call.unlimited() } else { call.on_background_thread() })
     }
 
-    async fn run(self, dispatcher: Dispatcher) -> Result<OwnedLock> {
+    async fn run(self, api: Api) -> Result<OwnedLock> {
         let Acquisition { owner, access, mode, queue, value } = self;
-        warn_of_receipts(dispatcher.cluster(), &queue);
+        warn_of_receipts(api.cluster(), &queue);
         let (session, owns_session) = match owner {
             Owner::Shared(session) => (session, false),
             Owner::Private { client, ttl_ms } => {
                 // Thousands of grants at once would make etcd refuse requests.
-                let _permit = permit(&dispatcher).await?;
+                let _permit = permit(&api).await?;
                 // Boxed, as is the clean-up, so that a waiter is small.
-                let open = |dispatcher| Box::pin(Session::open(client, dispatcher, Source::Grant { ttl_ms }));
-                (with_timeout(&dispatcher, open).await?, true)
+                let open = |api| Box::pin(Session::open(client, api, Source::Grant { ttl_ms }));
+                (with_timeout(&api, open).await?, true)
             }
         };
-        let context = session.handle_ownership().kept_context(dispatcher.caller.context.as_ref());
-        let dispatcher = dispatcher.with_context(Some(context));
-        let writers_key = dispatcher.state.locks.lock_key(EntryKey::writer(queue, session.lease()));
-        let taking = Box::pin(turn::take(&dispatcher, &session, &writers_key, access, mode));
+        let context = session.handle_ownership().kept_context(api.caller.context.as_ref());
+        let api = api.with_context(Some(context));
+        let writers_key = api.state.locks.lock_key(EntryKey::writer(queue, session.lease()));
+        let taking = Box::pin(turn::take(&api, &session, &writers_key, access, mode));
         let (Turn { lock_key, permit, stored }, entering) = taking.await.map_err(|error| explain(&session, error))?;
         let mut entry = Entry::new(session.clone(), owns_session, lock_key.clone(), permit);
         entry.stored = stored;
@@ -94,7 +94,7 @@ impl Acquisition {
         let ownership = handle.child();
         lock_key.set_user(&ownership);
 
-        let candidate = Candidate { dispatcher: &dispatcher, session: &session, lock_key: &lock_key, mode };
+        let candidate = Candidate { api: &api, session: &session, lock_key: &lock_key, mode };
         match candidate.win(&mut entry, &value, entering).await {
             Ok(Win { revision, rivals, awaited, deletion }) => {
                 let entry = Mutex::new(Some(entry));
@@ -110,13 +110,13 @@ impl Acquisition {
                     entry,
                     explained: CancellationToken::new(),
                 });
-                lock.watch_entry(&dispatcher, deletion);
+                lock.watch_entry(&api, deletion);
                 Ok(OwnedLock(lock))
             }
             Err(error) => {
                 handle.end(End::Released);
                 let error = explain(&session, error);
-                Box::pin(give_up(&dispatcher, entry, owns_session.then_some(&session))).await;
+                Box::pin(give_up(&api, entry, owns_session.then_some(&session))).await;
                 Err(error)
             }
         }
@@ -124,7 +124,7 @@ impl Acquisition {
 }
 
 struct Candidate<'a> {
-    dispatcher: &'a Dispatcher,
+    api: &'a Api,
     session: &'a Session,
     lock_key: &'a Arc<LockKey>,
     mode: Mode,
@@ -155,21 +155,20 @@ impl Candidate<'_> {
         drop(entering);
         let is_writer = self.lock_key.key.access == Access::Exclusive;
         let _waiting = (is_writer && !place.ahead.is_empty()).then(|| Waiting::new(self.lock_key, revision));
-        let mut deletion =
-            Changes::deletions(self.dispatcher, self.lock_key.key.bytes(), place.seen)?.asked_at(asked_at);
+        let mut deletion = Changes::deletions(self.api, self.lock_key.key.bytes(), place.seen)?.asked_at(asked_at);
         let mut awaited = Vec::new();
         // Each waiter watches only its predecessor, so that a release wakes one writer, or the readers behind it.
         while let Some(KeyValue { buffer, entry: predecessor }) = place.ahead.first().cloned() {
             let key = predecessor.key.of(&buffer);
             // Far back, the delay of a watch from the past does not matter, while a second read of the queue would.
             let after_revision = if std::mem::take(&mut is_far_back) { place.seen } else { 0 };
-            let mut departure = Changes::deletions(self.dispatcher, key, after_revision)?.asked_at(asked_at);
+            let mut departure = Changes::deletions(self.api, key, after_revision)?.asked_at(asked_at);
             while place.ahead.first().is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
                 let seen = place.seen;
                 // Both watches report a reconnect, and one read of the queue is enough.
                 let deleted = async { while deletion.after(seen).await == Change::Reconnected {} };
                 let either = async { _ = first(pin!(deleted), pin!(departure.after(seen))).await };
-                wait(self.dispatcher, Box::pin(either)).await.map_err(while_waiting)?;
+                wait(self.api, Box::pin(either)).await.map_err(while_waiting)?;
                 asked_at = clock::uptime();
                 awaited = place.ahead;
                 place = self.read_place(revision, &rivals).await?;
@@ -187,16 +186,16 @@ impl Candidate<'_> {
 
     /// Creates the entry or takes it over.
     async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<Enqueued> {
-        let (dispatcher, key) = (self.dispatcher, &self.lock_key.key);
-        let permit = permit(dispatcher).await?;
-        let behind = dispatcher.state.locks.end_of_long_queue(&key.queue).filter(|_| self.mode == Mode::Wait);
+        let (api, key) = (self.api, &self.lock_key.key);
+        let permit = permit(api).await?;
+        let behind = api.state.locks.end_of_long_queue(&key.queue).filter(|_| self.mode == Mode::Wait);
         let txn = key.enqueue(self.mode, value, behind.as_ref().map(|waiter| &waiter.key))?;
-        let result = send_traced(dispatcher, &KvCall::Commit(&txn)).await;
+        let result = send_traced(api, &KvCall::Commit(&txn)).await;
         if result
             .as_ref()
             .map_or_else(|error| error.outcome() != Outcome::NotApplied, |(_, has_other_copy)| *has_other_copy)
         {
-            entry.expect_late_arrival(dispatcher);
+            entry.expect_late_arrival(api);
         }
         let (response, _) = result?;
         let own_part = response.root.parts.len().saturating_sub(1);
@@ -235,7 +234,7 @@ impl Candidate<'_> {
                 || existing.entry.value.of(&existing.buffer) != value
                 || existing.entry.lease != self.session.lease()
             {
-                set_value(dispatcher, self.lock_key, revision, value).await?;
+                set_value(api, self.lock_key, revision, value).await?;
             }
             revision
         };
@@ -245,7 +244,7 @@ impl Candidate<'_> {
 
     /// For the fence of a reader whose entry was taken over, and may have waited earlier.
     async fn writers_at_creation(&self, revision: i64, rivals: &[Section]) -> Result<Vec<KeyValue>> {
-        match read_place(self.dispatcher, &self.lock_key.key, revision, rivals, revision).await {
+        match read_place(self.api, &self.lock_key.key, revision, rivals, revision).await {
             Err(error) if RefusalCode::Compacted.is_in(&error) => Ok(Vec::new()),
             place => Ok(place?.map(|place| place.ahead).unwrap_or_default()),
         }
@@ -253,21 +252,21 @@ impl Candidate<'_> {
 
     /// This also proves that the own entry still exists, and with it the lease.
     async fn read_place(&self, revision: i64, rivals: &[Section]) -> Result<Place> {
-        match read_place(self.dispatcher, &self.lock_key.key, revision, rivals, 0).await? {
+        match read_place(self.api, &self.lock_key.key, revision, rivals, 0).await? {
             Some(place) => Ok(place),
-            None => Err(lock_lost(Box::pin(self.session.explain_missing_key(self.dispatcher, None)).await)),
+            None => Err(lock_lost(Box::pin(self.session.explain_missing_key(self.api, None)).await)),
         }
     }
 }
 
 /// Removes the entry, or revokes the lock's own session. What takes too long continues in the background.
-async fn give_up(dispatcher: &Dispatcher, entry: Entry, own_session: Option<&Arc<Session>>) {
-    let dispatcher = dispatcher.with_context(within(None, Some(REMOVAL_WAIT)));
+async fn give_up(api: &Api, entry: Entry, own_session: Option<&Arc<Session>>) {
+    let api = api.with_context(within(None, Some(REMOVAL_WAIT)));
     let closing = own_session.and_then(|session| session.close().ok());
     let removed = entry.remove();
     _ = match closing {
-        Some(closing) => closing.revoke(dispatcher).await,
-        None => wait(&dispatcher, Box::pin(removed.cancelled())).await,
+        Some(closing) => closing.revoke(api).await,
+        None => wait(&api, Box::pin(removed.cancelled())).await,
     };
 }
 

@@ -10,7 +10,6 @@ use tokio::sync::{OwnedSemaphorePermit, SemaphorePermit};
 use tokio_util::sync::CancellationToken;
 
 use super::requests::{Changes, found, permit, send, send_once, send_traced, wait};
-use crate::client::dispatcher::Dispatcher;
 use crate::cluster::caller::Boxed;
 use crate::cluster::retry::Retries;
 use crate::common::error::{Outcome, Result};
@@ -26,6 +25,7 @@ use crate::types::kv::options::WatchSettings;
 use crate::types::kv::range::KeyRange;
 use crate::types::lease::{LeaseCall, LeaseInfo};
 use crate::types::value::Value;
+use crate::v3::Api;
 use crate::v3::lock_queue::EntryKey;
 use crate::v3::lock_turns::LockKey;
 use crate::v3::refusal_code::RefusalCode;
@@ -78,19 +78,19 @@ impl Entry {
 
     /// Records that a request to create the entry got no answer. etcd has no way to withdraw it, and it can arrive
     /// after the removal. So a task watches the key for a while, and from then on `Search` looks for it.
-    pub fn expect_late_arrival(&mut self, dispatcher: &Dispatcher) {
+    pub fn expect_late_arrival(&mut self, api: &Api) {
         reach(Branch::LockEntryMayArriveLate);
         self.stored = Stored::Maybe;
         self.session.former_keys().has_late_copies.store(true, Ordering::Relaxed);
         if let Some(ownership) = self.lock_key.claim_late_watch(self.session.ownership()) {
-            let (remover, background) = (self.remover(), dispatcher.with_context(None));
+            let (remover, background) = (self.remover(), api.with_context(None));
 
-            let while_needed = dispatcher.with_context(Some(ownership.kept_context(None)));
+            let while_needed = api.with_context(Some(ownership.kept_context(None)));
             let task = async move {
                 _ = remover.remove_late_entries(background).await;
                 ownership.end(End::Released);
             };
-            super::spawn(dispatcher, Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }));
+            super::spawn(api, Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }));
         }
     }
 
@@ -112,9 +112,9 @@ impl Drop for Entry {
         // The entry of a closed session goes with its lease, and that of a detached one stays for its next process.
         if self.stored != Stored::No && matches!(self.session.ownership().ended(), None | Some(End::Lost(_))) {
             let (remover, stored) = (self.remover(), self.stored);
-            self.session.clean_up(Box::new(move |dispatcher| {
+            self.session.clean_up(Box::new(move |api| {
                 let _captured = &until_removed;
-                remover.clone().remove(dispatcher, stored)
+                remover.clone().remove(api, stored)
             }));
         }
     }
@@ -133,37 +133,37 @@ impl Remover {
     }
 
     /// One try. The caller keeps the key's turn until a try has succeeded.
-    fn remove(self, dispatcher: Dispatcher, stored: Stored) -> Boxed<()> {
+    fn remove(self, api: Api, stored: Stored) -> Boxed<()> {
         Box::pin(async move {
-            let dispatcher = dispatcher.with_shared_deadline();
+            let api = api.with_shared_deadline();
             let revision = match stored {
                 Stored::No => return Ok(()),
                 Stored::CreatedAt(revision) => revision,
-                Stored::Maybe => match create_revision(&dispatcher, &self.lock_key).await? {
+                Stored::Maybe => match create_revision(&api, &self.lock_key).await? {
                     // After a detach, the entry may be that of the process that resumed the session.
                     Some(revision) if self.session.ended() != Some(End::Detached) => revision,
                     _ => return Ok(()),
                 },
             };
-            delete(&dispatcher, &self.lock_key, revision, &self.session).await.map(drop)
+            delete(&api, &self.lock_key, revision, &self.session).await.map(drop)
         })
     }
 
     /// Removes whatever entry there is, however often that fails. The caller has the key's turn.
-    async fn remove_any(&self, dispatcher: &Dispatcher) -> Result<()> {
-        let remove = |caller| self.clone().remove(dispatcher.with_caller(caller), Stored::Maybe);
-        Box::pin(Retries::until_done().run(&dispatcher.caller, &remove)).await.map(drop)
+    async fn remove_any(&self, api: &Api) -> Result<()> {
+        let remove = |caller| self.clone().remove(api.with_caller(caller), Stored::Maybe);
+        Box::pin(Retries::until_done().run(&api.caller, &remove)).await.map(drop)
     }
 
-    async fn remove_late_entries(self, dispatcher: Dispatcher) -> Result<()> {
+    async fn remove_late_entries(self, api: Api) -> Result<()> {
         let settings = WatchSettings { skip_deletes: true, ..WatchSettings::default() };
-        let mut puts = Changes::new(&dispatcher, KeyRange::single(self.lock_key.key.bytes())?, settings)?;
+        let mut puts = Changes::new(&api, KeyRange::single(self.lock_key.key.bytes())?, settings)?;
         let until = clock::read() + LATE_ENTRY_INTERVAL;
         // A removal has no time limit: a delete that arrived after the turn had passed on would strike the next holder.
         while let Some(left) = until.checked_duration_since(clock::read())
             && let Ok(_turn) = clock::timeout(left, self.turn_after(&mut puts)).await
         {
-            self.remove_any(&dispatcher).await?;
+            self.remove_any(&api).await?;
         }
         Ok(())
     }
@@ -175,38 +175,38 @@ impl Remover {
 
     /// Removes the entry once no acquisition of the session uses its key. That is a task of its own, because the session may
     /// hold the lock under that key.
-    pub fn remove_when_unused(self, dispatcher: &Dispatcher) {
-        let own = dispatcher.clone();
-        super::spawn(dispatcher, Box::pin(async move { drop(self.remove_unused(&own).await) }));
+    pub fn remove_when_unused(self, api: &Api) {
+        let own = api.clone();
+        super::spawn(api, Box::pin(async move { drop(self.remove_unused(&own).await) }));
     }
 
-    async fn remove_unused(&self, dispatcher: &Dispatcher) -> Result<()> {
+    async fn remove_unused(&self, api: &Api) -> Result<()> {
         let Ok(only_one) = self.lock_key.restore_check.try_acquire() else { return Ok(()) };
         let removal = async {
             let _turn = self.lock_key.turn.acquire().await;
             drop(only_one);
             reach(Branch::LockEntryIsRestored);
-            let _permit = dispatcher.state.locks.requests.acquire().await;
-            drop(self.remove_any(dispatcher).await);
+            let _permit = api.state.locks.requests.acquire().await;
+            drop(self.remove_any(api).await);
         };
-        wait(dispatcher, Box::pin(removal)).await
+        wait(api, Box::pin(removal)).await
     }
 }
 
 /// The caller has the key's turn.
-async fn create_revision(dispatcher: &Dispatcher, lock_key: &LockKey) -> Result<Option<i64>> {
-    let entry = send(dispatcher, &KvCall::Single(lock_key.key.get_key()?)).await?.root.entries.first().copied();
+async fn create_revision(api: &Api, lock_key: &LockKey) -> Result<Option<i64>> {
+    let entry = send(api, &KvCall::Single(lock_key.key.get_key()?)).await?.root.entries.first().copied();
     entry.iter().for_each(|entry| lock_key.mod_revision.store(entry.mod_revision, Ordering::Relaxed));
     Ok(entry.map(|entry| entry.create_revision))
 }
 
 /// Sets the value of the entry of this create revision.
-pub async fn set_value(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i64, value: &[u8]) -> Result<()> {
+pub async fn set_value(api: &Api, lock_key: &LockKey, revision: i64, value: &[u8]) -> Result<()> {
     let (mut outcome, mut mod_revision) = (Outcome::NotApplied, lock_key.mod_revision.load(Ordering::Relaxed));
     let changed_at = loop {
         let txn = lock_key.key.set_value(revision, mod_revision, value)?;
         let (response, has_other_copy) =
-            send_traced(dispatcher, &KvCall::Commit(&txn)).await.map_err(|error| error.with_outcome(outcome))?;
+            send_traced(api, &KvCall::Commit(&txn)).await.map_err(|error| error.with_outcome(outcome))?;
         outcome = if has_other_copy { Outcome::MaybeApplied } else { outcome };
         match found(&response, 0).filter(|found| found.entry.create_revision == revision) {
             _ if response.root.succeeded => break response.root.revision,
@@ -223,11 +223,11 @@ pub async fn set_value(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i6
 }
 
 /// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the key's turn.
-pub async fn delete(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i64, session: &Ownership) -> Result<bool> {
+pub async fn delete(api: &Api, lock_key: &LockKey, revision: i64, session: &Ownership) -> Result<bool> {
     let (key, mut mod_revision) = (&lock_key.key, lock_key.mod_revision.load(Ordering::Relaxed));
     loop {
         let (response, has_other_copy) =
-            match send_traced(dispatcher, &KvCall::Commit(&key.delete(revision, mod_revision)?)).await {
+            match send_traced(api, &KvCall::Commit(&key.delete(revision, mod_revision)?)).await {
                 // When their store is full, older servers refuse every transaction, and may have applied it all the same.
                 Err(error) if RefusalCode::NoSpace.is_in(&error) => break,
                 result => result?,
@@ -240,10 +240,10 @@ pub async fn delete(dispatcher: &Dispatcher, lock_key: &LockKey, revision: i64, 
             _ => return Ok(response.root.succeeded || has_other_copy),
         }
     }
-    if create_revision(dispatcher, lock_key).await? == Some(revision) {
+    if create_revision(api, lock_key).await? == Some(revision) {
         let plain_delete = KvCall::Single(Operation::delete(key.bytes(), None)?);
         let mut unanswered = LoseOnDrop(Some(session));
-        let result = send_once(dispatcher, &plain_delete).await;
+        let result = send_once(api, &plain_delete).await;
         unanswered.0.take_if(|_| result.as_ref().err().is_none_or(|error| error.outcome() == Outcome::NotApplied));
         result?;
     }
@@ -272,13 +272,9 @@ pub fn remember(session: &Session, key: &[u8]) {
     let (client, ownership) = (session.client(), session.ownership());
     // Without a background thread nothing renews the session either.
     _ = client.spawn(|pool| {
-        let dispatcher = client.background_dispatcher(pool).with_context(Some(ownership.kept_context(None)));
-        let search = Search {
-            dispatcher,
-            lease: session.lease(),
-            ownership: ownership.clone(),
-            keys: session.former_keys().clone(),
-        };
+        let api = client.background_api(pool).with_context(Some(ownership.kept_context(None)));
+        let search =
+            Search { api, lease: session.lease(), ownership: ownership.clone(), keys: session.former_keys().clone() };
         let watched = key.to_vec();
         async move { drop(search.run(&watched).await) }
     });
@@ -286,7 +282,7 @@ pub fn remember(session: &Session, key: &[u8]) {
 
 /// Holds no `Session`, which would keep the lease renewed.
 struct Search {
-    dispatcher: Dispatcher,
+    api: Api,
     lease: i64,
     ownership: Ownership,
     keys: Arc<FormerKeys>,
@@ -295,18 +291,18 @@ struct Search {
 impl Search {
     /// Only the starts of the watch matter, so any key serves that the user may read.
     async fn run(&self, watched: &[u8]) -> Result<()> {
-        let dispatcher = &self.dispatcher;
+        let api = &self.api;
         let settings = WatchSettings { skip_puts: true, skip_deletes: true, ..WatchSettings::default() };
-        wait(dispatcher, Box::pin(clock::sleep(START_DELAY))).await?;
-        let mut starts = Changes::new(dispatcher, KeyRange::single(watched)?, settings)?;
+        wait(api, Box::pin(clock::sleep(START_DELAY))).await?;
+        let mut starts = Changes::new(api, KeyRange::single(watched)?, settings)?;
         loop {
             let is_due = async {
                 while clock::timeout(LATE_ENTRY_INTERVAL, starts.after(0)).await.is_err()
                     && !self.keys.has_late_copies.load(Ordering::Relaxed)
                 {}
             };
-            wait(dispatcher, Box::pin(is_due)).await?;
-            match Retries::until_answered().run(&dispatcher.caller, &|_| Box::pin(self.read_lease())).await {
+            wait(api, Box::pin(is_due)).await?;
+            match Retries::until_answered().run(&api.caller, &|_| Box::pin(self.read_lease())).await {
                 Ok((info, _)) => {
                     let LeaseInfo { keys, .. } = info.into_object()?;
                     let keys =
@@ -316,7 +312,7 @@ impl Search {
                 Err(error) if RefusalCode::PermissionDenied.is_in(&error) => {
                     let text =
                         format!("a session cannot look for lock entries that a restore has brought back: {error}");
-                    dispatcher.cluster().config.log.write(Level::Warn, &text);
+                    api.config().log.write(Level::Warn, &text);
                 }
                 Err(_) => {}
             }
@@ -324,13 +320,12 @@ impl Search {
     }
 
     async fn read_lease(&self) -> Result<Value> {
-        let _permit = permit(&self.dispatcher).await?;
+        let _permit = permit(&self.api).await?;
         let get = LeaseCall::Get { id: self.lease, with_keys: true };
-        request::with_timeout(&self.dispatcher, |dispatcher| dispatcher.lease(get)).await
+        request::with_timeout(&self.api, |api| api.lease(get)).await
     }
 
     fn remove(&self, key: EntryKey) {
-        Remover::new(self.dispatcher.state.locks.lock_key(key), self.ownership.clone())
-            .remove_when_unused(&self.dispatcher);
+        Remover::new(self.api.state.locks.lock_key(key), self.ownership.clone()).remove_when_unused(&self.api);
     }
 }

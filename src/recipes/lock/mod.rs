@@ -23,7 +23,6 @@ use self::requests::{Change, Changes, read_place, read_until_answered, send, sen
 use super::request::with_timeout;
 use super::session::{EXPLANATION_TIMEOUT, Session};
 use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::state_log::write_end;
 use crate::common::error::{Error, Quoted, Result};
@@ -42,6 +41,7 @@ use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::types::kv::txn::Fence;
 use crate::types::value::{Kind, Output, Value};
+use crate::v3::Api;
 pub use crate::v3::lock_queue::{Access, Mode};
 use crate::v3::lock_queue::{LockQueue, Section};
 use crate::v3::lock_turns::LockKey;
@@ -134,18 +134,18 @@ impl Lock {
             return Err(end.error());
         }
         let release = Release { lock: self.clone(), entry: entry.take() };
-        Ok(Call::write(|dispatcher| release.run(dispatcher.with_shared_deadline())).native())
+        Ok(Call::write(|dispatcher| release.run(dispatcher.into_v3().with_shared_deadline())).native())
     }
 
     pub fn set_value(self: Arc<Lock>, value: &[u8]) -> Result<Call<()>> {
         self.ownership.check()?;
         let value = memory::copy_bytes(value, "a value")?;
         let call = Call::write(|dispatcher| async move {
-            let call = dispatcher.with_shared_deadline();
-            let dispatcher = self.until_freed(&call);
-            let mut result = entry::set_value(&dispatcher, &self.lock_key, self.revision, &value).await;
+            let call = dispatcher.into_v3().with_shared_deadline();
+            let api = self.until_freed(&call);
+            let mut result = entry::set_value(&api, &self.lock_key, self.revision, &value).await;
             // The context of another lock can end the call with the same status.
-            let is_interrupted = dispatcher.caller.context.is_some_and(|context| context.status() == Status::LeaseLost);
+            let is_interrupted = api.caller.context.is_some_and(|context| context.status() == Status::LeaseLost);
             if result.as_ref().is_err_and(|error| error.status() == Status::LeaseLost) && !is_interrupted {
                 self.lose(Loss::KeyGone);
                 let loss = Box::pin(self.explained_loss(&call)).await;
@@ -156,8 +156,8 @@ impl Lock {
         Ok(call.native())
     }
 
-    fn until_freed(&self, dispatcher: &Dispatcher) -> Dispatcher {
-        dispatcher.with_context(Some(self.handle.context(dispatcher.caller.context.as_ref())))
+    fn until_freed(&self, api: &Api) -> Api {
+        api.with_context(Some(self.handle.context(api.caller.context.as_ref())))
     }
 
     /// For the error of a request under `until_freed`.
@@ -170,11 +170,11 @@ impl Lock {
     }
 
     /// Ends the lock when the store says that it is lost, and passes on the turn when the session ends.
-    fn watch_entry(self: &Arc<Lock>, dispatcher: &Dispatcher, mut deletion: Box<Changes>) {
-        dispatcher.cluster().config.log.debug(format_args!("lock {} is held", self.name()));
-        let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.ownership.kept_context(None))));
+    fn watch_entry(self: &Arc<Lock>, api: &Api, mut deletion: Box<Changes>) {
+        api.config().log.debug(format_args!("lock {} is held", self.name()));
+        let (lock, held) = (self.clone(), api.with_context(Some(self.ownership.kept_context(None))));
         spawn(
-            dispatcher,
+            api,
             Box::pin(async move {
                 if let Ok(loss) = lock.wait_for_loss(&held, &mut deletion).await {
                     lock.lose(loss);
@@ -193,41 +193,41 @@ impl Lock {
     }
 
     /// Runs when the lock has ended, so that the holder does not wait for the cause of a loss before it stops.
-    async fn finish(&self, dispatcher: &Dispatcher) {
+    async fn finish(&self, api: &Api) {
         let _explained = self.explained.clone().drop_guard();
         let is_own_loss = matches!(self.ownership.loss(), Some(Loss::KeyGone | Loss::Displaced));
         let closing = (self.owns_session && is_own_loss).then(|| self.session.closing());
         if self.ownership.loss() == Some(Loss::KeyGone) {
-            let loss = self.session.explain_missing_key(dispatcher, closing).await;
+            let loss = self.session.explain_missing_key(api, closing).await;
             self.ownership.explain_loss(loss);
             self.handle.explain_loss(loss);
         }
-        let log = &dispatcher.cluster().config.log;
+        let log = &api.config().log;
         write_end(log, format_args!("lock {}", self.name()), self.ownership.loss().map(Loss::cause));
     }
 
     /// The cause that `finish` has found, if the call has the time to wait for it.
-    async fn explained_loss(&self, call: &Dispatcher) -> Loss {
+    async fn explained_loss(&self, call: &Api) -> Loss {
         let explained = clock::timeout(EXPLANATION_TIMEOUT, self.explained.cancelled());
         _ = unless_interrupted(call.caller.context.as_ref(), &call.cluster().closed, explained).await;
         self.ownership.loss().unwrap_or(Loss::KeyGone)
     }
 
-    async fn wait_for_loss(&self, dispatcher: &Dispatcher, deletion: &mut Changes) -> Result<Loss> {
+    async fn wait_for_loss(&self, api: &Api, deletion: &mut Changes) -> Result<Loss> {
         let mut change = Change::Possible;
         loop {
-            wait(dispatcher, Box::pin(async { change = deletion.after(self.revision).await })).await?;
+            wait(api, Box::pin(async { change = deletion.after(self.revision).await })).await?;
             if change == Change::Certain {
                 return Ok(Loss::KeyGone);
             }
-            if let Ok(Some(loss)) = Box::pin(self.read_loss(dispatcher)).await {
+            if let Ok(Some(loss)) = Box::pin(self.read_loss(api)).await {
                 return Ok(loss);
             }
         }
     }
 
-    async fn read_loss(&self, dispatcher: &Dispatcher) -> Result<Option<Loss>> {
-        let place = read_place(dispatcher, &self.lock_key.key, self.revision, &self.rivals, 0).await?;
+    async fn read_loss(&self, api: &Api) -> Result<Option<Loss>> {
+        let place = read_place(api, &self.lock_key.key, self.revision, &self.rivals, 0).await?;
         Ok(place.map_or(Some(Loss::KeyGone), |place| place.ahead.first().map(|_| Loss::Displaced)))
     }
 
@@ -278,20 +278,19 @@ struct Release {
 }
 
 impl Release {
-    async fn run(mut self, dispatcher: Dispatcher) -> Result<()> {
+    async fn run(mut self, api: Api) -> Result<()> {
         let lock = &self.lock;
         let deleted =
-            entry::delete(&lock.until_freed(&dispatcher), &lock.lock_key, lock.revision, lock.session.ownership())
-                .await;
+            entry::delete(&lock.until_freed(&api), &lock.lock_key, lock.revision, lock.session.ownership()).await;
         let was_held = deleted.map_err(|error| lock.explain(error))?;
         self.entry.take().into_iter().for_each(Entry::forget);
         let closing = lock.owns_session.then(|| lock.session.close().ok()).flatten();
         if !was_held {
-            return Err(lock_lost(Box::pin(lock.session.explain_missing_key(&dispatcher, closing)).await));
+            return Err(lock_lost(Box::pin(lock.session.explain_missing_key(&api, closing)).await));
         }
         if let Some(closing) = closing {
             // The lock is free already, and a failed revocation continues in the background.
-            _ = with_timeout(&dispatcher, |dispatcher| closing.revoke(dispatcher)).await;
+            _ = with_timeout(&api, |api| closing.revoke(api)).await;
         }
         Ok(())
     }
@@ -304,8 +303,8 @@ impl Drop for Release {
 }
 
 /// Starts a task beside a call that runs on the background thread.
-fn spawn(dispatcher: &Dispatcher, task: BoxFuture<'static, ()>) {
-    rt::spawn(dispatcher.cluster().poison.guard(task));
+fn spawn(api: &Api, task: BoxFuture<'static, ()>) {
+    rt::spawn(api.cluster().poison.guard(task));
 }
 
 #[cold]
@@ -317,35 +316,35 @@ fn lock_lost(loss: Loss) -> Error {
 
 pub fn get_holder(name: &[u8]) -> Result<Call<Box<KvResponse>>> {
     let queue = LockQueue::new(name)?;
-    Ok(Call::read(
-        |dispatcher| async move { send(&dispatcher, &KvCall::Single(queue.get_first(Section::Whole)?)).await },
-    )
-    .native())
+    let call = Call::read(|dispatcher| async move {
+        send(&dispatcher.into_v3(), &KvCall::Single(queue.get_first(Section::Whole)?)).await
+    });
+    Ok(call.native())
 }
 
 pub fn observe_holder(name: &[u8], known_revision: i64) -> Result<Call<Box<KvResponse>>> {
     let (queue, known_revision) = (LockQueue::new(name)?, non_negative("known_revision", known_revision)?);
-    Ok(Call::read(move |dispatcher| wait_for_change(dispatcher, queue, known_revision)).unlimited())
+    Ok(Call::read(move |dispatcher| wait_for_change(dispatcher.into_v3(), queue, known_revision)).unlimited())
 }
 
-async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revision: i64) -> Result<Box<KvResponse>> {
+async fn wait_for_change(api: Api, queue: LockQueue, known_revision: i64) -> Result<Box<KvResponse>> {
     // After a restore, another holder or value can have the same revision.
     fn holder(response: &KvResponse) -> Option<(&[u8], &[u8], i64)> {
         let KvResponse { buffer, root, .. } = response;
         root.entries.first().map(|holder| (holder.key.of(buffer), holder.value.of(buffer), holder.mod_revision))
     }
     let (get, asked_at) = (KvCall::Single(queue.get_first(Section::Whole)?), clock::uptime());
-    let first = send_limited(&dispatcher, &get).await?;
+    let first = send_limited(&api, &get).await?;
     if holder(&first).map_or(0, |(.., revision)| revision) != known_revision {
         return Ok(first);
     }
     // While there is a holder, waiters that come and go change nothing.
     let range = holder(&first).map_or_else(|| queue.range(Section::Whole), |(key, ..)| KeyRange::single(key))?;
-    let mut changes = Changes::new(&dispatcher, range, WatchSettings::default())?.asked_at(asked_at);
+    let mut changes = Changes::new(&api, range, WatchSettings::default())?.asked_at(asked_at);
     let mut seen = first.root.revision;
     loop {
-        wait(&dispatcher, Box::pin(async { _ = changes.after(seen).await })).await?;
-        let response = read_until_answered(&dispatcher, &get).await?;
+        wait(&api, Box::pin(async { _ = changes.after(seen).await })).await?;
+        let response = read_until_answered(&api, &get).await?;
         if holder(&response) != holder(&first) {
             return Ok(response);
         }

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use tokio::sync::SemaphorePermit;
 
-use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::retry::Retries;
 use crate::common::error::{Outcome, Result};
@@ -27,53 +26,49 @@ type Reply<'a> = BoxFuture<'a, Result<Box<KvResponse>>>;
 
 /// Every request of a lock passes here, and gets the request timeout. A write must be one that does no harm twice. Also
 /// returns whether another copy of it may have been applied, or may still be.
-pub fn send_traced<'a>(
-    dispatcher: &'a Dispatcher,
-    call: &'a KvCall<'_>,
-) -> BoxFuture<'a, Result<(Box<KvResponse>, bool)>> {
+pub fn send_traced<'a>(api: &'a Api, call: &'a KvCall<'_>) -> BoxFuture<'a, Result<(Box<KvResponse>, bool)>> {
     Box::pin(async move {
-        let request = &KvRequest::new(call, &dispatcher.caller.config().namespace)?.repeatable();
-        let send = |dispatcher: Dispatcher| -> BoxFuture<'_, _> {
-            let api = dispatcher.into_native();
+        let request = &KvRequest::new(call, &api.config().namespace)?.repeatable();
+        let send = |api: Api| -> BoxFuture<'_, _> {
+            kv::record_native_call(&api);
             Box::pin(async move { api.run_at(&api.caller.all_endpoints(), request).await })
         };
-        let (answered, earlier) = with_timeout(dispatcher, |dispatcher| repeat(dispatcher, &send)).await?;
+        let (answered, earlier) = with_timeout(api, |api| repeat(api, &send)).await?;
         Ok((answered.response.try_into()?, answered.outcome.max(earlier) != Outcome::NotApplied))
     })
 }
 
-pub fn send<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
-    Box::pin(async move { Ok(send_traced(dispatcher, call).await?.0) })
+pub fn send<'a>(api: &'a Api, call: &'a KvCall<'_>) -> Reply<'a> {
+    Box::pin(async move { Ok(send_traced(api, call).await?.0) })
 }
 
 /// For a write that must not be repeated.
-pub fn send_once<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
+pub fn send_once<'a>(api: &'a Api, call: &'a KvCall<'_>) -> Reply<'a> {
     Box::pin(async move {
-        let request = &KvRequest::new(call, &dispatcher.caller.config().namespace)?;
-        with_timeout(dispatcher, |dispatcher| async move { kv::run(&dispatcher.into_v3(), request).await }).await
+        let request = &KvRequest::new(call, &api.config().namespace)?;
+        with_timeout(api, |api| async move { kv::run(&api, request).await }).await
     })
 }
 
 /// For work that has no place in the client's admission, and of which thousands can become due at once.
-pub fn send_limited<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
+pub fn send_limited<'a>(api: &'a Api, call: &'a KvCall<'_>) -> Reply<'a> {
     Box::pin(async move {
-        let _permit = permit(dispatcher).await?;
-        send(dispatcher, call).await
+        let _permit = permit(api).await?;
+        send(api, call).await
     })
 }
 
-pub async fn permit(dispatcher: &Dispatcher) -> Result<Option<SemaphorePermit<'_>>> {
+pub async fn permit(api: &Api) -> Result<Option<SemaphorePermit<'_>>> {
     let mut permit = None;
-    wait(dispatcher, Box::pin(async { permit = dispatcher.state.locks.requests.acquire().await.ok() })).await?;
+    wait(api, Box::pin(async { permit = api.state.locks.requests.acquire().await.ok() })).await?;
     Ok(permit)
 }
 
 /// So that a waiter keeps its place during an outage.
-pub fn read_until_answered<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
-    let send = move |caller| -> Reply<'a> {
-        Box::pin(async move { send_limited(&dispatcher.with_caller(caller), call).await })
-    };
-    Box::pin(async move { Ok(Retries::until_answered().run(&dispatcher.caller, &send).await?.0) })
+pub fn read_until_answered<'a>(api: &'a Api, call: &'a KvCall<'_>) -> Reply<'a> {
+    let send =
+        move |caller| -> Reply<'a> { Box::pin(async move { send_limited(&api.with_caller(caller), call).await }) };
+    Box::pin(async move { Ok(Retries::until_answered().run(&api.caller, &send).await?.0) })
 }
 
 /// Where an entry stands in its queue.
@@ -100,7 +95,7 @@ impl Place {
 /// revision. Returns None if that entry is gone. These are plain gets: older servers refuse every transaction when their
 /// store is full, and a cancelled one can crash some.
 pub async fn read_place(
-    dispatcher: &Dispatcher,
+    api: &Api,
     key: &EntryKey,
     revision: i64,
     rivals: &[Section],
@@ -110,7 +105,7 @@ pub async fn read_place(
     // The own entry is read last, so that it has outlasted the rivals that were not found.
     let own = (rivals != [Section::Whole]).then(|| key.get_key());
     for get in rivals.iter().map(|section| key.queue.get_last(*section, revision, at)).chain(own) {
-        let response = read_until_answered(dispatcher, &KvCall::Single(get?)).await?;
+        let response = read_until_answered(api, &KvCall::Single(get?)).await?;
         place.seen = place.seen.min(response.root.revision);
         for &entry in &response.root.entries {
             match entry.key.of(&response.buffer) == key.bytes() {
@@ -123,11 +118,11 @@ pub async fn read_place(
 }
 
 /// Waits for `future`, unless the call's context ends or the client is closed first.
-pub fn wait<'a>(dispatcher: &'a Dispatcher, future: BoxFuture<'a, ()>) -> BoxFuture<'a, Result<()>> {
+pub fn wait<'a>(api: &'a Api, future: BoxFuture<'a, ()>) -> BoxFuture<'a, Result<()>> {
     Box::pin(async {
         // After a panic, every new watch may end at once, and its reader would spin.
-        dispatcher.cluster().poison.check()?;
-        unless_interrupted(dispatcher.caller.context.as_ref(), &dispatcher.cluster().closed, future).await
+        api.cluster().poison.check()?;
+        unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, future).await
     })
 }
 
@@ -160,8 +155,8 @@ pub struct Changes {
 impl Changes {
     /// Without `after_revision` the watch begins now, which may cost the reader a second read. In return events come at
     /// once: etcd serves a watch that begins in the past from a timer of 100 ms.
-    pub fn new(dispatcher: &Dispatcher, range: KeyRange<'_>, settings: WatchSettings) -> Result<Box<Changes>> {
-        let api = dispatcher.v3().with_context(None);
+    pub fn new(api: &Api, range: KeyRange<'_>, settings: WatchSettings) -> Result<Box<Changes>> {
+        let api = api.with_context(None);
         let watch = KvWatch::new(&api, &range, settings)?;
         let range = range.try_to_owned()?;
         let is_starting = settings.after_revision == 0;
@@ -169,9 +164,9 @@ impl Changes {
         Ok(Box::new(Changes { api, range, settings, watch, is_starting, reconnects }))
     }
 
-    pub fn deletions(dispatcher: &Dispatcher, key: &[u8], after_revision: i64) -> Result<Box<Changes>> {
+    pub fn deletions(api: &Api, key: &[u8], after_revision: i64) -> Result<Box<Changes>> {
         let settings = WatchSettings { after_revision, skip_puts: true, ..WatchSettings::default() };
-        Changes::new(dispatcher, KeyRange::single(key)?, settings)
+        Changes::new(api, KeyRange::single(key)?, settings)
     }
 
     /// For a watch that continues from a request, which was sent at this uptime.

@@ -11,7 +11,6 @@ use super::acquire::locked;
 use super::entry::Stored;
 use super::inherited;
 use super::requests::{send_limited, wait};
-use crate::client::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::KeyValue;
 use crate::common::random;
@@ -21,6 +20,7 @@ use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::kv::KvCall;
 use crate::types::kv::response::KvResponse;
+use crate::v3::Api;
 use crate::v3::lock_queue::{Access, EntryKey, Mode, Section};
 use crate::v3::lock_turns::LockKey;
 
@@ -34,8 +34,8 @@ pub struct Turn {
 }
 
 impl Turn {
-    pub fn if_free(dispatcher: &Dispatcher, key: EntryKey, stored: Stored) -> Option<Turn> {
-        let lock_key = dispatcher.state.locks.lock_key(key);
+    pub fn if_free(api: &Api, key: EntryKey, stored: Stored) -> Option<Turn> {
+        let lock_key = api.state.locks.lock_key(key);
         let permit = lock_key.turn.clone().try_acquire_owned().ok()?;
         Some(Turn { lock_key, permit, stored })
     }
@@ -45,7 +45,7 @@ impl Turn {
 pub type Entering<'a> = Option<RwLockReadGuard<'a, ()>>;
 
 pub async fn take<'a>(
-    dispatcher: &Dispatcher,
+    api: &Api,
     session: &Session,
     writers_key: &'a Arc<LockKey>,
     access: Access,
@@ -53,14 +53,14 @@ pub async fn take<'a>(
 ) -> Result<(Turn, Entering<'a>)> {
     // Such an entry has its place already, and writers may be waiting for it.
     if session.is_resumed()
-        && let Some(turn) = Box::pin(inherited::take(dispatcher, session, writers_key, access)).await?
+        && let Some(turn) = Box::pin(inherited::take(api, session, writers_key, access)).await?
     {
         return Ok((turn, None));
     }
-    let behind_writers = BehindWriters { dispatcher, writers_key, access, mode };
+    let behind_writers = BehindWriters { api, writers_key, access, mode };
     if access == Access::Shared {
         drop(behind_writers.wait(writers_key.entering.write()).await?);
-        return Ok((for_reader(dispatcher, session, writers_key), None));
+        return Ok((for_reader(api, session, writers_key), None));
     }
     let entering = match mode {
         Mode::Wait => Some(behind_writers.wait(writers_key.entering.read()).await?),
@@ -72,11 +72,11 @@ pub async fn take<'a>(
 }
 
 /// Numbers stay small and are used again, and yet a crowd of readers finds free ones in a few steps.
-fn for_reader(dispatcher: &Dispatcher, session: &Session, writers_key: &LockKey) -> Turn {
+fn for_reader(api: &Api, session: &Session, writers_key: &LockKey) -> Turn {
     let (mut random, mut highest) = (random::generator(), 0_u32);
     loop {
         let key = EntryKey::reader(writers_key.key.queue.clone(), session.lease(), random.u32(..=highest));
-        if let Some(turn) = Turn::if_free(dispatcher, key, Stored::No) {
+        if let Some(turn) = Turn::if_free(api, key, Stored::No) {
             return turn;
         }
         highest = highest.saturating_mul(2).saturating_add(1);
@@ -85,7 +85,7 @@ fn for_reader(dispatcher: &Dispatcher, session: &Session, writers_key: &LockKey)
 
 /// A call that has to let the earlier writers of its session go first.
 struct BehindWriters<'a> {
-    dispatcher: &'a Dispatcher,
+    api: &'a Api,
     writers_key: &'a LockKey,
     access: Access,
     mode: Mode,
@@ -110,7 +110,7 @@ impl BehindWriters<'_> {
                     taken = Some(turn);
                 }
             };
-            wait(self.dispatcher, Box::pin(waiting)).await?;
+            wait(self.api, Box::pin(waiting)).await?;
             if let Some(taken) = taken {
                 return Ok(taken);
             }
@@ -120,7 +120,7 @@ impl BehindWriters<'_> {
     async fn fail_if_locked(&self) -> Result<()> {
         let section = if self.access == Access::Shared { Section::BeforeReaders } else { Section::Whole };
         let get = KvCall::Single(self.writers_key.key.queue.get_first(section)?);
-        let KvResponse { buffer, root, .. } = *send_limited(self.dispatcher, &get).await?;
+        let KvResponse { buffer, root, .. } = *send_limited(self.api, &get).await?;
         let rival = root.entries.first().map(|&entry| KeyValue { buffer, entry });
         rival.map_or(Ok(()), |rival| Err(locked(self.access, Some(rival), root.revision)))
     }

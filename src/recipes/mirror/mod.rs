@@ -59,7 +59,7 @@ impl Mirror {
         let replica = Arc::new(Replica::new(prefix)?);
         let stopped = client.cluster.closed.token().child_token();
         client.spawn(|pool| {
-            let api = client.background_dispatcher(pool).into_v3();
+            let api = client.background_api(pool);
             let (replica, stopped, poison) = (replica.clone(), stopped.clone(), client.shared_poison());
             async move {
                 first(pin!(stopped.cancelled()), pin!(poison.guard(Box::pin(replica.run(&api))))).await;

@@ -21,7 +21,6 @@ use self::task::Task;
 use super::session::{HandleLife, Session};
 use crate::client::Client;
 use crate::client::call::Call;
-use crate::client::dispatcher::Dispatcher;
 use crate::cluster::caller::Boxed;
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
@@ -37,8 +36,8 @@ use crate::types::kv::operation::Operation;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::types::lease::session_ttl_seconds;
-use crate::v3::kv;
 use crate::v3::wire::decode::index;
+use crate::v3::{Api, kv};
 
 pub struct Registration {
     client: Arc<Client>,
@@ -101,7 +100,7 @@ impl Registration {
             handle_life: HandleLife::default(),
         });
         let running = client.enter_async()?;
-        client.spawn(|pool| Task::new(registration.clone(), client.background_dispatcher(pool), running).run())?;
+        client.spawn(|pool| Task::new(registration.clone(), client.background_api(pool), running).run())?;
         Ok(registration)
     }
 
@@ -153,17 +152,17 @@ impl Registration {
     pub fn close(self: Arc<Registration>) -> Result<Call<()>> {
         self.client.ensure_open()?;
         let (sessions, handle_life) = (self.end(closed())?, self.handle_life.clone());
-        Ok(handle_life.limit(|dispatcher| self.remove(dispatcher, sessions)))
+        Ok(handle_life.limit(|api| self.remove(api, sessions)))
     }
 
     /// Revoking the leases deletes the key only if it is still attached, and stops a put that is still on its way.
-    async fn remove(self: Arc<Registration>, dispatcher: Dispatcher, sessions: Vec<Arc<Session>>) -> Result<()> {
+    async fn remove(self: Arc<Registration>, api: Api, sessions: Vec<Arc<Session>>) -> Result<()> {
         // After a failure the leases are revoked in the background.
         let unfinished = |error: Error| error.with_outcome(Outcome::MaybeApplied);
         if sessions.is_empty() {
             return Ok(());
         }
-        let found = match self.read(&dispatcher).await {
+        let found = match self.read(&api).await {
             Err(error) if error.status() == Status::Api => None,
             found => found.map_err(unfinished)?,
         };
@@ -174,7 +173,7 @@ impl Registration {
             return Err(error);
         }
         for session in &sessions {
-            session.discard(&dispatcher).await.map_err(unfinished)?;
+            session.discard(&api).await.map_err(unfinished)?;
         }
         Ok(())
     }
@@ -203,13 +202,13 @@ impl Registration {
         Ok(sessions)
     }
 
-    async fn read(&self, dispatcher: &Dispatcher) -> Result<Option<KeyValue>> {
-        let response = self.send(dispatcher, Operation::get(&self.key, None)?)?.await?;
+    async fn read(&self, api: &Api) -> Result<Option<KeyValue>> {
+        let response = self.send(api, Operation::get(&self.key, None)?)?.await?;
         Ok(response.root.entries.first().map(|&entry| KeyValue { buffer: response.buffer.clone(), entry }))
     }
 
-    fn send(&self, dispatcher: &Dispatcher, operation: Operation<'_>) -> Result<Boxed<Box<KvResponse>>> {
-        let (api, request) = (dispatcher.v3(), self.client.kv_request(&KvCall::Single(operation))?);
+    fn send(&self, api: &Api, operation: Operation<'_>) -> Result<Boxed<Box<KvResponse>>> {
+        let (api, request) = (api.clone(), self.client.kv_request(&KvCall::Single(operation))?);
         // A late copy of the first write, which has no condition, could overwrite a successor.
         let request = if self.state.lock().writes.revision == 0 { request } else { request.repeatable() };
         Ok(Box::pin(async move { kv::run(&api, &request).await }))

@@ -10,7 +10,6 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::{Registration, closed, overwritten};
-use crate::client::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::retry::{TRY_TIMEOUT, is_outage};
 use crate::cluster::state_log::{StateLog, Trouble};
@@ -30,6 +29,7 @@ use crate::rt::wait_group::OwnedWaitGuard;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::options::{PutOptions, WatchSettings};
 use crate::types::kv::range::KeyRange;
+use crate::v3::Api;
 use crate::v3::lease::is_not_found;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::kv_watch::{KvWatch, Update};
@@ -39,7 +39,7 @@ const MAX_SESSIONS: usize = 2;
 
 pub struct Task {
     registration: Arc<Registration>,
-    dispatcher: Dispatcher,
+    api: Api,
     /// The key as it was last seen, or None if it was missing.
     stored: Option<Stored>,
     /// Watches the key from `stored` on.
@@ -68,20 +68,10 @@ impl Drop for Task {
 }
 
 impl Task {
-    pub fn new(registration: Arc<Registration>, dispatcher: Dispatcher, running: OwnedWaitGuard) -> Task {
+    pub fn new(registration: Arc<Registration>, api: Api, running: OwnedWaitGuard) -> Task {
         let reconnects = Reconnects::since(clock::uptime());
         let (stored, watch, state_log, watch_log, lost_lease) = Default::default();
-        Task {
-            registration,
-            dispatcher,
-            stored,
-            watch,
-            reconnects,
-            state_log,
-            watch_log,
-            lost_lease,
-            _running: running,
-        }
+        Task { registration, api, stored, watch, reconnects, state_log, watch_log, lost_lease, _running: running }
     }
 
     pub async fn run(mut self) {
@@ -145,7 +135,7 @@ impl Task {
     }
 
     fn log(&self) -> &Log {
-        &self.dispatcher.cluster().config.log
+        &self.api.config().log
     }
 
     fn name(&self) -> Quoted<'_> {
@@ -164,25 +154,25 @@ impl Task {
         }
     }
 
-    fn dispatcher_for(&self, context: &Context) -> Dispatcher {
-        let timeout = self.dispatcher.cluster().config.request_timeout.unwrap_or(TRY_TIMEOUT);
-        self.dispatcher.with_context(Some(Context::for_call(Some(context), Some(timeout))))
+    fn api_for(&self, context: &Context) -> Api {
+        let timeout = self.api.config().request_timeout.unwrap_or(TRY_TIMEOUT);
+        self.api.with_context(Some(Context::for_call(Some(context), Some(timeout))))
     }
 
     /// Makes sure that etcd has the key. Returns a context that ends with its session or with the registration.
     async fn ensure_stored(&mut self, value: Bytes) -> Result<Context> {
         let session = self.session().await?;
         let (lease, context) = (session.lease(), session.ownership().kept_context(Some(&self.registration.active)));
-        let dispatcher = self.dispatcher_for(&context);
+        let api = self.api_for(&context);
         if self.has(lease, &value) {
-            match self.registration.read(&dispatcher).await {
+            match self.registration.read(&api).await {
                 // The user may write the key but not read it.
                 Err(error) if error.status() == Status::Api => {}
                 found => self.observe(found?)?,
             }
         }
         while !self.has(lease, &value) {
-            match self.put(&dispatcher, lease, &value).await {
+            match self.put(&api, lease, &value).await {
                 Err(error) if error.status() == Status::Condition => self.observe(error.key_value().cloned())?,
                 Err(error) if is_not_found(&error) => {
                     reach(Branch::RegistrationLosesItsLease);
@@ -215,13 +205,10 @@ impl Task {
                 self.log_failure(Trouble::Loss, "has lost its lease, and takes a new one", &loss.cause());
             }
         }
-        let dispatcher = self.dispatcher_for(&registration.active);
-        let session = Box::pin(Session::open(
-            registration.client.clone(),
-            dispatcher,
-            Source::Grant { ttl_ms: registration.ttl_ms },
-        ))
-        .await?;
+        let api = self.api_for(&registration.active);
+        let session =
+            Box::pin(Session::open(registration.client.clone(), api, Source::Grant { ttl_ms: registration.ttl_ms }))
+                .await?;
         let mut state = registration.state.lock();
         state.check_active()?;
         if state.sessions.len() == MAX_SESSIONS {
@@ -231,11 +218,11 @@ impl Task {
         Ok(session)
     }
 
-    async fn put(&mut self, dispatcher: &Dispatcher, lease: i64, value: &Bytes) -> Result<()> {
+    async fn put(&mut self, api: &Api, lease: i64, value: &Bytes) -> Result<()> {
         let registration = &self.registration;
         let prev_revision = (registration.state.lock().writes.revision != 0).then(|| self.revision());
         let options = PutOptions { lease, prev_revision, ..PutOptions::default() };
-        let put = registration.send(dispatcher, Operation::put(&registration.key, value, Some(&options))?)?;
+        let put = registration.send(api, Operation::put(&registration.key, value, Some(&options))?)?;
         let is_new = registration.state.lock().writes.add(lease, value);
         let (asked_at, result) = (clock::uptime(), put.await);
         // A comparison also fails when another copy of this write was quicker.
@@ -309,7 +296,7 @@ impl Task {
         let settings = WatchSettings { after_revision: self.revision(), state: true, ..WatchSettings::default() };
         let watch = match self.watch.take() {
             Some(watch) => watch,
-            None => KvWatch::new(&self.dispatcher.v3(), &KeyRange::single(&self.registration.key)?, settings)?,
+            None => KvWatch::new(&self.api, &KeyRange::single(&self.registration.key)?, settings)?,
         };
         Box::pin(self.watch.insert(watch).next()).await
     }

@@ -37,13 +37,16 @@ const RENEWAL_TRIES: usize = 3;
 
 const KEYS: &str = "the keys of a lease";
 
-/// Runs a call at the client's endpoints. Boxed, so that the failover code is not compiled into each caller.
-pub fn run(api: Api, call: LeaseCall) -> Boxed<Value> {
-    kv::record_native_call(&api);
-    Box::pin(async move { api.run(&call).await })
+impl Api {
+    /// Runs a call at the client's endpoints. Boxed, so that the failover code is not compiled into each caller.
+    pub fn lease(&self, call: LeaseCall) -> Boxed<Value> {
+        kv::record_native_call(self);
+        let api = self.clone();
+        Box::pin(async move { api.run(&call).await })
+    }
 }
 
-/// Like `run`, and sets `was_sent` if a request without a response may have reached a member.
+/// Like `Api::lease`, and sets `was_sent` if a request without a response may have reached a member.
 pub async fn run_traced(api: Api, call: LeaseCall, was_sent: &AtomicBool) -> std::result::Result<Value, Error> {
     kv::record_native_call(&api);
     api.run(&Traced { call, was_sent }).await
