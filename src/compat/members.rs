@@ -3,8 +3,10 @@
 use std::pin::pin;
 use std::time::Duration;
 
+use prost::Message;
+
 use super::unary;
-use super::unary::{Refusals, V2Error};
+use super::unary::V2Error;
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::Destination;
@@ -19,16 +21,18 @@ use crate::rt::future::{First, first};
 use crate::types::member;
 use crate::types::member::Member;
 use crate::types::value::Value;
-use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::request::Request;
+use crate::v3::wire::decode::Decode;
 use crate::v3::wire::messages::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberPromoteRequest,
     MemberRemoveRequest, MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest,
     StatusResponse,
 };
 use crate::v3::wire::{messages, method};
+use crate::v3::{Api, refusal};
 
 pub async fn list(api: Api) -> Result<Vec<Member>> {
     api.run(&List).await?.try_into()
@@ -36,14 +40,15 @@ pub async fn list(api: Api) -> Result<Vec<Member>> {
 
 /// Reads one member's own list, which needs no quorum and may be old.
 pub async fn list_at(api: &Api, destination: &Destination) -> Result<Answered<MemberListResponse>> {
-    let request = MemberListRequest { linearizable: false };
-    unary::run_at(api, destination, method::MEMBER_LIST, &request, Effect::Read, refusals(&|_| None)).await
+    let explain = |refusal, endpoint: &Endpoint| refusal::numbered(refusal, endpoint, Status::Members);
+    let request = Request::new(method::MEMBER_LIST, &MemberListRequest { linearizable: false }, Effect::Read)?
+        .with_refusals(Status::Members, &explain);
+    request.decode(api, api.run_at(destination, &request).await?)
 }
 
 pub async fn add(api: Api, peer_urls: Vec<String>, is_learner: bool) -> Result<Member> {
     let request = MemberAddRequest { peer_urls, is_learner };
-    let call = unary::run(&api, method::MEMBER_ADD, &request, Effect::OneShotWrite, refusals(&explain));
-    let response: MemberAddResponse = call.await?;
+    let response: MemberAddResponse = change(&api, method::MEMBER_ADD, &request, None).await?;
     let added = member(response.member.unwrap_or_default());
     if is_learner && !added.is_learner {
         let text =
@@ -55,22 +60,17 @@ pub async fn add(api: Api, peer_urls: Vec<String>, is_learner: bool) -> Result<M
 
 pub async fn promote(api: Api, id: String) -> Result<()> {
     let request = MemberPromoteRequest { id: parse_id(&id)? };
-    let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
-    unary::run(&api, method::MEMBER_PROMOTE, &request, Effect::OneShotWrite, refusals(&explain)).await
+    change(&api, method::MEMBER_PROMOTE, &request, Some(&id)).await
 }
 
 pub async fn remove(api: Api, id: String) -> Result<()> {
     let request = MemberRemoveRequest { id: parse_id(&id)? };
-    let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
-    let call = unary::run(&api, method::MEMBER_REMOVE, &request, Effect::OneShotWrite, refusals(&explain));
-    call.await.map(|_: MemberRemoveResponse| ())
+    change(&api, method::MEMBER_REMOVE, &request, Some(&id)).await.map(|_: MemberRemoveResponse| ())
 }
 
 pub async fn update(api: Api, id: String, peer_urls: Vec<String>) -> Result<()> {
     let request = MemberUpdateRequest { id: parse_id(&id)?, peer_urls };
-    let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
-    let call = unary::run(&api, method::MEMBER_UPDATE, &request, Effect::OneShotWrite, refusals(&explain));
-    call.await.map(|_: MemberUpdateResponse| ())
+    change(&api, method::MEMBER_UPDATE, &request, Some(&id)).await.map(|_: MemberUpdateResponse| ())
 }
 
 pub async fn leader(api: &Api, destination: &Destination) -> Result<Member> {
@@ -95,16 +95,19 @@ fn parse_id(id: &str) -> Result<u64> {
     })
 }
 
-fn refusals<'a>(explain: &'a (dyn Fn(&Refusal) -> Option<V2Error> + Sync)) -> Refusals<'a> {
-    Refusals { status: Status::Members, explain }
+/// `id` is that of the member to change, as the application gave it.
+async fn change<A: Decode>(api: &Api, method: &'static str, request: &impl Message, id: Option<&str>) -> Result<A> {
+    let request = Request::new(method, request, Effect::OneShotWrite)?;
+    Ok(unary::send(api, request, Status::Members, &|refusal| explain(refusal, id)).await?.response)
 }
 
-fn explain(refusal: &Refusal) -> Option<V2Error> {
+fn explain(refusal: &Refusal, id: Option<&str>) -> Option<V2Error> {
     let conflict = |message: &str| {
         let advice = "«etcd_members_list» shows which member has it";
         Some(V2Error { http_status: 409, message: message.to_owned(), advice })
     };
     match RefusalCode::of(refusal)? {
+        RefusalCode::MemberNotFound => id.map(no_such_member),
         RefusalCode::PeerUrlExists => conflict("membership: peerURL exists"),
         RefusalCode::MemberExists => conflict("membership: ID exists"),
         RefusalCode::UnhealthyCluster | RefusalCode::MemberNotEnoughStarted => Some(V2Error {
@@ -115,10 +118,6 @@ fn explain(refusal: &Refusal) -> Option<V2Error> {
         }),
         _ => None,
     }
-}
-
-fn explain_with_id(refusal: &Refusal, id: &str) -> Option<V2Error> {
-    if RefusalCode::MemberNotFound.is(refusal) { Some(no_such_member(id)) } else { explain(refusal) }
 }
 
 fn no_such_member(id: &str) -> V2Error {

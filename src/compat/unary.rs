@@ -1,11 +1,8 @@
 //! Runs a call of a single request and translates its refusal. The members and auth APIs use it.
 
-use prost::Message;
-
 use crate::cluster::call::Answered;
-use crate::cluster::caller::Destination;
 use crate::cluster::endpoint::Endpoint;
-use crate::common::error::{Effect, Error, Result, ServerError};
+use crate::common::error::{Error, Result, ServerError};
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::v3::refusal_code::RefusalCode;
@@ -20,26 +17,6 @@ pub struct V2Error {
     pub message: String,
     /// Advice for the user; empty if the message is enough.
     pub advice: &'static str,
-}
-
-/// How an API converts refusals to errors.
-#[derive(Clone, Copy)]
-pub struct Refusals<'a> {
-    pub status: Status,
-    /// Returns None for a refusal that has no v2 equivalent.
-    pub explain: &'a (dyn Fn(&Refusal) -> Option<V2Error> + Sync),
-}
-
-impl Refusals<'_> {
-    pub fn error(&self, refusal: Refusal, endpoint: &Endpoint) -> Error {
-        if refusal::is_auth_failure(&refusal) {
-            return refusal::numbered(refusal, endpoint, self.status);
-        }
-        match (self.explain)(&refusal) {
-            Some(v2_error) => v2_error.for_refusal(self.status, endpoint.url(), refusal),
-            None => refusal::numbered(refusal, endpoint, self.status),
-        }
-    }
 }
 
 impl V2Error {
@@ -65,29 +42,16 @@ impl V2Error {
     }
 }
 
-/// Runs the call at the client's endpoints and decodes the response.
-pub async fn run<A: Decode>(
+/// Sends a request whose refusals have this status. `explain` returns None for one that has no v2 equivalent.
+pub async fn send<A: Decode>(
     api: &Api,
-    method: &'static str,
-    request: &impl Message,
-    effect: Effect,
-    refusals: Refusals<'_>,
-) -> Result<A> {
-    let destination = api.caller.all_endpoints();
-    let answered = run_at(api, &destination, method, request, effect, refusals).await?;
-    Ok(answered.response)
-}
-
-/// Like `run`, but at the given endpoints. Also returns the endpoint that responded.
-pub async fn run_at<A: Decode>(
-    api: &Api,
-    destination: &Destination,
-    method: &'static str,
-    request: &impl Message,
-    effect: Effect,
-    refusals: Refusals<'_>,
+    request: Request<'_>,
+    status: Status,
+    explain: &(dyn Fn(&Refusal) -> Option<V2Error> + Sync),
 ) -> Result<Answered<A>> {
-    let explain = |refusal, endpoint: &Endpoint| refusals.error(refusal, endpoint);
-    let request = Request::new(method, request, effect)?.with_refusals(refusals.status, &explain);
-    request.decode(api, api.run_at(destination, &request).await?)
+    let translate = |refusal, endpoint: &Endpoint| match explain(&refusal) {
+        Some(v2_error) if !refusal::is_auth_failure(&refusal) => v2_error.for_refusal(status, endpoint.url(), refusal),
+        _ => refusal::numbered(refusal, endpoint, status),
+    };
+    api.send(&request.with_refusals(status, &translate), None).await
 }

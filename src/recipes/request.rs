@@ -4,15 +4,17 @@
 
 use std::time::Duration;
 
+use crate::cluster::call::Answered;
 use crate::cluster::retry::{Retries, TRY_TIMEOUT};
 use crate::cluster::unavailable::timeout_as_outage;
-use crate::common::error::{Outcome, Result};
+use crate::common::error::Result;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
-use crate::rt::future::BoxFuture;
-use crate::v3::Api;
+use crate::types::value::Value;
+use crate::v3::procedure::Procedure;
 use crate::v3::watch::commits::MIN_RESTORE_TIME;
+use crate::v3::{Api, kv};
 
 /// Gives a request the client's request timeout, however long its call may wait for a lock. A call that waits for its
 /// cluster needs all its time, so there only each try of `repeat` has that timeout.
@@ -32,15 +34,12 @@ pub async fn with_timeout<T, F: Future<Output = Result<T>>>(api: &Api, send: imp
     })
 }
 
-/// Sends a request that is safe to repeat until etcd answers, so that its call outlasts an election. Also returns whether a
-/// write may have been applied by a try that has failed.
-pub async fn repeat<'a, T>(api: Api, send: &(dyn Fn(Api) -> BoxFuture<'a, Result<T>> + Sync)) -> Result<(T, Outcome)> {
-    // These have a loop of their own.
-    if api.caller.is_background || api.caller.is_retried {
-        return Ok((send(api).await?, Outcome::NotApplied));
-    }
+/// Sends a request that is safe to repeat until etcd answers, so that its call outlasts an election.
+pub async fn repeat(api: &Api, request: &dyn Procedure) -> Result<Answered<Value>> {
+    kv::record_native_call(api);
+    let has_own_loop = api.caller.is_background || api.caller.is_retried;
     let mut retries = Retries::for_call().with_timeout(api.config().request_timeout.unwrap_or(TRY_TIMEOUT));
-    retries.run(&api.caller, &|caller| send(api.with_caller(caller))).await
+    api.run_with_retries(request, (!has_own_loop).then_some(&mut retries)).await
 }
 
 pub struct Reconnects {

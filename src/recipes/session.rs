@@ -21,13 +21,12 @@ use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
-use crate::rt::future::BoxFuture;
 use crate::rt::ownership::{End, Loss, Ownership};
 use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
 use crate::types::value::{Kind, Output, Value};
 use crate::v3::Api;
 use crate::v3::kv::NewLease;
-use crate::v3::lease::{Keeper, Lease, is_not_found, run_traced};
+use crate::v3::lease::{Keeper, Lease, Traced, is_not_found};
 
 /// A call that has failed waits this long to learn why the key of its lock is gone.
 pub const EXPLANATION_TIMEOUT: Duration = Duration::from_millis(500);
@@ -221,7 +220,7 @@ pub struct Closing(Arc<Session>);
 
 impl Closing {
     pub async fn revoke(self, api: Api) -> Result<()> {
-        let result = match request::repeat(api, &|api| api.lease(LeaseCall::Discard(self.0.lease()))).await {
+        let result = match request::repeat(&api, &LeaseCall::Discard(self.0.lease())).await {
             Ok(_) => Ok(()),
             // An earlier copy has revoked it.
             Err(error) if is_not_found(&error) && error.outcome() != Outcome::NotApplied => Ok(()),
@@ -284,12 +283,9 @@ pub struct Granted {
 pub async fn grant(client: &Arc<Client>, api: &Api, ttl_ms: i64) -> Result<Granted> {
     let ttl_seconds = session_ttl_seconds(ttl_ms)?;
     let id = NewLease::new(ttl_seconds)?.id;
-    let was_sent = AtomicBool::new(false);
-    let send = |api: Api| -> BoxFuture<'_, _> {
-        Box::pin(run_traced(api, LeaseCall::GrantOwn { id, ttl_seconds }, &was_sent))
-    };
-    let granted = request::repeat(api.clone(), &send).await.map(|(granted, _)| granted);
-    let was_sent = was_sent.into_inner();
+    let grant = Traced { call: LeaseCall::GrantOwn { id, ttl_seconds }, was_sent: AtomicBool::new(false) };
+    let granted = request::repeat(api, &grant).await.map(|answered| answered.response);
+    let was_sent = grant.was_sent.into_inner();
     let may_exist = was_sent && !granted.as_ref().is_err_and(|error| error.status() == Status::Api);
     let term = async { renew_if_late(api, granted?.into_object()?).await }.await;
     if let Some(error) = term.as_ref().err().filter(|_| may_exist) {
@@ -322,7 +318,7 @@ async fn renew_if_late(api: &Api, term: Term) -> Result<Term> {
 }
 
 async fn renew(api: &Api, id: i64) -> Result<Term> {
-    request::repeat(api.clone(), &|api| api.lease(LeaseCall::KeepAlive(id))).await?.0.into_object()
+    request::repeat(api, &LeaseCall::KeepAlive(id)).await?.response.into_object()
 }
 
 fn revoke_later(client: &Client, id: i64, is_unused: impl FnOnce() -> bool + Send + 'static) {

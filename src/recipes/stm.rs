@@ -25,7 +25,6 @@ use crate::common::status::Status;
 use crate::common::{memory, random};
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
-use crate::rt::future::BoxFuture;
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{PutOptions, Query};
@@ -317,11 +316,8 @@ impl Stm {
                     .try_for_each(|key| gets.add(&get(key)?))
                     .and_then(|()| self.client.kv_request(&KvCall::Commit(&gets))),
             }?;
-            let send = |caller| -> BoxFuture<'_, _> {
-                Box::pin(async move { kv::run(&api.with_caller(caller), request).await })
-            };
-            let (response, _) =
-                Retries::for_call().run(&api.caller, &send).await.map_err(as_conflict_if_revision_is_gone)?;
+            let answered = api.run_with_retries(request, Some(&mut Retries::for_call())).await;
+            let response: Box<KvResponse> = answered.map_err(as_conflict_if_revision_is_gone)?.response.try_into()?;
             let KvResponse { buffer, root, responder } = *response;
             let mut run = self.run.lock();
             run.read_at.get_or_insert_with(Moment::now);

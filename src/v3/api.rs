@@ -1,23 +1,38 @@
-//! The entry point of the v3 API: every call over gRPC starts at `Api`.
+//! The entry point of the v3 API: every call over gRPC starts at `Api`, which hands its attempts to the failover.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::time::Duration;
 
+use super::endpoint_attempt::{AttemptError, EndpointAttempt};
 use super::features::{Feature, Releases};
 use super::lease::registry::Leases;
 use super::lock_turns::Locks;
 use super::logins::Logins;
-use super::procedure::{GrpcAttempt, Procedure};
+use super::procedure::Procedure;
 use super::receipts::pool::Receipts;
+use super::refusal;
+use super::refusal_code::RefusalCode;
+use super::request::Request;
 use super::server_limits::ServerLimits;
 use super::watch::subscriptions::{ReadPermits, Subscriptions};
+use super::wire::decode::Decode;
+use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::{Cluster, call};
-use crate::common::error::{Outcome, Result};
+use crate::cluster::health::{Evidence, Proof, Symptom};
+use crate::cluster::member_check::Question;
+use crate::cluster::retry::Retries;
+use crate::cluster::{Cluster, call, member_check};
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::net::deadline::Budget;
+use crate::net::grpc::status::Code;
+use crate::net::progress::Progress;
 use crate::rt::context::Context;
+use crate::rt::future::{BoxFuture, hedge};
 use crate::types::value::Value;
 
 /// A client's v3 state. It has no pointer to the cluster, which would form a cycle through the cluster's probe.
@@ -60,8 +75,7 @@ impl Api {
 
     /// The same connections under another context, for work that is not part of this call.
     pub fn with_context(&self, context: Option<Context>) -> Api {
-        let caller = Caller { context, ..self.caller.clone() };
-        Api { caller, state: self.state.clone() }
+        self.with_caller(Caller { context, ..self.caller.clone() })
     }
 
     pub fn with_caller(&self, caller: Caller) -> Api {
@@ -93,6 +107,27 @@ impl Api {
         })
     }
 
+    /// Sends a single request as `run_with_retries` does, and decodes its response.
+    pub async fn send<T: Decode>(&self, request: &Request<'_>, retries: Option<&mut Retries>) -> Result<Answered<T>> {
+        request.decode(self, self.run_with_retries(request, retries).await?)
+    }
+
+    /// Like `run`, but goes on after all endpoints have failed if it has `retries`. The procedure must then be safe to
+    /// repeat. The outcome includes that of the tries that have failed.
+    pub async fn run_with_retries(
+        &self,
+        procedure: &dyn Procedure,
+        retries: Option<&mut Retries>,
+    ) -> Result<Answered<Value>> {
+        let run = |caller| -> BoxFuture<'_, _> {
+            let api = self.with_caller(caller);
+            Box::pin(async move { api.run_at(&api.caller.all_endpoints(), procedure).await })
+        };
+        let Some(retries) = retries else { return run(self.caller.clone()).await };
+        let (answered, earlier) = retries.run(&self.caller, &run).await?;
+        Ok(Answered { outcome: answered.outcome.max(earlier), ..answered })
+    }
+
     /// Like `run`, but at the given endpoints. Also returns the endpoint that responded.
     pub async fn run_at(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
         let attempt = GrpcAttempt { api: self, procedure, with_credentials: destination.with_credentials };
@@ -111,5 +146,91 @@ impl Api {
                 .with_outcome(outcome)
                 .with_list(errors)),
         }
+    }
+}
+
+/// Runs a procedure at one endpoint.
+struct GrpcAttempt<'a> {
+    api: &'a Api,
+    procedure: &'a dyn Procedure,
+    /// Whether the client's credentials may be sent to these endpoints.
+    with_credentials: bool,
+}
+
+impl GrpcAttempt<'_> {
+    /// Returns the error that ends the call, or else the failure of this endpoint.
+    fn explain(&self, attempt_error: AttemptError, endpoint: &Endpoint) -> Result<Error, Failed> {
+        let (status, is_numbered) = (self.procedure.refusal_status(), !self.procedure.has_v2_codes());
+        let convert = if is_numbered { refusal::numbered } else { refusal::refused };
+        match attempt_error {
+            AttemptError::Answered(error) => Ok(error),
+            // "unhealthy cluster" refuses a change of members, which converts it itself. Here it is about the member.
+            AttemptError::Refused(refusal)
+                if is_numbered
+                    && refusal.code == Code::UNAVAILABLE
+                    && RefusalCode::of(&refusal).is_none_or(|code| code == RefusalCode::UnhealthyCluster) =>
+            {
+                Err(Failed::NotSent(refusal::failure(refusal, endpoint)))
+            }
+            AttemptError::Refused(refusal) => Ok(convert(refusal, endpoint, status)),
+            AttemptError::MaybeApplied(refusal) => {
+                let error = convert(refusal, endpoint, status);
+                let text = format!("{}; this write may be in the store all the same", error.message());
+                Ok(error.with_message(text).with_outcome(Outcome::MaybeApplied))
+            }
+            AttemptError::Failed(Failed::NotSent(error)) if is_numbered => {
+                Err(Failed::NotSent(refusal::numbered_failure(error, endpoint, status)))
+            }
+            AttemptError::Failed(failed) => Err(failed),
+        }
+    }
+}
+
+impl Attempt for GrpcAttempt<'_> {
+    /// An error that the server has decided on also completes the attempt.
+    type Response = Result<Value>;
+
+    async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<Self::Response, Failed> {
+        if self.api.config().refuse_isolated && self.procedure.is_plain_read() {
+            Box::pin(member_check::require_majority(&self.api.caller, endpoint, budget))
+                .await
+                .map_err(Failed::NotSent)?;
+        }
+        let credentials = self.api.cluster().credentials_at(endpoint).filter(|_| self.with_credentials);
+        let attempt = EndpointAttempt { api: self.api, endpoint, credentials: credentials.as_ref(), budget, progress };
+        if budget.deadline.is_none()
+            && self.procedure.is_lengthy()
+            && let Err(attempt_error) = Box::pin(attempt.require_token_is_served()).await
+        {
+            return self.explain(attempt_error, endpoint).map(Err);
+        }
+        match self.procedure.run(attempt).await {
+            Ok(value) => Ok(Ok(value)),
+            Err(attempt_error) => self.explain(attempt_error, endpoint).map(Err),
+        }
+    }
+
+    fn proof(&self, _: &Self::Response) -> Proof {
+        if self.procedure.needs_quorum() { Proof::Quorum } else { Proof::Alive }
+    }
+
+    fn may_take_long(&self) -> bool {
+        self.procedure.may_take_long()
+    }
+
+    fn has_fallback(&self, _: &Error) -> bool {
+        self.procedure.has_fallback()
+    }
+
+    async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
+        let ask = |question, timeout| member_check::check(&self.api.caller, endpoint, question, timeout);
+        // A member whose disk is slow will still answer this call. Later calls are better off elsewhere.
+        let is_running = async {
+            let running = ask(Question::Running, timeout / 2).await?;
+            let error = Error::new(Status::Timeout, "it runs, but its store does not answer").at(endpoint.url());
+            self.api.cluster().report(endpoint, Evidence::Failure(Symptom::Silent, &error));
+            Ok(running)
+        };
+        hedge(ask(Question::Alive, timeout), timeout / 2, is_running).await.map(drop)
     }
 }

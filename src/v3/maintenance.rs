@@ -70,12 +70,7 @@ impl Recipient {
         Err(refusal.with_message(format!("{}; {why}", refusal.message())))
     }
 
-    pub(super) async fn send<A: Decode>(
-        &self,
-        method: &'static str,
-        request: &impl Message,
-        effect: Effect,
-    ) -> Result<A> {
+    async fn send<A: Decode>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
         let request = Request::new(method, request, effect)?;
         Ok(request.decode(&self.api, self.run(&request).await?)?.response)
     }

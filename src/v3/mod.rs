@@ -1,8 +1,8 @@
 //! The etcd v3 API as the server defines it: gRPC methods, messages, login, refusals and the watch stream. The
 //! emulation of v2's calls on top of it is in the compat folder.
 //!
-//! Main types: `Api` (the entry point of every call), `Procedure` (the steps of a call at one endpoint) and
-//! `EndpointAttempt` (sends a procedure's requests).
+//! Main types: `Api` (the entry point of every call), `Request` (a call of one request), `Procedure` (the steps of any
+//! call at one endpoint) and `EndpointAttempt` (sends a procedure's requests).
 //!
 //! Start reading at `api.rs`, then `procedure.rs` and `endpoint_attempt.rs`. `send.rs` sends each request, and
 //! `resends.rs` decides whether it goes to the same server again. `logins.rs` explains how all requests share one

@@ -1,12 +1,17 @@
-//! A call that is a single gRPC request, such as those for members, users and maintenance.
+//! A call that is a single gRPC request, such as those for members, users, maintenance and receipts.
+
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
 use prost::Message;
 
 use super::Api;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
+use super::features::Feature;
 use super::procedure::{Procedure, ProcedureFuture};
+use super::read_set::ReadSet;
 use super::wire::decode::Decode;
+use super::wire::messages::{TxnRequest, TxnResponse};
 use super::wire::{describe, method};
 use crate::cluster::call::Answered;
 use crate::cluster::endpoint::Endpoint;
@@ -14,6 +19,7 @@ use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
+use crate::rt::future::boxed_cold;
 use crate::types::value::Value;
 
 type Explain<'a> = &'a (dyn Fn(Refusal, &Endpoint) -> Error + Sync);
@@ -24,16 +30,38 @@ pub struct Request<'a> {
     effect: Effect,
     refusal_status: Status,
     explain: Option<Explain<'a>>,
+    /// The newest feature that the request uses.
+    pub needs: Option<Feature>,
+    /// Transactions that run nothing, but fail if the user lacks a permission that the request would not check.
+    pub permission_checks: Vec<TxnRequest>,
+    pub read_set: Option<&'a ReadSet>,
+    is_refusal_ambiguous: AtomicBool,
 }
 
 impl<'a> Request<'a> {
     pub fn new(method: &'static str, request: &impl Message, effect: Effect) -> Result<Request<'a>> {
-        Ok(Request { method, message: encode(request)?, effect, refusal_status: Status::Api, explain: None })
+        Ok(Request {
+            method,
+            message: encode(request)?,
+            effect,
+            refusal_status: Status::Api,
+            explain: None,
+            needs: None,
+            permission_checks: Vec::new(),
+            read_set: None,
+            is_refusal_ambiguous: AtomicBool::new(false),
+        })
     }
 
     /// For an API that words refusals by itself.
     pub fn with_refusals(self, refusal_status: Status, explain: Explain<'a>) -> Request<'a> {
         Request { refusal_status, explain: Some(explain), ..self }
+    }
+
+    /// Whether etcd has refused a repeatable write in words that it also uses after applying one. The outcome of the
+    /// error does not include this doubt.
+    pub fn is_refusal_ambiguous(&self) -> bool {
+        self.is_refusal_ambiguous.load(Ordering::Relaxed)
     }
 
     pub fn decode<A: Decode>(&self, api: &Api, answered: Answered<Value>) -> Result<Answered<A>> {
@@ -52,9 +80,13 @@ impl Procedure for Request<'_> {
         self.effect
     }
 
+    fn subject(&self) -> &[u8] {
+        &self.message
+    }
+
     fn needs_quorum(&self) -> bool {
         match self.method {
-            method::ALARM | method::DOWNGRADE => true,
+            method::ALARM | method::DOWNGRADE | method::LEASE_GRANT | method::RANGE | method::TXN => true,
             method::DEFRAGMENT => false,
             _ => self.effect.is_write(),
         }
@@ -70,8 +102,20 @@ impl Procedure for Request<'_> {
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            match (attempt.send_encoded(self.method, self.message.clone(), self.effect).await, self.explain) {
+            if let Some(feature) = self.needs {
+                boxed_cold(|| attempt.require(feature)).await?;
+            }
+            if !self.permission_checks.is_empty() && !boxed_cold(|| attempt.checks_nested_permissions()).await? {
+                for check in &self.permission_checks {
+                    boxed_cold(|| attempt.send_auxiliary::<TxnResponse>(method::TXN, check)).await?;
+                }
+            }
+            match (attempt.send_if(self.read_set, self.method, self.message.clone(), self.effect).await, self.explain) {
                 (Err(AttemptError::Refused(refusal)), Some(explain)) => Err(explain(refusal, attempt.endpoint).into()),
+                (Err(AttemptError::MaybeApplied(refusal)), _) if self.effect.may_resend() => {
+                    self.is_refusal_ambiguous.store(true, Ordering::Relaxed);
+                    Err(AttemptError::Refused(refusal))
+                }
                 (result, _) => result.map(Value::Message),
             }
         })

@@ -14,7 +14,7 @@ pub mod users;
 use prost::Message;
 
 use super::unary;
-use super::unary::{Refusals, V2Error};
+use super::unary::V2Error;
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::Answered;
 use crate::common::error::{Effect, Error, Outcome, Result};
@@ -24,6 +24,7 @@ use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::request::Request;
 use crate::v3::wire::decode::Decode;
 use crate::v3::wire::messages::{
     AuthDoneResponse, AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest,
@@ -124,23 +125,17 @@ pub struct Subject<'a> {
 
 impl Subject<'_> {
     pub async fn read<A: Decode>(self, api: &Api, method: &'static str, request: &impl Message) -> Result<Answered<A>> {
-        self.run(api, method, request, Effect::Read).await
+        self.send(api, Request::new(method, request, Effect::Read)?).await
     }
 
     pub async fn write(self, api: &Api, method: &'static str, request: &impl Message) -> Result<()> {
-        self.run(api, method, request, Effect::OneShotWrite).await.map(|_: Answered<AuthDoneResponse>| ())
+        self.send(api, Request::new(method, request, Effect::OneShotWrite)?)
+            .await
+            .map(|_: Answered<AuthDoneResponse>| ())
     }
 
-    async fn run<A: Decode>(
-        self,
-        api: &Api,
-        method: &'static str,
-        request: &impl Message,
-        effect: Effect,
-    ) -> Result<Answered<A>> {
-        let explain = |refusal: &Refusal| self.explain(refusal);
-        let refusals = Refusals { status: Status::Auth, explain: &explain };
-        unary::run_at(api, &api.caller.all_endpoints(), method, request, effect, refusals).await
+    async fn send<A: Decode>(self, api: &Api, request: Request<'_>) -> Result<Answered<A>> {
+        unary::send(api, request, Status::Auth, &|refusal| self.explain(refusal)).await
     }
 
     /// The error for a change that v3 would accept but v2 refuses.

@@ -29,12 +29,8 @@ type Reply<'a> = BoxFuture<'a, Result<Box<KvResponse>>>;
 pub fn send_traced<'a>(api: &'a Api, call: &'a KvCall<'_>) -> BoxFuture<'a, Result<(Box<KvResponse>, bool)>> {
     Box::pin(async move {
         let request = &KvRequest::new(call, &api.config().namespace)?.repeatable();
-        let send = |api: Api| -> BoxFuture<'_, _> {
-            kv::record_native_call(&api);
-            Box::pin(async move { api.run_at(&api.caller.all_endpoints(), request).await })
-        };
-        let (answered, earlier) = with_timeout(api, |api| repeat(api, &send)).await?;
-        Ok((answered.response.try_into()?, answered.outcome.max(earlier) != Outcome::NotApplied))
+        let answered = with_timeout(api, |api| async move { repeat(&api, request).await }).await?;
+        Ok((answered.response.try_into()?, answered.outcome != Outcome::NotApplied))
     })
 }
 

@@ -16,7 +16,6 @@ use crate::common::status::Status;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::context::within;
-use crate::rt::future::BoxFuture;
 use crate::types::kv::response::{KvResponse, PartKind};
 use crate::types::value::Value;
 use crate::v3::Api;
@@ -78,13 +77,8 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
 
 async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) -> Result<Box<KvResponse>> {
     for lease in &request.leases {
-        let grant = |caller| -> BoxFuture<'_, _> {
-            Box::pin(async move { api.with_caller(caller).run(&TtlCall::Grant(*lease)).await })
-        };
-        let result = match request.receipt_write {
-            Some(_) => Retries::for_call().run(&api.caller, &grant).await.map(drop),
-            None => grant(api.caller.clone()).await.map(drop),
-        };
+        let mut retries = request.receipt_write.is_some().then(Retries::for_call);
+        let result = api.run_with_retries(&TtlCall::Grant(*lease), retries.as_mut()).await;
         if result.as_ref().err().is_none_or(was_interrupted_in_flight) {
             granted.push(lease.id);
         }

@@ -8,7 +8,7 @@ use crate::rt::future::boxed_cold;
 use crate::types::kv::range::ReceiptRange;
 use crate::types::kv::response::{KvResponse, PartKind};
 use crate::v3::Api;
-use crate::v3::receipts::delivery::{Delivered, deliver, deliver_once};
+use crate::v3::receipts::delivery::{Answer, deliver, deliver_once};
 use crate::v3::receipts::write::{MAX_NESTING, Write};
 use crate::v3::refusal_code::RefusalCode;
 
@@ -47,8 +47,8 @@ pub async fn send(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
 /// Like `send`, but a full store refuses deletes too.
 pub async fn send_with_receipt(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     let Some(write) = &request.receipt_write else { return api.run(request).await?.try_into() };
-    let Delivered { message, endpoint } = deliver(api, write, request.needs, request.read_set.as_deref()).await?;
-    request.result(message, api.config(), &endpoint).map(Box::new)
+    let Answer { response, endpoint } = deliver(api, write, request.needs, request.read_set.as_deref()).await?;
+    request.result(response, api.config(), &endpoint).map(Box::new)
 }
 
 /// Deletes are how a full store gets room again, so they cannot wait for a receipt.
@@ -60,7 +60,7 @@ async fn delete_in_full_store(api: &Api, request: &KvRequest, write: &Write) -> 
         _ => error,
     };
     match deliver_once(api, write, request.needs).await {
-        Ok(Some(Delivered { message, endpoint })) => request.result(message, api.config(), &endpoint).map(Box::new),
+        Ok(Some(Answer { response, endpoint })) => request.result(response, api.config(), &endpoint).map(Box::new),
         // The servers that say so of a delete take no transaction in a full store, and have not applied this one.
         Err(error) if !RefusalCode::NoSpace.is_in(&error) => Err(explain(error)),
         Ok(None) | Err(_) => api.run(request).await.map_err(explain)?.try_into(),

@@ -46,15 +46,11 @@ impl Api {
     }
 }
 
-/// Like `Api::lease`, and sets `was_sent` if a request without a response may have reached a member.
-pub async fn run_traced(api: Api, call: LeaseCall, was_sent: &AtomicBool) -> std::result::Result<Value, Error> {
-    kv::record_native_call(&api);
-    api.run(&Traced { call, was_sent }).await
-}
-
-struct Traced<'a> {
-    call: LeaseCall,
-    was_sent: &'a AtomicBool,
+/// A call that counts as a read, and so has no outcome, but whose caller must know whether it was sent.
+pub struct Traced {
+    pub call: LeaseCall,
+    /// Whether a request without a response may have reached a member.
+    pub was_sent: AtomicBool,
 }
 
 /// Looks at the progress of an attempt however that ends.
@@ -66,7 +62,7 @@ impl Drop for Trace<'_> {
     }
 }
 
-impl Procedure for Traced<'_> {
+impl Procedure for Traced {
     fn describe(&self) -> String {
         self.call.describe()
     }
@@ -81,7 +77,7 @@ impl Procedure for Traced<'_> {
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let _trace = Trace(attempt.progress, self.was_sent);
+            let _trace = Trace(attempt.progress, &self.was_sent);
             self.call.run(attempt).await
         })
     }

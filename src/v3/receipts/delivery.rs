@@ -8,9 +8,8 @@ use prost::Message;
 
 use super::pool::{LEASE_TTL, NO_BRANCH, Reading, Receipt, Receipts};
 use super::replay;
-use super::request::{Answer, Request};
 use super::write::{Layout, Reply, SAME_LEASE, Write, found, if_unchanged, operation, put_receipt};
-use crate::cluster::call::unless_interrupted;
+use crate::cluster::call::{Answered, unless_interrupted};
 use crate::cluster::retry::Retries;
 use crate::common::error::{Effect, Error, Outcome, Result, one_line};
 use crate::common::random;
@@ -23,6 +22,7 @@ use crate::v3::endpoint_attempt::decode_error;
 use crate::v3::features::Feature;
 use crate::v3::read_set::ReadSet;
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::request::Request;
 use crate::v3::wire::decode::{Decode, DecodeError};
 use crate::v3::wire::messages::request_op::Request::RequestDeleteRange;
 use crate::v3::wire::messages::{
@@ -31,39 +31,41 @@ use crate::v3::wire::messages::{
 };
 use crate::v3::wire::method;
 
-/// The response that etcd would have sent without a receipt.
-pub struct Delivered {
-    pub message: Bytes,
+pub struct Answer<T> {
+    pub response: T,
     pub endpoint: Arc<str>,
 }
 
-/// `api` must have the deadline of the whole call. `needs` is the newest feature that the write itself uses.
+/// Returns the response that etcd would have sent without a receipt. `api` must have the deadline of the whole call.
+/// `needs` is the newest feature that the write itself uses.
 pub async fn deliver(
     api: &Api,
     write: &Write,
     needs: Option<Feature>,
     read_set: Option<&ReadSet>,
-) -> Result<Delivered> {
+) -> Result<Answer<Bytes>> {
     let (receipt, is_in_doubt, has_late_copy) = Default::default();
     let mut delivery =
         Delivery { api, write, needs, read_set, retries: Retries::for_call(), receipt, is_in_doubt, has_late_copy };
     let result = delivery.run().await;
-    let Answer { response, endpoint, .. } = result.map_err(|error| match delivery.is_in_doubt {
+    let Answer { response, endpoint } = result.map_err(|error| match delivery.is_in_doubt {
         true => error.with_outcome(Outcome::MaybeApplied),
         false => error,
     })?;
     let outcome = if response.succeeded { Outcome::Applied } else { Outcome::MaybeApplied };
-    Ok(Delivered { message: write.encode_response(response).map_err(|error| error.with_outcome(outcome))?, endpoint })
+    Ok(Answer { response: write.encode_response(response).map_err(|error| error.with_outcome(outcome))?, endpoint })
 }
 
 /// Sends a delete once and without a receipt, but leaves out those of other writes. Returns None if it touches none.
-pub async fn deliver_once(api: &Api, write: &Write, needs: Option<Feature>) -> Result<Option<Delivered>> {
+pub async fn deliver_once(api: &Api, write: &Write, needs: Option<Feature>) -> Result<Option<Answer<Bytes>>> {
     let Some(txn) = write.without_receipt() else { return Ok(None) };
-    let Answer { response, endpoint, .. } = Request::unguarded(&txn, needs)?.send_once::<TxnResponse>(api).await?;
+    let mut request = Request::new(method::TXN, &txn, Effect::OneShotWrite)?;
+    request.needs = needs;
+    let Answered { response, endpoint, .. } = api.send(&request, None).await?;
     let response =
         write.as_asked(&write.txn, response).ok_or_else(|| unexpected(api, &endpoint, Effect::OneShotWrite))?;
-    let message = write.encode_response(response).map_err(|error| error.with_outcome(Outcome::MaybeApplied))?;
-    Ok(Some(Delivered { message, endpoint }))
+    let response = write.encode_response(response).map_err(|error| error.with_outcome(Outcome::MaybeApplied))?;
+    Ok(Some(Answer { response, endpoint }))
 }
 
 struct Delivery<'a> {
@@ -116,7 +118,7 @@ impl<'a> Delivery<'a> {
                     Err(_) => return Err(error),
                 },
             };
-            let Answer { response: (header, found), endpoint, .. } = found;
+            let Answer { response: (header, found), endpoint } = found;
             let reading = match found {
                 None if self.is_in_doubt => boxed_cold(|| self.read_history(receipt, header.revision)).await?,
                 found => self.receipt.as_mut().map_or(Reading::Lost, |receipt| receipt.read(found.as_ref())),
@@ -127,7 +129,7 @@ impl<'a> Delivery<'a> {
                     self.is_in_doubt = false;
                     let header = ResponseHeader { revision, ..header };
                     let rebuilt = Box::pin(replay::rebuild(self.api, &mut self.retries, self.write, header, &branches));
-                    return Ok(Answer { response: rebuilt.await?, endpoint, has_late_copy: false });
+                    return Ok(Answer { response: rebuilt.await?, endpoint });
                 }
                 Reading::Blocked => {
                     reach(Branch::ReceiptShowsOtherWrite);
@@ -180,12 +182,12 @@ impl<'a> Delivery<'a> {
             let keeps_lease = lease == receipt.lease && self.api.prefers_ignore_lease();
             let (txn, layout) = self.write.guard(receipt, if keeps_lease { SAME_LEASE } else { lease });
             let needs = self.needs.max((layout != Layout::Flat).then_some(Feature::NestedTransaction));
-            let needs = needs.max(keeps_lease.then_some(Feature::IgnoreValueOrLease));
-            let mut request = Request::write(&txn, needs, self.write.permission_checks(layout))?;
+            let mut request = Request::new(method::TXN, &txn, Effect::IdempotentWrite)?;
+            request.needs = needs.max(keeps_lease.then_some(Feature::IgnoreValueOrLease));
+            request.permission_checks = self.write.permission_checks(layout);
             request.read_set = self.read_set;
-            let result = request.send::<TxnResponse>(self.api, &mut self.retries).await;
-            let has_late_copy =
-                result.as_ref().map_or_else(|error| error.outcome() != Outcome::NotApplied, |one| one.has_late_copy);
+            let result = self.api.send(&request, Some(&mut self.retries)).await;
+            let has_late_copy = result.as_ref().map_or_else(Error::outcome, |one| one.outcome) != Outcome::NotApplied;
             self.has_late_copy |= has_late_copy;
             self.is_in_doubt |= has_late_copy || request.is_refusal_ambiguous();
             match result {
@@ -204,7 +206,7 @@ impl<'a> Delivery<'a> {
 
     fn interpret(
         &mut self,
-        Answer { response, endpoint, has_late_copy }: Answer<TxnResponse>,
+        Answered { response, endpoint, .. }: Answered<TxnResponse>,
         layout: Layout,
         lease: i64,
     ) -> Result<Result<Answer<TxnResponse>, Found>> {
@@ -212,9 +214,9 @@ impl<'a> Delivery<'a> {
         match self.write.reply(response, layout).filter(|_| header.revision > 0) {
             Some(Reply::Ran(response)) => {
                 self.advance_receipt(header.revision, lease);
-                Ok(Ok(Answer { response, endpoint, has_late_copy }))
+                Ok(Ok(Answer { response, endpoint }))
             }
-            Some(Reply::Found(found)) => Ok(Err(Answer { response: (header, found), endpoint, has_late_copy })),
+            Some(Reply::Found(found)) => Ok(Err(Answer { response: (header, found), endpoint })),
             None => {
                 self.is_in_doubt = true;
                 Err(self.unexpected(&endpoint))
@@ -235,11 +237,11 @@ impl<'a> Delivery<'a> {
         // works on the older servers that refuse every transaction then.
         if RefusalCode::NoSpace.is_in(error) && !self.has_late_copy {
             let get = RangeRequest { key: receipt.key.clone(), ..RangeRequest::default() };
-            let Answer { response, endpoint, has_late_copy } = self.ask::<RangeResponse>(method::RANGE, &get).await?;
+            let Answered { response, endpoint, .. } = self.ask::<RangeResponse>(method::RANGE, &get).await?;
             let found = response.kvs.into_iter().next();
             let has_changed = found.as_ref().is_none_or(|found| found.mod_revision != receipt.mod_revision);
             let response = (response.header.unwrap_or_default(), found);
-            return Ok(has_changed.then_some(Answer { response, endpoint, has_late_copy }));
+            return Ok(has_changed.then_some(Answer { response, endpoint }));
         }
         match self.if_unchanged(receipt, put_receipt(receipt, NO_BRANCH, receipt.lease)).await {
             Err(error) if RefusalCode::NoSpace.is_in(&error) => {
@@ -255,13 +257,13 @@ impl<'a> Delivery<'a> {
     /// Runs one operation if the receipt is as expected, and returns its revision.
     async fn if_unchanged(&mut self, receipt: &Receipt, operation: RequestOp) -> Result<Result<i64, Found>> {
         let txn = if_unchanged(receipt, vec![operation]);
-        let Answer { response, endpoint, has_late_copy } = self.ask::<TxnResponse>(method::TXN, &txn).await?;
+        let Answered { response, endpoint, .. } = self.ask::<TxnResponse>(method::TXN, &txn).await?;
         let header = response.header.unwrap_or_default();
         if response.succeeded {
             return Ok(Ok(header.revision));
         }
         let found = found(response).ok_or_else(|| self.unexpected(&endpoint))?;
-        Ok(Err(Answer { response: (header, found), endpoint, has_late_copy }))
+        Ok(Err(Answer { response: (header, found), endpoint }))
     }
 
     /// A write cannot create its receipt: its late copy would run again after somebody has deleted that key.
@@ -315,8 +317,9 @@ impl<'a> Delivery<'a> {
         Ok(granted.response.id)
     }
 
-    async fn ask<T: Decode>(&mut self, method: &'static str, request: &impl Message) -> Result<Answer<T>> {
-        Request::auxiliary(method, request)?.send(self.api, &mut self.retries).await
+    /// Counts as a read, because it cannot apply the caller's write.
+    async fn ask<T: Decode>(&mut self, method: &'static str, request: &impl Message) -> Result<Answered<T>> {
+        self.api.send(&Request::new(method, request, Effect::Read)?, Some(&mut self.retries)).await
     }
 
     fn explain_permission(&self, error: Error) -> Error {

@@ -13,10 +13,9 @@
 //! leases) and `Delivery` (one write on its way).
 //!
 //! Start reading at `delivery.rs`. `write.rs` builds the transaction and takes its response apart. `replay.rs` rebuilds
-//! a lost response from etcd's history. `pool.rs` keeps the receipts, and `request.rs` sends.
+//! a lost response from etcd's history. `pool.rs` keeps the receipts.
 
 pub mod delivery;
 pub mod pool;
 mod replay;
-mod request;
 pub mod write;

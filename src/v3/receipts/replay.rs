@@ -5,13 +5,13 @@ use std::cmp::Ordering;
 
 use bytes::Bytes;
 
-use super::request::Request;
 use super::write::{Write, branch, contains, join, only_txn, overlap, requests};
 use crate::cluster::retry::Retries;
-use crate::common::error::{Error, Outcome, Result};
+use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::rt::future::BoxFuture;
 use crate::v3::Api;
+use crate::v3::request::Request;
 use crate::v3::wire::messages::compare::{CompareResult, TargetUnion};
 use crate::v3::wire::messages::request_op::Request::{RequestDeleteRange, RequestPut, RequestRange, RequestTxn};
 use crate::v3::wire::messages::response_op::Response::{ResponseDeleteRange, ResponsePut, ResponseRange, ResponseTxn};
@@ -164,8 +164,8 @@ impl Replay<'_> {
 
     /// Linearizable, because a member that lags may not have the revision yet.
     async fn read(&mut self, get: RangeRequest) -> Result<RangeResponse> {
-        let request = Request::auxiliary(method::RANGE, &RangeRequest { serializable: false, ..get })?;
-        Ok(request.send(self.api, self.retries).await?.response)
+        let request = Request::new(method::RANGE, &RangeRequest { serializable: false, ..get }, Effect::Read)?;
+        Ok(self.api.send(&request, Some(self.retries)).await?.response)
     }
 }
 
