@@ -193,7 +193,7 @@ impl CompatWatch {
         let text = format!("watch of {key}: reading the whole state, because of: {}", why.message());
         self.api.config().log.write(Level::Info, &text);
         let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true) };
-        let api = Api { caller: self.api.caller.bounded(), state: self.api.state.clone() };
+        let api = self.api.with_caller(self.api.caller.bounded());
         let get = Arc::new(OwnedOperation::Get { key, options });
         let state = match keys::run(api, &self.state, get).await.and_then(|value| value.into_response()) {
             Ok(state) => state.into_resync(),

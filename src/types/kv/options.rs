@@ -191,6 +191,10 @@ impl Default for WatchSettings {
 }
 
 impl WatchSettings {
+    pub fn has_filter(&self) -> bool {
+        self.skip_puts || self.skip_deletes
+    }
+
     pub fn set_after_revision(&mut self, revision: i64) -> Result<()> {
         self.after_revision = positive(revision)?;
         Ok(())

@@ -88,7 +88,7 @@ impl Continuity {
     pub fn on_events(&mut self, events: &Events, settings: &WatchSettings) {
         self.on_progress();
         if settings.state && !rereads(settings) {
-            self.summary.get_or_insert_default().record(events, settings.skip_puts || settings.skip_deletes);
+            self.summary.get_or_insert_default().record(events, settings.has_filter());
         }
     }
 
@@ -185,7 +185,7 @@ impl Continuity {
                 }
                 Err(error) => return Err(error),
             }
-        } else if self.summary.is_none() && settings.state && !settings.skip_puts && !settings.skip_deletes {
+        } else if self.summary.is_none() && settings.state && !settings.has_filter() {
             let summary = match Summary::read(history, position).await {
                 // The watch must not depend on a read that a large range makes too slow.
                 Err(error) if error.status() == Status::Cluster && self.was_interrupted => None,

@@ -104,7 +104,7 @@ impl KvWatch {
         if settings.front == Front::Kv {
             kv::record_native_call(api);
         }
-        let api = Api { caller: api.caller.unbounded(), state: api.state.clone() };
+        let api = api.with_caller(api.caller.unbounded());
         Ok(KvWatch {
             history: History { api, range: range.try_to_owned()?, front: settings.front },
             settings,

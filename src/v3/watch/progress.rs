@@ -145,7 +145,7 @@ impl Reporting {
     }
 
     fn start_read(&mut self, api: &Api, stream: &Stream) -> Result<(), ConnectionError> {
-        let mut mirrors = stream.watchers().filter(|subscription| subscription.reports == Reports::Freshness);
+        let mut mirrors = stream.watchers().filter(|subscription| subscription.settings.reports == Reports::Freshness);
         let watched =
             mirrors.next().filter(|_| self.reads_watched_key).map(|subscription| subscription.keys.start.clone());
         let read = quorum_read(api, &stream.open.grpc, watched.unwrap_or(ABSENT_KEY.into()))?;

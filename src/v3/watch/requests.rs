@@ -26,8 +26,8 @@ pub fn response_limit(config: &Config) -> usize {
 /// Creates the watch of a subscription with the given id. A `start_revision` of 0 means from now on.
 pub fn create(watch_id: i64, subscription: &Subscription, start_revision: u64) -> WatchRequest {
     let filters = [
-        subscription.skip_puts.then_some(FilterType::Noput),
-        subscription.skip_deletes.then_some(FilterType::Nodelete),
+        subscription.settings.skip_puts.then_some(FilterType::Noput),
+        subscription.settings.skip_deletes.then_some(FilterType::Nodelete),
     ];
     request(RequestUnion::CreateRequest(WatchCreateRequest {
         key: subscription.keys.start.clone(),
@@ -35,7 +35,7 @@ pub fn create(watch_id: i64, subscription: &Subscription, start_revision: u64) -
         start_revision: i64::try_from(start_revision).unwrap_or(i64::MAX),
         progress_notify: true,
         filters: filters.into_iter().flatten().map(Into::into).collect(),
-        prev_kv: subscription.prev_kv,
+        prev_kv: subscription.settings.prev_kv,
         watch_id,
         fragment: subscription.wants_fragments,
     }))

@@ -313,10 +313,12 @@ impl Stream {
 
     /// Sends `Unconfirmed` to the mirrors and watchers that the round which began at this time has left behind.
     pub fn review(&self, at: Moment) {
-        for subscription in self.registered.values().filter(|subscription| subscription.reports != Reports::Changes) {
+        for subscription in
+            self.registered.values().filter(|subscription| subscription.settings.reports != Reports::Changes)
+        {
             let complete = subscription.position().0;
             let stuck_reviews = if self.unanswered.uses_requested_ids() { subscription.on_review() } else { 0 };
-            let is_due = match subscription.reports {
+            let is_due = match subscription.settings.reports {
                 Reports::Freshness => self.commits.current_at(complete.cast_signed()) < Some(at),
                 _ => {
                     let gap = self.store_revision.saturating_sub(complete).cast_signed();
@@ -348,7 +350,7 @@ impl Stream {
             };
             reach(Branch::WatchMessageIsSkipped);
             self.open.grpc.incoming.skip();
-            if self.registered.get(&id).is_some_and(|subscription| subscription.front == Front::Kv) {
+            if self.registered.get(&id).is_some_and(|subscription| subscription.settings.front == Front::Kv) {
                 // A `KvWatch` will subscribe again and ask for fragments. etcd does not split the first response of a
                 // watch that is created while it is busy sending, so the error waits for the next message. The probe
                 // ensures that there is one.

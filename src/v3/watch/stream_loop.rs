@@ -136,8 +136,11 @@ impl<'a> StreamLoop<'a> {
         self.oversized.into_iter().for_each(|oversized| oversized.turn_away(&mut changes.added));
         let idle_timeouts = [self.checks.idle_timeout(), shortest_idle_timeout(changes.added.iter())];
         self.checks.set_idle_timeout(idle_timeouts.into_iter().flatten().min(), self.stream);
-        self.reporting.reports =
-            changes.added.iter().map(|subscription| subscription.reports).fold(self.reporting.reports, Ord::max);
+        self.reporting.reports = changes
+            .added
+            .iter()
+            .map(|subscription| subscription.settings.reports)
+            .fold(self.reporting.reports, Ord::max);
         self.stream.apply_changes(changes)?;
         self.unneeded_since = match self.stream.has_watchers() {
             true => None,
@@ -248,7 +251,7 @@ impl<'a> StreamLoop<'a> {
         }
         self.checks.set_idle_timeout(shortest_idle_timeout(self.stream.watchers()), self.stream);
         self.reporting.reports =
-            self.stream.watchers().map(|subscription| subscription.reports).fold(Reports::Changes, Ord::max);
+            self.stream.watchers().map(|subscription| subscription.settings.reports).fold(Reports::Changes, Ord::max);
         if self.next_report().is_some_and(|at| now >= at) {
             let reported = self.reporting.on_timer(self.api, self.stream, self.checks.max_silence());
             reported.map_err(|error| self.on_error(error))?;

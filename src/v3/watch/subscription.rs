@@ -19,7 +19,7 @@ use crate::common::key_value::Entry;
 use crate::common::mutex::{Mutex, MutexGuard};
 use crate::net::grpc::status::Refusal;
 use crate::types::kv::events::{Chunk, Events};
-use crate::types::kv::options::{Front, Reports, WatchSettings};
+use crate::types::kv::options::{Front, WatchSettings};
 use crate::v3::wire::decode::{DecodeError, index};
 use crate::v3::wire::messages::ResponseHeader;
 
@@ -44,18 +44,10 @@ const MIN_REVISION_LIMIT: usize = 64 << 20;
 pub struct Subscription {
     /// The range of v3 keys to watch.
     pub keys: Range<Bytes>,
-    /// 0 means from now on.
+    /// The revision to request from etcd. 0 means from now on. Events before that of the settings are dropped.
     pub start_revision: u64,
-    /// Events up to this revision are dropped.
-    skipped_through: i64,
-    /// The time within which a stopped member must be noticed. None disables the checks.
-    pub idle_timeout: Option<Duration>,
-    pub prev_kv: bool,
-    pub skip_puts: bool,
-    pub skip_deletes: bool,
+    pub settings: WatchSettings,
     pub wants_fragments: bool,
-    pub reports: Reports,
-    pub front: Front,
     state: Mutex<State>,
     notify: Notify,
 }
@@ -121,24 +113,17 @@ pub struct TooSlow;
 
 impl Subscription {
     pub fn new(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> Subscription {
-        let WatchSettings { after_revision, prev_kv, skip_puts, skip_deletes, idle_timeout, reports, .. } = *settings;
-        let start_revision = match (after_revision, settings.start_revision) {
+        let start_revision = match (settings.after_revision, settings.start_revision) {
             (0, _) => 0,
             // Revision 1 has no events, but only a watch from there hears of a compaction at 2.
             (1, 1) => 1,
-            _ => index(after_revision) + 1,
+            _ => index(settings.after_revision) + 1,
         };
         Subscription {
             keys,
             start_revision,
-            skipped_through: settings.start_revision - 1,
-            idle_timeout,
-            prev_kv,
-            skip_puts,
-            skip_deletes,
+            settings: *settings,
             wants_fragments,
-            reports,
-            front: settings.front,
             state: Mutex::default(),
             notify: Notify::new(),
         }
@@ -177,8 +162,9 @@ impl Subscription {
         let after = self.start_revision.checked_sub(1).unwrap_or(now);
         let mut state = self.state.lock();
         state.id = Some(id);
-        state.position = WatchPosition::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
-        state.assembler = Assembler::after(i64::try_from(after).unwrap_or(i64::MAX).max(self.skipped_through));
+        state.position = WatchPosition::new(after, now, self.settings.has_filter(), earlier_reports);
+        state.assembler =
+            Assembler::after(i64::try_from(after).unwrap_or(i64::MAX).max(self.settings.start_revision - 1));
         let revision = if self.is_echoed_by(&header) { 0 } else { header.revision };
         self.push(state, SubscriptionUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits), 0);
     }
@@ -211,7 +197,7 @@ impl Subscription {
         let mut state = self.state.lock();
         let chunk = self.decode(message, envelope.event_count, &state.assembler, config)?;
         // The keys API counts each message as it arrives, or a slow reader would collect a revision of any size.
-        let message_weight = (self.front == Front::Keys).then(|| keys_weight(&chunk));
+        let message_weight = (self.settings.front == Front::Keys).then(|| keys_weight(&chunk));
         let batch = state.assembler.add(chunk, envelope.is_fragment).map_err(DecodeError::Failed)?;
         state.position.on_events(envelope, batch.as_ref().map_or(0, |batch| batch.revision), is_congested);
         let Some(weight) = message_weight.or_else(|| batch.as_ref().map(Events::weight)) else { return Ok(Ok(())) };
@@ -233,26 +219,27 @@ impl Subscription {
         assembler: &Assembler,
         config: &Config,
     ) -> Result<Chunk, DecodeError> {
-        let (namespace, event_weight, earlier_weight) = match self.front {
+        let (namespace, event_weight, earlier_weight) = match self.settings.front {
             Front::Keys => (&[][..], KEY_VALUE_WEIGHT, 0),
             Front::Kv => (config.namespace.prefix(), size_of::<Entry>(), assembler.unfinished_weight()),
         };
         if count.saturating_mul(event_weight).saturating_add(earlier_weight) > self.size_limit(config) {
             return Err(DecodeError::TooLarge);
         }
-        EventDecoder { namespace, prev_kv: self.prev_kv, after_revision: assembler.complete() }.decode(message, count)
+        EventDecoder { namespace, prev_kv: self.settings.prev_kv, after_revision: assembler.complete() }
+            .decode(message, count)
     }
 
     /// The limit that `DecodeError::TooLarge` from `push_message` refers to.
     pub fn size_limit(&self, config: &Config) -> usize {
-        match self.front {
+        match self.settings.front {
             Front::Keys => response_limit(config),
             Front::Kv => config.max_body.max(MIN_REVISION_LIMIT),
         }
     }
 
     fn has_room(&self, state: &State, weight: usize) -> bool {
-        let (max_updates, max_weight) = match self.front {
+        let (max_updates, max_weight) = match self.settings.front {
             Front::Keys => (MAX_KEYS_UPDATES, MAX_KEYS_WEIGHT),
             Front::Kv => (usize::MAX, MAX_KV_WEIGHT),
         };
@@ -353,7 +340,7 @@ fn keys_weight(chunk: &Chunk) -> usize {
 
 /// The shortest idle timeout of the subscriptions that are not released.
 pub fn shortest_idle_timeout<'a>(subscriptions: impl Iterator<Item = &'a Arc<Subscription>>) -> Option<Duration> {
-    subscriptions.filter(|one| !one.is_released()).filter_map(|one| one.idle_timeout).min()
+    subscriptions.filter(|one| !one.is_released()).filter_map(|one| one.settings.idle_timeout).min()
 }
 
 #[cfg(test)]
