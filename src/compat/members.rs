@@ -74,11 +74,7 @@ pub async fn update(api: Api, id: String, peer_urls: Vec<String>) -> Result<()> 
 }
 
 pub async fn leader(api: &Api, destination: &Destination) -> Result<Member> {
-    match api.run_at(destination, &Leader).await?.response {
-        Value::Members(members) => members.into_iter().next(),
-        _ => None,
-    }
-    .ok_or_else(|| Error::new(Status::Internal, "the question for the leader has brought no member"))
+    api.run_at(destination, &Leader).await?.response.try_into()
 }
 
 /// Formats the id in lower-case hexadecimal, as v2 does.
@@ -184,7 +180,7 @@ impl Procedure for Leader {
         Box::pin(async move {
             let status: StatusResponse = match attempt.send_auxiliary(method::STATUS, &StatusRequest {}).await {
                 // The security releases of March 2026 require the root role for this; later versions do not.
-                Err(AttemptError::Refused(refusal)) if refusal.message.contains("permission denied") => {
+                Err(AttemptError::Refused(refusal)) if RefusalCode::PermissionDenied.is_from_etcd(&refusal) => {
                     return Err(needs_root(refusal, attempt.endpoint).into());
                 }
                 result => result?,
@@ -199,7 +195,7 @@ impl Procedure for Leader {
                 return Err(without_members(attempt.endpoint).into());
             }
             match list.members.into_iter().find(|member| member.id == status.leader) {
-                Some(leader) => Ok(Value::Members(vec![member(leader)])),
+                Some(leader) => Ok(Value::Member(member(leader))),
                 None => Err(AttemptError::Failed(Failed::Unknown(no_leader(attempt.endpoint)))),
             }
         })

@@ -170,8 +170,7 @@ impl Procedure for MoveLeader {
             if status.leader == status.header.unwrap_or_default().member_id {
                 let request = encode(&MoveLeaderRequest { target_id: self.target_id })?;
                 match attempt.send_encoded(method::MOVE_LEADER, request, self.effect()).await {
-                    Err(AttemptError::Refused(refused))
-                        if RefusalCode::of(&refused) == Some(RefusalCode::NotLeader) => {}
+                    Err(AttemptError::Refused(refused)) if RefusalCode::NotLeader.is(&refused) => {}
                     result => return result.map(|_| Value::Nothing),
                 }
             }

@@ -233,6 +233,11 @@ impl RefusalCode {
         RefusalCode::of(refusal) == Some(self)
     }
 
+    /// Like `is`, but only in etcd's own words, and not for a proxy's refusal with the same gRPC code.
+    pub fn is_from_etcd(self, refusal: &Refusal) -> bool {
+        find(&refusal.message).is_some_and(|known| known.refusal_code == Some(self))
+    }
+
     /// The text decides, because the gRPC code of a refusal differs between versions and behind a proxy.
     pub fn of(refusal: &Refusal) -> Option<RefusalCode> {
         match (find(&refusal.message), refusal.code) {

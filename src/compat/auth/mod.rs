@@ -64,7 +64,7 @@ pub async fn disable(api: Api) -> Result<()> {
 /// refuses it.
 async fn refuse(api: &Api, why: &str) -> Error {
     match Subject::default().read::<AuthNamesResponse>(api, method::USER_LIST, &AuthEmptyRequest {}).await {
-        Ok(fetched) => Subject::default().refuse(&fetched.endpoint, 409, why.to_owned(), ""),
+        Ok(fetched) => refused_by_v2(&fetched.endpoint, 409, why.to_owned(), ""),
         Err(error) => error,
     }
 }
@@ -138,11 +138,6 @@ impl Subject<'_> {
         unary::send(api, request, Status::Auth, &|refusal| self.explain(refusal)).await
     }
 
-    /// The error for a change that v3 would accept but v2 refuses.
-    pub fn refuse(self, endpoint: &str, http_status: u16, message: String, advice: &'static str) -> Error {
-        V2Error { http_status, message, advice }.error(Status::Auth, endpoint, String::new())
-    }
-
     fn explain(self, refusal: &Refusal) -> Option<V2Error> {
         let Subject { user, role } = self;
         let v2_error = |http_status, message: String, advice| Some(V2Error { http_status, message, advice });
@@ -173,6 +168,11 @@ impl Subject<'_> {
             _ => None,
         }
     }
+}
+
+/// The error for a change that v3 would accept but v2 refuses.
+fn refused_by_v2(endpoint: &str, http_status: u16, message: String, advice: &'static str) -> Error {
+    V2Error { http_status, message, advice }.error(Status::Auth, endpoint, String::new())
 }
 
 /// Adds the completed changes to an error. v3 makes one change per request, so those before a failure remain.

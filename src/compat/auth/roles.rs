@@ -4,10 +4,11 @@
 
 use bytes::Bytes;
 
-use super::{ROOT, Subject, with_partial_changes};
+use super::{ROOT, Subject, refused_by_v2, with_partial_changes};
 use crate::cluster::call::Answered;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
+use crate::types::kv::range::{UNBOUNDED, prefix_end};
 use crate::types::role::{Permission, RangePermission, RolePrefixes};
 use crate::v3::Api;
 use crate::v3::refusal_code::RefusalCode;
@@ -74,7 +75,7 @@ pub async fn grant(api: Api, role: String, prefixes: Vec<String>, permission: Pe
             // Report a missing permission first: users may read their own roles but not change them.
             fetch_all(&api).await?;
             let message = format!("auth: Granting duplicate {what} permission {prefix}");
-            return Err(Subject { user: "", role: &role }.refuse(&endpoint, 409, message, ""));
+            return Err(refused_by_v2(&endpoint, 409, message, ""));
         }
         granted.set(range, current.map_or(permission, |_| Permission::ReadWrite));
     }
@@ -97,7 +98,7 @@ pub async fn revoke(api: Api, role: String, prefixes: Vec<String>, permission: P
         fetch_all(&api).await?;
         let message = "auth: Role not updated. Use grant/revoke to update the role.".to_owned();
         let advice = "none of the prefixes was granted with that permission";
-        let error = Subject { user: "", role: &role }.refuse(&endpoint, 400, message, advice);
+        let error = refused_by_v2(&endpoint, 400, message, advice);
         return Err(error.with_api_code(RefusalCode::PermissionNotGranted.number()));
     }
     let changed =
@@ -108,19 +109,12 @@ pub async fn revoke(api: Api, role: String, prefixes: Vec<String>, permission: P
 
 /// Sets the server's permissions for these ranges to those in `granted`.
 async fn set(api: &Api, role: &str, granted: &Granted, ranges: &[KeyRange], prefixes: &[String]) -> Result<()> {
-    let subject = Subject { user: "", role };
     for (done, range) in ranges.iter().enumerate() {
-        let KeyRange { key, end } = range.clone();
+        let KeyRange { key, end: range_end } = range.clone();
+        let (api, role) = (api.clone(), role.to_owned());
         let changed = match granted.permission(range) {
-            Some(permission) => {
-                let perm = messages::Permission { perm_type: to_v3_permission(permission).into(), key, range_end: end };
-                let request = AuthRoleGrantPermissionRequest { name: role.to_owned(), perm: Some(perm) };
-                subject.write(api, method::ROLE_GRANT_PERMISSION, &request).await
-            }
-            None => {
-                let request = AuthRoleRevokePermissionRequest { role: role.to_owned(), key, range_end: end };
-                subject.write(api, method::ROLE_REVOKE_PERMISSION, &request).await
-            }
+            Some(permission) => grant_range(api, role, RangePermission { key, range_end, permission }).await,
+            None => revoke_range(api, role, key, range_end).await,
         };
         changed.map_err(|error| with_partial_changes(error, prefixes.get(..done)))?;
     }
@@ -139,7 +133,7 @@ async fn refuse_root(api: &Api, role: &str) -> Result<()> {
     let endpoint = fetch_all(api).await?.endpoint;
     let message = "auth: Cannot modify role root: is root role.".to_owned();
     let advice = "the role root may do everything and cannot be changed or removed";
-    let error = Subject { user: "", role }.refuse(&endpoint, 403, message, advice);
+    let error = refused_by_v2(&endpoint, 403, message, advice);
     Err(error.with_api_code(RefusalCode::InvalidAuthManagement.number()))
 }
 
@@ -207,9 +201,6 @@ fn to_v3_permission(permission: Permission) -> Type {
     }
 }
 
-/// As the end of a range it means unbounded; as the start, the first of all keys.
-const UNBOUNDED: &[u8] = b"\0";
-
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeyRange {
     pub key: Bytes,
@@ -230,7 +221,7 @@ impl KeyRange {
             Some("") => KeyRange { key: Bytes::from_static(UNBOUNDED), end: Bytes::from_static(UNBOUNDED) },
             Some(beginning) => {
                 let key = format!("{root}{beginning}");
-                let end = prefix_end(key.as_bytes());
+                let end = prefix_end(key.as_bytes())?.into();
                 KeyRange { key: key.into(), end }
             }
         })
@@ -245,23 +236,12 @@ impl KeyRange {
         }
         match key.strip_prefix(root).filter(|below| root.is_empty() || below.starts_with('/')) {
             Some(below) if self.end.is_empty() => below.to_owned(),
-            Some(below) if self.end == prefix_end(&self.key) => format!("{below}*"),
+            Some(below) if prefix_end(&self.key).is_ok_and(|end| self.end == end) => format!("{below}*"),
             _ if self.end.is_empty() => format!("[{key}]"),
             _ if self.end == UNBOUNDED => format!("[{key}, ...)"),
             _ => format!("[{key}, {})", String::from_utf8_lossy(&self.end)),
         }
     }
-}
-
-/// The first key after all keys with this prefix.
-fn prefix_end(beginning: &[u8]) -> Bytes {
-    let kept = beginning.iter().rposition(|byte| *byte < u8::MAX).map_or(0, |last| last.saturating_add(1));
-    let mut end = beginning.get(..kept).unwrap_or_default().to_vec();
-    match end.last_mut() {
-        Some(last) => *last = last.saturating_add(1),
-        None => return Bytes::from_static(UNBOUNDED),
-    }
-    end.into()
 }
 
 pub async fn grant_range(api: Api, role: String, granted: RangePermission) -> Result<()> {
@@ -285,7 +265,7 @@ pub async fn list_ranges(api: Api, role: String) -> Result<Vec<RangePermission>>
         key: granted.key,
         range_end: granted.range_end,
     });
-    memory::collect(ranges, "the permissions of a role")
+    memory::collect(ranges, PERMISSIONS)
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Users and their roles.
 
-use super::{Subject, roles, with_partial_changes};
+use super::{Subject, refused_by_v2, roles, with_partial_changes};
 use crate::cluster::call::Answered;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -62,15 +62,14 @@ pub async fn grant(api: Api, user: String, roles: Vec<String>) -> Result<()> {
     let Answered { response: answer, endpoint, .. } = fetch(&api, &user).await?;
     let (mut granted, known) = (answer.names, roles::list(api.clone()).await?);
     for role in &roles {
-        let subject = Subject { user: &user, role };
         if !known.contains(role) {
             let advice = "add it with «etcd_auth_role_add»";
-            let error = subject.refuse(&endpoint, 404, format!("auth: Role {role} does not exist."), advice);
+            let error = refused_by_v2(&endpoint, 404, format!("auth: Role {role} does not exist."), advice);
             return Err(error.with_api_code(RefusalCode::RoleNotFound.number()));
         }
         if granted.contains(role) {
             let message = format!("auth: Granting duplicate role {role} for user {user}");
-            return Err(subject.refuse(&endpoint, 409, message, ""));
+            return Err(refused_by_v2(&endpoint, 409, message, ""));
         }
         granted.push(role.clone());
     }
@@ -92,7 +91,7 @@ pub async fn revoke(api: Api, user: String, roles: Vec<String>) -> Result<()> {
             // Report a missing permission first: users may read their own account but not change it.
             roles::list(api.clone()).await?;
             let message = format!("auth: Revoking ungranted role {role} for user {user}");
-            let error = Subject { user: &user, role }.refuse(&endpoint, 409, message, "");
+            let error = refused_by_v2(&endpoint, 409, message, "");
             return Err(error.with_api_code(RefusalCode::RoleNotGranted.number()));
         };
         granted.remove(position);

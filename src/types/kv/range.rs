@@ -70,7 +70,7 @@ impl<'a> KeyRange<'a> {
 }
 
 /// The smallest key that is greater than all keys with this prefix, or `UNBOUNDED` if there is none.
-fn prefix_end(prefix: &[u8]) -> Result<Vec<u8>> {
+pub fn prefix_end(prefix: &[u8]) -> Result<Vec<u8>> {
     let mut end = memory::copy_bytes(prefix, "a key")?;
     while let Some(last) = end.pop() {
         if let Some(next) = last.checked_add(1) {

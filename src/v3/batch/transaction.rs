@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use crate::cluster::attempt::Failed;
-use crate::common::error::{Effect, Error, Result};
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::grpc::stream::SHARED_WINDOW;
 use crate::types::kv::response::KvResponse;
@@ -58,10 +58,6 @@ struct Reads<'a> {
 impl Procedure for Reads<'_> {
     fn describe(&self) -> String {
         self.request.describe()
-    }
-
-    fn effect(&self) -> Effect {
-        Effect::Read
     }
 
     fn subject(&self) -> &[u8] {

@@ -84,8 +84,7 @@ impl Procedure for Traced {
 }
 
 pub fn is_not_found(error: &Error) -> bool {
-    error.status() == Status::Api
-        && error.server().is_some_and(|server| server.code == RefusalCode::LeaseNotFound.number())
+    error.status() == Status::Api && RefusalCode::LeaseNotFound.is_in(error)
 }
 
 /// Converts a TTL that a server has sent.

@@ -200,9 +200,7 @@ impl Procedure for PageRequest<'_> {
                     let limit = attempt.api.config().max_body;
                     Err(decode_error(attempt.endpoint.url(), method::RANGE, why, Effect::Read, limit).into())
                 }
-                Err(AttemptError::Refused(refusal))
-                    if self.may_lag && RefusalCode::of(&refusal) == Some(RefusalCode::FutureRevision) =>
-                {
+                Err(AttemptError::Refused(refusal)) if self.may_lag && RefusalCode::FutureRevision.is(&refusal) => {
                     Err(AttemptError::Failed(Failed::NotSent(refusal::failure(refusal, attempt.endpoint))))
                 }
                 result => result.map(|response| Value::Kv(Box::new(response))),

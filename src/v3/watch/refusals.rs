@@ -15,19 +15,19 @@ use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::rt::clock;
 use crate::v3::login::Login;
-use crate::v3::refusal_code::RefusalKind;
+use crate::v3::refusal_code::{RefusalCode, RefusalKind};
 use crate::v3::wire::messages::RangeRequest;
-use crate::v3::{Api, refusal};
+use crate::v3::{Api, refusal, refusal_code};
 
 /// Derives the gRPC code from the text, which is all that etcd sends when it refuses a watch.
 pub fn parse_refusal(reason: &str) -> Refusal {
-    let codes = [
-        ("permission denied", Code::PERMISSION_DENIED),
-        ("user name is empty", Code::INVALID_ARGUMENT),
-        ("revision of auth store is old", Code::INVALID_ARGUMENT),
-        ("invalid auth token", Code::UNAUTHENTICATED),
-    ];
-    let code = codes.iter().find(|(text, _)| reason.contains(text)).map_or(Code::UNKNOWN, |(_, code)| *code);
+    let code = refusal_code::find(reason).map_or(Code::UNKNOWN, |known| match known.refusal_code {
+        Some(RefusalCode::PermissionDenied) => Code::PERMISSION_DENIED,
+        Some(RefusalCode::UserEmpty) => Code::INVALID_ARGUMENT,
+        Some(RefusalCode::InvalidAuthToken) => Code::UNAUTHENTICATED,
+        Some(RefusalCode::AuthOldRevision) => known.code(),
+        _ => Code::UNKNOWN,
+    });
     Refusal::new(code, reason)
 }
 
