@@ -23,6 +23,7 @@ pub struct Identity {
     is_named: bool,
     /// Lets the usual request skip the lock.
     is_settled: AtomicBool,
+    has_written: AtomicBool,
     state: Mutex<State>,
     /// Notified when a vote has ended, and when the cluster, the endpoints or the credentials have changed.
     pub changed: Notify,
@@ -39,6 +40,8 @@ pub enum Stage {
 
 struct State {
     stage: Stage,
+    /// The cluster from which the application first got keys, until the choice has settled on it.
+    read_from: Option<ClusterId>,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,
     /// Rises when a vote ends or the endpoints are replaced, which makes the running votes void.
@@ -54,6 +57,7 @@ impl State {
     fn new() -> State {
         State {
             stage: Stage::New,
+            read_from: None,
             former: None,
             round: 0,
             concluded: 0,
@@ -88,7 +92,14 @@ impl Identity {
     pub fn new(named: Option<ClusterId>) -> Identity {
         let (id, is_named) = (SharedClusterId::default(), named.is_some());
         named.into_iter().for_each(|named| id.set(named));
-        Identity { id, is_named, is_settled: is_named.into(), state: Mutex::new(State::new()), changed: Notify::new() }
+        Identity {
+            id,
+            is_named,
+            is_settled: is_named.into(),
+            has_written: false.into(),
+            state: Mutex::new(State::new()),
+            changed: Notify::new(),
+        }
     }
 
     pub fn id(&self) -> Option<ClusterId> {
@@ -121,8 +132,28 @@ impl Identity {
         self.state.lock().concluded
     }
 
+    pub fn on_read(&self, from: ClusterId) {
+        let mut state = self.state.lock();
+        if !self.is_settled() || self.id() != Some(from) {
+            state.read_from.get_or_insert(from);
+        }
+    }
+
+    /// The cluster that the first write must go to, because the application may have derived it from a read.
+    pub fn cluster_of_first_write(&self) -> Option<ClusterId> {
+        if self.has_written.load(Ordering::Relaxed) { None } else { self.state.lock().read_from }
+    }
+
+    pub fn on_write(&self) {
+        // Read first, so that the threads of a client do not all write to one cache line.
+        if !self.has_written.load(Ordering::Relaxed) {
+            self.has_written.store(true, Ordering::Relaxed);
+        }
+    }
+
     /// For a client with one server, which has nothing to compare.
     pub fn settle(&self) {
+        self.state.lock().read_from = None;
         self.is_settled.store(true, Ordering::Relaxed);
     }
 
@@ -186,6 +217,7 @@ impl Identity {
             state.pauses = if state.former.is_some() { pauses::BACKGROUND } else { pauses::RECHECK };
             state.review_at = Some(clock::read() + state.pauses.next_pause());
         }
+        state.read_from.take_if(|read_from| is_settled && Some(*read_from) == self.id());
         self.is_settled.store(is_settled, Ordering::Relaxed);
         (state.round, state.ticked_at) = (round + 1, None);
         state.concluded += 1;

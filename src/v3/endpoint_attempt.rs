@@ -161,7 +161,17 @@ impl EndpointAttempt<'_> {
             log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
         }
         let is_binding = effect.is_write() || matches!(method, method::LEASE_GRANT | method::LEASE_KEEP_ALIVE);
+        let identity = &self.api.cluster().identity;
+        let read_from = effect.is_write().then(|| identity.cluster_of_first_write()).flatten();
         let awaits_vote = self.choose_cluster(is_binding).await?;
+        if effect.is_write() {
+            identity.on_write();
+        }
+        if read_from.is_some_and(|read_from| identity.id() != Some(read_from)) {
+            return Err(AttemptError::Failed(Failed::Final(read_from_stray_member(self.endpoint))));
+        }
+        let may_read_from_stray =
+            !is_binding && !identity.is_settled() && matches!(method, method::RANGE | method::TXN);
         let wanted_at = clock::now();
         let login = self.login(None).await?;
         // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast
@@ -181,6 +191,9 @@ impl EndpointAttempt<'_> {
         if awaits_vote {
             boxed_cold(|| self.confirm_first_read(&response)).await?;
         }
+        if may_read_from_stray && let Some(id) = probes::cluster_id_in(&response) {
+            identity.on_read(id);
+        }
         Ok(response)
     }
 
@@ -194,12 +207,8 @@ impl EndpointAttempt<'_> {
         let choosing = || async move {
             let target = grpc_target(self.endpoint, method::WATCH);
             if is_binding && cluster.needs_first_vote(&target, Stage::Bound) {
-                let read_from = cluster.identity.id().filter(|_| cluster.identity.stage() == Stage::Read);
                 if let Err(error) = caller.connect_and_vote(&target, self.budget).await {
                     return Err(self.failed(Failure::NotSent(error), Effect::Read).await);
-                }
-                if read_from.is_some_and(|former| cluster.identity.id() != Some(former)) {
-                    return Err(AttemptError::Failed(Failed::Final(read_from_stray_member(self.endpoint))));
                 }
                 self.progress.mark_prepared(clock::now());
             }
@@ -276,7 +285,7 @@ impl EndpointAttempt<'_> {
 
 /// A first write may be derived from what the client has read before.
 fn read_from_stray_member(endpoint: &Endpoint) -> Error {
-    let text = "the client has so far read from another cluster than that of most endpoints, probably from a member that has \
+    let text = "the client has read from another cluster than that of most endpoints, probably from a member that has \
                 lost its data; nothing was written, so read again and repeat the call";
     Error::new(Status::InvalidResponse, text).at(endpoint.url())
 }

@@ -7,7 +7,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, KvGet};
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{Condition, Host};
-use etcd_test_simulation::world::{Setup, World, simulate};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -87,16 +87,48 @@ fn a_stray_member_answers_no_read() {
 #[test]
 fn a_write_fails_once_if_the_client_has_read_from_a_stray_member_that_was_alone() {
     on_cluster(|world| {
-        make_stray(world, 1);
-        let client = client_of(world, &[1, 2, 0]);
-        let cuts = [0, 2].map(|member| Condition::OneWay { from: CLIENT, to: Host::Member(member) }.impose());
-        assert_eq!(client.kv().get("/k").expect("the only member in reach").kvs.len(), 0);
-        cuts.into_iter().for_each(|cut| cut.lift());
+        let client = client_that_met_only_a_stray(world, |client| {
+            assert_eq!(client.kv().get("/k").expect("a get").kvs.len(), 0)
+        });
         let failure = client.kv().put("/k", "default").expect_err("it may depend on that read");
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, ETCD_NOT_APPLIED), "{failure:?}");
         assert_eq!((asked_for(world, Write), client.get("/k").expect("a get").value()), (vec![], "v"));
         client.kv().put("/k", "new").expect("a put");
     });
+}
+
+#[test]
+fn it_fails_also_if_a_watch_has_found_the_real_cluster_before_it() {
+    on_cluster(|world| {
+        let client = client_that_met_only_a_stray(world, |client| drop(client.kv().get("/k").expect("a get")));
+        client.kv().watch("k", &Default::default()).expect("a watcher").ready().expect("ready");
+        sleep(ms(1000));
+        assert_eq!(
+            client.kv().put("/k", "default").expect_err("it may depend on the get").status,
+            ETCD_ERR_INVALID_RESPONSE
+        );
+        client.kv().put("/k", "new").expect("a put");
+    });
+}
+
+#[test]
+fn it_succeeds_if_the_stray_member_has_given_no_keys() {
+    on_cluster(|world| {
+        let client =
+            client_that_met_only_a_stray(world, |client| drop(client.members_list(None).expect("the members")));
+        client.kv().put("/k", "new").expect("a put");
+        assert_eq!(client_of(world, &[0]).get("/k").expect("a get").value(), "new");
+    });
+}
+
+/// The other members are out of reach during its first call.
+fn client_that_met_only_a_stray(world: &World, first_call: fn(&Client)) -> Client {
+    make_stray(world, 1);
+    let client = client_of(world, &[1, 2, 0]);
+    let cuts = [0, 2].map(|member| Condition::OneWay { from: CLIENT, to: Host::Member(member) }.impose());
+    first_call(&client);
+    cuts.into_iter().for_each(|cut| cut.lift());
+    client
 }
 
 #[test]
