@@ -12,7 +12,7 @@ use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::config::Protocol;
 use crate::cluster::member_check;
-use crate::cluster::member_check::Question;
+use crate::cluster::member_check::{QUORUM_TIMEOUT, Question};
 use crate::cluster::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -23,9 +23,6 @@ use crate::rt::context::{Context, within};
 use crate::rt::future::{first, first_success};
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
-
-/// Longer than an election with etcd's default timers.
-const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Probing pauses while this many changes wait for the callback.
 const MAX_UNREPORTED: usize = 1024;
@@ -98,7 +95,7 @@ async fn probe(dispatcher: &Dispatcher, asks_all: bool) -> Result<()> {
     let cluster = dispatcher.cluster();
     if cluster.protocol.get() == Protocol::Auto {
         // Any call detects the protocol, which the read depends on.
-        let listed = dispatcher.with_context(within(None, Some(PROBE_TIMEOUT))).members_list().await;
+        let listed = dispatcher.with_context(within(None, Some(QUORUM_TIMEOUT))).members_list().await;
         if cluster.protocol.get() == Protocol::Auto {
             return listed.map(drop);
         }
@@ -106,7 +103,7 @@ async fn probe(dispatcher: &Dispatcher, asks_all: bool) -> Result<()> {
     let asked: Vec<_> = cluster.ring.current().round().take(if asks_all { usize::MAX } else { 1 }).collect();
     let checks: Vec<_> = asked
         .iter()
-        .map(|endpoint| member_check::check(&dispatcher.caller, endpoint, Question::Quorum, PROBE_TIMEOUT))
+        .map(|endpoint| member_check::check(&dispatcher.caller, endpoint, Question::Quorum, QUORUM_TIMEOUT))
         .collect();
     first_success(checks).await.map(drop).map_err(cluster_unavailable)
 }

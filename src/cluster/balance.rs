@@ -11,7 +11,7 @@ use super::Cluster;
 use super::caller::Caller;
 use super::endpoint::Endpoint;
 use super::health::{Evidence, Proof};
-use super::member_check::{Question, check};
+use super::member_check::{QUORUM_TIMEOUT, Question, check};
 use crate::common::backoff::pauses;
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
@@ -26,9 +26,6 @@ const SHORTEST_TRIAL: Duration = Duration::from_secs(40);
 /// A member that needs longer for a check has been stopped, overloaded or without a leader, unless the link or the
 /// whole cluster is that slow.
 const SLOW_CHECK: Duration = Duration::from_secs(1);
-/// The first check also connects, and the last may log in.
-const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
-
 /// A return that lasts less than this is a *relapse*. One can be the next rolling restart, and each further one doubles the
 /// length of a trial.
 const RELAPSE_WITHIN: Duration = Duration::from_secs(600);
@@ -59,7 +56,7 @@ impl Trial {
     /// Returns for how long the member has been well, or None if it fails.
     async fn check(&mut self) -> Option<Duration> {
         let (started, connects) = (clock::read(), self.caller.pool.connects());
-        check(&self.caller, &self.endpoint, Question::Well, CHECK_TIMEOUT).await.ok()?;
+        check(&self.caller, &self.endpoint, Question::Well, QUORUM_TIMEOUT).await.ok()?;
         if self.caller.pool.connects() != connects || self.is_slow(clock::since(started)).await {
             self.well_since = clock::read();
             return Some(Duration::ZERO);
@@ -76,7 +73,7 @@ impl Trial {
 
     /// Open streams outlast their login, and a restarted member has forgotten some tokens, so a move could end what works.
     async fn is_safe(&self) -> bool {
-        check(&self.caller, &self.endpoint, Question::Login, CHECK_TIMEOUT).await.is_ok()
+        check(&self.caller, &self.endpoint, Question::Login, QUORUM_TIMEOUT).await.is_ok()
     }
 }
 

@@ -157,11 +157,9 @@ impl CallLog {
         self.visits.get(number.0).is_some_and(|visit| visit.running.iter().any(|progress| progress.has_watchdog()))
     }
 
-    /// See `Progress::take_upload_advance`.
-    pub fn has_upload_advanced(&self, number: VisitNumber) -> bool {
-        self.visits
-            .get(number.0)
-            .is_some_and(|visit| visit.running.iter().any(|progress| progress.take_upload_advance()))
+    /// See `Progress::take_advance`.
+    pub fn has_transfer_advanced(&self, number: VisitNumber) -> bool {
+        self.visits.get(number.0).is_some_and(|visit| visit.running.iter().any(|progress| progress.take_advance()))
     }
 
     fn begin_again(&mut self, number: usize) -> Option<NextAttempt> {

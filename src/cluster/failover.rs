@@ -13,7 +13,7 @@ use super::call_log::{CallLog, NextAttempt, VisitNumber, with_configured_url};
 use super::caller::Caller;
 use super::endpoint::Endpoint;
 use super::health::{Evidence, Proof, State, Symptom};
-use super::member_check::{MIN_CHECK_TIMEOUT, start_due_checks};
+use super::member_check::{ALIVE_TIMEOUT, MIN_CHECK_TIMEOUT, start_due_checks};
 use super::retry::{Retries, may_be_starting};
 use super::selection::Round;
 use super::unavailable::cluster_unavailable;
@@ -22,12 +22,6 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE, MAX_WAIT, MIN_RETRY_TIME, fair_share};
 use crate::rt::clock;
-
-/// An endpoint that delivers this much during its share is sending a large response. Hedging would only repeat it.
-const MIN_PROGRESS_BYTES: u64 = 64 << 10;
-
-/// How long a slow member has to respond to a liveness check.
-const ALIVE_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The time limits of a call.
 #[derive(Debug, Clone, Copy, Default)]
@@ -67,8 +61,6 @@ pub struct Failover<'a> {
     retries: Option<Box<Retries>>,
     /// The endpoint tried last, until it fails or its share expires.
     newest: Option<VisitNumber>,
-    /// The bytes received from `newest` when its share began.
-    received: u64,
     /// The endpoint of `newest`, if its share was set before its name had been resolved.
     unresolved: Option<Arc<Endpoint>>,
     /// When the current share expires.
@@ -98,7 +90,6 @@ impl<'a> Failover<'a> {
             call_log,
             retries,
             newest,
-            received: 0,
             unresolved,
             share,
             share_length,
@@ -134,8 +125,7 @@ impl<'a> Failover<'a> {
     }
 
     fn with_share(&mut self, next: NextAttempt) -> NextAttempt {
-        (self.received, self.unresolved) =
-            (0, Some(&next.endpoint).filter(|endpoint| endpoint.address_count() == 0).cloned());
+        self.unresolved = Some(&next.endpoint).filter(|endpoint| endpoint.address_count() == 0).cloned();
         self.restart_share(next.number);
         next
     }
@@ -165,7 +155,6 @@ impl<'a> Failover<'a> {
         }
         let next = self.call_log.begin_resend(from)?;
         reach(Branch::CallIsResentToSlowMember);
-        self.received = self.call_log.received(next.number);
         self.start_share(next.number, clock::now(), self.call_log.resendable_count().saturating_add(1), false);
         Some(next)
     }
@@ -253,9 +242,9 @@ impl<'a> Failover<'a> {
 
     /// Decides what to do when the time given by `alarm` is reached.
     pub fn on_timeout(&mut self) -> OnTimeout {
-        // A copy would take the link away from an upload, and a check would wait behind it.
-        if let Some(newest) = self.newest.filter(|newest| self.call_log.has_upload_advanced(*newest)) {
-            reach(Branch::UploadExtendsShare);
+        // A copy would take the link away from a transfer, and a check would wait behind it.
+        if let Some(newest) = self.newest.filter(|newest| self.call_log.has_transfer_advanced(*newest)) {
+            reach(Branch::TransferExtendsShare);
             self.restart_share(newest);
             return OnTimeout::Wait;
         }
@@ -305,12 +294,6 @@ impl<'a> Failover<'a> {
                 self.share = Some(due_at);
                 return OnTimeout::Wait;
             }
-            let received = self.call_log.received(newest);
-            if received >= self.received.saturating_add(MIN_PROGRESS_BYTES) {
-                self.received = received;
-                self.restart_share(newest);
-                return OnTimeout::Wait;
-            }
         }
         self.share = None;
         let slow = self.newest.take();
@@ -341,7 +324,7 @@ impl<'a> Failover<'a> {
     fn on_one_shot_share_expired(&mut self, slow: VisitNumber) -> OnTimeout {
         // It was sent in the second half of the share, or a request that prepares it hangs.
         if !self.call_log.is_unsent(slow) || self.call_log.waited(slow) >= MAX_WAIT {
-            return self.check_alive(slow, ALIVE_CHECK_TIMEOUT);
+            return self.check_alive(slow, ALIVE_TIMEOUT);
         }
         if let Some(next) = self.next_attempt().or_else(|| self.go_back()) {
             reach(Branch::UnsentWriteMovesOn);
@@ -377,7 +360,6 @@ impl<'a> Failover<'a> {
             self.call_log.record_cancel(other);
             self.call_log.record_failure(other, error, false);
         }
-        self.received = 0;
         self.restart_share(number);
         // A check may have to connect too.
         if let Some(check) = &mut self.alive_check {
@@ -388,7 +370,7 @@ impl<'a> Failover<'a> {
     fn check_alive_if_no_deadline(&mut self) -> OnTimeout {
         let oldest = self.call_log.running().next();
         match oldest.filter(|_| self.limits.deadline.is_none()) {
-            Some(number) => self.check_alive(number, ALIVE_CHECK_TIMEOUT),
+            Some(number) => self.check_alive(number, ALIVE_TIMEOUT),
             None => OnTimeout::Wait,
         }
     }
@@ -417,7 +399,7 @@ impl<'a> Failover<'a> {
     /// nowhere else to go, giving up would only make the outcome unknown.
     fn is_worth_waiting_for(&self, number: VisitNumber) -> bool {
         let is_last = self.choices() == 0 && self.call_log.running().all(|other| other == number);
-        self.call_log.has_upload_advanced(number) || (is_last && self.call_log.has_watchdog(number))
+        self.call_log.has_transfer_advanced(number) || (is_last && self.call_log.has_watchdog(number))
     }
 
     /// A check may take another connection, or reach another member. So it does not excuse silence for ever.

@@ -24,6 +24,12 @@ use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::rt::resources::Resources;
 
+/// The usual time for a question that needs no other member.
+pub const ALIVE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The usual time for one that needs the quorum. It is longer than an election with etcd's default timers.
+pub const QUORUM_TIMEOUT: Duration = Duration::from_secs(3);
+
 /// Enough for a round trip to a distant member plus its quorum read.
 pub const MIN_CHECK_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -191,9 +197,6 @@ pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Bud
     })
 }
 
-/// A member that takes longer remains unhealthy.
-const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
-
 /// Starts a check of every endpoint that is due for one.
 pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
     for endpoint in endpoints.list() {
@@ -206,5 +209,5 @@ pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
 /// Checks the endpoint and updates its health.
 async fn recheck(caller: Caller, endpoint: Arc<Endpoint>) {
     faults::here(Site::Look, endpoint.url().as_bytes());
-    drop(check(&caller, &endpoint, Question::Quorum, RECHECK_TIMEOUT).await);
+    drop(check(&caller, &endpoint, Question::Quorum, QUORUM_TIMEOUT).await);
 }

@@ -5,20 +5,18 @@
 //! needed. An endpoint takes the pin when it has clearly beaten the pinned one in several races in a row.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use super::caller::Caller;
 use super::endpoint::Endpoint;
 use super::latency_ranking::Times;
 use super::member_check;
-use super::member_check::Question;
+use super::member_check::{ALIVE_TIMEOUT, Question};
 use super::selection::Endpoints;
 use crate::common::log::Level;
 use crate::common::mutex::Mutex;
 use crate::rt;
 use crate::rt::clock;
-
-const TIMEOUT: Duration = Duration::from_secs(2);
 
 pub struct Race {
     started: Instant,
@@ -38,7 +36,7 @@ impl Race {
             rt::spawn(caller.cluster.poison.guard(async move {
                 // A member that is cut off from its cluster would answer too.
                 if endpoint.health().is_healthy()
-                    && member_check::check(&background, &endpoint, Question::Alive, TIMEOUT).await.is_ok()
+                    && member_check::check(&background, &endpoint, Question::Alive, ALIVE_TIMEOUT).await.is_ok()
                     && let Some(time) = times.lock().get_mut(position)
                 {
                     *time = Some(clock::since(started));

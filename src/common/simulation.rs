@@ -105,7 +105,7 @@ branches! {
     ReadIsResentToProxy,
     CallTriesOtherAddress,
     CallGoesBack,
-    UploadExtendsShare,
+    TransferExtendsShare,
     KnownAddressesAreUsed,
     StreamLeavesAtGoAway,
     StreamIsOutdated,

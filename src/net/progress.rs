@@ -6,6 +6,9 @@ use std::time::Instant;
 use super::transport::{ByteCounts, LARGE_UPLOAD};
 use crate::common::mutex::Mutex;
 
+/// A server that delivers this much during a share is sending a large response.
+const LARGE_DOWNLOAD: u64 = 64 << 10;
+
 #[derive(Debug, Default)]
 pub struct Progress(Mutex<AttemptState>);
 
@@ -17,9 +20,10 @@ struct AttemptState {
     /// because the response to a later copy does not show the outcome of the first.
     sent_before: bool,
     was_applied: bool,
-    /// A measure of what the server has confirmed of a large request, and its value at the last `take_upload_advance`.
+    /// A measure of what the server has confirmed of a large request, and its value at the last `take_advance`.
     uploaded: u64,
     uploaded_before: u64,
+    received_before: u64,
     /// When a request that prepares the main one was last answered.
     prepared_at: Option<Instant>,
     /// Until this time the attempt does not count as slow, even if its share has passed.
@@ -96,16 +100,18 @@ impl Progress {
         })
     }
 
-    /// Whether more of a large request has reached the server since the last call of this.
-    pub fn take_upload_advance(&self) -> bool {
-        let mut state = self.0.lock();
+    /// Whether more of a large request has reached the server, or of a large response has come from it, since the last
+    /// call of this.
+    pub fn take_advance(&self) -> bool {
+        let (received, mut state) = (self.received(), self.0.lock());
         let uploaded = match &state.mark {
             Some(Mark::Exclusive { byte_counts, written, .. }) if byte_counts.written() > written + LARGE_UPLOAD => {
                 byte_counts.acknowledged().saturating_sub(*written)
             }
             _ => state.uploaded,
         };
-        std::mem::replace(&mut state.uploaded_before, uploaded) < uploaded
+        let downloaded = received.saturating_sub(std::mem::replace(&mut state.received_before, received));
+        std::mem::replace(&mut state.uploaded_before, uploaded) < uploaded || downloaded >= LARGE_DOWNLOAD
     }
 
     /// Records how far a large request on a shared connection has got.
