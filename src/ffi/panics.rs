@@ -20,6 +20,8 @@ pub fn catch<T>(body: impl FnOnce() -> T) -> Result<T, Error> {
     silently(|| panic::catch_unwind(AssertUnwindSafe(body))).map_err(|_| last_panic())
 }
 
+#[cold]
+#[inline(never)]
 fn last_panic() -> Error {
     // The thread-local may already be destroyed if the thread is exiting.
     let last = LAST.try_with(|last| last.borrow_mut().take()).ok().flatten();
@@ -65,10 +67,16 @@ pub fn silently<T>(body: impl FnOnce() -> T) -> T {
             DEPTH.with(|depth| depth.set(depth.get().saturating_sub(1)));
         }
     }
-    install_hook();
-    DEPTH.with(|depth| depth.set(depth.get().saturating_add(1)));
+    enter();
     let _leave = Leave;
     body()
+}
+
+/// Not inlined, because each exported function would have several copies.
+#[inline(never)]
+fn enter() {
+    install_hook();
+    DEPTH.with(|depth| depth.set(depth.get().saturating_add(1)));
 }
 
 /// Runs a host callback from library code, so that its panics go to the host's hook.

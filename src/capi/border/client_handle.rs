@@ -55,13 +55,15 @@ impl ClientHandle {
 
     /// Runs `body`, and poisons the client if it panics or returns a panic error.
     pub(crate) fn poison_on_panic<T>(&self, body: impl FnOnce() -> Result<T>) -> Result<T> {
-        let result = panics::catch(body).and_then(|result| result);
-        if let Err(error) = &result
-            && error.status() == Status::Panic
-        {
-            self.client.poison().set(error);
+        panics::catch(body).and_then(|result| result).map_err(|error| self.on_error(error))
+    }
+
+    #[inline(never)]
+    fn on_error(&self, error: Error) -> Error {
+        if error.status() == Status::Panic {
+            self.client.poison().set(&error);
         }
-        result.map_err(|error| self.redact(error))
+        self.redact(error)
     }
 
     /// Removes secrets from an error before the application sees it.

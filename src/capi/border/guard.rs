@@ -14,6 +14,7 @@ pub(crate) unsafe fn fallible(error: *mut *mut etcd_error, body: impl FnOnce() -
     report(error, panics::catch(body))
 }
 
+#[inline(never)]
 unsafe fn report(error: *mut *mut etcd_error, ended: Result<Result<()>>) -> etcd_status {
     match ended.and_then(|result| result) {
         Ok(()) => Status::Ok.number(),
@@ -108,6 +109,8 @@ pub(crate) unsafe fn free<H: Handle<Storage = handle::Boxed>>(pointer: *mut H) {
     });
 }
 
+#[cold]
+#[inline(never)]
 fn invalid_pointer(argument: &str, is_null: bool) -> Error {
     let why = if is_null { "is NULL" } else { "is not an object of the right type, or was freed" };
     Error::invalid_argument(argument, why)
