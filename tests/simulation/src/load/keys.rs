@@ -73,11 +73,11 @@ pub(super) fn keep_alive(program: &Program, ttl_s: i64) {
             .is_ok()
         {
             let keep = |context: Option<&_>| Err::<(), _>(client.keep_key_alive(context, &key, "here", 1000 * ttl_s));
-            let calm = program.trouble().calm();
+            let calm = program.calm();
             let ending = program
                 .call("keys keep_alive", Limit::until_load_ends(), keep)
                 .expect_err("it only ends with an error");
-            if ending.status != ETCD_ERR_CANCELED && program.trouble().has_stayed(calm) {
+            if ending.status != ETCD_ERR_CANCELED && program.has_stayed(calm) {
                 match 1000 * ttl_s.unsigned_abs() < MIN_ROUND_TRIPS_IN_TTL * program.lasting_round_trip_ms() {
                     true => program.judge().except(Exception::TtlIsTooShortForLink),
                     false => program.report(Check::NeedlessLoss, format_args!("{key}: {}", ending.message)),

@@ -112,7 +112,7 @@ impl Contender<'_> {
         let program = self.program;
         let until = machine::now() + Duration::from_millis(program.below(2 * hold_ms));
         while lock.status() == ETCD_OK && machine::now() < until {
-            let (calm, held_at) = (program.trouble().calm(), machine::now());
+            let (calm, held_at) = (program.calm(), machine::now());
             if calm.is_some() && !self.is_in_store(lock) {
                 program.report(Check::LossUnnoticed, format_args!("the lock of revision {}", lock.revision()));
             }
@@ -120,7 +120,7 @@ impl Contender<'_> {
                 return;
             }
             self.write(lock);
-            if lock.status() != ETCD_OK && program.trouble().has_stayed(calm) {
+            if lock.status() != ETCD_OK && program.has_stayed(calm) {
                 self.report_loss(lock);
             } else if lock.status() != ETCD_OK {
                 self.check_availability(lock, held_at);
@@ -233,7 +233,7 @@ pub(super) fn observe(program: &Program) {
                 check_holder(program, &response);
                 known = response.kvs.first().map_or(0, |holder| holder.mod_revision);
             }
-            Err(failure) if failure.status == ETCD_ERR_CANCELED && program.trouble().calm().is_some() => {
+            Err(failure) if failure.status == ETCD_ERR_CANCELED && program.calm().is_some() => {
                 let cluster = program.etcd().cluster();
                 let holder_at =
                     |at| holder(&cluster.state.store, cluster.revision_at(at)).map_or(0, |held| held.mod_revision);

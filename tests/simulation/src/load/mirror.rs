@@ -43,8 +43,8 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
                 (cluster, replaced_at) = (program.etcd().current(), machine::now());
                 (has_caught_up, catching_up.1) = (false, None);
             }
-            if age_ms < 0 || !program.trouble().has_stayed(catching_up.1) {
-                catching_up = (machine::now(), program.trouble().calm());
+            if age_ms < 0 || !program.has_stayed(catching_up.1) {
+                catching_up = (machine::now(), program.calm());
             }
             let cluster_age_ms = (machine::now() - replaced_at).as_millis() as i64;
             has_caught_up |= (0..cluster_age_ms.min(MAX_AGE_MS / 2)).contains(&age_ms)
@@ -57,7 +57,7 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
             let unconfirmed =
                 first_state.filter(|(seen_at, _)| age_ms > (machine::now() - *seen_at).as_millis() as i64);
             let max_age_ms = max_age_ms + 3 * round_trip.as_millis() as i64 + unconfirmed.map_or(0, |(_, ms)| ms);
-            if has_caught_up && program.trouble().calm().is_some() && age_ms >= max_age_ms {
+            if has_caught_up && program.calm().is_some() && age_ms >= max_age_ms {
                 let why = format!("that of {keys:?} is {age_ms} ms old while nothing is wrong");
                 program.report_late(Check::MirrorBehind, &why);
             }
@@ -99,7 +99,7 @@ impl Mirrored<'_> {
         let result = match choice {
             0 => program.call("wait(-1)", limit, |context| self.mirror.wait(context, -1)),
             // A revision does not name its cluster, so the mirror must have had the time to notice a new one.
-            1 if !was_replaced(program.etcd()) || program.trouble().calm().is_some() => {
+            1 if !was_replaced(program.etcd()) || program.calm().is_some() => {
                 program.call("wait", limit, |context| self.mirror.wait(context, wanted))
             }
             2 => return self.wait_for_change(),
@@ -115,7 +115,7 @@ impl Mirrored<'_> {
     }
 
     fn wait_for_change(&self) {
-        let (program, known, calm) = (self.program, self.mirror.revision(), self.program.trouble().calm());
+        let (program, known, calm) = (self.program, self.mirror.revision(), self.program.calm());
         let result = program.call("changed", Limit::Deadline(3000), |context| self.mirror.changed(context, known));
         let cluster = program.etcd().cluster();
         let earlier =
@@ -123,10 +123,7 @@ impl Mirrored<'_> {
         // A key that came and went may be skipped, so only one that is still there counts.
         let is_kept = |key: &[u8]| self.range.contains(key) && cluster.state.store.get(key, i64::MAX).is_some();
         // The first state can take longer than the wait.
-        if result.is_err()
-            && known > 0
-            && program.trouble().has_stayed(calm)
-            && earlier.iter().any(|change| is_kept(&change.key))
+        if result.is_err() && known > 0 && program.has_stayed(calm) && earlier.iter().any(|change| is_kept(&change.key))
         {
             program.report(Check::MissedChange, format_args!("a mirror, after revision {known}"));
         }

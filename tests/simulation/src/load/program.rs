@@ -12,7 +12,7 @@ use etcd_test_harness::{Client, Context, Failure, KeyValue};
 use super::shared::Shared;
 use crate::etcd::Etcd;
 use crate::network::Host;
-use crate::properties::trouble::Trouble;
+use crate::properties::trouble::{Calm, Trouble};
 use crate::properties::{Check, Exception, Judge, receipts};
 use crate::schedule::{HEALED_AT, Kind, LOAD_ENDS_AT, Limits, Load};
 use crate::trace::{self, Level};
@@ -90,6 +90,16 @@ impl Program {
         &self.shared.trouble
     }
 
+    /// Like `Trouble::calm`, but it is never calm for a client under two lasting extreme conditions.
+    pub(super) fn calm(&self) -> Option<Calm> {
+        let extreme_from = self.shared.schedule.two_extremes_last_from(self.load.client);
+        self.trouble().calm().filter(|_| extreme_from.is_none_or(|from| machine::now() < from))
+    }
+
+    pub(super) fn has_stayed(&self, calm: Option<Calm>) -> bool {
+        self.calm().is_some() && self.trouble().has_stayed(calm)
+    }
+
     pub(super) fn host(&self) -> Host {
         Host::Client(self.load.client)
     }
@@ -150,7 +160,7 @@ impl Program {
             Limit::CancelAfter(ms) => Some(cancelled_after(ms)),
         };
         let time = limit.time();
-        let (shared, began, calm) = (&self.shared, machine::now(), self.trouble().calm());
+        let (shared, began, calm) = (&self.shared, machine::now(), self.calm());
         let earlier_expiries = self.etcd().token_expiries.get();
         let returns_in =
             time.map(|time| if matches!(limit, Limit::CancelAfter(_)) { time + CANCELLATION } else { time });
@@ -172,7 +182,7 @@ impl Program {
                 let is_excused = limit == Limit::Deadline(LONG_DEADLINE_MS) || self.trouble().has_silent_connections();
                 if is_failure && message.contains("lost to conflicts") {
                     self.judge().except(Exception::UpdateWasOutrun);
-                } else if is_failure && !is_excused && self.trouble().has_stayed(calm) {
+                } else if is_failure && !is_excused && self.has_stayed(calm) {
                     self.report(Check::NeedlessFailure, format_args!("{name}: {message}"));
                 } else if is_failure
                     && is_judged
@@ -205,7 +215,7 @@ impl Program {
     ) -> Result<T, Failure> {
         self.call(name, limit, call).inspect_err(|failure| {
             let is_used_up = limit == Limit::Deadline(LONG_DEADLINE_MS) && failure.status == ETCD_ERR_DEADLINE_EXCEEDED;
-            if is_used_up && self.trouble().calm().is_some() {
+            if is_used_up && self.calm().is_some() {
                 self.report(Check::ReadTimesOut, format_args!("{name}: {}", failure.message));
             }
         })
@@ -246,9 +256,7 @@ impl Program {
         };
         let expiries = self.etcd().token_expiries.get();
         let is_explained = match (failure.status, failure.api_code) {
-            (_, ETCD_API_INVALID_AUTH_TOKEN)
-                if expiries > earlier_expiries.max(2) && self.trouble().calm().is_none() =>
-            {
+            (_, ETCD_API_INVALID_AUTH_TOKEN) if expiries > earlier_expiries.max(2) && self.calm().is_none() => {
                 self.judge().except(Exception::TokenHasExpiredThrice);
                 true
             }

@@ -46,8 +46,7 @@ pub struct Shared {
 
 impl Shared {
     pub fn new(schedule: Schedule, world: Rc<World>, judge: Rc<Judge>) -> Shared {
-        let (calls, holders, open_calls, effort, sessions, lulls, lull_ended, is_over) = Default::default();
-        let trouble = Trouble::new(&schedule);
+        let (calls, holders, open_calls, effort, trouble, sessions, lulls, lull_ended, is_over) = Default::default();
         Shared {
             schedule,
             world,

@@ -4,12 +4,13 @@ use std::cell::RefCell;
 use std::time::Duration;
 
 use crate::machine;
-use crate::schedule::{Fault, Kind, Schedule};
+use crate::schedule::{Fault, Kind};
 
 /// So long after the last fault, a client has noticed all that it did: a watch within its idle timeout, and a session
 /// by its next renewal.
 const SETTLING: Duration = Duration::from_secs(15);
 
+#[derive(Default)]
 pub struct Trouble(RefCell<State>);
 
 #[derive(Default)]
@@ -23,8 +24,6 @@ struct State {
     has_silent_connections: bool,
     /// When a link last became slower, and its round trip.
     slowed: (Duration, Duration),
-    /// See `Schedule::two_extremes_last_from`.
-    never_calm_from: Option<Duration>,
 }
 
 /// One period without faults.
@@ -37,10 +36,6 @@ fn is_harmless(fault: &Fault) -> bool {
 }
 
 impl Trouble {
-    pub fn new(schedule: &Schedule) -> Trouble {
-        Trouble(RefCell::new(State { never_calm_from: schedule.two_extremes_last_from(), ..State::default() }))
-    }
-
     pub fn begin(&self, fault: &Fault) {
         let state = &mut *self.0.borrow_mut();
         if let Kind::Latency { round_trip_ms, .. } = fault.kind {
@@ -66,8 +61,7 @@ impl Trouble {
     pub fn calm(&self) -> Option<Calm> {
         let state = self.0.borrow();
         let has_settled = state.begun == 0 || machine::now() >= state.changed_at + SETTLING;
-        let is_extreme = state.never_calm_from.is_some_and(|from| from <= machine::now());
-        (state.active == 0 && has_settled && !is_extreme).then_some(Calm(state.begun))
+        (state.active == 0 && has_settled).then_some(Calm(state.begun))
     }
 
     /// Whether it was calm when `calm` returned this, and has been ever since.

@@ -9,8 +9,8 @@ use super::{Fault, Kind, Schedule};
 const LONG_ROUND_TRIP_MS: u64 = 400;
 const QUICK_SUCCESSION_MS: u64 = 60_000;
 
-fn is_long_link(fault: &Fault) -> bool {
-    matches!(fault.kind, Kind::Latency { round_trip_ms, .. } if round_trip_ms >= LONG_ROUND_TRIP_MS)
+fn is_long_link(fault: &Fault, client: usize) -> bool {
+    matches!(fault.kind, Kind::Latency { client: slow, round_trip_ms, .. } if slow == client && round_trip_ms >= LONG_ROUND_TRIP_MS)
 }
 
 impl Schedule {
@@ -21,20 +21,19 @@ impl Schedule {
     /// Whether this client meets two of them between these times.
     pub fn has_two_extremes(&self, client: usize, from: Duration, until: Duration) -> bool {
         let current = || self.faults.iter().filter(move |fault| fault.meets(from, until));
-        let is_own = |fault: &Fault| matches!(fault.kind, Kind::Latency { client: slow, .. } if slow == client);
         let is_restore = |fault: &Fault| matches!(fault.kind, Kind::Restore { .. } | Kind::Rebuild { .. });
         let follows_restore = |fault: &Fault| {
             let earlier = fault.at_ms.saturating_sub(QUICK_SUCCESSION_MS)..fault.at_ms;
             self.faults.iter().any(|other| is_restore(other) && earlier.contains(&other.at_ms))
         };
-        let has_long_link = current().any(|fault| is_long_link(fault) && is_own(fault));
+        let has_long_link = current().any(|fault| is_long_link(fault, client));
         let has_restores = current().any(|fault| is_restore(fault) && follows_restore(fault));
         self.extreme_rules() + usize::from(has_long_link) + usize::from(has_restores) >= 2
     }
 
-    /// When two of them begin that never end.
-    pub fn two_extremes_last_from(&self) -> Option<Duration> {
-        let lasting = self.faults.iter().filter(|fault| is_long_link(fault) && fault.for_ms.is_none());
+    /// When two of them begin for this client that never end.
+    pub fn two_extremes_last_from(&self, client: usize) -> Option<Duration> {
+        let lasting = self.faults.iter().filter(|fault| is_long_link(fault, client) && fault.for_ms.is_none());
         match self.extreme_rules() {
             0 => None,
             1 => lasting.map(|fault| Duration::from_millis(fault.at_ms)).min(),
