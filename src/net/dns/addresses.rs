@@ -82,8 +82,11 @@ impl Addresses {
     /// Records the address that has won a race. Those before it have failed, or are slower.
     pub fn prefer(&self, winner: SocketAddr) {
         let mut order = self.order.lock();
-        let position = order.iter().position(|address| *address == winner);
-        order.rotate_left(position.unwrap_or(0));
+        if let Some(position @ 1..) = order.iter().position(|address| *address == winner) {
+            order.rotate_left(position);
+            // Otherwise a call that still waits at one of those would count its failure against the winner.
+            self.moves.fetch_add(1, Ordering::Relaxed);
+        }
     }
 }
 
@@ -276,6 +279,15 @@ mod tests {
         addresses.arrange(&at(&[1, 2, 3]));
         addresses.prefer(at(&[3])[0]);
         assert_eq!(addresses.arrange(&at(&[4, 1, 4, 3, 5])), at(&[3, 4, 5, 1]));
+    }
+
+    #[test]
+    fn a_late_failure_does_not_count_against_the_winner_of_a_race() {
+        let addresses = Arc::<Addresses>::default();
+        let (order, waiting) = (addresses.arrange(&at(&[1, 2])), addresses.route());
+        addresses.prefer(order[1]);
+        waiting.leave();
+        assert_eq!(addresses.arrange(&order), at(&[2, 1]));
     }
 
     #[test]

@@ -81,7 +81,9 @@ impl Channels {
                 }
                 match state.connect_to_await(origin, is_large_request) {
                     Some(awaited) => Some(awaited),
-                    None if state.open.full_count(origin) + state.connecting_to(origin).count() > MAX_BUSY_CHANNELS => {
+                    None if state.open.full(origin).count() + state.connecting_to(origin).count()
+                        > MAX_BUSY_CHANNELS =>
+                    {
                         None
                     }
                     None => break ConnectGuard(self, state.begin_connect(origin)),
@@ -114,7 +116,11 @@ impl Channels {
             First::Right(connected) => connected.inspect_err(|error| _ = guard.1.error.set(error.clone()))?,
         };
         let mut state = self.state.lock();
-        Ok(state.find_any(origin, is_large_request).unwrap_or_else(|| {
+        // A name may have led on to an address that already has all its channels. The request then waits for one of those.
+        let other = state
+            .find_any(origin, is_large_request)
+            .or_else(|| state.open.full(origin).nth(MAX_BUSY_CHANNELS).cloned());
+        Ok(other.unwrap_or_else(|| {
             state.open.add(origin, &channel, false);
             channel
         }))
@@ -305,8 +311,9 @@ impl ChannelList {
         self.0.append(&mut later);
     }
 
-    fn full_count(&self, origin: &Arc<Origin>) -> usize {
-        self.0.iter().filter(|entry| entry.leads_to(origin) && entry.channel.free_streams() == 0).count()
+    fn full(&self, origin: &Arc<Origin>) -> impl Iterator<Item = &Arc<Channel>> {
+        let channels = self.0.iter().filter(|entry| entry.leads_to(origin)).map(|entry| &entry.channel);
+        channels.filter(|channel| channel.free_streams() == 0)
     }
 
     /// How many calls the server is known to take on one connection.
@@ -339,8 +346,7 @@ impl Entry {
 
     /// Each address of a name has its own channels, and its own limits on them.
     fn leads_to(&self, origin: &Arc<Origin>) -> bool {
-        (Arc::ptr_eq(&self.origin, origin) || self.origin == *origin)
-            && self.channel.route.as_ref().is_none_or(Route::is_in_use)
+        self.origin == *origin && self.channel.route.as_ref().is_none_or(Route::is_in_use)
     }
 }
 

@@ -116,6 +116,7 @@ schedules! {
     calls_wait_behind_responses_that_nobody_wants,
     a_defragmentation_waits_for_a_member_that_lacks_its_token,
     a_watch_stream_keeps_an_outdated_login_for_good,
+    each_move_to_another_address_opens_64_connections,
 }
 
 #[test]
