@@ -30,7 +30,7 @@ pub struct Login {
     pub cluster: Option<ClusterId>,
     /// How long requests with this token have gone without a response.
     pub silence: Silence,
-    /// Whether a member has rejected it for a probe or a stream. These then do without it, or get another. Calls still try
+    /// Whether a member has rejected it for a probe or a watch. These then do without it, or get another. Calls still try
     /// it, because their member may know the token while no quorum gives a new one.
     pub is_rejected: AtomicBool,
 }
@@ -65,7 +65,7 @@ impl Login {
     }
 
     pub fn on_refused_probe(&self, refusal: &Refusal) {
-        self.is_rejected.fetch_or(RefusalCode::InvalidAuthToken.is(refusal), Ordering::Relaxed);
+        self.is_rejected.fetch_or(RefusalCode::InvalidAuthToken.is_from_etcd(refusal), Ordering::Relaxed);
     }
 
     /// Whether a new login may resolve the refusal. If so, the refused request had no effect.

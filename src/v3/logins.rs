@@ -55,7 +55,7 @@ impl EndpointAttempt<'_> {
         }
     }
 
-    /// Logs in for a stream that the library keeps open. Trying a rejected login again would cost each attempt the same
+    /// Logs in for the watch stream. Trying a rejected login again would cost each attempt the same
     /// few connections, and a balancer that takes its members in turn could then give every new login to an isolated one.
     pub async fn replace_rejected_login(&self) -> Result<()> {
         let last = self.credentials.and_then(|credentials| self.api.state.logins.last(credentials));

@@ -27,6 +27,7 @@ use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::future::BoxFuture;
 use crate::types::lease::Term;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
+use crate::v3::login::Login;
 use crate::v3::refusal_code::RefusalKind;
 use crate::v3::{Api, refusal};
 
@@ -53,6 +54,8 @@ pub struct Keeper {
     tried: Vec<Arc<Endpoint>>,
     pause: Pause,
     reconnector: Reconnector,
+    /// A login with which a member has refused renewals. Another rejection must not make them depend on a new login.
+    outdated: Option<Arc<Login>>,
     /// Whether etcd refuses renewals. Other failures are those of an endpoint.
     state_log: StateLog,
     /// All times are by `uptime`.
@@ -108,6 +111,7 @@ impl Keeper {
             tried: Vec::new(),
             pause: Pause::AfterFailure { since: Duration::ZERO, length: Duration::ZERO, spread: 1.0 },
             reconnector: Reconnector::new(pauses::LEASE),
+            outdated: None,
             state_log: StateLog::default(),
             next_pass: Duration::ZERO,
         }
@@ -209,7 +213,7 @@ impl Keeper {
             self.members.remove(1);
         }
         self.api.config().log.debug(format_args!("renews leases at {}", endpoint.url()));
-        let opening = Box::pin(Renewals::open(self.api.clone(), endpoint.clone()));
+        let opening = Box::pin(Renewals::open(self.api.clone(), endpoint.clone(), self.outdated.clone()));
         self.members.push(Member { endpoint, link: Link::Opening(opening) });
     }
 
@@ -294,8 +298,7 @@ impl Keeper {
         let (mut is_outdated, mut refused_id) = (false, None);
         if let (Link::Open { stream, .. }, AttemptError::Refused(refused)) = (&link, &why) {
             if let Some(login) = stream.grpc().login.as_ref().filter(|login| login.is_outdated(refused)) {
-                login.set_rejected();
-                is_outdated = true;
+                (self.outdated, is_outdated) = (Some(login.clone()), true);
             } else if let Some(lease) = &stream.refused {
                 // etcd ends the stream if the user may not renew one lease. That must not hold up the others.
                 self.api.state.leases.move_to_end(lease);

@@ -25,6 +25,7 @@ use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::types::lease::Term;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use crate::v3::login::Login;
 use crate::v3::stream::{Purpose, Stream};
 use crate::v3::wire::messages::{LeaseKeepAliveRequest, LeaseKeepAliveResponse, ResponseHeader};
 use crate::v3::wire::{decode, method};
@@ -86,14 +87,15 @@ impl Renewal {
 }
 
 impl Renewals {
-    pub async fn open(api: Api, endpoint: Arc<Endpoint>) -> Result<Renewals> {
+    /// `outdated` is a login with which a member has just refused renewals.
+    pub async fn open(api: Api, endpoint: Arc<Endpoint>, outdated: Option<Arc<Login>>) -> Result<Renewals> {
         let (credentials, connect_timeout) = (api.cluster().credentials_at(&endpoint), api.config().connect_timeout);
         let credentials = credentials.as_ref();
         let budget = Budget { connect_timeout, may_resend: true, ..Budget::default() };
         let progress = Progress::default();
         let attempt =
             EndpointAttempt { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress: &progress };
-        attempt.replace_rejected_login().await?;
+        attempt.login(outdated.as_ref()).await?;
         let grpc = Stream::open(&attempt, PURPOSE).await?;
         // Renewals reveal nothing, so a former user keeps making them until etcd refuses one.
         let outdated = grpc.until_outdated(&api, false);

@@ -153,7 +153,7 @@ impl Checks {
         // etcd logs warnings for each probe with an expired token, and a report of progress shows as much.
         let has_report =
             clock::since(stream.last_report_at()) < self.max_silence() + STABLE_AFTER && now >= self.next_check(stream);
-        if !(stream.has_expired_login() && has_report) {
+        if !(stream.has_rejected_login() && has_report) {
             stream.send_probe().map_err(|error| StreamEnd::Broken(stream.open.grpc.explain(api, error)))?;
         }
         if now >= self.next_check(stream) {

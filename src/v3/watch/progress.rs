@@ -183,7 +183,7 @@ impl Reporting {
         self.may_follow_up = true;
         let may_be_behind = stream.can_advance() || stream.commits.current_at(i64::MAX) < self.began_at;
         // A report takes the place of the probe that would soon be due.
-        let replaces_probe = stream.has_expired_login() && clock::since(stream.last_message_at()) >= PROGRESS_INTERVAL;
+        let replaces_probe = stream.has_rejected_login() && clock::since(stream.last_message_at()) >= PROGRESS_INTERVAL;
         if may_be_behind || replaces_probe || stream.open.grpc.should_move() {
             stream.request_progress()?;
         }

@@ -249,7 +249,7 @@ impl Stream {
         self.last_report_at
     }
 
-    pub fn has_expired_login(&self) -> bool {
+    pub fn has_rejected_login(&self) -> bool {
         self.open.grpc.login.as_ref().is_some_and(|login| login.is_rejected())
     }
 
