@@ -116,9 +116,10 @@ pub const ETCD_ERR_AUTH: etcd_status = 401;
 ///
 /// Read etcd_error_api_message, and over v3 etcd_error_api_code.
 pub const ETCD_ERR_MEMBERS: etcd_status = 402;
-/// The response is malformed; the endpoint is probably not etcd.
+/// The response is malformed; the endpoint is probably not etcd. Or it comes from another cluster.
 ///
-/// Check the endpoint's port, and any proxy on the way.
+/// Check the endpoint's port, and any proxy on the way. If a first write says that the client has read from another
+/// cluster, read again and repeat the write.
 pub const ETCD_ERR_INVALID_RESPONSE: etcd_status = 403;
 /// The response has an empty body.
 ///

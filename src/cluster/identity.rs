@@ -174,6 +174,7 @@ impl Identity {
     pub fn decide_anew(&self) {
         let mut state = self.state.lock();
         *state = State { round: state.round + 1, concluded: state.concluded, ..State::new() };
+        self.has_written.store(false, Ordering::Relaxed);
         self.is_settled.store(self.is_named, Ordering::Relaxed);
     }
 

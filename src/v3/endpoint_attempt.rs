@@ -162,12 +162,11 @@ impl EndpointAttempt<'_> {
         }
         let is_binding = effect.is_write() || matches!(method, method::LEASE_GRANT | method::LEASE_KEEP_ALIVE);
         let identity = &self.api.cluster().identity;
-        let read_from = effect.is_write().then(|| identity.cluster_of_first_write()).flatten();
+        let may_depend_on_read = effect.is_write() && method != method::LEASE_REVOKE;
+        let read_from = may_depend_on_read.then(|| identity.cluster_of_first_write()).flatten();
         let awaits_vote = self.choose_cluster(is_binding).await?;
-        if effect.is_write() {
-            identity.on_write();
-        }
         if read_from.is_some_and(|read_from| identity.id() != Some(read_from)) {
+            identity.on_write();
             return Err(AttemptError::Failed(Failed::Final(read_from_stray_member(self.endpoint))));
         }
         let may_read_from_stray =
@@ -191,7 +190,9 @@ impl EndpointAttempt<'_> {
         if awaits_vote {
             boxed_cold(|| self.confirm_first_read(&response)).await?;
         }
-        if may_read_from_stray && let Some(id) = probes::cluster_id_in(&response) {
+        if may_depend_on_read {
+            identity.on_write();
+        } else if may_read_from_stray && let Some(id) = probes::cluster_id_in(&response) {
             identity.on_read(id);
         }
         Ok(response)
@@ -205,8 +206,10 @@ impl EndpointAttempt<'_> {
             return Ok(false);
         }
         let choosing = || async move {
-            let target = grpc_target(self.endpoint, method::WATCH);
-            if is_binding && cluster.needs_first_vote(&target, Stage::Bound) {
+            let target = self.endpoint.request_target(String::new());
+            // Connecting can lead the client to another cluster, which a first write has to know before it leaves.
+            let is_guarded = target.is_for_own_cluster && cluster.identity.cluster_of_first_write().is_some();
+            if is_binding && (is_guarded || cluster.needs_first_vote(&target, Stage::Bound)) {
                 if let Err(error) = caller.connect_and_vote(&target, self.budget).await {
                     return Err(self.failed(Failure::NotSent(error), Effect::Read).await);
                 }
@@ -219,7 +222,7 @@ impl EndpointAttempt<'_> {
     }
 
     async fn confirm_first_read(&self, response: &[u8]) -> Result<()> {
-        let (target, reported) = (grpc_target(self.endpoint, method::WATCH), probes::cluster_id_in(response));
+        let (target, reported) = (self.endpoint.request_target(String::new()), probes::cluster_id_in(response));
         let confirmed = self.api.caller.cluster.confirm_first_read(&target, self.budget, self.progress, reported).await;
         confirmed.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))
     }

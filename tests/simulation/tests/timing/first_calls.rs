@@ -112,6 +112,22 @@ fn it_fails_also_if_a_watch_has_found_the_real_cluster_before_it() {
 }
 
 #[test]
+fn it_fails_also_if_it_finds_the_real_cluster_only_by_failing_over() {
+    on_cluster(|world| {
+        let client = client_that_met_only_a_stray(world, |client| {
+            client.kv().get("/k").expect("a get");
+            client.kv().watch("k", &Default::default()).expect("a watcher").ready().expect("ready");
+        });
+        Outage::Down.strike(world, 1);
+        assert_eq!(
+            client.kv().put("/k", "default").expect_err("it may depend on the get").status,
+            ETCD_ERR_INVALID_RESPONSE
+        );
+        assert_eq!(client.get("/k").expect("a get").value(), "v");
+    });
+}
+
+#[test]
 fn it_succeeds_if_the_stray_member_has_given_no_keys() {
     on_cluster(|world| {
         let client =
