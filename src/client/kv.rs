@@ -56,7 +56,7 @@ pub fn put_many(puts: ManyPuts) -> Call<Box<KvResponse>> {
 
 /// `convert` turns the call's value into its result.
 pub fn lease_call<T: 'static>(call: LeaseCall, convert: fn(Value) -> Result<T>) -> Call<T> {
-    let is_write = call.effect().is_write();
+    let is_write = call.policy().effect.is_write();
     Call::new(is_write, move |dispatcher| async move { convert(dispatcher.into_v3().lease(call).await?) }).native()
 }
 

@@ -15,6 +15,7 @@ use super::endpoint::Endpoint;
 use super::failover::{Alive, Failover, OnTimeout};
 use super::first_contact::until_overtaken;
 use super::health::Proof;
+use super::policy::Policy;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
@@ -64,6 +65,10 @@ pub trait Attempt: Sync {
     /// The endpoint's response, which may be a refusal.
     type Response: Send;
 
+    fn policy(&self) -> Policy<'_> {
+        Policy::of(Effect::Read)
+    }
+
     fn run<'a>(
         &'a self,
         endpoint: &'a Endpoint,
@@ -74,11 +79,6 @@ pub trait Attempt: Sync {
     /// What the response proves about the endpoint's health.
     fn proof(&self, _answer: &Self::Response) -> Proof {
         Proof::Alive
-    }
-
-    /// Whether a healthy member may work on it for longer than `MAX_WAIT`.
-    fn may_take_long(&self) -> bool {
-        false
     }
 
     /// Whether the caller tries another request after this failure of all endpoints, so that waiting would be wrong.
@@ -111,8 +111,8 @@ pub(super) async fn run_attempts<A: Attempt>(
         let result = attempt.run(&next.endpoint, &budget, &next.progress).await;
         (next, result)
     };
-    let first = pin!(None);
-    let mut attempts = Attempts::new(first, !failover.call_log.effect().may_resend());
+    let is_one_shot = !failover.call_log.effect().may_resend();
+    let mut attempts = Attempts { first: (Label::default(), pin!(None)), more: Vec::new() };
     let mut alarm: Option<(Instant, Timeout)> = None;
     let check_alive = |number: VisitNumber, endpoint: Arc<Endpoint>, timeout: Duration| {
         boxed_cold(move || async move { (number, attempt.is_alive(&endpoint, timeout).await) })
@@ -127,7 +127,7 @@ pub(super) async fn run_attempts<A: Attempt>(
     let mut next_attempt = failover.next_attempt();
     loop {
         if let Some(next) = next_attempt.take() {
-            let label = Label { number: next.number, progress: attempts.is_one_shot.then(|| next.progress.clone()) };
+            let label = Label { number: next.number, progress: is_one_shot.then(|| next.progress.clone()) };
             let watch = || watch_first_contact(next.clone(), failover.round.endpoints().clone());
             first_contact = failover.is_first_contact(&next.endpoint).then(watch);
             attempts.begin(label, run_attempt(next, failover.budget()));
@@ -147,6 +147,7 @@ pub(super) async fn run_attempts<A: Attempt>(
             if let Some(Poll::Ready(())) = poll_if_any(&mut first_contact, context) {
                 return Poll::Ready(Event::Overtaken);
             }
+            // The result of a running check decides what follows, so the alarm waits for it.
             if let Some(checked) = poll_if_any(&mut alive_check, context) {
                 return checked.map(Event::AliveChecked);
             }
@@ -183,7 +184,7 @@ pub(super) async fn run_attempts<A: Attempt>(
             },
             Event::AliveChecked((number, alive)) => {
                 alive_check = None;
-                if failover.on_alive_check(number, alive, attempt.may_take_long())? == Alive::No {
+                if failover.on_alive_check(number, alive, attempt.policy().length)? == Alive::No {
                     attempts.cancel(|label| label.number == number);
                 }
             }
@@ -220,8 +221,6 @@ enum Event<T> {
 struct Attempts<'a, F> {
     first: (Label, Pin<&'a mut Option<F>>),
     more: Vec<(Label, Pin<Box<F>>)>,
-    /// Whether only one of them may send its request.
-    is_one_shot: bool,
 }
 
 #[derive(Default)]
@@ -238,11 +237,6 @@ impl Label {
 }
 
 impl<'a, T, F: Future<Output = T>> Attempts<'a, F> {
-    /// `first` is the storage for the first attempt.
-    fn new(first: Pin<&'a mut Option<F>>, is_one_shot: bool) -> Attempts<'a, F> {
-        Attempts { first: (Label::default(), first), more: Vec::new(), is_one_shot }
-    }
-
     fn begin(&mut self, label: Label, attempt: F) {
         if self.first.1.is_none() {
             self.first.0 = label;

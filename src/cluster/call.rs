@@ -10,13 +10,13 @@ use super::attempt::{Attempt, run_attempts};
 use super::call_log::CallLog;
 use super::caller::{Caller, interruption};
 use super::config::SelectionMode;
-use super::endpoint::Endpoint;
 use super::failover::{Failover, Limits};
 use super::member_check::start_due_checks;
 use super::nearest::Race;
+use super::policy::Length;
 use super::selection::Endpoints;
 use super::unavailable::describe_others;
-use crate::common::error::{Effect, Error, Outcome, Result};
+use crate::common::error::{Error, Outcome, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::metrics::CallRecord;
@@ -44,34 +44,25 @@ impl<T> Answered<T> {
     }
 }
 
-/// The protocol-independent description of a call.
-pub struct CallInfo<'a> {
-    pub effect: Effect,
-    /// Whether the server may be silent for any length of time. The call then has no header timeout and is not hedged.
-    pub is_lengthy: bool,
-    /// The text that tests match to inject a panic.
-    pub fault_text: &'a [u8],
-}
-
 /// Tries `endpoints` in turn until one responds, the call fails or it is interrupted.
 pub async fn run<A: Attempt>(
     caller: &Caller,
     attempt: &A,
-    info: CallInfo<'_>,
     endpoints: &Arc<Endpoints>,
 ) -> Result<Answered<A::Response>> {
     // Refreshes the cached time, because building a large request can be slow.
     let (config, context, started) = (caller.config(), caller.context.as_ref(), clock::refresh());
-    let deadline = caller.deadline(started);
+    let (deadline, policy) = (caller.deadline(started), attempt.policy());
+    let is_limited = policy.length != Length::Unlimited;
     let limits = Limits {
         deadline,
-        header_timeout: config.header_timeout.filter(|_| !info.is_lengthy),
+        header_timeout: config.header_timeout.filter(|_| is_limited),
         connect_timeout: config.connect_timeout,
-        max_share: (!info.is_lengthy).then_some(MAX_SHARE),
+        max_share: is_limited.then_some(MAX_SHARE),
         // A call that names a member wants to know about that one now.
         waits_for_ready: caller.waits_for_ready() && Arc::ptr_eq(endpoints, &caller.cluster.ring.current()),
     };
-    let mut failover = Failover::new(caller, endpoints.round(), info.effect, limits);
+    let mut failover = Failover::new(caller, endpoints.round(), policy.effect, limits);
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
@@ -81,17 +72,21 @@ pub async fn run<A: Attempt>(
             &mut failover.call_log,
         ));
     }
-    faults::here(Site::Call, info.fault_text);
+    faults::here(Site::Call, policy.subject);
     start_due_checks(caller, endpoints);
     let race = (config.selection_mode == SelectionMode::Nearest).then(|| Race::start(caller, endpoints)).flatten();
     // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
     let result = first(pin!(run_attempts(attempt, &mut failover)), interruption.as_mut()).await;
     let Failover { call_log, round, .. } = &mut failover;
     let answered = if let First::Left(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
-    record(caller, call_log, answered, started);
-    if let Some(shared) = &caller.batch_progress {
-        let failure = if let First::Left(Err(error)) = &result { error.outcome() } else { Outcome::NotApplied };
-        shared.end_round(call_log, answered, call_log.outcome().max(failure));
+    record(caller, call_log, started, answered.is_none());
+    if let Some(batch) = &caller.batch_progress {
+        let outcome = match &result {
+            First::Left(Ok(_)) => policy.effect.outcome_if_unanswered(),
+            First::Left(Err(error)) => error.outcome(),
+            First::Right(_) => Outcome::NotApplied,
+        };
+        batch.end_request(call_log, outcome.max(call_log.outcome()));
     }
     if let Some(race) = race {
         race.finish(caller, endpoints, answered.filter(|_| call_log.attempts() == 1));
@@ -110,7 +105,7 @@ pub async fn run<A: Attempt>(
             Poll::Pending => Err(error),
         },
         First::Right(status) => {
-            if status == Status::Canceled && !info.is_lengthy {
+            if status == Status::Canceled && is_limited {
                 call_log.report_cancellation(&caller.cluster);
             }
             if status == Status::DeadlineExceeded && !deadline.is_some_and(clock::detect_stall) {
@@ -124,16 +119,16 @@ pub async fn run<A: Attempt>(
 }
 
 /// Adds a call to its trace and to the metrics. The request of a batch is no call.
-fn record(caller: &Caller, call_log: &CallLog, answered: Option<&Arc<Endpoint>>, started: Instant) {
+pub(super) fn record(caller: &Caller, call_log: &CallLog, started: Instant, has_failed: bool) {
     if let Some(trace) = &caller.trace {
-        trace.record(call_log.attempts(), answered.or(call_log.last_tried()).map(|endpoint| endpoint.shared_url()));
+        trace.record(call_log.attempts(), call_log.last_endpoint.as_ref().map(|endpoint| endpoint.shared_url()));
     }
     if call_log.attempts() > 0 && caller.batch_progress.is_none() {
         let call = CallRecord {
             duration: clock::now().saturating_duration_since(started),
             attempts: call_log.attempts().into(),
             failovers: call_log.failovers(),
-            has_failed: answered.is_none(),
+            has_failed,
         };
         caller.cluster.metrics.record_call(caller.trace.as_ref().map(|trace| trace.operation), &call);
     }
@@ -157,12 +152,10 @@ pub async fn unless_interrupted<T>(
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
         return Err(Error::new(status, describe_interruption(status, started, context)));
     }
-    let mut future = pin!(future);
-    let result = std::future::poll_fn(|waker| match future.as_mut().poll(waker) {
-        Poll::Ready(result) => Poll::Ready(Ok(result)),
-        Poll::Pending => interruption.as_mut().poll(waker).map(Err),
-    });
-    result.await.map_err(|status| Error::new(status, describe_interruption(status, started, context)))
+    match first(pin!(future), interruption).await {
+        First::Left(result) => Ok(result),
+        First::Right(status) => Err(Error::new(status, describe_interruption(status, started, context))),
+    }
 }
 
 async fn poll_once<F: Future>(mut future: Pin<&mut F>) -> Poll<F::Output> {

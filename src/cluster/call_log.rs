@@ -26,8 +26,8 @@ pub struct CallLog {
     /// Counted apart from `visits`, which `take_errors` empties.
     endpoints_tried: u32,
     resends: u32,
-    /// The last endpoint of the visits that `take_errors` has removed.
-    last_tried: Option<Arc<Endpoint>>,
+    /// The one that has answered, or else the last that was tried.
+    pub last_endpoint: Option<Arc<Endpoint>>,
     /// Why all endpoints have failed, if the call has then waited for the cluster.
     pub last_round: Option<Error>,
 }
@@ -64,8 +64,8 @@ pub struct VisitNumber(usize);
 
 impl CallLog {
     pub fn new(effect: Effect) -> CallLog {
-        let (visits, endpoints_tried, resends, last_tried, last_round) = Default::default();
-        CallLog { effect, visits, outcome: Outcome::NotApplied, endpoints_tried, resends, last_tried, last_round }
+        let (visits, endpoints_tried, resends, last_endpoint, last_round) = Default::default();
+        CallLog { effect, visits, outcome: Outcome::NotApplied, endpoints_tried, resends, last_endpoint, last_round }
     }
 
     pub fn effect(&self) -> Effect {
@@ -76,26 +76,23 @@ impl CallLog {
         self.endpoints_tried.saturating_add(self.resends)
     }
 
-    pub fn last_tried(&self) -> Option<&Arc<Endpoint>> {
-        self.visits.last().map(|visit| &visit.endpoint).or(self.last_tried.as_ref())
-    }
-
     pub fn failovers(&self) -> u64 {
         self.endpoints_tried.saturating_sub(1).into()
     }
 
     /// The combined outcome of all attempts, including the running ones.
     pub fn outcome(&self) -> Outcome {
-        let is_sent = |visit: &Visit| visit.running.iter().any(|progress| progress.is_sent());
-        match self.effect.is_write() && self.visits.iter().any(is_sent) {
-            true => self.outcome.max(Outcome::MaybeApplied),
-            false => self.outcome,
+        if self.effect.is_write() && self.visits.iter().any(Visit::is_sent) {
+            Outcome::MaybeApplied
+        } else {
+            self.outcome
         }
     }
 
     pub fn begin(&mut self, endpoint: Arc<Endpoint>) -> NextAttempt {
         let progress = Arc::new(Progress::default());
         self.endpoints_tried = self.endpoints_tried.saturating_add(1);
+        self.last_endpoint = Some(endpoint.clone());
         self.visits.push(Visit {
             endpoint: endpoint.clone(),
             started: clock::now(),
@@ -158,7 +155,7 @@ impl CallLog {
     }
 
     /// See `Progress::take_advance`.
-    pub fn has_transfer_advanced(&self, number: VisitNumber) -> bool {
+    pub fn take_advance(&self, number: VisitNumber) -> bool {
         self.visits.get(number.0).is_some_and(|visit| visit.running.iter().any(|progress| progress.take_advance()))
     }
 
@@ -239,7 +236,7 @@ impl CallLog {
 
     /// Whether no part of the request has been sent to the endpoint yet.
     pub fn is_unsent(&self, number: VisitNumber) -> bool {
-        self.visits.get(number.0).is_some_and(|visit| visit.running.iter().all(|progress| !progress.is_sent()))
+        self.visits.get(number.0).is_some_and(|visit| !visit.is_sent())
     }
 
     /// See `Progress::due_after`.
@@ -278,7 +275,6 @@ impl CallLog {
         if self.visits.iter().all(|visit| visit.error.is_none() && visit.running.is_empty()) {
             return Vec::new();
         }
-        self.last_tried = self.last_tried().cloned();
         let visits = std::mem::take(&mut self.visits).into_iter();
         visits.filter_map(|visit| visit.into_error(status, why, effect)).collect()
     }
@@ -314,6 +310,10 @@ impl CallLog {
 impl Visit {
     fn waited(&self) -> Duration {
         clock::now().saturating_duration_since(clock::wait_start(self.started))
+    }
+
+    fn is_sent(&self) -> bool {
+        self.running.iter().any(|progress| progress.is_sent())
     }
 
     fn can_resend(&self) -> bool {
@@ -358,8 +358,7 @@ impl Visit {
     }
 
     fn into_error(self, status: Status, why: &str, effect: Effect) -> Option<Error> {
-        let is_sent = self.running.iter().any(|progress| progress.is_sent());
-        let outcome = if is_sent && effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+        let outcome = if self.is_sent() && effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
         let no_response_error = (!self.running.is_empty()).then(|| self.no_response_error(status, why));
         self.error.or(no_response_error).map(|error| error.with_outcome(outcome))
     }

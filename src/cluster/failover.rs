@@ -14,6 +14,7 @@ use super::caller::Caller;
 use super::endpoint::Endpoint;
 use super::health::{Evidence, Proof, State, Symptom};
 use super::member_check::{ALIVE_TIMEOUT, MIN_CHECK_TIMEOUT, start_due_checks};
+use super::policy::Length;
 use super::retry::{Retries, may_be_starting};
 use super::selection::Round;
 use super::unavailable::cluster_unavailable;
@@ -63,11 +64,11 @@ pub struct Failover<'a> {
     newest: Option<VisitNumber>,
     /// The endpoint of `newest`, if its share was set before its name had been resolved.
     unresolved: Option<Arc<Endpoint>>,
-    /// When the current share expires.
+    /// When the share of `newest` expires. After the last share, it is when the pending endpoints are looked at again.
     share: Option<Instant>,
     share_length: Duration,
     /// The liveness check of `newest`, scheduled to finish by the end of its share.
-    alive_check: Option<ScheduledCheck>,
+    scheduled_check: Option<ScheduledCheck>,
     /// The endpoint that has passed the last check, the bytes received from it, and since when these are unchanged.
     quiet: Option<(VisitNumber, u64, Instant)>,
 }
@@ -81,7 +82,7 @@ struct ScheduledCheck {
 
 impl<'a> Failover<'a> {
     pub fn new(caller: &'a Caller, round: Round, effect: Effect, limits: Limits) -> Failover<'a> {
-        let (retries, newest, unresolved, share, share_length, alive_check, quiet) = Default::default();
+        let (retries, newest, unresolved, share, share_length, scheduled_check, quiet) = Default::default();
         let call_log = CallLog::new(effect);
         Failover {
             caller,
@@ -93,7 +94,7 @@ impl<'a> Failover<'a> {
             unresolved,
             share,
             share_length,
-            alive_check,
+            scheduled_check,
             quiet,
         }
     }
@@ -105,7 +106,7 @@ impl<'a> Failover<'a> {
 
     /// When `on_timeout` is next due.
     pub fn alarm(&self) -> Option<Instant> {
-        self.alive_check.map(|alive_check| alive_check.at).or(self.share)
+        self.scheduled_check.map(|check| check.at).or(self.share)
     }
 
     /// Registers an attempt at the next untried endpoint, or else at another address of one that has failed.
@@ -168,7 +169,7 @@ impl<'a> Failover<'a> {
         self.share = end;
         self.share_length = end.map_or(Duration::ZERO, |end| end.saturating_duration_since(start));
         let check_by = self.share.filter(|_| !self.call_log.effect().may_resend());
-        self.alive_check = check_by.and_then(|share| {
+        self.scheduled_check = check_by.and_then(|share| {
             let timeout = share.saturating_duration_since(start) / 2;
             start.checked_add(timeout).map(|at| ScheduledCheck { at, timeout })
         });
@@ -200,6 +201,9 @@ impl<'a> Failover<'a> {
         self.caller.cluster.report(endpoint.as_ref(), Evidence::Response(proof));
         self.round.endpoints().outage.on_response();
         self.round.pin(endpoint);
+        if self.call_log.attempts() > 1 {
+            self.call_log.last_endpoint = Some(endpoint.clone());
+        }
     }
 
     /// Decides between moving on, waiting for the other attempts (None) and giving up (an error).
@@ -221,13 +225,11 @@ impl<'a> Failover<'a> {
 
     fn after_failure(&mut self, number: VisitNumber) -> Option<NextAttempt> {
         if self.newest != Some(number) && self.call_log.running().next().is_some() {
-            if self.share.is_none() && self.limits.deadline.is_none() {
-                // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
-                self.share = clock::now().checked_add(MAX_SHARE);
-            }
+            // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
+            self.share = self.share.or(self.recheck_at());
             return None;
         }
-        (self.newest, self.alive_check) = (None, None);
+        (self.newest, self.scheduled_check) = (None, None);
         let is_alone = self.call_log.running().next().is_none();
         if let Some(next) = self.next_attempt().or_else(|| is_alone.then(|| self.go_back())?) {
             return Some(next);
@@ -243,13 +245,13 @@ impl<'a> Failover<'a> {
     /// Decides what to do when the time given by `alarm` is reached.
     pub fn on_timeout(&mut self) -> OnTimeout {
         // A copy would take the link away from a transfer, and a check would wait behind it.
-        if let Some(newest) = self.newest.filter(|newest| self.call_log.has_transfer_advanced(*newest)) {
+        if let Some(newest) = self.newest.filter(|newest| self.call_log.take_advance(*newest)) {
             reach(Branch::TransferExtendsShare);
             self.restart_share(newest);
             return OnTimeout::Wait;
         }
-        if let Some(alive_check) = self.alive_check.take() {
-            return self.on_check_due(alive_check.timeout);
+        if let Some(scheduled_check) = self.scheduled_check.take() {
+            return self.on_check_due(scheduled_check.timeout);
         }
         self.on_share_expired()
     }
@@ -331,7 +333,7 @@ impl<'a> Failover<'a> {
             return OnTimeout::Start(next);
         }
         // The connect timeout or the deadline ends the wait, but a write that is sent meanwhile needs its checks.
-        self.share = clock::now().checked_add(MAX_SHARE).filter(|_| self.limits.deadline.is_none());
+        self.share = self.recheck_at();
         self.newest = Some(slow);
         OnTimeout::Wait
     }
@@ -362,9 +364,13 @@ impl<'a> Failover<'a> {
         }
         self.restart_share(number);
         // A check may have to connect too.
-        if let Some(check) = &mut self.alive_check {
+        if let Some(check) = &mut self.scheduled_check {
             check.timeout = check.timeout.max(self.call_log.waited(number));
         }
+    }
+
+    fn recheck_at(&self) -> Option<Instant> {
+        clock::now().checked_add(MAX_SHARE).filter(|_| self.limits.deadline.is_none())
     }
 
     fn check_alive_if_no_deadline(&mut self) -> OnTimeout {
@@ -375,12 +381,12 @@ impl<'a> Failover<'a> {
         }
     }
 
-    /// For `may_take_long`, see `Attempt`.
-    pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>, may_take_long: bool) -> Result<Alive> {
+    pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>, length: Length) -> Result<Alive> {
         let alive = alive.or_else(|why| if self.is_worth_waiting_for(number) { Ok(()) } else { Err(why) });
-        let Err(why) = alive.and_then(|()| if may_take_long { Ok(()) } else { self.check_progress(number) }) else {
+        let Err(why) = alive.and_then(|()| if length == Length::Long { Ok(()) } else { self.check_progress(number) })
+        else {
             // Wait for a live endpoint until the deadline. Without a deadline, check it again later.
-            self.share = if self.limits.deadline.is_none() { clock::now().checked_add(MAX_SHARE) } else { None };
+            self.share = self.recheck_at();
             return Ok(Alive::Yes);
         };
         reach(Branch::SilentMemberIsGivenUp);
@@ -399,7 +405,7 @@ impl<'a> Failover<'a> {
     /// nowhere else to go, giving up would only make the outcome unknown.
     fn is_worth_waiting_for(&self, number: VisitNumber) -> bool {
         let is_last = self.choices() == 0 && self.call_log.running().all(|other| other == number);
-        self.call_log.has_transfer_advanced(number) || (is_last && self.call_log.has_watchdog(number))
+        self.call_log.take_advance(number) || (is_last && self.call_log.has_watchdog(number))
     }
 
     /// A check may take another connection, or reach another member. So it does not excuse silence for ever.

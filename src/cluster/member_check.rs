@@ -174,6 +174,11 @@ async fn ask(caller: &Caller, endpoint: &Endpoint, question: Question, timeout: 
     Check::new(started_at, result)
 }
 
+pub fn no_answer(endpoint: &Endpoint, timeout: Duration) -> Error {
+    let text = format!("{} did not answer within {} ms", endpoint.url(), timeout.as_millis());
+    Error::new(Status::Timeout, text).at(endpoint.url())
+}
+
 /// `error` is None if the read has succeeded.
 pub fn evidence_of_quorum_read(started_at: Instant, error: Option<&Error>) -> Evidence<'_> {
     error.map_or(Evidence::Response(Proof::Quorum), |error| {

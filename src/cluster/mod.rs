@@ -4,20 +4,21 @@
 //! Main types: `Cluster` (the state that a client's calls share), `Caller` (the cluster, connections and context of one
 //! call) and `Attempt` (the trait that runs a call at one endpoint).
 //!
-//! Start reading at `call.rs`: it applies the deadline and wakes a call that is cancelled. `failover.rs` decides
-//! whether a failed write or read is sent again and when to hedge; `attempt.rs` runs those decisions. `call_log.rs`
-//! tracks whether a write may have been applied. `retry.rs` repeats a request after all endpoints have failed.
+//! Start reading at `call.rs`: it applies the deadline and wakes a call that is cancelled. By the call's `policy.rs`,
+//! `failover.rs` decides whether it moves on, hedges, waits or gives up; `attempt.rs` runs those decisions.
+//! `call_log.rs` tracks whether a write may have been applied. `retry.rs` repeats the calls of recipes, and `outage.rs`
+//! lets those that wait take turns.
 //!
-//! Three files say which server is good. `health.rs` records what is reported about each endpoint, `ring.rs` picks the
-//! next one by that, and `member_check.rs` asks one that no call has told about. `first_contact.rs` leads a new client
-//! past a silent one. `nearest.rs` and `latency_ranking.rs` move the pin to the fastest endpoint. `balance.rs` leads a
-//! client back to its first choice, and `move_signal.rs` its streams.
+//! Three files say which server is good. `health.rs` records what is reported about each one, `selection.rs` picks the
+//! next endpoint by that, and `member_check.rs` asks one that no call has told about. `ring.rs` has the current list.
+//! `first_contact.rs` leads a new client past a silent endpoint. `nearest.rs` and `latency_ranking.rs` move the pin to
+//! the fastest. `balance.rs` leads a client back to its first choice, and `move_signal.rs` its streams.
 //!
 //! `own_cluster.rs` keeps requests away from other clusters. `identity.rs` knows which one is the client's, `vote.rs`
 //! asks all endpoints about that, and `tally.rs` chooses by their answers.
 //!
 //! `config.rs` has the default timeouts and the size limit of a response. `watch/mod.rs` has the parts that v2 and v3
-//! watches share, and `stream_failures.rs` what they share with renewals. `trace.rs` has what a hook learns about a
+//! watches share, and `reconnector.rs` what they share with renewals. `trace.rs` has what a hook learns about a
 //! call, and `state_log.rs` decides which failures are logged. `denial.rs` names the user and the key in a refusal.
 //! `batch_progress.rs` shows the calls of a batch how far their request has got.
 #![forbid(unsafe_code)]
@@ -42,6 +43,7 @@ pub mod move_signal;
 mod nearest;
 mod outage;
 mod own_cluster;
+pub mod policy;
 pub mod reconnector;
 pub mod retry;
 pub mod ring;

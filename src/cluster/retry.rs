@@ -1,6 +1,7 @@
 //! The one rule for trying again: what an error says about another try, and the loop.
 //!
-//! Failover ends when each endpoint has failed. `Retries` goes on from there, for requests that are safe to repeat. Loops
+//! A call ends when each endpoint has failed, unless it waits for its cluster, for which it takes its pauses from here.
+//! Recipes and receipts go further: `Retries::run` makes a call again if that is safe. Loops
 //! with a schedule of their own, such as those that keep a stream open, take only `Cause` and the pauses of
 //! `common/backoff.rs`.
 

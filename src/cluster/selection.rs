@@ -9,7 +9,7 @@ use super::latency_ranking::LatencyRanking;
 use super::outage::Outage;
 use crate::common::mutex::Mutex;
 
-/// A list of endpoints and its pin. A call keeps the list it started with, even if the list is replaced meanwhile.
+/// A list of endpoints and its pin. A round keeps the list it started with, even if the list is replaced meanwhile.
 ///
 /// After a sync there are two groups. Advertised endpoints are preferred; configured endpoints that the cluster does
 /// not advertise follow as a last resort.

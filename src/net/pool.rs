@@ -39,8 +39,8 @@ struct Inner {
     permits: Permits,
     connects: AtomicU64,
     idle_timeout: Duration,
-    /// Whether a task closes expired connections. It runs only while there are connections.
-    uses_reaper: bool,
+    /// On the background thread, a task closes expired connections. It runs only while there are connections.
+    is_background: bool,
     poison: Arc<Poison>,
 }
 
@@ -53,8 +53,7 @@ struct IdleConnections {
 
 impl IdleConnections {
     fn get_mut(&mut self, origin: &Arc<Origin>) -> Option<&mut Vec<Box<Connection>>> {
-        let matches = |known: &Arc<Origin>| Arc::ptr_eq(known, origin) || known == origin;
-        self.by_origin.iter_mut().find(|(known, _)| matches(known)).map(|(_, connections)| connections)
+        self.by_origin.iter_mut().find(|(known, _)| known == origin).map(|(_, connections)| connections)
     }
 
     /// Closes connections that have been idle for `idle_timeout`. Returns when the oldest remaining one became idle.
@@ -84,10 +83,10 @@ impl Resources for Pool {
 }
 
 impl Pool {
-    fn new(idle_timeout: Duration, is_shared: bool, channels: Arc<Channels>, poison: Arc<Poison>) -> Pool {
+    fn new(idle_timeout: Duration, is_background: bool, channels: Arc<Channels>, poison: Arc<Poison>) -> Pool {
         let (idle, permits, connects) = Default::default();
-        let inner = Inner { idle, channels, permits, connects, idle_timeout, uses_reaper: is_shared, poison };
-        Pool { inner: Arc::new(inner), is_bounded: is_shared, unbounded: OnceLock::new() }
+        let inner = Inner { idle, channels, permits, connects, idle_timeout, is_background, poison };
+        Pool { inner: Arc::new(inner), is_bounded: is_background, unbounded: OnceLock::new() }
     }
 
     /// Returns a view of this pool whose requests need no permit. It is for long-lived requests, and for the checks that
@@ -111,7 +110,7 @@ impl Pool {
 
     /// Whether it belongs to the background thread, and not to a lane.
     pub fn is_background(&self) -> bool {
-        self.inner.uses_reaper
+        self.inner.is_background
     }
 
     /// How often a request has needed a new connection.
@@ -171,7 +170,7 @@ impl Pool {
 
     fn start_reaper_for(&self, idle: &mut IdleConnections) {
         let can_spawn = || simulation::current().is_some() || Handle::try_current().is_ok();
-        if self.inner.uses_reaper && !idle.has_reaper && can_spawn() {
+        if self.inner.is_background && !idle.has_reaper && can_spawn() {
             idle.has_reaper = true;
             rt::spawn(self.inner.poison.guard(reap_idle(Arc::downgrade(&self.inner))));
         }

@@ -13,9 +13,10 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Proof;
 use crate::cluster::member_check;
 use crate::cluster::member_check::Question;
+use crate::cluster::policy::{Policy, Source};
 use crate::cluster::selection::Endpoints;
 use crate::common::error::Error;
-use crate::common::log::{Level, Log};
+use crate::common::log::Level;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
@@ -44,14 +45,22 @@ pub struct HttpAttempt<'a> {
     credentials: Option<Credentials>,
     /// The configured endpoints: a redirect to one of them may carry credentials.
     endpoints: &'a Endpoints,
-    log: &'a Log,
 }
 
 impl Attempt for HttpAttempt<'_> {
     type Response = HttpResponse;
 
+    fn policy(&self) -> Policy<'_> {
+        let usual = Policy { subject: self.request.path.as_bytes(), ..Policy::of(self.request.effect) };
+        match self.request {
+            request if request.is_plain_read() => Policy { source: Source::LocalKeys, ..usual },
+            request if request.is_quorum_read() => Policy { source: Source::Quorum, ..usual },
+            _ => usual,
+        }
+    }
+
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<HttpResponse, Failed> {
-        if self.caller.config().refuse_isolated && self.request.is_plain_read() {
+        if self.caller.config().refuse_isolated && self.policy().source == Source::LocalKeys {
             self.caller.cluster.probe.offer_key(self.request.path.as_str().into());
             boxed_cold(|| member_check::require_majority(self.caller, endpoint, budget))
                 .await
@@ -66,9 +75,8 @@ impl Attempt for HttpAttempt<'_> {
 
     /// A write or a quorum read proves that there is a quorum if the response carries the store index.
     fn proof(&self, response: &HttpResponse) -> Proof {
-        let needs_quorum = self.request.effect.is_write() || self.request.is_quorum_read();
         let has_index = keys::response::index_of(response).is_ok_and(|index| index > 0);
-        if needs_quorum && has_index { Proof::Quorum } else { Proof::Alive }
+        if self.policy().source == Source::Quorum && has_index { Proof::Quorum } else { Proof::Alive }
     }
 
     /// Only calls that concern no keys fall back to gRPC.
@@ -93,15 +101,7 @@ impl Attempt for HttpAttempt<'_> {
 
 impl<'a> HttpAttempt<'a> {
     pub fn new(caller: &'a Caller, request: &'a Request, endpoints: &'a Endpoints) -> HttpAttempt<'a> {
-        let config = caller.config();
-        HttpAttempt {
-            caller,
-            sender: caller.sender(),
-            request,
-            credentials: caller.cluster.credentials(),
-            endpoints,
-            log: &config.log,
-        }
+        HttpAttempt { caller, sender: caller.sender(), request, credentials: caller.cluster.credentials(), endpoints }
     }
 
     /// Does not send the client's user name and password.
@@ -127,9 +127,7 @@ impl<'a> HttpAttempt<'a> {
         }
         let mut followed = 0;
         loop {
-            if self.log.is_enabled(Level::Debug) {
-                self.log.write(Level::Debug, &curl(self.request, &target, self.sender.connector));
-            }
+            self.log_request(self.request, &target);
             let sent = self.sender.send_streaming(self.request, &target, budget, progress).await;
             let streaming = match sent {
                 Ok(streaming) => streaming,
@@ -170,6 +168,13 @@ impl<'a> HttpAttempt<'a> {
             return Ok(response);
         }
         self.classify_error_response(response, endpoint, target, budget).await
+    }
+
+    fn log_request(&self, request: &Request, target: &Target) {
+        let log = &self.caller.config().log;
+        if log.is_enabled(Level::Debug) {
+            log.write(Level::Debug, &curl(request, target, self.sender.connector));
+        }
     }
 
     fn first_target(&self, endpoint: &Endpoint) -> Target {
@@ -213,9 +218,7 @@ impl<'a> HttpAttempt<'a> {
         let target = self.first_target(endpoint);
         let target = Target { path_and_query: endpoint.path_and_query(monitoring::VERSION_PATH, ""), ..target };
         let request = monitoring::version_request();
-        if self.log.is_enabled(Level::Debug) {
-            self.log.write(Level::Debug, &curl(&request, &target, self.sender.connector));
-        }
+        self.log_request(&request, &target);
         // Separate progress: the refresh itself is unsent, whatever happens to this request.
         let progress = Progress::default();
         match self.sender.send(&request, &target, budget, &progress).await {
@@ -244,9 +247,7 @@ impl<'a> HttpAttempt<'a> {
         let is_endpoint = target.origin == *endpoint.origin();
         let path = if is_endpoint { endpoint.path_and_query(&request.path, "") } else { request.path.to_string() };
         let target = Target { path_and_query: path, ..target.clone() };
-        if self.log.is_enabled(Level::Debug) {
-            self.log.write(Level::Debug, &curl(&request, &target, self.sender.connector));
-        }
+        self.log_request(&request, &target);
         // Separate progress: the call's own request has its response even if this one is interrupted.
         let progress = Progress::default();
         let sending = self.sender.send(&request, &target, budget, &progress);

@@ -7,9 +7,10 @@ use super::attempt::HttpAttempt;
 use super::failure::RequestInfo;
 use crate::cluster::attempt::Failed;
 use crate::cluster::call;
-use crate::cluster::call::{Answered, CallInfo};
+use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller, Destination};
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::member_check::no_answer;
 use crate::common::error::{Error, Quoted, Result};
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
@@ -29,8 +30,7 @@ pub async fn run_at(caller: &Caller, destination: Destination, request: &Request
     let Destination { endpoints, with_credentials } = destination;
     let attempt = HttpAttempt::new(caller, request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };
-    let info = CallInfo { effect: request.effect, is_lengthy: false, fault_text: request.path.as_bytes() };
-    call::run(caller, &attempt, info, &endpoints).await
+    call::run(caller, &attempt, &endpoints).await
 }
 
 /// Like `run`, and decodes the response.
@@ -117,9 +117,4 @@ pub async fn send_for_head(
         attempt.read_body(streaming, &target, endpoint, &budget, &progress).await
     };
     clock::timeout(timeout, sending).await.map_err(|_| no_answer(endpoint, timeout))?.map_err(Failed::into_error)
-}
-
-fn no_answer(endpoint: &Endpoint, timeout: Duration) -> Error {
-    let text = format!("{} did not answer within {} ms", endpoint.url(), timeout.as_millis());
-    Error::new(Status::Timeout, text).at(endpoint.url())
 }

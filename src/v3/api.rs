@@ -18,12 +18,13 @@ use super::server_limits::ServerLimits;
 use super::watch::subscriptions::{ReadPermits, Subscriptions};
 use super::wire::decode::Decode;
 use crate::cluster::attempt::{Attempt, Failed};
-use crate::cluster::call::{Answered, CallInfo};
+use crate::cluster::call::Answered;
 use crate::cluster::caller::{Caller, Destination};
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::{Evidence, Proof, Symptom};
 use crate::cluster::member_check::Question;
+use crate::cluster::policy::{Length, Policy, Source};
 use crate::cluster::retry::Retries;
 use crate::cluster::{Cluster, call, member_check};
 use crate::common::error::{Error, Outcome, Result};
@@ -131,12 +132,7 @@ impl Api {
     /// Like `run`, but at the given endpoints. Also returns the endpoint that responded.
     pub async fn run_at(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
         let attempt = GrpcAttempt { api: self, procedure, with_credentials: destination.with_credentials };
-        let info = CallInfo {
-            effect: procedure.effect(),
-            is_lengthy: procedure.is_lengthy(),
-            fault_text: procedure.subject(),
-        };
-        let running = call::run(&self.caller, &attempt, info, &destination.endpoints);
+        let running = call::run(&self.caller, &attempt, &destination.endpoints);
         let Answered { response: answer, endpoint, outcome, errors } = Box::pin(running).await?;
         match answer {
             Ok(answer) => Ok(Answered { response: answer, endpoint, outcome, errors }),
@@ -191,7 +187,7 @@ impl Attempt for GrpcAttempt<'_> {
     type Response = Result<Value>;
 
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<Self::Response, Failed> {
-        if self.api.config().refuse_isolated && self.procedure.is_plain_read() {
+        if self.api.config().refuse_isolated && self.policy().source == Source::LocalKeys {
             Box::pin(member_check::require_majority(&self.api.caller, endpoint, budget))
                 .await
                 .map_err(Failed::NotSent)?;
@@ -199,7 +195,7 @@ impl Attempt for GrpcAttempt<'_> {
         let credentials = self.api.cluster().credentials_at(endpoint).filter(|_| self.with_credentials);
         let attempt = EndpointAttempt { api: self.api, endpoint, credentials: credentials.as_ref(), budget, progress };
         if budget.deadline.is_none()
-            && self.procedure.is_lengthy()
+            && self.policy().length == Length::Unlimited
             && let Err(attempt_error) = Box::pin(attempt.require_token_is_served()).await
         {
             return self.explain(attempt_error, endpoint).map(Err);
@@ -211,11 +207,11 @@ impl Attempt for GrpcAttempt<'_> {
     }
 
     fn proof(&self, _: &Self::Response) -> Proof {
-        if self.procedure.needs_quorum() { Proof::Quorum } else { Proof::Alive }
+        if self.policy().source == Source::Quorum { Proof::Quorum } else { Proof::Alive }
     }
 
-    fn may_take_long(&self) -> bool {
-        self.procedure.may_take_long()
+    fn policy(&self) -> Policy<'_> {
+        self.procedure.policy()
     }
 
     fn has_fallback(&self, _: &Error) -> bool {

@@ -21,6 +21,7 @@ use super::{Api, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::Destination;
+use crate::cluster::policy::Policy;
 use crate::cluster::unavailable::unwrap_single_error;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::memory;
@@ -159,8 +160,8 @@ impl Procedure for MoveLeader {
         "move the leadership".to_owned()
     }
 
-    fn effect(&self) -> Effect {
-        Effect::OneShotWrite
+    fn policy(&self) -> Policy<'_> {
+        Policy::of(Effect::OneShotWrite)
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
@@ -169,7 +170,7 @@ impl Procedure for MoveLeader {
             let status: StatusResponse = attempt.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
             if status.leader == status.header.unwrap_or_default().member_id {
                 let request = encode(&MoveLeaderRequest { target_id: self.target_id })?;
-                match attempt.send_encoded(method::MOVE_LEADER, request, self.effect()).await {
+                match attempt.send_encoded(method::MOVE_LEADER, request, self.policy().effect).await {
                     Err(AttemptError::Refused(refused)) if RefusalCode::NotLeader.is(&refused) => {}
                     result => return result.map(|_| Value::Nothing),
                 }

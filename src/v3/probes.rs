@@ -21,8 +21,8 @@ use super::wire::method;
 use super::{Api, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::member_check::Question;
-use crate::common::error::{Effect, Error, Result};
+use crate::cluster::member_check::{Question, no_answer};
+use crate::common::error::{Effect, Result};
 use crate::common::status::Status;
 use crate::net::cluster_check::OwnCluster;
 use crate::net::cluster_id::{ClusterId, Reported};
@@ -151,10 +151,7 @@ pub async fn ask(api: &Api, endpoint: &Endpoint, question: Question, timeout: Du
 }
 
 async fn in_time<T>(endpoint: &Endpoint, timeout: Duration, asking: impl Future<Output = Result<T>>) -> Result<T> {
-    clock::timeout(timeout, asking).await.unwrap_or_else(|_| {
-        let text = format!("{} did not answer within {} ms", endpoint.url(), timeout.as_millis());
-        Err(Error::new(Status::Timeout, text).at(endpoint.url()))
-    })
+    clock::timeout(timeout, asking).await.unwrap_or_else(|_| Err(no_answer(endpoint, timeout)))
 }
 
 /// Fails unless the member knows the client's token, or gives it a new one. The user need not be allowed to read the

@@ -1,6 +1,7 @@
 //! `Procedure`: what a call over gRPC tells `Api` about itself, and its steps, which may send several requests.
 
 use super::endpoint_attempt::{EndpointAttempt, Result};
+use crate::cluster::policy::Policy;
 use crate::common::error::Effect;
 use crate::common::status::Status;
 use crate::rt::future::BoxFuture;
@@ -11,38 +12,13 @@ pub type ProcedureFuture<'a> = BoxFuture<'a, Result<Value>>;
 
 /// The steps of a call at one endpoint. The default methods describe a read.
 pub trait Procedure: Send + Sync {
-    fn effect(&self) -> Effect {
-        Effect::Read
-    }
-
-    /// Identifies the call to the tests that inject panics.
-    fn subject(&self) -> &[u8] {
-        b""
+    fn policy(&self) -> Policy<'_> {
+        Policy::of(Effect::Read)
     }
 
     /// What the user may not do if etcd denies the permission, such as "put 'k'".
     fn describe(&self) -> String {
         "make this call".to_owned()
-    }
-
-    /// Whether the quorum has to agree on the response.
-    fn needs_quorum(&self) -> bool {
-        self.effect().is_write()
-    }
-
-    /// Whether this is a read of keys that a member serves locally.
-    fn is_plain_read(&self) -> bool {
-        false
-    }
-
-    /// See `CallInfo::is_lengthy`.
-    fn is_lengthy(&self) -> bool {
-        false
-    }
-
-    /// See `Attempt::may_take_long`.
-    fn may_take_long(&self) -> bool {
-        false
     }
 
     /// See `Attempt::has_fallback`.

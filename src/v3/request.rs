@@ -15,6 +15,7 @@ use super::wire::messages::{TxnRequest, TxnResponse};
 use super::wire::{describe, method};
 use crate::cluster::call::Answered;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::policy::{Length, Policy, Source};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
@@ -76,24 +77,15 @@ impl Procedure for Request<'_> {
         describe::request(self.method, &self.message)
     }
 
-    fn effect(&self) -> Effect {
-        self.effect
-    }
-
-    fn subject(&self) -> &[u8] {
-        &self.message
-    }
-
-    fn needs_quorum(&self) -> bool {
+    fn policy(&self) -> Policy<'_> {
+        let usual = Policy { subject: &self.message, ..Policy::of(self.effect) };
         match self.method {
-            method::ALARM | method::DOWNGRADE | method::LEASE_GRANT | method::RANGE | method::TXN => true,
-            method::DEFRAGMENT => false,
-            _ => self.effect.is_write(),
+            method::ALARM | method::DOWNGRADE | method::LEASE_GRANT | method::RANGE | method::TXN => {
+                Policy { source: Source::Quorum, ..usual }
+            }
+            method::DEFRAGMENT => Policy { source: Source::Member, length: Length::Unlimited, ..usual },
+            _ => usual,
         }
-    }
-
-    fn is_lengthy(&self) -> bool {
-        self.method == method::DEFRAGMENT
     }
 
     fn refusal_status(&self) -> Status {

@@ -152,7 +152,7 @@ impl Resends {
             Ending::Blocked => (false, false),
         };
         let was_outage = *is_outage;
-        if (was_outage && is_answered) || (is_unavailable && self.proxy_repeats == MAX_PROXY_REPEATS) {
+        if is_answered || (is_unavailable && self.proxy_repeats == MAX_PROXY_REPEATS) {
             *is_outage = is_unavailable;
         }
         match (is_unavailable, was_outage) {

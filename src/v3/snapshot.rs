@@ -12,6 +12,7 @@ use super::stream::{Purpose, Stream};
 use super::wire::messages::{SnapshotRequest, SnapshotResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
+use crate::cluster::policy::{Length, Policy};
 use crate::common::error::{Effect, Result};
 use crate::net::deadline::MAX_WAIT;
 use crate::net::grpc::call::Next;
@@ -37,8 +38,8 @@ impl Procedure for Snapshot<'_> {
         "take a snapshot".to_owned()
     }
 
-    fn is_lengthy(&self) -> bool {
-        true
+    fn policy(&self) -> Policy<'_> {
+        Policy { length: Length::Unlimited, ..Policy::of(Effect::Read) }
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {

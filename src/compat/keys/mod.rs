@@ -29,6 +29,7 @@ use self::call::KeysCall;
 use self::tree_key::TreeKey;
 use super::State;
 use crate::cluster::call::unless_interrupted;
+use crate::cluster::policy::{Policy, Source};
 use crate::common::error::{Effect, Outcome, Quoted, Result};
 use crate::common::status::Status;
 use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
@@ -110,20 +111,9 @@ impl Procedure for KeysProcedure<'_> {
         format!("{verb} {}", Quoted(self.operation.key().as_bytes()))
     }
 
-    fn effect(&self) -> Effect {
-        self.effect
-    }
-
-    fn subject(&self) -> &[u8] {
-        self.tree_key.key().as_bytes()
-    }
-
-    fn needs_quorum(&self) -> bool {
-        self.effect.is_write() || self.is_quorum_read
-    }
-
-    fn is_plain_read(&self) -> bool {
-        !self.needs_quorum()
+    fn policy(&self) -> Policy<'_> {
+        let source = if self.effect.is_write() || self.is_quorum_read { Source::Quorum } else { Source::LocalKeys };
+        Policy { source, subject: self.tree_key.key().as_bytes(), ..Policy::of(self.effect) }
     }
 
     fn has_v2_codes(&self) -> bool {

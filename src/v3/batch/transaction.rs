@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use crate::cluster::attempt::Failed;
+use crate::cluster::policy::Policy;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::grpc::stream::SHARED_WINDOW;
@@ -60,16 +61,8 @@ impl Procedure for Reads<'_> {
         self.request.describe()
     }
 
-    fn subject(&self) -> &[u8] {
-        self.request.subject()
-    }
-
-    fn needs_quorum(&self) -> bool {
-        self.request.needs_quorum()
-    }
-
-    fn is_plain_read(&self) -> bool {
-        self.request.is_plain_read()
+    fn policy(&self) -> Policy<'_> {
+        self.request.policy()
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
@@ -83,10 +76,12 @@ impl Procedure for Reads<'_> {
             match reading.await {
                 Ok(response) => Ok(Value::Kv(Box::new(response))),
                 // A server that takes only gets is not a server that has failed.
-                Err(why) if why.is_method_barred() || (self.is_plain_read() && is_of_learner(&why)) => Err(match why {
-                    AttemptError::Failed(failed) => AttemptError::Failed(Failed::Final(failed.into_error())),
-                    refused => refused,
-                }),
+                Err(why) if why.is_method_barred() || (self.request.is_serializable && is_of_learner(&why)) => {
+                    Err(match why {
+                        AttemptError::Failed(failed) => AttemptError::Failed(Failed::Final(failed.into_error())),
+                        refused => refused,
+                    })
+                }
                 Err(why) => Err(why),
             }
         })

@@ -9,7 +9,8 @@ use super::encode::Layout;
 use super::request::{KvRequest, Rewrite};
 use super::{leases, receipt};
 use crate::cluster::config::Config;
-use crate::common::error::{Effect, Error, Result, ServerError};
+use crate::cluster::policy::{Length, Policy, Source};
+use crate::common::error::{Error, Result, ServerError};
 use crate::common::key_value::KeyValue;
 use crate::common::status::Status;
 use crate::rt::future::boxed_cold;
@@ -46,24 +47,10 @@ impl Procedure for KvRequest {
         describe::request(self.method(), &self.message)
     }
 
-    fn effect(&self) -> Effect {
-        self.effect
-    }
-
-    fn subject(&self) -> &[u8] {
-        &self.message
-    }
-
-    fn needs_quorum(&self) -> bool {
-        !self.is_serializable
-    }
-
-    fn is_plain_read(&self) -> bool {
-        self.is_serializable
-    }
-
-    fn may_take_long(&self) -> bool {
-        self.method() == method::COMPACT
+    fn policy(&self) -> Policy<'_> {
+        let source = if self.is_serializable { Source::LocalKeys } else { Source::Quorum };
+        let length = if self.kind == PartKind::Compact { Length::Long } else { Length::Usual };
+        Policy { effect: self.effect, source, length, subject: &self.message }
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {

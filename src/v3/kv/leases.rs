@@ -9,8 +9,9 @@ use tokio_util::sync::CancellationToken;
 
 use super::receipt;
 use super::request::{KvRequest, Rewrite};
+use crate::cluster::policy::{Policy, Source};
 use crate::cluster::retry::Retries;
-use crate::common::error::{Error, Outcome, Result};
+use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::random;
 use crate::common::status::Status;
 use crate::rt;
@@ -109,8 +110,8 @@ enum TtlCall {
 }
 
 impl Procedure for TtlCall {
-    fn needs_quorum(&self) -> bool {
-        true
+    fn policy(&self) -> Policy<'_> {
+        Policy { source: Source::Quorum, ..Policy::of(Effect::Read) }
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {

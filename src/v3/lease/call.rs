@@ -7,6 +7,7 @@ use bytes::Bytes;
 
 use super::proof;
 use crate::cluster::caller::Boxed;
+use crate::cluster::policy::{Policy, Source};
 use crate::common::error::{Effect, Error};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
@@ -67,12 +68,8 @@ impl Procedure for Traced {
         self.call.describe()
     }
 
-    fn effect(&self) -> Effect {
-        self.call.effect()
-    }
-
-    fn needs_quorum(&self) -> bool {
-        self.call.needs_quorum()
+    fn policy(&self) -> Policy<'_> {
+        self.call.policy()
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
@@ -103,16 +100,15 @@ impl Procedure for LeaseCall {
         }
     }
 
-    fn effect(&self) -> Effect {
+    fn policy(&self) -> Policy<'_> {
         match self {
-            LeaseCall::Grant { .. } | LeaseCall::Revoke(_) => Effect::OneShotWrite,
-            LeaseCall::Discard(_) => Effect::IdempotentWrite,
-            _ => Effect::Read,
+            LeaseCall::Grant { .. } | LeaseCall::Revoke(_) => Policy::of(Effect::OneShotWrite),
+            LeaseCall::Discard(_) => Policy::of(Effect::IdempotentWrite),
+            LeaseCall::GrantOwn { .. } | LeaseCall::KeepAlive(_) => {
+                Policy { source: Source::Quorum, ..Policy::of(Effect::Read) }
+            }
+            LeaseCall::Get { .. } | LeaseCall::List => Policy::of(Effect::Read),
         }
-    }
-
-    fn needs_quorum(&self) -> bool {
-        !matches!(self, LeaseCall::Get { .. } | LeaseCall::List)
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
@@ -122,7 +118,7 @@ impl Procedure for LeaseCall {
             let (mut call, mut tries) = (*self, 1..RENEWAL_TRIES);
             loop {
                 let ((method, request), sent_at) = (request(call)?, clock::uptime());
-                match (attempt.send_encoded(method, request, call.effect()).await, call) {
+                match (attempt.send_encoded(method, request, call.policy().effect).await, call) {
                     // An earlier copy of the request was applied, at an unknown time.
                     (Err(AttemptError::Refused(refusal)), LeaseCall::GrantOwn { id, .. })
                         if RefusalCode::LeaseExists.is(&refusal) =>
@@ -172,7 +168,7 @@ fn result(
     response: Bytes,
     sent_at: Duration,
 ) -> Result<Value> {
-    let (url, effect, limit) = (attempt.endpoint.url(), call.effect(), attempt.api.config().max_body);
+    let (url, effect, limit) = (attempt.endpoint.url(), call.policy().effect, attempt.api.config().max_body);
     let malformed = |why: &str| decode_error(url, method, DecodeError::Malformed(why.to_owned()), effect, limit).into();
     Ok(match call {
         LeaseCall::Grant { .. } | LeaseCall::GrantOwn { .. } => {

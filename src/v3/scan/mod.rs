@@ -25,6 +25,7 @@ use super::refusal_code::RefusalCode;
 use super::wire::method;
 use super::{Api, kv, refusal};
 use crate::cluster::attempt::Failed;
+use crate::cluster::policy::Policy;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
@@ -173,16 +174,8 @@ impl Procedure for PageRequest<'_> {
         self.request.describe()
     }
 
-    fn subject(&self) -> &[u8] {
-        self.request.subject()
-    }
-
-    fn needs_quorum(&self) -> bool {
-        self.request.needs_quorum()
-    }
-
-    fn is_plain_read(&self) -> bool {
-        self.request.is_plain_read()
+    fn policy(&self) -> Policy<'_> {
+        self.request.policy()
     }
 
     /// A page that has broken off is followed by a smaller one.

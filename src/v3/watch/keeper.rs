@@ -185,7 +185,9 @@ impl Keeper {
                 self.log(&error);
                 Ok(())
             }
-            StreamEnd::Broken(error) | StreamEnd::Distrusted(error) => self.fail_over(error, &endpoint),
+            StreamEnd::Broken(error) | StreamEnd::Distrusted(error) => {
+                self.reconnects.reconnector.fail_over(self.api.cluster(), error, &endpoint)
+            }
         };
         stream.end(&match &failed {
             Ok(()) => SubscriptionEnd::Interrupted,
@@ -209,10 +211,6 @@ impl Keeper {
     /// The next stream shows whether the endpoint has failed.
     fn log(&self, error: &Error) {
         self.api.config().log.debug(format_args!("watch stream: {error}"));
-    }
-
-    fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<(), Error> {
-        self.reconnects.reconnector.fail_over(self.api.cluster(), error, endpoint)
     }
 }
 
