@@ -174,7 +174,7 @@ impl State {
     }
 
     /// Returns None if the call should connect itself. A large request wants a channel of its own.
-    fn connect_to_await(&self, origin: &Origin, is_large_request: bool) -> Option<Arc<Connecting>> {
+    fn connect_to_await(&self, origin: &Arc<Origin>, is_large_request: bool) -> Option<Arc<Connecting>> {
         let newest = self.connecting_to(origin).next_back().filter(|newest| clock::now() < newest.overdue_at)?;
         // The list has one reference, and so has each call that will want a stream. Overdue connections count too, or
         // a server that cannot be reached would get as many again whenever one is overdue.
@@ -317,8 +317,8 @@ impl ChannelList {
     }
 
     /// How many calls the server is known to take on one connection.
-    fn max_streams(&self, origin: &Origin) -> usize {
-        let newest = self.0.iter().rfind(|entry| *entry.origin == *origin);
+    fn max_streams(&self, origin: &Arc<Origin>) -> usize {
+        let newest = self.0.iter().rfind(|entry| entry.leads_to(origin));
         newest.map_or(usize::MAX, |entry| entry.channel.with_connection(|connection| connection.max_streams()))
     }
 
