@@ -1187,9 +1187,10 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
 #define ETCD_ERR_MEMBERS 402
 
 /**
- * The response is malformed; the endpoint is probably not etcd.
+ * The response is malformed; the endpoint is probably not etcd. Or it comes from another cluster.
  *
- * Check the endpoint's port, and any proxy on the way.
+ * Check the endpoint's port, and any proxy on the way. If a first write says that the client has read from another
+ * cluster, read again and repeat the write.
  */
 #define ETCD_ERR_INVALID_RESPONSE 403
 
