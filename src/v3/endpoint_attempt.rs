@@ -286,11 +286,17 @@ impl EndpointAttempt<'_> {
     }
 }
 
+const READ_FROM_STRAY: &str = "the client has read from another cluster than that of most endpoints, probably from a member \
+    that has lost its data; nothing was written, so read again and repeat the call";
+
 /// A first write may be derived from what the client has read before.
 fn read_from_stray_member(endpoint: &Endpoint) -> Error {
-    let text = "the client has read from another cluster than that of most endpoints, probably from a member that has \
-                lost its data; nothing was written, so read again and repeat the call";
-    Error::new(Status::InvalidResponse, text).at(endpoint.url())
+    Error::new(Status::InvalidResponse, READ_FROM_STRAY).at(endpoint.url())
+}
+
+/// This error comes only once, so sending the write again in parts would hide it.
+pub fn has_read_from_stray_member(error: &Error) -> bool {
+    error.message().starts_with(READ_FROM_STRAY)
 }
 
 /// The target of a gRPC method at an endpoint.

@@ -9,7 +9,7 @@ use crate::common::status::Status;
 use crate::net::grpc::stream::SHARED_WINDOW;
 use crate::types::kv::response::KvResponse;
 use crate::types::value::Value;
-use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, has_read_from_stray_member};
 use crate::v3::kv::{KeyCall, KvRequest};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
@@ -43,7 +43,7 @@ pub fn would_fail_alone(error: &Error) -> bool {
     match error.status() {
         Status::Cluster => error.list().iter().all(would_fail_alone),
         Status::Connect | Status::Dns | Status::Tls | Status::Io | Status::Timeout | Status::NoLeader => true,
-        status => status.is_interruption(),
+        status => status.is_interruption() || has_read_from_stray_member(error),
     }
 }
 

@@ -128,6 +128,18 @@ fn it_fails_also_if_it_finds_the_real_cluster_only_by_failing_over() {
 }
 
 #[test]
+fn it_fails_also_if_it_has_many_keys() {
+    on_cluster(|world| {
+        let client = client_that_met_only_a_stray(world, |client| drop(client.kv().get("/k").expect("a get")));
+        let failure = client
+            .kv()
+            .put_many(&["/k", "/l"], &["default"; 2], &Default::default())
+            .expect_err("it may depend on the get");
+        assert_eq!((failure.status, asked_for(world, Write)), (ETCD_ERR_INVALID_RESPONSE, vec![]));
+    });
+}
+
+#[test]
 fn it_succeeds_if_the_stray_member_has_given_no_keys() {
     on_cluster(|world| {
         let client =
