@@ -13,7 +13,6 @@ use super::retry::Cause;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::deadline::MIN_RETRY_TIME;
-use crate::net::dns::addresses::Route;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
@@ -49,8 +48,8 @@ struct Visit {
     /// The attempts that are running.
     running: SmallVec<[Arc<Progress>; 1]>,
     was_resent: bool,
-    /// The address of the newest attempt.
-    route: Option<Route>,
+    /// Of the newest attempt, even if that has ended.
+    newest: Arc<Progress>,
     addresses_tried: usize,
     /// When it failed, if that was for a reason which can pass at any moment.
     failed_at: Option<Instant>,
@@ -90,7 +89,7 @@ impl CallLog {
     }
 
     pub fn begin(&mut self, endpoint: Arc<Endpoint>) -> NextAttempt {
-        let progress = Arc::new(Progress::default());
+        let progress = Progress::new(endpoint.route());
         self.endpoints_tried = self.endpoints_tried.saturating_add(1);
         self.last_endpoint = Some(endpoint.clone());
         self.visits.push(Visit {
@@ -98,7 +97,7 @@ impl CallLog {
             started: clock::now(),
             running: SmallVec::from_buf([progress.clone()]),
             was_resent: false,
-            route: endpoint.route(),
+            newest: progress.clone(),
             addresses_tried: 1,
             failed_at: None,
             was_returned_to: false,
@@ -160,9 +159,10 @@ impl CallLog {
     }
 
     fn begin_again(&mut self, number: usize) -> Option<NextAttempt> {
-        let (visit, progress) = (self.visits.get_mut(number)?, Arc::new(Progress::default()));
+        let visit = self.visits.get_mut(number)?;
+        let progress = Progress::new(visit.endpoint.route());
         visit.running.push(progress.clone());
-        visit.route = visit.endpoint.route();
+        visit.newest = progress.clone();
         self.resends += 1;
         Some(NextAttempt { number: VisitNumber(number), endpoint: visit.endpoint.clone(), progress })
     }
@@ -321,7 +321,7 @@ impl Visit {
     }
 
     fn server(&self) -> Server<'_> {
-        Server { endpoint: &self.endpoint, route: self.route.as_ref() }
+        Server { endpoint: &self.endpoint, route: self.newest.route() }
     }
 
     fn due_at(&self) -> Option<Instant> {
@@ -333,7 +333,7 @@ impl Visit {
     }
 
     fn has_other_address(&self) -> bool {
-        self.route.as_ref().is_some_and(|route| !route.is_in_use()) && self.untried_addresses() > 0
+        self.newest.route().is_some_and(|route| !route.is_in_use()) && self.untried_addresses() > 0
     }
 
     fn may_return(&self) -> bool {

@@ -15,11 +15,10 @@ use crate::net::url::{Address, Origin, Url};
 pub type ServerKey = (Arc<Origin>, u64);
 
 /// Where a request or a stream has gone.
-#[derive(Clone, Copy)]
 pub struct Server<'a> {
     pub endpoint: &'a Endpoint,
     /// None if the host is no name, or the address is not known.
-    pub route: Option<&'a Route>,
+    pub route: Option<Route>,
 }
 
 impl<'a> From<&'a Endpoint> for Server<'a> {

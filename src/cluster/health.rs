@@ -199,10 +199,10 @@ impl Cluster {
             }
             Evidence::Failure(symptom, error) | Evidence::LastFailure(symptom, error) => {
                 health.on_failure(symptom, clock::read());
-                route.filter(|_| !concerns_all_addresses(error)).into_iter().for_each(Route::leave);
+                route.filter(|_| !concerns_all_addresses(error)).iter().for_each(Route::leave);
                 self.log_failure(endpoint.url(), error, matches!(evidence, Evidence::LastFailure(..)));
             }
-            Evidence::Doubt => route.into_iter().for_each(Route::leave),
+            Evidence::Doubt => route.iter().for_each(Route::leave),
             Evidence::Proxy { has_members } => health.is_proxy_without_members.store(!has_members, Ordering::Relaxed),
         }
     }

@@ -168,8 +168,7 @@ async fn ask(caller: &Caller, endpoint: &Endpoint, question: Question, timeout: 
     // A check must not wait for a permit that the endpoint's unanswered requests may hold.
     let result = cluster.probe.ask(&caller.unbounded(), endpoint, question, timeout).await;
     if question == Question::Quorum {
-        let server = Server { endpoint, route: route.as_ref() };
-        cluster.report(server, evidence_of_quorum_read(started_at, result.as_ref().err()));
+        cluster.report(Server { endpoint, route }, evidence_of_quorum_read(started_at, result.as_ref().err()));
     }
     Check::new(started_at, result)
 }

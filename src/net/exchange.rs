@@ -92,7 +92,7 @@ impl Sender<'_> {
                 is_verified = true;
             }
             let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
-            progress.start_sending(connection.byte_counts());
+            progress.start_sending(connection.byte_counts(), connection.route());
             connection
                 .prepare(request, target, via.as_ref(), self.headers_for(target))
                 .map_err(|error| failure(error, progress))?;

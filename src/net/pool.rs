@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use tokio::runtime::Handle;
 
+use super::dns::addresses::Route;
 use super::grpc::channels::Channels;
 use super::http1::connection::Connection;
 use super::permits::{Permit, PermitShare, Permits};
@@ -136,7 +137,8 @@ impl Pool {
     pub fn take(&self, origin: &Arc<Origin>) -> Option<Box<Connection>> {
         let mut idle = self.inner.idle.lock();
         let connections = idle.get_mut(origin)?;
-        Some(connections.remove(connections.iter().rposition(|connection| !connection.is_left())?))
+        let position = connections.iter().rposition(|connection| connection.route().is_none_or(Route::is_in_use))?;
+        Some(connections.remove(position))
     }
 
     pub fn put(&self, origin: &Arc<Origin>, connection: Box<Connection>) {

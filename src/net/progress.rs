@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use super::dns::addresses::Route;
 use super::transport::{ByteCounts, LARGE_UPLOAD};
 use crate::common::mutex::Mutex;
 
@@ -16,6 +17,7 @@ pub struct Progress(Mutex<AttemptState>);
 struct AttemptState {
     phase: Phase,
     mark: Option<Mark>,
+    route: Option<Route>,
     /// Whether an earlier copy of the request was sent on a connection that broke. It stays true for the whole attempt,
     /// because the response to a later copy does not show the outcome of the first.
     sent_before: bool,
@@ -67,6 +69,17 @@ impl AttemptState {
 }
 
 impl Progress {
+    /// `route` is the one in use when the attempt begins.
+    pub fn new(route: Option<Route>) -> Arc<Progress> {
+        Arc::new(Progress(Mutex::new(AttemptState { route, ..AttemptState::default() })))
+    }
+
+    /// That of its latest connection, once it has had one.
+    pub fn route(&self) -> Option<Route> {
+        let state = self.0.lock();
+        state.running_auxiliary().and_then(Progress::route).or_else(|| state.route.clone())
+    }
+
     pub fn describe(&self) -> &'static str {
         match self.0.lock().phase {
             Phase::Connecting => "waiting for the connection",
@@ -148,7 +161,7 @@ impl Progress {
     }
 
     /// Records that the request is about to be sent on the connection with these counters.
-    pub fn start_sending(&self, byte_counts: &Arc<ByteCounts>) {
+    pub fn start_sending(&self, byte_counts: &Arc<ByteCounts>, route: Option<&Route>) {
         let mark = Mark::Exclusive {
             byte_counts: byte_counts.clone(),
             written: byte_counts.written(),
@@ -156,12 +169,14 @@ impl Progress {
         };
         let mut state = self.0.lock();
         (state.phase, state.mark) = (Phase::Head, Some(mark));
+        // The target of a redirect has no route, and its failure counts against the address that has sent the request there.
+        state.route = route.cloned().or(state.route.take());
     }
 
     /// Records that the request is about to be queued on a shared connection.
-    pub fn start_queued(&self, due_at: Instant) {
+    pub fn start_queued(&self, due_at: Instant, route: Option<&Route>) {
         let mut state = self.0.lock();
-        state.due_at = Some(due_at);
+        (state.due_at, state.route) = (Some(due_at), route.cloned());
         (state.phase, state.mark) = (Phase::Head, Some(Mark::Shared { received: 0 }));
     }
 
@@ -195,6 +210,6 @@ impl Progress {
     /// Records that the request starts again on another connection.
     pub fn start_resend(&self) {
         let mut state = self.0.lock();
-        *state = AttemptState { sent_before: state.is_sent(), ..AttemptState::default() };
+        *state = AttemptState { sent_before: state.is_sent(), route: state.route.take(), ..AttemptState::default() };
     }
 }

@@ -102,7 +102,7 @@ impl Stream {
         let connected = Box::pin(sender.own_channel(&target, attempt.budget)).await;
         let channel = connected.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))?;
         Box::pin(cluster.finish_first_vote(&target, Stage::Bound)).await;
-        attempt.progress.start_sending(channel.byte_counts());
+        attempt.progress.start_sending(channel.byte_counts(), channel.route.as_ref());
         let blocked = login.clone().map(|login| until_token_proves_stale(attempt, login));
         let (caller, admission) = (attempt.api.caller.clone(), Mutex::new(Admission::Due));
         Ok(Stream {
@@ -145,7 +145,7 @@ impl Stream {
 
     /// Reports what the stream has shown about its server.
     pub fn report(&self, evidence: Evidence<'_>) {
-        self.caller.cluster.report(Server { endpoint: &self.endpoint, route: self.channel.route.as_ref() }, evidence);
+        self.caller.cluster.report(Server { endpoint: &self.endpoint, route: self.channel.route.clone() }, evidence);
     }
 
     pub fn channel(&self) -> &Channel {

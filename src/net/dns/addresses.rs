@@ -30,8 +30,10 @@ const HEAD_START: Duration = Duration::from_millis(250);
 pub struct Addresses {
     /// The one in use comes first, and the one that has failed last comes last.
     order: Mutex<Vec<SocketAddr>>,
-    /// How often the address in use was left.
+    /// How often another address has become the first.
     moves: AtomicU64,
+    /// How many of those moves a report has caused.
+    leaves: AtomicU64,
     /// Takes the place of a lookup.
     pub fixed: Option<SocketAddr>,
 }
@@ -56,9 +58,9 @@ impl Addresses {
         self.order.lock().len()
     }
 
-    /// Tells the addresses apart, as the client moves from one to the next.
+    /// Tells the addresses apart, as the client leaves one after the other. A login keeps its position while it connects.
     pub fn position(&self) -> u64 {
-        self.moves.load(Ordering::Relaxed).checked_rem(self.count() as u64).unwrap_or(0)
+        self.leaves.load(Ordering::Relaxed).checked_rem(self.count() as u64).unwrap_or(0)
     }
 
     pub fn route(self: &Arc<Self>) -> Route {
@@ -104,6 +106,7 @@ impl Route {
             let failed = self.address.or(order.first().copied());
             order.sort_by_key(|address| Some(*address) == failed);
             self.addresses.moves.fetch_add(1, Ordering::Relaxed);
+            self.addresses.leaves.fetch_add(1, Ordering::Relaxed);
         }
     }
 

@@ -97,7 +97,7 @@ impl<'a> Exchange<'a> {
         }
         suspend_if_expired(budget.deadline).await;
         let (now, round_trip) = (clock::now(), channel.round_trip());
-        progress.start_queued(now + round_trip + round_trip / 4);
+        progress.start_queued(now + round_trip + round_trip / 4, channel.route.as_ref());
         let time_left = budget.deadline.map(|deadline| deadline.saturating_duration_since(now));
         let uploaded_before = self.is_upload().then(|| channel.uploaded());
         let request =

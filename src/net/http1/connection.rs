@@ -16,6 +16,7 @@ use super::head::Head;
 use super::{ConnectionError, head};
 use crate::common::error::{Error, Result};
 use crate::net::cluster_id::ClusterId;
+use crate::net::dns::addresses::Route;
 use crate::net::extra_headers::ExtraHeaders;
 use crate::net::message::{Request, Target};
 use crate::net::permits::Permit;
@@ -259,9 +260,8 @@ impl Connection {
         poll_read_buf(Pin::new(&mut self.socket), context, &mut self.incoming)
     }
 
-    /// Whether the client has moved on to another address of the endpoint's name.
-    pub fn is_left(&self) -> bool {
-        self.socket.route().is_some_and(|route| !route.is_in_use())
+    pub fn route(&self) -> Option<&Route> {
+        self.socket.route()
     }
 
     /// Marks the connection idle after a complete response. Returns whether it can be reused.

@@ -68,6 +68,16 @@ fn a_read_that_waits_at_one_address_is_also_sent_to_the_next() {
 }
 
 #[test]
+fn a_read_leaves_the_address_that_its_connection_has_led_to() {
+    on_cluster(|world| {
+        Outage::Down.strike(world, 1);
+        treat_at(world, &[2], Read, Ignore);
+        get(&client_of_name(world), 3000).expect("the third address");
+        assert_eq!(asked_for(world, Read), [(ms(0), 2), (ms(750), 0)]);
+    });
+}
+
+#[test]
 fn a_write_that_one_address_refuses_goes_to_each_of_the_others_once() {
     on_cluster(|world| {
         let client = client_of_name(world);
