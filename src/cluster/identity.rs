@@ -23,7 +23,8 @@ pub struct Identity {
     is_named: bool,
     /// Lets the usual request skip the lock.
     is_settled: AtomicBool,
-    has_written: AtomicBool,
+    /// Until the first write at these endpoints, or until the choice settles on the cluster of the first read.
+    is_first_write_guarded: AtomicBool,
     state: Mutex<State>,
     /// Notified when a vote has ended, and when the cluster, the endpoints or the credentials have changed.
     pub changed: Notify,
@@ -40,7 +41,7 @@ pub enum Stage {
 
 struct State {
     stage: Stage,
-    /// The cluster from which the application first got keys, until the choice has settled on it.
+    /// The cluster from which the application first got keys.
     read_from: Option<ClusterId>,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,
@@ -96,7 +97,7 @@ impl Identity {
             id,
             is_named,
             is_settled: is_named.into(),
-            has_written: false.into(),
+            is_first_write_guarded: (!is_named).into(),
             state: Mutex::new(State::new()),
             changed: Notify::new(),
         }
@@ -133,27 +134,24 @@ impl Identity {
     }
 
     pub fn on_read(&self, from: ClusterId) {
-        let mut state = self.state.lock();
-        if !self.is_settled() || self.id() != Some(from) {
-            state.read_from.get_or_insert(from);
-        }
+        self.state.lock().read_from.get_or_insert(from);
     }
 
     /// The cluster that the first write must go to, because the application may have derived it from a read.
     pub fn cluster_of_first_write(&self) -> Option<ClusterId> {
-        if self.has_written.load(Ordering::Relaxed) { None } else { self.state.lock().read_from }
+        if self.is_first_write_guarded.load(Ordering::Relaxed) { self.state.lock().read_from } else { None }
     }
 
-    pub fn on_write(&self) {
+    pub fn end_guard(&self) {
         // Read first, so that the threads of a client do not all write to one cache line.
-        if !self.has_written.load(Ordering::Relaxed) {
-            self.has_written.store(true, Ordering::Relaxed);
+        if self.is_first_write_guarded.load(Ordering::Relaxed) {
+            self.is_first_write_guarded.store(false, Ordering::Relaxed);
         }
     }
 
     /// For a client with one server, which has nothing to compare.
     pub fn settle(&self) {
-        self.state.lock().read_from = None;
+        self.end_guard();
         self.is_settled.store(true, Ordering::Relaxed);
     }
 
@@ -174,7 +172,7 @@ impl Identity {
     pub fn decide_anew(&self) {
         let mut state = self.state.lock();
         *state = State { round: state.round + 1, concluded: state.concluded, ..State::new() };
-        self.has_written.store(false, Ordering::Relaxed);
+        self.is_first_write_guarded.store(!self.is_named, Ordering::Relaxed);
         self.is_settled.store(self.is_named, Ordering::Relaxed);
     }
 
@@ -218,7 +216,9 @@ impl Identity {
             state.pauses = if state.former.is_some() { pauses::BACKGROUND } else { pauses::RECHECK };
             state.review_at = Some(clock::read() + state.pauses.next_pause());
         }
-        state.read_from.take_if(|read_from| is_settled && Some(*read_from) == self.id());
+        if is_settled && state.read_from.is_none_or(|read_from| Some(read_from) == self.id()) {
+            self.end_guard();
+        }
         self.is_settled.store(is_settled, Ordering::Relaxed);
         (state.round, state.ticked_at) = (round + 1, None);
         state.concluded += 1;

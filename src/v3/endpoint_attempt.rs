@@ -166,7 +166,7 @@ impl EndpointAttempt<'_> {
         let read_from = may_depend_on_read.then(|| identity.cluster_of_first_write()).flatten();
         let awaits_vote = self.choose_cluster(is_binding).await?;
         if read_from.is_some_and(|read_from| identity.id() != Some(read_from)) {
-            identity.on_write();
+            identity.end_guard();
             return Err(AttemptError::Failed(Failed::Final(read_from_stray_member(self.endpoint))));
         }
         let may_read_from_stray =
@@ -191,7 +191,7 @@ impl EndpointAttempt<'_> {
             boxed_cold(|| self.confirm_first_read(&response)).await?;
         }
         if may_depend_on_read {
-            identity.on_write();
+            identity.end_guard();
         } else if may_read_from_stray && let Some(id) = probes::cluster_id_in(&response) {
             identity.on_read(id);
         }

@@ -67,7 +67,7 @@ impl EndpointAttempt<'_> {
     ) -> Result<Bytes> {
         self.choose_cluster(true).await?;
         // This write checks its reads itself, so after a change of cluster it has a conflict, and need not fail.
-        self.api.cluster().identity.on_write();
+        self.api.cluster().identity.end_guard();
         let is_same_cluster = self.api.cluster().identity.id().is_none_or(|id| id.number() == read_set.cluster_id);
         let began = clock::read();
         let mut opened_by = match is_same_cluster && read_set.read_at.age() < MIN_RESTORE_TIME {
