@@ -117,6 +117,7 @@ schedules! {
     a_defragmentation_waits_for_a_member_that_lacks_its_token,
     a_watch_stream_keeps_an_outdated_login_for_good,
     each_move_to_another_address_opens_64_connections,
+    an_abandoned_snapshot_blocks_a_shared_link,
 }
 
 #[test]

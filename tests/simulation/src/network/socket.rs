@@ -208,7 +208,9 @@ impl Network {
         let (cut, delay) = (self.find_cut(ends, socket.end == 0, length), self.delay(ends[0], ends[1]));
         let sending = rate.map_or(Duration::ZERO, |rate| Duration::from_nanos(length as u64 * 1_000_000_000 / rate));
         let mut starts_at = machine::now();
-        if let Some(free_at) = self.shared_queue(ends, socket.end) {
+        // Lost bytes fill no window here, so megabytes of them would block a link on which TCP had long stopped sending.
+        let is_lost = self.connections[socket.connection].pipes[socket.end].is_discarding;
+        if let Some(free_at) = self.shared_queue(ends, socket.end).filter(|_| !is_lost) {
             starts_at = starts_at.max(*free_at);
             *free_at = starts_at + sending;
         }
