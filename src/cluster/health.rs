@@ -1,6 +1,6 @@
 //! The health of each endpoint. Calls, watches, renewals and checks all tell `Cluster::report` what they have seen, and
-//! only that changes a state, logs the change, and moves a name on to its next address. `selection.rs` orders the
-//! endpoints by their states.
+//! only that changes a state, logs the change, and makes a name leave an address that has failed. `selection.rs` orders
+//! the endpoints by their states.
 //!
 //! The record is passive: nothing here sends a request or runs a timer.
 

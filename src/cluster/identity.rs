@@ -41,7 +41,7 @@ pub enum Stage {
 
 struct State {
     stage: Stage,
-    /// The cluster from which the application first got keys.
+    /// The cluster that answered the first read of keys, which may be one of the library's own.
     read_from: Option<ClusterId>,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,
@@ -142,6 +142,7 @@ impl Identity {
         if self.is_first_write_guarded.load(Ordering::Relaxed) { self.state.lock().read_from } else { None }
     }
 
+    /// Lets writes go to the client's cluster, wherever its first read came from.
     pub fn end_guard(&self) {
         // Read first, so that the threads of a client do not all write to one cache line.
         if self.is_first_write_guarded.load(Ordering::Relaxed) {

@@ -1,9 +1,8 @@
 //! The one rule for trying again: what an error says about another try, and the loop.
 //!
 //! A call ends when each endpoint has failed, unless it waits for its cluster, for which it takes its pauses from here.
-//! Recipes and receipts go further: `Retries::run` makes a call again if that is safe. Loops
-//! with a schedule of their own, such as those that keep a stream open, take only `Cause` and the pauses of
-//! `common/backoff.rs`.
+//! Recipes and receipts go further: `Retries::run` makes a call again if that is safe. Loops with a schedule of their
+//! own, such as those that keep a stream open, take only `Cause` and the pauses of `common/backoff.rs`.
 
 use std::time::{Duration, Instant};
 
