@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use super::attempt::Failed;
 use super::call_log::{CallLog, NextAttempt, VisitNumber, with_configured_url};
 use super::caller::Caller;
-use super::endpoint::Endpoint;
+use super::endpoint::{Endpoint, Server};
 use super::health::{Evidence, Proof, State, Symptom};
 use super::member_check::{ALIVE_TIMEOUT, MIN_CHECK_TIMEOUT, start_due_checks};
 use super::policy::Length;
@@ -219,7 +219,10 @@ impl<'a> Failover<'a> {
                 return Err(error.with_list(self.take_errors()));
             }
         };
-        self.record_failure(number, Symptom::of(&error, self.call_log.waited(number)), error, sent);
+        let evidence = self.evidence(Symptom::of(&error, self.call_log.waited(number)), &error);
+        // A newer attempt may be at another address of the endpoint.
+        self.caller.cluster.report(Server { endpoint: &endpoint, route: progress.route() }, evidence);
+        self.call_log.record_failure(number, error, sent);
         if may_move_on { Ok(self.after_failure(number)) } else { Err(self.give_up_write(number)) }
     }
 
@@ -234,6 +237,8 @@ impl<'a> Failover<'a> {
         if let Some(next) = self.next_attempt().or_else(|| is_alone.then(|| self.go_back())?) {
             return Some(next);
         }
+        // An attempt at another address may still run, and is left in turn if it stays silent.
+        self.newest = self.call_log.running().find(|running| *running == number);
         // The pending endpoints get more time before the request is resent to them.
         self.share = match self.call_log.resendable_count() {
             0 => None,
@@ -393,7 +398,8 @@ impl<'a> Failover<'a> {
         let error = self.call_log.no_response_error(number, &format!("given up ({})", why.message()));
         let sent = !self.call_log.is_unsent(number);
         self.call_log.record_cancel(number);
-        self.record_failure(number, Symptom::Silent, error, sent);
+        self.report(number, self.evidence(Symptom::Silent, &error));
+        self.call_log.record_failure(number, error, sent);
         if !self.call_log.effect().may_resend() {
             return Err(self.give_up_write(number));
         }
@@ -461,10 +467,9 @@ impl<'a> Failover<'a> {
         self.call_log.take_errors(Status::Timeout, "no answer so far")
     }
 
-    fn record_failure(&mut self, number: VisitNumber, symptom: Symptom, error: Error, sent: bool) {
+    fn evidence<'e>(&self, symptom: Symptom, error: &'e Error) -> Evidence<'e> {
         let is_last = self.round.left() == 0 && self.call_log.running().next().is_none();
-        self.report(number, Evidence::of_failure(symptom, &error, is_last));
-        self.call_log.record_failure(number, error, sent);
+        Evidence::of_failure(symptom, error, is_last)
     }
 
     fn report(&self, number: VisitNumber, evidence: Evidence<'_>) {

@@ -78,6 +78,26 @@ fn a_read_leaves_the_address_that_its_connection_has_led_to() {
 }
 
 #[test]
+fn a_late_failure_at_one_address_does_not_count_against_the_next() {
+    for (at_second, members) in [(ServeAfter(ms(500)), &[1, 2, 2][..]), (Ignore, &[1, 2, 0, 0])] {
+        on_cluster(move |world| {
+            let client = client_of_name(world);
+            get(&client, 3000).expect("a get");
+            world.etcd.forget_requests();
+            let _far = Condition::Delay { host: Host::Member(1), each_way: ms(500) }.impose();
+            treat(world, move |member, asked| match (member, asked) {
+                (1, Read) => Refuse(Refusal::NO_LEADER),
+                (2, Read) => at_second.clone(),
+                _ => Serve,
+            });
+            (0..2).for_each(|_| drop(get(&client, 3000).expect("another address")));
+            let reads = asked_for(world, Read);
+            assert!(reads.iter().map(|(_, member)| member).eq(members), "{reads:?}");
+        });
+    }
+}
+
+#[test]
 fn a_write_that_one_address_refuses_goes_to_each_of_the_others_once() {
     on_cluster(|world| {
         let client = client_of_name(world);
