@@ -20,7 +20,7 @@ use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
-use crate::net::cluster_check::Asking;
+use crate::net::cluster_check::{Asking, OwnCluster};
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
 use crate::net::grpc::exchange::Exchange;
@@ -169,8 +169,10 @@ impl EndpointAttempt<'_> {
             identity.end_guard();
             return Err(AttemptError::Failed(Failed::Final(read_from_stray_member(self.endpoint))));
         }
-        let may_read_from_stray =
-            !is_binding && !identity.is_settled() && matches!(method, method::RANGE | method::TXN);
+        let may_read_from_stray = !is_binding
+            && !identity.is_settled()
+            && matches!(method, method::RANGE | method::TXN)
+            && !probes::is_probe_read(&message);
         let wanted_at = clock::now();
         let login = self.login(None).await?;
         // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast
@@ -192,7 +194,11 @@ impl EndpointAttempt<'_> {
         }
         if may_depend_on_read {
             identity.end_guard();
-        } else if may_read_from_stray && let Some(id) = probes::cluster_id_in(&response) {
+        } else if may_read_from_stray
+            // The application may have replaced the endpoints meanwhile.
+            && self.api.caller.cluster.has_endpoint(self.endpoint.origin())
+            && let Some(id) = probes::cluster_id_in(&response)
+        {
             identity.on_read(id);
         }
         Ok(response)

@@ -31,7 +31,7 @@ use crate::net::grpc::call::{Call, Next};
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::exchange::Exchange;
-use crate::net::grpc::message::{MessageBuffer, encode};
+use crate::net::grpc::message::{MessageBuffer, PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::message::Failure;
@@ -131,6 +131,11 @@ pub const ABSENT_KEY: &str = "\0etcd_client";
 /// The cheapest read. Unless it is `serializable`, it needs the quorum.
 pub fn probe_read(serializable: bool) -> RangeRequest {
     RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() }
+}
+
+/// Whether an encoded request reads `ABSENT_KEY`. The key comes first, after its tag and its length.
+pub fn is_probe_read(message: &[u8]) -> bool {
+    message.get(PREFIX_LEN + 2..).is_some_and(|rest| rest.starts_with(ABSENT_KEY.as_bytes()))
 }
 
 /// Fails unless the answer is yes. Returns the member's revision, or 0 if it reports none.

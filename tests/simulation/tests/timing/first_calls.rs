@@ -5,6 +5,7 @@ use std::time::Duration;
 use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_AUTO;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, KvGet};
+use etcd_test_simulation::etcd::Treatment::ServeAfter;
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
@@ -146,6 +147,33 @@ fn it_succeeds_if_the_stray_member_has_given_no_keys() {
             client_that_met_only_a_stray(world, |client| drop(client.members_list(None).expect("the members")));
         client.kv().put("/k", "new").expect("a put");
         assert_eq!(client_of(world, &[0]).get("/k").expect("a get").value(), "new");
+    });
+}
+
+#[test]
+fn it_succeeds_if_the_stray_member_was_only_asked_for_its_protocol() {
+    on_cluster(|world| {
+        make_stray(world, 1);
+        let client = client_with(world, &[1, 2, 0], detecting);
+        let cuts = [0, 2].map(|member| Condition::OneWay { from: CLIENT, to: Host::Member(member) }.impose());
+        client.members_list(None).expect("the members");
+        cuts.into_iter().for_each(|cut| cut.lift());
+        client.kv().put("/k", "new").expect("a put");
+        assert_eq!(client_of(world, &[0]).get("/k").expect("a get").value(), "new");
+    });
+}
+
+#[test]
+fn it_succeeds_if_the_endpoints_were_replaced_during_the_read() {
+    on_cluster(|world| {
+        let client = client_that_met_only_a_stray(world, |client| drop(client.kv().get("/k").expect("a get")));
+        treat_at(world, &[1], Read, ServeAfter(ms(100)));
+        let read = client.kv().get_async("/k", &Default::default());
+        sleep(ms(50));
+        client.set_endpoints(&[0, 2].map(|member| world.endpoints[member].clone())).expect("new endpoints");
+        assert_eq!(read.finish_kv().expect("a get").kvs.len(), 0);
+        assert_eq!(client.get("/k").expect("a get").value(), "v");
+        client.kv().put("/k", "new").expect("a put");
     });
 }
 
