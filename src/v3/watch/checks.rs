@@ -127,7 +127,9 @@ impl Checks {
     /// When the stream has owed a response for too long, although its member has shown that it is alive.
     fn overdue_at(&self, stream: &Stream) -> Option<Instant> {
         let since = stream.waiting_since().filter(|since| self.proved_at >= *since)?;
-        Some(clock::wait_start(since) + self.patience(stream))
+        let (oldest, patience) = (stream.blocked_since().unwrap_or(since), self.patience(stream));
+        // A backlog that has held up the probe may be about to end, so a new watch gets time of its own.
+        Some((clock::wait_start(oldest) + patience).max(clock::wait_start(since) + patience / 2))
     }
 
     /// A member that prepares one huge response is silent too, and starts again on the next stream.

@@ -44,6 +44,8 @@ const ALL_WATCHES: i64 = -1;
 const MAX_REPORT_AGE: Duration = Duration::from_millis(100);
 /// A report that is not ordered confirms the one before it, which in the same round is at most this much older.
 const MAX_ROUND: Duration = Duration::from_secs(1);
+/// With the time that a probe may take, this fits into the default idle timeout.
+const BUSY_PROBE_INTERVAL: Duration = Duration::from_secs(2);
 
 pub struct Stream {
     pub open: OpenStream,
@@ -57,6 +59,7 @@ pub struct Stream {
     unanswered: Unanswered<Create>,
     /// Since when a create request has been waiting while none got a response.
     waiting_since: Option<Instant>,
+    probed_at: Instant,
     last_message_at: Instant,
     /// What `has_message_grown` saw last: the length of the incomplete message, and when the one before had arrived.
     last_partial: (usize, Instant),
@@ -113,6 +116,7 @@ impl Stream {
             registered,
             unanswered,
             waiting_since: None,
+            probed_at: now,
             last_message_at: now,
             last_partial: (0, now),
             store_revision: 0,
@@ -182,8 +186,28 @@ impl Stream {
     pub fn send_probe(&mut self) -> Result<(), ConnectionError> {
         if self.unanswered.is_empty() {
             self.unanswered.add(Create::Probe);
+            self.probed_at = clock::read();
         }
+        self.waiting_since.get_or_insert_with(clock::read);
         self.send_pending()
+    }
+
+    /// Events put off the checks, but do not show that requests arrive. This probe starts no wait, because any number of
+    /// events may be ahead of its response.
+    pub fn probe_beside_events(&mut self) -> Result<(), ConnectionError> {
+        let is_due = self.last_message_at >= self.probed_at + BUSY_PROBE_INTERVAL && self.unanswered.is_empty();
+        // At a grpc-proxy it would hold up new watches, and etcd logs warnings about an expired token.
+        if is_due && self.unanswered.uses_requested_ids() && !self.has_rejected_login() {
+            self.send_probe()?;
+            self.waiting_since = None;
+        }
+        Ok(())
+    }
+
+    /// Since when the probe has been unanswered behind which a new watch waits, if one does.
+    pub fn blocked_since(&self) -> Option<Instant> {
+        let owes_probe = matches!(self.unanswered.iter().next(), Some(Create::Probe));
+        (owes_probe && self.unanswered_watchers().next().is_some()).then_some(self.probed_at)
     }
 
     pub fn waiting_since(&self) -> Option<Instant> {
@@ -191,7 +215,8 @@ impl Stream {
     }
 
     pub fn restart_wait(&mut self) {
-        self.waiting_since = self.waiting_since.map(|_| clock::read());
+        self.probed_at = clock::read();
+        self.waiting_since = self.waiting_since.and(Some(self.probed_at));
     }
 
     pub fn last_message_at(&self) -> Instant {

@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_new_watch_joins_a_busy_stream_that_loses_its_requests,
     a_new_watch_waits_for_a_member_that_hears_nothing,
     a_scan_keeps_asking_for_a_page_that_its_link_cannot_carry,
     each_read_opens_ten_connections_to_a_proxy_without_members,

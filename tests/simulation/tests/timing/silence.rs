@@ -4,11 +4,11 @@
 //! timeout. Of the other 30%, a check may take four fifths but at least 500 ms, and a new stream all and a second more.
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Watch, Watcher};
+use etcd_test_harness::{Client, Context, Watch, Watcher};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::now;
-use etcd_test_simulation::network::{self, Direction, Host};
+use etcd_test_simulation::network::{self, Condition, Direction, Host};
 use etcd_test_simulation::world::{World, sleep};
 
 use crate::fixture::Asked::*;
@@ -94,6 +94,58 @@ fn a_member_that_falls_silent_after_events_is_left_without_loss() {
         assert_eq!(index(watcher.next_within(DEFAULT_IDLE_MS)), swallowed);
         assert_eq!(asked_for(world, WatchFrom(swallowed)), [(ms(20_000 + 1000 + 2400), 2)]);
     });
+}
+
+/// Another client changes `/k` ten times a second, while `act` runs and until `end_ms`.
+fn with_events(world: &World, end_ms: u64, act: impl FnOnce()) {
+    let config = world.config_for(&world.endpoints[..1]);
+    let writer = World::start_process(1).spawn_thread(move || {
+        let client = config.build();
+        while now() < ms(end_ms) {
+            client.kv().put("/k", vec![b'v'; 1000]).expect("a put");
+            sleep(ms(100));
+        }
+    });
+    act();
+    writer.join();
+}
+
+#[test]
+fn a_new_watch_leaves_a_stream_that_brings_events_and_loses_requests() {
+    for (joins_at, ready_at) in [(7100, 4000 + 7000), (15_000, 15_000 + 3500)] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[1, 2]);
+            let _busy = watch(&client, DEFAULT_IDLE_MS);
+            sleep_until(ms(100));
+            with_events(world, 20_000, || {
+                sleep_until(ms(2050));
+                network::silence_connections(CLIENT, Direction::Requests);
+                sleep_until(ms(joins_at));
+                client.kv().watch("new", &Default::default()).expect("a watcher").ready().expect("ready");
+                assert_eq!(now(), ms(ready_at));
+            });
+        });
+    }
+}
+
+// The link carries half of the events, which have two values. So a response waits for about as long as they have been written.
+#[test]
+fn a_stream_whose_responses_wait_behind_events_is_kept() {
+    for (joins_at, least_wait) in [(5000, 5000), (38_000, 3000)] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[1, 2]);
+            let _busy = watch(&client, DEFAULT_IDLE_MS);
+            let _slow = Condition::Rate { host: CLIENT, bytes_per_second: 10_000 }.impose();
+            with_events(world, 20_000, || {
+                sleep_until(ms(joins_at));
+                let watcher = client.kv().watch("new", &Default::default()).expect("a watcher");
+                let (_, took) = timed(|| watcher.ready_with(Some(&Context::new())).expect("ready"));
+                assert!(took >= ms(least_wait), "{took:?}");
+                sleep_until(ms(50_000));
+            });
+            assert_eq!(asked(world).iter().filter(|(.., asked)| matches!(asked, WatchFrom(_))).count(), 2);
+        });
+    }
 }
 
 #[test]
