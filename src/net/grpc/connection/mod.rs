@@ -49,7 +49,7 @@ pub struct Connection {
     max_streams: usize,
     /// The received bytes that have not been added to the connection's window again.
     used_window: u32,
-    /// The bytes received since the last frame of a response.
+    /// The bytes received since a response last advanced, or a call was cancelled.
     bytes_without_response: usize,
     /// The bytes for calls that had left, since the last complete response.
     unwanted_bytes: usize,
@@ -162,6 +162,8 @@ impl Connection {
             self.may_send = !self.sending.is_empty();
             if stream.started_at_byte.is_some() {
                 frame::write_cancel(&mut self.control, id);
+                // Its headers may be on their way, and those of many such calls are no flood.
+                self.bytes_without_response = 0;
             }
         }
         Some(stream)

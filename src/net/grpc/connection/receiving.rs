@@ -10,7 +10,7 @@ use crate::net::grpc::http2::frame::{Fields, Frame, MAX_WINDOW, Reason, Settings
 use crate::net::grpc::http2::{Violation, frame};
 use crate::net::grpc::stream::{EXCLUSIVE_WINDOW, SHARED_WINDOW, Stream};
 
-/// The limit for input before a response head, where only a few control frames are expected.
+/// The limit for a run of frames that add nothing to any response.
 const MAX_BYTES_WITHOUT_RESPONSE: usize = 1 << 20;
 
 /// A server that asks for more acknowledgements than this, and reads none, gets no further ones.
@@ -33,6 +33,7 @@ impl Connection {
         let mut unread = input.len();
         while let Some(frame) = self.reader.next(input)? {
             self.bytes_without_response += std::mem::replace(&mut unread, input.len()) - input.len();
+            let is_upkeep = matches!(frame, Frame::Ping(_) | Frame::PingAck | Frame::WindowUpdate { .. });
             match frame {
                 Frame::Settings(settings) => self.on_settings(&settings),
                 _ if !self.has_settings => return Err(Violation("another frame before the settings of HTTP/2")),
@@ -45,13 +46,14 @@ impl Connection {
                 Frame::Ping(payload) => self.acknowledge(kind::PING, &payload),
                 Frame::Reset { stream, reason } => self.on_reset(stream, reason),
                 Frame::GoAway { last_stream, reason, details } => self.on_go_away(last_stream, reason, details),
-                Frame::Other => {}
+                Frame::PingAck | Frame::Other => {}
             }
-        }
-        if self.bytes_without_response > MAX_BYTES_WITHOUT_RESPONSE {
-            self.bytes_without_response = 0;
-            if !self.streams.iter().any(|stream| stream.has_head) {
-                return Err(Violation("1 MiB of frames and no answer among them"));
+            if self.bytes_without_response > MAX_BYTES_WITHOUT_RESPONSE {
+                self.bytes_without_response = 0;
+                // A watch without events may get nothing but upkeep for months.
+                if !(is_upkeep && self.streams.iter().any(|stream| stream.has_head)) {
+                    return Err(Violation("1 MiB of frames and no answer among them"));
+                }
             }
         }
         Ok(())
@@ -60,7 +62,6 @@ impl Connection {
     fn on_headers(&mut self, id: u32, fields: Fields, is_last: bool) -> Result<(), Violation> {
         const UNREQUESTED: Violation = Violation("an answer to a request that was not sent");
         let Some(stream) = self.streams.get_waiting(id) else {
-            self.bytes_without_response = 0;
             // The call may have been cancelled while its response was in flight.
             return if id < self.next_id && id % 2 == 1 { Ok(()) } else { Err(UNREQUESTED) };
         };
@@ -79,7 +80,9 @@ impl Connection {
     }
 
     fn on_data(&mut self, id: u32, bytes: &[u8], padded_len: u32, is_last: bool) {
-        self.bytes_without_response = 0;
+        if !bytes.is_empty() {
+            self.bytes_without_response = 0;
+        }
         self.used_window += padded_len;
         if self.used_window > MAX_WINDOW / 2 {
             frame::write_window_update(&mut self.control, 0, std::mem::take(&mut self.used_window));

@@ -134,6 +134,7 @@ pub enum Frame<'a> {
     },
     Settings(Settings),
     Ping([u8; 8]),
+    PingAck,
     GoAway {
         last_stream: u32,
         reason: Reason,
@@ -143,7 +144,7 @@ pub enum Frame<'a> {
         stream: u32,
         increment: u32,
     },
-    /// An acknowledgement, a part of a header block, or a kind of frame that a client may ignore.
+    /// An acknowledgement of settings, a part of a header block, or a kind of frame that a client may ignore.
     Other,
 }
 
@@ -247,7 +248,7 @@ fn control_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Result<Fra
             payload.is_empty().then_some(Frame::Other).ok_or(WRONG_LENGTH)?
         }
         (kind::PING, 0) if flags & flag::ACK != 0 => {
-            (payload.len() == 8).then_some(Frame::Other).ok_or(WRONG_LENGTH)?
+            (payload.len() == 8).then_some(Frame::PingAck).ok_or(WRONG_LENGTH)?
         }
         (kind::SETTINGS, 0) => Frame::Settings(settings(payload)?),
         (kind::PING, 0) => Frame::Ping(payload.try_into().map_err(|_| WRONG_LENGTH)?),
