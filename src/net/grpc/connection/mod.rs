@@ -98,6 +98,10 @@ impl Streams {
         self.get(id).filter(|stream| stream.ending.is_none())
     }
 
+    fn get_started(&mut self, id: u32) -> Option<&mut Stream> {
+        self.get_waiting(id).filter(|stream| stream.started_at_byte.is_some())
+    }
+
     fn iter(&mut self) -> impl Iterator<Item = &mut Stream> {
         self.0.iter_mut().map(|(_, stream)| &mut **stream)
     }

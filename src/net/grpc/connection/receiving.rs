@@ -38,13 +38,15 @@ impl Connection {
                 Frame::Settings(settings) => self.on_settings(&settings),
                 _ if !self.has_settings => return Err(Violation("another frame before the settings of HTTP/2")),
                 Frame::Headers { stream, fields, is_last } => self.on_headers(stream, fields, is_last)?,
-                Frame::Data { stream, bytes, padded_len, is_last } => self.on_data(stream, bytes, padded_len, is_last),
+                Frame::Data { stream, bytes, padded_len, is_last } => {
+                    self.on_data(stream, bytes, padded_len, is_last)?
+                }
                 Frame::WindowUpdate { stream, increment } => self.on_window_update(stream, increment)?,
                 Frame::Ping(BANDWIDTH_PING) if self.sending.is_empty() || self.may_send => {
                     self.bandwidth_ping_at = Some(now);
                 }
                 Frame::Ping(payload) => self.acknowledge(kind::PING, &payload),
-                Frame::Reset { stream, reason } => self.on_reset(stream, reason),
+                Frame::Reset { stream, reason } => self.on_reset(stream, reason)?,
                 Frame::GoAway { last_stream, reason, details } => self.on_go_away(last_stream, reason, details),
                 Frame::PingAck | Frame::Other => {}
             }
@@ -59,13 +61,18 @@ impl Connection {
         Ok(())
     }
 
+    /// Refuses a frame on a stream that the server cannot know.
+    fn check_opened(&mut self, id: u32) -> Result<(), Violation> {
+        let is_unsent = self.streams.get(id).is_some_and(|stream| stream.started_at_byte.is_none());
+        let is_opened = id < self.next_id && id % 2 == 1 && !is_unsent;
+        if is_opened { Ok(()) } else { Err(Violation("an answer to a request that was not sent")) }
+    }
+
     fn on_headers(&mut self, id: u32, fields: Fields, is_last: bool) -> Result<(), Violation> {
-        const UNREQUESTED: Violation = Violation("an answer to a request that was not sent");
-        let Some(stream) = self.streams.get_waiting(id) else {
+        let Some(stream) = self.streams.get_started(id) else {
             // The call may have been cancelled while its response was in flight.
-            return if id < self.next_id && id % 2 == 1 { Ok(()) } else { Err(UNREQUESTED) };
+            return self.check_opened(id);
         };
-        stream.started_at_byte.ok_or(UNREQUESTED)?;
         let ending = stream.on_headers(fields, is_last);
         if stream.has_head || ending.is_some() {
             self.bytes_without_response = 0;
@@ -79,7 +86,7 @@ impl Connection {
         Ok(())
     }
 
-    fn on_data(&mut self, id: u32, bytes: &[u8], padded_len: u32, is_last: bool) {
+    fn on_data(&mut self, id: u32, bytes: &[u8], padded_len: u32, is_last: bool) -> Result<(), Violation> {
         if !bytes.is_empty() {
             self.bytes_without_response = 0;
         }
@@ -88,15 +95,19 @@ impl Connection {
             frame::write_window_update(&mut self.control, 0, std::mem::take(&mut self.used_window));
         }
         let window = self.response_window();
-        let Some(stream) = self.streams.get_waiting(id) else { return self.on_unwanted_data(bytes.len()) };
+        let Some(stream) = self.streams.get_started(id) else {
+            self.on_unwanted_data(bytes.len());
+            return self.check_opened(id);
+        };
         let was_large = stream.is_large;
         let result = stream.on_data(bytes, padded_len, is_last);
         self.counts.large += usize::from(stream.is_large && !was_large);
         if let Err(error) = result {
-            if stream.started_at_byte.is_some() && !(is_last && stream.has_sent_end()) {
+            if !(is_last && stream.has_sent_end()) {
                 frame::write_cancel(&mut self.control, id);
             }
-            return self.end(id, Err(error));
+            self.end(id, Err(error));
+            return Ok(());
         }
         if let Some(increment) = stream.widen_window(window) {
             frame::write_window_update(&mut self.control, id, increment);
@@ -104,6 +115,7 @@ impl Connection {
         if stream.request.is_streaming {
             self.to_wake.extend(stream.waker.take());
         }
+        Ok(())
     }
 
     /// On a slow link, new calls would wait behind such bytes until they too time out and add theirs.
@@ -134,7 +146,10 @@ impl Connection {
         self.granted = self.granted.saturating_add(if id == 0 { increment.into() } else { 0 });
         let window = match id {
             0 => Some(&mut self.send_window),
-            _ => self.streams.get(id).map(|stream| &mut stream.send_window),
+            _ => {
+                self.check_opened(id)?;
+                self.streams.get(id).map(|stream| &mut stream.send_window)
+            }
         };
         if let Some(window) = window {
             *window += i64::from(increment);
@@ -169,7 +184,8 @@ impl Connection {
     }
 
     #[cold]
-    fn on_reset(&mut self, id: u32, reason: Reason) {
+    fn on_reset(&mut self, id: u32, reason: Reason) -> Result<(), Violation> {
+        self.check_opened(id)?;
         // RFC 9113 makes REFUSED_STREAM a proof, but HAProxy sends it also for a request that it has passed on.
         let may_be_applied = |stream: &mut Stream| stream.request.effect.is_write() && stream.has_sent_message();
         let error = match reason {
@@ -179,6 +195,7 @@ impl Connection {
             _ => ConnectionError::Reset(format!("it reset the stream with {reason}")),
         };
         self.end(id, Err(error));
+        Ok(())
     }
 
     /// The server will process no stream after `last_stream`, and no new one may start.
