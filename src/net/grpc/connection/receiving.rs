@@ -35,7 +35,7 @@ impl Connection {
             self.bytes_without_response += std::mem::replace(&mut unread, input.len()) - input.len();
             let is_upkeep = matches!(frame, Frame::Ping(_) | Frame::PingAck | Frame::WindowUpdate { .. });
             match frame {
-                Frame::Settings(settings) => self.on_settings(&settings),
+                Frame::Settings(settings) => self.on_settings(&settings)?,
                 _ if !self.has_settings => return Err(Violation("another frame before the settings of HTTP/2")),
                 Frame::Headers { stream, fields, is_last } => self.on_headers(stream, fields, is_last)?,
                 Frame::Data { stream, bytes, padded_len, is_last } => {
@@ -162,7 +162,7 @@ impl Connection {
     }
 
     #[cold]
-    fn on_settings(&mut self, settings: &Settings) {
+    fn on_settings(&mut self, settings: &Settings) -> Result<(), Violation> {
         self.has_settings = true;
         self.max_streams = settings.max_streams.map_or(self.max_streams, |max| max as usize);
         if let Some(size) = settings.header_table_size {
@@ -171,9 +171,13 @@ impl Connection {
         if let Some(window) = settings.stream_window {
             let change = i64::from(window) - i64::from(std::mem::replace(&mut self.stream_window, window));
             self.streams.iter().for_each(|stream| stream.send_window = stream.send_window.saturating_add(change));
+            if self.streams.iter().any(|stream| stream.ending.is_none() && stream.send_window > MAX_WINDOW.into()) {
+                return Err(WINDOW_TOO_LARGE);
+            }
         }
         self.may_send = !self.sending.is_empty();
         self.acknowledge(kind::SETTINGS, &[]);
+        Ok(())
     }
 
     fn acknowledge(&mut self, kind: u8, payload: &[u8]) {
