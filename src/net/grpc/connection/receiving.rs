@@ -219,7 +219,7 @@ impl Connection {
         self.to_wake.extend(
             self.streams.iter().filter(|stream| stream.request.is_streaming).filter_map(|stream| stream.waker.clone()),
         );
-        self.complaint = Some(goaway).filter(|_| reason != Reason::NO_ERROR);
+        self.complaint = Some(goaway).filter(|_| reason != Reason::NO_ERROR).or(self.complaint.take());
         self.end_after(last_stream, &error);
         self.sending.clone().into_iter().for_each(|id| self.withdraw(id, "the server was closing the connection"));
     }
