@@ -17,6 +17,7 @@ mod credentials;
 mod discovery;
 mod health;
 mod hooks;
+mod http2_guards;
 mod isolation;
 mod keep_alive;
 mod kv;

@@ -79,6 +79,8 @@ fn an_invalid_frame_fails_the_connection() {
         (kind::WINDOW_UPDATE, 0, 0, &[0; 4]),
         (kind::WINDOW_UPDATE, 0, 1, &MAX_WINDOW.to_be_bytes()),
         (kind::PUSH_PROMISE, 0, 1, &[0, 0, 0, 2]),
+        (kind::HEADERS, LAST, 0, HEAD),
+        (kind::GOAWAY, 0, 1, &[0; 8]),
     ] {
         let mut client = Client::new();
         client.call(5, false);
@@ -202,4 +204,67 @@ fn a_refusal_with_invalid_utf8_keeps_its_text() {
     client.call(5, false);
     client.receive(kind::HEADERS, LAST, 1, b"\x88\0\x0bgrpc-status\x012\0\x0cgrpc-message\x04caf\xe9");
     assert_eq!(client.result(1).expect("a response"), Err(Refusal::new(Code::UNKNOWN, "caf\u{fffd}")));
+}
+
+#[test]
+fn a_frame_for_a_queued_request_fails_the_connection() {
+    for kind in [kind::DATA, kind::HEADERS, kind::RST_STREAM, kind::WINDOW_UPDATE] {
+        let mut client = Client::new();
+        let id = client.connection.call("queued", false);
+        assert!(client.receive(kind, flag::END_HEADERS, id, &HEAD.repeat(4)).is_empty());
+        assert!(client.connection.failure().is_some(), "kind {kind}");
+    }
+}
+
+#[test]
+fn acknowledgements_do_not_pile_up_for_a_server_that_reads_none() {
+    for (kind, payload) in [(kind::PING, &[0; 8][..]), (kind::SETTINGS, &[])] {
+        let (mut connection, mut input) = (Connection::established(), Vec::new());
+        frame::write(&mut input, kind, 0, 0, payload);
+        connection.receive(&input.repeat(10_000), Instant::now());
+        assert!(connection.control.len() < MAX_UNSENT_CONTROL + input.len() && connection.is_retired());
+    }
+}
+
+#[test]
+fn a_stream_is_reset_once_however_many_invalid_frames_it_gets() {
+    let mut client = Client::new();
+    client.call(5, false);
+    assert_eq!((0..10).flat_map(|_| client.receive(kind::DATA, 0, 1, b"no head")).count(), 1);
+}
+
+#[test]
+fn small_frames_of_an_unread_stream_share_one_piece() {
+    let mut client = Client::new();
+    client.call(5, true);
+    client.receive(kind::HEADERS, flag::END_HEADERS, 1, HEAD);
+    for payload in [&[][..], &[7]].repeat(100) {
+        client.receive(kind::DATA, 0, 1, payload);
+    }
+    assert_eq!(client.connection.stream(1).expect("a stream").pieces, [vec![7; 100]]);
+}
+
+#[test]
+fn a_quiet_stream_outlasts_any_number_of_pings_and_window_updates() {
+    for (kind, flags, payload) in
+        [(kind::PING, 0, &[0; 8][..]), (kind::PING, flag::ACK, &[0; 8]), (kind::WINDOW_UPDATE, 0, &[0, 0, 0, 1])]
+    {
+        let mut client = Client::new();
+        client.call(5, true);
+        client.receive(kind::HEADERS, flag::END_HEADERS, 1, HEAD);
+        client.connection.bytes_without_response = MAX_BYTES_WITHOUT_RESPONSE;
+        client.receive(kind, flags, 0, payload);
+        client.receive(kind::DATA, 0, 1, &[]);
+        assert!(!client.connection.is_retired(), "kind {kind}");
+    }
+}
+
+#[test]
+fn the_late_heads_of_cancelled_calls_are_no_flood() {
+    let mut client = Client::new();
+    client.call(5, false);
+    client.connection.bytes_without_response = MAX_BYTES_WITHOUT_RESPONSE;
+    client.connection.remove(1);
+    client.receive(kind::HEADERS, LAST, 1, HEAD);
+    assert!(!client.connection.is_retired());
 }

@@ -124,3 +124,11 @@ fn hpack_decodes_our_blocks_while_the_table_fills_and_shrinks() {
         }
     }
 }
+
+#[test]
+fn a_secret_is_never_indexed_even_if_the_table_has_it() {
+    let mut encoder = HeaderEncoder::default();
+    encoder.add("a", "b");
+    encoder.add_secret("a", b"b");
+    assert_eq!(encoder.block(), b"\x40\x01a\x01b\x10\x01a\x01b");
+}
