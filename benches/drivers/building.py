@@ -137,8 +137,15 @@ def newest_etcd():
     return found.stdout.strip() if found.returncode == 0 else None
 
 
-def build_all():
-    built = build_programs(build_library())
+def build_older(library: Path) -> dict[str, str]:
+    """The programs of the keys API around a second libetcd_client.so."""
+    folder = PROGRAMS / "older"
+    flags = link_flags(library, folder)
+    return {f"{name}_older": compile_program(name, *flags, folder=folder) for name in ("etcd_client", "watches")}
+
+
+def build_all(library: Path) -> dict[str, str]:
+    built = build_programs(library)
     built |= {name: compile_program(name) for name in ("burst_writer", "first_answer")}
     built |= {"start": compile_program("start", "-ldl")}
     return built | build_libcurl() | build_cetcd() | build_go()

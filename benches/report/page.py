@@ -4,11 +4,13 @@
 Run as a program, it begins a measurement: it empties all parts, and writes the one that names the machine and the commit.
 """
 import json
+import math
 import os
 import re
 import shutil
 import statistics
 import sys
+from collections.abc import Callable
 from typing import Any
 
 sys.dont_write_bytecode = True
@@ -33,10 +35,19 @@ NAMES = {
     "go": "Go",
     "go_wide": "Go, tuned",
     "etcd_client": "libetcd_client",
+    "etcd_client_hyper": "with hyper",
+    "etcd_client_older": "older library",
     "etcd_client_polling": "its polling watch",
     "etcd_client_async": "its futures",
 }
 BASE = "go"
+# A column's head, a program, and the one that it is compared with.
+COMPARISONS = [
+    ("default to Go's default", "etcd_client", "go"),
+    ("`v2_transport=hyper` to libcurl + json-c", "etcd_client_hyper", "libcurl"),
+    ("default to the older library", "etcd_client", "etcd_client_older"),
+    ("`v2_transport=hyper` to the older library", "etcd_client_hyper", "etcd_client_older"),
+]
 
 
 def place_of(name):
@@ -117,11 +128,30 @@ def workload_and_threads(workload, at_once):
     return f"{workload}, {at_once}"
 
 
+def comparisons(data: Data, label_of: Callable[[str, int], str], **wanted: str) -> list[str]:
+    """A table of those COMPARISONS whose programs were measured, with the mean of each."""
+    programs = data.programs(**wanted)
+    pairs = {head: (ours, peer) for head, ours, peer in COMPARISONS if ours in programs and peer in programs}
+    ratios = {}
+    for workload, at_once in data.groups("workload", "at_once"):
+        # A streamed event is not a call, and would inflate the mean.
+        if workload != "watch":
+            found = {cell["program"]: cell for cell in data.find(workload=workload, at_once=at_once, **wanted)}
+            ratios[label_of(workload, at_once)] = [ratio(found[ours], found[peer], "calls_per_second") for ours, peer in pairs.values()]
+    if not (pairs and ratios):
+        return []
+    # statistics.geometric_mean refuses the 0 of a run that has ended no call.
+    means = [math.prod(middle for middle, _, _ in column) ** (1 / len(column)) for column in zip(*ratios.values())]
+    rows = [[label, *map(ratio_text, row)] for label, row in ratios.items()]
+    return table(["ratio of calls per second", *pairs], [*rows, ["geometric mean", *(f"{mean:.2f}" for mean in means)]])
+
+
 def calls_per_second(data):
     lines = []
     for server, view in data.groups("server", "view"):
         lines += [f"#### {server.capitalize()}, {view}: calls (or events) per second, **ratio to Go** (lowest-highest)", ""]
         lines += by_program(data, speed, workload_and_threads, server=server, view=view)
+        lines += comparisons(data, workload_and_threads, server=server, view=view)
     return lines
 
 

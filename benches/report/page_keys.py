@@ -6,7 +6,7 @@ import plots
 from page import NAMES, Data, median, table
 from page_v3 import WORKLOADS, threads
 
-OURS = "etcd_client"
+OURS, HYPER = "etcd_client", "etcd_client_hyper"
 CALLS = WORKLOADS | {"directory": "directory of 1000 keys"}
 PEERS = ["go_wide", "libcurl", "cetcd", "go"]
 
@@ -22,16 +22,20 @@ def speed_ratio(found: dict[str, Cell], peer: str) -> tuple[float, float, float]
     return middle, low, high
 
 
+def label(workload: str, at_once: int) -> str:
+    return f"{CALLS[workload]}, {threads(at_once)}"
+
+
 def calls_row(over_v2: Data, over_v3: Data, workload: str, at_once: int) -> list[str]:
     found, on_v3 = (programs_in(data, workload=workload, at_once=at_once) for data in (over_v2, over_v3))
     closest = min((peer for peer in PEERS if peer in found), key=lambda peer: speed_ratio(found, peer))
-    return [f"{CALLS[workload]}, {threads(at_once)}", f"{median(found[OURS], 'calls_per_second'):,.0f}",
+    return [label(workload, at_once), *(f"{median(found[name], 'calls_per_second'):,.0f}" for name in (OURS, HYPER)),
             f"{page.ratio_text(speed_ratio(found, closest))}, {NAMES[closest]}",
-            *(f"{speed_ratio(found, peer)[0]:.2f}" for peer in ("go", "raw_socket")), f"{speed_ratio(on_v3, 'go')[0]:.2f}"]
+            f"{speed_ratio(found, 'raw_socket')[0]:.2f}", f"{speed_ratio(on_v3, 'go')[0]:.2f}"]
 
 
 def chart(data: Data) -> str:
-    clients = [name for name in [OURS, *PEERS] if name in data.programs()]
+    clients = [name for name in [OURS, HYPER, *PEERS] if name in data.programs()]
     groups = {(CALLS[workload], threads(16)):
               [page.spread(programs_in(data, workload=workload, at_once=16)[name], "calls_per_second") for name in clients]
               for workload in ("get", "put", "large")}
@@ -44,9 +48,9 @@ def watches(data: Data) -> list[str]:
         ("one event reaches 1000 watchers: ms", "fan-out", "p50_us", 1000),
         ("10,000 idle watchers: MiB", "idle", "resident_kb", 1024),
     ]
-    rows = [[title, *(f"{median(programs_in(data, workload=workload)[name], column) / unit:,.0f}" for name in (OURS, "go"))]
+    rows = [[title, *(f"{median(programs_in(data, workload=workload)[name], column) / unit:,.0f}" for name in (OURS, HYPER, "go"))]
             for title, workload, column, unit in measures]
-    return table(["over v2", NAMES[OURS], "Go"], rows)
+    return table(["over v2", NAMES[OURS], NAMES[HYPER], "Go"], rows)
 
 
 def start(data: Data) -> list[str]:
@@ -57,10 +61,11 @@ def start(data: Data) -> list[str]:
 def write() -> None:
     over_v2, over_v3 = Data("calls"), Data("v3")
     (page.DATA / "keys-api.svg").write_text(chart(over_v2), encoding="utf-8")
-    heads = ["call", "per second", "ratio to the closest peer", "to Go's default", "to a raw socket", "over v3, to clientv3"]
+    heads = ["call", "per second", NAMES[HYPER], "default to the closest peer", "to a raw socket", "over v3, to clientv3"]
     # The workload watch is measured only over v2, and has no row.
     rows = [calls_row(over_v2, over_v3, *cell) for cell in over_v3.groups("workload", "at_once")]
     parts = [over_v2, over_v3, Data("watches")]
     head = over_v2.head | {name: sum(data.head[name] for data in parts) for name in ("runs", "disturbed")}
-    page.publish("keys API", [*table(heads, rows), *watches(parts[2]), *page.conditions(head)])
+    ratios = page.comparisons(over_v2, label, server="etcd")
+    page.publish("keys API", [*ratios, *table(heads, rows), *watches(parts[2]), *page.conditions(head)])
     page.publish("size", [*page.size(Data("size")), *start(Data("start"))])

@@ -2,7 +2,7 @@
 from html import escape
 
 # Ours first.
-COLOURS = ["#1f6feb", "#5f9e83", "#c9913d", "#a06fb5", "#9aa0a6"]
+COLOURS = ["#1f6feb", "#5f9e83", "#c9913d", "#a06fb5", "#9aa0a6", "#c5605a"]
 WIDTH, LEFT, RIGHT, BAR, GAP = 600, 130, 24, 13, 12
 STYLE = "text{font:13px sans-serif;fill:#24292f}.head{font-weight:bold}"
 
