@@ -74,7 +74,6 @@ pub mod testing {
         crate::net::fuzz::TARGETS,
         crate::net::grpc::connection::fuzz::TARGETS,
         crate::net::grpc::fuzz::TARGETS,
-        crate::net::http1::fuzz::TARGETS,
         crate::net::grpc::http2::fuzz::TARGETS,
         crate::net::tls::fuzz::TARGETS,
         crate::v2::fuzz::TARGETS,

@@ -12,7 +12,7 @@ QUICK := build-for-test staged-debug $(call TOGETHER,test-real-etcd:quick test-u
 # Each job of CI also runs alone, on a new machine. None needs the optimised library, which the night's job `optimised` checks.
 CI_JOBS := core clusters packages release
 CI_core := build-for-more staged-debug $(call TOGETHER,test-simulation test-commands) \
-	$(call TOGETHER,test-other-suites:slow valgrind:slow check-tiers) test-scripted:slow check-oldest-rust
+	$(call TOGETHER,test-other-suites:slow valgrind:slow check-tiers) test-scripted:slow test-scripted:quick,slow:hyper check-oldest-rust
 CI_clusters := $(call TOGETHER,build-for-more newest-etcd) \
 	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-catalogue:slow test-store:newest) \
 	$(call TOGETHER,faults:slow differential:slow) test-proxies:slow:newest
@@ -41,7 +41,8 @@ NIGHTLY_ruby-ffi := test-ruby-ffi
 NIGHTLY_ruby-fiddle := test-ruby-fiddle
 NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long check-etcdc \
 	test-hosts test-cpp-switching test-python-switching test-go-switching:long test-go-switching:long:2.3
-NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async
+NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async \
+	test-real-etcd:quick,slow:hyper test-catalogue:hyper
 NIGHTLY_versions := old-etcds test-real-etcd:long \
 	$(foreach etcd,3.5 3.6 3.7,test-real-etcd:quick,slow:$(etcd) examples:$(etcd) check-etcdc:$(etcd)) test-upgrade
 $(foreach job,$(RELEASED_JOBS),$(eval NIGHTLY_$(job) := check-$(job)))

@@ -14,7 +14,7 @@ MAKEOVERRIDES := $(filter-out ETCD_TEST_SERVER=%,$(MAKEOVERRIDES))
 endif
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
-export ETCD_TEST_PART = $(strip $@ $(foreach name,TIER ETCD_TEST_SERVER ETCD_TEST_TRANSPORT ETCD_TEST_CALLS,$(if $($(name)),$(name)=$($(name)))))
+export ETCD_TEST_PART = $(strip $@ $(foreach name,TIER ETCD_TEST_SERVER ETCD_TEST_TRANSPORT ETCD_TEST_CALLS ETCD_TEST_V2_TRANSPORT,$(if $($(name)),$(name)=$($(name)))))
 
 DEBUG_STAGE := $(abspath $(TARGET))/debug/stage
 # For the parts that take the debug library in CI, and the optimised one at night.

@@ -15,6 +15,7 @@ use crate::cluster::trace::{AfterCall, Trace};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::panics;
+use crate::net::http::carrier::Carrier;
 use crate::rt::completion::Completion;
 use crate::rt::context::Context;
 use crate::rt::future::boxed_cold;
@@ -193,7 +194,8 @@ impl Client {
         // The request timeout starts only when the call runs, so the wait for a lane gets the same limit separately.
         let after_timeout = || clock::read().checked_add(self.cluster.config.request_timeout?);
         let deadline = || context.and_then(Context::deadline).or_else(after_timeout);
-        match self.lanes.run(answered_by, &deadline, body) {
+        let may_use_reqwest = answered_by.is_some() && self.cluster.config.carrier() == Carrier::Reqwest;
+        match self.lanes.run(answered_by, may_use_reqwest, &deadline, body) {
             Ok(result) => {
                 self.start_lane_cleanup();
                 result

@@ -42,7 +42,9 @@ impl Failed {
     /// Classifies a request that got no complete response.
     pub fn classify(failure: Failure, effect: Effect) -> Failed {
         match failure {
-            Failure::NotSent(error) if error.status() == Status::InvalidArgument => Failed::Final(error),
+            Failure::NotSent(error) if matches!(error.status(), Status::InvalidArgument | Status::NoMemory) => {
+                Failed::Final(error)
+            }
             Failure::NotSent(error) => Failed::NotSent(error),
             // The next endpoint would send an equally large response.
             Failure::Unknown(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {

@@ -82,7 +82,7 @@ impl Caller {
             pool: &self.pool,
             own_cluster: &self.cluster,
             max_body: self.config().max_body,
-            long_lived_body: false,
+            carrier: self.config().carrier(),
         }
     }
 

@@ -16,6 +16,7 @@ use crate::common::secrets::Credentials;
 use crate::net::cluster_id::ClusterId;
 use crate::net::dialer::Dial;
 use crate::net::extra_headers::ExtraHeaders;
+use crate::net::http::carrier::Carrier;
 use crate::net::proxy::ProxySetting;
 use crate::net::tls::TlsSettings;
 use crate::net::url::Url;
@@ -113,6 +114,7 @@ pub struct Config {
     pub dialer: Option<Dial>,
     pub tls: TlsSettings,
     pub protocol: Protocol,
+    pub v2_transport: Carrier,
     pub log: Log,
     pub log_language: Language,
     /// Whether plain reads avoid members that are cut off from the majority.
@@ -150,6 +152,7 @@ impl Default for Config {
             dialer: None,
             tls: TlsSettings::default(),
             protocol: Protocol::Auto,
+            v2_transport: Carrier::default(),
             log: Log::default(),
             log_language: Language::C,
             refuse_isolated: false,
@@ -159,6 +162,11 @@ impl Default for Config {
 }
 
 impl Config {
+    /// What carries HTTP/1.1 where both could. reqwest takes no socket from a dialer.
+    pub fn carrier(&self) -> Carrier {
+        if self.dialer.is_some() { Carrier::Hyper } else { self.v2_transport }
+    }
+
     /// Changes a setting and records whether the value was rejected.
     pub fn apply(&mut self, setting: Setting, change: impl FnOnce(&mut Config) -> Result<()>) -> Result<()> {
         let changed = change(self);

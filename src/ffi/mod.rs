@@ -21,6 +21,8 @@ pub mod poll;
 pub mod process;
 pub mod readiness;
 pub mod send_queue;
+#[cfg(unix)]
+pub mod sigpipe;
 pub mod socket;
 pub mod strings;
 pub mod thread;

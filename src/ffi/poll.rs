@@ -1,10 +1,12 @@
 //! Polls sockets on the calling thread, and reads them into uninitialised buffers.
 
 use std::io;
-use std::os::fd::RawFd;
+use std::os::fd::{AsRawFd, RawFd};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::io::ReadBuf;
+use tokio::io::unix::AsyncFd;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Interest {
@@ -47,6 +49,12 @@ impl PollFd {
     pub fn take_ready(&mut self) -> bool {
         std::mem::take(&mut self.0.revents) != 0
     }
+}
+
+/// Has the current tokio runtime watch a descriptor, which `owner` must keep open for as long as it lives.
+pub fn register<T: AsRawFd>(owner: Arc<T>, interest: tokio::io::Interest) -> Option<AsyncFd<Arc<T>>> {
+    // SAFETY: the result keeps the owner alive, and so the descriptor open, until it has ended the registration.
+    unsafe { AsyncFd::register_with_interest(owner, interest) }.ok()
 }
 
 /// Waits until a socket is ready, the timeout expires or a signal arrives. `None` waits indefinitely. If the poll

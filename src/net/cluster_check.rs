@@ -109,8 +109,7 @@ impl Sender<'_> {
     ) -> BoxFuture<'a, Result<HttpResponse>> {
         Box::pin(async move {
             let target = Target { path_and_query: request.path.clone(), ..target.anonymous() };
-            let sender = Sender { long_lived_body: false, ..*self };
-            let sent = sender.send(&request, &target, budget, &Progress::default()).await;
+            let sent = self.send(&request, &target, budget, &Progress::default()).await;
             sent.map_err(|(Failure::NotSent(error) | Failure::Unknown(error))| error)
         })
     }

@@ -5,7 +5,7 @@ use std::fmt;
 use std::num::NonZeroU64;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use super::http1::headers::{Headers, Name};
+use super::http::headers::{Headers, Name};
 use super::url::Origin;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;

@@ -10,9 +10,8 @@ use tokio::net::TcpStream;
 use tokio::net::UnixStream;
 
 use super::dialer::{Dial, Dialed, Dialer};
-use super::dns::addresses::{Addresses, Resolution, Resolver, race};
+use super::dns::addresses::{Addresses, Resolution, Resolver, Route, race};
 use super::extra_headers::ExtraHeaders;
-use super::http1::connection::Connection;
 use super::message::Failure;
 use super::proxy;
 use super::proxy::{Proxies, Via};
@@ -32,25 +31,28 @@ use crate::rt::poll_set;
 
 /// Lets the kernel detect a dead host: it probes a silent connection every few seconds, and drops it after 30 seconds
 /// without an acknowledgement. Go starts probing after 30 seconds and gives up after minutes.
-const KEEPALIVE: socket2::TcpKeepalive =
-    socket2::TcpKeepalive::new().with_time(Duration::from_secs(20)).with_interval(Duration::from_secs(5));
+pub(super) const KEEPALIVE_TIME: Duration = Duration::from_secs(20);
+pub(super) const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
 #[cfg(any(target_os = "linux", target_os = "android"))]
-const TCP_USER_TIMEOUT: Duration = Duration::from_secs(30);
+pub(super) const TCP_USER_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The time allowed for probing the protocols of a server that sent no response.
-const ALPN_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+pub(super) const PROTOCOL_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// What makes a connection of a socket.
 pub(super) type Handshake<'a, T> = dyn Fn(Transport) -> BoxFuture<'a, Result<T>> + Sync + 'a;
 
+/// Connects to one address of a name.
+type Open<'a, T> = dyn Fn(SocketAddr, Option<Route>) -> BoxFuture<'a, Result<T>> + Sync + 'a;
+
 pub struct Connector {
     resolver: Resolver,
-    proxies: Proxies,
+    pub(super) proxies: Proxies,
     dialer: Option<Dialer>,
     pub(super) headers: ExtraHeaders,
-    tls: Tls,
+    pub(super) tls: Tls,
     probe: TlsProbe,
-    metrics: Arc<Metrics>,
+    pub(super) metrics: Arc<Metrics>,
 }
 
 impl Connector {
@@ -72,17 +74,13 @@ impl Connector {
         if origin.scheme.is_encrypted() { Ok(None) } else { self.proxies.via(origin) }
     }
 
-    /// Opens an HTTP/1.1 connection. `addresses` are those of `origin`.
-    pub async fn connect(&self, origin: &Origin, addresses: Option<&Arc<Addresses>>) -> Result<Box<Connection>> {
+    /// Opens a socket to `origin`, or to the proxy that forwards its requests. `addresses` are those of `origin`.
+    pub(super) async fn open_for_http1(&self, origin: &Origin, addresses: Option<&Arc<Addresses>>) -> Result<Stream> {
         let alpn = Alpn::Http1;
-        let stream = match origin.scheme.is_encrypted() {
-            true => {
-                self.tunnel(origin, addresses, alpn, &|transport| Box::pin(self.secure(origin, transport, alpn)))
-                    .await?
-            }
-            false => Stream::Plain(self.direct(origin, addresses, alpn, &unchanged).await?),
-        };
-        Ok(Box::new(Connection::new(stream)))
+        match self.via(origin)? {
+            Some(via) => self.connect_to_proxy(&via, origin).await.map(Stream::Plain),
+            None => self.tunnel(origin, addresses, alpn, &|socket| Box::pin(self.secure(origin, socket, alpn))).await,
+        }
     }
 
     /// Returns None if the lookup fails, or a connection to `origin` needs none.
@@ -156,7 +154,7 @@ impl Connector {
         };
         let probe =
             async { negotiates(Alpn::Http2).await == Some(true) && negotiates(Alpn::Http1).await != Some(true) };
-        origin.scheme.is_encrypted() && clock::timeout(ALPN_PROBE_TIMEOUT, Box::pin(probe)).await.unwrap_or(false)
+        origin.scheme.is_encrypted() && clock::timeout(PROTOCOL_PROBE_TIMEOUT, Box::pin(probe)).await.unwrap_or(false)
     }
 
     /// Returns the cURL options for a connection to `origin`.
@@ -171,9 +169,12 @@ impl Connector {
         options
     }
 
+    async fn connect_to_proxy(&self, via: &Via, origin: &Origin) -> Result<Transport> {
+        self.direct(&via.origin, None, Alpn::Http1, &unchanged).await.map_err(|error| proxy_error(&error, origin))
+    }
+
     async fn connect_through_proxy(&self, via: &Via, origin: &Origin) -> Result<Transport> {
-        let connected = self.direct(&via.origin, None, Alpn::Http1, &unchanged).await;
-        let mut transport = connected.map_err(|error| proxy_error(&error, origin))?;
+        let mut transport = self.connect_to_proxy(via, origin).await?;
         proxy::open_tunnel(&mut transport, origin, via)
             .await
             .map_err(|why| connect_error(Status::Connect, origin, why))?;
@@ -201,6 +202,25 @@ impl Connector {
                 return handshake(transport).await;
             }
         };
+        let open = |address, route| -> BoxFuture<'_, Result<T>> {
+            Box::pin(async move {
+                let mut transport = connect_tcp(address).await.map_err(|error| self.tcp_error(origin, port, &error))?;
+                self.metrics.connections.add(1);
+                transport.route = route;
+                handshake(transport).await
+            })
+        };
+        self.at_any_address(origin, (host, port), addresses, &open).await
+    }
+
+    /// Resolves the name of `origin`, and returns the first connection that `open` makes to one of its addresses.
+    pub(super) async fn at_any_address<T: Send>(
+        &self,
+        origin: &Origin,
+        (host, port): (&str, u16),
+        addresses: Option<&Arc<Addresses>>,
+        open: &Open<'_, T>,
+    ) -> Result<T> {
         let resolved = match addresses.and_then(|addresses| addresses.fixed) {
             Some(fixed) => Ok(Resolution { addresses: vec![fixed], failure: None }),
             None => self.resolver.resolve(host, port).await,
@@ -212,12 +232,7 @@ impl Connector {
         }
         let route = &addresses.map(Addresses::route);
         let connect = |address| -> BoxFuture<'_, Result<(SocketAddr, T)>> {
-            Box::pin(async move {
-                let mut transport = connect_tcp(address).await.map_err(|error| self.tcp_error(origin, port, &error))?;
-                self.metrics.connections.add(1);
-                transport.route = route.as_ref().map(|route| route.to(address));
-                Ok((address, handshake(transport).await?))
-            })
+            Box::pin(async move { Ok((address, open(address, route.as_ref().map(|route| route.to(address))).await?)) })
         };
         let (winner, connection) = race(resolved.into_iter().map(connect).collect()).await.map_err(|errors| {
             // A server that was reached says more than an address that refuses.
@@ -233,7 +248,7 @@ impl Connector {
         Ok(connection)
     }
 
-    fn tcp_error(&self, origin: &Origin, port: u16, error: &io::Error) -> Error {
+    pub(super) fn tcp_error(&self, origin: &Origin, port: u16, error: &io::Error) -> Error {
         let is_direct = matches!(self.proxies.via(origin), Ok(None));
         let advice = if is_direct { port_advice(port) } else { "" };
         connect_error(Status::Connect, origin, format_args!("{error}{advice}"))
@@ -262,7 +277,8 @@ async fn connect_tcp(address: SocketAddr) -> io::Result<Transport> {
 fn set_socket_options(socket: &socket2::SockRef<'_>) -> io::Result<()> {
     // A request is written in one piece and must not wait for the previous one to be acknowledged.
     socket.set_tcp_nodelay(true)?;
-    socket.set_tcp_keepalive(&KEEPALIVE)?;
+    socket
+        .set_tcp_keepalive(&socket2::TcpKeepalive::new().with_time(KEEPALIVE_TIME).with_interval(KEEPALIVE_INTERVAL))?;
     #[cfg(any(target_os = "linux", target_os = "android"))]
     socket.set_tcp_user_timeout(Some(TCP_USER_TIMEOUT))?;
     Ok(())

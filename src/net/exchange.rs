@@ -1,31 +1,28 @@
 //! One HTTP/1.1 request and its response, or the error for its failure. The point of failure decides whether the
-//! request may be sent again. The messages for TLS failures are in `tls/advice.rs`.
+//! request may be sent again. The messages are in `http/error.rs`, and for TLS in `tls/advice.rs`.
 
-use std::error::Error as StdError;
-use std::io;
 use std::sync::Arc;
 use std::time::Instant;
 
 use super::body::StreamingResponse;
 use super::cluster_check::{Asking, OwnCluster};
 use super::cluster_id::ClusterId;
-use super::connector;
-use super::connector::Connector;
+use super::connector::{Connector, PROTOCOL_PROBE_TIMEOUT};
 use super::deadline::{Budget, Limit, Reason};
 use super::extra_headers::ExtraHeaders;
-use super::http1::connection::Connection;
-use super::http1::head::Head;
-use super::http1::{ConnectionError, MAX_HEAD_BYTES, MAX_HEADERS};
+use super::http::carrier;
+use super::http::carrier::Carrier;
+use super::http::connection::{Connection, Outgoing};
+use super::http::error::ConnectionError;
 use super::message::{Failure, HttpResponse, Request, Target};
 use super::permits::Permit;
 use super::pool::Pool;
 use super::progress::Progress;
-use super::tls::advice;
 use super::url::Origin;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::future::boxed_cold;
+use crate::rt::future::{BoxFuture, boxed_cold};
 
 /// The resources and limits that all attempts of a call share.
 #[derive(Clone, Copy)]
@@ -34,8 +31,8 @@ pub struct Sender<'a> {
     pub pool: &'a Pool,
     pub own_cluster: &'a dyn OwnCluster,
     pub max_body: usize,
-    /// Whether the body of a successful response is an open-ended stream, which should hold only its socket while idle.
-    pub long_lived_body: bool,
+    /// What carries HTTP/1.1 where both could.
+    pub carrier: Carrier,
 }
 
 impl Sender<'_> {
@@ -68,12 +65,14 @@ impl Sender<'_> {
         let started = clock::now();
         let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
         let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
+        let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: self.headers_for(target) };
+        let carrier = carrier::choose(self, request, target);
         let (mut is_cluster_checked, mut may_check_again) = (false, true);
         loop {
-            let connected = self.connection(peer, target, budget, started).await;
+            let connected = self.connection(peer, target, carrier, budget, started).await;
             let mut connection = connected.map_err(|error| failure(error, progress))?;
             let expected = self.own_cluster.expected_id(target);
-            let mut is_verified = expected.is_some_and(|cluster| connection.is_verified_for(cluster, &target.origin));
+            let mut is_verified = expected.is_some() && connection.cluster == expected;
             // A read at an endpoint of the application does no harm, and its response has the id.
             let is_harmless = target.cluster.is_none() && !request.effect.is_write();
             if let Some(cluster) =
@@ -81,22 +80,22 @@ impl Sender<'_> {
             {
                 if !is_cluster_checked {
                     // The pool is a stack, so the check takes this connection and then leaves it for the request.
-                    if connection.mark_idle() {
-                        self.pool.put(peer, connection);
-                    }
-                    self.check_cluster_id(target, budget).await.map_err(|error| failure(error, progress))?;
+                    self.pool.put(&target.origin, connection);
+                    Sender { carrier, ..*self }
+                        .check_cluster_id(target, budget)
+                        .await
+                        .map_err(|error| failure(error, progress))?;
                     is_cluster_checked = true;
                     continue;
                 }
-                connection.set_cluster(cluster, &target.origin);
+                connection.cluster = Some(cluster);
                 is_verified = true;
             }
             let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
             progress.start_sending(connection.byte_counts(), connection.route());
-            connection
-                .prepare(request, target, via.as_ref(), self.headers_for(target))
-                .map_err(|error| failure(error, progress))?;
-            let (error, timed_out) = match self.head(&mut connection, target, budget, started).await {
+            let sending = within(budget.header_limit(started), connection.send(&outgoing, budget.may_resend));
+            let timed_out = |limit| failure(timeout(target, limit, started, "waiting for the answer"), progress);
+            let cause = match sending.await.map_err(timed_out)? {
                 // A server says this as it closes an idle connection, and it has crossed the request.
                 Ok(head)
                     if head.http_status == 408
@@ -114,23 +113,19 @@ impl Sender<'_> {
                         && let Some(reported) = ClusterId::from_headers(&head.headers)
                     {
                         if self.own_cluster.learn(target, reported) {
-                            connection.set_cluster(reported, &target.origin);
+                            connection.cluster = Some(reported);
                         } else if is_harmless {
                             let admitted = self.own_cluster.admit(target, Some(reported), Asking::OverHttp).await;
                             admitted.map_err(Failure::NotSent)?;
                         }
                     }
-                    return Ok(StreamingResponse::new(
-                        head,
-                        connection,
-                        via.map(|via| via.origin),
-                        self.long_lived_body,
-                    ));
+                    return Ok(StreamingResponse::new(head, connection));
                 }
-                Err(failed) => failed,
+                Err(cause) => cause,
             };
             let sent = connection.byte_counts().written() > written;
-            let stale = connection.is_reused() && connection.byte_counts().read() == read && !timed_out;
+            let is_unanswered = matches!(cause, ConnectionError::Socket(_)) && connection.byte_counts().read() == read;
+            let stale = connection.is_reused() && is_unanswered;
             // A stale pooled connection says nothing about the server's health, so try another one. Once a byte has
             // been written, that is safe only for a request that may be sent twice.
             if stale && (!sent || (request.effect.may_resend() && !progress.was_sent_before())) {
@@ -139,7 +134,8 @@ impl Sender<'_> {
                 is_cluster_checked = is_cluster_checked && !std::mem::take(&mut may_check_again);
                 continue;
             }
-            return Err(failure(error, progress));
+            let explaining: BoxFuture<'_, _> = boxed_cold(|| self.explain(cause, connection, outgoing));
+            return Err(failure(explaining.await, progress));
         }
     }
 
@@ -161,6 +157,7 @@ impl Sender<'_> {
         &self,
         peer: &Arc<Origin>,
         target: &Target,
+        carrier: Carrier,
         budget: &Budget,
         started: Instant,
     ) -> Result<Box<Connection>, Error> {
@@ -170,21 +167,14 @@ impl Sender<'_> {
             permit = self.permit(peer, target, budget, started).await?;
         }
         suspend_if_expired(budget.deadline).await;
-        if let Some(mut connection) = self.pool.take(peer) {
+        if let Some(mut connection) = self.pool.take(&target.origin, carrier) {
             connection.hold_permit(permit);
             return Ok(connection);
         }
         let limit = budget.connect_limit(began, started);
-        let addresses = target.addresses.as_ref().filter(|_| *peer == target.origin);
         self.pool.count_connect();
-        let connecting = boxed_cold(|| self.connector.connect(peer, addresses));
-        let connected =
-            within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")));
-        let mut connection =
-            connected.map_err(|error| match *peer == target.origin || error.status() == Status::Timeout {
-                true => error,
-                false => connector::proxy_error(&error, &target.origin),
-            })?;
+        let connecting = within(limit, self.connector.connect(target, carrier));
+        let mut connection = connecting.await.map_err(|limit| timeout(target, limit, started, "connecting"))??;
         suspend_if_expired(budget.deadline).await;
         connection.hold_permit(permit);
         Ok(connection)
@@ -202,27 +192,36 @@ impl Sender<'_> {
         waiting.map_err(|limit| timeout(target, limit, started, "waiting for requests before it"))
     }
 
-    /// Sends the prepared request and reads the response head. The flag in the error is true for a timeout.
-    async fn head(
-        &self,
-        connection: &mut Connection,
-        target: &Target,
-        budget: &Budget,
-        started: Instant,
-    ) -> Result<Head, (Error, bool)> {
-        let limit = budget.header_limit(started);
-        match within(limit, connection.send(budget.may_resend)).await {
-            Ok(sent) => sent.map_err(|cause| (self.explain(&cause, target), false)),
-            Err(limit) => Err((timeout(target, limit, started, "waiting for the answer"), true)),
+    /// The error for a failure before the response head was complete.
+    async fn explain(&self, mut cause: ConnectionError, connection: Box<Connection>, outgoing: Outgoing<'_>) -> Error {
+        let (may_hide_refusal, byte_counts) = (connection.may_hide_refusal(), connection.byte_counts().clone());
+        drop(connection);
+        if may_hide_refusal
+            && cause.suggests_refusal()
+            && let Ok(Some(refusal)) = clock::timeout(PROTOCOL_PROBE_TIMEOUT, self.find_refusal(outgoing)).await
+            && cause.agrees_with(&refusal)
+        {
+            byte_counts.mark_unsent();
+            cause = refusal;
         }
+        let tls_error = match &cause {
+            ConnectionError::Socket(error) => self.connector.tls_failure(&outgoing.target.origin, error),
+            _ => None,
+        };
+        tls_error.unwrap_or_else(|| cause.explain(outgoing.target, "before the answer"))
     }
 
-    fn explain(&self, cause: &ConnectionError, target: &Target) -> Error {
-        let tls_error = match cause {
-            ConnectionError::Socket(error) => self.connector.tls_failure(&target.origin, error),
-            ConnectionError::Malformed(_) | ConnectionError::HeadTooLarge | ConnectionError::Http2 => None,
+    /// Sends a harmless request on a socket of ours. Returns its failure if that proves that the server reads no requests.
+    async fn find_refusal(&self, outgoing: Outgoing<'_>) -> Option<ConnectionError> {
+        let request = &self.own_cluster.query().http_request();
+        let target = &Target { path_and_query: request.path.clone(), ..outgoing.target.anonymous() };
+        let mut connection = self.connector.connect(target, Carrier::Hyper).await.ok()?;
+        let cause = connection.send(&Outgoing { request, target, ..outgoing }, true).await.err()?;
+        let is_refusal = match &cause {
+            ConnectionError::Socket(error) => self.connector.tls_failure(&target.origin, error).is_some(),
+            other => matches!(other, ConnectionError::Http2),
         };
-        tls_error.unwrap_or_else(|| head_error(target, cause))
+        (is_refusal && connection.byte_counts().written() == 0).then_some(cause)
     }
 }
 
@@ -259,76 +258,4 @@ pub fn timeout(target: &Target, limit: Limit, started: Instant, activity: &str) 
     };
     let origin = target.origin.to_string();
     Error::new(status, format!("{origin}: {why} after {waited} ms while {activity}")).at(&origin)
-}
-
-/// etcd sniffs the protocol in the first 4096 bytes of a plain connection and resets it when the request line is longer.
-const SNIFFED_BYTES: usize = 4096;
-
-/// The error for a failure before the response head was complete.
-pub fn head_error(target: &Target, cause: &ConnectionError) -> Error {
-    match cause {
-        ConnectionError::HeadTooLarge => head_too_large(target),
-        ConnectionError::Http2 => grpc_only_error(target),
-        ConnectionError::Malformed(why) => not_http(target, why),
-        ConnectionError::Socket(error) => socket_error(target, error, "before the answer"),
-    }
-}
-
-/// The error for a failure after the response head.
-pub fn body_error(target: &Target, error: &io::Error) -> Error {
-    socket_error(target, error, "in the middle of the answer")
-}
-
-fn socket_error(target: &Target, error: &io::Error, phase: &str) -> Error {
-    let cause = root_cause(error);
-    if is_bad_framing(error) { not_http(target, &cause) } else { connection_broke(target, &cause, phase) }
-}
-
-fn not_http(target: &Target, cause: &str) -> Error {
-    let origin = target.origin.to_string();
-    let text = format!("{origin} does not answer in HTTP: {cause}; is it an etcd client port?");
-    Error::new(Status::InvalidResponse, text).at(&origin)
-}
-
-fn connection_broke(target: &Target, cause: &str, phase: &str) -> Error {
-    let origin = target.origin.to_string();
-    let mut text = format!("{origin}: the connection broke {phase}: {cause}");
-    if target.path_and_query.len() > SNIFFED_BYTES - 16 && !target.origin.scheme.is_encrypted() {
-        text.push_str("; etcd resets plain connections whose first request line is longer than 4096 bytes");
-    }
-    Error::new(Status::Io, text).at(&origin)
-}
-
-fn head_too_large(target: &Target) -> Error {
-    let origin = target.origin.to_string();
-    let text = format!(
-        "the head of the answer of {origin} is larger than {MAX_HEAD_BYTES} bytes or {MAX_HEADERS} headers; \
-         is it an etcd client port?"
-    );
-    Error::new(Status::InvalidResponse, text).at(&origin)
-}
-
-/// Whether chunks are malformed, or have oversized extensions or trailers. A socket reports these error kinds only for
-/// TLS failures.
-fn is_bad_framing(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput)
-        && advice::from_io_error(error).is_none()
-}
-
-fn root_cause(error: &dyn StdError) -> String {
-    let mut cause = error;
-    while let Some(source) = cause.source() {
-        cause = source;
-    }
-    cause.to_string()
-}
-
-/// The error for a port that serves gRPC but not HTTP/1.1.
-pub fn grpc_only_error(target: &Target) -> Error {
-    let origin = target.origin.to_string();
-    let text = format!(
-        "v2 API is not served by {origin}: it speaks gRPC alone; where etcd serves HTTP at all, it is at the URLs of its \
-         --listen-client-http-urls"
-    );
-    Error::new(Status::ApiNotServed, text).at(&origin)
 }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 
 use super::cluster_id::ClusterId;
 use super::dns::addresses::Addresses;
-use super::http1::headers::Headers;
+use super::http::headers::Headers;
 use super::url::Origin;
 use crate::common::error::{Effect, Error};
 use crate::common::memory;

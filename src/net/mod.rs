@@ -8,6 +8,7 @@
 //! `grpc/exchange.rs` sends a gRPC request. `progress.rs` tracks whether a byte was sent. The size of a response is
 //! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `permits.rs`, and time in `deadline.rs`.
 //! `connector.rs` opens connections, at the address that `dns/addresses.rs` prefers, and `pool.rs` keeps idle ones.
+//! `http/` puts HTTP/1.1 on reqwest or hyper.
 //! `dialer.rs` gets the sockets from the application instead, if that has set a dialer.
 //! `cluster_check.rs` asks the server of a connection which cluster it belongs to.
 #![forbid(unsafe_code)]
@@ -24,7 +25,7 @@ pub mod extra_headers;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 pub mod grpc;
-pub mod http1;
+pub mod http;
 pub mod message;
 pub mod permits;
 pub mod pool;

@@ -9,7 +9,8 @@ use tokio::runtime::Handle;
 
 use super::dns::addresses::Route;
 use super::grpc::channels::Channels;
-use super::http1::connection::Connection;
+use super::http::carrier::Carrier;
+use super::http::connection::Connection;
 use super::permits::{Permit, PermitShare, Permits};
 use super::url::Origin;
 use crate::common::mutex::Mutex;
@@ -134,14 +135,17 @@ impl Pool {
     }
 
     /// Takes the most recently used connection, which is the least likely to have been closed.
-    pub fn take(&self, origin: &Arc<Origin>) -> Option<Box<Connection>> {
+    pub fn take(&self, origin: &Arc<Origin>, carrier: Carrier) -> Option<Box<Connection>> {
         let mut idle = self.inner.idle.lock();
         let connections = idle.get_mut(origin)?;
-        let position = connections.iter().rposition(|connection| connection.route().is_none_or(Route::is_in_use))?;
+        let position = connections
+            .iter()
+            .rposition(|connection| connection.carrier == carrier && connection.route().is_none_or(Route::is_in_use))?;
         Some(connections.remove(position))
     }
 
-    pub fn put(&self, origin: &Arc<Origin>, connection: Box<Connection>) {
+    pub fn put(&self, origin: &Arc<Origin>, mut connection: Box<Connection>) {
+        connection.mark_idle();
         let mut idle = self.inner.idle.lock();
         match idle.get_mut(origin) {
             Some(connections) => {
@@ -225,7 +229,7 @@ mod tests {
             let pool = Pool::new(Duration::from_millis(20), true, Arc::default(), Arc::default());
             for round in 0..2 {
                 let stream = TcpStream::connect(address).await.expect("a connection");
-                let connection = Box::new(Connection::new(Stream::Plain(stream.into())));
+                let connection = Connection::on_hyper(Stream::Plain(stream.into()), Carrier::Hyper).await;
                 let (accepted, _) = listener.accept().expect("accepted");
                 accepted.set_nonblocking(true).expect("nonblocking");
                 let mut accepted = TcpStream::from_std(accepted).expect("a stream");

@@ -115,7 +115,7 @@ impl Socket {
             self.byte_counts.mark_unsent();
         }
         if error.kind() == io::ErrorKind::UnexpectedEof {
-            return io::Error::new(io::ErrorKind::UnexpectedEof, "it was cut off without TLS's word that it ends");
+            return advice::cut_off();
         }
         error
     }

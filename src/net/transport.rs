@@ -21,7 +21,8 @@ use crate::rt::lane::socket::LaneSocket;
 /// The kernel is asked how far a request has got only while so much may be on its way, since that costs a system call.
 pub const LARGE_UPLOAD: u64 = 32 << 10;
 
-/// The traffic of a connection, readable while the connection is in use.
+/// The traffic of a connection, readable while the connection is in use. reqwest hides its socket, so there a request
+/// and the head of a response each count as one byte.
 #[derive(Debug, Default)]
 pub struct ByteCounts {
     /// Request bytes passed to the kernel, encrypted or not. Excludes bytes that TLS still buffers.
@@ -45,6 +46,10 @@ impl ByteCounts {
 
     pub fn read(&self) -> u64 {
         self.read.load(Ordering::Relaxed)
+    }
+
+    pub fn add_written(&self, bytes: usize) {
+        ByteCounts::count(&self.written, bytes);
     }
 
     pub fn add_read(&self, bytes: usize) {
@@ -265,7 +270,7 @@ impl AsyncWrite for Transport {
         if let Ok(count) = &result {
             transport.bytes_since_yield = transport.bytes_since_yield.saturating_add(*count);
             if transport.byte_counts.request_started.load(Ordering::Relaxed) {
-                ByteCounts::count(&transport.byte_counts.written, *count);
+                transport.byte_counts.add_written(*count);
             }
         }
         Poll::Ready(result)

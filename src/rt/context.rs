@@ -373,7 +373,7 @@ mod tests {
         let on_a_lane = {
             let (closing, lanes) = (closing.clone(), lanes.clone());
             thread::spawn(move || {
-                lanes.run(Some(AnsweredBy::Member), &|| None, |_| async move { closing.closed().await }).is_ok()
+                lanes.run(Some(AnsweredBy::Member), false, &|| None, |_| async move { closing.closed().await }).is_ok()
             })
         };
         let elsewhere = {

@@ -34,6 +34,7 @@ pub mod resources;
 pub mod spawn;
 mod sync;
 pub mod thread;
+pub mod turn;
 pub mod wait_group;
 pub mod waiter;
 mod waiting;

@@ -6,9 +6,13 @@
 
 use std::cell::RefCell;
 use std::mem::ManuallyDrop;
-use std::os::fd::RawFd;
+use std::os::fd::{AsRawFd, RawFd};
 use std::pin::Pin;
+use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Weak};
 use std::time::Instant;
+
+use socket2::Socket;
 
 use super::clock;
 use crate::ffi::poll::{Interest, PollFd};
@@ -31,6 +35,16 @@ pub struct PollSet {
     pub next_timer: Option<Instant>,
     /// Spawned tasks, which run alongside the call.
     pub tasks: Vec<BoxedTask>,
+    /// Set while the call runs in the lane's tokio runtime.
+    pub runtime: Option<Arc<RuntimeUsers>>,
+    /// The sockets of `interests`, for that runtime.
+    pub sockets: Vec<(Weak<Socket>, tokio::io::Interest)>,
+}
+
+/// Each connection that lives in a lane's runtime holds a reference to this.
+#[derive(Default)]
+pub struct RuntimeUsers {
+    pub has_one_left: AtomicBool,
 }
 
 impl Default for PollSet {
@@ -45,6 +59,8 @@ impl Default for PollSet {
             may_block: None,
             next_timer: None,
             tasks,
+            runtime: None,
+            sockets: Vec::new(),
         }
     }
 }
@@ -74,20 +90,32 @@ pub fn now() -> Option<Instant> {
 }
 
 /// Adds a socket to the next wait.
-pub fn register(descriptor: RawFd, interest: Interest) {
+pub fn register(socket: &Arc<Socket>, interest: Interest) {
     with(|set| {
-        if !set.interests.last().is_some_and(|last| last.is(descriptor, interest)) {
-            set.interests.push(PollFd::new(descriptor, interest));
+        if !set.interests.last().is_some_and(|last| last.is(socket.as_raw_fd(), interest)) {
+            set.interests.push(PollFd::new(socket.as_raw_fd(), interest));
+        }
+        if set.runtime.is_some() {
+            let more =
+                if interest == Interest::Read { tokio::io::Interest::READABLE } else { tokio::io::Interest::WRITABLE };
+            match set.sockets.iter_mut().find(|(known, _)| known.as_ptr() == Arc::as_ptr(socket)) {
+                Some((_, interest)) => *interest |= more,
+                None => set.sockets.push((Arc::downgrade(socket), more)),
+            }
         }
     });
 }
 
 /// Adds a socket to the next wait, and offers to wait in its read instead.
-pub fn register_blocking_read(descriptor: RawFd) {
-    with(|set| {
-        set.interests.push(PollFd::new(descriptor, Interest::Read));
-        set.reader = Some(descriptor);
-    });
+pub fn register_blocking_read(socket: &Arc<Socket>) {
+    register(socket, Interest::Read);
+    with(|set| set.reader = Some(socket.as_raw_fd()));
+}
+
+/// The sockets that the lane's runtime has to wait for. One may have been closed since it was added.
+pub fn take_sockets() -> impl Iterator<Item = (Arc<Socket>, tokio::io::Interest)> {
+    let sockets = with(|set| std::mem::take(&mut set.sockets)).unwrap_or_default();
+    sockets.into_iter().filter_map(|(socket, interest)| Some((socket.upgrade()?, interest)))
 }
 
 /// Whether a read of this socket may block, because the lane has nothing else to do. True at most once per iteration.

@@ -25,10 +25,11 @@ use crate::net::cluster_id::ClusterId;
 use crate::net::connector::Connector;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
+use crate::net::http::error::grpc_only_error;
 use crate::net::message::{Failure, HttpResponse, Request, Target, means_later_or_elsewhere};
 use crate::net::progress::Progress;
+use crate::net::tls;
 use crate::net::url::{Address, Origin};
-use crate::net::{exchange, tls};
 use crate::rt::clock;
 use crate::rt::future::{boxed_cold, join};
 use crate::types::api_code::RAFT_INTERNAL;
@@ -107,11 +108,6 @@ impl<'a> HttpAttempt<'a> {
     /// Does not send the client's user name and password.
     pub fn without_credentials(self) -> HttpAttempt<'a> {
         HttpAttempt { credentials: None, ..self }
-    }
-
-    /// Marks the body of a successful response as an open-ended stream of events.
-    pub fn with_streaming_body(self) -> HttpAttempt<'a> {
-        HttpAttempt { sender: Sender { long_lived_body: true, ..self.sender }, ..self }
     }
 
     /// Sends the request and follows redirects. Returns once the head of the final response has arrived.
@@ -300,7 +296,7 @@ impl<'a> HttpAttempt<'a> {
         let is_cut_off = error.status() == Status::Io || tls::advice::is_alpn_rejected(error);
         let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
         if may_be_grpc && self.sender.connector.speaks_only_http2(&target.origin).await {
-            return self.not_served(ready(exchange::grpc_only_error(target)), endpoint, budget).await;
+            return self.not_served(ready(grpc_only_error(target)), endpoint, budget).await;
         }
         match Failed::classify(failure, self.request.effect) {
             Failed::NotSent(error) if error.status() == Status::ApiNotServed => {

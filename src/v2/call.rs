@@ -76,7 +76,7 @@ pub async fn send_watch(
     body_timeout: Duration,
 ) -> Result<WatchReply> {
     let endpoints = caller.cluster.ring.current();
-    let attempt = HttpAttempt::new(caller, request, &endpoints).with_streaming_body();
+    let attempt = HttpAttempt::new(caller, request, &endpoints);
     send_and_wait(&attempt, endpoint, timeout, body_timeout).await
 }
 

@@ -184,7 +184,7 @@ pub fn is_history_cleared(refusal: &Error) -> bool {
 mod tests {
     use super::*;
     use crate::cluster::endpoint::Endpoint;
-    use crate::net::http1::headers::Headers;
+    use crate::net::http::headers::Headers;
     use crate::net::url::Url;
 
     fn response(http_status: u16, body: &str) -> HttpResponse {

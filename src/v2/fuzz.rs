@@ -7,7 +7,7 @@ use super::failure::RequestInfo;
 use super::{auth, failure, json, members, monitoring, redirect};
 use crate::common::error::Effect;
 use crate::common::fuzz::{FuzzTarget, texts};
-use crate::net::http1::headers::{Headers, ValueRanges};
+use crate::net::http::headers::{Headers, Name};
 use crate::net::message::{HttpResponse, Target};
 use crate::net::url::Url;
 
@@ -30,7 +30,7 @@ const DOCUMENTS: &[&str] = &[
 ];
 
 pub(super) fn response(http_status: u16, body: &[u8]) -> HttpResponse {
-    let headers = Headers::new(Bytes::new(), ValueRanges::default());
+    let headers = Headers::default();
     HttpResponse { http_status, headers, body: Bytes::copy_from_slice(body) }
 }
 
@@ -90,9 +90,7 @@ fn check_redirect(input: &[u8]) -> bool {
     let url = Url::parse(ENDPOINT).expect("a URL");
     let (origin, host_header) = (url.origin().clone(), url.host_header().clone());
     let from = Target::new(origin, host_header, "/v2/keys/a?b".into());
-    let (head, mut ranges) = (Bytes::from([b"Location:", input].concat()), ValueRanges::default());
-    ranges.record(&head, "Location", &head[head.len() - input.len()..]);
-    let response = HttpResponse { headers: Headers::new(head, ranges), ..response(307, b"") };
+    let response = HttpResponse { headers: Headers::from_iter([(Name::Location, input)]), ..response(307, b"") };
     let Ok(to) = redirect::next_target(&from, &response, 0, 1, |_| None) else { return false };
     assert!(to.origin.scheme.is_encrypted() && to.credentials.is_none() && to.path_and_query.starts_with('/'));
     assert!(to.path_and_query.bytes().chain(to.host_header.bytes()).all(|byte| byte > b' '), "{to:?}");

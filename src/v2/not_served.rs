@@ -15,7 +15,7 @@ use crate::common::redacted_url;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
-use crate::net::http1::headers::Name;
+use crate::net::http::headers::Name;
 use crate::net::message::{HttpResponse, Request, Target};
 use crate::net::progress::Progress;
 use crate::rt::clock;
@@ -108,7 +108,6 @@ async fn require_v2(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) 
     let budget = Budget { header_timeout: limit, connect_timeout: limit, may_resend: true, ..Budget::default() };
     // Separate progress: this request does not affect the call's outcome.
     let progress = Progress::default();
-    let sender = Sender { long_lived_body: false, ..sender };
     let response = sender.send(&request, &target, &budget, &progress).await;
     response.is_ok_and(|response| !is_not_served(&response) && !is_grpc_only(&response)).then_some(()).ok_or(())
 }

@@ -6,7 +6,7 @@ use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
-use crate::net::http1::headers::Name;
+use crate::net::http::headers::Name;
 use crate::net::message::{HttpResponse, Target};
 use crate::net::url::{Origin, Scheme, Url};
 

@@ -22,6 +22,7 @@ mod without_v2;
 /// These start servers of their own, kill members, or move megabytes.
 #[path = "."]
 mod slow {
+    mod abandoned;
     mod certificates;
     mod faults;
     mod grpc_proxy;

@@ -11,6 +11,7 @@ mod administration;
 mod auth;
 mod auto_sync;
 mod broken_connections;
+mod carriers;
 mod connections;
 mod contexts;
 mod credentials;

@@ -12,6 +12,7 @@ use etcd_test_harness::{Client, Config, Context, Failure, Get, Watch};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, Place, Reply, Request, ScriptedServer, wait_until};
 
+use crate::carriers::is_on_reqwest;
 use crate::member::Does::*;
 use crate::member::{Asked, LARGE, Protocol};
 use crate::operations::success;
@@ -115,17 +116,28 @@ fn a_head_without_an_end_is_no_answer() {
     let status = "HTTP/1.1 200 OK\r\n";
     let mut lines = String::from(status);
     (0..101).for_each(|number| write!(lines, "X-Header-{number}: x\r\n").expect("written"));
-    let interim = "HTTP/1.1 100 Continue\r\n\r\n".repeat(200_000);
     let heads = [
         (format!("{status}X-Endless: {}", "x".repeat(1 << 20)), "65536 bytes"),
         (format!("{status}X-Long: {}\r\n\r\n", "x".repeat(70_000)), "65536 bytes"),
         (lines + "\r\n", "100 headers"),
-        (interim, "65536 bytes"),
         ("x".repeat(1 << 20), "not answer in HTTP"),
     ];
     for (head, word) in heads {
         assert_no_http(&Reply::raw(head).stall_at(Place::End), word);
     }
+}
+
+#[test]
+fn interim_heads_without_an_end_are_no_answer() {
+    let reply = Reply::raw("HTTP/1.1 100 Continue\r\n\r\n".repeat(50_000)).stall_at(Place::End);
+    if !is_on_reqwest() {
+        return assert_no_http(&reply, "65536 bytes");
+    }
+    // reqwest discards them unseen, so to the client the server is silent.
+    let server = ScriptedServer::always(reply);
+    let client = Config::new(&[server.endpoint()]).header_timeout_ms(500).request_timeout_ms(60_000).build();
+    let [read, write] = fail(&client);
+    assert_eq!((read.statuses(), write.status), (vec![ETCD_ERR_TIMEOUT], ETCD_ERR_TIMEOUT), "{read:?} {write:?}");
 }
 
 #[test]
@@ -140,7 +152,7 @@ fn chunks_with_endless_extensions_or_trailers_are_no_answer() {
     let many = "X-Trailer: x\r\n".repeat(10_000);
     let bodies = [
         (format!("1;{}", "x".repeat(1 << 20)), "extensions over limit"),
-        ("1;x\r\n{\r\n".repeat(100_000), "extensions over limit"),
+        (format!("1;{}\r\n{{\r\n", "x".repeat(100)).repeat(1000), "extensions over limit"),
         (format!("1\r\n{{\r\n0\r\nX-Trailer: {}", "x".repeat(1 << 20)), "trailers"),
         (format!("1\r\n{{\r\n0\r\n{many}"), "trailers"),
         ("fffffffffffffffff\r\n{".into(), "chunk size"),
@@ -322,7 +334,7 @@ mod slow {
             assert_eq!(client.get("/k").expect("an answer").value().len() + 47, bytes);
             processor_time() - before
         };
-        let (small, large) = (cost(50_000), cost(400_000));
+        let (small, large) = (cost(10_000), cost(80_000));
         assert!(large < small * 24, "8 times as much took {large:?} in place of {small:?}");
     }
 

@@ -12,6 +12,7 @@ use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::{Authority, ConnectProxy, GrpcReply, RawServer, Reply, ScriptedGrpc, ScriptedServer};
 use prost::Message;
 
+use crate::carriers::is_on_reqwest;
 use crate::member::Protocol::V3;
 use crate::member::v3::{answer, answering, writes};
 use crate::operations::success;
@@ -31,9 +32,13 @@ fn where_grpc_alone_is_spoken_it_is_v3() {
     let server = answering();
     let client = Client::of(&server.endpoint());
     client.set("/k", "v").expect("carried out");
-    assert_eq!((client.protocol(), writes(&server), server.strangers()), (ETCD_PROTOCOL_V3, 1, 1));
+    assert_eq!((client.protocol(), writes(&server)), (ETCD_PROTOCOL_V3, 1));
+    // reqwest does not show what the server has said, so a socket of our own asks again. If the server has spoken first,
+    // that is the only request.
+    let strangers = server.strangers();
+    assert!((1..=1 + usize::from(is_on_reqwest())).contains(&strangers), "{strangers}");
     assert_eq!(client.get("/k").expect("an answer").value(), "/k");
-    assert_eq!(server.strangers(), 1, "it is found out once");
+    assert_eq!(server.strangers(), strangers, "it is found out once");
 }
 
 #[test]

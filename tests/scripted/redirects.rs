@@ -255,7 +255,9 @@ fn the_next_endpoint_is_asked_after_a_redirect_that_leads_nowhere() {
     let locations = ["/loop", ":", "https://127.0.0.1:1/x", &nowhere.endpoint()];
     for location in locations {
         let (server, other) = (sending_to(location), ScriptedServer::always(accepted()));
-        let config = || Config::new(&[server.endpoint(), other.endpoint()]);
+        // A debug build takes so long to load the system's authorities that the first call would move on meanwhile.
+        let authority = etcd_test_support::Authority::new("tests");
+        let config = || Config::new(&[server.endpoint(), other.endpoint()]).ca_pem(authority.pem());
         let client = Client::starting_at_first(config, &server.endpoint());
         // A redirect says that the server did not carry out the request, so even a create goes on.
         client.create("/foo", "bar").expect(location);

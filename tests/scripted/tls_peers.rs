@@ -15,6 +15,7 @@ use etcd_test_support::tls_server::{ANSWER, read_request};
 use etcd_test_support::{Authority, PrivateDir, RawServer, TlsFiles};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
+use crate::carriers::is_on_reqwest;
 use crate::log::Journal;
 use crate::member::Does::Answers;
 use crate::member::Protocol;
@@ -237,7 +238,8 @@ fn https_to_a_server_of_plain_text_is_told_so_and_sends_nothing_in_plain_text() 
         let config = Config::new(&[]).endpoints(&[server.https()]).credentials("user", "secret").system_roots(true);
         let message = refusal(config.ca_pem(Authority::new("a").pem()).build().create("/foo", "bar"));
         assert!(message.contains("does not speak TLS: use http://"), "{message}");
-        assert_eq!(server.connections(), 1, "no second try");
+        // reqwest does not tell how far the handshake had got, so a socket of our own repeats it.
+        assert_eq!(server.connections(), 1 + usize::from(answer.is_empty() && is_on_reqwest()));
         let heard = heard.lock().expect("lock");
         assert_eq!(heard[0], 22, "a TLS handshake");
         assert!(!String::from_utf8_lossy(&heard).contains("HTTP"));

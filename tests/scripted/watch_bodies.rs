@@ -6,6 +6,7 @@ use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Watch};
 use etcd_test_support::{Place, Reply, ScriptedServer};
 
+use crate::carriers::is_on_reqwest;
 use crate::watching::*;
 
 const CHUNKED: &str = "HTTP/1.1 200 OK\r\nX-Etcd-Index: 30\r\nTransfer-Encoding: chunked\r\n\r\n";
@@ -139,7 +140,9 @@ fn the_body_of_a_refusal_is_read_to_its_end_and_its_connection_is_used_again() {
 #[test]
 fn a_head_of_a_watch_without_an_end_is_no_answer() {
     let interim = "HTTP/1.1 100 Continue\r\n\r\n".repeat(200_000);
-    for head in [interim, format!("HTTP/1.1 200 OK\r\nX-Endless: {}", "x".repeat(1 << 20))] {
+    // reqwest discards interim heads unseen: see `overload::interim_heads_without_an_end_are_no_answer`.
+    let interim = Some(interim).filter(|_| !is_on_reqwest());
+    for head in interim.into_iter().chain([format!("HTTP/1.1 200 OK\r\nX-Endless: {}", "x".repeat(1 << 20))]) {
         let server = ScriptedServer::always(Reply::raw(head).stall_at(Place::End));
         let failure = fails(&watch(&Client::of(&server.endpoint()), &Watch::default()));
         assert!(failure.message.contains("65536 bytes"), "{failure:?}");

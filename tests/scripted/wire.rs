@@ -291,6 +291,7 @@ fn the_headers_are_few() {
         let mut names: Vec<_> = request.headers.iter().map(|(name, _)| name.to_ascii_lowercase()).collect();
         // Neither Expect nor Accept-Encoding, nor anything else.
         names.retain(|name| !(name == "content-length" && request.method == "DELETE"));
+        names.retain(|name| !(name == "accept" && crate::carriers::is_on_reqwest()));
         names.sort();
         match request.method.as_str() {
             "GET" => assert_eq!(names, ["host", "user-agent"]),

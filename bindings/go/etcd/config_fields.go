@@ -158,6 +158,9 @@ type Config struct {
 
 	// Concurrent puts and deletes of single keys without a condition share a request, and then also a revision. Default: false.
 	BatchWrites bool
+
+	// The library that carries requests over v2. hyper takes less processor time and fewer descriptors. Default: reqwest.
+	V2Transport string
 }
 
 // The fields whose type and meaning are those of their setting.
@@ -187,6 +190,7 @@ func (config *Config) regularSettings(list *settingList) {
 	list.off("batch_reads", config.NoBatchReads)
 	list.flag("batch_writes", config.BatchWrites)
 	list.duration("max_mirror_age", config.MaxMirrorAge)
+	list.text("v2_transport", config.V2Transport)
 	list.text("v3_root", config.V3Root)
 	list.text("keys_prefix", config.KeysPrefix)
 	list.flag("new_keys_as_set", config.NewKeysAsSet)
@@ -241,6 +245,7 @@ var settingRows = []settingRow{
 	{"batch_writes", "batch_writes", false},
 	{"max_mirror_age", "max_mirror_age", false},
 	{"protocol", "protocol", false},
+	{"v2_transport", "v2_transport", false},
 	{"v3_root", "v3 root: root", false},
 	{"keys_prefix", "keys_prefix", false},
 	{"new_keys_as_set", "new_keys_as_set", false},

@@ -8,6 +8,7 @@ use crate::common::error::Result;
 use crate::common::{memory, text};
 use crate::net::cluster_id::ClusterId;
 use crate::net::extra_headers::ExtraHeaders;
+use crate::net::http::carrier::Carrier;
 use crate::net::url::Url;
 use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
@@ -449,6 +450,19 @@ pub const ROWS: &[Row] = &[
         get: |config| shown_choice(PROTOCOLS, config.protocol),
     },
     Row {
+        name: "v2_transport",
+        subject: "The keys API",
+        kind: Kind::Choice,
+        help: "The library that carries requests over v2. hyper takes less processor time and fewer descriptors.",
+        accepts: "reqwest or hyper",
+        default: "reqwest",
+        example: "hyper",
+        variables: "",
+        guards: None,
+        set: |config, value| value.choice(CARRIERS).map(|carrier| config.v2_transport = carrier),
+        get: |config| shown_choice(CARRIERS, config.v2_transport),
+    },
+    Row {
         name: "v3_root",
         subject: "The keys API",
         kind: Kind::Prefix,
@@ -547,6 +561,8 @@ const SELECTIONS: &[(&str, SelectionMode)] = &[
     ("nearest", SelectionMode::Nearest),
     ("balanced", SelectionMode::Balanced),
 ];
+
+const CARRIERS: &[(&str, Carrier)] = &[("reqwest", Carrier::Reqwest), ("hyper", Carrier::Hyper)];
 
 const PROTOCOLS: &[(&str, Protocol)] = &[
     ("auto", Protocol::Auto),

@@ -40,6 +40,11 @@ pub fn is_client_rejected(error: &TlsError) -> bool {
     )
 }
 
+/// Replaces the error of rustls, whose text refers to its manual.
+pub fn cut_off() -> io::Error {
+    io::Error::new(io::ErrorKind::UnexpectedEof, "it was cut off without TLS's word that it ends")
+}
+
 /// The server responded to a plaintext request with a TLS record.
 #[derive(Debug)]
 pub struct UnexpectedTlsRecord;
@@ -120,7 +125,7 @@ fn plain_scheme(origin: &Origin) -> &'static str {
     if origin.scheme == Scheme::Unixs { "unix://" } else { "http://" }
 }
 
-fn describe(origin: &Origin, error: &TlsError, settings: &TlsSettings) -> String {
+pub(super) fn describe(origin: &Origin, error: &TlsError, settings: &TlsSettings) -> String {
     match error {
         TlsError::InvalidCertificate(why) => describe_certificate_failure(why, settings),
         TlsError::AlertReceived(alert) => describe_alert(*alert, settings),

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rustls::pki_types::ServerName;
-use rustls::{ClientConfig, InvalidMessage};
+use rustls::{ClientConfig, InvalidMessage, RootCertStore};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
@@ -73,10 +73,7 @@ impl Tls {
         mut transport: Transport,
         alpn: Alpn,
     ) -> Result<Box<TlsStream<Transport>>> {
-        let failed = |why: String| {
-            let origin = origin.to_string();
-            Error::new(Status::Tls, format!("cannot connect to {origin}: {why}")).at(&origin)
-        };
+        let failed = |why| connect_error(origin, why);
         let name = self.server_name(origin).map_err(failed)?;
         let config = self.configs.current().await.map_err(failed)?;
         transport.set_handshaking(true);
@@ -96,8 +93,24 @@ impl Tls {
         }
     }
 
+    /// reqwest wants a configuration even for a plain connection, and would otherwise load the system's authorities.
+    pub async fn config_for_reqwest(&self, origin: &Origin) -> Result<ClientConfig> {
+        let config = match origin.scheme.is_encrypted() {
+            true => self.configs.current().await.map(Arc::unwrap_or_clone),
+            false => trusting_nobody().map_err(|error| error.to_string()),
+        };
+        let mut config = config.map_err(|why| connect_error(origin, why))?;
+        config.alpn_protocols = Alpn::Http1.protocols();
+        Ok(config)
+    }
+
+    /// The error for a handshake of reqwest that TLS has ended.
+    pub fn refusal(&self, origin: &Origin, cause: &rustls::Error) -> Error {
+        connect_error(origin, advice::describe(origin, cause, self.settings()))
+    }
+
     /// The name that the server's certificate must match.
-    fn server_name(&self, origin: &Origin) -> Result<ServerName<'static>, String> {
+    pub fn server_name(&self, origin: &Origin) -> Result<ServerName<'static>, String> {
         if let Some(name) = &self.settings().server_name {
             return Ok(name.clone());
         }
@@ -109,6 +122,16 @@ impl Tls {
             format!("'{host}' is no name that a certificate can have; set one with «etcd_config_set_server_name»")
         })
     }
+}
+
+fn connect_error(origin: &Origin, why: String) -> Error {
+    let origin = origin.to_string();
+    Error::new(Status::Tls, format!("cannot connect to {origin}: {why}")).at(&origin)
+}
+
+fn trusting_nobody() -> Result<ClientConfig, rustls::Error> {
+    let builder = ClientConfig::builder_with_provider(signatures::provider()).with_safe_default_protocol_versions()?;
+    Ok(builder.with_root_certificates(RootCertStore::empty()).with_no_client_auth())
 }
 
 /// A configuration that accepts any certificate, for probing whether a port speaks TLS. No request is sent with it.

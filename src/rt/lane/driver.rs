@@ -1,18 +1,20 @@
 //! Runs a call on the calling thread. Each iteration polls the call and its tasks, then waits for their sockets and
-//! timers with one `poll` system call. A tokio runtime would need twice the instructions and two more descriptors per
-//! lane.
+//! timers with one `poll` system call. Only a call that may use reqwest waits in a tokio runtime instead (`runtime.rs`),
+//! because that costs more system calls and descriptors.
 
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
 use super::admission::SLOW_AFTER;
+use super::runtime::Runtime;
 use super::wakeup::Wakeup;
 use crate::common::faults;
 use crate::common::simulation;
 use crate::ffi::poll;
 use crate::ffi::poll::{Interest, PollFd};
+use crate::rt::one_shot::can_start_runtime;
 use crate::rt::poll_set::{BoxedTask, PollSet};
 use crate::rt::{clock, poll_set};
 
@@ -24,6 +26,7 @@ pub struct Driver {
     /// When the current or last call started.
     started_at: Instant,
     has_waited: bool,
+    runtime: Option<Box<Runtime>>,
 }
 
 /// How long a read may block. The lane notices nothing else meanwhile, not even a cancellation. The kernel rounds this
@@ -46,7 +49,70 @@ impl Driver {
     pub fn new() -> Option<Driver> {
         let wakeup = Arc::new(Wakeup::new()?);
         let waker = Waker::from(wakeup.clone());
-        Some(Driver { wakeup, waker, set: None, started_at: clock::read(), has_waited: false })
+        Some(Driver { wakeup, waker, set: None, started_at: clock::read(), has_waited: false, runtime: None })
+    }
+
+    /// Runs a call to completion, in the lane's runtime if it `wants_runtime` and this thread can enter one.
+    pub fn run<F: Future>(
+        &mut self,
+        call: impl FnOnce() -> F,
+        wants_runtime: bool,
+        on_slow: Option<&mut dyn FnMut(Instant)>,
+    ) -> F::Output {
+        if !self.prepare_runtime(wants_runtime) {
+            return self.block_on(call, on_slow);
+        }
+        let mut output = None;
+        self.block_on_runtime(pin!(async { output = Some(call().await) }), on_slow);
+        #[expect(clippy::expect_used, reason = "the runtime exists, and returns only when the call has ended")]
+        output.expect("the call has ended")
+    }
+
+    /// Returns whether the next call runs in the runtime.
+    fn prepare_runtime(&mut self, is_wanted: bool) -> bool {
+        // A task that an earlier call has left may be in the middle of a request.
+        let is_in_use = self.runtime.as_ref().is_some_and(|runtime| runtime.has_connections());
+        let tasks = self.set.as_mut().map(|set| &mut set.tasks).filter(|tasks| is_in_use && !tasks.is_empty());
+        if (is_wanted || tasks.is_some()) && can_start_runtime() {
+            self.runtime = self.runtime.take().or_else(|| Runtime::new(self.wakeup.clone(), clock::read()));
+            return self.runtime.is_some();
+        }
+        // Such a task cannot run on this thread. It ends as it would if its lane were closed.
+        tasks.into_iter().for_each(Vec::clear);
+        self.runtime.take_if(|_| !is_in_use);
+        false
+    }
+
+    /// The same loop as in `block_on`. Not generic, so that it is compiled once.
+    fn block_on_runtime(
+        &mut self,
+        mut call: Pin<&mut dyn Future<Output = ()>>,
+        mut on_slow: Option<&mut dyn FnMut(Instant)>,
+    ) {
+        let Driver { wakeup, set, started_at, has_waited, runtime: Some(runtime), .. } = self else { return };
+        (*started_at, *has_waited) = (clock::read(), false);
+        let mut active = ActiveCall::begin(wakeup, set, *started_at, on_slow.is_some());
+        poll_set::with(|set| set.runtime = Some(runtime.users.clone()));
+        let mut waiting: Option<(Vec<PollFd>, Option<Instant>)> = None;
+        runtime.block_on(&mut |context, wait| {
+            if let Some((mut interests, next)) = waiting.take() {
+                if !interests.is_empty() {
+                    wait_for(&mut interests, Some(Duration::ZERO));
+                }
+                wait.end();
+                end_wait(interests, next);
+                active.tasks_suspended_at = None;
+                on_slow.iter_mut().for_each(|on_slow| active.report_if_slow(on_slow));
+            }
+            if call.as_mut().poll(context).is_ready() {
+                return Poll::Ready(());
+            }
+            *has_waited = true;
+            active.poll_tasks(context);
+            let (_, next) = waiting.insert(active.take_interests());
+            wait.begin(context, *next);
+            Poll::Pending
+        });
     }
 
     /// Runs a call to completion. The future is created here to avoid moving it. Calls `on_slow` once if the call takes
@@ -56,7 +122,7 @@ impl Driver {
         call: impl FnOnce() -> F,
         mut on_slow: Option<&mut dyn FnMut(Instant)>,
     ) -> F::Output {
-        let Driver { wakeup, waker, set, started_at, has_waited } = self;
+        let Driver { wakeup, waker, set, started_at, has_waited, .. } = self;
         (*started_at, *has_waited) = (clock::read(), false);
         let mut active = ActiveCall::begin(wakeup, set, *started_at, on_slow.is_some());
         let mut future = pin!(call());
@@ -150,9 +216,7 @@ impl<'a> ActiveCall<'a> {
             return;
         }
         let wakeup = self.wakeup;
-        let taken = poll_set::with(|set| (std::mem::take(&mut set.interests), set.next_timer.take()));
-        let Some((mut interests, next_timer)) = taken else { return };
-        let next = [next_timer, self.slow_at].into_iter().flatten().min();
+        let (mut interests, next) = self.take_interests();
         // The iteration may have taken a while, so the cached time is not good enough.
         let timeout = || next.map(|next| faults::postponed(next.saturating_duration_since(clock::read())));
         if interests.is_empty() {
@@ -169,16 +233,14 @@ impl<'a> ActiveCall<'a> {
             // A future that is woken constantly must not starve the sockets of the others.
             wait_for(&mut interests, Some(Duration::ZERO));
         }
-        clock::refresh();
-        if let Some(next) = next {
-            clock::detect_stall(next);
-        }
-        poll_set::with(|set| {
-            std::mem::swap(&mut set.polled, &mut interests);
-            // Reuse the other list's allocation in the next iteration.
-            interests.clear();
-            set.interests = interests;
-        });
+        end_wait(interests, next);
+    }
+
+    /// The sockets to wait for, and until when.
+    fn take_interests(&self) -> (Vec<PollFd>, Option<Instant>) {
+        let taken = poll_set::with(|set| (std::mem::take(&mut set.interests), set.next_timer.take()));
+        let (interests, next_timer) = taken.unwrap_or_default();
+        (interests, [next_timer, self.slow_at].into_iter().flatten().min())
     }
 
     /// Lets the next read block in place of `poll`, and returns true, if the lane waits for only that socket, the call
@@ -215,6 +277,20 @@ impl<'a> ActiveCall<'a> {
     }
 }
 
+/// Gives the next iteration the time, and the readiness of the sockets.
+fn end_wait(mut interests: Vec<PollFd>, next: Option<Instant>) {
+    clock::refresh();
+    if let Some(next) = next {
+        clock::detect_stall(next);
+    }
+    poll_set::with(|set| {
+        std::mem::swap(&mut set.polled, &mut interests);
+        // Reuse the other list's allocation in the next iteration.
+        interests.clear();
+        set.interests = interests;
+    });
+}
+
 fn wait_for(interests: &mut [PollFd], timeout: Option<Duration>) {
     if poll::wait(interests, timeout).is_err() {
         // `poll` failed. Sleep briefly, so that retrying the sockets does not spin.
@@ -227,6 +303,8 @@ impl Drop for ActiveCall<'_> {
         if let Some(mut set) = poll_set::replace(self.outer.take()) {
             set.interests.clear();
             set.polled.clear();
+            set.sockets.clear();
+            set.runtime = None;
             (set.reader, set.may_block, set.next_timer, set.tasks_suspended_at) = (None, None, None, None);
             set.tasks.append(&mut self.tasks);
             *self.storage = Some(set);

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::runtime::{Builder, Runtime};
 
 use crate::rt::clock;
+use crate::rt::turn::turn;
 
 pub struct Driver(Runtime);
 
@@ -15,6 +16,21 @@ pub use crate::rt::one_shot::can_start_runtime as can_run_here;
 impl Driver {
     pub fn new() -> Option<Driver> {
         Builder::new_current_thread().enable_io().enable_time().build().ok().map(Driver)
+    }
+
+    /// Every call runs in the runtime here.
+    pub fn run<F: Future>(
+        &mut self,
+        call: impl FnOnce() -> F,
+        wants_runtime: bool,
+        on_slow: Option<&mut dyn FnMut(Instant)>,
+    ) -> F::Output {
+        let output = self.block_on(call, on_slow);
+        if wants_runtime {
+            // It is reqwest's task that closes a socket, and the next call may be long in coming.
+            self.0.block_on(turn());
+        }
+        output
     }
 
     /// Reports every call as slow, because this driver cannot measure it.

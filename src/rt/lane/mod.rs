@@ -7,13 +7,15 @@
 //! Start reading at `Lanes::run`, then `driver.rs` (`driver_tokio.rs` on Windows). `rt/poll_set.rs` states the rule
 //! that every future on a lane must follow. `wakeup.rs` wakes a call that is cancelled from another thread.
 //! `admission.rs` limits how many calls run at once, and `socket.rs` does the I/O. A call whose response another thread
-//! reads waits in `sleeper.rs`.
+//! reads waits in `sleeper.rs`, and one that may use reqwest in `runtime.rs`.
 
 pub mod admission;
 #[cfg(unix)]
 pub mod driver;
 #[cfg(not(unix))]
 mod driver_tokio;
+#[cfg(unix)]
+mod runtime;
 #[cfg(unix)]
 #[cfg_attr(not(all(target_os = "linux", target_pointer_width = "64")), path = "sleeper_portable.rs")]
 mod sleeper;
@@ -41,7 +43,7 @@ use super::poll_set;
 use super::resources::Resources;
 use crate::common::mutex::{Mutex, MutexGuard};
 
-/// Each lane holds a descriptor and a socket: 64 of them leave room in a process limited to 1024.
+/// Each lane holds up to four descriptors and its sockets: 64 of them leave room in a process limited to 1024.
 const MAX_LANES: usize = 64;
 
 /// A lane that is idle this long is closed: by the background thread if it is running, otherwise when another lane is
@@ -57,6 +59,37 @@ pub fn shares_sockets() -> bool {
     return poll_set::is_on_lane();
     #[cfg(not(unix))]
     false
+}
+
+/// Whether the call on this thread's lane runs in a tokio runtime.
+pub fn has_runtime() -> bool {
+    #[cfg(unix)]
+    return poll_set::with(|set| set.runtime.is_some()).unwrap_or(false);
+    #[cfg(not(unix))]
+    true
+}
+
+/// Keeps a lane's runtime open for a connection that lives in it. Other runtimes stay open anyway.
+pub struct RuntimeUse(#[cfg(unix)] Option<Arc<poll_set::RuntimeUsers>>);
+
+impl RuntimeUse {
+    /// Returns None on a lane that runs without its runtime.
+    pub fn begin() -> Option<RuntimeUse> {
+        #[cfg(unix)]
+        return match poll_set::with(|set| set.runtime.clone()) {
+            Some(None) => None,
+            users => Some(RuntimeUse(users.flatten())),
+        };
+        #[cfg(not(unix))]
+        Some(RuntimeUse())
+    }
+}
+
+#[cfg(unix)]
+impl Drop for RuntimeUse {
+    fn drop(&mut self) {
+        self.0.iter().for_each(|users| users.has_one_left.store(true, std::sync::atomic::Ordering::Relaxed));
+    }
 }
 
 /// Wakes lanes or tasks with as few system calls as possible.
@@ -147,6 +180,7 @@ impl<R: Resources> Lanes<R> {
     pub fn run<F: Future, C: FnOnce(Arc<R>) -> F>(
         &self,
         answered_by: Option<AnsweredBy>,
+        wants_runtime: bool,
         deadline: Deadline<'_>,
         call: C,
     ) -> Result<F::Output, C> {
@@ -159,7 +193,7 @@ impl<R: Resources> Lanes<R> {
             self.release_permit(answered_by, now);
             holds_permit = false;
         };
-        let output = lane.driver.block_on(|| call(resources), answered_by.and(Some(on_slow)));
+        let output = lane.driver.run(|| call(resources), wants_runtime, answered_by.and(Some(on_slow)));
         self.put(lane, answered_by, holds_permit);
         Ok(output)
     }
@@ -321,7 +355,7 @@ mod tests {
     fn a_call_that_ends_before_it_waits_says_nothing_about_answers() {
         let lanes = Lanes::<()>::default();
         let before = format!("{:?}", lanes.0.lock().admissions);
-        let called = lanes.run(Some(AnsweredBy::Member), &|| None, |_| async { clock::refresh() });
+        let called = lanes.run(Some(AnsweredBy::Member), false, &|| None, |_| async { clock::refresh() });
         assert!(called.is_ok());
         assert_eq!(format!("{:?}", lanes.0.lock().admissions), before);
     }

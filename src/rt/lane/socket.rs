@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::os::fd::{AsRawFd, RawFd};
 use std::path::Path;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use socket2::{Domain, Protocol, SockAddr, Socket, Type};
@@ -24,7 +25,7 @@ const SEND_FLAGS: i32 = libc::MSG_DONTWAIT;
 
 /// If `READS_MAY_BLOCK`, the socket is in blocking mode, and each operation that must not block passes `MSG_DONTWAIT`.
 pub struct LaneSocket {
-    socket: Socket,
+    socket: Arc<Socket>,
     /// The last read filled the buffer, so more data may be available.
     may_have_more: bool,
     is_shared: bool,
@@ -43,7 +44,7 @@ impl LaneSocket {
     /// Takes a socket that is connected already, and does not block.
     pub fn adopt(socket: Socket) -> io::Result<LaneSocket> {
         poll_set::clear_ready(socket.as_raw_fd());
-        connected(socket)
+        connected(socket.into())
     }
 
     pub fn socket(&self) -> &Socket {
@@ -57,9 +58,9 @@ impl LaneSocket {
 
     fn wait_for_input<T>(&self) -> Poll<T> {
         if self.is_shared {
-            return wait(self.descriptor(), Interest::Read);
+            return wait(&self.socket, Interest::Read);
         }
-        poll_set::register_blocking_read(self.descriptor());
+        poll_set::register_blocking_read(&self.socket);
         Poll::Pending
     }
 
@@ -69,6 +70,7 @@ impl LaneSocket {
 }
 
 async fn connect(socket: Socket, address: &SockAddr) -> io::Result<LaneSocket> {
+    let socket = Arc::new(socket);
     socket.set_nonblocking(true)?;
     poll_set::clear_ready(socket.as_raw_fd());
     #[cfg(target_vendor = "apple")]
@@ -79,7 +81,7 @@ async fn connect(socket: Socket, address: &SockAddr) -> io::Result<LaneSocket> {
             let descriptor = socket.as_raw_fd();
             std::future::poll_fn(|_| match poll_set::take_ready(descriptor, Interest::Write) {
                 true => Poll::Ready(()),
-                false => wait(descriptor, Interest::Write),
+                false => wait(&socket, Interest::Write),
             })
             .await;
             if let Some(error) = socket.take_error()? {
@@ -91,7 +93,7 @@ async fn connect(socket: Socket, address: &SockAddr) -> io::Result<LaneSocket> {
     connected(socket)
 }
 
-fn connected(socket: Socket) -> io::Result<LaneSocket> {
+fn connected(socket: Arc<Socket>) -> io::Result<LaneSocket> {
     if READS_MAY_BLOCK {
         socket.set_read_timeout(Some(MAX_BLOCKING_READ))?;
         socket.set_nonblocking(false)?;
@@ -99,8 +101,8 @@ fn connected(socket: Socket) -> io::Result<LaneSocket> {
     Ok(LaneSocket { socket, may_have_more: false, is_shared: false })
 }
 
-fn wait<T>(descriptor: RawFd, interest: Interest) -> Poll<T> {
-    poll_set::register(descriptor, interest);
+fn wait<T>(socket: &Arc<Socket>, interest: Interest) -> Poll<T> {
+    poll_set::register(socket, interest);
     Poll::Pending
 }
 
@@ -141,7 +143,7 @@ impl AsyncWrite for LaneSocket {
             match self.socket.send_with_flags(bytes, SEND_FLAGS) {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
-                    return wait(self.descriptor(), Interest::Write);
+                    return wait(&self.socket, Interest::Write);
                 }
                 result => return Poll::Ready(result),
             }
@@ -176,13 +178,12 @@ mod tests {
         let connect = || TcpStream::connect_timeout(&address, Duration::from_millis(200));
         let _in_the_queue: Vec<_> = std::iter::from_fn(|| connect().ok()).take(10).collect();
         let (ours, _theirs) = UnixStream::pair().expect("a pair");
-        let mut ours = Some(ours);
+        let mut ours = Some(Arc::new(Socket::from(ours)));
         let connecting = async {
-            let descriptor = ours.as_ref().map(AsRawFd::as_raw_fd).expect("open");
             let mut has_waited = false;
             let one_iteration = std::future::poll_fn(|_| match std::mem::replace(&mut has_waited, true) {
                 true => Poll::Ready(()),
-                false => wait::<()>(descriptor, Interest::Write),
+                false => wait::<()>(ours.as_ref().expect("open"), Interest::Write),
             });
             one_iteration.await;
             drop(ours.take());

@@ -107,7 +107,7 @@ fn below<'a>(directory: &str, key: &'a str) -> Option<&'a str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::net::http1::headers::Headers;
+    use crate::net::http::headers::Headers;
 
     fn split(pieces: &[&[u8]]) -> (Vec<String>, bool) {
         let mut documents = DocumentSplitter::default();

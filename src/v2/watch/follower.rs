@@ -24,7 +24,7 @@ use crate::common::faults::Site;
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
-use crate::net::http1::headers::Name;
+use crate::net::http::headers::Name;
 use crate::net::message::{HttpResponse, Target};
 use crate::rt::clock;
 use crate::types::keys::{GetOptions, Operation, WatchOptions};
@@ -243,7 +243,7 @@ impl HttpWatch {
         let request = self.watched.request(wait_index, mode != RequestMode::Single);
         let endpoints = self.caller.cluster.ring.current();
         let attempt = WatchAttempt {
-            http: HttpAttempt::new(&self.caller, &request, &endpoints).with_streaming_body(),
+            http: HttpAttempt::new(&self.caller, &request, &endpoints),
             monitor: self.monitor(),
             position: &self.position,
             is_stream: mode != RequestMode::Single,

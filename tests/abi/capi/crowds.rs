@@ -7,6 +7,8 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, Context, Get};
 use etcd_test_support::{EtcdServer, Gate, Oracle, Place, Reply, ScriptedServer};
 
+use crate::little_memory::in_a_process_beside;
+
 const CROWD: usize = 100;
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
 
@@ -78,4 +80,37 @@ fn a_hundred_threads_on_a_real_etcd_each_read_what_they_wrote() {
     });
     let stored = Oracle::new(server.endpoint()).get("/v2/keys/crowd").json();
     assert_eq!(stored["node"]["nodes"].as_array().map(Vec::len), Some(CROWD));
+}
+
+#[test]
+fn any_number_of_threads_makes_do_with_1024_descriptors() {
+    // No request is answered before all lanes and all places on the background thread are taken.
+    let server = || {
+        let (gate, mut requests) = (Gate::new(), 0);
+        let server = ScriptedServer::by(move |request| {
+            requests += usize::from(request.path() == "/v2/keys/a");
+            if requests == 128 {
+                gate.open();
+            }
+            let reply = Reply::etcd(200, 1, BODY);
+            if request.path() == "/v2/keys/a" { reply.wait_at(Place::Start, &gate) } else { reply }
+        });
+        let endpoint = server.endpoint();
+        (server, endpoint)
+    };
+    in_a_process_beside(server, "crowds::any_number_of_threads_makes_do_with_1024_descriptors", |endpoint| {
+        // SAFETY: it only sets a limit.
+        assert_eq!(
+            unsafe { libc::setrlimit(libc::RLIMIT_NOFILE, &libc::rlimit { rlim_cur: 1024, rlim_max: 1024 }) },
+            0
+        );
+        let client = Config::new(&[endpoint.to_owned()]).request_timeout_ms(60_000).build();
+        client.get("/first").expect("an answer");
+        thread::scope(|scope| {
+            for _ in 0..600 {
+                scope.spawn(|| client.get("/a").expect("an answer"));
+            }
+        });
+        assert!(crate::alone::descriptors() < 512, "half of them are left to the application");
+    });
 }

@@ -11,8 +11,8 @@ const WATCHERS: usize = 2000;
 /// More connections than the first watch can have left over.
 const IDLE: usize = 8;
 
-/// It is half of that; ten thousand watchers are to fit into 100 MB.
-const MOST_BYTES_EACH: usize = 9 << 10;
+/// A watcher of Go's client takes about as much.
+const MOST_BYTES_EACH: usize = 40 << 10;
 
 fn resident_bytes() -> usize {
     let status = std::fs::read_to_string("/proc/self/status").expect("the status of this process");

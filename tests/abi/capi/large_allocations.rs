@@ -17,10 +17,10 @@ use etcd_test_harness::capi::keys::response::*;
 use etcd_test_harness::capi::keys::watcher::*;
 use etcd_test_harness::capi::keys::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_support::{ScriptedGrpc, ScriptedServer};
+use etcd_test_support::{Reply, Request, ScriptedGrpc, ScriptedServer};
 
 use crate::large_answers::{REFUSED, VALUE, of_v2, of_v3};
-use crate::little_memory::in_a_process_beside;
+use crate::little_memory::{got, in_a_process_beside, in_little_memory, within};
 use crate::raw::{self, Owned};
 use crate::refusing_allocator::refusing;
 
@@ -179,7 +179,10 @@ const OF_V2: &[Call] = &[Call {
 }];
 
 pub(crate) fn given(endpoint: &str, protocol: i32) -> Given {
-    let config = raw::config(&[endpoint]);
+    given_with(raw::config(&[endpoint]), protocol)
+}
+
+fn given_with(config: Owned<etcd_config>, protocol: i32) -> Given {
     let value = b"some text\n".repeat(VALUE / 10);
     let compares = Owned::new(etcd_set_options_new(), etcd_set_options_free);
     let recursive = Owned::new(etcd_get_options_new(), etcd_get_options_free);
@@ -245,8 +248,36 @@ fn a_call_over_v2_lives_without_any_of_its_large_allocations() {
         server,
         "large_allocations::a_call_over_v2_lives_without_any_of_its_large_allocations",
         |endpoint| {
-            let given = given(endpoint, ETCD_PROTOCOL_V2);
+            // reqwest's buffer relies on room that was there a moment before, so the next test has a true limit.
+            let (config, name, value) = (raw::config(&[endpoint]), c"v2_transport", c"hyper");
+            // SAFETY: the configuration is alive.
+            let status =
+                unsafe { settings::etcd_config_set(config.get(), name.as_ptr(), value.as_ptr(), 5, null_mut()) };
+            assert_eq!(status, ETCD_OK);
+            let given = given_with(config, ETCD_PROTOCOL_V2);
             CALLS.iter().chain(OF_V2).for_each(|call| each_large_allocation_fails_once(&given, call));
         },
     );
+}
+
+#[test]
+fn a_call_on_reqwest_lives_however_little_room_there_is_for_its_buffer() {
+    let name = "large_allocations::a_call_on_reqwest_lives_however_little_room_there_is_for_its_buffer";
+    let answer = |_: &Request| {
+        let body = format!(r#"{{"action":"get","node":{{"key":"/value","value":"{}"}}}}"#, "x".repeat(1 << 20));
+        Reply::etcd(200, 1, "").chunks([body])
+    };
+    in_little_memory(name, answer, |endpoint| {
+        for is_connected in [false, true] {
+            let status_within = |bytes| {
+                let given = given(endpoint, ETCD_PROTOCOL_V2);
+                let get = || got(|error| (CALLS[0].run)(&given, error)).status;
+                assert!(!is_connected || get() == ETCD_OK);
+                within(bytes, get)
+            };
+            let mut statuses = (192 << 10..64 << 20).step_by(128 << 10).map(status_within);
+            assert_eq!(statuses.next(), Some(ETCD_ERR_NO_MEMORY));
+            assert_eq!(statuses.find(|status| *status != ETCD_ERR_NO_MEMORY), Some(ETCD_OK));
+        }
+    });
 }

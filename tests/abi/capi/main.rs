@@ -26,6 +26,7 @@ mod queues;
 mod raw;
 mod refusing_allocator;
 mod settings;
+mod sigpipe;
 mod snapshot_memory;
 mod statuses;
 mod text;

@@ -137,6 +137,13 @@
     }
     config&& max_mirror_age(duration time) && { return std::move(max_mirror_age(time)); }
 
+    /// The library that carries requests over v2. hyper takes less processor time and fewer descriptors. Default: reqwest.
+    config& v2_transport(std::string_view text) &
+    {
+        return set_as("etcd_config_set", "v2_transport", text);
+    }
+    config&& v2_transport(std::string_view text) && { return std::move(v2_transport(text)); }
+
     /// The prefix below which the keys are stored over v3. Default: none.
     config& v3_root(std::string_view prefix) &
     {

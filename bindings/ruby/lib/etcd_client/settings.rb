@@ -34,6 +34,7 @@ module EtcdClient
       batch_writes: :flag,
       max_mirror_age: :duration,
       protocol: :choice,
+      v2_transport: :choice,
       v3_root: :prefix,
       keys_prefix: :prefix,
       new_keys_as_set: :flag,

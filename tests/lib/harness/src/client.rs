@@ -27,7 +27,10 @@ impl Config {
     }
 
     pub fn with_proxy_from_environment(endpoints: &[String]) -> Config {
-        let config = Config(etcd_config_new()).endpoints(endpoints);
+        let mut config = Config(etcd_config_new()).endpoints(endpoints);
+        if let Ok(carrier) = std::env::var("ETCD_TEST_V2_TRANSPORT") {
+            config = config.set("v2_transport", &carrier);
+        }
         match transport::encrypted() {
             Some(files) if endpoints.iter().any(|endpoint| endpoint.starts_with("https://")) => {
                 let (certificate, key) = files.client_paths();

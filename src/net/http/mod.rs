@@ -1,0 +1,16 @@
+//! An HTTP/1.1 connection, which carries the v2 API. reqwest carries it wherever it can. Otherwise hyper, which is
+//! reqwest's engine, does so on a socket of ours.
+//!
+//! Main types: `Carrier` (reqwest or hyper) and `Connection` (what the rest of the library sees of both).
+//!
+//! Start reading at `carrier.rs`, which chooses, then `connection.rs`. `opening.rs` gives reqwest our address, TLS
+//! configuration and proxy. `on_reqwest.rs` and `on_hyper.rs` each send a request, and know whether it may have left.
+//! `headers.rs` has the limits of a head, and `net/body.rs` that of a body.
+
+pub mod carrier;
+pub mod connection;
+pub mod error;
+pub mod headers;
+mod on_hyper;
+mod on_reqwest;
+mod opening;
