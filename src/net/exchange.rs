@@ -12,8 +12,9 @@ use super::deadline::{Budget, Limit, Reason};
 use super::extra_headers::ExtraHeaders;
 use super::http::carrier;
 use super::http::carrier::Carrier;
-use super::http::connection::{Connection, Outgoing};
+use super::http::connection::Connection;
 use super::http::error::ConnectionError;
+use super::http::outgoing::Outgoing;
 use super::message::{Failure, HttpResponse, Request, Target};
 use super::permits::Permit;
 use super::pool::Pool;
@@ -66,7 +67,7 @@ impl Sender<'_> {
         let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
         let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
         let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: self.headers_for(target) };
-        let carrier = carrier::choose(self, request, target);
+        let carrier = carrier::choose(self.carrier, self.pool.is_background(), request, target);
         let (mut is_cluster_checked, mut may_check_again) = (false, true);
         loop {
             let connected = self.connection(peer, target, carrier, budget, started).await;

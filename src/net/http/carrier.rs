@@ -1,7 +1,6 @@
 //! Chooses between reqwest and hyper. docs/contributing/dependencies.md lists the cases with their reasons.
 
 use crate::common::simulation;
-use crate::net::exchange::Sender;
 use crate::net::message::{Request, Target};
 use crate::net::transport::LARGE_UPLOAD;
 use crate::net::url::Address;
@@ -15,10 +14,10 @@ pub enum Carrier {
 }
 
 /// If reqwest is chosen and then cannot open the connection, hyper stands in for it: see `opening.rs`.
-pub fn choose(sender: &Sender<'_>, request: &Request, target: &Target) -> Carrier {
-    let has_runtime = if sender.pool.is_background() { simulation::current().is_none() } else { lane::has_runtime() };
+pub fn choose(preferred: Carrier, is_background: bool, request: &Request, target: &Target) -> Carrier {
+    let has_runtime = if is_background { simulation::current().is_none() } else { lane::has_runtime() };
     let is_small = request.body.len().saturating_add(target.path_and_query.len()) as u64 <= max_size(target);
-    if sender.carrier == Carrier::Reqwest && has_runtime && is_small && is_kept_in_a_url(&target.path_and_query) {
+    if preferred == Carrier::Reqwest && has_runtime && is_small && is_kept_in_a_url(&target.path_and_query) {
         Carrier::Reqwest
     } else {
         Carrier::Hyper

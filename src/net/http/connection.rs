@@ -12,13 +12,11 @@ use super::headers;
 use super::headers::{Headers, MAX_HEAD_BYTES};
 use super::on_hyper::OnHyper;
 use super::on_reqwest::OnReqwest;
+use super::outgoing::Outgoing;
 use crate::common::memory;
 use crate::net::cluster_id::ClusterId;
 use crate::net::dns::addresses::Route;
-use crate::net::extra_headers::ExtraHeaders;
-use crate::net::message::{Request, Target};
 use crate::net::permits::Permit;
-use crate::net::proxy::Via;
 use crate::net::socket::{MAX_UNCHECKED_IDLE, Socket, Stream};
 use crate::net::transport::ByteCounts;
 use crate::rt::clock;
@@ -47,16 +45,6 @@ pub struct Connection {
 enum Engine {
     Reqwest(OnReqwest),
     Hyper(OnHyper),
-}
-
-/// A request with all that its head depends on.
-#[derive(Clone, Copy)]
-pub struct Outgoing<'a> {
-    pub request: &'a Request,
-    pub target: &'a Target,
-    /// The forwarding proxy, if any.
-    pub via: Option<&'a Via>,
-    pub extra_headers: &'a ExtraHeaders,
 }
 
 #[derive(Debug)]
@@ -183,60 +171,5 @@ fn check_room() -> Result<(), ConnectionError> {
 // The tests use Unix socket pairs.
 #[cfg(test)]
 #[cfg(unix)]
-mod tests {
-    use std::io::{BufReader, Read, Write};
-    use std::os::unix::net::UnixStream;
-
-    use super::*;
-    use crate::net::body::StreamingResponse;
-    use crate::net::message::HttpResponse;
-    use crate::net::pool::Pool;
-    use crate::net::url::Url;
-    use crate::rt::lane::driver::Driver;
-    use crate::rt::lane::socket::LaneSocket;
-    use crate::rt::resources::Resources;
-
-    /// The server reads up to an exclamation mark, and responds with 1,000 bytes.
-    fn exchange(body: Bytes) -> (HttpResponse, Option<Box<Connection>>) {
-        let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
-        let serving = std::thread::spawn(move || {
-            assert!(BufReader::new(&theirs).bytes().any(|byte| byte.expect("read") == b'!'));
-            let response = format!("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n{}", "x".repeat(1000));
-            theirs.write_all(response.as_bytes()).map(|()| theirs).expect("written")
-        });
-        let (url, pool) = (Url::parse("http://etcd").expect("a URL"), Pool::for_lane(Arc::default()));
-        let target = &Target::new(url.origin().clone(), url.host_header().clone(), "/".into());
-        let request = &Request { body, method: http::Method::PUT, ..Request::get("/") };
-        let sending = async {
-            let socket = LaneSocket::adopt(ours.into()).expect("adopted");
-            let mut connection = Connection::on_hyper(Stream::Plain(socket.into()), Carrier::Hyper).await;
-            let outgoing = Outgoing { request, target, via: None, extra_headers: ExtraHeaders::NONE };
-            let head = connection.send(&outgoing, true).await.expect("a head");
-            StreamingResponse::new(head, connection).complete(&pool, target, 1000).await.expect("a response")
-        };
-        let response = Driver::new().expect("a driver").block_on(|| sending, None);
-        serving.join().expect("no panic");
-        (response, pool.take(&target.origin, Carrier::Hyper))
-    }
-
-    /// Idle connections are kept for a minute, and there may be many.
-    #[test]
-    fn a_connection_that_rests_holds_nothing_of_its_last_request() {
-        let body = Bytes::from("x".repeat(1 << 20) + "!");
-        let (_, idle) = exchange(body.clone());
-        assert!(idle.is_some() && body.is_unique());
-    }
-
-    #[test]
-    fn an_answer_that_comes_before_the_request_has_gone_out_is_heard() {
-        let (response, idle) = exchange(("!".to_owned() + &"x".repeat(8 << 20)).into());
-        assert_eq!((response.http_status, idle.is_some()), (200, false));
-    }
-
-    /// A future may hold a response for a long time.
-    #[test]
-    fn an_answer_that_is_kept_takes_no_more_memory_than_it_needs() {
-        let (response, _connection) = exchange("!".into());
-        assert_eq!(response.detached().body.try_into_mut().expect("nobody else has it").capacity(), 1000);
-    }
-}
+#[path = "connection_tests.rs"]
+mod tests;

@@ -1,45 +1,14 @@
-//! The headers of a request, and those of a response that the client uses.
+//! The headers of a response: their limits, and those that the client uses.
 
-use http::header::{
-    AUTHORIZATION, CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, HOST, LOCATION, PROXY_AUTHORIZATION,
-    TRANSFER_ENCODING, USER_AGENT,
-};
+use http::header::{CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, LOCATION, TRANSFER_ENCODING};
 use http::response::Parts;
-use http::{HeaderMap, HeaderName, HeaderValue, Method, Version};
-
-use super::connection::Outgoing;
+use http::{HeaderMap, HeaderName, HeaderValue, Version};
 
 /// A head from etcd has a few hundred bytes in ten lines.
 pub const MAX_HEAD_BYTES: usize = 64 << 10;
 
 /// This is hyper's default. Setting it would cost an allocation for each response.
 pub const MAX_HEADERS: usize = 100;
-
-static AGENT: HeaderValue = HeaderValue::from_static(concat!("libetcd_client/", env!("CARGO_PKG_VERSION")));
-
-pub(super) fn of_request(outgoing: &Outgoing<'_>) -> http::Result<HeaderMap> {
-    let Outgoing { request, target, via, extra_headers: extra } = outgoing;
-    let mut headers = HeaderMap::new();
-    headers.insert(HOST, target.host_header.parse()?);
-    headers.insert(USER_AGENT, AGENT.clone());
-    if let Some(content_type) = request.content_type {
-        headers.insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
-    }
-    for (name, value) in extra.iter().chain(target.traceparent.iter().map(|value| ("traceparent", value.as_str()))) {
-        headers.try_insert(name.parse::<HeaderName>()?, value.parse()?)?;
-    }
-    if let Some(credentials) = target.credentials.as_ref().filter(|it| !it.authorization().is_empty()) {
-        headers.insert(AUTHORIZATION, credentials.authorization().parse()?);
-    }
-    if let Some(credentials) = via.and_then(|via| via.credentials.as_ref()) {
-        headers.insert(PROXY_AUTHORIZATION, credentials.authorization().parse()?);
-    }
-    // hyper states no length for an empty body, and some proxies then respond with 411 (RFC 9110, 8.6).
-    if matches!(request.method, Method::PUT | Method::POST) {
-        headers.insert(CONTENT_LENGTH, request.body.len().into());
-    }
-    Ok(headers)
-}
 
 /// The bytes of a head, without the white space that parsing has removed.
 pub(super) fn size_of_head(head: &Parts) -> usize {

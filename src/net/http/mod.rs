@@ -5,7 +5,7 @@
 //!
 //! Start reading at `carrier.rs`, which chooses, then `connection.rs`. `opening.rs` gives reqwest our address, TLS
 //! configuration and proxy. `on_reqwest.rs` and `on_hyper.rs` each send a request, and know whether it may have left.
-//! `headers.rs` has the limits of a head, and `net/body.rs` that of a body.
+//! `outgoing.rs` has a request's headers, `headers.rs` the limits of a response's head, and `net/body.rs` that of its body.
 
 pub mod carrier;
 pub mod connection;
@@ -14,3 +14,4 @@ pub mod headers;
 mod on_hyper;
 mod on_reqwest;
 mod opening;
+pub mod outgoing;

@@ -16,10 +16,9 @@ use reqwest::Body;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
 use tokio::task::coop::unconstrained;
 
-use super::connection::Outgoing;
 use super::error::ConnectionError;
-use super::headers;
 use super::headers::MAX_HEAD_BYTES;
+use super::outgoing::Outgoing;
 use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::net::socket::Socket;
@@ -127,7 +126,7 @@ fn request(outgoing: &Outgoing<'_>) -> http::Result<http::Request<Body>> {
         Some(_) => format!("http://{}{}", target.host_header, target.path_and_query).try_into()?,
         None => target.path_and_query.parse()?,
     };
-    *request.headers_mut() = headers::of_request(outgoing)?;
+    *request.headers_mut() = outgoing.headers()?;
     Ok(request)
 }
 

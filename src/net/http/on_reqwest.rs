@@ -19,9 +19,8 @@ use hyper::body::Body as _;
 use reqwest::{Body, Client, ClientBuilder, Url, redirect, retry};
 use tower_service::Service;
 
-use super::connection::Outgoing;
 use super::error::{ConnectionError, find, is_given_back};
-use super::headers;
+use super::outgoing::Outgoing;
 use crate::common::mutex::Mutex;
 use crate::net::transport::ByteCounts;
 use crate::rt::future::{BoxFuture, boxed_cold};
@@ -90,7 +89,7 @@ impl OnReqwest {
         let url = Url::parse(&[&*self.base, &outgoing.target.path_and_query].concat());
         let mut request =
             reqwest::Request::new(outgoing.request.method.clone(), url.map_err(ConnectionError::invalid_request)?);
-        *request.headers_mut() = headers::of_request(outgoing).map_err(ConnectionError::invalid_request)?;
+        *request.headers_mut() = outgoing.headers().map_err(ConnectionError::invalid_request)?;
         *request.body_mut() = Some(outgoing.request.body.clone().into());
         Ok(request)
     }
