@@ -194,7 +194,8 @@ fn redirecting(times: usize) -> ScriptedServer {
 }
 
 fn followed(server: &ScriptedServer, max: i32) -> Answer {
-    Config::new(&[server.endpoint()]).max_redirects(max).build().get("/k")
+    // With a deadline, a read that has used half of its time is sent again, which would add requests.
+    Config::new(&[server.endpoint()]).request_timeout_ms(0).max_redirects(max).build().get("/k")
 }
 
 /// The failure of the only endpoint.
