@@ -22,6 +22,8 @@ impl Wire {
         assert_eq!(request.header("host"), endpoint.strip_prefix("http://"), "{request:?}");
         let headers = request.headers.iter().map(|(name, value)| (name.to_ascii_lowercase(), value.clone()));
         let mut headers: Vec<_> = headers.filter(|(name, _)| name != "host").collect();
+        // reqwest adds this one, which means the same as none (RFC 9110, 12.5.1).
+        headers.retain(|(name, value)| name != "accept" || value != "*/*");
         headers.sort();
         let query = request.query();
         Wire {
