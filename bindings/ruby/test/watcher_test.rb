@@ -21,20 +21,22 @@ class WatcherTest < ClusterTest
     assert_raises(EtcdClient::DeadlineExceeded) { client.watch(key).next(context: context) }
   end
 
-  def assert_told_wait(kind, **options)
+  # The timer starts before the wait does. So the wait is only known to have taken most of the timer's 450 ms.
+  def assert_told_wait(kind, watcher, **options)
     began = Process.clock_gettime(Process::CLOCK_MONOTONIC)
-    error = assert_raises(kind) { client.watch(key).next(**options) }
+    error = assert_raises(kind) { watcher.next(**options) }
     took = Process.clock_gettime(Process::CLOCK_MONOTONIC) - began
     told = error.message[/after (\d+) ms of waiting for an event of #{key}/, 1]
     assert_includes 240..(took * 1000), told.to_i, error.message
   end
 
   def test_the_error_tells_how_long_the_whole_wait_was
-    assert_told_wait(EtcdClient::DeadlineExceeded, timeout: 0.25)
-    assert_told_wait(EtcdClient::DeadlineExceeded, context: EtcdClient::Context.new(timeout: 0.25))
+    watcher = client.watch(key)
+    assert_told_wait(EtcdClient::DeadlineExceeded, watcher, timeout: 0.45)
+    assert_told_wait(EtcdClient::DeadlineExceeded, watcher, context: EtcdClient::Context.new(timeout: 0.45))
     context = EtcdClient::Context.new
-    quiet_thread { sleep 0.25 and context.cancel }
-    assert_told_wait(EtcdClient::Canceled, context: context)
+    quiet_thread { sleep 0.45 and context.cancel }
+    assert_told_wait(EtcdClient::Canceled, watcher, context: context)
   end
 
   def test_stop_ends_the_loop_of_another_thread
