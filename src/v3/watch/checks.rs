@@ -15,6 +15,7 @@ use crate::common::error::Error;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::call::CallResult;
+use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
 use crate::rt::future::hedge;
@@ -28,6 +29,9 @@ const SILENCE_FRACTION: f64 = 0.7;
 /// A check is resent after this fraction of its timeout, because a request held by a dying leader never gets a
 /// response.
 const RESEND_FRACTION: f64 = 0.5;
+
+/// With the time that a probe may take, this fits into the default idle timeout.
+const BUSY_PROBE_INTERVAL: Duration = Duration::from_secs(2);
 
 pub struct Checks {
     /// The shortest idle timeout of all watchers. None disables the checks.
@@ -77,8 +81,10 @@ impl Checks {
         self.idle_timeout.unwrap_or(DEFAULT_IDLE_TIMEOUT).mul_f64(SILENCE_FRACTION)
     }
 
-    pub fn on_events(&mut self, received_at: Instant) {
-        (self.proved_at, self.trusted_for, self.running) = (received_at, STABLE_AFTER, None);
+    /// Events put off the checks, but do not show that requests arrive.
+    pub fn on_events(&mut self, stream: &mut Stream) -> Result<(), ConnectionError> {
+        (self.proved_at, self.trusted_for, self.running) = (stream.last_message_at(), STABLE_AFTER, None);
+        stream.probe_beside_events(BUSY_PROBE_INTERVAL)
     }
 
     /// Records a quorum read that has succeeded, also one that was sent for another purpose.

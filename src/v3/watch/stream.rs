@@ -44,8 +44,6 @@ const ALL_WATCHES: i64 = -1;
 const MAX_REPORT_AGE: Duration = Duration::from_millis(100);
 /// A report that is not ordered confirms the one before it, which in the same round is at most this much older.
 const MAX_ROUND: Duration = Duration::from_secs(1);
-/// With the time that a probe may take, this fits into the default idle timeout.
-const BUSY_PROBE_INTERVAL: Duration = Duration::from_secs(2);
 
 pub struct Stream {
     pub open: OpenStream,
@@ -192,10 +190,9 @@ impl Stream {
         self.send_pending()
     }
 
-    /// Events put off the checks, but do not show that requests arrive. This probe starts no wait, because any number of
-    /// events may be ahead of its response.
-    pub fn probe_beside_events(&mut self) -> Result<(), ConnectionError> {
-        let is_due = self.last_message_at >= self.probed_at + BUSY_PROBE_INTERVAL && self.unanswered.is_empty();
+    /// This probe starts no wait, because any number of events may be ahead of its response.
+    pub fn probe_beside_events(&mut self, interval: Duration) -> Result<(), ConnectionError> {
+        let is_due = self.last_message_at >= self.probed_at + interval && self.unanswered.is_empty();
         // At a grpc-proxy it would hold up new watches, and etcd logs warnings about an expired token.
         if is_due && self.unanswered.uses_requested_ids() && !self.has_rejected_login() {
             self.send_probe()?;
