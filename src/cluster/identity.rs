@@ -41,7 +41,7 @@ pub enum Stage {
 
 struct State {
     stage: Stage,
-    /// The cluster that answered the first read of keys, which may be one of the library's own.
+    /// The cluster that answered the first read of keys. A probe does not count.
     read_from: Option<ClusterId>,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,

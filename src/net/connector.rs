@@ -46,7 +46,7 @@ pub(super) type Handshake<'a, T> = dyn Fn(Transport) -> BoxFuture<'a, Result<T>>
 type Open<'a, T> = dyn Fn(SocketAddr, Option<Route>) -> BoxFuture<'a, Result<T>> + Sync + 'a;
 
 pub struct Connector {
-    resolver: Resolver,
+    pub(super) resolver: Resolver,
     pub(super) proxies: Proxies,
     dialer: Option<Dialer>,
     pub(super) headers: ExtraHeaders,
@@ -203,14 +203,23 @@ impl Connector {
             }
         };
         let open = |address, route| -> BoxFuture<'_, Result<T>> {
-            Box::pin(async move {
-                let mut transport = connect_tcp(address).await.map_err(|error| self.tcp_error(origin, port, &error))?;
-                self.metrics.connections.add(1);
-                transport.route = route;
-                handshake(transport).await
-            })
+            Box::pin(async move { handshake(self.open_at(origin, address, route).await?).await })
         };
         self.at_any_address(origin, (host, port), addresses, &open).await
+    }
+
+    /// Opens a socket to one address of `origin`.
+    pub(super) async fn open_at(
+        &self,
+        origin: &Origin,
+        address: SocketAddr,
+        route: Option<Route>,
+    ) -> Result<Transport> {
+        let mut transport =
+            connect_tcp(address).await.map_err(|error| self.tcp_error(origin, address.port(), &error))?;
+        self.metrics.connections.add(1);
+        transport.route = route;
+        Ok(transport)
     }
 
     /// Resolves the name of `origin`, and returns the first connection that `open` makes to one of its addresses.

@@ -135,7 +135,7 @@ impl Sender<'_> {
                 is_cluster_checked = is_cluster_checked && !std::mem::take(&mut may_check_again);
                 continue;
             }
-            let explaining: BoxFuture<'_, _> = boxed_cold(|| self.explain(cause, connection, outgoing));
+            let explaining: BoxFuture<'_, _> = boxed_cold(|| self.explain(cause, connection, outgoing, started));
             return Err(failure(explaining.await, progress));
         }
     }
@@ -194,12 +194,20 @@ impl Sender<'_> {
     }
 
     /// The error for a failure before the response head was complete.
-    async fn explain(&self, mut cause: ConnectionError, connection: Box<Connection>, outgoing: Outgoing<'_>) -> Error {
+    async fn explain(
+        &self,
+        mut cause: ConnectionError,
+        connection: Box<Connection>,
+        outgoing: Outgoing<'_>,
+        started: Instant,
+    ) -> Error {
         let (may_hide_refusal, byte_counts) = (connection.may_hide_refusal(), connection.byte_counts().clone());
         drop(connection);
+        // The second connection needs as many round trips as the first.
+        let patience = clock::since(started).saturating_add(PROTOCOL_PROBE_TIMEOUT);
         if may_hide_refusal
             && cause.suggests_refusal()
-            && let Ok(Some(refusal)) = clock::timeout(PROTOCOL_PROBE_TIMEOUT, self.find_refusal(outgoing)).await
+            && let Ok(Some(refusal)) = clock::timeout(patience, self.find_refusal(outgoing)).await
             && cause.agrees_with(&refusal)
         {
             byte_counts.mark_unsent();

@@ -44,7 +44,7 @@ pub struct PollSet {
 /// Each connection that lives in a lane's runtime holds a reference to this.
 #[derive(Default)]
 pub struct RuntimeUsers {
-    pub has_one_left: AtomicBool,
+    pub was_any_dropped: AtomicBool,
 }
 
 impl Default for PollSet {

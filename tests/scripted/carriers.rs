@@ -3,13 +3,16 @@
 use std::io::Write;
 use std::os::unix::net::UnixListener;
 use std::sync::mpsc::{Receiver, channel};
+use std::time::Duration;
 
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, Watch};
-use etcd_test_support::tls_server::{ANSWER, read_request};
+use etcd_test_support::tls_server::{ANSWER, read_request, wait_for_close};
 use etcd_test_support::{Authority, ConnectProxy, PrivateDir, RawServer, Reply, Request, ScriptedServer};
 
 use crate::operations::success;
-use crate::watching::{event, is_watch, next, stream, watch};
+use crate::watching::{after, event, indexes, is_watch, next, stream, wait_index, watch};
 
 /// Whether the other tests' clients use reqwest in this run.
 pub(crate) fn is_on_reqwest() -> bool {
@@ -46,9 +49,9 @@ fn ordinary_calls_and_watches_use_reqwest_from_the_first_one_on() {
     client.set_async("/k", "v").finish().expect("set");
     assert_eq!(next(&watch(&client, &Watch::default())).value(), "v31");
     // The server's response does not fit these, which makes no difference to their requests.
-    drop((client.version(), client.members_add(None, "http://a:1")));
+    drop((client.version(), client.members_add(None, "http://a:1"), client.auth().status(), client.health(None)));
     let requests = server.requests();
-    assert!(requests.len() >= 6 && requests.iter().all(|it| is_from_reqwest(it) == is_on_reqwest()), "{requests:?}");
+    assert!(requests.len() >= 8 && requests.iter().all(|it| is_from_reqwest(it) == is_on_reqwest()), "{requests:?}");
 }
 
 #[test]
@@ -125,4 +128,30 @@ fn an_address_with_a_zone_is_reached_directly_and_by_a_redirect() {
         Config::new(&[endpoint]).build().create("/k", "v").expect("created");
     }
     assert_eq!(server.requests().iter().map(is_from_reqwest).collect::<Vec<_>>(), [is_on_reqwest(); 2]);
+}
+
+#[test]
+fn a_distant_port_for_grpc_alone_is_recognised() {
+    let server = RawServer::start(|_, mut stream| {
+        std::thread::sleep(Duration::from_millis(1200));
+        let empty_settings = [0, 0, 0, 4, 0, 0, 0, 0, 0];
+        drop(stream.write_all(&empty_settings));
+        wait_for_close(&stream);
+    });
+    let client = Config::new(&[server.http()]).protocol(ETCD_PROTOCOL_V2).build();
+    let failure = client.create("/k", "v").expect_err("it speaks no HTTP/1.1");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
+}
+
+// hyper ends a body after 16 KiB of them.
+#[test]
+fn a_watch_loses_nothing_to_the_extensions_of_its_chunks() {
+    let server = ScriptedServer::by(|request| {
+        let (first, extension) = (wait_index(request), "x".repeat(1000));
+        let chunks = (first..=70).map(event).map(|line| format!("{:x};{extension}\r\n{line}\r\n", line.len()));
+        let head = format!("HTTP/1.1 200 OK\r\nX-Etcd-Index: {}\r\nTransfer-Encoding: chunked", first - 1);
+        Reply::raw(format!("{head}\r\n\r\n{}", chunks.collect::<String>()))
+    });
+    let client = Config::new(&[server.endpoint()]).build();
+    assert_eq!(indexes(&watch(&client, &after(30)), 40), Vec::from_iter(31..=70));
 }

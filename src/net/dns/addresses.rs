@@ -202,6 +202,14 @@ impl Resolver {
         Ok(Resolution { addresses: known, failure })
     }
 
+    /// Makes these the last known addresses of a name whose lookup never ends.
+    #[cfg(test)]
+    pub fn pretend(&self, host: &str, port: u16, addresses: Vec<SocketAddr>) {
+        let mut lookups = self.0.lock();
+        lookups.pending.insert((host.to_owned(), port), Vec::new());
+        lookups.known.insert((host.to_owned(), port), addresses);
+    }
+
     /// Joins the running lookup of this name, or starts one.
     fn join_lookup(&self, name: Name) -> io::Result<oneshot::Receiver<Resolved>> {
         let (sender, receiver) = oneshot::channel();

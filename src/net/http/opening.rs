@@ -6,7 +6,6 @@
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use reqwest::{Client, ClientBuilder, Proxy, Url};
@@ -16,13 +15,14 @@ use super::carrier::Carrier;
 use super::connection::Connection;
 use super::error::{find, is_from_socket};
 use super::on_reqwest::OnReqwest;
-use crate::common::error::{Error, Result};
+use crate::common::error::Result;
 use crate::common::status::Status;
 use crate::net::connector;
 use crate::net::connector::{Connector, KEEPALIVE_INTERVAL, KEEPALIVE_TIME};
 use crate::net::dns::addresses::Route;
 use crate::net::message::Target;
 use crate::net::proxy::Via;
+use crate::net::tls::Alpn;
 use crate::net::url::{Address, Origin};
 use crate::rt::future::{BoxFuture, boxed_cold};
 use crate::rt::lane::RuntimeUse;
@@ -54,21 +54,22 @@ impl Connector {
             via.as_ref().map_or((&target.origin, target.addresses.as_ref()), |via| (&via.origin, None));
         let plan = &Plan { connector: self, target, via: via.as_ref(), peer };
         let Address::Tcp { host, port } = &peer.address else { return plan.connect(None, None).await };
-        let must_try = &AtomicBool::new(false);
-        // An address that reqwest has given up on must not win the race against a slower one that works.
-        let open = |address, route| -> BoxFuture<'_, _> {
+        let open = |address, route: Option<Route>| -> BoxFuture<'_, _> {
             Box::pin(async move {
-                plan.connect(Some(address), route).await?.ok_or_else(|| {
-                    must_try.store(true, Ordering::Relaxed);
-                    Error::new(Status::Connect, "reqwest cannot connect")
-                })
+                let connection = plan.connect(Some(address), route.clone()).await?;
+                if connection.is_some() || via.is_some() {
+                    return Ok(connection);
+                }
+                // Each address falls back by itself, because another one may hang, or be slower and work.
+                let on_own_socket = async || {
+                    let stream = self.secure(peer, self.open_at(peer, address, route).await?, Alpn::Http1).await?;
+                    Ok(Some(Connection::on_hyper(stream, Carrier::Reqwest).await))
+                };
+                boxed_cold(on_own_socket).await
             })
         };
         let connected = self.at_any_address(peer, (host, *port), addresses, &open).await;
-        if connected.is_err() && must_try.load(Ordering::Relaxed) {
-            return Ok(None);
-        }
-        connected.map(Some).map_err(|error| match via.is_some() && error.status() != Status::Tls {
+        connected.map_err(|error| match via.is_some() && error.status() != Status::Tls {
             true => connector::proxy_error(&error, &target.origin),
             false => error,
         })
@@ -172,5 +173,35 @@ struct Chosen(SocketAddr);
 impl Resolve for Chosen {
     fn resolve(&self, _: Name) -> Resolving {
         Box::pin(std::future::ready(Ok(Box::new(std::iter::once(self.0)) as Addrs)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use tokio::net::TcpListener;
+
+    use super::*;
+    use crate::net::tls::Tls;
+    use crate::rt::clock;
+
+    #[test]
+    fn an_address_that_hangs_does_not_keep_our_own_socket_from_the_next() {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+        runtime.block_on(async {
+            let listen = async || TcpListener::bind("127.0.0.1:0").await.expect("a listener");
+            let (hanging, closing) = (listen().await, listen().await);
+            let tls = Tls::new(Default::default(), Default::default()).expect("the defaults");
+            let connector = Connector::new(Default::default(), None, Default::default(), tls, Default::default());
+            let addresses = [&hanging, &closing].map(|listener| listener.local_addr().expect("an address"));
+            connector.resolver.pretend("etcd.invalid", 443, addresses.to_vec());
+            let url = crate::net::url::Url::parse("https://etcd.invalid").expect("a URL");
+            let target = Target::new(url.origin().clone(), url.host_header().clone(), "/".into());
+            runtime.spawn(async move { drop(connector.connect(&target, Carrier::Reqwest).await) });
+            for whose in ["reqwest's connection", "ours"] {
+                assert!(clock::timeout(Duration::from_secs(20), closing.accept()).await.is_ok(), "{whose}");
+            }
+        });
     }
 }

@@ -73,7 +73,7 @@ impl Tls {
         mut transport: Transport,
         alpn: Alpn,
     ) -> Result<Box<TlsStream<Transport>>> {
-        let failed = |why| connect_error(origin, why);
+        let failed = |why| handshake_error(origin, why);
         let name = self.server_name(origin).map_err(failed)?;
         let config = self.configs.current().await.map_err(failed)?;
         transport.set_handshaking(true);
@@ -99,14 +99,14 @@ impl Tls {
             true => self.configs.current().await.map(Arc::unwrap_or_clone),
             false => trusting_nobody().map_err(|error| error.to_string()),
         };
-        let mut config = config.map_err(|why| connect_error(origin, why))?;
+        let mut config = config.map_err(|why| handshake_error(origin, why))?;
         config.alpn_protocols = Alpn::Http1.protocols();
         Ok(config)
     }
 
     /// The error for a handshake of reqwest that TLS has ended.
     pub fn refusal(&self, origin: &Origin, cause: &rustls::Error) -> Error {
-        connect_error(origin, advice::describe(origin, cause, self.settings()))
+        handshake_error(origin, advice::describe(origin, cause, self.settings()))
     }
 
     /// The name that the server's certificate must match.
@@ -124,7 +124,7 @@ impl Tls {
     }
 }
 
-fn connect_error(origin: &Origin, why: String) -> Error {
+fn handshake_error(origin: &Origin, why: String) -> Error {
     let origin = origin.to_string();
     Error::new(Status::Tls, format!("cannot connect to {origin}: {why}")).at(&origin)
 }

@@ -88,7 +88,7 @@ impl RuntimeUse {
 #[cfg(unix)]
 impl Drop for RuntimeUse {
     fn drop(&mut self) {
-        self.0.iter().for_each(|users| users.has_one_left.store(true, std::sync::atomic::Ordering::Relaxed));
+        self.0.iter().for_each(|users| users.was_any_dropped.store(true, std::sync::atomic::Ordering::Relaxed));
     }
 }
 

@@ -63,7 +63,7 @@ impl Runtime {
                 turn().await;
             }
             std::future::poll_fn(|context| iterate(context, wait)).await;
-            if users.has_one_left.swap(false, Ordering::Relaxed) {
+            if users.was_any_dropped.swap(false, Ordering::Relaxed) {
                 // It is reqwest's task that closes the socket, and the next call may be long in coming.
                 turn().await;
             }
