@@ -1928,6 +1928,34 @@ etcd_status etcd_config_set(struct etcd_config *config,
 ETCD_API etcd_status etcd_config_names(struct etcd_strings **names, struct etcd_error **error);
 
 /**
+ * Checks the text of the variable ETCD_CLIENT_SETTINGS, and lists the settings that override the defaults of a layer with
+ * the API of another client. The caller reads the variable, since a language may have its own copy of the environment.
+ * NULL counts as an empty text. It reads no file, and may be called from any thread.
+ *
+ * `text` has name=value pairs of etcd_config_set, with semicolons or line breaks between them. Blank pairs, spaces, a byte
+ * order mark, quotes around the whole, and a comment from " #" to the end of its line change nothing. A value in single
+ * or double quotes is taken as it is, and may have separators. The last pair of a name counts, but ca_file, ca_pem and
+ * headers must not be repeated.
+ *
+ * `own` names the settings that the program has set itself, with commas between them, or is NULL. Their pairs are checked,
+ * but left out. One name stands for its whole group: username, password and token; ca_file, ca_pem and system_roots;
+ * cert_file, key_file, cert_pem and key_pem; all headers. Any setting of TLS also stands for endpoints.
+ *
+ * `pairs` receives a name, its value, the next name, and so on, for etcd_config_set. Names, flags, numbers, durations and
+ * choices are spelled as by etcd_config_describe. The caller frees the list with etcd_strings_free.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: pairs is NULL; own has an unknown name; text is not UTF-8; a pair is invalid; a password
+ * lacks its username, or a key its certificate; there is both a token and a username; or a pair could weaken TLS, as
+ * insecure_skip_verify=true and a server_name do. The error names the variable and the setting, and shows no secret.
+ * ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API
+etcd_status etcd_config_overrides(const char *text,
+                                  const char *own,
+                                  struct etcd_strings **pairs,
+                                  struct etcd_error **error);
+
+/**
  * Gets the settings that a client would have, for a log or a report of a fault: one line of "name = value" for each that
  * has a value, defaults included. Passwords, tokens, PEM text and the values of headers appear as ***, and URLs have no
  * credentials. The caller frees the text with etcd_string_free.

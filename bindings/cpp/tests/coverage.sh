@@ -10,6 +10,8 @@ c_only+='|etcd_mirror_value|ETCD_MIRROR_MISSING|ETCD_MIRROR_FAILED'
 c_only+='|etcd_error_message|etcd_error_detail'
 # It serves packages that give each call a context of their own.
 c_only+='|etcd_client_request_timeout_ms'
+# It serves the layers with the APIs of other clients.
+c_only+='|etcd_config_overrides'
 # The generated methods pass these settings by name, which gives a reason.
 c_only+='|etcd_config_add_ca_(file|pem)|etcd_config_set_(\w+_ms|max_\w+|keys_prefix|v3_root|namespace|receipts|wait_for_ready)'
 c_only+='|etcd_config_set_(operation_label|system_roots|client_cert_pem|server_name|insecure_skip_verify|quorum_reads)'

@@ -51,6 +51,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_config_set_resend_sets": (c_int32, c_void_p, c_int),
     "etcd_config_set": (c_int32, c_void_p, c_char_p, c_char_p, c_size_t, c_void_p),
     "etcd_config_names": (c_int32, c_void_p, c_void_p),
+    "etcd_config_overrides": (c_int32, c_char_p, c_char_p, c_void_p, c_void_p),
     "etcd_config_describe": (c_int32, c_void_p, c_void_p, c_void_p),
     "etcd_config_set_log": (c_int32, c_void_p, c_int32, LogFn, c_void_p, c_void_p),
     "etcd_config_set_log_on_queue": (c_int32, c_void_p, c_int32, c_void_p, LogFn, c_void_p, c_void_p),

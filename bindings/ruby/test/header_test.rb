@@ -18,6 +18,7 @@ class HeaderTest < Minitest::Test
     /\Aetcd_config_set_dialer\z/ => "only C, C++ and Go have a dialer",
     /\Aetcd_config_(add_\w+|set_(?!log|hook|dialer)\w+)\z/ => "etcd_config_set does it, and gives a reason",
     /\Aetcd_(client_from_env|config_read_env)\z/ => "etcd_config_fill_from_env keeps the other settings",
+    /\Aetcd_config_overrides\z/ => "it serves the layers with the APIs of other clients",
     /\Aetcd_error_message\z/ => "etcd_error_message_in has Ruby's words",
     /\Aetcd_config_set_log\z/ => "threads of the library cannot call Fiddle, so the log goes through a queue"
   }.freeze

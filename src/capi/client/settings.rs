@@ -8,7 +8,7 @@ use crate::capi::border::error::etcd_error;
 use crate::capi::border::strings::etcd_strings;
 use crate::capi::border::{guard, strings as string_list};
 use crate::capi::status::etcd_status;
-use crate::client::settings;
+use crate::client::settings::{self, overrides};
 use crate::ffi::{out, strings};
 
 /// Sets a setting by its name, from text, as a configuration file has it: "request_timeout" and "3s". value_len may be
@@ -51,6 +51,42 @@ pub unsafe extern "C" fn etcd_config_names(names: *mut *mut etcd_strings, error:
     guard::fallible(error, || {
         guard::present("names", names)?;
         string_list::put(names, &settings::names())
+    })
+}
+
+/// Checks the text of the variable ETCD_CLIENT_SETTINGS, and lists the settings that override the defaults of a layer with
+/// the API of another client. The caller reads the variable, since a language may have its own copy of the environment.
+/// NULL counts as an empty text. It reads no file, and may be called from any thread.
+///
+/// `text` has name=value pairs of etcd_config_set, with semicolons or line breaks between them. Blank pairs, spaces, a byte
+/// order mark, quotes around the whole, and a comment from " #" to the end of its line change nothing. A value in single
+/// or double quotes is taken as it is, and may have separators. The last pair of a name counts, but ca_file, ca_pem and
+/// headers must not be repeated.
+///
+/// `own` names the settings that the program has set itself, with commas between them, or is NULL. Their pairs are checked,
+/// but left out. One name stands for its whole group: username, password and token; ca_file, ca_pem and system_roots;
+/// cert_file, key_file, cert_pem and key_pem; all headers. Any setting of TLS also stands for endpoints.
+///
+/// `pairs` receives a name, its value, the next name, and so on, for etcd_config_set. Names, flags, numbers, durations and
+/// choices are spelled as by etcd_config_describe. The caller frees the list with etcd_strings_free.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: pairs is NULL; own has an unknown name; text is not UTF-8; a pair is invalid; a password
+/// lacks its username, or a key its certificate; there is both a token and a username; or a pair could weaken TLS, as
+/// insecure_skip_verify=true and a server_name do. The error names the variable and the setting, and shows no secret.
+/// ETCD_ERR_NO_MEMORY.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_overrides(
+    text: *const c_char,
+    own: *const c_char,
+    pairs: *mut *mut etcd_strings,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(pairs, ptr::null_mut());
+    guard::fallible(error, || {
+        guard::present("pairs", pairs)?;
+        let text = strings::optional_text(overrides::VARIABLE, text)?.unwrap_or_default();
+        let own = strings::optional_text("own", own)?.unwrap_or_default();
+        string_list::put(pairs, &overrides::select(text, own)?)
     })
 }
 

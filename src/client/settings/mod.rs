@@ -3,8 +3,11 @@
 //! Main types: `Row` (one setting) and `Value` (the text that it was given).
 //!
 //! Start reading at `table.rs`, which has a row for each setting. The packages' settings and the page of the manual are
-//! generated from that file. `value.rs` turns text into what a row needs.
+//! generated from that file. `value.rs` turns text into what a row needs. `overrides.rs` has the rules of
+//! ETCD_CLIENT_SETTINGS, whose text `pairs.rs` splits.
 
+pub mod overrides;
+mod pairs;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -26,7 +29,7 @@ pub fn names() -> Vec<&'static str> {
 /// A value that is refused changes nothing.
 pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
     let name = text::word(name);
-    if let Some((_, header)) = name.split_once('.').filter(|(group, _)| group.eq_ignore_ascii_case("headers")) {
+    if let Some(header) = header_in(name) {
         let value = Value { name: "headers", accepts: "", bytes };
         return config.apply(Setting::Headers, |config| config.headers.set(header, value.text()?));
     }
@@ -72,14 +75,30 @@ pub fn renamed(error: &Error, name: &str) -> Error {
     error.with_message(format!("{name}: {why}"))
 }
 
+/// The NAME of "headers.NAME".
+fn header_in(name: &str) -> Option<&str> {
+    name.split_once('.').filter(|(group, _)| group.eq_ignore_ascii_case("headers")).map(|(_, header)| header)
+}
+
+fn spelled(name: &str) -> String {
+    name.to_ascii_lowercase().replace('-', "_")
+}
+
+fn is_of_name(letter: char) -> bool {
+    letter.is_ascii_alphanumeric() || matches!(letter, '_' | '-')
+}
+
+fn row_named(name: &str) -> Option<&'static Row> {
+    let name = spelled(name);
+    ROWS.iter().find(|row| row.name == name)
+}
+
 fn find(name: &str) -> Result<&'static Row> {
-    let spelled = |name: &str| name.to_ascii_lowercase().replace('-', "_");
-    if let Some(row) = ROWS.iter().find(|row| row.name == spelled(name)) {
+    if let Some(row) = row_named(name) {
         return Ok(row);
     }
     // A line that was split in the wrong place may have a password after the name.
-    let is_of_name = |letter: &char| letter.is_ascii_alphanumeric() || matches!(letter, '_' | '-');
-    let shown: String = name.chars().take_while(is_of_name).take(MAX_NAME_LEN).collect();
+    let shown: String = name.chars().take_while(|letter| is_of_name(*letter)).take(MAX_NAME_LEN).collect();
     let nearest = ROWS.iter().min_by_key(|row| distance(&spelled(&shown), row.name)).map_or("", |row| row.name);
     let rest = if shown.len() < name.len() { "..." } else { "" };
     Err(Error::invalid_argument(

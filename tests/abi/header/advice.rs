@@ -7,13 +7,14 @@ use etcd_client::testing::Language;
 use etcd_test_support::stage::include_dir;
 
 /// Texts that are no advice, and advice for mistakes that only a C program can make.
-const UNTRANSLATED: [(&str, &str); 13] = [
+const UNTRANSLATED: [(&str, &str); 14] = [
     ("capi/border/future.rs", "etcd_future_take"),
     ("capi/client/monitoring.rs", "etcd_client"),
     ("capi/kv/arguments.rs", "ETCD_"),
     ("capi/status.rs", "ETCD_ERR_UNKNOWN"),
     ("capi/version.rs", "ETCD_BUILD_"),
     ("client/environment.rs", "ETCD_ENDPOINTS"),
+    ("client/settings/overrides.rs", "ETCD_CLIENT_SETTINGS"),
     ("client/settings/table.rs", "ETCD_ENDPOINTS"),
     ("common/language.rs", ""),
     ("common/status.rs", "ETCD_"),

@@ -36,6 +36,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_config_set_resend_sets: [%i[pointer int], :int32],
     etcd_config_set: [%i[pointer string bytes size_t pointer], :int32],
     etcd_config_names: [%i[pointer pointer], :int32],
+    etcd_config_overrides: [%i[string string pointer pointer], :int32],
     etcd_config_describe: [%i[pointer pointer pointer], :int32],
     etcd_config_set_log: [%i[pointer int32 pointer pointer pointer], :int32],
     etcd_config_set_log_on_queue: [%i[pointer int32 pointer pointer pointer pointer], :int32],

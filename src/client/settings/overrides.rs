@@ -1,0 +1,149 @@
+//! Which pairs of ETCD_CLIENT_SETTINGS a replacement for another client applies.
+//!
+//! No error shows a value, because a wrong separator can put a password into any of them.
+
+use super::pairs::{self, Form, Pair};
+use super::table::{Kind, Row};
+use super::{find, header_in, is_of_name, row_named, set};
+use crate::cluster::config::Config;
+use crate::common::error::{Error, Result};
+use crate::common::text;
+
+pub const VARIABLE: &str = "ETCD_CLIENT_SETTINGS";
+
+/// A program that sets one setting of a group keeps the whole group, so that it trusts no further CA, and no identity is
+/// made of the halves of two.
+const GROUPS: [&[&str]; 3] = [
+    &["username", "password", "token"],
+    &["ca_file", "ca_pem", "system_roots"],
+    &["cert_file", "key_file", "cert_pem", "key_pem"],
+];
+
+/// Returns names and values in turn, each name once. `own` lists the settings that the program has set.
+pub fn select(text: &str, own: &str) -> Result<Vec<String>> {
+    let own: Vec<&Row> = text::entries(own).map(row_of).collect::<Result<_>>()?;
+    let all = checked(text).map_err(|error| error.with_message(format!("{VARIABLE}: {}", error.message())))?;
+    let mut selected = Vec::new();
+    for Override { row, name, value } in all {
+        if !own.iter().any(|own| excludes(own, row)) {
+            selected.push(name);
+            selected.push(value);
+        }
+    }
+    Ok(selected)
+}
+
+struct Override {
+    row: &'static Row,
+    name: String,
+    value: String,
+}
+
+fn excludes(own: &Row, other: &Row) -> bool {
+    own.name == other.name
+        || GROUPS.iter().any(|group| group.contains(&own.name) && group.contains(&other.name))
+        // Other endpoints could be without TLS, and their certificates have other names.
+        || (own.subject == "TLS" && other.name == "endpoints")
+}
+
+/// Checks every pair, so that a text is good or bad for all programs alike.
+fn checked(text: &str) -> Result<Vec<Override>> {
+    let (mut pairs, mut all, mut trial) = (Vec::new(), Vec::<Override>::new(), Config::default());
+    pairs::split(text, &mut pairs);
+    let mut open_secret = None;
+    for pair in &pairs {
+        let row = row_of(pair.name).map_err(|error| unknown(&error, open_secret))?;
+        let may_be_secret = is_secret(row) || matches!(row.name, "endpoints" | "proxy");
+        open_secret = Some(row.name).filter(|_| may_be_secret && pair.form != Form::Quoted);
+        let value = tried(&mut trial, row, pair)?;
+        if matches!(row.name, "insecure_skip_verify" | "server_name") {
+            if (row.get)(&trial) != (row.get)(&Config::default()) {
+                return Err(refusal(row.name, "could weaken TLS, so only the program can set it; remove it"));
+            }
+            continue;
+        }
+        let header = header_in(text::word(pair.name));
+        let name = header.map_or_else(|| row.name.to_owned(), |it| format!("headers.{}", it.to_ascii_lowercase()));
+        match all.iter_mut().find(|earlier| earlier.name == name) {
+            // Elsewhere these add up, so that a replacement would come as a surprise.
+            Some(_) if matches!(name.as_str(), "ca_file" | "ca_pem" | "headers") => {
+                return Err(refusal(row.name, "is given twice; give one that has everything"));
+            }
+            Some(earlier) => earlier.value = value,
+            None => all.push(Override { row, name, value }),
+        }
+    }
+    let has = |name: &str| all.iter().any(|one| one.name == name && !one.value.is_empty());
+    if has("password") && !has("username") {
+        return Err(refusal("password", "belongs to a user; set username here too"));
+    }
+    if has("token") && has("username") {
+        return Err(refusal("token", "replaces the login; remove it or username"));
+    }
+    trial.complete().map(|()| all)
+}
+
+/// Sets a pair in `trial`, and returns its value in a form that the replacements can read without a parser of their own.
+fn tried(trial: &mut Config, row: &Row, pair: &Pair<'_>) -> Result<String> {
+    let value = unambiguous(row, pair).map_err(|why| refusal(row.name, why))?;
+    set(trial, pair.name, value.as_bytes()).map_err(|error| match row.kind {
+        // These errors never have the value.
+        Kind::Secret | Kind::Headers => error,
+        _ => refusal(row.name, &format!("must be {}", row.accepts)),
+    })?;
+    Ok(match row.kind {
+        Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice => (row.get)(trial),
+        _ => value.to_owned(),
+    })
+}
+
+fn unambiguous<'a>(row: &Row, pair: &Pair<'a>) -> std::result::Result<&'a str, &'static str> {
+    match pair.form {
+        Form::Quoted => Ok(pair.value),
+        Form::Missing => Err("has no value; write name=value"),
+        Form::BadlyQuoted => Err("begins with a quote, but does not end with it; put the whole value in quotes"),
+        Form::BareBeforeComment if is_secret(row) => Err("has a number sign after a space; put the value in quotes"),
+        _ if has_another_pair(pair.value) => {
+            Err("runs into the next pair; put a semicolon between them, or the value in quotes")
+        }
+        _ if is_secret(row) => Ok(pair.value),
+        _ => Ok(pair.value.trim_end_matches(',')),
+    }
+}
+
+/// A prefix or a password would otherwise swallow the pairs that follow it after a comma or a space.
+fn has_another_pair(mut value: &str) -> bool {
+    while let Some((before, after)) = value.split_once('=') {
+        let last_word = before.trim_end().rsplit_once(|letter: char| !is_of_name(letter));
+        if last_word.is_some_and(|(_, name)| row_named(name).is_some()) {
+            return true;
+        }
+        value = after;
+    }
+    false
+}
+
+/// What follows a secret without quotes may be the rest of it, so only the nearest known name is shown.
+fn unknown(error: &Error, open_secret: Option<&str>) -> Error {
+    let why = error.message().split_once(": ").unwrap_or_default().1;
+    let nearest = why.split_once("; ").unwrap_or_default().1;
+    error.with_message(match open_secret {
+        Some(secret) => format!(
+            "the pair after {secret} names no setting; {nearest}; put a value that has a semicolon or a line break in quotes"
+        ),
+        None => format!("{why}; write name=value"),
+    })
+}
+
+fn row_of(name: &str) -> Result<&'static Row> {
+    let name = text::word(name);
+    find(header_in(name).map_or(name, |_| "headers"))
+}
+
+fn is_secret(row: &Row) -> bool {
+    matches!(row.kind, Kind::Secret | Kind::Pem | Kind::Headers)
+}
+
+fn refusal(name: &str, why: &str) -> Error {
+    Error::invalid_argument(name, why)
+}
