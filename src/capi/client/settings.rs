@@ -67,12 +67,13 @@ pub unsafe extern "C" fn etcd_config_names(names: *mut *mut etcd_strings, error:
 /// but left out. One name stands for its whole group: username, password and token; ca_file, ca_pem and system_roots;
 /// cert_file, key_file, cert_pem and key_pem; all headers. Any setting of TLS also stands for endpoints.
 ///
-/// `pairs` receives a name, its value, the next name, and so on, for etcd_config_set. Names, flags, numbers, durations and
-/// choices are spelled as by etcd_config_describe. The caller frees the list with etcd_strings_free.
+/// `pairs` receives a name, its value, the next name, and so on, for etcd_config_set. Names, flags, numbers, durations,
+/// choices and endpoints are spelled as by etcd_config_describe. The caller frees the list with etcd_strings_free.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: pairs is NULL; own has an unknown name; text is not UTF-8; a pair is invalid; a password
-/// lacks its username, or a key its certificate; there is both a token and a username; or a pair could weaken TLS, as
-/// insecure_skip_verify=true and a server_name do. The error names the variable and the setting, and shows no secret.
+/// lacks its username, or a key its certificate; there is both a token and a username; an endpoint has a login; or a pair
+/// could weaken TLS, as insecure_skip_verify=true and a server_name do. The error names the variable and the setting, and
+/// shows no secret.
 /// ETCD_ERR_NO_MEMORY.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_overrides(

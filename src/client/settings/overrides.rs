@@ -80,10 +80,25 @@ fn checked(text: &str) -> Result<Vec<Override>> {
     if has("token") && has("username") {
         return Err(refusal("token", "replaces the login; remove it or username"));
     }
-    trial.complete().map(|()| all)
+    // It would replace the program's own login.
+    if trial.endpoints.iter().any(|url| url.own_credentials().is_some()) {
+        return Err(refusal("endpoints", "has a login; give that as username and password"));
+    }
+    trial.complete().map_err(|error| match error.message().split_once(": ") {
+        Some(("url", _)) => refusal("endpoints", "must not have the path of the API; remove that"),
+        Some(("client certificate", why)) => refusal("cert_pem or key_pem", why),
+        _ => error,
+    })?;
+    // In this spelling the replacements can read a value without a parser of their own.
+    for Override { row, value, .. } in &mut all {
+        if matches!(row.kind, Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice | Kind::List) {
+            *value = (row.get)(&trial);
+        }
+    }
+    Ok(all)
 }
 
-/// Sets a pair in `trial`, and returns its value in a form that the replacements can read without a parser of their own.
+/// Sets a pair in `trial`, and returns its value.
 fn tried(trial: &mut Config, row: &Row, pair: &Pair<'_>) -> Result<String> {
     let value = unambiguous(row, pair).map_err(|why| refusal(row.name, why))?;
     set(trial, pair.name, value.as_bytes()).map_err(|error| match row.kind {
@@ -91,10 +106,7 @@ fn tried(trial: &mut Config, row: &Row, pair: &Pair<'_>) -> Result<String> {
         Kind::Secret | Kind::Headers => error,
         _ => refusal(row.name, &format!("must be {}", row.accepts)),
     })?;
-    Ok(match row.kind {
-        Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice => (row.get)(trial),
-        _ => value.to_owned(),
-    })
+    Ok(value.to_owned())
 }
 
 fn unambiguous<'a>(row: &Row, pair: &Pair<'a>) -> std::result::Result<&'a str, &'static str> {

@@ -43,7 +43,8 @@ static void test_typed_text_gives_the_same_as_clean_text(void)
     for (size_t i = 0; i < sizeof typed / sizeof *typed; i++) gives(typed[i], NULL, "v3_root|/app|protocol|v3|");
     gives(NULL, NULL, "");
     gives(" ;\r\n\"\"", "", "");
-    gives("request_timeout=1m;quorum_reads=ON;max_response_bytes=1KiB", NULL, "request_timeout|60s|quorum_reads|true|max_response_bytes|1024|");
+    gives("request_timeout=1m;quorum_reads=ON", NULL, "request_timeout|60s|quorum_reads|true|");
+    gives("endpoints=[a:1, 'b:2'];ca_file=ca.pem", NULL, "endpoints|https://a:1,https://b:2|ca_file|ca.pem|");
     gives("username=ann;password=' a;\"b # c'", NULL, "username|ann|password| a;\"b # c|");
     gives("username=ann;password=a'b#c==,\r\n", NULL, "username|ann|password|a'b#c==,|");
 }
@@ -62,6 +63,9 @@ static void test_a_bad_pair_is_named_without_a_secret(void)
     refuses("username=ann;password='hush", "password: begins with a quote");
     refuses("username=ann;password=a #hush", "password: has a number sign");
     refuses("endpoints=http://ann:hush;hush@a:1", "endpoints: must be");
+    refuses("endpoints=http://ann:hush@a:1", "endpoints: has a login");
+    refuses("endpoints=http://a:1/v2/keys", "endpoints: must not");
+    refuses("cert_pem=hush", "cert_pem");
     refuses("headers=hush", "headers: ");
     refuses("password=hush", "password: belongs to a user");
     refuses("username=ann;token=hush", "token: ");
