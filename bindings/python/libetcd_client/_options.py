@@ -24,11 +24,12 @@ def _check(status: int, name: str) -> None:
     check(status, about=name)
 
 
-def get_options(recursive: bool, sort: bool, quorum: bool) -> Handle:
+def get_options(recursive: bool, sort: bool, quorum: bool | None) -> Handle:
     options: Handle = lib.etcd_get_options_new()
     check(lib.etcd_get_options_set_recursive(options, flag("recursive", recursive)))
     check(lib.etcd_get_options_set_sort(options, flag("sort", sort)))
-    check(lib.etcd_get_options_set_quorum(options, flag("quorum", quorum)))
+    if quorum is not None:
+        check(lib.etcd_get_options_set_quorum(options, flag("quorum", quorum)))
     return options
 
 

@@ -21,7 +21,7 @@ class Requests:
         self._request = client._request
 
     def get(
-        self, key: str, recursive: bool, sort: bool, quorum: bool, context: Optional[Context], timeout: Optional[Seconds]
+        self, key: str, recursive: bool, sort: bool, quorum: Optional[bool], context: Optional[Context], timeout: Optional[Seconds]
     ) -> Call[Response]:
         options = _options.get_options(recursive, sort, quorum)
         return self._request(lib.etcd_keys_get_async, take_response, context, timeout, text("key", key), options)

@@ -34,11 +34,11 @@ class Keys(ClientPart):
         *,
         recursive: bool = False,
         sort: bool = False,
-        quorum: bool = False,
+        quorum: bool | None = None,
         context: Context | None = None,
         timeout: Seconds | None = None,
     ) -> Response:
-        """Reads a key or lists a directory."""
+        """Reads a key or lists a directory. Without `quorum`, the setting `quorum_reads` applies."""
         return Requests(self).get(key, recursive, sort, quorum, context, timeout).result()
 
     def set(
@@ -121,10 +121,10 @@ class AsyncKeys(ClientPart):
         *,
         recursive: bool = False,
         sort: bool = False,
-        quorum: bool = False,
+        quorum: bool | None = None,
         timeout: Seconds | None = None,
     ) -> Response:
-        """Reads a key or lists a directory."""
+        """Reads a key or lists a directory. Without `quorum`, the setting `quorum_reads` applies."""
         return await self._core.wait_async(Requests(self).get(key, recursive, sort, quorum, None, timeout))
 
     async def set(
