@@ -139,13 +139,24 @@ def payload_of(error: Error) -> dict[str, Any]:
 
 
 def raise_translated(error: Error) -> NoReturn:
-    """Call it in the `except` block, so that the traceback also shows the library's message with its advice."""
+    """The library's error, with its advice and outcome, becomes the `__cause__`."""
     if isinstance(error, (ConnectionError, TimeoutError)):
         raise EtcdConnectionFailed(str(error), cause=error) from error
     if isinstance(error, InvalidArgument):
         raise EtcdValueError(str(error)) from error
     if isinstance(error, ApiError) and 0 < error.code < Code.EMPTY_KEY:
-        EtcdError.handle(payload_of(error))
+        _raise_refusal(error, payload_of(error))
     if isinstance(error, (AuthError, MembersError)) and error.http_status:
-        EtcdError.handle({"message": error.api_message or str(error), "status": error.http_status})
+        _raise_refusal(error, {"message": error.api_message or str(error), "status": error.http_status})
     raise EtcdException(str(error)) from error
+
+
+def _raise_refusal(error: Error, payload: dict[str, Any]) -> NoReturn:
+    """Programs match the text of everyday refusals, so the library's message follows only where the user must act on it."""
+    try:
+        EtcdError.handle(payload)
+    except Exception as refusal:
+        if isinstance(refusal, EtcdInsufficientPermissions) or may_have_happened(error):
+            refusal.args = (f"{refusal} ({error})",)
+        refusal.__cause__ = error
+        raise
