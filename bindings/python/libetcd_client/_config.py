@@ -39,6 +39,12 @@ def setting_names() -> tuple[str, ...]:
     return obtain_strings(lib.etcd_config_names)
 
 
+def select_overrides(pairs: bytes, own: Iterable[str]) -> dict[str, str]:
+    """The settings in a text of ETCD_CLIENT_SETTINGS that apply beside the program's `own`."""
+    selected = obtain_strings(lib.etcd_config_overrides, pairs, ",".join(own).encode())
+    return dict(zip(selected[::2], selected[1::2]))
+
+
 def describe(config: Handle) -> str:
     with obtain(lib.etcd_config_describe, config, free=lib.etcd_string_free) as lines:
         return string_at(lines).decode()

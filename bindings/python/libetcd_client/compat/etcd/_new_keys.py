@@ -14,12 +14,14 @@ _V3 = 3
 
 
 class NewKeys:
-    """Reads the variable once. `as_set` is None if the program has not chosen."""
+    """Reads the variable once, which wins over the `override` of ETCD_CLIENT_SETTINGS. `as_set` is None if the program has not chosen."""
 
     _has_warned = False
 
-    def __init__(self) -> None:
+    def __init__(self, override: str | None = None) -> None:
         self.as_set = choice("ETCD_NEW_KEYS_AS_SET", EtcdException)
+        if self.as_set is None and override is not None:
+            self.as_set = override == "true"
 
     def notice(self, client: Client, event: Response) -> Response:
         """Warns at the first event of the process that v2 might have called "set"."""

@@ -5,15 +5,16 @@ from __future__ import annotations
 import json
 import logging
 from collections.abc import Iterator, Sequence
-from typing import Any, Literal, NoReturn
+from typing import Any, Literal, NoReturn, cast
 from urllib.parse import urlsplit
 
-from ... import Context, Member, Response, ServerVersion, Settings
+from ... import Context, Error, Member, Response, ServerVersion, Settings
 from ..._arguments import flag
 from .._names import warn_of_original
+from .._overrides import DefaultNumber, DefaultText, any_given, read_overrides, seconds_of
 from . import _hosts, _parameters, _writes
 from ._connection import Connection
-from ._errors import EtcdException, EtcdKeyNotFound
+from ._errors import EtcdException, EtcdKeyNotFound, raise_translated
 from ._new_keys import NewKeys
 from ._pool import NO_HTTP, Pool
 from ._result import EtcdResult, result_of
@@ -21,6 +22,9 @@ from ._watches import Watches
 
 _log = logging.getLogger("etcd.client")
 logging.getLogger("etcd").addHandler(logging.NullHandler())
+
+_HOST, _PROTOCOL, _VERSION_PREFIX = DefaultText("127.0.0.1"), DefaultText("http"), DefaultText("/v2")
+_PORT, _READ_TIMEOUT = DefaultNumber(4001), DefaultNumber(60)
 
 
 class Client:
@@ -40,17 +44,19 @@ class Client:
     expected_cluster_id  the cluster's ID in hexadecimal, by default that of the first answer; another raises EtcdClusterIdChanged
     per_host_pool_size   has no effect: the library opens connections as they are needed
     lock_prefix          the directory of the locks
+
+    The variable ETCD_CLIENT_SETTINGS can set what the arguments leave open.
     """
 
     def __init__(
         self,
-        host: str | Sequence[tuple[str, int]] = "127.0.0.1",
-        port: int = 4001,
+        host: str | Sequence[tuple[str, int]] = _HOST,
+        port: int = _PORT,
         srv_domain: str | None = None,
-        version_prefix: str = "/v2",
-        read_timeout: float = 60,
+        version_prefix: str = _VERSION_PREFIX,
+        read_timeout: float = _READ_TIMEOUT,
         allow_redirect: bool = True,
-        protocol: str = "http",
+        protocol: str = _PROTOCOL,
         cert: str | tuple[str, str] | None = None,
         ca_cert: str | None = None,
         username: str | None = None,
@@ -63,10 +69,28 @@ class Client:
     ) -> None:
         warn_of_original("etcd")
         allow_redirect, allow_reconnect = flag("allow_redirect", allow_redirect), flag("allow_reconnect", allow_reconnect)
+        overrides = _overrides_beside(
+            endpoints=any_given(host, port, protocol) or srv_domain is not None,
+            keys_prefix=any_given(version_prefix),
+            request_timeout=any_given(read_timeout),
+            max_redirects=not allow_redirect,
+            cert_file=bool(cert),
+            ca_file=bool(ca_cert),
+            username=bool(username or password),
+            resend_sets=allow_reconnect,
+            cluster_id=bool(expected_cluster_id),
+        )
+        # Programs may serialize the properties, so these get the plain types.
+        protocol, version_prefix = (one if any_given(one) else str(one) for one in (protocol, version_prefix))
+        if not any_given(read_timeout):
+            read_timeout = seconds_of(overrides["request_timeout"]) if "request_timeout" in overrides else int(read_timeout)
         discovered = [] if srv_domain is None else _hosts.discover(protocol, srv_domain)
         if (discovered or not isinstance(host, str)) and not allow_reconnect:
             raise EtcdException("several hosts, and those of srv_domain, need allow_reconnect=True")
         urls = discovered or [_hosts.url_of(protocol, *pair) for pair in ([(host, port)] if isinstance(host, str) else host)]
+        if "endpoints" in overrides:
+            urls = overrides.pop("endpoints").split(",")
+            protocol = urlsplit(urls[0]).scheme
         if not urls:
             raise EtcdException("host is empty; name at least one (host, port)")
         if bool(username) != bool(password):
@@ -78,7 +102,7 @@ class Client:
         self._username, self._password = username or None, password or None
         self._versions: ServerVersion | None = None
         self._pool = Pool()
-        new_keys = NewKeys()
+        new_keys = NewKeys(overrides.pop("new_keys_as_set", None))
         settings = Settings(
             username=self._username,
             password=self._password,
@@ -92,6 +116,7 @@ class Client:
         if protocol == "https":
             settings["ca_file"] = ca_cert or None
             settings["cert_file"], settings["key_file"] = cert if isinstance(cert, tuple) else (cert or None, None)
+        settings.update(cast(Settings, overrides))
         self._connection = Connection(urls, settings, timeout=read_timeout, reconnects=allow_reconnect, cluster_id=expected_cluster_id)
         self._native = self._connection.native
         self._watches = Watches(self._connection, new_keys)
@@ -106,9 +131,10 @@ class Client:
         With `wait=True` it is a `watch` from `waitIndex`.
         """
         key, timeout = _parameters.path(key), kwdargs.get("timeout")
-        recursive, sort, quorum, wait = (
-            kwdargs.get(name) is not None and _parameters.flag(name, kwdargs[name]) for name in ("recursive", "sorted", "quorum", "wait")
+        recursive, sort, wait = (
+            kwdargs.get(name) is not None and _parameters.flag(name, kwdargs[name]) for name in ("recursive", "sorted", "wait")
         )
+        quorum = None if kwdargs.get("quorum") is None else _parameters.flag("quorum", kwdargs["quorum"])
         if wait:
             limit = self._read_timeout if timeout is None else timeout
             return self._watches.one(key, recursive, _wait_index(kwdargs.get("waitIndex")), limit or None)
@@ -335,6 +361,13 @@ class Client:
     @property
     def election(self) -> NoReturn:
         raise NotImplementedError("etcd has had no election module since 2.0; let the holder of an etcd.Lock be the leader")
+
+
+def _overrides_beside(**is_own: bool) -> dict[str, Any]:
+    try:
+        return read_overrides(**is_own)
+    except Error as error:
+        raise_translated(error)
 
 
 def _wait_index(index: object) -> int:

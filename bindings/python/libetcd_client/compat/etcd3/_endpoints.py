@@ -10,6 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Optional, Union
+from urllib.parse import urlsplit
 
 File = Union[str, os.PathLike[str]]
 GrpcOptions = Optional[Union[Mapping[str, Any], Iterable[tuple[str, Any]]]]
@@ -84,6 +85,15 @@ def parse_endpoints(hosts: str | Iterable[str], port: int | str, credentials: Cr
             raise ValueError(f"certificates are given, but {host} would be reached without TLS; {advice}")
         endpoints.append(Endpoint(host, own_port or port, secure, credentials if secure else None, opts=grpc_options))
     return endpoints
+
+
+def endpoint_at(url: str, options: GrpcOptions) -> Endpoint:
+    """For a URL that the library has checked, which may have a path or lack a port."""
+    parts = urlsplit(url)
+    secure = parts.scheme in ("https", "unixs")
+    endpoint = Endpoint(parts.hostname or parts.path, "", secure, Credentials() if secure else None, opts=options)
+    endpoint.url, endpoint.netloc = url, parts.netloc + parts.path
+    return endpoint
 
 
 def common_settings(endpoints: list[Endpoint]) -> dict[str, Any]:

@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING
 
 from ... import Client, Txn
 from .._names import warn_of_original
+from .._overrides import DefaultNumber, DefaultText, any_given, read_overrides, seconds_of
 from ._cluster_calls import Alarm, ClusterCalls, Status
-from ._endpoints import Endpoint, File, GrpcOptions, common_settings, parse_endpoints, read_credentials
+from ._endpoints import Endpoint, File, GrpcOptions, common_settings, endpoint_at, parse_endpoints, read_credentials
 from ._errors import Translating, as_etcd3_error, as_failover_error, as_rpc_error
 from ._key_calls import KeyCalls
 from ._lease_calls import LeaseCalls
@@ -33,6 +34,7 @@ __all__ = [
     "client",
 ]
 
+_HOST, _PORT = DefaultText("localhost"), DefaultNumber(2379)
 _OF_GRPC = "channel", "metadata", "call_credentials", "auth_stub", "authstub", "kvstub", "clusterstub", "leasestub", "maintenancestub"
 
 
@@ -48,6 +50,7 @@ class MultiEndpointEtcd3Client(KeyCalls, WatchCalls, LeaseCalls, ClusterCalls):
     ConnectionFailedError, or with `failover=True` NoServerAvailableError.
 
     With `user` and `password` it logs in at once, and raises RpcError if that fails. Otherwise the first call connects.
+    The variable ETCD_CLIENT_SETTINGS can set what the arguments leave open.
     """
 
     get_secure_creds = staticmethod(read_credentials)
@@ -64,14 +67,18 @@ class MultiEndpointEtcd3Client(KeyCalls, WatchCalls, LeaseCalls, ClusterCalls):
         if (user is None) != (password is None):
             raise ValueError("only one of user and password is given; pass both, or neither")
         listed = list(endpoints or ())
-        settings = common_settings(listed)
+        settings = {**common_settings(listed), "protocol": 3, "username": _as_text(user), "password": _as_text(password)}
+        is_own = {name: value is not None for name, value in settings.items()}
+        settings.update(read_overrides(endpoints=True, request_timeout=timeout is not None, **is_own))
+        if "request_timeout" in settings:
+            timeout = seconds_of(settings.pop("request_timeout")) or None
         self.endpoints = {endpoint.netloc: endpoint for endpoint in listed}
         self.uses_secure_channel = listed[0].secure
         self.timeout = timeout
         self.failover = failover
         self.transactions = Transactions()
         urls = [endpoint.url for endpoint in self.endpoints.values()]
-        self.native = Client(urls, protocol=3, request_timeout=0, username=_as_text(user), password=_as_text(password), **settings)
+        self.native = Client(urls, request_timeout=0, **settings)
         self._errors = Translating(as_failover_error if failover else as_etcd3_error)
         self._outages = Outages(self.native)
         self.watcher = Watcher(self.native, self._errors, self._outages, timeout)
@@ -113,8 +120,8 @@ class Etcd3Client(MultiEndpointEtcd3Client):
 
     def __init__(
         self,
-        host: str | Iterable[str] = "localhost",
-        port: int | str = 2379,
+        host: str | Iterable[str] = _HOST,
+        port: int | str = _PORT,
         ca_cert: File | None = None,
         cert_key: File | None = None,
         cert_cert: File | None = None,
@@ -123,12 +130,18 @@ class Etcd3Client(MultiEndpointEtcd3Client):
         password: str | bytes | None = None,
         grpc_options: GrpcOptions = None,
     ) -> None:
-        super().__init__(parse_endpoints(host, port, read_credentials(ca_cert, cert_key, cert_cert), grpc_options), timeout, user, password)
+        credentials, options = read_credentials(ca_cert, cert_key, cert_cert), dict(grpc_options or ())
+        overrides = read_overrides(endpoints=any_given(host, port), ca_pem=ca_cert is not None, cert_pem=cert_cert is not None)
+        if "endpoints" in overrides:
+            endpoints = [endpoint_at(url, options) for url in overrides["endpoints"].split(",")]
+        else:
+            endpoints = parse_endpoints(host, port, credentials, options)
+        super().__init__(endpoints, timeout, user, password)
 
 
 def client(
-    host: str | Iterable[str] = "localhost",
-    port: int | str = 2379,
+    host: str | Iterable[str] = _HOST,
+    port: int | str = _PORT,
     ca_cert: File | None = None,
     cert_key: File | None = None,
     cert_cert: File | None = None,

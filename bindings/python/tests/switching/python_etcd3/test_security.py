@@ -131,3 +131,13 @@ def test_permissions(log_in):
 def test_difference_a_refused_watch_raises(log_in, either):
     guest = log_in("guest", "secret of guest")
     assert outcome(lambda: guest.add_watch_callback("a", print)) == either(original=-1, layer="RpcError")
+
+
+def test_the_variable_adds_a_certificate_but_no_trust(connect_with, tls_url, pem, monkeypatch):
+    monkeypatch.setenv("ETCD_CLIENT_SETTINGS", f"ca_file={pem}/ca.crt;cert_file={pem}/client.crt;key_file={pem}/client.key")
+    connect_with(layer, tls_url, ca_cert=pem / "ca.crt", grpc_options=NAME).get("a")
+    with pytest.raises(layer.exceptions.ConnectionFailedError):
+        connect_with(layer, tls_url, ca_cert=pem / "stranger.crt", grpc_options=NAME).get("a")
+    monkeypatch.setenv("ETCD_CLIENT_SETTINGS", f"endpoints={tls_url.replace('https', 'http')}")
+    with layer.client(ca_cert=pem / "ca.crt") as client:
+        assert client.native.endpoints == ("https://localhost:2379",)
