@@ -1,11 +1,13 @@
 // Lists the tests, or runs the test or the program that is named. They are compiled as one file, because reading the headers is what
 // takes the time.
+#include "advice.hpp"
 #include "clusters.hpp"
 #include "connections.hpp"
 #include "keys.hpp"
 #include "leases.hpp"
 #include "locks.hpp"
 #include "outages.hpp"
+#include "settings_variable.hpp"
 #include "tasks.hpp"
 #include "watches.hpp"
 

@@ -19,6 +19,7 @@ namespace detail {
 namespace c {
 constexpr int32_t api_compacted = 1019;
 constexpr int32_t api_future_revision = 1020;
+constexpr int32_t api_no_space = 1022;
 constexpr int32_t api_too_many_requests = 1023;
 constexpr int32_t api_lease_not_found = 1024;
 constexpr int32_t api_member_not_found = 1025;
@@ -76,10 +77,12 @@ etcd_status etcd_config_set_credentials(void*, const char*, const char*) ETCD_AP
 etcd_status etcd_config_set_request_timeout_ms(void*, int64_t) ETCD_APIV3_SYMBOL("etcd_config_set_request_timeout_ms");
 etcd_status etcd_config_set_max_response_bytes(void*, int64_t) ETCD_APIV3_SYMBOL("etcd_config_set_max_response_bytes");
 etcd_status etcd_config_set_protocol(void*, etcd_protocol) ETCD_APIV3_SYMBOL("etcd_config_set_protocol");
+etcd_status etcd_config_set(void*, const char*, const char*, size_t, void*) ETCD_APIV3_SYMBOL("etcd_config_set");
+etcd_status etcd_config_overrides(const char*, const char*, void*, void*) ETCD_APIV3_SYMBOL("etcd_config_overrides");
 etcd_status etcd_config_add_ca_file(void*, const char*) ETCD_APIV3_SYMBOL("etcd_config_add_ca_file");
-etcd_status etcd_config_set_system_roots(void*, int) ETCD_APIV3_SYMBOL("etcd_config_set_system_roots");
 etcd_status etcd_config_set_client_cert_files(void*, const char*, const char*) ETCD_APIV3_SYMBOL("etcd_config_set_client_cert_files");
 etcd_status etcd_config_set_server_name(void*, const char*) ETCD_APIV3_SYMBOL("etcd_config_set_server_name");
+etcd_status etcd_config_set_insecure_skip_verify(void*, int) ETCD_APIV3_SYMBOL("etcd_config_set_insecure_skip_verify");
 void* etcd_context_new(const void*) ETCD_APIV3_SYMBOL("etcd_context_new");
 void* etcd_context_with_timeout_ms(const void*, int64_t) ETCD_APIV3_SYMBOL("etcd_context_with_timeout_ms");
 void etcd_context_cancel(void*) ETCD_APIV3_SYMBOL("etcd_context_cancel");
@@ -96,6 +99,7 @@ void etcd_error_free(void*) ETCD_APIV3_SYMBOL("etcd_error_free");
 etcd_status etcd_client_new(const void*, void*, void*) ETCD_APIV3_SYMBOL("etcd_client_new");
 void etcd_client_free(void*) ETCD_APIV3_SYMBOL("etcd_client_free");
 etcd_status etcd_client_endpoints(void*, void*, void*) ETCD_APIV3_SYMBOL("etcd_client_endpoints");
+int64_t etcd_client_request_timeout_ms(const void*) ETCD_APIV3_SYMBOL("etcd_client_request_timeout_ms");
 etcd_status etcd_members_list(void*, const void*, void*, void*) ETCD_APIV3_SYMBOL("etcd_members_list");
 etcd_status etcd_members_add_with_urls(void*, const void*, const void*, int, void*, void*) ETCD_APIV3_SYMBOL("etcd_members_add_with_urls");
 etcd_status etcd_members_remove(void*, const void*, const char*, void*) ETCD_APIV3_SYMBOL("etcd_members_remove");
@@ -244,8 +248,15 @@ inline etcd_status etcd_config_set_protocol(etcd_config* config, etcd_protocol p
 {
     return symbols::etcd_config_set_protocol(config, protocol);
 }
+inline etcd_status etcd_config_set(etcd_config* config, const char* name, const char* value, size_t value_len, etcd_error** error)
+{
+    return symbols::etcd_config_set(config, name, value, value_len, error);
+}
+inline etcd_status etcd_config_overrides(const char* text, const char* own, etcd_strings** pairs, etcd_error** error)
+{
+    return symbols::etcd_config_overrides(text, own, pairs, error);
+}
 inline etcd_status etcd_config_add_ca_file(etcd_config* config, const char* path) { return symbols::etcd_config_add_ca_file(config, path); }
-inline etcd_status etcd_config_set_system_roots(etcd_config* config, int on) { return symbols::etcd_config_set_system_roots(config, on); }
 inline etcd_status etcd_config_set_client_cert_files(etcd_config* config, const char* cert_path, const char* key_path)
 {
     return symbols::etcd_config_set_client_cert_files(config, cert_path, key_path);
@@ -253,6 +264,10 @@ inline etcd_status etcd_config_set_client_cert_files(etcd_config* config, const 
 inline etcd_status etcd_config_set_server_name(etcd_config* config, const char* name)
 {
     return symbols::etcd_config_set_server_name(config, name);
+}
+inline etcd_status etcd_config_set_insecure_skip_verify(etcd_config* config, int on)
+{
+    return symbols::etcd_config_set_insecure_skip_verify(config, on);
 }
 inline etcd_context* etcd_context_new(const etcd_context* parent) { return static_cast<etcd_context*>(symbols::etcd_context_new(parent)); }
 inline etcd_context* etcd_context_with_timeout_ms(const etcd_context* parent, int64_t ms)
@@ -282,6 +297,7 @@ inline etcd_status etcd_client_endpoints(etcd_client* client, etcd_strings** end
 {
     return symbols::etcd_client_endpoints(client, endpoints, error);
 }
+inline int64_t etcd_client_request_timeout_ms(const etcd_client* client) { return symbols::etcd_client_request_timeout_ms(client); }
 inline etcd_status etcd_members_list(etcd_client* client, const etcd_context* context, etcd_members** members, etcd_error** error)
 {
     return symbols::etcd_members_list(client, context, members, error);

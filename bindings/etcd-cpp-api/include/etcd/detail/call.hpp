@@ -21,8 +21,9 @@ public:
     Call(std::shared_ptr<const Connection> connection, Milliseconds limit, const etcd_context* parent = nullptr)
         : connection_(std::move(connection)), began_(Clock::now())
     {
+        // Without a context, the library would apply the default limit.
         if (limit.count() != 0) context_.reset(etcd_context_with_timeout_ms(parent, limit.count()), Free());
-        else if (parent != nullptr) context_.reset(etcd_context_new(parent), Free());
+        else if (parent != nullptr || connection_->default_limit().count() != 0) context_.reset(etcd_context_new(parent), Free());
     }
 
     const std::shared_ptr<const Connection>& connection() const { return connection_; }

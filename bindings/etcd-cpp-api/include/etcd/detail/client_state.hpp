@@ -30,7 +30,10 @@ private:
 };
 
 struct ClientState {
-    explicit ClientState(const Settings& settings) : connection(std::make_shared<Connection>(settings)) { shows_outages(); }
+    explicit ClientState(const Settings& settings) : connection(std::make_shared<Connection>(settings)), limit(connection->default_limit())
+    {
+        shows_outages();
+    }
     ~ClientState() { WritesInFlight::wait_for(connection.get()); }
 
     Call new_call() const { return {connection, limit.get()}; }
@@ -62,7 +65,7 @@ struct Source {
     Source(const Text& addresses) : Source(Settings::plain(addresses))
     {
     }
-    explicit Source(const Settings& settings) : connection(std::make_shared<Connection>(settings)), limit(0) {}
+    explicit Source(const Settings& settings) : connection(std::make_shared<Connection>(settings)), limit(connection->default_limit()) {}
 
     Call new_call() const { return {connection, limit}; }
 

@@ -3,8 +3,10 @@
 
 #include "compiler.hpp"
 #include "failure.hpp"
+#include "overrides.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdlib>
 #include <string>
 #include <vector>
@@ -114,6 +116,8 @@ public:
         if (!settings.user.empty() && !settings.password.empty())
             etcd_config_set_credentials(config.get(), settings.user.c_str(), settings.password.c_str());
         if (settings.tls) set_tls(config.get(), settings);
+        unusable_ = apply_overrides(config.get(), own_names(settings));
+        if (unusable_) return;
 
         Owned<etcd_error> error;
         const etcd_status status = etcd_client_new(config.get(), Into<etcd_client>(client_), Into<etcd_error>(error));
@@ -124,11 +128,23 @@ public:
     /// Null if the settings are unusable. The C API refuses that.
     etcd_client* client() const { return client_.get(); }
     const Failure& unusable() const { return unusable_; }
+    /// The limit that applies until set_grpc_timeout is called. It is 0 unless the variable has a request_timeout.
+    std::chrono::milliseconds default_limit() const { return std::chrono::milliseconds(etcd_client_request_timeout_ms(client())); }
 
 private:
+    static std::string own_names(const Settings& settings)
+    {
+        std::string names = "endpoints,protocol";
+        if (!settings.user.empty() || !settings.password.empty() || settings.addresses.find('@') != std::string::npos) names += ",username";
+        if (!settings.ca_file.empty()) names += ",ca_file";
+        if (!settings.cert_file.empty() || !settings.key_file.empty()) names += ",cert_file";
+        return names;
+    }
+
     static void set_tls(etcd_config* config, const Settings& settings)
     {
-        etcd_config_set_system_roots(config, settings.ca_file.empty());
+        // This turns TLS on. Unlike system_roots, it lets a CA from the variable replace those of the system.
+        etcd_config_set_insecure_skip_verify(config, 0);
         if (!settings.ca_file.empty()) etcd_config_add_ca_file(config, settings.ca_file.c_str());
         if (!settings.cert_file.empty()) {
             const std::string& key_file = settings.key_file.empty() ? settings.cert_file : settings.key_file;

@@ -4,6 +4,8 @@
 #include "../v3/action_constants.hpp"
 #include "handles.hpp"
 
+#include <atomic>
+#include <cstdio>
 #include <string>
 #include <utility>
 
@@ -67,11 +69,22 @@ inline int code_of_status(etcd_status status)
     }
 }
 
+/// Programs compare the text of a refusal, so the advice for those that need an operator goes to stderr, once for each kind.
+inline void print_advice(const etcd_error* error)
+{
+    static std::atomic<bool> told_of_space(false), told_of_permission(false);
+    const int32_t code = etcd_error_api_code(error);
+    if ((code == c::api_no_space && !told_of_space.exchange(true)) ||
+        (code == c::api_permission_denied && !told_of_permission.exchange(true)))
+        std::fprintf(stderr, "libetcd_client: %s\n", etcd_error_message(error));
+}
+
 /// `error` may be null.
 inline Failure failure_of(etcd_status status, const etcd_error* error)
 {
     if (status == c::ok) return {};
     const bool refused = status == c::err_api || status == c::err_auth || status == c::err_members;
+    if (refused) print_advice(error);
     const char* message = refused ? text_of_refusal(error) : nullptr;
     if (message == nullptr) message = error != nullptr ? etcd_error_message(error) : etcd_status_text(status);
 
