@@ -54,7 +54,7 @@ install-built: install-library install-etcdc
 	@packaging/install-manuals '$(DESTDIR)$(MAN_DIR)'
 
 .PHONY: install-library
-install-library: install-apiv3 install-apiv3-libraries
+install-library: install-apiv3 install-apiv3-link install-apiv3-libraries
 	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
 ifeq ($(KERNEL),Darwin)
 	@# Unchanged, because the linker has signed it.
@@ -97,6 +97,11 @@ install-apiv3:
 		packaging/etcd-cpp-api/etcd-cpp-api.pc | $(IN_PREFIX) >'$(DESTDIR)$(OLD_NAME_DIR)/etcd-cpp-api.pc'
 	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client_apiv3.pc' '$(DESTDIR)$(OLD_NAME_DIR)/etcd-cpp-api.pc'
 	install -m 644 packaging/etcd-cpp-api/*.cmake packaging/etcd-cpp-api/CMakeLists.txt '$(DESTDIR)$(OLD_NAME_DIR)/'
+
+# The folder also stands in for the original's source, which has the headers in etcd/.
+.PHONY: install-apiv3-link
+install-apiv3-link: install-apiv3
+	ln -sfn include/etcd '$(DESTDIR)$(OLD_NAME_DIR)/etcd'
 
 # The linker scripts for -letcd-cpp-api, which Apple's linker cannot read. CMake gives a program their folder as its rpath, so the
 # loader finds the library there too.

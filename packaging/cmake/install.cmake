@@ -104,6 +104,13 @@ _EtcdClient_write_pc(etcd-cpp-api "${text}")
 install(FILES "${generated}/etcd-cpp-api.pc" packaging/etcd-cpp-api/etcd-cpp-api-config.cmake
     packaging/etcd-cpp-api/etcd-cpp-api-config-version.cmake packaging/etcd-cpp-api/CMakeLists.txt DESTINATION ${old_name} ${development})
 
+# The folder also stands in for the original's source, which has the headers in etcd/.
+if(NOT WIN32 AND NOT CMAKE_HOST_WIN32)
+    file(MAKE_DIRECTORY "${generated}/links")
+    file(CREATE_LINK include/etcd "${generated}/links/etcd" SYMBOLIC)
+    install(FILES "${generated}/links/etcd" DESTINATION ${old_name} ${development})
+endif()
+
 # The linker scripts for -letcd-cpp-api. CMake gives a program their folder as its rpath, so the loader finds the library there too.
 if(NOT WIN32 AND NOT APPLE)
     _EtcdClient_folders_below(../../../..)

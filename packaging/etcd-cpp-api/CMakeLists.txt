@@ -8,5 +8,7 @@ find_package(EtcdClient REQUIRED COMPONENTS apiv3 PATHS "${folder}/../../cmake/E
 # Not imported, because the project's other folders would not see them.
 foreach(target etcd-cpp-api etcd-cpp-api-core)
     add_library(${target} INTERFACE)
+    # The link etcd/ leads to this copy of the headers, and a file that also included the other copy would define everything twice.
+    target_include_directories(${target} SYSTEM INTERFACE "${folder}/include")
     target_link_libraries(${target} INTERFACE EtcdClient::apiv3)
 endforeach()

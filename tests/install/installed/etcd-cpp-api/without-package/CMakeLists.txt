@@ -13,3 +13,5 @@ FetchContent_Declare(etcd URL "${CMAKE_CURRENT_LIST_DIR}/never-read.tar.gz")
 FetchContent_MakeAvailable(etcd)
 add_executable(fetched ../switched.cpp)
 target_link_libraries(fetched PRIVATE etcd-cpp-api)
+# A file may name one header by its path in the original's source, and another in the usual way.
+target_compile_options(fetched PRIVATE -include "${FETCHCONTENT_SOURCE_DIR_ETCD}/etcd/Client.hpp")
