@@ -27,7 +27,7 @@ figures: ## release: Run every benchmark on a clean commit, and write docs/perfo
 	@$(MAKE) --no-print-directory --jobs=1 --keep-going $(MEASURE_ALL)
 
 .PHONY: $(MEASURE_ALL)
-measure-keys: ## bench: The keys API, a raw socket, libcurl and Go (7 minutes)
+measure-keys: ## bench: The keys API, a raw socket, libcurl and Go (10 minutes)
 	@scripts/install-missing etcd gcc pkg-config python3 openssl
 	@scripts/install-missing --optional libcurl json-c go
 	benches/drivers/keys

@@ -63,7 +63,7 @@ def build_programs(library: Path) -> dict[str, str]:
     """The programs around an existing libetcd_client.so."""
     ours = link_flags(library, PROGRAMS / "library")
     built = {name: compile_program(name) for name in ("null_server", "null_server_v3", "raw_socket")}
-    return built | {name: compile_program(name, *ours) for name in ("etcd_client", "etcd_client_async", "kv", "kv_async", "watches")}
+    return built | {name: compile_program(name, *ours) for name in ("etcd_client", "etcd_client_async", "everyday", "kv", "kv_async", "watches")}
 
 
 def build_grpc() -> dict[str, str]:
@@ -141,7 +141,7 @@ def build_older(library: Path) -> dict[str, str]:
     """The programs of the keys API around a second libetcd_client.so."""
     folder = PROGRAMS / "older"
     flags = link_flags(library, folder)
-    return {f"{name}_older": compile_program(name, *flags, folder=folder) for name in ("etcd_client", "watches")}
+    return {f"{name}_older": compile_program(name, *flags, folder=folder) for name in ("etcd_client", "everyday", "watches")}
 
 
 def build_all(library: Path) -> dict[str, str]:

@@ -56,7 +56,7 @@ class Server:
         for task in os.listdir(f"/proc/{self.pid}/task"):
             os.sched_setaffinity(int(task), processors)
 
-    def connection(self):
+    def connection(self) -> http.client.HTTPConnection:
         address = self.url.split("://")[1]
         if self.authority is None:
             return http.client.HTTPConnection(address, timeout=5)
@@ -205,10 +205,10 @@ def post_v3(connection: http.client.HTTPConnection, call: str, request: dict[str
     return json.loads(content)
 
 
-def undo_puts(server: Server) -> None:
-    """Removes the keys of the workload put and their history. Returns when etcd has finished."""
+def undo_puts(server: Server, start: str = "/bench/put", end: str = "/bench/puu") -> None:
+    """Removes a range of keys, by default those of the workload put, and their history. Returns when etcd has finished."""
     connection = server.connection()
-    deleted = post_v3(connection, "deleterange", {"key": encoded("/bench/put"), "range_end": encoded("/bench/puu")})
+    deleted = post_v3(connection, "deleterange", {"key": encoded(start), "range_end": encoded(end)})
     post_v3(connection, "compaction", {"revision": deleted["header"]["revision"], "physical": True})
     connection.close()
 

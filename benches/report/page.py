@@ -182,6 +182,31 @@ def v3(data):
             *calls(data)]
 
 
+def everyday(data: Data) -> list[str]:
+    ours = [name for name in data.programs() if name != "go_wide"]
+    rows = []
+    for (label,) in data.groups("label"):
+        go, *cells = (data.find(label=label, program=name)[0] for name in ("go_wide", *ours))
+        row = [label, f"{median(go, 'calls_per_second'):,.0f}"]
+        for cell in cells:
+            row += [f"{median(cell, 'calls_per_second'):,.0f}", ratio_text(ratio(cell, go, "calls_per_second"))]
+        rows.append(row)
+    return [f"The keys API on etcd {building.NEWEST_ETCD}, and Go's v2 client with 256 idle connections on etcd 3.4. "
+            "Each has one thread, unless the row names more.", "",
+            *table(["calls or events per second", "Go over v2", *(head for name in ours for head in (f"{NAMES[name]} over v3", "ratio"))], rows)]
+
+
+def growth(data: Data) -> list[str]:
+    lines = []
+    for name in data.programs():
+        rows = []
+        for (label,) in data.groups("label"):
+            small, large = data.find(label=label, program=name)
+            rows.append([label, *(f"{median(cell, 'server_us'):,.0f}" for cell in (small, large)), ratio_text(ratio(large, small, "server_us"))])
+        lines += table([f"{NAMES[name]} over v3", *(f"among {keys:,} keys" for (keys,) in data.groups("keys")), "ratio"], rows)
+    return ["etcd's processor time per call in µs, by the size of the key's directory:", "", *lines]
+
+
 def watches(data):
     lines = []
     idle = data.find(workload="idle")
@@ -286,10 +311,11 @@ def listing(data):
 
 TITLES = {
     "calls": "Calls", "v3": "Calls over etcd v3", "watches": "Watches", "asynchronous": "Without blocking", "tls": "TLS", "start": "Start", "size": "Size",
-    "listing": "A large directory",
+    "listing": "A large directory", "everyday": "Everyday calls over etcd v3", "growth": "The cost of a large tree",
 }
 WRITERS = {
     "calls": calls, "v3": v3, "watches": watches, "asynchronous": asynchronous, "tls": tls, "start": start, "size": size, "listing": listing,
+    "everyday": everyday, "growth": growth,
 }
 
 

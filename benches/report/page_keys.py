@@ -67,5 +67,8 @@ def write() -> None:
     parts = [over_v2, over_v3, Data("watches")]
     head = over_v2.head | {name: sum(data.head[name] for data in parts) for name in ("runs", "disturbed")}
     ratios = page.comparisons(over_v2, label, server="etcd")
-    page.publish("keys API", [*ratios, *table(heads, rows), *watches(parts[2]), *page.conditions(head)])
+    everyday, growth = Data("everyday"), Data("growth")
+    page.publish("keys API", [*ratios, *table(heads, rows), *watches(parts[2]), *page.conditions(head),
+                              *page.everyday(everyday), *page.conditions(everyday.head),
+                              *page.growth(growth), *page.conditions(growth.head)])
     page.publish("size", [*page.size(Data("size")), *start(Data("start"))])

@@ -4,7 +4,7 @@
  *
  * warm=SECONDS   before the measuring begins (0.1)
  * turns=1        measures in turns, which the standard input asks for (benches/programs/c/turns.h)
- * calls=N        N calls on one thread and no measuring: for counting, for the time to the first answer, for peak memory
+ * calls=N        N calls on one thread without warming up: for a fixed amount of work, for the time to the first answer, for peak memory
  * server=PID     the process whose processor time is reported as the server's
  * first=N        the index of the first event that a watch gets (1)
  * events=N       how many events there are from there on; it restarts after the last one (0 = without end)
@@ -129,7 +129,9 @@ static int make_calls(uint64_t calls)
 {
     const setting *setting = &setting_of_this_run;
     void *connection = client_connect(setting, 0);
-    uint64_t errors = 0;
+    pid_t server = (pid_t)number_argument(setting->argc, setting->argv, "server", 0);
+    double server_us = processor_us_of(server);
+    uint64_t errors = 0, begin = now_ns();
 
     for (uint64_t call = 0; call < calls; call++) {
         errors += client_call(connection, setting, event_of_call(call)) ? 0 : 1;
@@ -137,9 +139,13 @@ static int make_calls(uint64_t calls)
         printf("answered\n");
         fflush(stdout);
     }
+    double seconds = (double)(now_ns() - begin) / 1e9;
+    server_us = processor_us_of(server) - server_us;
     client_disconnect(connection);
-    printf("{\"calls\": %llu, \"errors\": %llu, \"peak_kb\": %ld}\n", (unsigned long long)calls, (unsigned long long)errors,
-           peak_kb());
+    printf("{\"calls\": %llu, \"errors\": %llu, \"peak_kb\": %ld", (unsigned long long)calls, (unsigned long long)errors, peak_kb());
+    /* Not always, because formatting a time would make the counts of instructions vary. */
+    if (server != 0) printf(", \"calls_per_second\": %.2f, \"server_us\": %.2f", (double)calls / seconds, server_us / (double)calls);
+    printf("}\n");
     return errors == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 

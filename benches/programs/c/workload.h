@@ -7,7 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-typedef enum workload { GET, PUT, LARGE, DIRECTORY, LISTING, WATCH, OWN } workload;
+typedef enum workload {
+    GET, PUT, LARGE, DIRECTORY, LISTING, WATCH, OWN,
+    /* Those of benches/programs/c/everyday.c. */
+    MISSING, MISSING_DELETE, REFUSED_CREATE, FAILED_SWAP, REFRESH, IN_ORDER, QUEUE, TTL_SET, TTL_FILL, TTL_LISTING, NEW_WATCHER
+} workload;
 
 #define VALUE_LENGTH 100
 #define LARGE_LENGTH 10240
@@ -27,6 +31,17 @@ static const struct {
     [LISTING] = {"listing", "/bench/listing", 0, LISTING_CHILDREN},
     [WATCH] = {"watch", "/bench/watch", 0, 0},
     [OWN] = {"own", "/bench/own", VALUE_LENGTH, 0},
+    [MISSING] = {"missing", "/registry/missing", 0, 0},
+    [MISSING_DELETE] = {"missing-delete", "/registry/missing", 0, 0},
+    [REFUSED_CREATE] = {"refused-create", "/registry/key-000000", 0, 0},
+    [FAILED_SWAP] = {"failed-swap", "/registry/key-000000", 0, 0},
+    [REFRESH] = {"refresh", "/registry/key-000001", 0, 0},
+    [IN_ORDER] = {"in-order", "/registry", 0, 0},
+    [QUEUE] = {"queue", "/queue", 0, 0},
+    [TTL_SET] = {"ttl-set", "/heartbeats/key", 0, 0},
+    [TTL_FILL] = {"ttl-fill", "/expiring", 0, 0},
+    [TTL_LISTING] = {"ttl-listing", "/expiring", 0, 0},
+    [NEW_WATCHER] = {"new-watcher", "/events", 0, 0},
 };
 
 static inline workload workload_named(const char *name)

@@ -51,6 +51,8 @@ type caller struct {
 	first    uint64
 	calls    uint64
 	watcher  client.Watcher
+	everyday func(*caller, uint64) bool // one of everydayCalls, or nil
+	lastName string                     // of an in-order create
 }
 
 // call makes one call, and says whether its answer is right.
@@ -58,11 +60,16 @@ func (c *caller) call(event uint64) bool {
 	if c.overV3 != nil {
 		return c.overV3(c)
 	}
+	if c.everyday != nil {
+		return c.everyday(c, event)
+	}
 	var response *client.Response
 	var err error
 	switch c.name {
 	case "put":
 		response, err = c.keys.Set(context.Background(), c.ownKey, putValue, nil)
+	case "own":
+		response, err = c.keys.Get(context.Background(), c.ownKey, nil)
 	case "watch":
 		if event == c.first {
 			c.watcher = c.keys.Watcher(c.workload.key, &client.WatcherOptions{AfterIndex: event - 1})
@@ -87,6 +94,10 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		maker.overV3 = callerOverV3(url, arguments)
 	} else {
 		maker.keys = connect(url, arguments)
+		if maker.everyday = everydayCalls[name]; maker.everyday != nil {
+			maker.workload.children = int(arguments.number("children", 0))
+			register(maker.keys)
+		}
 	}
 	first, events := uint64(arguments.number("first", 1)), uint64(arguments.number("events", 0))
 	eventOf := func(call uint64) uint64 {
@@ -101,7 +112,7 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		return &caller
 	}
 	if calls := uint64(arguments.number("calls", 0)); calls > 0 {
-		makeCalls(callerOf(0), calls, eventOf)
+		makeCalls(callerOf(0), calls, eventOf, int(arguments.number("server", 0)))
 		return
 	}
 
@@ -142,8 +153,8 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 	}
 }
 
-func makeCalls(caller *caller, calls uint64, eventOf func(uint64) uint64) {
-	errors := 0
+func makeCalls(caller *caller, calls uint64, eventOf func(uint64) uint64, server int) {
+	errors, serverUs, begin := 0, processorUsOf(server), time.Now()
 	for call := uint64(0); call < calls; call++ {
 		if !caller.call(eventOf(call)) {
 			errors++
@@ -152,7 +163,10 @@ func makeCalls(caller *caller, calls uint64, eventOf func(uint64) uint64) {
 			fmt.Println("answered")
 		}
 	}
-	fmt.Printf(`{"calls": %d, "errors": %d, "peak_kb": %d}`+"\n", calls, errors, status("VmHWM"))
+	seconds := time.Since(begin).Seconds()
+	serverUs = processorUsOf(server) - serverUs
+	fmt.Printf(`{"calls": %d, "errors": %d, "peak_kb": %d, "calls_per_second": %.2f, "server_us": %.2f}`+"\n",
+		calls, errors, status("VmHWM"), float64(calls)/seconds, serverUs/float64(calls))
 	if errors > 0 {
 		os.Exit(1)
 	}
