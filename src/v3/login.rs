@@ -43,6 +43,10 @@ impl Login {
     /// Records that a request with the token was answered after this time.
     pub fn on_response(&self, took: Duration) {
         self.silence.end();
+        self.end_trust_if_quick(took);
+    }
+
+    pub fn end_trust_if_quick(&self, took: Duration) {
         // Read first, so that the threads of a client do not all write to one cache line.
         if took < MIN_RETRY_TIME && !self.has_had_quick_response.load(Ordering::Relaxed) {
             self.has_had_quick_response.store(true, Ordering::Relaxed);

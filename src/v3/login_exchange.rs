@@ -21,7 +21,7 @@ use crate::common::secrets::Credentials;
 use crate::common::silence::Silence;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::net::deadline::{Budget, MAX_WAIT};
+use crate::net::deadline::{Budget, MAX_WAIT, MIN_RETRY_TIME};
 use crate::net::grpc::status::Refusal;
 use crate::net::progress::Progress;
 use crate::rt;
@@ -123,6 +123,9 @@ impl Exchange {
             self.is_overdue.store(true, Ordering::Relaxed);
             logins.changed.notify_waiters();
             _ = clock::timeout(OVERTIME, replaced).await;
+        } else {
+            // A quick response still shows that etcd is not busy.
+            clock::sleep(MIN_RETRY_TIME).await;
         }
     }
 
@@ -151,6 +154,10 @@ impl Exchange {
             }
             response => response?,
         };
+        // An older exchange may have won with a token that only the network had held up.
+        if let Some(winner) = attempt.api.state.logins.other_than(&self.credentials, self.outdated.as_ref()) {
+            winner.end_trust_if_quick(clock::since(sent_at));
+        }
         let login = Login::with_token(&response.token, clock::since(sent_at)).ok_or_else(|| {
             Error::new(Status::InvalidResponse, format!("{url} has given a token that cannot be sent")).at(url)
         })?;

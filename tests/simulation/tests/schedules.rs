@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    the_network_holds_up_the_token_of_a_cluster_that_is_rebuilt,
     a_new_watch_joins_a_busy_stream_that_loses_its_requests,
     a_new_watch_waits_for_a_member_that_hears_nothing,
     a_scan_keeps_asking_for_a_page_that_its_link_cannot_carry,
