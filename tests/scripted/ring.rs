@@ -3,7 +3,8 @@
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Failure, Set};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Place, Reply, ScriptedServer, Welcome, refused_endpoint};
+use etcd_test_support::{Place, RawServer, Reply, ScriptedServer, refused_endpoint, wait_until};
+use std::io::Read;
 
 use crate::member::Does::{self, *};
 use crate::member::{Member, Protocol};
@@ -206,12 +207,13 @@ fn each_endpoint_is_asked_once_per_call(protocol: Protocol) {
     if etcd_test_harness::skips_with_futures("the connections of blocking calls") {
         return;
     }
-    let servers = [(); 2].map(|()| ScriptedServer::greeting(Welcome::Close));
+    // A close before the request is written would earn one more connection, which looks for a refusal.
+    let servers = [(); 2].map(|()| RawServer::start(|_, mut stream| drop(stream.read(&mut [0; 4096]))));
     // Without the id, the client would open more connections to ask for it.
-    let client = protocol.client_with(&servers.each_ref().map(ScriptedServer::endpoint), |config| config.cluster_id(1));
+    let client = protocol.client_with(&servers.each_ref().map(RawServer::http), |config| config.cluster_id(1));
     client.get("/k").expect_err("nobody answers");
     // The second connection was to find out that they do not speak TLS, which is known from now on.
-    servers.iter().for_each(|server| server.wait_for_connections(2));
+    wait_until("both are probed", || servers.iter().all(|server| server.connections() == 2));
     let failure = client.get("/k").expect_err("nobody answers");
     assert_eq!((failure.status, failure.list.len()), (ETCD_ERR_CLUSTER, 2));
     assert_eq!(servers.map(|server| server.connections()), [3, 3]);
