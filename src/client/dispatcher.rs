@@ -166,7 +166,10 @@ impl Dispatcher {
         }
         self.restore_health(not_served);
         if protocol.get() == Protocol::Auto {
-            let text = format!("this client speaks etcd v3 from now on: {}", not_served.message());
+            let text = format!(
+                "this client speaks etcd v3 from now on, where the keys API shares its keys with every v3 program: {}",
+                not_served.message()
+            );
             self.cluster().config.log.write(Level::Info, &text);
         }
         Ok(protocol.decide(Protocol::V3))

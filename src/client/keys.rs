@@ -113,8 +113,12 @@ impl Dispatcher {
         let effect = operation.borrowed().effect(&self.cluster().config.keys);
         let operation = Arc::new(operation);
         let (state, v3_operation) = (self.state.clone(), operation.clone());
-        let v3 = |api| -> Boxed<Value> {
-            Box::pin(async move { compat::keys::run(api, &state.compat, v3_operation).await })
+        // A call that detects the protocol runs other requests beside this one.
+        let may_batch = self.cluster().protocol.get() == Protocol::V3;
+        let v3 = move |api| -> Boxed<Value> {
+            Box::pin(async move {
+                compat::keys::run(api, &state.compat, may_batch.then_some(&state.batches), v3_operation).await
+            })
         };
         let call = self.dispatch_with_effect(effect, |caller| run_over_v2(caller, operation), v3);
         match call.await? {

@@ -33,6 +33,7 @@ mod sync;
 pub mod turns;
 pub mod watcher;
 
+use self::watcher::handover::IdleWatches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -69,6 +70,7 @@ pub struct Client {
     callbacks: Arc<CallbackThread>,
     auto_sync: AutoSync,
     cleanups: Cleanups,
+    idle_watches: Arc<IdleWatches>,
     /// Whether the client is balanced, and that task has not started yet.
     needs_balancing: AtomicBool,
 }
@@ -90,6 +92,7 @@ impl Client {
             callbacks: Arc::default(),
             auto_sync: AutoSync::default(),
             cleanups: Cleanups::default(),
+            idle_watches: Arc::default(),
         })
     }
 
@@ -209,6 +212,7 @@ impl Client {
         {
             self.state.v3.logins.forget(&former);
         }
+        self.idle_watches.clear();
     }
 
     /// Registers a blocking call. `close` waits until the guard is dropped.

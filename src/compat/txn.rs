@@ -40,12 +40,25 @@ pub fn was_changed_at(key: Bytes, revision: i64) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Mod, TargetUnion::ModRevision(revision))
 }
 
+pub fn was_changed_before(key: Bytes, revision: i64) -> Compare {
+    compare(key, CompareResult::Less, CompareTarget::Mod, TargetUnion::ModRevision(revision))
+}
+
+pub fn was_changed_after(key: Bytes, revision: i64) -> Compare {
+    compare(key, CompareResult::Greater, CompareTarget::Mod, TargetUnion::ModRevision(revision))
+}
+
 pub fn read(request: RangeRequest) -> RequestOp {
     RequestOp { request: Some(Request::RequestRange(request)) }
 }
 
 pub fn read_one(key: Bytes) -> RequestOp {
     read(RangeRequest { key, ..Default::default() })
+}
+
+/// Reads a key without its value.
+pub fn read_key(key: Bytes) -> RequestOp {
+    read(RangeRequest { key, keys_only: true, ..Default::default() })
 }
 
 /// Reads the first key of the range, without its value.
@@ -81,9 +94,11 @@ impl Responses {
         Responses(response.responses.into_iter())
     }
 
+    /// A nested transaction stands for the read that it has chosen.
     pub fn read(&mut self) -> Result<RangeResponse> {
         match self.next() {
             Some(Response::ResponseRange(response)) => Ok(response),
+            Some(Response::ResponseTxn(response)) => Responses::new(response).read(),
             other => Err(unexpected("a range", other)),
         }
     }

@@ -244,7 +244,7 @@ impl SetOptions {
 /// After this much silence, the watcher checks whether the member is alive.
 pub const DEFAULT_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WatchOptions {
     /// 0 means from now on.
     pub after_index: u64,

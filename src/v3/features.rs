@@ -100,13 +100,17 @@ impl EndpointAttempt<'_> {
 
     /// Whether the server is known to check the permissions of the operations in a nested transaction.
     pub async fn checks_nested_permissions(&self) -> Result<bool> {
-        let release = match self.api.state.releases.get(self.endpoint.origin()) {
-            Some(release) => release,
-            None => self.ask_for_release().await?,
-        };
-        Ok(release.is_some_and(|release| {
+        Ok(self.release().await?.is_some_and(|release| {
             !matches!(release.0, [..=2, ..] | [3, ..=3, _] | [3, 4, ..42] | [3, 5, ..28] | [3, 6, ..9])
         }))
+    }
+
+    /// Like `ask_for_release`, but asks only once.
+    pub async fn release(&self) -> Result<Option<Release>> {
+        match self.api.state.releases.get(self.endpoint.origin()) {
+            Some(release) => Ok(release),
+            None => self.ask_for_release().await,
+        }
     }
 
     /// Asks the server for its release, and remembers it. None if it does not tell: newer servers may want the role

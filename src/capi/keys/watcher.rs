@@ -258,9 +258,7 @@ pub unsafe extern "C" fn etcd_watcher_next_async(
 pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_ms: i64) -> etcd_status {
     guard::status(|| {
         let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
-        handle
-            .client
-            .call_even_if_poisoned(|_| handle.watcher.lifecycle.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
+        handle.client.call_even_if_poisoned(|_| handle.watcher.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
     })
 }
 
@@ -274,7 +272,7 @@ pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
         if handle.client.is_inherited() {
             std::mem::forget(handle);
         } else {
-            handle.watcher.lifecycle.end();
+            handle.watcher.end();
         }
     });
 }

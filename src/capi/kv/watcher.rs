@@ -237,7 +237,7 @@ impl KvWatcherHandle {
 pub unsafe extern "C" fn etcd_kv_watcher_stop(watcher: *mut etcd_kv_watcher, timeout_ms: i64) -> etcd_status {
     guard::status(|| {
         let KvWatcherHandle { client, watcher } = guard::required("watcher", watcher.cast_const())?.clone();
-        client.call_even_if_poisoned(|_| watcher.lifecycle.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
+        client.call_even_if_poisoned(|_| watcher.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
     })
 }
 
@@ -262,7 +262,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_revision(watcher: *const etcd_kv_watche
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_watcher_free(watcher: *mut etcd_kv_watcher) {
     if let Some(handle) = handle::borrow(watcher.cast_const()).filter(|handle| !handle.client.is_inherited()) {
-        guard::infallible((), || handle.watcher.lifecycle.end());
+        guard::infallible((), || handle.watcher.end());
     }
     guard::free(watcher)
 }

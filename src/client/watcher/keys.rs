@@ -2,27 +2,48 @@
 
 use std::sync::Arc;
 
+use tokio_util::sync::DropGuard;
+
+use super::handover::IdleWatch;
 use super::lifecycle::Lifecycle;
-use super::{Source, Watcher};
+use super::{Source, Watcher, handover};
 use crate::client::Client;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::config::Protocol;
+use crate::cluster::watch::inbox::Contents;
 use crate::cluster::watch::{Events, report};
 use crate::common::backoff::pauses;
 use crate::common::error::{Effect, Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::compat::watch::CompatWatch;
 use crate::rt::future::BoxFuture;
 use crate::types::keys::WatchOptions;
-use crate::types::response::Response;
-use crate::types::value::{Claim, Value};
+use crate::types::response::{Action, Response};
+use crate::types::value::{Claim, Receive, Value};
 use crate::v2::watch::follower::HttpWatch;
 use crate::v2::watch::opening::WatchedKey;
 
 pub type KeysWatcher = Watcher<KeysSource>;
 
-#[derive(Clone)]
 pub struct KeysSource {
+    subject: Subject,
+    read: Mutex<Read>,
+    /// That of the client's idle watches when the watcher was made.
+    generation: u64,
+}
+
+/// What the application has taken. Only a watcher that was made for one event is expected to have a successor.
+#[derive(Clone, Copy)]
+enum Read {
+    Nothing,
+    /// The only event of this index.
+    One(u64),
+    Other,
+}
+
+#[derive(Clone)]
+struct Subject {
     key: String,
     watched: WatchedKey,
     options: WatchOptions,
@@ -33,7 +54,13 @@ impl Watcher<KeysSource> {
     pub fn new(client: Arc<Client>, key: &str, options: WatchOptions) -> Result<KeysWatcher> {
         let lifecycle = Lifecycle::new(client)?;
         let watched = WatchedKey::new(&lifecycle.client.cluster().config.keys.prefix, key, options.recursive)?;
-        Ok(Watcher::of(lifecycle, KeysSource { key: key.to_owned(), watched, options }))
+        let generation = lifecycle.client.idle_watches.generation();
+        let idle = lifecycle.client.idle_watches.take(key, &options);
+        let subject = Subject { key: key.to_owned(), watched, options };
+        let source = KeysSource { subject, read: Mutex::new(Read::Nothing), generation };
+        let Some(IdleWatch { inbox, task, .. }) = idle else { return Ok(Watcher::of(lifecycle, source)) };
+        *lifecycle.task.lock() = Some(task);
+        Ok(Watcher { lifecycle, source, inbox })
     }
 }
 
@@ -44,21 +71,44 @@ impl Source for KeysSource {
     const FUTURE_KEEPS_RESULT: bool = false;
 
     fn key(&self) -> Option<&str> {
-        Some(&self.key)
+        Some(&self.subject.key)
     }
 
     fn task(&self, dispatcher: Dispatcher, inbox: Arc<Events>) -> BoxFuture<'static, ()> {
-        Box::pin(follow(self.clone(), dispatcher, inbox))
+        Box::pin(follow(self.subject.clone(), dispatcher, inbox))
     }
 
     fn into_value(claim: Claim<Response>) -> Value {
         Value::Event(claim)
     }
+
+    fn take(&self, contents: &mut Contents<Response>, receive: Receive<'_, Response>) -> Result<()> {
+        let mut index = None;
+        contents.take(&mut |event| {
+            let is_whole_change = !event.more_follow() && event.action() != Action::Resync;
+            index = event.node().filter(|_| is_whole_change).map(|node| node.modified_index);
+            receive(event)
+        })?;
+        let mut read = self.read.lock();
+        *read = index.filter(|_| matches!(*read, Read::Nothing)).map_or(Read::Other, Read::One);
+        Ok(())
+    }
+
+    fn on_end(&self, client: &Client, inbox: &Arc<Events>, task: DropGuard) {
+        let Subject { key, options, .. } = &self.subject;
+        // This comes first, because only then can nothing more be taken.
+        if options.after_index == 0 || !inbox.lock().is_idle() {
+            return;
+        }
+        let Read::One(after_index) = *self.read.lock() else { return };
+        let options = WatchOptions { after_index, ..*options };
+        handover::offer(client, IdleWatch { key: key.clone(), options, inbox: inbox.clone(), task }, self.generation);
+    }
 }
 
 /// Runs until it is dropped, or until the keeper of the v3 stream is gone. Each API's future is boxed separately, so
 /// that a watch allocates only what it needs.
-async fn follow(KeysSource { key, watched, options }: KeysSource, dispatcher: Dispatcher, events: Arc<Events>) {
+async fn follow(Subject { key, watched, options }: Subject, dispatcher: Dispatcher, events: Arc<Events>) {
     if dispatcher.cluster().protocol.get() != Protocol::V3 {
         let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
         let mut follower = HttpWatch::new(caller, state, &key, watched, options.clone(), events.clone());

@@ -20,7 +20,7 @@ use crate::rt::waiter::Waiter;
 use crate::types::kv::events::Events;
 use crate::types::kv::options::{Reports, WatchSettings, WatcherOptions, conflict};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
-use crate::types::value::{Claim, Value};
+use crate::types::value::{Claim, Receive, Value};
 use crate::v3::watch::kv_watch::{KvWatch, Update};
 
 /// Above this many bytes in the inbox, further batches wait in the watcher's subscription on the stream.
@@ -119,15 +119,17 @@ impl Source for KvSource {
         Value::Events(claim)
     }
 
-    fn on_taken(&self, Queued { item: batch, added_at, .. }: &Queued<Events>, rest: &Contents<Events>) {
+    fn take(&self, contents: &mut Contents<Events>, receive: Receive<'_, Events>) -> Result<()> {
+        let Queued { item: batch, added_at, .. } = contents.take(receive)?;
         let revisions = &mut *self.revisions.lock();
-        if rest.readers.is_callback() {
+        if contents.readers.is_callback() {
             revisions.before_callback = Some(revisions.delivered);
         }
         // The state of a restored cluster has a lower revision.
         revisions.delivered = if batch.is_state { batch.revision } else { revisions.delivered.max(batch.revision) };
-        revisions.advance(revisions.received, rest);
-        self.metrics.watch_lag.observe(clock::since(*added_at));
+        revisions.advance(revisions.received, contents);
+        self.metrics.watch_lag.observe(clock::since(added_at));
+        Ok(())
     }
 
     fn after_callback(&self) {

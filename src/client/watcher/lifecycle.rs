@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use tokio_util::sync::CancellationToken;
+use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::client::Client;
 use crate::client::dispatcher::Dispatcher;
@@ -21,7 +21,8 @@ pub struct Lifecycle {
     pub client: Arc<Client>,
     /// Cancelled when the watcher is stopped or freed, or the client is closed.
     pub(super) stopped: CancellationToken,
-    has_started: Mutex<bool>,
+    /// Ends the task when it is dropped. None before the first read, and after the end.
+    pub(super) task: Mutex<Option<DropGuard>>,
     /// Set if the application ended this watcher itself, rather than by closing the client.
     is_ended: AtomicBool,
     /// The calls and callbacks that `stop` waits for.
@@ -51,7 +52,7 @@ impl Lifecycle {
         Ok(Lifecycle {
             stopped: client.cluster().closed.token().child_token(),
             client,
-            has_started: Mutex::default(),
+            task: Mutex::default(),
             is_ended: AtomicBool::new(false),
             reading: WaitGroup::default(),
             callback_thread: Mutex::default(),
@@ -78,26 +79,27 @@ impl Lifecycle {
 
     /// Starts the task on the first read. If that fails, the next read tries again.
     pub fn start_task(&self, make_task: &dyn Fn(Dispatcher) -> (BoxFuture<'static, ()>, OnEnd)) -> Result<()> {
-        let mut has_started = self.has_started.lock();
-        if *has_started {
+        let mut running = self.task.lock();
+        if running.is_some() || self.is_stopped() {
             return Ok(());
         }
+        let task_token = self.client.cluster().closed.token().child_token();
         self.client.spawn(|pool| {
             let (task, on_end) = make_task(self.client.background_dispatcher(pool));
-            let (token, poison) = (self.stopped.clone(), self.client.shared_poison());
+            let (token, poison) = (task_token.clone(), self.client.shared_poison());
             let on_end = RunOnDrop(move || {
                 if !token.is_cancelled() {
                     on_end(poison.check().err().unwrap_or_else(ended_by_itself));
                 }
             });
-            let (stopped, poison) = (self.stopped.clone(), self.client.shared_poison());
+            let (stopped, poison) = (task_token.clone(), self.client.shared_poison());
             async move {
                 // Dropped after a panic is recorded, so that the woken reader sees the panic.
                 let _on_end = on_end;
                 first(pin!(stopped.cancelled()), pin!(poison.guard(task))).await;
             }
         })?;
-        *has_started = true;
+        *running = Some(task_token.drop_guard());
         Ok(())
     }
 
@@ -110,16 +112,20 @@ impl Lifecycle {
         Some(reason.err().unwrap_or_else(ended_by_itself))
     }
 
-    /// Ends the watch without waiting for anything.
-    pub fn end(&self) {
+    /// Ends the watcher for the application, and wakes its reader. The task ends when the result is dropped.
+    pub(super) fn end(&self) -> Option<DropGuard> {
         self.is_ended.store(true, Ordering::Release);
-        self.stopped.cancel();
+        self.interrupt()
     }
 
-    /// Ends the watch and wakes a blocked `next`. Waits until that call or a running callback has returned, unless it
-    /// is called from that callback.
-    pub fn stop(&self, timeout: Option<Duration>) -> Result<()> {
-        self.end();
+    /// Like `end`, where the application has not asked for it.
+    pub(super) fn interrupt(&self) -> Option<DropGuard> {
+        self.stopped.cancel();
+        self.task.lock().take()
+    }
+
+    /// Waits until a blocked `next` or a running callback has returned, unless it is called from that callback.
+    pub(super) fn wait_for_readers(&self, timeout: Option<Duration>) -> Result<()> {
         if self.is_in_callback() {
             return Ok(());
         }

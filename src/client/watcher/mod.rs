@@ -5,8 +5,9 @@
 //!
 //! Start reading at `Watcher::next`. `keys.rs` and `kv.rs` have the tasks, and `cluster/watch/inbox.rs` decides what a
 //! call returns. A watcher starts and stops through `lifecycle.rs`, and `push.rs` delivers its events to a callback.
-//! Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
+//! `handover.rs` lets a watch outlive its watcher. Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
 
+pub mod handover;
 pub mod keys;
 pub mod kv;
 mod lifecycle;
@@ -14,12 +15,15 @@ mod push;
 
 use std::pin::pin;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
+
+use tokio_util::sync::DropGuard;
 
 use self::lifecycle::Lifecycle;
+use super::Client;
 use super::call::{Call, PendingCall};
 use super::dispatcher::Dispatcher;
-use crate::cluster::watch::inbox::{Contents, Inbox, PollContents, Queued};
+use crate::cluster::watch::inbox::{Contents, Inbox, PollContents};
 use crate::cluster::watch::readers::Reader;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -47,14 +51,17 @@ pub trait Source: Send + Sync + 'static {
 
     fn into_value(claim: Claim<Self::Item>) -> Value;
 
-    /// Runs while the inbox is locked.
-    fn on_taken(&self, _taken: &Queued<Self::Item>, _rest: &Contents<Self::Item>) {}
+    /// Calls `Contents::take`, and records how far the application has read.
+    fn take(&self, contents: &mut Contents<Self::Item>, receive: Receive<'_, Self::Item>) -> Result<()>;
+
+    /// The application has ended the watcher. Its task runs until `_task` is dropped.
+    fn on_end(&self, _client: &Client, _inbox: &Arc<Inbox<Self::Item>>, _task: DropGuard) {}
 
     fn after_callback(&self) {}
 }
 
 pub struct Watcher<S: Source> {
-    pub lifecycle: Lifecycle,
+    lifecycle: Lifecycle,
     source: S,
     inbox: Arc<Inbox<S::Item>>,
 }
@@ -115,13 +122,20 @@ impl<S: Source> Watcher<S> {
 
     /// Passes the oldest item to `receive`. If that fails, the next read gets the item again.
     pub fn take(&self, receive: Receive<'_, S::Item>) -> Result<()> {
-        self.inbox.read(|contents| self.take_from(contents, receive))
+        self.inbox.read(|contents| self.source.take(contents, receive))
     }
 
-    fn take_from(&self, contents: &mut Contents<S::Item>, receive: Receive<'_, S::Item>) -> Result<()> {
-        let taken = contents.take(receive)?;
-        self.source.on_taken(&taken, contents);
-        Ok(())
+    /// Ends the watcher without waiting for anything.
+    pub fn end(&self) {
+        if let Some(task) = self.lifecycle.end() {
+            self.source.on_end(&self.lifecycle.client, &self.inbox, task);
+        }
+    }
+
+    /// Ends the watcher, and waits for its reader.
+    pub fn stop(&self, timeout: Option<Duration>) -> Result<()> {
+        self.end();
+        self.lifecycle.wait_for_readers(timeout)
     }
 
     fn claimed(self: Arc<Self>, call: u64) -> Value {
@@ -132,7 +146,9 @@ impl<S: Source> Watcher<S> {
     fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard<S::Item>> {
         self.ensure_active(context.filter(|_| S::TELLS_CONTEXT_FIRST), None)?;
         let keeps_claims = S::FUTURE_KEEPS_RESULT && matches!(reader, Reader::Future { .. });
-        let call = self.inbox.read(|contents| contents.enter(reader, keeps_claims))?;
+        // Checked again under the lock, because the inbox of a stopped watcher may be its successor's.
+        let call =
+            self.inbox.read(|contents| self.ensure_running().and_then(|()| contents.enter(reader, keeps_claims)))?;
         Ok(ReadGuard { inbox: self.inbox.clone(), call })
     }
 
@@ -172,6 +188,10 @@ impl<S: Source> Watcher<S> {
         if let Some(error) = self.inbox.lock().final_error() {
             return Err(error.clone());
         }
+        self.ensure_running()
+    }
+
+    fn ensure_running(&self) -> Result<()> {
         self.lifecycle.client.ensure_open()?;
         if self.lifecycle.is_stopped() {
             let of_key = self.source.key().map(|key| format!(" of {key}")).unwrap_or_default();
@@ -223,7 +243,7 @@ struct ClaimGuard<S: Source> {
 impl<S: Source> ClaimGuard<S> {
     fn take(mut self, receive: Receive<'_, S::Item>) -> Result<()> {
         self.watcher.inbox.read(|contents| match self.call.take().is_some_and(|call| contents.end_claim(call)) {
-            true => self.watcher.take_from(contents, receive),
+            true => self.watcher.source.take(contents, receive),
             false => Err(Error::new(Status::AlreadyTaken, "a later call on the watcher gets the result of this one")),
         })
     }

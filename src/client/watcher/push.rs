@@ -120,7 +120,7 @@ struct StopOnDrop<S: Source>(Arc<Watcher<S>>);
 
 impl<S: Source> Drop for StopOnDrop<S> {
     fn drop(&mut self) {
-        self.0.lifecycle.stopped.cancel();
+        self.0.lifecycle.interrupt();
     }
 }
 

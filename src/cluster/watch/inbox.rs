@@ -237,6 +237,11 @@ impl<T> Contents<T> {
         self.failure.as_ref().filter(|failure| failure.is_final && failure.is_reported).map(|failure| &failure.error)
     }
 
+    /// Whether it has no reader, no claim and no failure.
+    pub fn is_idle(&self) -> bool {
+        self.readers.is_empty() && self.claims == 0 && self.failure.is_none()
+    }
+
     fn has_unclaimed_item(&self) -> bool {
         self.items.len() > self.claims
     }

@@ -1,13 +1,19 @@
 //! The steps that all keys calls share at an endpoint: sending the transaction and building the response.
 
-use super::lifetimes::Lifetimes;
+use super::known_leases::Known;
+use super::lease;
+use super::lease::Lease;
+use super::lifetimes::{Lifetimes, patience_after_write};
 use super::nodes;
 use super::nodes::Nodes;
 use super::refused::StoreError;
 use super::state::State;
 use super::tree_key::TreeKey;
+use crate::common::error;
 use crate::common::error::{Effect, Outcome};
 use crate::common::faults;
+use crate::rt::clock;
+use crate::types::keys::Ttl;
 use crate::types::response::Builder;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
@@ -61,8 +67,8 @@ impl KeysCall<'_> {
         }
     }
 
-    /// Builds the response to an applied write. `new` holds the lifetime of the new node.
-    pub async fn report(&self, header: &ResponseHeader, change: Change, new: Lifetimes) -> Result<Value> {
+    /// Builds the response to an applied write. `new` is the lease of the new node.
+    pub async fn report(&self, header: &ResponseHeader, change: Change, new: Option<Lease>) -> Result<Value> {
         // The write is in the store even if the response cannot be built.
         self.build_response(header, change, new).await.map_err(|attempt_error| match attempt_error {
             AttemptError::Answered(error) => AttemptError::Answered(error.with_outcome(Outcome::Applied)),
@@ -70,11 +76,20 @@ impl KeysCall<'_> {
         })
     }
 
-    async fn build_response(&self, header: &ResponseHeader, change: Change, new: Lifetimes) -> Result<Value> {
-        let previous = change.previous.as_ref().filter(|kv| !new.contains(kv.lease));
-        let before = self.previous_lifetimes(previous, change.was_removed).await;
-        self.state.known_leases.remember(&new);
-        let lifetimes = new.merge(before);
+    async fn build_response(&self, header: &ResponseHeader, change: Change, new: Option<Lease>) -> Result<Value> {
+        let previous = change.previous.as_ref().filter(|kv| ![0, new.map_or(0, |new| new.id)].contains(&kv.lease));
+        let mut lifetimes = new.map(Lifetimes::from_granted).unwrap_or_default();
+        // The write is already applied, so a failure of a further request must not fail the call.
+        if let Some(new) = new {
+            self.on_attached(new, header).await;
+        }
+        if let Some(previous) = previous {
+            self.attempt.progress.mark_applied();
+            lifetimes = lifetimes.merge(match new.and_then(|new| self.keep_for_reuse(previous, new, header)) {
+                Some(known) => Lifetimes::from_known(previous.lease, &known),
+                None => Lifetimes::fetch_and_release(*self, previous.lease, change.was_removed).await,
+            });
+        }
         let nodes = Nodes { root: self.root, lifetimes: &lifetimes };
         let text_length = |kv: &KeyValue| kv.key.len().saturating_add(kv.value.len());
         let capacity = change.node.iter().chain(&change.previous).map(text_length).sum();
@@ -94,24 +109,38 @@ impl KeysCall<'_> {
         {
             builder.set_prev_node(node);
         }
-        self.finish(builder, change.action, header)
+        Ok(finish(self.tree_key, builder, change.action, header)?)
     }
 
-    pub fn finish(&self, mut builder: Builder, action: &str, header: &ResponseHeader) -> Result<Value> {
-        faults::here(faults::Site::Decode, self.tree_key.key().as_bytes());
-        let action = builder.add_text(action.as_bytes())?;
-        builder.set_action(action);
-        let response = builder.finish(index(header.revision), format!("{:x}", header.cluster_id).as_bytes())?;
-        Ok(Value::Response(Box::new(response)))
+    async fn on_attached(&self, new: Lease, header: &ResponseHeader) {
+        if !new.is_proven_by(header)
+            && let Ok(ttl) = Ttl::from_ms(new.ttl.saturating_mul(1000))
+        {
+            self.attempt.progress.mark_applied();
+            let renewing = Box::pin(lease::renew(self.attempt, new.id, ttl));
+            drop(clock::timeout(patience_after_write(self.attempt), renewing).await);
+        }
+        let mut known = Known::new(new.ttl, clock::now(), header);
+        // An earlier copy of the request may still attach the lease, whichever key has it by then.
+        known.is_reusable = !self.attempt.progress.was_sent_before() && !lease::is_refreshed(new.id, None);
+        self.state.known_leases.remember(new.id, known);
     }
 
-    /// Fetches the lifetime of the previous node. The write is already applied, so a failure here must not fail the
-    /// call.
-    async fn previous_lifetimes(&self, previous: Option<&KeyValue>, was_removed: bool) -> Lifetimes {
-        let Some(previous) = previous.filter(|previous| previous.lease != 0) else { return Lifetimes::default() };
-        self.attempt.progress.mark_applied();
-        Lifetimes::fetch_and_release(*self, previous.lease, was_removed).await
+    /// Returns None if the lease of the overwritten value has to be released.
+    fn keep_for_reuse(&self, previous: &KeyValue, new: Lease, header: &ResponseHeader) -> Option<Known> {
+        let known = self.state.known_leases.current(previous, header)?;
+        let (lease, expires_at) = (Lease { id: previous.lease, ..new }, clock::now().checked_add(known.remainder())?);
+        let is_wanted = known.is_reusable && known.ttl == new.ttl && !self.state.spare_leases.was_taken(lease.id);
+        (is_wanted && self.state.replaced_leases.keep(lease, expires_at)).then_some(known)
     }
+}
+
+pub fn finish(tree_key: &TreeKey, mut builder: Builder, action: &str, header: &ResponseHeader) -> error::Result<Value> {
+    faults::here(faults::Site::Decode, tree_key.key().as_bytes());
+    let action = builder.add_text(action.as_bytes())?;
+    builder.set_action(action);
+    let response = builder.finish(index(header.revision), format!("{:x}", header.cluster_id).as_bytes())?;
+    Ok(Value::Response(Box::new(response)))
 }
 
 /// An old server also ignores the range of a comparison. It then still finds the marker of a directory, which is enough

@@ -1,5 +1,4 @@
-//! The conditions of v2's writes as v3 comparisons. A *lookup* reads the key and its ancestors at one revision, and so
-//! determines the v2 error code of a call that has failed.
+//! The conditions of v2's writes as v3 comparisons.
 
 use bytes::Bytes;
 
@@ -8,11 +7,11 @@ use super::tree_key::TreeKey;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::status::Status;
-use crate::compat::txn::{Responses, has_value, is_empty, is_missing, read, read_first, read_one, was_changed_at};
+use crate::compat::txn::{has_value, is_empty, is_missing, was_changed_at};
 use crate::types::keys::{PREV_VALUE_LABEL, PrevExist, SetOptions};
 use crate::v3::endpoint_attempt::AttemptError;
 use crate::v3::wire::decode;
-use crate::v3::wire::messages::{Compare, KeyValue, RangeRequest, RangeResponse, RequestOp};
+use crate::v3::wire::messages::{Compare, KeyValue};
 
 /// The v2 action that a set's conditions select.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -90,57 +89,4 @@ pub fn directory_ttl_error(tree_key: &TreeKey) -> AttemptError {
         tree_key.key()
     );
     AttemptError::Answered(Error::new(Status::Unsupported, text))
-}
-
-/// The kind of node at a key.
-pub enum Found {
-    File(KeyValue),
-    /// Holds the requested part of its contents, starting with its marker if it has one.
-    Directory(RangeResponse),
-    /// The key is missing, or one of its ancestors is a file.
-    Nothing(StoreError),
-}
-
-/// Two requests for each directory above the key, and two for the key itself.
-pub fn lookup_requests(tree_key: &TreeKey, inside: RequestOp) -> Vec<RequestOp> {
-    let above =
-        tree_key.ancestors().flat_map(|above| [read_one_key(&above), read_first(above.directory(), above.end())]);
-    let mut requests: Vec<_> = above.collect();
-    if !tree_key.is_root() {
-        requests.push(read_one(tree_key.file()));
-    }
-    requests.push(inside);
-    requests
-}
-
-/// Like `lookup_requests`, but reads only enough of a directory to know that it exists.
-pub fn existence_requests(tree_key: &TreeKey) -> Vec<RequestOp> {
-    lookup_requests(tree_key, read_first(tree_key.directory(), tree_key.end()))
-}
-
-fn read_one_key(tree_key: &TreeKey) -> RequestOp {
-    read(RangeRequest { key: tree_key.file(), keys_only: true, ..Default::default() })
-}
-
-/// Interprets the responses to `lookup_requests`.
-pub fn found(tree_key: &TreeKey, responses: &mut Responses) -> Result<Found> {
-    let mut ancestor_error = None;
-    for above in tree_key.ancestors() {
-        let (file, inside) = (responses.read_one()?, responses.read_one()?);
-        let store_error = match (file, inside) {
-            (Some(_), _) => StoreError::not_a_directory(&above),
-            (None, None) => StoreError::not_found(&above),
-            (None, Some(_)) => continue,
-        };
-        ancestor_error = ancestor_error.or(Some(store_error));
-    }
-    let file = if tree_key.is_root() { None } else { responses.read_one()? };
-    let inside = responses.read()?;
-    Ok(match (ancestor_error, file) {
-        (Some(store_error), _) => Found::Nothing(store_error),
-        (None, Some(file)) => Found::File(file),
-        // The root always exists.
-        (None, None) if !inside.kvs.is_empty() || tree_key.is_root() => Found::Directory(inside),
-        (None, None) => Found::Nothing(StoreError::not_found(tree_key)),
-    })
 }

@@ -1,12 +1,12 @@
 //! Delete and compare-and-delete: one transaction each.
 
 use super::call::{Change, KeysCall};
-use super::conditions;
-use super::conditions::{Found, comparisons, expected_value, mismatch};
-use super::lifetimes::Lifetimes;
+use super::conditions::{comparisons, expected_value, mismatch};
+use super::lookup;
+use super::lookup::Found;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
-use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, nested, read_first};
+use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, nested};
 use crate::types::keys::DeleteOptions;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::Result;
@@ -19,7 +19,6 @@ pub async fn run(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Value> {
         let store_error = if compares { StoreError::root_is_not_a_file() } else { StoreError::root_is_read_only() };
         return Err(call.refuse_root(store_error).await);
     }
-    call.refuse_too_deep().await?;
     if compares { compare_and_delete(call, options).await } else { delete_unconditionally(call, options).await }
 }
 
@@ -27,7 +26,7 @@ async fn compare_and_delete(call: KeysCall<'_>, options: &DeleteOptions) -> Resu
     let tree_key = call.tree_key;
     let mut compare = vec![exists(tree_key.file())];
     compare.extend(comparisons(tree_key, expected_value(options.prev_value.as_deref())?, options.prev_index));
-    let failure = conditions::existence_requests(tree_key);
+    let failure = lookup::for_write(call).await?;
     let request = TxnRequest { compare, success: vec![delete(tree_key.file())], failure };
     let (header, response) = call.send_txn(&request).await?;
     let succeeded = response.succeeded;
@@ -36,7 +35,7 @@ async fn compare_and_delete(call: KeysCall<'_>, options: &DeleteOptions) -> Resu
         return report_deleted(call, "compareAndDelete", &header, responses.delete()?.prev_kvs.into_iter().next())
             .await;
     }
-    let store_error = match conditions::found(tree_key, &mut responses)? {
+    let store_error = match lookup::found(call, &mut responses)? {
         Found::Nothing(store_error) => store_error,
         Found::File(file) => mismatch(&file, options.prev_value.as_deref(), options.prev_index)?
             .unwrap_or_else(|| StoreError::compare_failed(String::new())),
@@ -48,11 +47,12 @@ async fn compare_and_delete(call: KeysCall<'_>, options: &DeleteOptions) -> Resu
 async fn delete_unconditionally(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Value> {
     let tree_key = call.tree_key;
     // Runs if the key is not a file.
-    let otherwise = match (options.recursive, options.dir) {
-        (true, _) => delete_recursively(tree_key),
-        (false, true) => vec![delete_empty_directory(tree_key)],
-        (false, false) => conditions::existence_requests(tree_key),
-    };
+    let mut otherwise = lookup::for_write(call).await?;
+    if options.recursive {
+        otherwise.push(delete_all(tree_key.directory(), tree_key.end()));
+    } else if options.dir {
+        otherwise = vec![delete_empty_directory(tree_key, otherwise)];
+    }
     let compare = vec![exists(tree_key.file())];
     let request = TxnRequest { compare, success: vec![delete(tree_key.file())], failure: otherwise };
     let (header, response) = call.send_txn(&request).await?;
@@ -69,7 +69,7 @@ async fn delete_unconditionally(call: KeysCall<'_>, options: &DeleteOptions) -> 
             return report_deleted(call, "delete", &header, responses.delete()?.prev_kvs.into_iter().next()).await;
         }
     }
-    let store_error = match conditions::found(tree_key, &mut responses)? {
+    let store_error = match lookup::found(call, &mut responses)? {
         Found::Nothing(store_error) => store_error,
         Found::Directory(inside) if options.recursive => {
             let first = inside.kvs.into_iter().next().unwrap_or_default();
@@ -82,19 +82,12 @@ async fn delete_unconditionally(call: KeysCall<'_>, options: &DeleteOptions) -> 
     Err(call.refuse(store_error, &header))
 }
 
-/// The first responses are those that `conditions::found` reads.
-fn delete_recursively(tree_key: &TreeKey) -> Vec<RequestOp> {
-    let mut requests = conditions::existence_requests(tree_key);
-    requests.push(delete_all(tree_key.directory(), tree_key.end()));
-    requests
-}
-
-fn delete_empty_directory(tree_key: &TreeKey) -> RequestOp {
+fn delete_empty_directory(tree_key: &TreeKey, otherwise: Vec<RequestOp>) -> RequestOp {
     let after_marker = [&tree_key.directory()[..], b"\0"].concat();
     nested(TxnRequest {
         compare: vec![exists(tree_key.directory()), is_empty(after_marker.into(), tree_key.end())],
         success: vec![delete(tree_key.directory())],
-        failure: conditions::lookup_requests(tree_key, read_first(tree_key.directory(), tree_key.end())),
+        failure: otherwise,
     })
 }
 
@@ -111,5 +104,5 @@ async fn report_deleted(
         ..previous.clone()
     });
     // The lease is left to expire or be reused, because watches use it to distinguish a delete from an expiry.
-    call.report(header, Change { action, node, was_removed: true, previous }, Lifetimes::default()).await
+    call.report(header, Change { action, node, was_removed: true, previous }, None).await
 }

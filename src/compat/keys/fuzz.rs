@@ -63,7 +63,7 @@ fn check_lease(input: &[u8]) -> bool {
     let (id, ttl, has_tag) = (i64::from_be_bytes(*id), i64::from_be_bytes(*ttl), input.starts_with(b"v2k"));
     assert_eq!((is_ours(id), is_refreshed(id, Some(id))), (has_tag, has_tag));
     assert_eq!(is_refreshed(id, None), has_tag && input[3] >= 0x80);
-    let lifetimes = Lifetimes::from_granted(Lease { id, ttl, is_spare: false });
+    let lifetimes = Lifetimes::from_granted(Lease { id, ttl, ..Lease::default() });
     assert!(lifetimes.contains(id) && !lifetimes.contains(!id));
     lifetimes.add(&mut Builder::with_text_capacity(0).expect("memory"), id).is_ok()
 }

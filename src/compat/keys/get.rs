@@ -10,16 +10,16 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 
-use super::call::KeysCall;
-use super::conditions;
-use super::conditions::Found;
+use super::call::{KeysCall, finish};
 use super::lifetimes::Lifetimes;
+use super::lookup;
+use super::lookup::{Found, Lookup};
 use super::nodes::{Nodes, Tree};
 use super::refused::StoreError;
 use super::tree_key::{TreeKey, node_key};
 use crate::common::error::Error;
 use crate::common::memory;
-use crate::compat::txn::{Responses, read, read_first};
+use crate::compat::txn::{Responses, read, read_first, read_key};
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::response::Builder;
 use crate::types::value::Value;
@@ -40,43 +40,104 @@ pub struct ReadOptions {
     pub is_directory: bool,
 }
 
-pub async fn get(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
-    if !call.tree_key.is_root() && !options.is_directory {
-        let request =
-            RangeRequest { key: call.tree_key.file(), serializable: options.serializable, ..Default::default() };
-        let response: RangeResponse = match call.attempt.send(method::RANGE, &request, call.effect).await {
+/// `batched` is the response to the read of the file, if a batch has brought that.
+pub async fn get(call: KeysCall<'_>, options: &ReadOptions, batched: Option<&RangeResponse>) -> Result<Value> {
+    if call.tree_key.is_root() || options.is_directory {
+        return get_any(call, options).await;
+    }
+    let hint = &call.state.no_file_hint;
+    if batched.is_none() && hint.is_likely() {
+        match get_with_lookup(call, options).await {
+            // The file alone may still be readable.
+            Err(AttemptError::Refused(_)) => hint.record(false),
+            result => return result,
+        }
+    }
+    let request = RangeRequest { key: call.tree_key.file(), serializable: options.serializable, ..Default::default() };
+    let response = match batched {
+        Some(response) => response.clone(),
+        None => match call.attempt.send(method::RANGE, &request, call.effect).await {
             Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
                 return list_without_lookup(call, options, refusal, true).await;
             }
             response => response?,
+        },
+    };
+    match response.kvs.first() {
+        Some(file) => file_response(call, &response.header.unwrap_or_default(), file).await,
+        None => get_any(call, options).await,
+    }
+}
+
+/// Reads a key that is probably no file.
+async fn get_any(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
+    let mut tries = 0;
+    loop {
+        tries += 1;
+        let result = match get_with_lookup(call, options).await {
+            Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
+                list_without_lookup(call, options, refusal, false).await
+            }
+            result => result,
         };
-        if let Some(file) = response.kvs.first() {
-            return file_response(call, &response.header.unwrap_or_default(), file).await;
-        }
-    }
-    for _ in 1..MAX_TRIES {
-        match get_with_lookup(call, options).await {
+        match result {
             Err(AttemptError::Refused(refusal))
-                if matches!(RefusalCode::of(&refusal), Some(RefusalCode::Compacted | RefusalCode::FutureRevision)) => {}
-            other => return other,
+                if tries < MAX_TRIES
+                    && matches!(
+                        RefusalCode::of(&refusal),
+                        Some(RefusalCode::Compacted | RefusalCode::FutureRevision)
+                    ) => {}
+            result => return result,
         }
     }
-    get_with_lookup(call, options).await
 }
 
 async fn file_response(call: KeysCall<'_>, header: &ResponseHeader, file: &KeyValue) -> Result<Value> {
-    let lifetimes = Lifetimes::fetch(call, std::iter::once(file)).await?;
+    call.state.no_file_hint.record(false);
+    let lifetimes = Lifetimes::fetch(call, header, std::iter::once(file)).await?;
+    Ok(build_file(call.tree_key, Nodes { root: call.root, lifetimes: &lifetimes }, header, file)?)
+}
+
+pub fn build_file(
+    tree_key: &TreeKey,
+    nodes: Nodes<'_>,
+    header: &ResponseHeader,
+    file: &KeyValue,
+) -> std::result::Result<Value, Error> {
     let mut builder = Builder::with_text_capacity(file.key.len().saturating_add(file.value.len()))?;
-    let node = Nodes { root: call.root, lifetimes: &lifetimes }.add_file(&mut builder, call.tree_key.key(), file)?;
+    let node = nodes.add_file(&mut builder, tree_key.key(), file)?;
     builder.set_node(node);
-    call.finish(builder, "get", header)
+    finish(tree_key, builder, "get", header)
 }
 
 /// Reads the key together with its ancestors and children, when a plain read of a file is not enough.
 async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
     call.refuse_too_deep().await?;
-    let listing = Listing::new(call.tree_key, options.recursive);
-    let mut requests = conditions::lookup_requests(call.tree_key, read(listing.next_page(0)));
+    let (listing, mut marked) = (Listing::new(call.tree_key, options.recursive), call.tree_key.depth());
+    let (header, lookup, mut responses) = loop {
+        let requests = lookup::for_read(call.tree_key, marked, read(listing.next_page(0)));
+        let (header, mut responses) = send_lookup(call, options, requests).await?;
+        let lookup = Lookup::read(call.tree_key, &mut responses)?;
+        if lookup.existing >= marked {
+            break (header, lookup, responses);
+        }
+        marked = lookup.existing;
+    };
+    call.state.no_file_hint.record(lookup.file.is_none());
+    // Like a plain read, this finds a file whatever is above it.
+    let found = lookup.file.clone().filter(|_| !options.is_directory).map(Found::File);
+    match found.unwrap_or_else(|| lookup.found(call.tree_key)) {
+        Found::Nothing(store_error) => Err(refuse_with_outside_hint(call, store_error, &header, &mut responses)),
+        Found::File(file) => file_response(call, &header, &file).await,
+        Found::Directory(first_page) => directory_response(call, options, &header, listing, first_page).await,
+    }
+}
+
+async fn send_lookup(
+    call: KeysCall<'_>,
+    options: &ReadOptions,
+    mut requests: Vec<RequestOp>,
+) -> Result<(ResponseHeader, Responses)> {
     let lookup_count = requests.len();
     requests.extend(outside_requests(call));
     if options.serializable {
@@ -91,21 +152,7 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Va
         request.success.truncate(lookup_count);
         result = call.send_txn(&request).await;
     }
-    let (header, response) = match result {
-        Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
-            return list_without_lookup(call, options, refusal, false).await;
-        }
-        response => response?,
-    };
-    let mut responses = Responses::new(response);
-    let page = match conditions::found(call.tree_key, &mut responses)? {
-        Found::Nothing(store_error) => {
-            return Err(refuse_with_outside_hint(call, store_error, &header, &mut responses));
-        }
-        Found::File(file) => return file_response(call, &header, &file).await,
-        Found::Directory(first_page) => first_page,
-    };
-    directory_response(call, options, &header, listing, page).await
+    result.map(|(header, response)| (header, Responses::new(response)))
 }
 
 /// Lists a directory for a user whose permissions end there. `refusal` is etcd's refusal of the wider read. If a file
@@ -146,11 +193,11 @@ async fn directory_response(
         page = call.attempt.send(method::RANGE, &request, call.effect).await?;
     }
     let found = listing.finish(call.root);
-    let lifetimes = Lifetimes::fetch(call, found.keys()).await?;
+    let lifetimes = Lifetimes::fetch(call, header, found.keys()).await?;
     let mut builder = Builder::with_text_limit(found.text_length(), call.attempt.api.config().max_body)?;
     let node = found.add(&mut builder, Nodes { root: call.root, lifetimes: &lifetimes }, call.tree_key)?;
     builder.set_node(node);
-    call.finish(builder, "get", header)
+    Ok(finish(call.tree_key, builder, "get", header)?)
 }
 
 fn make_serializable(request: &mut RequestOp) {
@@ -261,9 +308,10 @@ fn outside_requests(call: KeysCall<'_>) -> Vec<RequestOp> {
     let key = call.tree_key.without_slash().filter(|key| key.len() <= MAX_KEY_LENGTH && key.matches('/').count() < 16);
     match key {
         Some(key) if !call.state.is_outside_forbidden.load(Ordering::Relaxed) => {
-            let itself =
-                RangeRequest { key: Bytes::copy_from_slice(key.as_bytes()), keys_only: true, ..Default::default() };
-            vec![read(itself), read_first(format!("{key}/").into(), format!("{key}0").into())]
+            vec![
+                read_key(Bytes::copy_from_slice(key.as_bytes())),
+                read_first(format!("{key}/").into(), format!("{key}0").into()),
+            ]
         }
         _ => Vec::new(),
     }

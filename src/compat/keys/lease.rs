@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::call::KeysCall;
 use super::state::SpareLeases;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::random;
@@ -12,7 +13,7 @@ use crate::rt::clock;
 use crate::types::keys::Ttl;
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
-use crate::v3::lease::auxiliary;
+use crate::v3::lease::{auxiliary, is_proven};
 use crate::v3::wire::messages::{
     LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseTimeToLiveResponse, ResponseHeader,
 };
@@ -35,13 +36,22 @@ pub enum Reason {
     Refresh,
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub struct Lease {
     pub id: i64,
     /// In seconds. It may exceed the requested TTL, because etcd grants no less than an election takes.
     pub ttl: i64,
     /// Whether it belonged to a deleted key, whose event a watch may not have processed yet.
     pub is_spare: bool,
+    /// The header of its renewal. None for a new lease.
+    pub renewal: Option<ResponseHeader>,
+}
+
+impl Lease {
+    /// A leader that was deposed still answers renewals. `current` is from a quorum, and not older than the call.
+    pub fn is_proven_by(&self, current: &ResponseHeader) -> bool {
+        self.renewal.is_none_or(|renewal| is_proven(&renewal, current))
+    }
 }
 
 pub fn is_ours(id: i64) -> bool {
@@ -58,32 +68,37 @@ fn new_id(reason: Reason) -> i64 {
     TAG << TAG_SHIFT | random | if reason == Reason::Refresh { REFRESH_BIT } else { 0 }
 }
 
-pub async fn grant(attempt: EndpointAttempt<'_>, spares: &SpareLeases, ttl: Ttl, reason: Reason) -> Result<Lease> {
+pub async fn grant(KeysCall { attempt, state, .. }: KeysCall<'_>, ttl: Ttl, reason: Reason) -> Result<Lease> {
     if reason == Reason::Value
-        && let Some(spare) = spares.take(ttl)
+        && let Some(spare) = state.spare_leases.take(ttl)
     {
         match renew(attempt, spare.id, ttl).await {
-            Ok(Some((lease, _))) => return Ok(Lease { is_spare: true, ..lease }),
+            Ok(Some(lease)) => return Ok(Lease { is_spare: true, ..lease }),
             Ok(None) | Err(AttemptError::Refused(_)) => {}
             Err(attempt_error) => return Err(attempt_error),
         }
+    }
+    if reason == Reason::Value
+        && let Some(lease) = Box::pin(state.replaced_leases.reuse(attempt, ttl)).await
+    {
+        return Ok(lease);
     }
     let ttl = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
     loop {
         // Two random ids collide about once in 10^12.
         if let Some(granted) = auxiliary::grant(attempt, new_id(reason), ttl).await? {
-            return Ok(Lease { id: granted.id, ttl: granted.ttl, is_spare: false });
+            return Ok(Lease { id: granted.id, ttl: granted.ttl, ..Lease::default() });
         }
     }
 }
 
 /// Restarts a lease. Returns None if it has expired or has a different TTL.
-pub async fn renew(attempt: EndpointAttempt<'_>, id: i64, ttl: Ttl) -> Result<Option<(Lease, ResponseHeader)>> {
+pub async fn renew(attempt: EndpointAttempt<'_>, id: i64, ttl: Ttl) -> Result<Option<Lease>> {
     let renewed: LeaseKeepAliveResponse =
         attempt.send_auxiliary(method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
     // The response has the granted TTL, which counts from now, or 0 if the lease has expired.
     let has_same_ttl = u64::try_from(renewed.ttl).ok() == Some(ttl.seconds());
-    Ok(has_same_ttl.then_some((Lease { id, ttl: renewed.ttl, is_spare: false }, renewed.header.unwrap_or_default())))
+    Ok(has_same_ttl.then_some(Lease { id, ttl: renewed.ttl, is_spare: false, renewal: renewed.header }))
 }
 
 /// Revokes a lease that a key no longer uses, or keeps it as a spare. It is left alone if `info` shows that other
@@ -97,7 +112,7 @@ pub fn release(attempt: EndpointAttempt<'_>, spares: &SpareLeases, info: &LeaseT
         false => spawn_revoke(attempt, info.id),
         true if info.id & REFRESH_BIT != 0 => {}
         true => {
-            let lease = Lease { id: info.id, ttl: info.granted_ttl, is_spare: true };
+            let lease = Lease { id: info.id, ttl: info.granted_ttl, is_spare: true, renewal: None };
             spares.keep(lease, Duration::from_secs(left));
         }
     }

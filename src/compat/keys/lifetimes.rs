@@ -6,6 +6,7 @@ use std::pin::pin;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use super::call::KeysCall;
+use super::known_leases::{Known, KnownLeases};
 use super::lease::{Lease, release};
 use crate::common::mutex::Mutex;
 use crate::common::{error, memory};
@@ -13,17 +14,13 @@ use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME};
 use crate::rt::{clock, future};
 use crate::types::response::{Builder, Expiration, Lifetime};
 use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
-use crate::v3::wire::messages::{KeyValue, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse};
+use crate::v3::wire::messages::{KeyValue, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader};
 use crate::v3::wire::method;
 
 /// etcd reports one lease per request. This many requests run concurrently, which the usual limits on streams allow.
 const MAX_CONCURRENT: usize = 96;
 
-/// How long a write that has been applied waits for the lookup of its previous node.
 const PATIENCE_AFTER_WRITE: Duration = Duration::from_millis(500);
-
-/// With more leases than this, the client forgets them and starts again.
-const MAX_KNOWN: usize = 1 << 14;
 
 const LEASES: &str = "the leases of an answer";
 
@@ -46,6 +43,10 @@ impl Lifetimes {
         Lifetimes(vec![LeaseLifetime::new(lease.id, lease.ttl)])
     }
 
+    pub fn from_known(lease: i64, known: &Known) -> Lifetimes {
+        Lifetimes(vec![LeaseLifetime::from_known(lease, known)])
+    }
+
     pub fn contains(&self, lease: i64) -> bool {
         self.find(lease).is_some()
     }
@@ -55,21 +56,28 @@ impl Lifetimes {
         self.find(lease).is_some_and(|known| known.is_gone)
     }
 
-    /// Fetches the lifetimes of these keys' leases, for as long as answers keep coming. Fails only without memory.
-    pub async fn fetch(call: KeysCall<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
-        let lookup = Lookup::new(keys.map(|key| key.lease))?;
-        if !lookup.is_complete() {
-            Box::pin(lookup.ask_while_answered(call.attempt)).await;
+    /// Fetches those lifetimes of these keys that are not known, for as long as answers keep coming. Fails only without memory.
+    pub async fn fetch(
+        call: KeysCall<'_>,
+        header: &ResponseHeader,
+        keys: impl Iterator<Item = &KeyValue>,
+    ) -> Result<Lifetimes> {
+        let known = &call.state.known_leases;
+        let leased = keys.filter(|key| key.lease != 0).map(|key| (key.lease, known.current(key, header)));
+        let leased = memory::collect(leased, LEASES)?;
+        let query = LeaseQuery::new(leased.iter().filter(|(_, known)| known.is_none()).map(|(lease, _)| *lease))?;
+        if !query.is_complete() {
+            Box::pin(query.ask_while_answered(call.attempt)).await;
         }
-        Ok(lookup.finish(&call.state.known_leases))
+        let unchanged = leased.into_iter().filter_map(|(lease, known)| Some(LeaseLifetime::from_known(lease, &known?)));
+        Ok(query.finish(known, header).merge(Lifetimes(memory::collect(unchanged, LEASES)?)))
     }
 
     /// Fetches the lifetime of the lease that a key had until just now, and releases that lease.
     pub async fn fetch_and_release(call: KeysCall<'_>, lease: i64, was_deleted: bool) -> Lifetimes {
         let request = LeaseTimeToLiveRequest { id: lease, keys: true };
         let asking = call.attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request);
-        let Ok(Ok(response)) = clock::timeout(PATIENCE_AFTER_WRITE.min(half_of_time_left(call.attempt)), asking).await
-        else {
+        let Ok(Ok(response)) = clock::timeout(patience_after_write(call.attempt), asking).await else {
             return Lifetimes::default().with_estimates(&call.state.known_leases, std::iter::once(lease));
         };
         release(call.attempt, &call.state.spare_leases, &response, was_deleted);
@@ -78,7 +86,8 @@ impl Lifetimes {
 
     /// Adds the last known remainder of those leases that it lacks.
     pub fn with_estimates(self, known: &KnownLeases, leases: impl Iterator<Item = i64>) -> Lifetimes {
-        let estimates = leases.filter(|lease| !self.contains(*lease)).filter_map(|lease| known.estimate(lease));
+        let estimates =
+            leases.filter(|lease| !self.contains(*lease)).filter_map(|lease| LeaseLifetime::estimate(known, lease));
         let estimates = memory::collect(estimates, LEASES).unwrap_or_default();
         self.merge(Lifetimes(estimates))
     }
@@ -118,28 +127,45 @@ impl LeaseLifetime {
         LeaseLifetime::new(lease, ttl)
     }
 
+    fn estimate(known: &KnownLeases, lease: i64) -> Option<LeaseLifetime> {
+        known.last(lease).map(|known| LeaseLifetime::from_known(lease, &known))
+    }
+
+    fn from_known(lease: i64, known: &Known) -> LeaseLifetime {
+        match known.remainder() {
+            Duration::ZERO => LeaseLifetime::new(lease, 1),
+            remainder => LeaseLifetime::ending_in(lease, remainder),
+        }
+    }
+
     fn new(lease: i64, ttl: i64) -> LeaseLifetime {
-        let now = clock::wall_time().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let unix_seconds = i64::try_from(now.as_secs()).unwrap_or(0).saturating_add(ttl);
-        let nanoseconds = i32::try_from(now.subsec_nanos()).unwrap_or(0);
+        LeaseLifetime::ending_in(lease, Duration::from_secs(u64::try_from(ttl).unwrap_or(0)))
+    }
+
+    fn ending_in(lease: i64, remainder: Duration) -> LeaseLifetime {
+        let end = clock::wall_time().duration_since(UNIX_EPOCH).unwrap_or_default().saturating_add(remainder);
+        let seconds = |time: Duration| i64::try_from(time.as_secs()).unwrap_or(i64::MAX);
+        let ttl = seconds(remainder).saturating_add(i64::from(remainder.subsec_nanos() > 0));
+        let (unix_seconds, nanoseconds) = (seconds(end), i32::try_from(end.subsec_nanos()).unwrap_or(0));
         LeaseLifetime { lease, is_gone: ttl == 0, ttl, expiration: Expiration { unix_seconds, nanoseconds } }
     }
 }
 
 /// The questions for some leases. It keeps the answers that it has when it fails or is cancelled.
-pub struct Lookup {
+pub struct LeaseQuery {
     /// In the order in which they are asked for.
     leases: Vec<i64>,
-    answers: Mutex<HashMap<i64, LeaseLifetime>>,
+    /// Each with the time of its arrival.
+    answers: Mutex<HashMap<i64, (LeaseLifetime, Instant)>>,
 }
 
-impl Lookup {
-    pub fn new(leases: impl Iterator<Item = i64>) -> error::Result<Lookup> {
+impl LeaseQuery {
+    pub fn new(leases: impl Iterator<Item = i64>) -> error::Result<LeaseQuery> {
         let mut leases = memory::collect(leases.filter(|lease| *lease != 0), LEASES)?;
         let (mut seen, mut answers) = (HashSet::new(), HashMap::new());
         let has_room = seen.try_reserve(leases.len()).and_then(|()| answers.try_reserve(leases.len())).is_ok();
         leases.retain(|lease| has_room && seen.insert(*lease));
-        Ok(Lookup { leases, answers: Mutex::new(answers) })
+        Ok(LeaseQuery { leases, answers: Mutex::new(answers) })
     }
 
     pub fn is_complete(&self) -> bool {
@@ -158,7 +184,7 @@ impl Lookup {
         };
         let response =
             attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &LeaseTimeToLiveRequest { id, keys: false }).await?;
-        self.answers.lock().insert(id, LeaseLifetime::from_response(id, &response));
+        self.answers.lock().insert(id, (LeaseLifetime::from_response(id, &response), clock::now()));
         Ok(())
     }
 
@@ -180,20 +206,23 @@ impl Lookup {
         }
     }
 
-    /// Returns the answers, and estimates for the rest.
-    pub fn finish(self, known: &KnownLeases) -> Lifetimes {
+    /// Returns the answers, and estimates for the rest. `header` is from before the questions.
+    pub fn finish(self, known: &KnownLeases, header: &ResponseHeader) -> Lifetimes {
         // The key had its lease when it was read, though a later write may have revoked that.
         let as_it_was = |answer: LeaseLifetime| match answer.is_gone {
-            true => LeaseLifetime { is_gone: true, ..known.estimate(answer.lease).unwrap_or(answer) },
+            true => LeaseLifetime { is_gone: true, ..LeaseLifetime::estimate(known, answer.lease).unwrap_or(answer) },
             false => answer,
         };
         let answers = self.answers.into_inner();
         let answers = self.leases.iter().filter_map(|lease| answers.get(lease).copied());
-        let mut answers = memory::collect(answers.map(as_it_was), LEASES).unwrap_or_default();
+        let answers = answers.map(|(answer, heard_at)| {
+            let answer = as_it_was(answer);
+            known.remember(answer.lease, Known::new(answer.ttl, heard_at, header));
+            answer
+        });
+        let mut answers = memory::collect(answers, LEASES).unwrap_or_default();
         answers.sort_unstable_by_key(|answer| answer.lease);
-        let lifetimes = Lifetimes(answers);
-        known.remember(&lifetimes);
-        lifetimes.with_estimates(known, self.leases.into_iter())
+        Lifetimes(answers).with_estimates(known, self.leases.into_iter())
     }
 }
 
@@ -201,39 +230,7 @@ fn half_of_time_left(attempt: EndpointAttempt<'_>) -> Duration {
     attempt.budget.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(clock::read()) / 2)
 }
 
-/// The TTL that each lease had when the client last heard of it.
-#[derive(Default)]
-pub struct KnownLeases {
-    ttls: Mutex<HashMap<i64, (i64, Instant)>>,
-    /// Leases share these by the remainder of their id, so that nothing has to be removed.
-    turns: [tokio::sync::Mutex<()>; 32],
-}
-
-impl KnownLeases {
-    pub fn remember(&self, lifetimes: &Lifetimes) {
-        for lifetime in &lifetimes.0 {
-            let mut known = self.ttls.lock();
-            if known.len() >= MAX_KNOWN {
-                known.clear();
-            }
-            if known.try_reserve(1).is_ok() {
-                known.insert(lifetime.lease, (lifetime.ttl, clock::now()));
-            }
-        }
-    }
-
-    /// Lets the watchers that have got the same event ask one after the other, so that one answer serves them all.
-    pub async fn turn(&self, lease: i64) -> Option<tokio::sync::MutexGuard<'_, ()>> {
-        Some(self.turns.get(lease as usize % self.turns.len())?.lock().await)
-    }
-
-    /// Whether its estimate is as good as an answer, which counts whole seconds.
-    pub fn is_fresh(&self, lease: i64) -> bool {
-        self.ttls.lock().get(&lease).is_some_and(|(_, heard_at)| clock::since(*heard_at).as_secs() == 0)
-    }
-
-    fn estimate(&self, lease: i64) -> Option<LeaseLifetime> {
-        let (ttl, heard_at) = *self.ttls.lock().get(&lease)?;
-        Some(LeaseLifetime::new(lease, ttl.saturating_sub_unsigned(clock::since(heard_at).as_secs()).max(1)))
-    }
+/// How long a write that has been applied waits for a further request.
+pub fn patience_after_write(attempt: EndpointAttempt<'_>) -> Duration {
+    PATIENCE_AFTER_WRITE.min(half_of_time_left(attempt))
 }

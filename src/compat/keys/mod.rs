@@ -5,9 +5,11 @@
 //! v2 key and its flat keys).
 //!
 //! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `set.rs`,
-//! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions and finds out why one failed, and
-//! `refused.rs` has the error codes and advice. `lease.rs` gives keys their TTLs, and `lifetimes.rs` reads them.
+//! `refresh.rs`, `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `lookup.rs` finds out why one
+//! failed, and `refused.rs` has the error codes and advice. `lease.rs` gives keys their TTLs, and `lifetimes.rs` reads them.
+//! `batched_get.rs`, `known_leases.rs` and `replaced_leases.rs` only save requests.
 
+mod batched_get;
 mod call;
 mod conditions;
 mod delete;
@@ -15,10 +17,14 @@ mod delete;
 pub mod fuzz;
 mod get;
 pub mod in_order;
+mod known_leases;
 pub mod lease;
 pub mod lifetimes;
+mod lookup;
 pub mod nodes;
+mod refresh;
 pub mod refused;
+mod replaced_leases;
 mod set;
 pub mod state;
 pub mod tree_key;
@@ -35,12 +41,22 @@ use crate::common::status::Status;
 use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
 use crate::types::value::Value;
 use crate::v3::Api;
+use crate::v3::batch::Batches;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result as SessionResult};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::wire::messages::RangeResponse;
 
-/// Runs a keys call on v3.
-pub async fn run(api: Api, state: &State, operation: Arc<OwnedOperation>) -> Result<Value> {
+/// Runs a keys call on v3. Without `batches`, a get goes alone.
+pub async fn run(
+    api: Api,
+    state: &State,
+    batches: Option<&Arc<Batches>>,
+    operation: Arc<OwnedOperation>,
+) -> Result<Value> {
     let procedure = KeysProcedure::new(state, &api.config().keys, operation)?;
+    if let Some(batches) = batches.filter(|_| batched_get::applies(&api, &procedure)) {
+        return batched_get::run(batches, &api, procedure).await;
+    }
     let Some(directory) = procedure.directory_to_lock() else { return api.run(&procedure).await };
     // The wait for the lock counts against the call's deadline.
     let api = api.with_shared_deadline();
@@ -58,6 +74,8 @@ struct KeysProcedure<'s> {
     effect: Effect,
     /// Whether this is a get that needs the quorum.
     is_quorum_read: bool,
+    /// What a batch has read for a get.
+    batched: Option<RangeResponse>,
 }
 
 impl<'s> KeysProcedure<'s> {
@@ -73,6 +91,7 @@ impl<'s> KeysProcedure<'s> {
             root: settings.root.clone(),
             effect: operation.borrowed().effect(settings),
             is_quorum_read,
+            batched: None,
             operation,
         })
     }
@@ -91,7 +110,7 @@ impl<'s> KeysProcedure<'s> {
                     serializable: !self.is_quorum_read && !call.attempt.api.config().refuse_isolated,
                     is_directory: key.ends_with('/'),
                 };
-                get::get(call, &read_options).await
+                get::get(call, &read_options, self.batched.as_ref()).await
             }
             Operation::Set { options, .. } => set::set(call, self.operation.value(), options).await,
             Operation::CreateInOrder { options, .. } => in_order::create(call, &self.operation.value(), options).await,
@@ -134,7 +153,7 @@ impl Procedure for KeysProcedure<'_> {
                     Err(AttemptError::Answered(match refused::unauthorized(&refusal) {
                         // v2 reports this error without an index.
                         Some(store_error) => {
-                            refused::with_permission_hint(store_error.at(attempt.endpoint, 0), &refusal)
+                            refused::with_permission_hint(store_error.at(attempt.endpoint, 0), &refusal, &self.tree_key)
                         }
                         None => refused::with_limit_advice(refusal, attempt.endpoint, &self.tree_key),
                     }))

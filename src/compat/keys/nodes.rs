@@ -2,9 +2,12 @@
 
 use std::cmp::Ordering;
 
+use bytes::Bytes;
+
 use super::lifetimes::Lifetimes;
 use super::tree_key::{NodeKey, TreeKey, node_key};
 use crate::common::error::Result;
+use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::types::response::{Builder, Node};
 use crate::v3::wire::decode::index;
@@ -165,6 +168,13 @@ fn by_names(left: &[u8], right: &[u8]) -> Ordering {
         Some((left, right)) => rank(*left).cmp(&rank(*right)),
         None => left.len().cmp(&right.len()),
     }
+}
+
+/// An entry in the form that `Nodes` takes. It shares the buffer.
+pub fn stored(entry: &Entry, buffer: &Bytes) -> KeyValue {
+    let Entry { key, value, version, create_revision, mod_revision, lease } = *entry;
+    let [key, value] = [key, value].map(|span| buffer.slice_ref(span.of(buffer)));
+    KeyValue { key, value, version, create_revision, mod_revision, lease }
 }
 
 #[cfg(test)]

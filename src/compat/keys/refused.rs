@@ -7,10 +7,10 @@ use std::borrow::Cow;
 use super::call::KeysCall;
 use super::tree_key::TreeKey;
 use crate::cluster::endpoint::Endpoint;
-use crate::common::error::{Error, ServerError};
+use crate::common::error::{Error, Quoted, ServerError};
 use crate::common::memory;
 use crate::common::status::Status;
-use crate::net::grpc::status::Refusal;
+use crate::net::grpc::status::{Code, Refusal};
 use crate::types::api_code;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::refusal;
@@ -102,7 +102,9 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
     } else if refusal.message.contains("request is too large") {
         "etcd v3 takes 1.5 MiB in one request, unless its --max-request-bytes says otherwise".into()
     } else if RefusalCode::NoSpace.is(&refusal) {
-        "the store is full: compact and defragment it, then disarm its alarm (etcdctl alarm disarm)".into()
+        "the store is full: compact and defragment it, then disarm its alarm (etcdctl alarm disarm); unlike v2, v3 \
+         keeps every old value unless etcd runs with --auto-compaction-retention"
+            .into()
     } else {
         return refusal::refused(refusal, endpoint, Status::Api);
     };
@@ -111,11 +113,18 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
 }
 
 /// Adds v3's more specific reason, and advice: a call needs wider permissions than on v2, because it reads the key's
-/// ancestors.
-pub fn with_permission_hint(error: Error, refusal: &Refusal) -> Error {
-    let hint = "check user name, password and the role's permissions; where they end at a prefix, name it by \
-                «etcd_config_set_v3_root», and the keys as seen from there";
-    let text = refusal::auth_failure_message(refusal, error.endpoint().unwrap_or_default(), hint);
+/// ancestors, and the directory of the same name.
+pub fn with_permission_hint(error: Error, refusal: &Refusal, tree_key: &TreeKey) -> Error {
+    let mut hint = "check user name, password and the role's permissions; where they end at a prefix, name it by \
+                    «etcd_config_set_v3_root», and the keys as seen from there"
+        .to_owned();
+    if refusal.code == Code::PERMISSION_DENIED && !tree_key.is_root() {
+        let top = tree_key.ancestors().next().unwrap_or_else(|| tree_key.clone());
+        let (key, prefix) = (top.file(), top.directory());
+        let (key, prefix) = (Quoted(&key), Quoted(&prefix));
+        hint += &format!("; over v3, the role also needs to read the key {key} and the prefix {prefix}");
+    }
+    let text = refusal::auth_failure_message(refusal, error.endpoint().unwrap_or_default(), &hint);
     error.with_message(text).with_grpc_code(refusal.code.0)
 }
 
@@ -125,9 +134,9 @@ pub fn unauthorized(refusal: &Refusal) -> Option<StoreError> {
 }
 
 /// The error of a refused watch. A missing permission is reported as on v2, without an index.
-pub fn watch_error(refusal: &Refusal, error: &Error) -> Error {
+pub fn watch_error(refusal: &Refusal, error: &Error, tree_key: &TreeKey) -> Error {
     let Some(store_error) = unauthorized(refusal) else { return error.clone() };
-    with_permission_hint(store_error.at_url(error.endpoint().unwrap_or_default(), 0), refusal)
+    with_permission_hint(store_error.at_url(error.endpoint().unwrap_or_default(), 0), refusal, tree_key)
         .with_list(error.list().to_vec())
 }
 

@@ -1,25 +1,23 @@
-//! Set, create, update and compare-and-swap, of files and of directories: one transaction each. A refresh extends a
-//! key's TTL: the key keeps its value and gets a new index, and watchers see no event.
+//! Set, create, update and compare-and-swap, of files and of directories: one transaction each.
 
 use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
 use super::conditions::{
-    Found, SetKind, comparisons, directory_ttl_error, expected_value, mismatch, no_directory, no_files_above,
+    SetKind, comparisons, directory_ttl_error, expected_value, mismatch, no_directory, no_files_above,
 };
 use super::lease::{Lease, Reason};
-use super::lifetimes::Lifetimes;
+use super::lookup::Found;
+use super::refresh::refresh;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
-use super::{conditions, lease};
-use crate::compat::txn::{Responses, delete, exists, is_missing, nested, put, was_changed_at};
+use super::{lease, lookup};
+use crate::compat::txn::{Responses, delete, exists, is_missing, nested, put};
 use crate::net::grpc::status::Code;
-use crate::types::keys::{SetOptions, Ttl};
+use crate::types::keys::SetOptions;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
-use crate::v3::lease::is_proven;
 use crate::v3::wire::messages::{Compare, KeyValue, PutRequest, RequestOp, ResponseHeader, TxnRequest, TxnResponse};
-use crate::v3::wire::method;
 
 /// A plain set sends a value of up to this size twice in one transaction: for an existing key and for a missing one.
 const MAX_SENT_TWICE: usize = 1024;
@@ -66,9 +64,7 @@ struct Write<'a> {
 impl Write<'_> {
     async fn run(self) -> Result<Value> {
         let lease = match self.options.ttl {
-            Some(ttl) => {
-                Some(lease::grant(self.call.attempt, &self.call.state.spare_leases, ttl, Reason::Value).await?)
-            }
+            Some(ttl) => Some(lease::grant(self.call, ttl, Reason::Value).await?),
             None => None,
         };
         let result = self.send(lease).await;
@@ -91,8 +87,7 @@ impl Write<'_> {
 
     async fn send(&self, lease: Option<Lease>) -> Result<TxnReply> {
         if self.kind != SetKind::Set || self.options.dir {
-            self.call.refuse_too_deep().await?;
-            return self.call.send_txn(&self.checked_txn(lease)).await;
+            return self.call.send_txn(&self.checked_txn(lease).await?).await;
         }
         let is_small = self.value.len() <= MAX_SENT_TWICE;
         let expects_the_key = is_small && self.call.state.overwrite_hint.is_likely();
@@ -120,8 +115,7 @@ impl Write<'_> {
     }
 
     async fn create_or_overwrite(&self, lease: Option<Lease>) -> Result<TxnReply> {
-        self.call.refuse_too_deep().await?;
-        let request = self.checked_txn(lease);
+        let request = self.checked_txn(lease).await?;
         if self.value.len() > MAX_SENT_TWICE {
             return self.call.send_txn(&request).await;
         }
@@ -137,9 +131,9 @@ impl Write<'_> {
     }
 
     /// The transaction with all of v2's checks.
-    fn checked_txn(&self, lease: Option<Lease>) -> TxnRequest {
-        let failure = conditions::existence_requests(self.call.tree_key);
-        TxnRequest { compare: self.conditions(), success: self.changes(lease), failure }
+    async fn checked_txn(&self, lease: Option<Lease>) -> Result<TxnRequest> {
+        let failure = lookup::for_write(self.call).await?;
+        Ok(TxnRequest { compare: self.conditions(), success: self.changes(lease), failure })
     }
 
     fn makes_a_directory(&self) -> bool {
@@ -218,12 +212,12 @@ impl Write<'_> {
             was_removed: false,
             previous: previous.filter(|_| wants_nodes),
         };
-        call.report(header, change, lease.map(Lifetimes::from_granted).unwrap_or_default()).await
+        call.report(header, change, lease).await
     }
 
     async fn on_failure(self, header: &ResponseHeader, responses: &mut Responses) -> Result<Value> {
         let tree_key = self.call.tree_key;
-        let store_error = match (self.kind, conditions::found(tree_key, responses)?) {
+        let store_error = match (self.kind, lookup::found(self.call, responses)?) {
             (_, Found::Nothing(store_error)) => store_error,
             (SetKind::Create, _) => StoreError::exists(tree_key),
             (SetKind::CompareAndSwap, Found::File(file)) => {
@@ -250,12 +244,12 @@ impl Write<'_> {
         let request = TxnRequest {
             compare: vec![is_missing(tree_key.file()), exists(first.key.clone())],
             success: vec![put(marker(tree_key))],
-            failure: conditions::existence_requests(tree_key),
+            failure: lookup::for_write(self.call).await?,
         };
         let (header, response) = self.call.send_txn(&request).await?;
         if !response.succeeded {
             // The directory was deleted or replaced between the two transactions. Report that state.
-            let found = conditions::found(tree_key, &mut Responses::new(response))?;
+            let found = lookup::found(self.call, &mut Responses::new(response))?;
             let store_error = match found {
                 Found::Nothing(store_error) => store_error,
                 Found::File(_) | Found::Directory(_) => StoreError::not_found(tree_key),
@@ -271,7 +265,7 @@ impl Write<'_> {
             was_removed: false,
             previous: wants_nodes.then_some(before),
         };
-        self.call.report(&header, change, Lifetimes::default()).await
+        self.call.report(&header, change, None).await
     }
 }
 
@@ -288,72 +282,4 @@ pub fn make_directories(directories: Vec<TreeKey>) -> Option<RequestOp> {
     };
     let success = directories.iter().map(make).collect();
     Some(nested(TxnRequest { compare: vec![is_missing(deepest)], success, failure: Vec::new() }))
-}
-
-pub async fn refresh(call: KeysCall<'_>, kind: SetKind, ttl: Ttl, options: &SetOptions) -> Result<Value> {
-    loop {
-        let (current, file) = fetch_file(call, kind, options).await?;
-        let renewed =
-            if lease::is_ours(file.lease) { lease::renew(call.attempt, file.lease, ttl).await? } else { None };
-        let lease = match renewed {
-            // The TTL counts from the start of the call, so the read can be the proof.
-            Some((lease, header)) if is_proven(&header, &current) => lease,
-            _ => lease::grant(call.attempt, &call.state.spare_leases, ttl, Reason::Refresh).await?,
-        };
-        // Retry if the key has changed since it was read.
-        if let Some((header, node)) = attach_lease(call, &file, lease).await? {
-            let wants_nodes = !options.no_value_on_success;
-            let change = Change {
-                action: kind.action(),
-                node: wants_nodes.then_some(node),
-                was_removed: false,
-                previous: wants_nodes.then_some(file),
-            };
-            return call.report(&header, change, Lifetimes::from_granted(lease)).await;
-        }
-    }
-}
-
-/// Reads the file to refresh and checks the conditions.
-async fn fetch_file(call: KeysCall<'_>, kind: SetKind, options: &SetOptions) -> Result<(ResponseHeader, KeyValue)> {
-    let tree_key = call.tree_key;
-    call.refuse_too_deep().await?;
-    let request = TxnRequest { success: conditions::existence_requests(tree_key), ..Default::default() };
-    let mut response: TxnResponse = call.attempt.send_auxiliary(method::TXN, &request).await?;
-    let header = response.header.take().unwrap_or_default();
-    let store_error = match conditions::found(tree_key, &mut Responses::new(response))? {
-        Found::Nothing(store_error) => store_error,
-        Found::Directory(_) if kind == SetKind::Update => return Err(directory_ttl_error(tree_key)),
-        Found::Directory(_) => StoreError::not_a_file(tree_key),
-        Found::File(file) => {
-            let (value, index) = (options.prev_value.as_deref(), options.prev_index);
-            match mismatch(&file, value.filter(|_| !options.dir), index)? {
-                Some(store_error) => store_error,
-                None => return Ok((header, file)),
-            }
-        }
-    };
-    Err(call.refuse(store_error, &header))
-}
-
-/// Attaches the lease to the key. That raises its index, which shows other clients that it is kept alive. Returns None
-/// if the key has changed meanwhile.
-async fn attach_lease(call: KeysCall<'_>, file: &KeyValue, lease: Lease) -> Result<Option<(ResponseHeader, KeyValue)>> {
-    let key = file.key.clone();
-    let request = TxnRequest {
-        compare: vec![was_changed_at(key.clone(), file.mod_revision)],
-        success: vec![put(PutRequest { key, lease: lease.id, ignore_value: true, ..Default::default() })],
-        failure: Vec::new(),
-    };
-    let result = call.send_txn(&request).await;
-    let was_refused = match &result {
-        Ok((_, response)) => !response.succeeded,
-        Err(attempt_error) => attempt_error.is_not_applied(),
-    };
-    if was_refused && lease.id != file.lease {
-        lease::release_unused(call.attempt, &call.state.spare_leases, lease);
-    }
-    let (header, response) = result?;
-    let node = KeyValue { mod_revision: header.revision, lease: lease.id, ..file.clone() };
-    Ok(response.succeeded.then_some((header, node)))
 }

@@ -1,7 +1,7 @@
 //! The state that a client keeps between keys calls on v3.
 //!
 //! In-order creates take turns in each directory, because concurrent ones conflict and all but one would have to retry.
-//! Recent plain sets predict whether the next one overwrites a key.
+//! Recent plain sets predict whether the next one overwrites a key, and recent gets whether the next one finds no file.
 //!
 //! A lease whose last key was deleted is not revoked, because watches use it to distinguish a delete from an expiry.
 //! Until it expires, the next key with the same TTL can reuse it, so a lock that is taken and released all day needs
@@ -16,8 +16,10 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
 
+use super::in_order::Snapshot;
+use super::known_leases::KnownLeases;
 use super::lease::Lease;
-use super::lifetimes::KnownLeases;
+use super::replaced_leases::ReplacedLeases;
 use super::tree_key::TreeKey;
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
@@ -26,9 +28,14 @@ use crate::types::keys::Ttl;
 #[derive(Default)]
 pub struct State {
     pub directory_locks: DirectoryLocks,
-    pub overwrite_hint: OverwriteHint,
+    pub last_in_order: Mutex<Option<Snapshot>>,
+    pub overwrite_hint: Hint,
+    pub no_file_hint: Hint,
     pub spare_leases: SpareLeases,
+    pub replaced_leases: ReplacedLeases,
     pub known_leases: KnownLeases,
+    /// Set once etcd has run the lookup of a write.
+    pub has_write_looked_up: AtomicBool,
     /// Set once etcd has refused to show this user keys without a leading slash.
     pub is_outside_forbidden: AtomicBool,
 }
@@ -77,22 +84,22 @@ impl DirectoryLocks {
     }
 }
 
-/// A wrong prediction costs an extra request; a right one makes the request a quarter cheaper.
+/// A wrong prediction can cost several times what a right one saves.
 const THRESHOLD: u32 = 8;
 
-/// The number of consecutive sets that found their key, capped at about `THRESHOLD`.
+/// The number of consecutive calls that went the same way, capped at about `THRESHOLD`.
 #[derive(Debug, Default)]
-pub struct OverwriteHint(AtomicU32);
+pub struct Hint(AtomicU32);
 
-impl OverwriteHint {
-    /// Whether the key probably exists.
+impl Hint {
+    /// Whether the next one probably will.
     pub fn is_likely(&self) -> bool {
         self.0.load(Ordering::Relaxed) >= THRESHOLD
     }
 
     /// Writes the counter only if it changes, because all threads of a client read it.
-    pub fn record(&self, existed: bool) {
-        match existed {
+    pub fn record(&self, has_happened: bool) {
+        match has_happened {
             true if !self.is_likely() => drop(self.0.fetch_add(1, Ordering::Relaxed)),
             false if self.0.load(Ordering::Relaxed) != 0 => self.0.store(0, Ordering::Relaxed),
             _ => {}
@@ -177,7 +184,7 @@ mod tests {
 
     #[test]
     fn a_key_is_expected_after_several_that_were_there_and_not_after_one_that_was_not() {
-        let hint = OverwriteHint::default();
+        let hint = Hint::default();
         (1..THRESHOLD).for_each(|_| hint.record(true));
         assert!(!hint.is_likely());
         (0..2).for_each(|_| hint.record(true));
@@ -190,7 +197,8 @@ mod tests {
     fn a_lease_is_taken_once_for_the_same_ttl_and_never_after_its_end() {
         let spares = SpareLeases::default();
         let minute = Ttl::from_ms(60_000).expect("a TTL");
-        let keep = |id, ttl, remaining| spares.keep(Lease { id, ttl, is_spare: false }, Duration::from_secs(remaining));
+        let keep =
+            |id, ttl, remaining| spares.keep(Lease { id, ttl, ..Lease::default() }, Duration::from_secs(remaining));
         keep(1, 60, 30);
         keep(2, 90, 30);
         keep(3, 60, 0);
@@ -204,7 +212,7 @@ mod tests {
     fn the_latest_leases_that_were_taken_are_remembered_and_leave_room_for_others() {
         let (spares, minute) = (SpareLeases::default(), Ttl::from_ms(60_000).expect("a TTL"));
         for id in (1..=2000).chain([7; 2000]) {
-            spares.keep(Lease { id, ttl: 60, is_spare: false }, Duration::from_secs(60));
+            spares.keep(Lease { id, ttl: 60, ..Lease::default() }, Duration::from_secs(60));
             assert_eq!(spares.take(minute).map(|lease| lease.id), Some(id));
         }
         assert_eq!([1, 7, 1000, 2001].map(|id| spares.was_taken(id)), [false, true, true, false]);

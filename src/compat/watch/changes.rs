@@ -8,11 +8,11 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use crate::common::error::Result;
-use crate::common::key_value::{Entry, Span};
+use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::compat::State;
 use crate::compat::keys::in_order::NAME_DIGITS;
-use crate::compat::keys::lifetimes::{Lifetimes, Lookup};
+use crate::compat::keys::lifetimes::{LeaseQuery, Lifetimes};
 use crate::rt::clock;
 
 use crate::compat::keys::lease::is_refreshed;
@@ -27,7 +27,7 @@ use crate::v3::Api;
 use crate::v3::endpoint_attempt::EndpointAttempt;
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::wire::decode::index;
-use crate::v3::wire::messages::KeyValue;
+use crate::v3::wire::messages::{KeyValue, ResponseHeader};
 
 /// One change of a file or a directory.
 #[derive(Clone, Copy)]
@@ -173,11 +173,8 @@ impl<'a> Change<'a> {
 }
 
 impl Stored<'_> {
-    /// The form that `Nodes` takes. It shares the buffer.
     fn to_message(self) -> KeyValue {
-        let Entry { key, value, version, create_revision, mod_revision, lease } = *self.entry;
-        let share = |span: Span| self.buffer.slice_ref(span.of(self.buffer));
-        KeyValue { key: share(key), value: share(value), version, create_revision, mod_revision, lease }
+        nodes::stored(self.entry, self.buffer)
     }
 }
 
@@ -203,25 +200,27 @@ pub async fn fetch_lifetimes(
         changes().filter(move |change| change.is_removal == is_removal).filter_map(|change| change.previous)
     };
     let (known, lease_of) = (&state.known_leases, |stored: Stored<'_>| stored.entry.lease);
-    let put = || changes().map(|change| change.kv.entry.lease).filter(|lease| *lease != 0);
-    let (turn, is_late) = match put().find(|lease| !known.is_fresh(*lease)) {
+    let put = || changes().map(|change| change.kv.entry).filter(|entry| entry.lease != 0);
+    let unknown = || put().filter(|entry| !known.is_fresh(entry.lease, entry.mod_revision)).map(|entry| entry.lease);
+    let (turn, is_late) = match unknown().next() {
         Some(lease) => {
             clock::timeout(TIMEOUT, Box::pin(known.turn(lease))).await.map_or((None, true), |turn| (turn, false))
         }
         None => (None, false),
     };
     // Removals come first, because their action depends on the answer.
-    let asked = previous(true).map(lease_of).chain(put().filter(|lease| !is_late && !known.is_fresh(*lease)));
-    let Ok(lookup) = Lookup::new(asked) else { return Lifetimes::default() };
-    if !lookup.is_complete() {
-        drop(Box::pin(api.with_context(within(None, Some(TIMEOUT))).run(&lookup)).await);
+    let asked = previous(true).map(lease_of).chain(unknown().filter(|_| !is_late));
+    let Ok(query) = LeaseQuery::new(asked) else { return Lifetimes::default() };
+    if !query.is_complete() {
+        drop(Box::pin(api.with_context(within(None, Some(TIMEOUT))).run(&query)).await);
     }
-    let lifetimes = lookup.finish(known);
+    let revision = events.last().map_or(0, |event| event.entry.mod_revision);
+    let lifetimes = query.finish(known, &ResponseHeader { revision, ..ResponseHeader::default() });
     drop(turn);
-    lifetimes.with_estimates(known, put().chain(previous(false).map(lease_of)))
+    lifetimes.with_estimates(known, put().map(|entry| entry.lease).chain(previous(false).map(lease_of)))
 }
 
-impl Procedure for Lookup {
+impl Procedure for LeaseQuery {
     fn has_v2_codes(&self) -> bool {
         true
     }

@@ -87,9 +87,15 @@ impl CompatWatch {
 
     /// Runs until the client closes. Rare paths are boxed to keep the future small, since a watch is mostly idle.
     pub async fn run(&mut self) {
+        let mut begins_now = self.options.after_index == 0;
         loop {
             let mut delivered = self.watch.position();
-            let result = match self.watch.next().await {
+            let update = if std::mem::take(&mut begins_now) {
+                Box::pin(self.watch.next_from_now()).await
+            } else {
+                self.watch.next().await
+            };
+            let result = match update {
                 Ok(Update::Events(batch)) => self.on_batch(batch, &mut delivered).await,
                 Ok(Update::TooSlow) => {
                     // Wait for the reader, or the new subscription would overflow at once.
@@ -158,7 +164,7 @@ impl CompatWatch {
         };
         self.is_restricted = !self.is_restricted && is_auth_failure(&refused.0);
         if !self.is_restricted {
-            let error = refused::watch_error(&refused.0, &refused.1);
+            let error = refused::watch_error(&refused.0, &refused.1, &self.tree_key);
             return Err(self.api.cluster().explain_denial(error, &|| format!("watch {}", Quoted(self.key.as_bytes()))));
         }
         self.retry_after(self.watch.position());
@@ -195,7 +201,7 @@ impl CompatWatch {
         let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true) };
         let api = self.api.with_caller(self.api.caller.bounded());
         let get = Arc::new(OwnedOperation::Get { key, options });
-        let state = match keys::run(api, &self.state, get).await.and_then(|value| value.into_response()) {
+        let state = match keys::run(api, &self.state, None, get).await.and_then(|value| value.into_response()) {
             Ok(state) => state.into_resync(),
             Err(error) if error.is_key_not_found() => {
                 Response::empty_resync(error.server().map_or(0, |server| server.index), b"")

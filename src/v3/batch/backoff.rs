@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use super::queue::Candidate;
 use super::transaction::MAX_BATCH_RESPONSE;
 use crate::cluster::retry::Cause;
-use crate::common::error::Result;
+use crate::common::error::Error;
 use crate::types::kv::response::{KvResponse, Responder};
 use crate::v3::kv::KeyCall;
 
@@ -29,7 +29,7 @@ pub struct BatchBackoff {
     /// A moving average of the responses to gets.
     bytes_per_get: usize,
     /// Who has answered the last batch.
-    responder: Responder,
+    pub responder: Responder,
 }
 
 impl BatchBackoff {
@@ -57,14 +57,9 @@ impl BatchBackoff {
         self.doublings = MAX_DOUBLINGS.min(self.doublings + 1);
     }
 
-    pub fn on_lone_call(&mut self, call: &Candidate<'_>, result: &mut Result<Box<KvResponse>>) {
+    pub fn on_lone_call(&mut self, call: &Candidate<'_>, result: Result<usize, &Error>) {
         let is_unbatchable = match result {
-            Ok(response) => {
-                // grpc-proxy also caches the parts of a transaction, which do not name their member.
-                if response.responder.cluster_id == 0 {
-                    response.responder = self.responder;
-                }
-                let bytes = response.buffer.len();
+            Ok(bytes) => {
                 if !call.kind.is_write() && bytes <= LARGE_VALUE {
                     self.bytes_per_get = (3 * self.bytes_per_get + bytes) / 4;
                 }

@@ -1,18 +1,19 @@
 //! Runs a key-value call of the application, alone or in a batch.
 
+use std::borrow::Cow;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::queue::{Batches, Candidate, Entry, Runners, Ticket};
+use super::queue::{Batches, Candidate, Runners, Ticket};
 use super::seats::{Ending, Seat};
 use crate::cluster::call::describe_interruption;
 use crate::cluster::caller::interruption;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
 use crate::rt::{clock, lane};
-use crate::types::kv::response::KvResponse;
+use crate::types::kv::response::{KvResponse, Responder};
 use crate::v3::kv::{KvRequest, SingleKey};
 use crate::v3::{Api, kv};
 
@@ -20,13 +21,38 @@ use crate::v3::{Api, kv};
 const MAX_MESSAGE_LEN: usize = 8 << 10;
 
 pub async fn run(batches: &Arc<Batches>, api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
-    let started = clock::now();
-    let Some(candidate) = candidate(api, request, started) else { return kv::run(api, request).await };
-    let (ticket, entry) = batches.enter(api, &candidate, started);
-    match entry {
-        Entry::Alone => ticket.finish(&candidate, kv::run(api, request).await, started),
-        Entry::Seated(seat) => Box::pin(run_seated(api, &candidate, ticket, seat, started)).await,
+    let Some(mut turn) = enter(batches, api, request) else { return kv::run(api, request).await };
+    kv::record_native_call(api);
+    if let Some(response) = turn.wait().await? {
+        turn.end_in_batch(false);
+        return Ok(response);
     }
+    let mut result = kv::run(&turn.api(), request).await;
+    let last_responder = turn.end_alone(result.as_ref().map(|response| response.buffer.len()));
+    // grpc-proxy also caches the parts of a transaction, which do not name their member.
+    if let Some(response) = result.as_mut().ok().filter(|response| response.responder.cluster_id == 0) {
+        response.responder = last_responder;
+    }
+    result
+}
+
+/// A call among the others of its kind. It waits for a batch, or goes alone and counts towards the crowd.
+pub struct Turn<'a> {
+    api: &'a Api,
+    candidate: Candidate<'a>,
+    seat: Option<Seat<'a>>,
+    ticket: Ticket<'a>,
+    started: Instant,
+    /// When its wait for a batch has ended.
+    resumed_at: Option<Instant>,
+}
+
+/// Returns None for a request that is never part of a batch.
+pub fn enter<'a>(batches: &'a Arc<Batches>, api: &'a Api, request: &'a KvRequest) -> Option<Turn<'a>> {
+    let started = clock::now();
+    let candidate = candidate(api, request, started)?;
+    let (ticket, seat) = batches.enter(api, &candidate, started);
+    Some(Turn { api, candidate, seat, ticket, started, resumed_at: None })
 }
 
 fn candidate<'a>(api: &'a Api, request: &'a KvRequest, started: Instant) -> Option<Candidate<'a>> {
@@ -51,36 +77,60 @@ fn candidate<'a>(api: &'a Api, request: &'a KvRequest, started: Instant) -> Opti
     })
 }
 
-async fn run_seated(
+impl Turn<'_> {
+    /// Returns the call's part of a batch, or None if it has to go alone. An error ends the call.
+    pub async fn wait(&mut self) -> Result<Option<Box<KvResponse>>> {
+        let Some(seat) = &mut self.seat else { return Ok(None) };
+        let result = Box::pin(wait_seated(self.api, &self.candidate, seat, self.started)).await;
+        self.resumed_at = Some(clock::now());
+        match &result {
+            Ok(Some(_)) => {}
+            Ok(None) => self.seat = None,
+            Err(_) => self.end_in_batch(true),
+        }
+        result
+    }
+
+    /// For the call's own requests, which have what the wait has left of its time.
+    pub fn api(&self) -> Cow<'_, Api> {
+        if self.resumed_at.is_none() || self.candidate.context.is_some() {
+            return Cow::Borrowed(self.api);
+        }
+        Cow::Owned(self.api.with_context(Some(Context::since(self.started, self.candidate.deadline))))
+    }
+
+    /// Records a call that has sent no request of its own.
+    pub fn end_in_batch(&self, has_failed: bool) {
+        self.seat.iter().for_each(|seat| seat.progress().record_call(&self.api.caller, self.started, has_failed));
+    }
+
+    /// `result` has the size of the response. Returns who has answered the last batch.
+    pub fn end_alone(self, result: Result<usize, &Error>) -> Responder {
+        self.ticket.finish(&self.candidate, result, self.resumed_at.unwrap_or(self.started))
+    }
+}
+
+async fn wait_seated(
     api: &Api,
     candidate: &Candidate<'_>,
-    ticket: Ticket<'_>,
-    mut seat: Seat<'_>,
+    seat: &mut Seat<'_>,
     started: Instant,
-) -> Result<Box<KvResponse>> {
-    kv::record_native_call(api);
-    let (caller, context) = (&api.caller, candidate.context);
+) -> Result<Option<Box<KvResponse>>> {
+    let context = candidate.context;
     let waited = {
-        let interrupted = pin!(interruption(context, &caller.cluster.closed, candidate.deadline));
+        let interrupted = pin!(interruption(context, &api.cluster().closed, candidate.deadline));
         first(pin!(std::future::poll_fn(|waker| seat.poll(waker))), interrupted).await
     };
     let left = match waited {
         First::Left(()) => None,
         First::Right(status) => seat.leave().map(|is_in_request| (status, is_in_request)),
     };
-    let result = match (left, seat.ending()) {
+    match (left, seat.ending()) {
         (Some((status, is_in_request)), _) => {
             Err(seat.progress().interrupted(status, describe_interruption(status, started, context), is_in_request))
         }
-        (None, Some((Ending::Answered(response), Some(part)))) => kv::part_of(response, part),
+        (None, Some((Ending::Answered(response), Some(part)))) => kv::part_of(response, part).map(Some),
         (None, Some((Ending::Failed(error), Some(_)))) => Err(error.clone()),
-        (None, _) => {
-            drop(seat);
-            let context = context.cloned().unwrap_or_else(|| Context::since(started, candidate.deadline));
-            let (api, sent_at) = (api.with_context(Some(context)), clock::now());
-            return ticket.finish(candidate, Box::pin(kv::run(&api, candidate.request)).await, sent_at);
-        }
-    };
-    seat.progress().record_call(caller, started, result.is_err());
-    result
+        (None, _) => Ok(None),
+    }
 }

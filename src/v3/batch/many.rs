@@ -61,7 +61,7 @@ async fn get_at_one_revision(api: &Api, keys: &KeyList, mut query: Query) -> Res
         let timed = with_timeout(api);
         let result = match part.len() {
             1 => kv::run(&timed, &get_request(api, keys.get(part.start), query)?).await.map(|response| *response),
-            _ => transaction::send(&timed, kind, &messages, MAX_RESPONSE).await,
+            _ => transaction::send(&timed, kind, &messages, &timed.config().namespace, MAX_RESPONSE).await,
         };
         match result {
             Ok(response) => {
@@ -113,7 +113,7 @@ pub async fn put(api: &Api, puts: &ManyPuts) -> Result<Box<KvResponse>> {
                 return Ok(*kv::run(&timed, &put).await?);
             }
             messages = part.clone().map(|number| Ok(request(number)?.message)).collect::<Result<_>>()?;
-            transaction::send(&timed, KeyCall::Put, &messages, MAX_RESPONSE).await
+            transaction::send(&timed, KeyCall::Put, &messages, &timed.config().namespace, MAX_RESPONSE).await
         };
         match sending.await {
             Ok(response) => {

@@ -17,5 +17,5 @@ mod queue;
 mod seats;
 mod transaction;
 
-pub use self::call::run;
+pub use self::call::{Turn, enter, run};
 pub use self::queue::Batches;

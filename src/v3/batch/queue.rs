@@ -11,12 +11,12 @@ use std::time::{Duration, Instant};
 use super::backoff::BatchBackoff;
 use super::latency::Latency;
 use super::seats::{Batch, Seat};
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::mutex::{Mutex, MutexGuard};
 use crate::net::grpc::stream::MAX_SMALL_REQUEST;
 use crate::rt::clock;
 use crate::rt::context::Context;
-use crate::types::kv::response::KvResponse;
+use crate::types::kv::response::{KvResponse, Responder};
 use crate::v3::Api;
 use crate::v3::kv::{KeyCall, KvRequest};
 
@@ -45,11 +45,6 @@ pub struct Candidate<'a> {
     pub deadline: Option<Instant>,
 }
 
-pub enum Entry<'a> {
-    Alone,
-    Seated(Seat<'a>),
-}
-
 #[derive(Default)]
 pub struct Batches(Mutex<State>);
 
@@ -59,9 +54,12 @@ struct State {
     backoff: BatchBackoff,
 }
 
-/// The calls of one kind and one sort of runners.
+/// The kind of the calls, who runs them, and whether their keys lie in the namespace.
+type LineId = (KeyCall, Runners, bool);
+
+/// The calls that can share a request.
 struct Line {
-    id: (KeyCall, Runners),
+    id: LineId,
     /// Those that wait, and those that are under way.
     calls: usize,
     last_departure: Instant,
@@ -87,24 +85,25 @@ pub struct Ticket<'a> {
 }
 
 impl Batches {
+    /// A call without a seat goes alone.
     pub(super) fn enter<'a>(
         self: &'a Arc<Self>,
         api: &'a Api,
         call: &Candidate<'_>,
         now: Instant,
-    ) -> (Ticket<'a>, Entry<'a>) {
+    ) -> (Ticket<'a>, Option<Seat<'a>>) {
         let mut state = self.0.lock();
-        let number = state.find_line((call.kind, call.runners), now);
+        let number = state.find_line((call.kind, call.runners, call.request.has_namespace), now);
         let State { lines, backoff } = &mut *state;
-        let entry = lines.get_mut(number).map_or(Entry::Alone, |line| {
+        let seat = lines.get_mut(number).and_then(|line| {
             let seat = line.join(self, api, number, call, backoff, now);
             line.calls += 1;
-            seat.map(Entry::Seated).unwrap_or_else(|| {
+            if seat.is_none() {
                 line.last_departure = now;
-                Entry::Alone
-            })
+            }
+            seat
         });
-        (Ticket { batches: Some(self), line: number }, entry)
+        (Ticket { batches: Some(self), line: number }, seat)
     }
 
     /// Closes a batch to further calls, or else returns when it leaves at the latest.
@@ -133,7 +132,7 @@ impl Batches {
 }
 
 impl State {
-    fn find_line(&mut self, id: (KeyCall, Runners), now: Instant) -> usize {
+    fn find_line(&mut self, id: LineId, now: Instant) -> usize {
         self.lines.iter().position(|line| line.id == id).unwrap_or_else(|| {
             self.lines.push(Line { id, calls: 0, last_departure: now, latency: Latency::default(), open: Vec::new() });
             self.lines.len() - 1
@@ -195,22 +194,17 @@ impl Line {
 }
 
 impl Ticket<'_> {
-    /// Ends a call that has gone alone.
-    pub fn finish(
-        mut self,
-        call: &Candidate<'_>,
-        mut result: Result<Box<KvResponse>>,
-        sent_at: Instant,
-    ) -> Result<Box<KvResponse>> {
-        if let Some(batches) = self.batches.take() {
-            let (time, mut state) = (clock::now().saturating_duration_since(sent_at), batches.0.lock());
-            if let Some(line) = state.lines.get_mut(self.line).filter(|_| result.is_ok()) {
-                line.latency.record(time);
-            }
-            state.backoff.on_lone_call(call, &mut result);
-            leave_line(state, self.line);
+    /// See `Turn::end_alone`.
+    pub fn finish(mut self, call: &Candidate<'_>, result: Result<usize, &Error>, sent_at: Instant) -> Responder {
+        let Some(batches) = self.batches.take() else { return Responder::default() };
+        let (time, mut state) = (clock::now().saturating_duration_since(sent_at), batches.0.lock());
+        if let Some(line) = state.lines.get_mut(self.line).filter(|_| result.is_ok()) {
+            line.latency.record(time);
         }
-        result
+        state.backoff.on_lone_call(call, result);
+        let responder = state.backoff.responder;
+        leave_line(state, self.line);
+        responder
     }
 }
 

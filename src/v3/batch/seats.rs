@@ -24,6 +24,7 @@ use crate::rt::clock::Sleep;
 use crate::rt::context::Context;
 use crate::rt::future::BoxFuture;
 use crate::rt::{clock, lane};
+use crate::types::kv::range::Namespace;
 use crate::types::kv::response::KvResponse;
 use crate::v3::Api;
 use crate::v3::kv::KeyCall;
@@ -43,6 +44,7 @@ pub struct Batch {
     pub line: usize,
     kind: KeyCall,
     runners: Runners,
+    has_namespace: bool,
     state: Mutex<State>,
     /// Locked while it is made or polled, so that it cannot be sent under a call that leaves. Nobody waits for this lock.
     request: Mutex<Option<BoxFuture<'static, Ending>>>,
@@ -87,7 +89,17 @@ impl Batch {
     pub fn new(call: &Candidate<'_>, line: usize) -> Arc<Batch> {
         let (state, request, parts, ending) = Default::default();
         let progress = Arc::new(BatchProgress::new(call.kind.is_write()));
-        Arc::new(Batch { line, kind: call.kind, runners: call.runners, state, request, parts, ending, progress })
+        Arc::new(Batch {
+            line,
+            kind: call.kind,
+            runners: call.runners,
+            has_namespace: call.request.has_namespace,
+            state,
+            request,
+            parts,
+            ending,
+            progress,
+        })
     }
 
     /// Also returns the calls and bytes of the batch. Returns None for a second write of a key, which etcd would refuse.
@@ -141,7 +153,7 @@ impl Batch {
             batch_progress: Some(self.progress.clone()),
             ..Caller::new(api.caller.cluster.clone(), api.caller.pool.clone(), Some(Context::since(now, deadline)))
         };
-        Box::pin(send(batches.clone(), api.with_caller(caller), self.kind, self.line, messages))
+        Box::pin(send(batches.clone(), api.with_caller(caller), self.kind, self.has_namespace, self.line, messages))
     }
 
     /// Takes back a request that no server can have got, so that a write is not sent after its call has returned.
@@ -162,14 +174,22 @@ impl Batch {
     }
 }
 
-async fn send(batches: Arc<Batches>, api: Api, kind: KeyCall, line: usize, messages: Vec<Bytes>) -> Ending {
+async fn send(
+    batches: Arc<Batches>,
+    api: Api,
+    kind: KeyCall,
+    has_namespace: bool,
+    line: usize,
+    messages: Vec<Bytes>,
+) -> Ending {
     if messages.len() < 2 {
         return Ending::Dissolved;
     }
     reach(if kind.is_write() { Branch::WritesAreCombined } else { Branch::ReadsAreCombined });
     api.cluster().metrics.record_batch(messages.len());
     let (limits, sent_at) = (&api.state.server_limits, clock::now());
-    let error = match transaction::send(&api, kind, &messages, transaction::MAX_BATCH_RESPONSE).await {
+    let namespace = if has_namespace { &api.config().namespace } else { &Namespace::default() };
+    let error = match transaction::send(&api, kind, &messages, namespace, transaction::MAX_BATCH_RESPONSE).await {
         Ok(response) => {
             batches.on_answered_batch(line, &response, sent_at);
             return Ending::Answered(response);

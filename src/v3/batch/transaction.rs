@@ -7,6 +7,7 @@ use crate::cluster::policy::Policy;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::grpc::stream::SHARED_WINDOW;
+use crate::types::kv::range::Namespace;
 use crate::types::kv::response::KvResponse;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, has_read_from_stray_member};
@@ -19,8 +20,14 @@ use crate::v3::{Api, kv, refusal};
 pub const MAX_BATCH_RESPONSE: usize = SHARED_WINDOW as usize;
 
 /// `messages` are requests of this `kind`. `max_response` limits the response to gets.
-pub async fn send(api: &Api, kind: KeyCall, messages: &[Bytes], max_response: usize) -> Result<KvResponse> {
-    let request = KvRequest::combined(kind, messages, &api.config().namespace)?;
+pub async fn send(
+    api: &Api,
+    kind: KeyCall,
+    messages: &[Bytes],
+    namespace: &Namespace,
+    max_response: usize,
+) -> Result<KvResponse> {
+    let request = KvRequest::combined(kind, messages, namespace)?;
     if !kind.is_write() {
         return read(api, &request, max_response).await;
     }
@@ -30,7 +37,7 @@ pub async fn send(api: &Api, kind: KeyCall, messages: &[Bytes], max_response: us
     // A full store or a proxy can refuse a transaction in words that leave its writes in doubt. So an empty one goes first.
     let limits = &api.state.server_limits;
     if !limits.took_writes_lately() {
-        let empty = KvRequest::combined(KeyCall::SerializableGet, &[], &api.config().namespace)?;
+        let empty = KvRequest::combined(KeyCall::SerializableGet, &[], namespace)?;
         read(api, &empty, max_response).await?;
     }
     let result = api.run(&request).await.and_then(Box::<KvResponse>::try_from);

@@ -45,7 +45,7 @@ pub struct KvRequest {
     /// Whether a member answers without asking the others.
     pub is_serializable: bool,
     /// Whether its keys lie in the client's namespace. Those of the keys API do not.
-    pub(super) has_namespace: bool,
+    pub has_namespace: bool,
     pub(super) kind: PartKind,
     pub(super) rewrite: Rewrite,
     pub(super) nesting: usize,

@@ -4,6 +4,7 @@
 //! The keeper does not restore the watches. Each watcher subscribes again from its own position.
 
 use std::pin::pin;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -139,7 +140,9 @@ impl Keeper {
         let (ended, progressed, was_trusted) = {
             let ReconnectState { silent_streams, oversized, .. } = &mut self.reconnects;
             let mut stream_loop = StreamLoop::new(&self.api, &mut stream, *silent_streams, oversized.as_ref());
+            self.api.state.watches.has_stream.store(true, Ordering::Relaxed);
             let ended = stream_loop.serve(std::mem::take(&mut self.waiting)).await;
+            self.api.state.watches.has_stream.store(false, Ordering::Relaxed);
             *silent_streams = stream_loop.checks.silent_streams;
             (ended, stream_loop.has_progressed(), stream_loop.was_trusted())
         };

@@ -5,7 +5,9 @@
 //! etcd reports no progress on a stream while one of its watches waits for a future revision. So a watch with a start
 //! revision begins from now on. It goes back if the cluster is past that revision, and otherwise drops the events before.
 
+use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use super::commits::{Commits, Moment};
@@ -22,6 +24,7 @@ use crate::common::status::Status;
 use crate::common::{faults, memory};
 use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
+use crate::rt::future::{First, first};
 use crate::types::kv::events::{EVENTS, Events};
 use crate::types::kv::options::{Front, Reports, WatchSettings};
 use crate::types::kv::range::KeyRange;
@@ -188,6 +191,27 @@ impl KvWatch {
         }
     }
 
+    /// Like `next`, for a watch from now on whose caller does not wait for `Update::Created`. Opening a stream takes
+    /// several round trips, so a read beside it tells when "now" was. The watch never waits for that read.
+    pub async fn next_from_now(&mut self) -> Result<Update> {
+        let History { api, range, front } = &self.history;
+        if api.state.watches.has_stream.load(Ordering::Relaxed) {
+            return self.next().await;
+        }
+        let history = History { api: api.clone(), range: range.try_to_owned()?, front: *front };
+        let read = match first(pin!(self.next()), pin!(history.current_revision())).await {
+            First::Left(update) => return update,
+            First::Right(read) => read,
+        };
+        match (self.next().await?, read) {
+            (Update::Created(revision), Ok(now)) if now < revision => {
+                self.retry(history.range, now);
+                Ok(Update::Progress(now))
+            }
+            (update, _) => Ok(update),
+        }
+    }
+
     /// All changes up to this revision were returned.
     pub fn position(&self) -> i64 {
         self.settings.after_revision
@@ -245,12 +269,11 @@ impl KvWatch {
             self.pause(true);
             return Ok(None);
         }
-        let History { api, range, front } = &self.history;
+        let History { api, range, .. } = &self.history;
         let (key, end) = self.history.namespace().in_store(range)?;
         let after_revision = if self.skips_history { 0 } else { self.position() };
         let settings = WatchSettings { after_revision, ..self.settings };
-        let wants_fragments = self.wants_fragments || *front == Front::Keys;
-        let subscription = Arc::new(Subscription::new(key.into()..end.into(), &settings, wants_fragments));
+        let subscription = Arc::new(Subscription::new(key.into()..end.into(), &settings, self.wants_fragments));
         register(api, self.subscription.insert(subscription).clone());
         Ok(None)
     }
@@ -397,13 +420,12 @@ impl KvWatch {
                 return Ok(self.on_lost(Lost::Compacted { first: first.cast_signed() }));
             }
             SubscriptionEnd::Failed(error) => match error.status() {
-                _ if self.settings.front == Front::Keys => return Err((*error).clone()),
                 Status::TooLarge | Status::NoMemory if self.oversized < FRAGMENT_TRIES => {
                     self.oversized += 1;
                     self.wants_fragments = true;
                 }
                 // A state has no limit, because it comes in pages.
-                Status::TooLarge if self.settings.state => self.forget_position(),
+                Status::TooLarge if self.reads_state() => self.forget_position(),
                 _ => return Err((*error).clone()),
             },
             SubscriptionEnd::Refused(refused) => {

@@ -32,7 +32,7 @@ use crate::net::grpc::message::HEAD_LEN;
 use crate::net::grpc::status::Refusal;
 use crate::net::grpc::stream::MAX_SMALL_REQUEST;
 use crate::rt::clock;
-use crate::types::kv::options::{Front, Reports};
+use crate::types::kv::options::Reports;
 use crate::v3::wire::decode;
 use crate::v3::wire::decode::{DecodeError, index};
 use crate::v3::wire::messages::WatchResponse;
@@ -372,14 +372,12 @@ impl Stream {
             };
             reach(Branch::WatchMessageIsSkipped);
             self.open.grpc.incoming.skip();
-            if self.registered.get(&id).is_some_and(|subscription| subscription.settings.front == Front::Kv) {
+            if self.registered.contains_key(&id) {
                 // A `KvWatch` will subscribe again and ask for fragments. etcd does not split the first response of a
                 // watch that is created while it is busy sending, so the error waits for the next message. The probe
                 // ensures that there is one.
                 self.skipping = Some((id, error));
                 self.send_probe()?;
-            } else {
-                self.fail(id, error)?;
             }
         }
     }

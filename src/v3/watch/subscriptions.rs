@@ -2,6 +2,7 @@
 //! streams, and the permits for reads.
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use tokio::sync::{Notify, Semaphore};
@@ -13,6 +14,8 @@ use crate::common::mutex::Mutex;
 
 #[derive(Default)]
 pub struct Subscriptions {
+    /// Whether a new subscription goes to a member at once.
+    pub has_stream: AtomicBool,
     state: Mutex<State>,
     changed: Notify,
 }

@@ -46,6 +46,18 @@ fn a_user_reaches_only_the_permitted_keys() {
 }
 
 #[test]
+fn the_keys_api_names_the_grant_that_a_user_of_one_key_lacks() {
+    let (server, root) = start();
+    root.auth().role_grant("app", &["/foo"], ETCD_READ_WRITE).expect("a permission");
+    let bob = config(&server).credentials("bob", PASSWORD).build();
+    for result in [bob.get("/foo"), bob.set("/foo", "bar")] {
+        assert_names(&result.expect_err("denied"), &["needs to read the key '/foo' and the prefix '/foo/'"]);
+    }
+    root.auth().role_grant("app", &["/foo/*"], ETCD_READ).expect("a permission");
+    bob.set("/foo", "bar").expect("that grant is enough");
+}
+
+#[test]
 fn a_user_watches_the_permitted_keys_and_others_once_they_are_granted() {
     let (server, root) = start();
     let bob = config(&server).credentials("bob", PASSWORD).build();

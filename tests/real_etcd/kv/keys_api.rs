@@ -2,7 +2,7 @@
 
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Delete, Get, KvGet, Set, Txn, Watch};
+use etcd_test_harness::{Client, Delete, Get, KvGet, KvPut, Set, Txn, Watch};
 use etcd_test_support::Api;
 
 use crate::kv::store::{Store, config, if_revision, not_applied, refused, with_ttl_ms};
@@ -46,6 +46,33 @@ fn a_directory_without_a_marker_ends_with_its_last_key() {
     store.kv().put("/unmarked/a", "1").expect("a put");
     store.kv().commit(&Txn::new().delete("/marked/a").delete("/unmarked/a")).expect("a commit");
     assert_eq!(tree(&store.client), ["/marked"]);
+}
+
+#[test]
+fn an_error_names_the_first_missing_directory_whichever_have_markers() {
+    let store = Store::with(&["/a/b/", "/a/b/c/file"]);
+    let refresh = Set { refresh: true, ttl_ms: Some(60_000), ..Set::default() };
+    for missing in ["/x", "/a/x", "/a/b/x", "/a/b/c/x"] {
+        for key in [missing.to_owned(), format!("{missing}/y/z")] {
+            let client = &store.client;
+            for result in [client.get(&key), client.delete(&key), client.set_with(None, &key, "", &refresh)] {
+                assert_eq!(refused(result, ETCD_API_KEY_NOT_FOUND).api_cause.as_deref(), Some(missing));
+            }
+        }
+    }
+}
+
+// Its events exceed the 2 MiB above which etcd would split them, which takes it minutes.
+#[test]
+fn a_watcher_gets_the_removal_of_a_large_directory() {
+    let store = Store::with(&["/dir/"]);
+    let keys: Vec<_> = (0..50_000).map(|number| format!("/dir/{number}")).collect();
+    let filled = store.kv().put_many(&keys, &vec!["v".repeat(50); keys.len()], &KvPut::default()).expect("all puts");
+    let watch = Watch { recursive: true, after_index: filled.revision as u64, ..Watch::default() };
+    let watcher = store.client.watch("/dir", &watch).expect("a watcher");
+    store.client.delete_with(None, "/dir", &Delete { recursive: true, ..Delete::default() }).expect("a delete");
+    let event = watcher.next_within(60_000).expect("an event");
+    assert_eq!((event.action.as_str(), event.node.expect("a node").key.as_str()), ("delete", "/dir"));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The remaining TTL of a node decorates a response, so its lookup fails no call, and it is never reported as none.
 
-use etcd_test_harness::{Client, Set, Watch};
+use etcd_test_harness::{Client, KvPut, Set, Watch};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::network::Condition;
 use etcd_test_simulation::world::sleep;
@@ -32,7 +32,12 @@ fn without_a_leader_a_get_has_the_last_known_remainder_or_one_second() {
 fn a_lookup_without_an_answer_costs_half_of_the_time() {
     on_cluster(|world| {
         let client = client_of(world, &[0, 1, 2]);
-        announce(&client, "/services/announced");
+        // Only the lease of a v3 program is asked about each time.
+        client
+            .kv()
+            .put_with("/services/announced", "up", &KvPut { ttl_ms: Some(600_000), ..KvPut::default() })
+            .expect("a put");
+        assert_eq!(ttls(&client), [600]);
         world.etcd.intercept(|request| if &*request.method == "LeaseTimeToLive" { Ignore } else { Serve });
         assert_eq!(timed(|| ttls(&client)), (vec![598], ms(2500)));
         let previous = client.set("/services/announced", "for good").expect("a set").prev_node;

@@ -12,6 +12,7 @@ mod fixture;
 mod health;
 mod hedging;
 mod holders;
+mod keys_costs;
 mod keys_lifetimes;
 mod keys_watchers;
 mod leases;

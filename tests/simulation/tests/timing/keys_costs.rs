@@ -1,0 +1,214 @@
+//! What the calls of the keys API ask of etcd over v3, and that they stay right where they rely on earlier calls.
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, KvPut, Set};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::etcd::messages::TxnRequest;
+use etcd_test_simulation::etcd::messages::request_op::Request;
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::Condition;
+use etcd_test_simulation::world::{World, sleep};
+
+use crate::fixture::*;
+use crate::watch_restores::restore;
+
+fn for_a_minute() -> Set<'static> {
+    Set { ttl_ms: Some(60_000), ..Set::default() }
+}
+
+fn announce(client: &Client, key: &str) -> i64 {
+    client.set_with(None, key, "up", &for_a_minute()).expect("a set");
+    client.kv().get(key).expect("a get").kv().lease
+}
+
+/// The methods that the client calls during `act`, sorted.
+fn methods<T>(world: &World, act: impl FnOnce() -> T) -> Vec<String> {
+    world.etcd.forget_requests();
+    act();
+    sleep(ms(50));
+    let requests = world.etcd.requests();
+    let mut methods: Vec<_> = requests.iter().filter(|it| it.from == CLIENT).map(|it| it.method.to_string()).collect();
+    methods.sort();
+    methods
+}
+
+fn ttls(client: &Client) -> Vec<i64> {
+    client.get("/d").expect("a listing").node.expect("a node").children.iter().map(|node| node.ttl).collect()
+}
+
+fn enqueue(client: &Client, directory: &str) -> u64 {
+    let node = client.create_in_order(directory, "job", None).expect("a create").node.expect("a node");
+    let name = node.key.rsplit('/').next().expect("a name").parse().expect("a number");
+    assert!(name <= node.created_index, "{node:?}");
+    name
+}
+
+/// Whether a transaction can read the range of a directory that has a marker.
+fn may_count(txn: &TxnRequest, marker: &str) -> bool {
+    let is_guarded = matches!(&txn.compare[..], [only] if only.key == marker);
+    txn.success.iter().chain(txn.failure.iter().filter(|_| !is_guarded)).any(|operation| match &operation.request {
+        Some(Request::RequestRange(range)) => range.key == marker && !range.range_end.is_empty(),
+        Some(Request::RequestTxn(nested)) => may_count(nested, marker),
+        _ => false,
+    })
+}
+
+#[test]
+fn no_call_on_one_key_makes_etcd_count_a_directory_that_has_a_marker() {
+    on_cluster(|world| {
+        let (client, refresh) = (client_of(world, &[0]), Set { refresh: true, ..for_a_minute() });
+        announce(&client, "/d/e/a");
+        world.etcd.forget_requests();
+        for key in ["/d/e/a", "/d/e/b", "/d/f/g/a", "/d/e"] {
+            drop((key != "/d/e").then(|| client.get(key)));
+            drop(client.set_with(None, key, "", &refresh));
+            drop(client.set_with(None, key, "v", &Set { prev_index: 1, ..Set::default() }));
+            drop((client.create(key, "v"), client.delete(key), client.create_in_order(key, "v", None)));
+        }
+        let requests = world.etcd.requests();
+        let txns: Vec<TxnRequest> = requests.iter().filter(|it| &*it.method == "Txn").map(decode).collect();
+        assert!(txns.len() > 16);
+        assert!(!txns.iter().any(|txn| may_count(txn, "/d/") || may_count(txn, "/d/e/")));
+    });
+}
+
+#[test]
+fn a_client_that_only_deletes_lets_etcd_count_once() {
+    on_cluster(|world| {
+        as_other_client(world, |other| announce(other, "/d/a"));
+        let client = client_of(world, &[0]);
+        assert_eq!(methods(world, || [(); 3].map(|()| client.delete("/d/b"))), ["Status", "Txn", "Txn", "Txn"]);
+        let requests = world.etcd.requests();
+        assert_eq!(requests.iter().filter(|it| &*it.method == "Txn" && may_count(&decode(it), "/d/")).count(), 1);
+    });
+}
+
+#[test]
+fn a_heartbeat_by_sets_takes_one_proposal_and_always_changes_the_lease() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let [first, second, third, fourth] = [(); 4].map(|()| announce(&client, "/d/a"));
+        assert!(first != second && [third, fourth] == [first, second]);
+        sleep(ms(20_000));
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
+        let sent = methods(world, || {
+            let (response, took) = timed(|| client.set_with(None, "/d/a", "up", &for_a_minute()).expect("a set"));
+            assert_eq!((response.prev_node.expect("a node").ttl, took), (40, ms(20)));
+        });
+        assert_eq!(sent, ["LeaseKeepAlive", "LeaseTimeToLive", "Txn"]);
+        sleep(ms(59_000));
+        client.get("/d/a").expect("it has its whole TTL");
+    });
+}
+
+#[test]
+fn a_lease_that_another_program_has_a_key_on_is_not_used_again() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let lease = announce(&client, "/d/a");
+        client.kv().put_with("guest", "v", &KvPut { lease: Some(lease), ..KvPut::default() }).expect("a put");
+        assert!((0..4).all(|_| announce(&client, "/d/a") != lease));
+        assert_eq!(client.kv().get("guest").expect("a get").value(), "v");
+    });
+}
+
+// A grpc-proxy does that.
+#[test]
+fn a_server_that_holds_renewals_back_delays_only_one_set() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        treat_at(world, &[0], Asked::Renew, Ignore);
+        assert_eq!(timed(|| [(); 10].map(|()| announce(&client, "/d/a"))).1, ms(100));
+    });
+}
+
+#[test]
+fn a_repeated_listing_asks_only_about_leases_that_may_have_changed() {
+    on_cluster(|world| {
+        as_other_client(world, |other| {
+            ["/d/a", "/d/b"].into_iter().for_each(|key| _ = announce(other, key));
+            other.kv().put_with("/d/c", "v", &KvPut { ttl_ms: Some(60_000), ..KvPut::default() }).expect("a put");
+        });
+        let client = client_of(world, &[1]);
+        let lookups = |expected: [i64; 3]| {
+            methods(world, || assert_eq!(ttls(&client), expected)).iter().filter(|it| *it == "LeaseTimeToLive").count()
+        };
+        assert_eq!(lookups([60, 60, 60]), 3);
+        sleep(ms(20_000));
+        // The lease of a v3 program can be renewed without a trace.
+        assert_eq!(lookups([40, 40, 40]), 1);
+        let refresh = Set { refresh: true, ..for_a_minute() };
+        as_other_client(world, move |other| other.set_with(None, "/d/b", "", &refresh)).expect("a refresh");
+        assert_eq!(lookups([40, 60, 40]), 2);
+        world.etcd.kill(0);
+        sleep(ms(5000));
+        assert!(ttls(&client)[0] > 50, "a new leader restarts every TTL");
+    });
+}
+
+#[test]
+fn an_uncontended_create_in_order_takes_one_request() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let mut names = vec![enqueue(&client, "/a"), enqueue(&client, "/b")];
+        write(world, "elsewhere");
+        assert_eq!(methods(world, || names.extend(["/a", "/b", "/b"].map(|it| enqueue(&client, it)))), ["Txn"; 3]);
+        write(world, "elsewhere");
+        names.extend([as_other_client(world, |other| enqueue(other, "/a")), enqueue(&client, "/a")]);
+        assert!(names.is_sorted_by(|left, right| left < right), "{names:?}");
+    });
+}
+
+#[test]
+fn names_in_order_keep_rising_in_a_restored_cluster() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        ["/a", "/b"].into_iter().for_each(|directory| _ = enqueue(&client, directory));
+        sleep(ms(100));
+        let copied_at = now() - ms(50);
+        (0..10).for_each(|_| _ = enqueue(&client, "/b"));
+        restore(world, copied_at, &[]);
+        sleep(ms(20_000));
+        assert!(enqueue(&client, "/a") < as_other_client(world, |other| enqueue(other, "/a")));
+    });
+}
+
+#[test]
+fn after_a_series_of_missing_keys_a_get_takes_one_request_and_finds_the_same() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        client.set("/d/a", "/d/a").expect("a set");
+        client.kv().put("/k/below-a-file", "/k/below-a-file").expect("a put");
+        for key in ["/d/a", "/k/below-a-file"] {
+            let miss = || assert_eq!(client.get("/d/b").expect_err("missing").api_code, ETCD_API_KEY_NOT_FOUND);
+            (0..8).for_each(|_| miss());
+            assert_eq!(methods(world, miss), ["Txn"]);
+            assert_eq!(client.get(key).expect("a get").value(), key);
+            assert_eq!(methods(world, || client.get(key)), ["Range"]);
+        }
+    });
+}
+
+#[test]
+fn concurrent_gets_share_requests_and_each_has_its_own_result() {
+    for is_batched in [true, false] {
+        on_cluster(move |world| {
+            as_other_client(world, |other| announce(other, "/d/a"));
+            let client = client_with(world, &[0], |config| {
+                config.namespace("other").set("batch_reads", is_batched.to_string().as_str())
+            });
+            client.kv().put("/k", "native").expect("a put");
+            client.get("/k").expect("a first call");
+            let _far = Condition::Delay { host: CLIENT, each_way: ms(1) }.impose();
+            let sent = methods(world, || {
+                let files: Vec<_> = (0..60).map(|_| client.get_async("/k")).collect();
+                let [leased, directory, missing] = ["/d/a", "/d", "/d/b/c"].map(|key| client.get_async(key));
+                files.into_iter().for_each(|file| assert_eq!(file.finish().expect("a file").value(), "v"));
+                assert_eq!(leased.finish().expect("a file").node.expect("a node").ttl, 60);
+                assert_eq!(directory.finish().expect("a directory").node.expect("a node").children.len(), 1);
+                assert_eq!(missing.finish().expect_err("missing").api_cause.as_deref(), Some("/d/b"));
+            });
+            assert!(if is_batched { sent.len() < 20 } else { sent.len() > 63 }, "{sent:?}");
+        });
+    }
+}
