@@ -3,6 +3,7 @@ package client
 
 import (
 	"context"
+	"runtime"
 	"testing"
 	"time"
 
@@ -20,6 +21,14 @@ func testContext(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	t.Cleanup(cancel)
 	return ctx
+}
+
+func clientWith(t *testing.T, config Config) Client {
+	t.Helper()
+	c, err := New(config)
+	check(t, err)
+	t.Cleanup(func() { runtime.KeepAlive(c) })
+	return c
 }
 
 func keysAt(t *testing.T, endpoint string, protocol int) KeysAPI {

@@ -2,6 +2,9 @@ package client
 
 import (
 	"context"
+	"errors"
+	"strings"
+	"syscall"
 	"time"
 
 	"example.org/etcd/etcd"
@@ -19,7 +22,7 @@ func (c *cluster) translate(ctx context.Context, err error) error {
 	switch failure.Status {
 	case etcd.ErrAPI:
 		if failure.Code < firstV3Code {
-			return Error{Code: int(failure.Code), Message: failure.APIMessage, Cause: failure.Cause, Index: failure.Index}
+			return errorFrom(failure)
 		}
 	case etcd.ErrAuth, etcd.ErrMembers:
 		if failure.APIMessage != "" {
@@ -75,11 +78,21 @@ func (c *cluster) clusterError(failure *etcd.Error) *ClusterError {
 	all := &ClusterError{Errors: make([]error, len(attempts)), cause: failure}
 	for i, attempt := range attempts {
 		all.Errors[i] = attempt
+		var number syscall.Errno
+		if errors.As(attempt, &number) {
+			attempt.Message, failure.Message = spellAsGo(attempt.Message, number), spellAsGo(failure.Message, number)
+		}
 		if attempt.Status == etcd.ErrTooManyRedirects {
 			all.Errors[i] = c.redirects.exceeded
 		}
 	}
 	return all
+}
+
+// Programs search for texts such as "connection refused", which the system begins with a capital.
+func spellAsGo(message string, number syscall.Errno) string {
+	text := number.Error()
+	return strings.ReplaceAll(message, strings.ToUpper(text[:1])+text[1:], text)
 }
 
 // The original has no ClusterError for a create or delete, so a program that retries after one must not get it here either.

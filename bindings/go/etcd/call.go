@@ -39,7 +39,7 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	}
 	var cErr *C.etcd_error
 	status := take(future, &cErr)
-	return explainCancellation(ctx, failure(status, cErr))
+	return c.dials.restore(explainCancellation(ctx, failure(status, cErr)))
 }
 
 // Like do, for a call without a result. An invalid argument ends it before it begins.
@@ -94,7 +94,7 @@ func (c *Client) blockNow(ctx context.Context, a *arguments, call func(cContext,
 	ctx, cancel := c.limited(ctx)
 	defer cancel()
 	defer c.log.await(ctx, logPatience)
-	return withHook(ctx, c.hook, nil, func() error { return blockUntil(ctx, call) })
+	return withHook(ctx, c.hook, nil, func() error { return c.dials.restore(blockUntil(ctx, call)) })
 }
 
 // Makes a blocking call, and cancels it when ctx ends.

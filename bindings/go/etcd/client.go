@@ -20,6 +20,7 @@ type Client struct {
 	ended chan struct{} // closed by the goroutine that polls the queue
 	hook  Hook
 	log   *logger
+	dials *dialErrors
 
 	requests atomic.Int32 // the gets, puts, deletes and commits of KV that are in flight
 	threads  *threadLimit
@@ -49,6 +50,10 @@ func open(config Config, fromEnv bool) (*Client, error) {
 		log = &logger{write: config.Log}
 		defer log.await(context.Background(), logPatience)
 	}
+	dials := new(dialErrors)
+	if config.Dialer != nil {
+		config.Dialer = dials.recording(config.Dialer)
+	}
 	cConfig := C.etcd_config_new()
 	if cConfig == nil {
 		return nil, statusError(ErrNoMemory)
@@ -65,10 +70,10 @@ func open(config Config, fromEnv bool) (*Client, error) {
 		return nil, err
 	}
 	_, hasRequestTimeout := list.last("request_timeout")
-	return newClient(config, cConfig, log, hasRequestTimeout)
+	return newClient(config, cConfig, log, dials, hasRequestTimeout)
 }
 
-func newClient(config Config, cConfig *C.etcd_config, log *logger, hasRequestTimeout bool) (*Client, error) {
+func newClient(config Config, cConfig *C.etcd_config, log *logger, dials *dialErrors, hasRequestTimeout bool) (*Client, error) {
 	description, err := describe(cConfig, hasRequestTimeout)
 	if err != nil {
 		return nil, err
@@ -78,7 +83,7 @@ func newClient(config Config, cConfig *C.etcd_config, log *logger, hasRequestTim
 		return nil, err
 	}
 	client := &Client{
-		queue: queue, ended: make(chan struct{}), hook: config.Hook, log: log, threads: newThreadLimit(),
+		queue: queue, ended: make(chan struct{}), hook: config.Hook, log: log, dials: dials, threads: newThreadLimit(),
 		description: description, closeTimeout: config.CloseTimeout, closer: newCloser(nil),
 	}
 	if client.closeTimeout <= 0 {

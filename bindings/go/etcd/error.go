@@ -48,7 +48,8 @@ type Error struct {
 	// The keys of a KV.PutMany, each list in sorted order.
 	Written, MaybeWritten, NotWritten []string
 
-	also error // another target that Is accepts
+	also    error // another target that Is accepts
+	network error // of Config.Dialer or of the system
 }
 
 func (e *Error) Error() string { return e.Message }
@@ -61,10 +62,29 @@ func (e *Error) Timeout() bool {
 	return e.Status == ErrDeadlineExceeded || e.Status == ErrTimeout
 }
 
-// Is compares with etcd's own code.
+// Temporary is the same as Timeout. With it, an Error is a net.Error.
+func (e *Error) Temporary() bool { return e.Timeout() }
+
+// Is compares with etcd's own code, and with the error of Config.Dialer or of the system at any endpoint, such as
+// syscall.ECONNREFUSED.
 func (e *Error) Is(target error) bool {
-	code, ok := target.(Code)
-	return ok && code != 0 && code == e.Code || e.also != nil && errors.Is(e.also, target)
+	if e.also != nil && errors.Is(e.also, target) {
+		return true
+	}
+	switch target := target.(type) {
+	case Code:
+		return target != 0 && target == e.Code
+	case Status:
+		return false // Unwrap gives the only status that counts.
+	}
+	// A dialer's own timeout must not pass for the end of the call's context.
+	return target != context.Canceled && target != context.DeadlineExceeded &&
+		e.hasCause(func(cause error) bool { return errors.Is(cause, target) })
+}
+
+// As finds the error of Config.Dialer, or the syscall.Errno of the system, at any endpoint.
+func (e *Error) As(target any) bool {
+	return e.hasCause(func(cause error) bool { return errors.As(cause, target) })
 }
 
 // A copy of an error object.
@@ -82,6 +102,7 @@ func copyError(err *C.etcd_error) *Error {
 		GRPCCode:   int(C.etcd_error_grpc_code(err)),
 		Kv:         copyKeyValue(C.etcd_error_kv(err)),
 	}
+	e.network = systemError(e)
 	// Over v2, these refusals have no code.
 	if C.etcd_error_is_user_not_found(err) {
 		e.also = UserNotFound
