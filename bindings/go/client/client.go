@@ -40,6 +40,7 @@ type cluster struct {
 	native    *etcd.Client
 	settings  etcd.Config
 	redirects redirectLimit
+	seen      seenIndex
 
 	lock     sync.Mutex
 	variants map[variant]*etcd.Client

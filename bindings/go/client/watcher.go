@@ -15,7 +15,7 @@ type Watcher interface {
 	Next(context.Context) (*Response, error)
 }
 
-// A watcher knows its position, so that its watch can be stopped between two calls and opened again.
+// A watcher knows its position, so that its watch can be stopped or taken over between two calls and opened again.
 type watcher struct {
 	keys      *keysAPI
 	key       string
@@ -27,15 +27,12 @@ type watcher struct {
 	afterIndex uint64 // all events up to it have been delivered
 	delivered  int    // the events of the next index that have been delivered; a transaction of v3 has several
 	repeats    int    // how many of those the open watch has yet to bring again
+	inherited  bool   // the watch was another watcher's, and has not passed afterIndex yet
 }
 
 func newWatcher(keys *keysAPI, key string, options WatcherOptions) *watcher {
 	w := &watcher{keys: keys, key: key, recursive: options.Recursive, afterIndex: options.AfterIndex, turn: make(chan struct{}, 1)}
-	runtime.SetFinalizer(w, func(w *watcher) {
-		if watch := idleWatches.take(w.ticket); watch != nil {
-			go watch.Stop() // all finalizers share one goroutine, which must not wait
-		}
-	})
+	runtime.SetFinalizer(w, func(w *watcher) { idleWatches.abandon(w.ticket) })
 	return w
 }
 
@@ -54,44 +51,87 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	event, err := w.next(ctx, native)
+	event, err := w.next(ctx, subject{native, w.key, w.recursive}, &c.seen)
 	if errors.Is(err, etcd.ErrInvalidResponse) {
 		return nil, err // ErrInvalidJSON would hide that the cluster has been replaced
 	}
 	if err != nil {
 		return nil, c.translate(ctx, err)
 	}
-	return responseFrom(event), nil
+	return event, nil
 }
 
-func (w *watcher) next(ctx context.Context, native *etcd.Client) (event *etcd.Response, err error) {
+func (w *watcher) next(ctx context.Context, watched subject, seen *seenIndex) (*Response, error) {
+	seenBefore, start := seen.Load(), w.afterIndex
 	watch := idleWatches.take(w.ticket)
+	// Only a new watcher takes over, or else two that live long would keep taking each other's watch.
+	if w.ticket == 0 && w.afterIndex != 0 && w.delivered == 0 {
+		var repeated *etcd.Response
+		if watch, repeated = idleWatches.takeOver(watched, w.afterIndex); repeated != nil {
+			w.advance(repeated)
+			return responseFrom(repeated), nil
+		}
+		w.inherited = watch != nil
+	}
+	watch, event, err := w.read(ctx, watched.native, watch)
+	if err != nil {
+		var offered offer
+		if isEndOfContext(err) && w.afterIndex != 0 && w.delivered == 0 {
+			offered = offer{subject: watched, first: w.afterIndex, last: w.afterIndex}
+		}
+		if watch != nil {
+			w.ticket = idleWatches.put(watch, offered)
+		}
+		return nil, err
+	}
+	seen.raise(event.Index)
+	// Programs go on after ModifiedIndex, Index or Index + 1. For any later index, a new watch may be quicker than skipping.
+	response, offered := responseFrom(event), offer{subject: watched, first: event.Node.ModifiedIndex, last: event.Index + 1}
+	if wasAwaited(event, seenBefore, start) {
+		response.Index, offered.awaited = event.Index-1, event
+	}
+	w.ticket = idleWatches.put(watch, offered)
+	return response, nil
+}
+
+// Reads an event from a watch, or from a new one if that is nil. It also returns the watch that is open afterwards, if any.
+func (w *watcher) read(ctx context.Context, native *etcd.Client, watch *etcd.Watcher) (_ *etcd.Watcher, _ *etcd.Response, err error) {
 	maybeStale := watch != nil // an open watch can keep one report of an outage between two calls
 	if watch == nil {
 		if watch, err = native.Watcher(w.key, &etcd.WatcherOptions{AfterIndex: w.afterIndex, Recursive: w.recursive}); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		w.repeats = w.delivered
+		w.repeats, w.inherited = w.delivered, false
 	}
-	defer func() { w.ticket = idleWatches.put(watch) }()
 	for {
-		event, err = watch.Next(ctx)
-		switch {
+		switch event, err := watch.Next(ctx); {
 		case err == nil:
 			if w.advance(event) {
-				return event, nil
+				return watch, event, nil
 			}
+		case w.inherited && !isEndOfContext(err):
+			// The error may concern a time or an index before this watcher's.
+			watch.Stop()
+			return w.read(ctx, native, nil)
 		case maybeStale && isUnavailable(err) && answers(ctx, native):
 			maybeStale = false // the original never sees an outage that was over before the call
 		default:
-			return nil, err
+			return watch, nil, err
 		}
 	}
+}
+
+func isEndOfContext(err error) bool {
+	return errors.Is(err, etcd.ErrCanceled) || errors.Is(err, etcd.ErrDeadlineExceeded)
 }
 
 // Moves the position past an event, and says whether that is new to the program.
 func (w *watcher) advance(event *etcd.Response) bool {
 	index := event.Node.ModifiedIndex
+	if w.inherited && index <= w.afterIndex {
+		return false
+	}
+	w.inherited = false
 	if w.repeats > 0 && index == w.afterIndex+1 {
 		w.repeats--
 		return false

@@ -1,0 +1,125 @@
+package switching
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"testing"
+	"time"
+
+	"go.etcd.io/etcd/client/v2"
+)
+
+// These tests are about programs that make a new watcher for each event.
+
+func (r *relay) count(text string) (count int) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	for _, sent := range r.sent {
+		count += bytes.Count(sent, []byte(text))
+	}
+	return count
+}
+
+func after(keys client.KeysAPI, index uint64) client.Watcher {
+	return keys.Watcher("/watched", &client.WatcherOptions{AfterIndex: index, Recursive: true})
+}
+
+func wantEvent(t *testing.T, watcher client.Watcher, index uint64) *client.Response {
+	t.Helper()
+	event, err := watcher.Next(within(t, patience))
+	check(t, err)
+	equal(t, event.Node.ModifiedIndex, index)
+	return event
+}
+
+func TestAWatcherForEachEventCostsAboutOneRequest(t *testing.T) {
+	m := startMember(t)
+	keys, writer := keysAt(t, m.url()), keysAt(t, "http://"+m.clients.target)
+	const events = 40
+	indexes := []uint64{write(t, keys, "/start", "")}
+	for i := 0; i < events; i++ {
+		indexes = append(indexes, write(t, writer, fmt.Sprint("/watched/", i), ""))
+	}
+	for i := 0; i < events; i++ {
+		wantEvent(t, after(keys, indexes[i]), indexes[i+1])
+		// Over v3, the collector must not stop the watch. Over v2, it would hide the dropped watches that go on reading.
+		if !*overV2 {
+			runtime.GC()
+		}
+	}
+	count := m.clients.count("/watched")
+	t.Logf("the key was sent %d times for %d events", count, events)
+	equal(t, count <= either(*overV2, 3*events, events/2), true)
+}
+
+func TestWatchersOfOneKeyEachGetAllTheirEvents(t *testing.T) {
+	keys := keysAt(t, startMember(t).url())
+	var indexes []uint64
+	for i := 0; i < 5; i++ {
+		indexes = append(indexes, write(t, keys, "/watched/a", fmt.Sprint(i)))
+	}
+	first, second := after(keys, indexes[0]), after(keys, indexes[1])
+	wantEvent(t, first, indexes[1])
+	for key, recursive := range map[string]bool{"/watched": false, "/other": true} {
+		other := keys.Watcher(key, &client.WatcherOptions{AfterIndex: indexes[1], Recursive: recursive})
+		equal(t, errorOf(other.Next(within(t, 50*time.Millisecond))), context.DeadlineExceeded)
+	}
+	wantEvent(t, second, indexes[2])
+	wantEvent(t, after(keys, indexes[3]), indexes[4])
+	wantEvent(t, first, indexes[2])
+	wantEvent(t, second, indexes[3])
+}
+
+func TestTheIndexOfAnAwaitedEventIsThatBeforeIt(t *testing.T) {
+	m := startMember(t)
+	ctx, keys, writer := within(t, patience), keysAt(t, m.url()), keysAt(t, "http://"+m.clients.target)
+	start := write(t, keys, "/start", "")
+	// Nothing tells when the original's watch has reached etcd's store, so a write can come too early.
+	eventually(t, func() error {
+		before, written := m.clients.count("/watched"), make(chan error)
+		go func() {
+			for m.clients.count("/watched") == before && !ours && ctx.Err() == nil {
+				time.Sleep(10 * time.Millisecond)
+			}
+			written <- errorOf(writer.Set(ctx, "/watched", "", nil))
+		}()
+		event := wantEvent(t, after(keys, start), start+1)
+		check(t, <-written)
+		start++
+		if ours && event.Index != start-1 {
+			t.Fatalf("the event %d has the index %d", start, event.Index)
+		}
+		return either(event.Index == start-1, nil, errors.New("the index is that of the event"))
+	})
+	// A program that goes on after Index gets the event once more, and then gets ahead.
+	equal(t, wantEvent(t, after(keys, start-1), start).Index, start)
+	equal(t, wantEvent(t, after(keysAt(t, m.url()), start-1), start).Index, start)
+}
+
+func TestGoingOnAfterTheIndexOfAnEventMissesNothingAndIsCheap(t *testing.T) {
+	if !ours {
+		t.Skip("the original would have to be waiting before each write")
+	}
+	for _, added := range []uint64{0, 1} { // Vault adds 1.
+		m := startMember(t)
+		keys, writer := keysAt(t, m.url()), keysAt(t, "http://"+m.clients.target)
+		position := write(t, keys, "/start", "")
+		const events = 30
+		for i := 0; i < events; i++ {
+			index := write(t, writer, "/watched", fmt.Sprint(i))
+			position = wantEvent(t, after(keys, position), index).Index + added
+			if position < index {
+				position = wantEvent(t, after(keys, position), index).Index + added
+			}
+			if position != index {
+				t.Fatalf("after the event %d, the program goes on after %d", index, position)
+			}
+		}
+		if count := m.clients.count("/watched"); count > either(*overV2, 3*events, events/2) {
+			t.Errorf("the key was sent %d times", count)
+		}
+	}
+}
