@@ -1,6 +1,10 @@
 package client
 
-import "context"
+import (
+	"context"
+
+	"example.org/etcd/etcd"
+)
 
 // AuthAPI turns the cluster's authentication on and off.
 type AuthAPI interface {
@@ -17,11 +21,9 @@ func NewAuthAPI(c Client) AuthAPI { return &authAPI{c} }
 type authAPI struct{ client Client }
 
 func (api *authAPI) Enable(ctx context.Context) error {
-	c := api.client.cluster()
-	return c.translate(ctx, c.native.AuthEnable(ctx))
+	return run(ctx, api.client, func(native *etcd.Client) error { return native.AuthEnable(ctx) })
 }
 
 func (api *authAPI) Disable(ctx context.Context) error {
-	c := api.client.cluster()
-	return c.translate(ctx, c.native.AuthDisable(ctx))
+	return run(ctx, api.client, func(native *etcd.Client) error { return native.AuthDisable(ctx) })
 }

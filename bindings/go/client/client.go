@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"sync"
 	"time"
 
@@ -37,13 +38,16 @@ type Versions struct {
 }
 
 type cluster struct {
-	native    *etcd.Client
 	settings  etcd.Config
 	redirects redirectLimit
 	seen      seenIndex
 
-	lock     sync.Mutex
-	variants map[variant]*etcd.Client
+	lock      sync.Mutex
+	native    *etcd.Client
+	group     *group // nil once native is this client's own
+	hasBegun  bool   // it has made a call, so the protocol of native is its own choice
+	isCounted bool   // in liveClients
+	variants  map[variant]*etcd.Client
 }
 
 // New makes a client. It does not connect: that is for the first call.
@@ -53,19 +57,26 @@ func New(cfg Config) (Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	native, err := etcd.New(settings)
+	g, isNew, err := openGroups.join(likenessOf(settings, cfg.Transport), settings)
 	if err != nil {
 		return nil, err
 	}
-	c := &cluster{native: native, settings: settings, redirects: redirects, variants: map[variant]*etcd.Client{}}
-	liveClients.add(c)
+	c := &cluster{native: g.native, group: g, settings: settings, redirects: redirects, variants: map[variant]*etcd.Client{}}
+	if isNew {
+		c.count()
+	}
+	runtime.SetFinalizer(c, (*cluster).finalize)
 	return c, nil
 }
 
 func (c *cluster) cluster() *cluster { return c }
 
 func (c *cluster) Sync(ctx context.Context) error {
-	if err := c.native.Sync(ctx); err != nil {
+	native, err := c.own()
+	if err != nil {
+		return err
+	}
+	if err := native.Sync(ctx); err != nil {
 		return c.translate(ctx, err)
 	}
 	return c.shareEndpoints()
@@ -91,7 +102,7 @@ func (c *cluster) AutoSync(ctx context.Context, interval time.Duration) error {
 
 func (c *cluster) Endpoints() []string {
 	// It fails for a closed client, and this one is never closed while it is reachable.
-	endpoints, _ := c.native.Endpoints()
+	endpoints, _ := c.current().Endpoints()
 	return endpoints
 }
 
@@ -99,16 +110,20 @@ func (c *cluster) SetEndpoints(eps []string) error {
 	if err := checkEndpoints(eps); err != nil {
 		return err
 	}
-	if err := c.native.SetEndpoints(eps...); err != nil {
+	native, err := c.own()
+	if err != nil {
+		return err
+	}
+	if err := native.SetEndpoints(eps...); err != nil {
 		return err
 	}
 	return c.shareEndpoints()
 }
 
 func (c *cluster) GetVersion(ctx context.Context) (*Versions, error) {
-	version, err := c.native.ServerVersion(ctx)
+	version, err := fetch(ctx, c, (*etcd.Client).ServerVersion)
 	if err != nil {
-		return nil, c.translate(ctx, err)
+		return nil, err
 	}
 	return &Versions{Server: version.Server, Cluster: version.Cluster}, nil
 }

@@ -74,7 +74,31 @@ func (cfg Config) settings(redirects redirectLimit) (etcd.Config, error) {
 	if cfg.Adjust != nil {
 		cfg.Adjust(&settings)
 	}
-	return settings, nil
+	return detached(settings), nil
+}
+
+// The settings are used again after New, when the program may have changed its slices and maps.
+func detached(settings etcd.Config) etcd.Config {
+	settings.Endpoints = copySlice(settings.Endpoints)
+	settings.CAPEM, settings.CertPEM, settings.KeyPEM = copySlice(settings.CAPEM), copySlice(settings.CertPEM), copySlice(settings.KeyPEM)
+	settings.Headers, settings.Settings = copyMap(settings.Headers), copyMap(settings.Settings)
+	return settings
+}
+
+func copySlice[T any](items []T) []T { return append(items[:0:0], items...) }
+
+func copyMap(pairs map[string]string) map[string]string {
+	copied := map[string]string{}
+	for name, value := range pairs {
+		copied[name] = value
+	}
+	return copied
+}
+
+func withProtocol(settings etcd.Config, protocol int) etcd.Config {
+	settings.Protocol, settings.Settings = protocol, copyMap(settings.Settings)
+	delete(settings.Settings, "protocol") // It would win over the field.
+	return settings
 }
 
 // Where the original fails, the package etcd would guess: localhost for an empty list, and https for a missing scheme.

@@ -49,7 +49,7 @@ func (k *keysAPI) fullKey(key string) string { return k.directory + "/" + string
 
 func (k *keysAPI) call(ctx context.Context, send func(*etcd.Client) (*etcd.Response, error)) (*Response, error) {
 	c := k.client.cluster()
-	native, err := c.nativeFor(k.urlPath)
+	native, err := c.nativeFor(ctx, k.urlPath)
 	if err != nil {
 		return nil, err
 	}

@@ -88,3 +88,16 @@ func TestAClientForEachCallExhaustsNothing(t *testing.T) {
 	awaitDescriptors(t, before+each*clients*3/4, func() {})
 	awaitDescriptors(t, before, runtime.GC)
 }
+
+func TestSharedConnectionsEndWithTheirLastClient(t *testing.T) {
+	if ranInNewProcess(t) {
+		return
+	}
+	endpoint := etcdtest.Start(t).Endpoint()
+	before := descriptors(t)
+	for i := 0; i < 5; i++ {
+		set(t, keysAt(t, endpoint, 0), "/key")
+	}
+	check(t, keysAt(t, endpoint, 0).(*keysAPI).client.Sync(testContext(t)))
+	awaitDescriptors(t, before, runtime.GC)
+}

@@ -17,8 +17,7 @@ type census struct {
 	lowest int // since the last collection that was started here; about the number of clients that are really in use
 }
 
-func (live *census) add(c *cluster) {
-	runtime.SetFinalizer(c, func(*cluster) { live.remove() })
+func (live *census) add() {
 	live.lock.Lock()
 	live.count++
 	due := live.count >= 2*live.lowest+clientsBetweenCollections

@@ -38,10 +38,9 @@ func NewMembersAPI(c Client) MembersAPI { return &membersAPI{c} }
 type membersAPI struct{ client Client }
 
 func (api *membersAPI) List(ctx context.Context) ([]Member, error) {
-	c := api.client.cluster()
-	listed, err := c.native.Members(ctx)
+	listed, err := fetch(ctx, api.client, (*etcd.Client).Members)
 	if err != nil {
-		return nil, c.translate(ctx, err)
+		return nil, err
 	}
 	members := make([]Member, len(listed))
 	for i := range listed {
@@ -51,25 +50,25 @@ func (api *membersAPI) List(ctx context.Context) ([]Member, error) {
 }
 
 func (api *membersAPI) Add(ctx context.Context, peerURL string) (*Member, error) {
-	c := api.client.cluster()
-	added, err := c.native.MemberAdd(ctx, peerURL)
-	return memberFrom(added), c.translate(ctx, err)
+	var added *etcd.Member
+	err := run(ctx, api.client, func(native *etcd.Client) (err error) {
+		added, err = native.MemberAdd(ctx, peerURL)
+		return err
+	})
+	return memberFrom(added), err
 }
 
 func (api *membersAPI) Remove(ctx context.Context, mID string) error {
-	c := api.client.cluster()
-	return c.translate(ctx, c.native.MemberRemove(ctx, mID))
+	return run(ctx, api.client, func(native *etcd.Client) error { return native.MemberRemove(ctx, mID) })
 }
 
 func (api *membersAPI) Update(ctx context.Context, mID string, peerURLs []string) error {
-	c := api.client.cluster()
-	return c.translate(ctx, c.native.MemberUpdate(ctx, mID, peerURLs))
+	return run(ctx, api.client, func(native *etcd.Client) error { return native.MemberUpdate(ctx, mID, peerURLs) })
 }
 
 func (api *membersAPI) Leader(ctx context.Context) (*Member, error) {
-	c := api.client.cluster()
-	leader, err := c.native.Leader(ctx)
-	return memberFrom(leader), c.translate(ctx, err)
+	leader, err := fetch(ctx, api.client, (*etcd.Client).Leader)
+	return memberFrom(leader), err
 }
 
 func memberFrom(m *etcd.Member) *Member {

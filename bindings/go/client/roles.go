@@ -54,41 +54,41 @@ func NewAuthRoleAPI(c Client) AuthRoleAPI { return &rolesAPI{c} }
 type rolesAPI struct{ client Client }
 
 func (api *rolesAPI) AddRole(ctx context.Context, role string) error {
-	c := api.client.cluster()
-	return c.translate(ctx, c.native.RoleAdd(ctx, role))
+	return run(ctx, api.client, func(native *etcd.Client) error { return native.RoleAdd(ctx, role) })
 }
 
 func (api *rolesAPI) RemoveRole(ctx context.Context, role string) error {
-	c := api.client.cluster()
-	return c.translate(ctx, c.native.RoleDelete(ctx, role))
+	return run(ctx, api.client, func(native *etcd.Client) error { return native.RoleDelete(ctx, role) })
 }
 
 func (api *rolesAPI) GetRole(ctx context.Context, role string) (*Role, error) {
-	c := api.client.cluster()
-	read, write, err := c.native.RoleKeys(ctx, role)
+	var read, write []string
+	err := run(ctx, api.client, func(native *etcd.Client) (err error) {
+		read, write, err = native.RoleKeys(ctx, role)
+		return err
+	})
 	if err != nil {
-		return nil, c.translate(ctx, err)
+		return nil, err
 	}
 	return &Role{Role: role, Permissions: Permissions{patterns{read, write}}}, nil
 }
 
 func (api *rolesAPI) GrantRoleKV(ctx context.Context, role string, prefixes []string, permType PermissionType) (*Role, error) {
-	return api.change(ctx, role, prefixes, permType, api.client.cluster().native.RoleGrantKeys, with)
+	return api.change(ctx, role, prefixes, permType, (*etcd.Client).RoleGrantKeys, with)
 }
 
 func (api *rolesAPI) RevokeRoleKV(ctx context.Context, role string, prefixes []string, permType PermissionType) (*Role, error) {
-	return api.change(ctx, role, prefixes, permType, api.client.cluster().native.RoleRevokeKeys, without)
+	return api.change(ctx, role, prefixes, permType, (*etcd.Client).RoleRevokeKeys, without)
 }
 
 func (api *rolesAPI) ListRoles(ctx context.Context) ([]string, error) {
-	c := api.client.cluster()
-	names, err := c.native.RoleList(ctx)
-	return names, c.translate(ctx, err)
+	return fetch(ctx, api.client, (*etcd.Client).RoleList)
 }
 
 // The read comes first, because its failure would otherwise hide that the change was made.
 func (api *rolesAPI) change(ctx context.Context, name string, prefixes []string, permType PermissionType,
-	send func(context.Context, string, etcd.PermissionType, ...string) error, combine func(old, given []string) []string) (*Role, error) {
+	send func(*etcd.Client, context.Context, string, etcd.PermissionType, ...string) error,
+	combine func(old, given []string) []string) (*Role, error) {
 	permission, known := nativePermissions[permType]
 	if !known {
 		return nil, fmt.Errorf("client: the permission type for the role %q is %d; use ReadPermission, WritePermission or "+
@@ -98,8 +98,9 @@ func (api *rolesAPI) change(ctx context.Context, name string, prefixes []string,
 	if err != nil {
 		return nil, err
 	}
-	if err := send(ctx, name, permission, prefixes...); err != nil {
-		return nil, api.client.cluster().translate(ctx, err)
+	err = run(ctx, api.client, func(native *etcd.Client) error { return send(native, ctx, name, permission, prefixes...) })
+	if err != nil {
+		return nil, err
 	}
 	kv := &role.Permissions.KV
 	if permType != WritePermission {

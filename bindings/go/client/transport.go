@@ -33,9 +33,7 @@ func defaultDial(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 func useTransport(settings *etcd.Config, given CancelableTransport) error {
-	if given == nil {
-		given = DefaultTransport
-	}
+	given = orDefault(given)
 	transport, _ := given.(*http.Transport)
 	if transport == nil {
 		return fmt.Errorf("client: cannot use the %T in Config.Transport, because this package sends its requests itself and never "+
@@ -48,6 +46,13 @@ func useTransport(settings *etcd.Config, given CancelableTransport) error {
 		settings.Dialer = connector{transport}.connect
 	}
 	return nil
+}
+
+func orDefault(given CancelableTransport) CancelableTransport {
+	if given == nil {
+		return DefaultTransport
+	}
+	return given
 }
 
 func connectsAsDefault(t *http.Transport) bool {

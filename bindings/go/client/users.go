@@ -40,20 +40,21 @@ func NewAuthUserAPI(c Client) AuthUserAPI { return &usersAPI{c} }
 type usersAPI struct{ client Client }
 
 func (api *usersAPI) AddUser(ctx context.Context, username string, password string) error {
-	c := api.client.cluster()
-	return c.translate(ctx, c.native.UserAdd(ctx, username, password))
+	return run(ctx, api.client, func(native *etcd.Client) error { return native.UserAdd(ctx, username, password) })
 }
 
 func (api *usersAPI) RemoveUser(ctx context.Context, username string) error {
-	c := api.client.cluster()
-	return c.translate(ctx, c.native.UserDelete(ctx, username))
+	return run(ctx, api.client, func(native *etcd.Client) error { return native.UserDelete(ctx, username) })
 }
 
 func (api *usersAPI) GetUser(ctx context.Context, username string) (*User, error) {
-	c := api.client.cluster()
-	roles, err := c.native.UserRoles(ctx, username)
+	var roles []string
+	err := run(ctx, api.client, func(native *etcd.Client) (err error) {
+		roles, err = native.UserRoles(ctx, username)
+		return err
+	})
 	if err != nil {
-		return nil, c.translate(ctx, err)
+		return nil, err
 	}
 	return &User{User: username, Roles: roles}, nil
 }
@@ -79,9 +80,7 @@ func (api *usersAPI) ChangePassword(ctx context.Context, username string, passwo
 }
 
 func (api *usersAPI) ListUsers(ctx context.Context) ([]string, error) {
-	c := api.client.cluster()
-	names, err := c.native.UserList(ctx)
-	return names, c.translate(ctx, err)
+	return fetch(ctx, api.client, (*etcd.Client).UserList)
 }
 
 // The read comes first, because the change may take away the caller's own access.
@@ -90,9 +89,8 @@ func (api *usersAPI) change(ctx context.Context, username string, apply func(*et
 	if err != nil {
 		return nil, err
 	}
-	c := api.client.cluster()
-	if err := apply(c.native, user); err != nil {
-		return nil, c.translate(ctx, err)
+	if err := run(ctx, api.client, func(native *etcd.Client) error { return apply(native, user) }); err != nil {
+		return nil, err
 	}
 	return user, nil
 }

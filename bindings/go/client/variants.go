@@ -1,6 +1,10 @@
 package client
 
-import "example.org/etcd/etcd"
+import (
+	"context"
+
+	"example.org/etcd/etcd"
+)
 
 // A variant has what a program may choose after New, although the library fixes it for a whole client.
 type variant struct {
@@ -9,10 +13,12 @@ type variant struct {
 }
 
 // Returns the client for the keys below a URL path.
-func (c *cluster) nativeFor(urlPath string) (*etcd.Client, error) {
+func (c *cluster) nativeFor(ctx context.Context, urlPath string) (*etcd.Client, error) {
 	wanted := variant{urlPath, debugging.Load() && c.settings.Log == nil}
-	if wanted == (variant{urlPath: usualPrefix}) {
-		return c.native, nil
+	if urlPath == usualPrefix {
+		if native, err := c.ready(ctx); err != nil || !wanted.addLog {
+			return native, err
+		}
 	}
 	c.lock.Lock()
 	defer c.lock.Unlock()
@@ -22,13 +28,14 @@ func (c *cluster) nativeFor(urlPath string) (*etcd.Client, error) {
 			return nil, err
 		}
 		c.variants[wanted] = native
+		c.count()
 	}
 	return c.variants[wanted], nil
 }
 
 func (c *cluster) settingsFor(wanted variant) etcd.Config {
 	settings := c.settings
-	settings.Endpoints = c.Endpoints()
+	settings.Endpoints, _ = c.native.Endpoints()
 	if wanted.urlPath != usualPrefix {
 		// Over v3 the path would be ignored, and the calls would reach other keys than the program means.
 		settings.KeysPrefix, settings.Protocol = wanted.urlPath, 2
@@ -46,7 +53,7 @@ func (c *cluster) shareEndpoints() error {
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	for _, native := range c.variants {
-		wanted := c.Endpoints()
+		wanted, _ := c.native.Endpoints()
 		current, err := native.Endpoints()
 		// Setting the same endpoints again would make the client leave the one that works.
 		if err == nil && len(without(wanted, current))+len(without(current, wanted)) > 0 {

@@ -47,7 +47,11 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 		return nil, ctx.Err()
 	}
 	c := w.keys.client.cluster()
-	native, err := c.nativeFor(w.keys.urlPath)
+	// An open watch must follow a later Sync or SetEndpoints, and cannot move to another client of the library.
+	if _, err := c.own(); err != nil {
+		return nil, err
+	}
+	native, err := c.nativeFor(ctx, w.keys.urlPath)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,77 @@
+package client
+
+import (
+	"context"
+
+	"example.org/etcd/etcd"
+)
+
+// A client uses the connections of its group until it needs another protocol, or endpoints of its own.
+
+func (c *cluster) current() *etcd.Client {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	return c.native
+}
+
+// Returns the library's client for a call. Before the first call, it makes sure of the group's protocol.
+func (c *cluster) ready(ctx context.Context) (*etcd.Client, error) {
+	c.lock.Lock()
+	native, g, hasBegun := c.native, c.group, c.hasBegun
+	c.lock.Unlock()
+	if g == nil || hasBegun {
+		return native, nil
+	}
+	isRight := g.hasRightProtocol(ctx, c.settings)
+	if awaitPassedDeadline(ctx); ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	if !isRight {
+		openGroups.closeIf(g, func() bool { return true })
+		return c.own()
+	}
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	c.hasBegun = true
+	return c.native, nil
+}
+
+// Leaves the group, and returns a client of the library that nobody else uses.
+func (c *cluster) own() (*etcd.Client, error) {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	if c.group != nil && !openGroups.closeIfAlone(c.group) {
+		settings := c.settings
+		if c.hasBegun {
+			settings = withProtocol(settings, c.native.Protocol())
+		}
+		native, err := etcd.New(settings)
+		if err != nil {
+			return nil, err
+		}
+		openGroups.leave(c.group)
+		c.native = native
+		c.count()
+	}
+	c.group = nil
+	return c.native, nil
+}
+
+// Only a client that has opened a client of the library is a reason to collect garbage.
+func (c *cluster) count() {
+	if !c.isCounted {
+		c.isCounted = true
+		liveClients.add()
+	}
+}
+
+func (c *cluster) finalize() {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	if c.group != nil {
+		openGroups.leave(c.group)
+	}
+	if c.isCounted {
+		liveClients.remove()
+	}
+}

@@ -1,0 +1,126 @@
+package client
+
+import (
+	"crypto/tls"
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/etcd/etcd"
+	"example.org/etcd/etcdtest"
+)
+
+func wantValue(t *testing.T, c Client, want string) {
+	t.Helper()
+	response, err := NewKeysAPI(c).Get(testContext(t), "/key", nil)
+	check(t, err)
+	if response.Node.Value != want {
+		t.Errorf("got %q, want %q", response.Node.Value, want)
+	}
+}
+
+func startWithKey(t *testing.T) string {
+	endpoint := etcdtest.Start(t).Endpoint()
+	set(t, keysAt(t, endpoint, 3), "/key")
+	return endpoint
+}
+
+func TestEqualClientsShareConnections(t *testing.T) {
+	for _, endpoint := range []string{serveValue(t, "value"), startWithKey(t)} {
+		for _, transport := range []CancelableTransport{nil, &http.Transport{TLSClientConfig: &tls.Config{Time: time.Now}}} {
+			f := startFront(t, endpoint)
+			for i := 0; i < 40; i++ {
+				wantValue(t, clientWith(t, Config{Endpoints: []string{f.url}, Transport: transport}), "value")
+			}
+			if count := f.accepted.Load(); count > 10 {
+				t.Errorf("40 clients have made %d connections", count)
+			}
+		}
+	}
+}
+
+func TestClientsThatDifferShareNothing(t *testing.T) {
+	f := startFront(t, serveValue(t, "value"))
+	transport, headers := &http.Transport{TLSClientConfig: &tls.Config{}}, map[string]string{}
+	config := Config{Endpoints: []string{f.url}, Transport: transport, Username: "ann"}
+	config.Adjust = func(settings *etcd.Config) { settings.Headers = headers }
+	changeDialer := func() { transport.DialContext = new(net.Dialer).DialContext }
+	for i, change := range []func(){
+		changeDialer,
+		changeDialer,
+		func() { config.Password = "one" },
+		func() { config.Password = "two" },
+		func() { headers["team"] = "blue" },
+		func() { transport.TLSClientConfig.ServerName = "other" },
+		func() { config.Transport = transport.Clone() },
+	} {
+		before := f.accepted.Load()
+		change()
+		if wantValue(t, clientWith(t, config), "value"); f.accepted.Load() == before {
+			t.Errorf("change %d is ignored", i)
+		}
+	}
+}
+
+func TestEndpointsStayEachClientsOwn(t *testing.T) {
+	other := etcdtest.Start(t).Endpoint()
+	config := Config{Endpoints: []string{startFront(t, startWithKey(t)).url}}
+	check(t, clientWith(t, config).SetEndpoints([]string{other}))
+	moved, synced, unchanged := clientWith(t, config), clientWith(t, config), clientWith(t, config)
+	check(t, moved.SetEndpoints([]string{other}))
+	check(t, synced.Sync(testContext(t)))
+	if _, err := NewKeysAPI(moved).Get(testContext(t), "/key", nil); !IsKeyNotFound(err) || len(synced.Endpoints()) != 2 {
+		t.Errorf("got %v and %v", err, synced.Endpoints())
+	}
+	for _, c := range []Client{unchanged, clientWith(t, config)} {
+		if wantValue(t, c, "value"); strings.Join(c.Endpoints(), ",") != config.Endpoints[0] {
+			t.Error("the endpoints are", c.Endpoints())
+		}
+	}
+}
+
+func TestAWatchFollowsTheEndpointsOfAClientThatShared(t *testing.T) {
+	endpoint := etcdtest.Start(t).Endpoint()
+	f := startFront(t, endpoint)
+	config := Config{Endpoints: []string{f.url}}
+	c, _ := clientWith(t, config), clientWith(t, config)
+	keys := NewKeysAPI(c)
+	w := keys.Watcher("/key", &WatcherOptions{AfterIndex: set(t, keys, "/key") - 1})
+	_, err := w.Next(testContext(t))
+	check(t, err)
+	check(t, c.SetEndpoints([]string{endpoint}))
+	f.turnTo("")
+	set(t, keys, "/key")
+	_, err = w.Next(testContext(t))
+	check(t, err)
+}
+
+func TestTheProtocolStaysEachClientsOwn(t *testing.T) {
+	overV2, overV3 := serveValue(t, "v2"), startWithKey(t)
+	f := startFront(t, overV2)
+	config := Config{Endpoints: []string{f.url}}
+	first, unused := clientWith(t, config), clientWith(t, config)
+	wantValue(t, first, "v2")
+	f.turnTo(overV3)
+	wantValue(t, clientWith(t, config), "value")
+	wantValue(t, unused, "value")
+	check(t, first.SetEndpoints([]string{overV3}))
+	if _, err := NewKeysAPI(first).Get(testContext(t), "/key", nil); err != ErrInvalidJSON {
+		t.Error("the client of v2 got", err)
+	}
+	f.turnTo(overV2)
+	wantValue(t, clientWith(t, config), "v2")
+}
+
+func TestANewClientAcceptsANewClusterAtTheSameAddress(t *testing.T) {
+	f := startFront(t, "")
+	for i := 0; i < 2; i++ {
+		f.turnTo(startWithKey(t))
+		c := clientWith(t, Config{Endpoints: []string{f.url}})
+		wantValue(t, c, "value")
+		_, err := NewKeysAPI(c).Set(testContext(t), "/key", "new", &SetOptions{TTL: time.Hour})
+		check(t, err)
+	}
+}
