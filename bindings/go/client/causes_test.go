@@ -48,7 +48,9 @@ func TestAMissingRightKeepsItsAdvice(t *testing.T) {
 
 // Returns the port of an outgoing connection, where nothing listens, and which no other test can take.
 func closedEndpoint(t *testing.T) string {
-	conn, err := net.Dial("tcp", strings.TrimPrefix(serveValue(t, ""), "http://"))
+	// Unless the port is bound, the system can give it to the client too, which then connects to itself.
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}
+	conn, err := dialer.Dial("tcp", strings.TrimPrefix(serveValue(t, ""), "http://"))
 	check(t, err)
 	t.Cleanup(func() { conn.Close() })
 	return "http://" + conn.LocalAddr().String()
