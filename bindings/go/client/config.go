@@ -43,6 +43,7 @@ type Config struct {
 	SelectionMode EndpointSelectionMode
 
 	// Adjust, which the original lacks, may change the settings that New has derived from the other fields.
+	// What it sets wins over the variable ETCD_CLIENT_SETTINGS.
 	Adjust func(*etcd.Config)
 }
 
@@ -71,8 +72,8 @@ func (cfg Config) settings(redirects redirectLimit) (etcd.Config, error) {
 	if debugging.Load() {
 		settings.Log, settings.LogLevel = printDebug, etcd.LogDebug
 	}
-	if cfg.Adjust != nil {
-		cfg.Adjust(&settings)
+	if err := cfg.customize(&settings); err != nil {
+		return etcd.Config{}, err
 	}
 	return detached(settings), nil
 }

@@ -5,7 +5,9 @@ package client
 type CheckRedirectFunc func(via int) error
 
 // DefaultCheckRedirect allows ten redirects.
-var DefaultCheckRedirect CheckRedirectFunc = func(via int) error {
+var DefaultCheckRedirect CheckRedirectFunc = allowTenRedirects
+
+func allowTenRedirects(via int) error {
 	if via <= 10 {
 		return nil
 	}
