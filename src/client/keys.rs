@@ -10,6 +10,7 @@ use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Protocol;
 use crate::common::error::{Effect, Outcome, Result};
+use crate::rt::future::BoxFuture;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::key_path;
 use crate::types::key_path::ABSENT_KEY;
@@ -100,7 +101,7 @@ impl Dispatcher {
             // one deadline.
             let dispatcher = self.with_shared_deadline();
             let probe = OwnedOperation::Get { key: ABSENT_KEY.to_owned(), options: GetOptions::default() };
-            return match Box::pin(dispatcher.clone().dispatch_keys(probe)).await {
+            return match dispatcher.clone().dispatch_keys(probe).await {
                 // Detection failed, and the operation would fail in the same way.
                 Err(error) if dispatcher.cluster().protocol.get() == Protocol::Auto => Err(error),
                 _ => dispatcher.dispatch_keys(operation).await,
@@ -109,24 +110,27 @@ impl Dispatcher {
         self.dispatch_keys(operation).await
     }
 
-    async fn dispatch_keys(self, operation: OwnedOperation) -> Result<Value> {
-        let effect = operation.borrowed().effect(&self.cluster().config.keys);
-        let operation = Arc::new(operation);
-        let (state, v3_operation) = (self.state.clone(), operation.clone());
-        // A call that detects the protocol runs other requests beside this one.
-        let may_batch = self.cluster().protocol.get() == Protocol::V3;
-        let v3 = move |api| -> Boxed<Value> {
-            Box::pin(async move {
-                compat::keys::run(api, &state.compat, may_batch.then_some(&state.batches), v3_operation).await
-            })
-        };
-        let call = self.dispatch_with_effect(effect, |caller| run_over_v2(caller, operation), v3);
-        match call.await? {
-            (Value::Response(response), Outcome::MaybeApplied) => {
-                Ok(Value::Response(Box::new(response.with_resent(true))))
+    #[inline(never)]
+    fn dispatch_keys(self, operation: OwnedOperation) -> BoxFuture<'static, Result<Value>> {
+        Box::pin(async move {
+            let effect = operation.borrowed().effect(&self.cluster().config.keys);
+            let operation = Arc::new(operation);
+            let (state, v3_operation) = (self.state.clone(), operation.clone());
+            // A call that detects the protocol runs other requests beside this one.
+            let may_batch = self.cluster().protocol.get() == Protocol::V3;
+            let v3 = move |api| -> Boxed<Value> {
+                Box::pin(async move {
+                    compat::keys::run(api, &state.compat, may_batch.then_some(&state.batches), v3_operation).await
+                })
+            };
+            let call = self.dispatch_with_effect(effect, |caller| run_over_v2(caller, operation), v3);
+            match call.await? {
+                (Value::Response(response), Outcome::MaybeApplied) => {
+                    Ok(Value::Response(Box::new(response.with_resent(true))))
+                }
+                (value, _) => Ok(value),
             }
-            (value, _) => Ok(value),
-        }
+        })
     }
 }
 

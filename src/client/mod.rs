@@ -185,6 +185,7 @@ impl Client {
             .filter_map(|endpoint| endpoint.own_credentials())
             .for_each(|user| self.cluster.secrets.add_credentials(user));
         self.cluster.replace_endpoints(list)?;
+        self.idle_watches.clear();
         self.cluster
             .config
             .log

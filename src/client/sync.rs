@@ -20,6 +20,7 @@ use crate::net::cluster_id::ClusterId;
 use crate::net::url::Url;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
+use crate::rt::future::BoxFuture;
 use crate::v2::failure::RequestInfo;
 use crate::{compat, v2};
 
@@ -36,40 +37,43 @@ impl Dispatcher {
         self.dispatch(|caller| sync(caller, Protocol::V2), |api| sync(api.caller, Protocol::V3)).await
     }
 
-    async fn sync_over(self, protocol: Protocol) -> Result<()> {
-        let (cluster, context) = (self.cluster(), self.caller.context.as_ref());
-        let started = cluster.ring.start_sync();
-        let list = self.member_list_at(protocol, self.caller.all_endpoints()).await?;
-        let current = cluster.ring.current();
-        let advertised = Advertised::new(&list, &started.configured, current.list(), &cluster.config.log)?;
-        let unchanged = advertised.is_same_as(current.preferred());
-        let endpoints = match cluster.config.selection_mode {
-            SelectionMode::Leader => {
-                let endpoints = Arc::new(advertised.in_order());
-                self.pin_leader(protocol, &endpoints).await?;
-                endpoints
-            }
-            _ if unchanged => return Ok(()),
-            SelectionMode::Random | SelectionMode::Nearest | SelectionMode::Balanced => {
-                let endpoints = Arc::new(advertised.arranged(cluster.ring.order));
-                // Clients that all start from one address spread at once.
-                if !started.is_first() {
-                    cluster.ring.order.keep_pin(&current, &endpoints);
+    #[inline(never)]
+    fn sync_over(self, protocol: Protocol) -> BoxFuture<'static, Result<()>> {
+        Box::pin(async move {
+            let (cluster, context) = (self.cluster(), self.caller.context.as_ref());
+            let started = cluster.ring.start_sync();
+            let list = self.member_list_at(protocol, self.caller.all_endpoints()).await?;
+            let current = cluster.ring.current();
+            let advertised = Advertised::new(&list, &started.configured, current.list(), &cluster.config.log)?;
+            let unchanged = advertised.is_same_as(current.preferred());
+            let endpoints = match cluster.config.selection_mode {
+                SelectionMode::Leader => {
+                    let endpoints = Arc::new(advertised.in_order());
+                    self.pin_leader(protocol, &endpoints).await?;
+                    endpoints
                 }
-                endpoints
+                _ if unchanged => return Ok(()),
+                SelectionMode::Random | SelectionMode::Nearest | SelectionMode::Balanced => {
+                    let endpoints = Arc::new(advertised.arranged(cluster.ring.order));
+                    // Clients that all start from one address spread at once.
+                    if !started.is_first() {
+                        cluster.ring.order.keep_pin(&current, &endpoints);
+                    }
+                    endpoints
+                }
+            };
+            let pinning = self.pin_reachable(protocol, &endpoints, &list, reach_timeout(context));
+            call::unless_interrupted(context, &cluster.closed, pinning).await?;
+            let same_pin =
+                current.pinned().map(|endpoint| endpoint.url()) == endpoints.pinned().map(|endpoint| endpoint.url());
+            if cluster.ring.finish_sync(&started, endpoints.clone()) && !(unchanged && same_pin) {
+                let list: Vec<&str> = endpoints.list().iter().map(|endpoint| endpoint.url()).collect();
+                let pinned = endpoints.pinned().map_or("", |endpoint| endpoint.url());
+                let text = format!("after a sync the endpoints are {}; calls start at {pinned}", list.join(", "));
+                cluster.config.log.write(Level::Info, &text);
             }
-        };
-        let pinning = self.pin_reachable(protocol, &endpoints, &list, reach_timeout(context));
-        call::unless_interrupted(context, &cluster.closed, pinning).await?;
-        let same_pin =
-            current.pinned().map(|endpoint| endpoint.url()) == endpoints.pinned().map(|endpoint| endpoint.url());
-        if cluster.ring.finish_sync(&started, endpoints.clone()) && !(unchanged && same_pin) {
-            let list: Vec<&str> = endpoints.list().iter().map(|endpoint| endpoint.url()).collect();
-            let pinned = endpoints.pinned().map_or("", |endpoint| endpoint.url());
-            let text = format!("after a sync the endpoints are {}; calls start at {pinned}", list.join(", "));
-            cluster.config.log.write(Level::Info, &text);
-        }
-        Ok(())
+            Ok(())
+        })
     }
 
     /// Pins the first of the leader's client URLs that is among the endpoints. The Go client tries only the first URL.

@@ -56,88 +56,92 @@ impl Sender<'_> {
     }
 
     /// Sends a request and returns when the head of the response has arrived.
-    pub async fn send_streaming(
-        &self,
-        request: &Request,
-        target: &Target,
-        budget: &Budget,
-        progress: &Progress,
-    ) -> Result<StreamingResponse, Failure> {
-        let started = clock::now();
-        let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
-        let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
-        let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: self.headers_for(target) };
-        let carrier = carrier::choose(self.carrier, self.pool.is_background(), request, target);
-        let (mut is_cluster_checked, mut may_check_again) = (false, true);
-        loop {
-            let connected = self.connection(peer, target, carrier, budget, started).await;
-            let mut connection = connected.map_err(|error| failure(error, progress))?;
-            let expected = self.own_cluster.expected_id(target);
-            let mut is_verified = expected.is_some() && connection.cluster == expected;
-            // A read at an endpoint of the application does no harm, and its response has the id.
-            let is_harmless = target.cluster.is_none() && !request.effect.is_write();
-            if let Some(cluster) =
-                expected.filter(|_| !is_verified && !is_harmless && self.own_cluster.needs_check(target))
-            {
-                if !is_cluster_checked {
-                    // The pool is a stack, so the check takes this connection and then leaves it for the request.
-                    self.pool.put(&target.origin, connection);
-                    Sender { carrier, ..*self }
-                        .check_cluster_id(target, budget)
-                        .await
-                        .map_err(|error| failure(error, progress))?;
-                    is_cluster_checked = true;
-                    continue;
-                }
-                connection.cluster = Some(cluster);
-                is_verified = true;
-            }
-            let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
-            progress.start_sending(connection.byte_counts(), connection.route());
-            let sending = within(budget.header_limit(started), connection.send(&outgoing, budget.may_resend));
-            let timed_out = |limit| failure(timeout(target, limit, started, "waiting for the answer"), progress);
-            let cause = match sending.await.map_err(timed_out)? {
-                // A server says this as it closes an idle connection, and it has crossed the request.
-                Ok(head)
-                    if head.http_status == 408
-                        && connection.is_reused()
-                        && request.effect.may_resend()
-                        && !progress.was_sent_before() =>
+    #[inline(never)]
+    pub fn send_streaming<'a>(
+        &'a self,
+        request: &'a Request,
+        target: &'a Target,
+        budget: &'a Budget,
+        progress: &'a Progress,
+    ) -> BoxFuture<'a, Result<StreamingResponse, Failure>> {
+        Box::pin(async move {
+            let started = clock::now();
+            let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
+            let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
+            let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: self.headers_for(target) };
+            let carrier = carrier::choose(self.carrier, self.pool.is_background(), request, target);
+            let (mut is_cluster_checked, mut may_check_again) = (false, true);
+            loop {
+                let connected = self.connection(peer, target, carrier, budget, started).await;
+                let mut connection = connected.map_err(|error| failure(error, progress))?;
+                let expected = self.own_cluster.expected_id(target);
+                let mut is_verified = expected.is_some() && connection.cluster == expected;
+                // A read at an endpoint of the application does no harm, and its response has the id.
+                let is_harmless = target.cluster.is_none() && !request.effect.is_write();
+                if let Some(cluster) =
+                    expected.filter(|_| !is_verified && !is_harmless && self.own_cluster.needs_check(target))
                 {
+                    if !is_cluster_checked {
+                        // The pool is a stack, so the check takes this connection and then leaves it for the request.
+                        self.pool.put(&target.origin, connection);
+                        Sender { carrier, ..*self }
+                            .check_cluster_id(target, budget)
+                            .await
+                            .map_err(|error| failure(error, progress))?;
+                        is_cluster_checked = true;
+                        continue;
+                    }
+                    connection.cluster = Some(cluster);
+                    is_verified = true;
+                }
+                let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
+                progress.start_sending(connection.byte_counts(), connection.route());
+                let sending = within(budget.header_limit(started), connection.send(&outgoing, budget.may_resend));
+                let timed_out = |limit| failure(timeout(target, limit, started, "waiting for the answer"), progress);
+                let cause = match sending.await.map_err(timed_out)? {
+                    // A server says this as it closes an idle connection, and it has crossed the request.
+                    Ok(head)
+                        if head.http_status == 408
+                            && connection.is_reused()
+                            && request.effect.may_resend()
+                            && !progress.was_sent_before() =>
+                    {
+                        progress.start_resend();
+                        continue;
+                    }
+                    Ok(head) => {
+                        progress.start_reading();
+                        if !is_verified
+                            && target.is_for_own_cluster
+                            && let Some(reported) = ClusterId::from_headers(&head.headers)
+                        {
+                            if self.own_cluster.learn(target, reported) {
+                                connection.cluster = Some(reported);
+                            } else if is_harmless {
+                                let admitted = self.own_cluster.admit(target, Some(reported), Asking::OverHttp).await;
+                                admitted.map_err(Failure::NotSent)?;
+                            }
+                        }
+                        return Ok(StreamingResponse::new(head, connection));
+                    }
+                    Err(cause) => cause,
+                };
+                let sent = connection.byte_counts().written() > written;
+                let is_unanswered =
+                    matches!(cause, ConnectionError::Socket(_)) && connection.byte_counts().read() == read;
+                let stale = connection.is_reused() && is_unanswered;
+                // A stale pooled connection says nothing about the server's health, so try another one. Once a byte has
+                // been written, that is safe only for a request that may be sent twice.
+                if stale && (!sent || (request.effect.may_resend() && !progress.was_sent_before())) {
                     progress.start_resend();
+                    // The next connection may lead to another server. One that closes them all would be checked for ever.
+                    is_cluster_checked = is_cluster_checked && !std::mem::take(&mut may_check_again);
                     continue;
                 }
-                Ok(head) => {
-                    progress.start_reading();
-                    if !is_verified
-                        && target.is_for_own_cluster
-                        && let Some(reported) = ClusterId::from_headers(&head.headers)
-                    {
-                        if self.own_cluster.learn(target, reported) {
-                            connection.cluster = Some(reported);
-                        } else if is_harmless {
-                            let admitted = self.own_cluster.admit(target, Some(reported), Asking::OverHttp).await;
-                            admitted.map_err(Failure::NotSent)?;
-                        }
-                    }
-                    return Ok(StreamingResponse::new(head, connection));
-                }
-                Err(cause) => cause,
-            };
-            let sent = connection.byte_counts().written() > written;
-            let is_unanswered = matches!(cause, ConnectionError::Socket(_)) && connection.byte_counts().read() == read;
-            let stale = connection.is_reused() && is_unanswered;
-            // A stale pooled connection says nothing about the server's health, so try another one. Once a byte has
-            // been written, that is safe only for a request that may be sent twice.
-            if stale && (!sent || (request.effect.may_resend() && !progress.was_sent_before())) {
-                progress.start_resend();
-                // The next connection may lead to another server. One that closes them all would be checked for ever.
-                is_cluster_checked = is_cluster_checked && !std::mem::take(&mut may_check_again);
-                continue;
+                let explaining: BoxFuture<'_, _> = boxed_cold(|| self.explain(cause, connection, outgoing, started));
+                return Err(failure(explaining.await, progress));
             }
-            let explaining: BoxFuture<'_, _> = boxed_cold(|| self.explain(cause, connection, outgoing, started));
-            return Err(failure(explaining.await, progress));
-        }
+        })
     }
 
     /// Reads the response to its end and keeps the connection for the next request.

@@ -6,7 +6,7 @@ use http::HeaderValue;
 use prost::Message;
 
 use super::logins::stale_token_refusal;
-use super::refusal_code::RefusalKind;
+use super::refusal_code::{RefusalCode, RefusalKind};
 use super::send::{LoggedIn, send};
 use super::wire::decode::{Decode, DecodeError};
 use super::wire::{decode, method};
@@ -66,6 +66,12 @@ impl AttemptError {
             }
             _ => false,
         }
+    }
+
+    /// Whether a learner has refused the request. It serves only plain serializable reads.
+    pub fn is_of_learner(&self) -> bool {
+        matches!(self, AttemptError::Failed(Failed::NotSent(error))
+            if refusal::code_of_failure(error) == Some(RefusalCode::NotSupportedForLearner))
     }
 
     /// Whether the write is certainly not in the store, and never will be.

@@ -53,7 +53,7 @@ fn checked(text: &str) -> Result<Vec<Override>> {
     let mut open_secret = None;
     for pair in &pairs {
         let row = row_of(pair.name).map_err(|error| unknown(&error, open_secret))?;
-        let may_be_secret = is_secret(row) || matches!(row.name, "endpoints" | "proxy");
+        let may_be_secret = is_secret(row) || matches!(row.name, "endpoints" | "proxy" | "username");
         open_secret = Some(row.name).filter(|_| may_be_secret && pair.form != Form::Quoted);
         let value = tried(&mut trial, row, pair)?;
         if matches!(row.name, "insecure_skip_verify" | "server_name") {
@@ -114,7 +114,9 @@ fn unambiguous<'a>(row: &Row, pair: &Pair<'a>) -> std::result::Result<&'a str, &
         Form::Quoted => Ok(pair.value),
         Form::Missing => Err("has no value; write name=value"),
         Form::BadlyQuoted => Err("begins with a quote, but does not end with it; put the whole value in quotes"),
-        Form::BareBeforeComment if is_secret(row) => Err("has a number sign after a space; put the value in quotes"),
+        Form::BareBeforeComment if is_secret(row) => {
+            Err("has a number sign that could begin a comment; put the value in quotes")
+        }
         _ if has_another_pair(pair.value) => {
             Err("runs into the next pair; put a semicolon between them, or the value in quotes")
         }

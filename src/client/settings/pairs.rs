@@ -53,6 +53,7 @@ fn first_value(text: &str) -> (&str, Form, &str) {
     }
     match value.as_bytes().windows(2).position(|two| matches!(two, [b' ' | b'\t', b'#'])) {
         Some(at) => (value.get(..at).unwrap_or_default().trim(), Form::BareBeforeComment, cut(rest, &LINE_ENDS).1),
+        None if rest.starts_with(";#") => (value.trim(), Form::BareBeforeComment, rest),
         None => (value.trim(), Form::Bare, rest),
     }
 }

@@ -3,15 +3,17 @@
 use super::known_leases::Known;
 use super::lease;
 use super::lease::Lease;
-use super::lifetimes::{Lifetimes, patience_after_write};
+use super::lifetimes::{Lifetimes, half_of_time_left};
 use super::nodes;
 use super::nodes::Nodes;
 use super::refused::StoreError;
 use super::state::State;
 use super::tree_key::TreeKey;
 use crate::common::error;
-use crate::common::error::{Effect, Outcome};
+use crate::common::error::{Effect, Error, Outcome};
 use crate::common::faults;
+use crate::common::status::Status;
+use crate::net::deadline::MAX_SHARE;
 use crate::rt::clock;
 use crate::types::keys::Ttl;
 use crate::types::response::Builder;
@@ -79,9 +81,8 @@ impl KeysCall<'_> {
     async fn build_response(&self, header: &ResponseHeader, change: Change, new: Option<Lease>) -> Result<Value> {
         let previous = change.previous.as_ref().filter(|kv| ![0, new.map_or(0, |new| new.id)].contains(&kv.lease));
         let mut lifetimes = new.map(Lifetimes::from_granted).unwrap_or_default();
-        // The write is already applied, so a failure of a further request must not fail the call.
         if let Some(new) = new {
-            self.on_attached(new, header).await;
+            self.on_attached(new, header, change.previous.as_ref()).await?;
         }
         if let Some(previous) = previous {
             self.attempt.progress.mark_applied();
@@ -112,18 +113,28 @@ impl KeysCall<'_> {
         Ok(finish(self.tree_key, builder, change.action, header)?)
     }
 
-    async fn on_attached(&self, new: Lease, header: &ResponseHeader) {
-        if !new.is_proven_by(header)
-            && let Ok(ttl) = Ttl::from_ms(new.ttl.saturating_mul(1000))
-        {
-            self.attempt.progress.mark_applied();
-            let renewing = Box::pin(lease::renew(self.attempt, new.id, ttl));
-            drop(clock::timeout(patience_after_write(self.attempt), renewing).await);
+    async fn on_attached(&self, new: Lease, header: &ResponseHeader, previous: Option<&KeyValue>) -> Result<()> {
+        if !new.is_proven_by(header) {
+            Box::pin(self.renew_again(new)).await?;
         }
-        let mut known = Known::new(new.ttl, clock::now(), header);
+        let mut known = Known::new(new.ttl, new.began_at.unwrap_or_else(clock::now), header);
+        let is_refresh = lease::is_refreshed(new.id, previous.map(|previous| previous.lease));
         // An earlier copy of the request may still attach the lease, whichever key has it by then.
-        known.is_reusable = !self.attempt.progress.was_sent_before() && !lease::is_refreshed(new.id, None);
+        known.is_reusable = !self.attempt.progress.was_sent_before() && !is_refresh;
         self.state.known_leases.remember(new.id, known);
+        Ok(())
+    }
+
+    /// For a used lease whose renewal has gone to a former leader. A key must not live shorter than its TTL unnoticed.
+    async fn renew_again(&self, lease: Lease) -> error::Result<()> {
+        self.attempt.progress.mark_applied();
+        let renewing = lease::renew(self.attempt, lease.id, Ttl::from_ms(lease.ttl.saturating_mul(1000))?);
+        if let Ok(Ok(Some(_))) = clock::timeout(half_of_time_left(self.attempt).min(MAX_SHARE), renewing).await {
+            return Ok(());
+        }
+        let url = self.attempt.endpoint.url();
+        let text = format!("the key was written at {url}, but the new leader has not confirmed its TTL; refresh it");
+        Err(Error::new(Status::Timeout, text).at(url))
     }
 
     /// Returns None if the lease of the overwritten value has to be released.

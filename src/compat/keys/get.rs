@@ -50,6 +50,7 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions, batched: Option<&Ran
         match get_with_lookup(call, options).await {
             // The file alone may still be readable.
             Err(AttemptError::Refused(_)) => hint.record(false),
+            Err(why) if why.is_method_barred() || why.is_of_learner() => hint.record(false),
             result => return result,
         }
     }
@@ -63,8 +64,13 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions, batched: Option<&Ran
             response => response?,
         },
     };
+    let mut header = response.header.unwrap_or_default();
+    // grpc-proxy also caches the parts of a batch, which name no cluster.
+    if header.cluster_id == 0 {
+        header.cluster_id = call.attempt.api.cluster().identity.id().map_or(0, |id| id.number());
+    }
     match response.kvs.first() {
-        Some(file) => file_response(call, &response.header.unwrap_or_default(), file).await,
+        Some(file) => file_response(call, &header, file).await,
         None => get_any(call, options).await,
     }
 }

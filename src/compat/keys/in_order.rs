@@ -2,7 +2,7 @@
 //!
 //! Every create changes the directory's marker, and no name is above the revision of its create. So the number after a
 //! revision that the store has reached is a valid name, unless the marker has changed since. The revision of the client's
-//! last create usually serves, and saves a read.
+//! last create serves for a moment, and saves a read.
 
 use std::time::Duration;
 
@@ -34,12 +34,15 @@ pub const NAME_DIGITS: usize = 20;
 const QUICK_TRIES: u32 = 3;
 const MAX_PAUSE_MS: u64 = 20;
 
+/// An older revision is not used, so that a name stays close to the store's index, as in v2.
+const MAX_SNAPSHOT_AGE: Duration = Duration::from_secs(1);
+
 /// What a create assumes, and its transaction checks.
 #[derive(Clone)]
 pub struct Snapshot {
     revision: i64,
     has_marker: bool,
-    /// If the revision is from an earlier call, the marker that was changed at it. A restored store may not have got so far.
+    /// If the revision is from an earlier call, the marker that was changed at it. Another cluster may not have got so far.
     witness: Option<Bytes>,
 }
 
@@ -66,8 +69,8 @@ async fn create_with_lease(
 ) -> Result<(ResponseHeader, KeyValue)> {
     let last = call.state.last_in_order.lock().clone();
     let mut snapshot = match last {
-        Some(last) => last,
-        None => fetch_snapshot(call).await?,
+        Some((last, taken_at)) if clock::since(taken_at) < MAX_SNAPSHOT_AGE => last,
+        _ => fetch_snapshot(call).await?,
     };
     for tries in 1_u32.. {
         let child = call.tree_key.child(&format!("{:0NAME_DIGITS$}", snapshot.revision.saturating_add(1)));
@@ -91,7 +94,8 @@ async fn create_with_lease(
         };
         if response.succeeded {
             let witness = Some(call.tree_key.directory());
-            *call.state.last_in_order.lock() = Some(Snapshot { revision: header.revision, has_marker: true, witness });
+            *call.state.last_in_order.lock() =
+                Some((Snapshot { revision: header.revision, has_marker: true, witness }, clock::now()));
             let PutRequest { key, value, lease, .. } = node;
             let (create_revision, mod_revision) = (header.revision, header.revision);
             return Ok((header, KeyValue { key, value, lease, create_revision, mod_revision, version: 1 }));

@@ -29,6 +29,7 @@ pub struct Known {
     heard_at: Instant,
     /// What the store had reached by then.
     revision: i64,
+    /// 0 if a watcher has asked.
     term: u64,
     /// Whether this client has attached it, and may use it again for another value.
     pub is_reusable: bool,
@@ -39,6 +40,10 @@ impl Known {
         Known { ttl, heard_at, revision: header.revision, term: header.raft_term, is_reusable: false }
     }
 
+    fn is_fresh(&self) -> bool {
+        clock::since(self.heard_at).as_secs() == 0
+    }
+
     pub fn remainder(&self) -> Duration {
         Duration::from_secs(u64::try_from(self.ttl).unwrap_or(0)).saturating_sub(clock::since(self.heard_at))
     }
@@ -47,6 +52,11 @@ impl Known {
 impl KnownLeases {
     pub fn remember(&self, lease: i64, known: Known) {
         let mut leases = self.leases.lock();
+        // A watcher can ask about this client's own write before that has returned, and learns less.
+        let is_better = |old: &Known| old.is_reusable && old.revision >= known.revision && old.is_fresh();
+        if known.term == 0 && leases.get(&lease).is_some_and(is_better) {
+            return;
+        }
         if leases.len() >= MAX_KNOWN {
             leases.clear();
         }
@@ -68,10 +78,7 @@ impl KnownLeases {
 
     /// Whether the estimate for an event of this revision is as good as an answer, which counts whole seconds.
     pub fn is_fresh(&self, lease: i64, revision: i64) -> bool {
-        let is_fresh = |known: Known| {
-            clock::since(known.heard_at).as_secs() == 0 && (revision <= known.revision || !is_ours(lease))
-        };
-        self.last(lease).is_some_and(is_fresh)
+        self.last(lease).is_some_and(|known| known.is_fresh() && (revision <= known.revision || !is_ours(lease)))
     }
 
     /// Lets the watchers that have got the same event ask one after the other, so that one answer serves them all.

@@ -1,6 +1,6 @@
 //! The leases of keys with a TTL. Each such key has its own.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::call::KeysCall;
 use super::state::SpareLeases;
@@ -10,6 +10,7 @@ use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
 use crate::rt;
 use crate::rt::clock;
+use crate::rt::future::BoxFuture;
 use crate::types::keys::Ttl;
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
@@ -45,6 +46,8 @@ pub struct Lease {
     pub is_spare: bool,
     /// The header of its renewal. None for a new lease.
     pub renewal: Option<ResponseHeader>,
+    /// When it was granted or renewed for this call.
+    pub began_at: Option<Instant>,
 }
 
 impl Lease {
@@ -68,28 +71,36 @@ fn new_id(reason: Reason) -> i64 {
     TAG << TAG_SHIFT | random | if reason == Reason::Refresh { REFRESH_BIT } else { 0 }
 }
 
-pub async fn grant(KeysCall { attempt, state, .. }: KeysCall<'_>, ttl: Ttl, reason: Reason) -> Result<Lease> {
-    if reason == Reason::Value
-        && let Some(spare) = state.spare_leases.take(ttl)
-    {
-        match renew(attempt, spare.id, ttl).await {
-            Ok(Some(lease)) => return Ok(Lease { is_spare: true, ..lease }),
-            Ok(None) | Err(AttemptError::Refused(_)) => {}
-            Err(attempt_error) => return Err(attempt_error),
+#[inline(never)]
+pub fn grant(KeysCall { attempt, state, .. }: KeysCall<'_>, ttl: Ttl, reason: Reason) -> BoxFuture<'_, Result<Lease>> {
+    Box::pin(async move {
+        if reason == Reason::Value
+            && let Some(spare) = state.spare_leases.take(ttl)
+        {
+            match renew(attempt, spare.id, ttl).await {
+                Ok(Some(lease)) => return Ok(Lease { is_spare: true, ..lease }),
+                Ok(None) | Err(AttemptError::Refused(_)) => {}
+                Err(attempt_error) => return Err(attempt_error),
+            }
         }
-    }
-    if reason == Reason::Value
-        && let Some(lease) = Box::pin(state.replaced_leases.reuse(attempt, ttl)).await
-    {
-        return Ok(lease);
-    }
-    let ttl = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
-    loop {
-        // Two random ids collide about once in 10^12.
-        if let Some(granted) = auxiliary::grant(attempt, new_id(reason), ttl).await? {
-            return Ok(Lease { id: granted.id, ttl: granted.ttl, ..Lease::default() });
+        if reason == Reason::Value
+            && let Some(lease) = Box::pin(state.replaced_leases.reuse(attempt, ttl)).await
+        {
+            return Ok(lease);
         }
-    }
+        let ttl = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
+        loop {
+            // Two random ids collide about once in 10^12.
+            if let Some(granted) = auxiliary::grant(attempt, new_id(reason), ttl).await? {
+                return Ok(Lease {
+                    id: granted.id,
+                    ttl: granted.ttl,
+                    began_at: Some(clock::now()),
+                    ..Lease::default()
+                });
+            }
+        }
+    })
 }
 
 /// Restarts a lease. Returns None if it has expired or has a different TTL.
@@ -98,7 +109,13 @@ pub async fn renew(attempt: EndpointAttempt<'_>, id: i64, ttl: Ttl) -> Result<Op
         attempt.send_auxiliary(method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
     // The response has the granted TTL, which counts from now, or 0 if the lease has expired.
     let has_same_ttl = u64::try_from(renewed.ttl).ok() == Some(ttl.seconds());
-    Ok(has_same_ttl.then_some(Lease { id, ttl: renewed.ttl, is_spare: false, renewal: renewed.header }))
+    Ok(has_same_ttl.then_some(Lease {
+        id,
+        ttl: renewed.ttl,
+        is_spare: false,
+        renewal: renewed.header,
+        began_at: Some(clock::now()),
+    }))
 }
 
 /// Revokes a lease that a key no longer uses, or keeps it as a spare. It is left alone if `info` shows that other
@@ -112,7 +129,7 @@ pub fn release(attempt: EndpointAttempt<'_>, spares: &SpareLeases, info: &LeaseT
         false => spawn_revoke(attempt, info.id),
         true if info.id & REFRESH_BIT != 0 => {}
         true => {
-            let lease = Lease { id: info.id, ttl: info.granted_ttl, is_spare: true, renewal: None };
+            let lease = Lease { id: info.id, ttl: info.granted_ttl, is_spare: true, ..Lease::default() };
             spares.keep(lease, Duration::from_secs(left));
         }
     }

@@ -11,6 +11,7 @@ use super::lease::{Lease, release};
 use crate::common::mutex::Mutex;
 use crate::common::{error, memory};
 use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME};
+use crate::rt::future::BoxFuture;
 use crate::rt::{clock, future};
 use crate::types::response::{Builder, Expiration, Lifetime};
 use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
@@ -20,6 +21,7 @@ use crate::v3::wire::method;
 /// etcd reports one lease per request. This many requests run concurrently, which the usual limits on streams allow.
 const MAX_CONCURRENT: usize = 96;
 
+/// How long a write that has been applied waits for the lookup of its previous node.
 const PATIENCE_AFTER_WRITE: Duration = Duration::from_millis(500);
 
 const LEASES: &str = "the leases of an answer";
@@ -77,7 +79,8 @@ impl Lifetimes {
     pub async fn fetch_and_release(call: KeysCall<'_>, lease: i64, was_deleted: bool) -> Lifetimes {
         let request = LeaseTimeToLiveRequest { id: lease, keys: true };
         let asking = call.attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request);
-        let Ok(Ok(response)) = clock::timeout(patience_after_write(call.attempt), asking).await else {
+        let Ok(Ok(response)) = clock::timeout(PATIENCE_AFTER_WRITE.min(half_of_time_left(call.attempt)), asking).await
+        else {
             return Lifetimes::default().with_estimates(&call.state.known_leases, std::iter::once(lease));
         };
         release(call.attempt, &call.state.spare_leases, &response, was_deleted);
@@ -173,9 +176,12 @@ impl LeaseQuery {
     }
 
     /// Asks for the leases that have no answer yet.
-    pub async fn ask(&self, attempt: EndpointAttempt<'_>) -> Result<()> {
-        let open = (0..self.leases.len()).map(|position| self.ask_for(attempt, position));
-        future::join_bounded(open, MAX_CONCURRENT, Vec::new()).await.map(drop)
+    #[inline(never)]
+    pub fn ask<'a>(&'a self, attempt: EndpointAttempt<'a>) -> BoxFuture<'a, Result<()>> {
+        Box::pin(async move {
+            let open = (0..self.leases.len()).map(|position| self.ask_for(attempt, position));
+            future::join_bounded(open, MAX_CONCURRENT, Vec::new()).await.map(drop)
+        })
     }
 
     async fn ask_for(&self, attempt: EndpointAttempt<'_>, position: usize) -> Result<()> {
@@ -226,11 +232,6 @@ impl LeaseQuery {
     }
 }
 
-fn half_of_time_left(attempt: EndpointAttempt<'_>) -> Duration {
+pub fn half_of_time_left(attempt: EndpointAttempt<'_>) -> Duration {
     attempt.budget.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(clock::read()) / 2)
-}
-
-/// How long a write that has been applied waits for a further request.
-pub fn patience_after_write(attempt: EndpointAttempt<'_>) -> Duration {
-    PATIENCE_AFTER_WRITE.min(half_of_time_left(attempt))
 }

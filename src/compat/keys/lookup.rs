@@ -11,6 +11,7 @@ use super::refused::StoreError;
 use super::tree_key::TreeKey;
 use crate::common::error::Result;
 use crate::compat::txn::{Responses, exists, nested, read_first, read_key, read_one};
+use crate::rt::future::BoxFuture;
 use crate::v3::endpoint_attempt;
 use crate::v3::features::Feature;
 use crate::v3::wire::messages::{KeyValue, RangeResponse, RequestOp, TxnRequest};
@@ -25,10 +26,13 @@ pub enum Found {
 }
 
 /// The lookup in the transaction of a write. It reads only the first key of a directory.
-pub async fn for_write(call: KeysCall<'_>) -> endpoint_attempt::Result<Vec<RequestOp>> {
-    call.refuse_too_deep().await?;
-    let first_key = if may_nest(call).await? { by_marker_or_range } else { by_range };
-    Ok(requests(call.tree_key, &first_key, first_key(call.tree_key)))
+#[inline(never)]
+pub fn for_write(call: KeysCall<'_>) -> BoxFuture<'_, endpoint_attempt::Result<Vec<RequestOp>>> {
+    Box::pin(async move {
+        call.refuse_too_deep().await?;
+        let first_key = if may_nest(call).await? { by_marker_or_range } else { by_range };
+        Ok(requests(call.tree_key, &first_key, first_key(call.tree_key)))
+    })
 }
 
 /// Nested transactions need etcd 3.3. Asking for the release is worth a round trip only once a lookup was needed.

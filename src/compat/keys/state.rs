@@ -28,7 +28,7 @@ use crate::types::keys::Ttl;
 #[derive(Default)]
 pub struct State {
     pub directory_locks: DirectoryLocks,
-    pub last_in_order: Mutex<Option<Snapshot>>,
+    pub last_in_order: Mutex<Option<(Snapshot, Instant)>>,
     pub overwrite_hint: Hint,
     pub no_file_hint: Hint,
     pub spare_leases: SpareLeases,

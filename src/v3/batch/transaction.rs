@@ -13,8 +13,7 @@ use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, has_read_from_stray_member};
 use crate::v3::kv::{KeyCall, KvRequest};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::refusal_code::RefusalCode;
-use crate::v3::{Api, kv, refusal};
+use crate::v3::{Api, kv};
 
 /// A larger response would hold up the other calls on its connection.
 pub const MAX_BATCH_RESPONSE: usize = SHARED_WINDOW as usize;
@@ -83,7 +82,7 @@ impl Procedure for Reads<'_> {
             match reading.await {
                 Ok(response) => Ok(Value::Kv(Box::new(response))),
                 // A server that takes only gets is not a server that has failed.
-                Err(why) if why.is_method_barred() || (self.request.is_serializable && is_of_learner(&why)) => {
+                Err(why) if why.is_method_barred() || (self.request.is_serializable && why.is_of_learner()) => {
                     Err(match why {
                         AttemptError::Failed(failed) => AttemptError::Failed(Failed::Final(failed.into_error())),
                         refused => refused,
@@ -93,9 +92,4 @@ impl Procedure for Reads<'_> {
             }
         })
     }
-}
-
-fn is_of_learner(why: &AttemptError) -> bool {
-    matches!(why, AttemptError::Failed(Failed::NotSent(error))
-        if refusal::code_of_failure(error) == Some(RefusalCode::NotSupportedForLearner))
 }

@@ -205,7 +205,7 @@ impl<'a> StreamLoop<'a> {
                     Heard::OutdatedLogin => return Err(StreamEnd::OutdatedLogin),
                     Heard::Events => {
                         self.has_delivered = true;
-                        self.checks.on_events(&mut self.stream).map_err(|error| self.on_error(error))?;
+                        self.checks.on_events(self.stream).map_err(|error| self.on_error(error))?;
                     }
                 }
             }

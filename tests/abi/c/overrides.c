@@ -61,6 +61,8 @@ static void test_a_bad_pair_is_named_without_a_secret(void)
     refuses("username=ann;password=a;hush", "after password");
     refuses("username=ann;password=a;hush=b", "after password");
     refuses("username=ann;password='hush", "password: begins with a quote");
+    refuses("username=ann;password=a;#hush;ca_file=/ca.pem", "password: has a number sign");
+    refuses("username=ann;hush", "the pair after username");
     refuses("username=ann;password=a #hush", "password: has a number sign");
     refuses("endpoints=http://ann:hush;hush@a:1", "endpoints: must be");
     refuses("endpoints=http://ann:hush@a:1", "endpoints: has a login");

@@ -5,7 +5,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Get, KvGet, KvPut, Set, Txn, Watch};
 use etcd_test_support::Api;
 
-use crate::kv::store::{Store, config, if_revision, not_applied, refused, with_ttl_ms};
+use crate::kv::store::{Store, config, if_revision, not_applied, refused, v3_only, with_ttl_ms};
 
 fn tree(client: &Client) -> Vec<String> {
     let listing = client.get_with(None, "/", &Get { recursive: true, ..Get::default() }).expect("a listing");
@@ -60,6 +60,17 @@ fn an_error_names_the_first_missing_directory_whichever_have_markers() {
             }
         }
     }
+}
+
+#[test]
+fn a_name_in_order_is_not_taken_from_the_former_cluster() {
+    let [former, next] = [(); 2].map(|()| v3_only().plain().start());
+    config(&next).build().create_in_order("/q", "job", None).expect("a create");
+    let client = config(&former).build();
+    (0..10).for_each(|_| drop(client.create_in_order("/q", "job", None).expect("a create")));
+    client.set_endpoints(&[next.endpoint()]).expect("set");
+    let node = client.create_in_order("/q", "job", None).expect("a create").node.expect("a node");
+    assert_eq!(node.key, format!("/q/{:020}", node.created_index));
 }
 
 // Its events exceed the 2 MiB above which etcd would split them, which takes it minutes.

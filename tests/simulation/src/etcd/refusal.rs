@@ -45,6 +45,7 @@ refusals! {
     PEER_URL_EXISTS = 9 "etcdserver: Peer URLs already exists";
     TOO_MANY_LEARNERS = 9 "etcdserver: too many learner members in cluster";
     NOT_LEARNER = 9 "etcdserver: can only promote a learner member";
+    NOT_FOR_LEARNER = 9 "etcdserver: rpc not supported for learner";
     LEARNER_NOT_READY = 9 "etcdserver: can only promote a learner member which is in sync with leader";
 
     USER_EMPTY = 3 "etcdserver: user name is empty";

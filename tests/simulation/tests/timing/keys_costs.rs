@@ -2,15 +2,14 @@
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, KvPut, Set};
+use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::TxnRequest;
 use etcd_test_simulation::etcd::messages::request_op::Request;
-use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::Condition;
 use etcd_test_simulation::world::{World, sleep};
 
 use crate::fixture::*;
-use crate::watch_restores::restore;
 
 fn for_a_minute() -> Set<'static> {
     Set { ttl_ms: Some(60_000), ..Set::default() }
@@ -112,6 +111,30 @@ fn a_lease_that_another_program_has_a_key_on_is_not_used_again() {
     });
 }
 
+#[test]
+fn a_ttl_is_counted_from_its_grant_however_long_the_write_takes() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        client.set("/d/a", "up").expect("a first call");
+        let far = Condition::Delay { host: CLIENT, each_way: ms(500) }.impose();
+        client.set_with(None, "/d/a", "up", &for_a_minute()).expect("a set");
+        far.lift();
+        assert_eq!(ttls(&client), [59]);
+    });
+}
+
+#[test]
+fn a_series_of_missing_keys_does_not_keep_a_get_from_a_learner() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        (0..8).for_each(|_| drop(client.get("/missing")));
+        world
+            .etcd
+            .intercept(move |request| if &*request.method == "Txn" { Refuse(Refusal::NOT_FOR_LEARNER) } else { Serve });
+        assert_eq!(client.get("/k").expect("a plain read").value(), "v");
+    });
+}
+
 // A grpc-proxy does that.
 #[test]
 fn a_server_that_holds_renewals_back_delays_only_one_set() {
@@ -156,20 +179,9 @@ fn an_uncontended_create_in_order_takes_one_request() {
         write(world, "elsewhere");
         names.extend([as_other_client(world, |other| enqueue(other, "/a")), enqueue(&client, "/a")]);
         assert!(names.is_sorted_by(|left, right| left < right), "{names:?}");
-    });
-}
-
-#[test]
-fn names_in_order_keep_rising_in_a_restored_cluster() {
-    on_cluster(|world| {
-        let client = client_of(world, &[0]);
-        ["/a", "/b"].into_iter().for_each(|directory| _ = enqueue(&client, directory));
-        sleep(ms(100));
-        let copied_at = now() - ms(50);
-        (0..10).for_each(|_| _ = enqueue(&client, "/b"));
-        restore(world, copied_at, &[]);
-        sleep(ms(20_000));
-        assert!(enqueue(&client, "/a") < as_other_client(world, |other| enqueue(other, "/a")));
+        let latest = write(world, "elsewhere");
+        sleep(ms(1000));
+        assert!(enqueue(&client, "/a") > latest, "after a pause, a name follows the store's index");
     });
 }
 

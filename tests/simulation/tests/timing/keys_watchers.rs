@@ -151,6 +151,9 @@ fn a_new_watcher_for_each_event_takes_over_the_watch_of_the_last() {
         sleep(ms(1100));
         let index = write(world, "after the watch has ended");
         assert_eq!((read_one(&client, "/k", index - 1), watches_created(world)), (index, 2));
+        client.set_endpoints(&world.endpoints[..1]).expect("set");
+        let index = write(world, "perhaps in another cluster");
+        assert_eq!((read_one(&client, "/k", index - 1), watches_created(world)), (index, 3));
     });
 }
 
