@@ -20,6 +20,7 @@ pub(super) mod cleanup;
 pub mod discovery;
 pub mod dispatcher;
 pub mod environment;
+mod idle_watches;
 pub mod keys;
 pub mod kv;
 mod maintenance;
@@ -33,7 +34,7 @@ mod sync;
 pub mod turns;
 pub mod watcher;
 
-use self::watcher::handover::IdleWatches;
+use self::idle_watches::IdleWatches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;

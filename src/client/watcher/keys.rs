@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use tokio_util::sync::DropGuard;
 
-use super::handover::IdleWatch;
 use super::lifecycle::Lifecycle;
-use super::{Source, Watcher, handover};
-use crate::client::Client;
+use super::{Source, Watcher};
 use crate::client::dispatcher::Dispatcher;
+use crate::client::idle_watches::IdleWatch;
+use crate::client::{Client, idle_watches};
 use crate::cluster::config::Protocol;
 use crate::cluster::watch::inbox::Contents;
 use crate::cluster::watch::{Events, report};
@@ -102,7 +102,11 @@ impl Source for KeysSource {
         }
         let Read::One(after_index) = *self.read.lock() else { return };
         let options = WatchOptions { after_index, ..*options };
-        handover::offer(client, IdleWatch { key: key.clone(), options, inbox: inbox.clone(), task }, self.generation);
+        idle_watches::offer(
+            client,
+            IdleWatch { key: key.clone(), options, inbox: inbox.clone(), task },
+            self.generation,
+        );
     }
 }
 

@@ -5,9 +5,9 @@
 //!
 //! Start reading at `Watcher::next`. `keys.rs` and `kv.rs` have the tasks, and `cluster/watch/inbox.rs` decides what a
 //! call returns. A watcher starts and stops through `lifecycle.rs`, and `push.rs` delivers its events to a callback.
-//! `handover.rs` lets a watch outlive its watcher. Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
+//! `client/idle_watches.rs` lets a watch outlive its watcher.
+//! Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
 
-pub mod handover;
 pub mod keys;
 pub mod kv;
 mod lifecycle;

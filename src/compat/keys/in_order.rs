@@ -17,7 +17,7 @@ use super::set::{make_directories, marker};
 use super::tree_key::TreeKey;
 use super::{lease, lookup};
 use crate::common::random;
-use crate::compat::txn::{Responses, exists, is_missing, put, was_changed_after, was_changed_before};
+use crate::compat::txn::{Responses, exists, is_missing, put, was_changed_after, was_changed_at, was_changed_before};
 use crate::net::grpc::status::Code;
 use crate::rt::clock;
 use crate::types::keys::CreateInOrderOptions;
@@ -133,9 +133,14 @@ fn create_txn(
     failure: Vec<RequestOp>,
 ) -> TxnRequest {
     let mut compare = no_files_above(child);
-    compare.push(if snapshot.has_marker { exists } else { is_missing }(directory.directory()));
-    compare.push(was_changed_before(directory.directory(), snapshot.revision.saturating_add(1)));
-    compare.extend(snapshot.witness.clone().map(|key| was_changed_after(key, snapshot.revision.saturating_sub(1))));
+    // This is the usual case, and etcd reads the marker again for each comparison.
+    if snapshot.witness == Some(directory.directory()) {
+        compare.push(was_changed_at(directory.directory(), snapshot.revision));
+    } else {
+        compare.push(if snapshot.has_marker { exists } else { is_missing }(directory.directory()));
+        compare.push(was_changed_before(directory.directory(), snapshot.revision.saturating_add(1)));
+        compare.extend(snapshot.witness.clone().map(|key| was_changed_after(key, snapshot.revision.saturating_sub(1))));
+    }
     compare.push(is_missing(child.file()));
     compare.extend(no_directory(child));
     let ignore_lease = snapshot.has_marker;

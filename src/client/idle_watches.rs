@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::DropGuard;
 
-use crate::client::Client;
+use super::Client;
 use crate::cluster::watch::Events;
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
