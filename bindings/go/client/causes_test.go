@@ -64,7 +64,7 @@ func TestErrorsOfTheNetworkKeepTheirTypes(t *testing.T) {
 			_, ofGet := keys.Get(testContext(t), "/key", nil)
 			_, ofCreate := keys.Create(testContext(t), "/key", "value")
 			for _, err := range []error{ofGet.(*ClusterError).Errors[0], ofCreate} {
-				_, isOfNetwork := err.(net.Error)
+				isOfNetwork := errors.As(err.(*etcd.Error), new(net.Error))
 				if !isOfNetwork || !errors.Is(err, syscall.ECONNREFUSED) || !strings.Contains(err.Error(), "connection refused") ||
 					transport != nil && !errors.As(err, new(*net.OpError)) {
 					t.Errorf("got %#v", err)
@@ -101,5 +101,22 @@ func TestAProxyWithoutGRPCIsNamed(t *testing.T) {
 	_, err = keysAt(t, proxy.URL, 0).Set(testContext(t), "/key", "value", nil)
 	if err != ErrInvalidJSON || !strings.Contains(err.Error(), "gRPC") {
 		t.Error("got", err)
+	}
+}
+
+func TestOnlyAFailureOfTheNetworkIsANetError(t *testing.T) {
+	unreachable, leaderless := &etcd.Error{Status: etcd.ErrDNS}, &etcd.Error{Status: etcd.ErrNoLeader}
+	for err, want := range map[*etcd.Error]bool{
+		{Status: etcd.ErrTimeout}:                                                    true,
+		{Status: etcd.ErrInvalidArgument}:                                            false,
+		{Status: etcd.ErrCanceled}:                                                   false,
+		{Status: etcd.ErrAPI, Endpoints: []*etcd.Error{unreachable}}:                 false,
+		{Status: etcd.ErrCluster, Endpoints: []*etcd.Error{leaderless}}:              false,
+		{Status: etcd.ErrCluster, Endpoints: []*etcd.Error{leaderless, unreachable}}: true,
+	} {
+		var found net.Error
+		if errors.As(err, &found) != want || want && found.Timeout() != err.Timeout() {
+			t.Errorf("%s: got %T", err.Status.Name(), found)
+		}
 	}
 }

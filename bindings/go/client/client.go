@@ -40,7 +40,6 @@ type Versions struct {
 type cluster struct {
 	settings  etcd.Config
 	redirects redirectLimit
-	seen      seenIndex
 
 	lock      sync.Mutex
 	native    *etcd.Client

@@ -1,26 +1,51 @@
 package client
 
 import (
+	"context"
+	"errors"
+	"path"
 	"sync/atomic"
+	"time"
 
 	"example.org/etcd/etcd"
 )
 
-// A seenIndex is the highest index of the store that a client has been told, or 0.
-type seenIndex struct{ atomic.Uint64 }
+// The original gives an event the store's index at the start of Next. Vault's lock, which makes a watcher for each event, relies on
+// that being below the index of an awaited event. Only etcd can tell such an event from one of the history that arrives slowly.
 
-func (seen *seenIndex) raise(index uint64) {
-	for old := seen.Load(); old < index && !seen.CompareAndSwap(old, index); {
-		old = seen.Load()
+const (
+	waitBeforeAsking = 10 * time.Millisecond // An event that is at hand costs no request.
+	waitForIndex     = 5 * time.Second
+)
+
+// Returns the store's index, or 0 if etcd does not tell it.
+func (s subject) storeIndex(ctx context.Context) uint64 {
+	// A missing key is cheaper than a listing, but the user may have rights on only the watched key.
+	response, err := s.native.Get(ctx, path.Join(s.key, "_index")+"/", nil) // The slash saves a request over v3.
+	if errors.Is(err, etcd.Code(ErrorCodeUnauthorized)) {
+		response, err = s.native.Get(ctx, s.key, nil)
 	}
+	if err == nil {
+		return response.Index
+	}
+	if refusal, ok := err.(*etcd.Error); ok {
+		return refusal.Index
+	}
+	return 0
 }
 
-// Says whether an event counts as having happened during a Next, which began when the client had seen the given index.
-//
-// The original gives an event the store's index at the start of Next, and Vault's lock relies on that being below the index of an
-// awaited event. To ask for it would cost a request. A client that has seen nothing takes an event for history, or else a
-// program that makes a client for each event, and goes on after Index, would get the same event for ever.
-func wasAwaited(event *etcd.Response, seen, afterIndex uint64) bool {
-	index := event.Node.ModifiedIndex
-	return event.Index == index && seen < index && (seen != 0 || afterIndex == 0)
+// Reads the store's index in the background. The result ends the wait, and says whether an event has surely happened during it.
+func (s subject) beginWait() (end func(*etcd.Response) bool) {
+	var index atomic.Uint64
+	timer := time.AfterFunc(waitBeforeAsking, func() {
+		// To cancel it at the end of the wait would close a connection of v2.
+		ctx, cancel := context.WithTimeout(context.Background(), waitForIndex)
+		defer cancel()
+		index.Store(s.storeIndex(ctx))
+	})
+	return func(event *etcd.Response) bool {
+		timer.Stop()
+		before := index.Load()
+		return event != nil && before != 0 && before < event.Node.ModifiedIndex
+	}
 }

@@ -79,9 +79,16 @@ func (t *groupTable) closeIf(g *group, condition func() bool) bool {
 	return holds
 }
 
-// Says whether a new client would choose the group's protocol. The cluster may have begun or ceased to serve v2.
+// Says whether a new client would surely choose the group's protocol. The cluster may have begun or ceased to serve v2.
 func (g *group) hasRightProtocol(ctx context.Context, settings etcd.Config) bool {
 	const anyKey = "/_protocol"
+	// The probe may try every endpoint, so one silent member would use up the call's time.
+	limit := time.Second
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline)/4 < limit {
+		limit = time.Until(deadline) / 4
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
 	switch protocol := g.native.Protocol(); {
 	case protocol == 0 || !g.detects:
 		return true

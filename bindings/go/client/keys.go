@@ -57,7 +57,6 @@ func (k *keysAPI) call(ctx context.Context, send func(*etcd.Client) (*etcd.Respo
 	if err != nil {
 		return nil, c.translate(ctx, err)
 	}
-	c.seen.raise(response.Index)
 	return responseFrom(response), nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"reflect"
+	"strings"
 	"unsafe"
 
 	"example.org/etcd/etcd"
@@ -23,6 +24,10 @@ func likenessOf(settings etcd.Config, given CancelableTransport) (like likeness)
 	if settings.Log != nil || settings.Hook != nil || settings.Dialer != nil && !isSameFunction(settings.Dialer, connector{}.connect) {
 		return likeness{}
 	}
+	// A file may change or vanish after New, so each client must read it then.
+	if namesFile(settings) {
+		return likeness{}
+	}
 	digest := sha256.New()
 	if settings.Dialer != nil {
 		like.transport = orDefault(given).(*http.Transport)
@@ -37,6 +42,15 @@ func likenessOf(settings etcd.Config, given CancelableTransport) (like likeness)
 	fmt.Fprintf(digest, "%#v %q", withSecrets(settings), os.Environ())
 	digest.Sum(like.digest[:0])
 	return like
+}
+
+func namesFile(settings etcd.Config) bool {
+	for name := range settings.Settings {
+		if strings.Contains(strings.ReplaceAll(strings.ToLower(name), "-", "_"), "_file") {
+			return true
+		}
+	}
+	return settings.CAFile != "" || settings.CertFile != "" || settings.KeyFile != ""
 }
 
 // Writes the exported fields of a struct. What a field points to may be in use, so only its address counts.

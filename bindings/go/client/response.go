@@ -12,7 +12,7 @@ type Response struct {
 	Action    string `json:"action"` // get, set, create, update, delete, compareAndSwap, compareAndDelete or expire
 	Node      *Node  `json:"node"`
 	PrevNode  *Node  `json:"prevNode"` // nil: there was none
-	Index     uint64 `json:"-"`        // of etcd's store when it answered, or just before an event that Next has waited for
+	Index     uint64 `json:"-"`        // of etcd's store when it answered, or just before an event that a first Next has waited for
 	ClusterID string `json:"-"`
 }
 

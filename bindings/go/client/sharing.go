@@ -57,6 +57,21 @@ func (c *cluster) own() (*etcd.Client, error) {
 	return c.native, nil
 }
 
+// Says whether a client of the library is this client's own for good. It leaves a group that nobody else has joined.
+func (c *cluster) claim(native *etcd.Client) bool {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	if c.group != nil && openGroups.closeIfAlone(c.group) {
+		c.group = nil
+	}
+	for _, own := range c.variants {
+		if own == native {
+			return true
+		}
+	}
+	return c.group == nil && c.native == native
+}
+
 // Only a client that has opened a client of the library is a reason to collect garbage.
 func (c *cluster) count() {
 	if !c.isCounted {

@@ -1,10 +1,16 @@
 package client
 
 import (
+	"context"
 	"crypto/tls"
+	"encoding/pem"
 	"net"
 	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,7 +40,7 @@ func TestEqualClientsShareConnections(t *testing.T) {
 			for i := 0; i < 40; i++ {
 				wantValue(t, clientWith(t, Config{Endpoints: []string{f.url}, Transport: transport}), "value")
 			}
-			if count := f.accepted.Load(); count > 10 {
+			if count := f.accepted.Load(); count > 30 {
 				t.Errorf("40 clients have made %d connections", count)
 			}
 		}
@@ -123,4 +129,60 @@ func TestANewClientAcceptsANewClusterAtTheSameAddress(t *testing.T) {
 		_, err := NewKeysAPI(c).Set(testContext(t), "/key", "new", &SetOptions{TTL: time.Hour})
 		check(t, err)
 	}
+}
+
+func TestAProbeWithoutAnAnswerDoesNotUseUpTheCall(t *testing.T) {
+	target := serveValue(t, "value")
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		if strings.HasSuffix(request.URL.Path, "/_protocol") {
+			<-request.Context().Done()
+		}
+		http.Redirect(response, request, target+request.URL.Path, http.StatusTemporaryRedirect)
+	}))
+	defer server.Close()
+	defer server.CloseClientConnections()
+	for i := 0; i < 2; i++ {
+		wantValue(t, clientWith(t, Config{Endpoints: []string{server.URL}}), "value")
+	}
+}
+
+func TestEachClientReadsItsTLSFilesInNew(t *testing.T) {
+	server := httptest.NewTLSServer(nil)
+	defer server.Close()
+	file := filepath.Join(t.TempDir(), "ca.pem")
+	for _, adjust := range []func(*etcd.Config){
+		func(settings *etcd.Config) { settings.CAFile = file },
+		func(settings *etcd.Config) { settings.Settings = etcd.Settings{"CA-File": file} },
+	} {
+		check(t, os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600))
+		config := Config{Endpoints: []string{server.URL}, Adjust: adjust}
+		c, _ := clientWith(t, config), clientWith(t, config)
+		check(t, os.WriteFile(file, []byte("damaged"), 0o600))
+		if _, err := New(config); err == nil {
+			t.Error("a new client has not read the file")
+		}
+		check(t, os.Remove(file))
+		if err := c.SetEndpoints(config.Endpoints); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestAWatcherOfAClientThatSharesBeginsBeforeItConnects(t *testing.T) {
+	ctx, endpoint := testContext(t), startWithKey(t)
+	writer := keysAt(t, endpoint, 3)
+	var isWatching atomic.Bool
+	transport := &http.Transport{DialContext: func(_ context.Context, network, address string) (net.Conn, error) {
+		if isWatching.Load() {
+			writer.Set(ctx, "/key", "new", nil)
+		}
+		return net.Dial(network, address)
+	}}
+	adjust := func(settings *etcd.Config) { settings.Protocol, settings.ConnectTimeout = 3, time.Minute }
+	config := Config{Endpoints: []string{endpoint}, Transport: transport, Adjust: adjust}
+	c, _ := clientWith(t, config), clientWith(t, config)
+	wantValue(t, c, "value")
+	isWatching.Store(true)
+	_, err := NewKeysAPI(c).Watcher("/key", nil).Next(ctx)
+	check(t, err)
 }

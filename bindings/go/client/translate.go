@@ -22,7 +22,6 @@ func (c *cluster) translate(ctx context.Context, err error) error {
 	switch failure.Status {
 	case etcd.ErrAPI:
 		if failure.Code < firstV3Code {
-			c.seen.raise(failure.Index)
 			return errorFrom(failure)
 		}
 	case etcd.ErrAuth, etcd.ErrMembers:

@@ -51,3 +51,20 @@ func TestABadPairFailsNew(t *testing.T) {
 		}
 	}
 }
+
+func TestAPasswordGetsNoUserFromTheVariable(t *testing.T) {
+	t.Setenv("ETCD_CLIENT_SETTINGS", "username=bob")
+	c := clientWith(t, Config{Endpoints: []string{closedEndpoint(t)}, Password: "x"})
+	if strings.Contains(c.cluster().native.DescribeSettings(), "bob") {
+		t.Error("the login is mixed")
+	}
+}
+
+func TestTheProgramsPrefixWinsOverAnEmptyOne(t *testing.T) {
+	t.Setenv("ETCD_CLIENT_SETTINGS", "keys_prefix=")
+	native, err := clientWith(t, Config{Endpoints: []string{closedEndpoint(t)}}).cluster().nativeFor(testContext(t), "/own")
+	check(t, err)
+	if !strings.Contains(native.DescribeSettings(), "keys_prefix = /own\n") {
+		t.Error("the prefix is lost")
+	}
+}

@@ -8,18 +8,23 @@ import (
 
 // A variant has what a program may choose after New, although the library fixes it for a whole client.
 type variant struct {
-	urlPath string
-	addLog  bool // a debug log that was always on would slow down every call
+	urlPath    string
+	addLog     bool // a debug log that was always on would slow down every call
+	forWatches bool
 }
 
 // Returns the client for the keys below a URL path.
 func (c *cluster) nativeFor(ctx context.Context, urlPath string) (*etcd.Client, error) {
-	wanted := variant{urlPath, debugging.Load() && c.settings.Log == nil}
+	wanted := variant{urlPath: urlPath, addLog: debugging.Load() && c.settings.Log == nil}
 	if urlPath == usualPrefix {
 		if native, err := c.ready(ctx); err != nil || !wanted.addLog {
 			return native, err
 		}
 	}
+	return c.variant(wanted)
+}
+
+func (c *cluster) variant(wanted variant) (*etcd.Client, error) {
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	if c.variants[wanted] == nil {
@@ -39,8 +44,11 @@ func (c *cluster) settingsFor(wanted variant) etcd.Config {
 	if wanted.urlPath != usualPrefix {
 		// Over v3 the path would be ignored, and the calls would reach other keys than the program means.
 		settings.KeysPrefix, settings.Protocol = wanted.urlPath, 2
+		if settings.Settings = copyMap(settings.Settings); settings.Settings["keys_prefix"] == "" {
+			delete(settings.Settings, "keys_prefix") // ETCD_CLIENT_SETTINGS puts an empty one here, where it would win over the field.
+		}
 	} else if settings.Protocol == 0 {
-		settings.Protocol = c.native.Protocol()
+		settings = withProtocol(settings, c.native.Protocol())
 	}
 	if wanted.addLog {
 		settings.Log, settings.LogLevel = printDebug, etcd.LogDebug
@@ -48,7 +56,7 @@ func (c *cluster) settingsFor(wanted variant) etcd.Config {
 	return settings
 }
 
-// Passes a change of endpoints on to the clients of nativeFor.
+// Passes a change of endpoints on to the variants.
 func (c *cluster) shareEndpoints() error {
 	c.lock.Lock()
 	defer c.lock.Unlock()

@@ -21,8 +21,9 @@ type watcher struct {
 	key       string
 	recursive bool
 
-	turn   chan struct{} // a lock for the fields below, whose wait ends with a context
-	ticket uint64        // for its watch in idleWatches
+	turn    chan struct{} // a lock for the fields below, whose wait ends with a context
+	ticket  uint64        // for its watch in idleWatches
+	hasRead bool          // its first Next is over
 
 	afterIndex uint64 // all events up to it have been delivered
 	delivered  int    // the events of the next index that have been delivered; a transaction of v3 has several
@@ -47,15 +48,21 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 		return nil, ctx.Err()
 	}
 	c := w.keys.client.cluster()
-	// An open watch must follow a later Sync or SetEndpoints, and cannot move to another client of the library.
-	if _, err := c.own(); err != nil {
-		return nil, err
-	}
 	native, err := c.nativeFor(ctx, w.keys.urlPath)
 	if err != nil {
 		return nil, err
 	}
-	event, err := w.next(ctx, subject{native, w.key, w.recursive}, &c.seen)
+	watched, start := subject{native, w.key, w.recursive}, w.afterIndex
+	// An open watch must follow a later Sync or SetEndpoints, and cannot move to another client of the library.
+	if !c.claim(native) {
+		if start == 0 && !w.hasRead {
+			start = watched.storeIndex(ctx) // The variant may have to connect, and would miss the writes of that time.
+		}
+		if watched.native, err = c.variant(variant{urlPath: usualPrefix, forWatches: true}); err != nil {
+			return nil, err
+		}
+	}
+	event, err := w.next(ctx, watched, start)
 	if errors.Is(err, etcd.ErrInvalidResponse) {
 		return nil, err // ErrInvalidJSON would hide that the cluster has been replaced
 	}
@@ -65,8 +72,9 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 	return event, nil
 }
 
-func (w *watcher) next(ctx context.Context, watched subject, seen *seenIndex) (*Response, error) {
-	seenBefore, start := seen.Load(), w.afterIndex
+func (w *watcher) next(ctx context.Context, watched subject, start uint64) (*Response, error) {
+	isFirst := !w.hasRead
+	w.hasRead = true
 	watch := idleWatches.take(w.ticket)
 	// Only a new watcher takes over, or else two that live long would keep taking each other's watch.
 	if w.ticket == 0 && w.afterIndex != 0 && w.delivered == 0 {
@@ -77,32 +85,38 @@ func (w *watcher) next(ctx context.Context, watched subject, seen *seenIndex) (*
 		}
 		w.inherited = watch != nil
 	}
-	watch, event, err := w.read(ctx, watched.native, watch)
-	if err != nil {
-		var offered offer
-		if isEndOfContext(err) && w.afterIndex != 0 && w.delivered == 0 {
-			offered = offer{subject: watched, first: w.afterIndex, last: w.afterIndex}
-		}
-		if watch != nil {
-			w.ticket = idleWatches.put(watch, offered)
-		}
-		return nil, err
+	endWait := func(*etcd.Response) bool { return isFirst } // Without an AfterIndex there is no history.
+	if isFirst && w.afterIndex != 0 {
+		endWait = watched.beginWait()
 	}
-	seen.raise(event.Index)
-	// Programs go on after ModifiedIndex, Index or Index + 1. For any later index, a new watch may be quicker than skipping.
-	response, offered := responseFrom(event), offer{subject: watched, first: event.Node.ModifiedIndex, last: event.Index + 1}
-	if wasAwaited(event, seenBefore, start) {
-		response.Index, offered.awaited = event.Index-1, event
+	watch, event, err := w.read(ctx, watched.native, watch, start)
+	wasAwaited := endWait(event)
+	var response *Response
+	var offered offer
+	if err == nil {
+		// Programs go on after ModifiedIndex, Index or Index + 1. For any later index, a new watch may be quicker than skipping.
+		response, offered = responseFrom(event), offer{subject: watched, first: event.Node.ModifiedIndex, last: event.Index + 1}
+		if wasAwaited {
+			response.Index, offered.awaited = event.Node.ModifiedIndex-1, event
+		}
+	} else if isEndOfContext(err) && w.afterIndex != 0 {
+		offered = offer{subject: watched, first: w.afterIndex, last: w.afterIndex}
 	}
-	w.ticket = idleWatches.put(watch, offered)
-	return response, nil
+	if !isFirst {
+		offered = offer{} // A watcher that lives long needs its watch, because its position may have left etcd's history.
+	}
+	if watch != nil {
+		w.ticket = idleWatches.put(watch, offered)
+	}
+	return response, err
 }
 
-// Reads an event from a watch, or from a new one if that is nil. It also returns the watch that is open afterwards, if any.
-func (w *watcher) read(ctx context.Context, native *etcd.Client, watch *etcd.Watcher) (_ *etcd.Watcher, _ *etcd.Response, err error) {
+// Reads an event from a watch, or from a new one after start if that is nil. It also returns the watch that is then open, if any.
+func (w *watcher) read(ctx context.Context, native *etcd.Client, watch *etcd.Watcher, start uint64) (*etcd.Watcher, *etcd.Response, error) {
 	maybeStale := watch != nil // an open watch can keep one report of an outage between two calls
 	if watch == nil {
-		if watch, err = native.Watcher(w.key, &etcd.WatcherOptions{AfterIndex: w.afterIndex, Recursive: w.recursive}); err != nil {
+		var err error
+		if watch, err = native.Watcher(w.key, &etcd.WatcherOptions{AfterIndex: start, Recursive: w.recursive}); err != nil {
 			return nil, nil, err
 		}
 		w.repeats, w.inherited = w.delivered, false
@@ -116,7 +130,7 @@ func (w *watcher) read(ctx context.Context, native *etcd.Client, watch *etcd.Wat
 		case w.inherited && !isEndOfContext(err):
 			// The error may concern a time or an index before this watcher's.
 			watch.Stop()
-			return w.read(ctx, native, nil)
+			return w.read(ctx, native, nil, start)
 		case maybeStale && isUnavailable(err) && answers(ctx, native):
 			maybeStale = false // the original never sees an outage that was over before the call
 		default:

@@ -1,8 +1,10 @@
 package client
 
 import (
+	"context"
 	"runtime"
 	"testing"
+	"time"
 
 	"example.org/etcd/etcd"
 	"example.org/etcd/etcdtest"
@@ -64,4 +66,45 @@ func TestASuccessorInheritsNoError(t *testing.T) {
 	idleWatches.put(broken, offer{subject: subject{native, "/key", false}, first: first, last: first})
 	_, err = keys.Watcher("/key", &WatcherOptions{AfterIndex: first}).Next(testContext(t))
 	check(t, err)
+}
+
+func TestAnEventFromTheHistoryKeepsItsIndex(t *testing.T) {
+	endpoint := etcdtest.Start(t).Endpoint()
+	keys, writer := keysAt(t, endpoint, 3), keysAt(t, endpoint, 3)
+	position := set(t, keys, "/key")
+	for _, watch := range []string{"new", "open"} {
+		for _, want := range []uint64{set(t, writer, "/key"), set(t, writer, "/key"), set(t, writer, "/key")} {
+			event, err := keys.Watcher("/key", &WatcherOptions{AfterIndex: position}).Next(testContext(t))
+			check(t, err)
+			if position = event.Index; position != want {
+				t.Fatalf("on the %s watch, the event %d has the index %d", watch, want, position)
+			}
+		}
+	}
+}
+
+func TestALongLivedWatcherKeepsItsWatch(t *testing.T) {
+	keys := keysAt(t, etcdtest.Start(t).Endpoint(), 3)
+	for _, endsInTimeout := range []bool{false, true} {
+		w := keys.Watcher("/key", &WatcherOptions{AfterIndex: set(t, keys, "/key")}).(*watcher)
+		for i := 0; i < 2; i++ {
+			set(t, keys, "/key")
+			_, err := w.Next(testContext(t))
+			check(t, err)
+		}
+		if endsInTimeout {
+			ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
+			w.Next(ctx)
+			cancel()
+		}
+		set(t, keys, "/key")
+		_, err := keys.Watcher("/key", &WatcherOptions{AfterIndex: w.afterIndex}).Next(testContext(t))
+		check(t, err)
+		if watch := idleWatches.take(w.ticket); watch != nil {
+			watch.Stop()
+		} else {
+			t.Error("the watch was taken; after a timeout:", endsInTimeout)
+		}
+		runtime.KeepAlive(w)
+	}
 }

@@ -101,3 +101,25 @@ func (e *Error) hasCause(matches func(error) bool) bool {
 	}
 	return e.network != nil && matches(e.network)
 }
+
+func (e *Error) isOfNetwork() bool {
+	switch e.Status {
+	case ErrConnect, ErrDNS, ErrIO, ErrTimeout:
+		return true
+	case ErrCluster:
+		for _, attempt := range e.Endpoints {
+			if attempt.isOfNetwork() {
+				return true
+			}
+		}
+	}
+	return e.network != nil
+}
+
+// An Error itself must not be a net.Error, or programs that retry after one would also retry etcd's refusals.
+type networkError struct{ cause *Error }
+
+func (e networkError) Error() string   { return e.cause.Error() }
+func (e networkError) Unwrap() error   { return e.cause }
+func (e networkError) Timeout() bool   { return e.cause.Timeout() }
+func (e networkError) Temporary() bool { return e.cause.Timeout() }

@@ -6,6 +6,7 @@ import "C"
 import (
 	"context"
 	"errors"
+	"net"
 )
 
 // Outcome says of a failed write whether it happened.
@@ -62,9 +63,6 @@ func (e *Error) Timeout() bool {
 	return e.Status == ErrDeadlineExceeded || e.Status == ErrTimeout
 }
 
-// Temporary is the same as Timeout. With it, an Error is a net.Error.
-func (e *Error) Temporary() bool { return e.Timeout() }
-
 // Is compares with etcd's own code, and with the error of Config.Dialer or of the system at any endpoint, such as
 // syscall.ECONNREFUSED.
 func (e *Error) Is(target error) bool {
@@ -83,7 +81,15 @@ func (e *Error) Is(target error) bool {
 }
 
 // As finds the error of Config.Dialer, or the syscall.Errno of the system, at any endpoint.
+// It finds a net.Error only if the network has failed the call.
 func (e *Error) As(target any) bool {
+	if found, ok := target.(*net.Error); ok {
+		if !e.isOfNetwork() {
+			return false
+		}
+		*found = networkError{e}
+		return true
+	}
 	return e.hasCause(func(cause error) bool { return errors.As(cause, target) })
 }
 

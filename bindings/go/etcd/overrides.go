@@ -42,6 +42,9 @@ func (config Config) chosenNames() (names []string, err error) {
 			names = append(names, "username")
 		}
 	}
+	if config.Password != "" {
+		names = append(names, "password") // The list omits one that has no user.
+	}
 	if config.Dialer != nil {
 		// A dialer replaces the proxy, and may do TLS itself.
 		names = append(names, "proxy", "ca_file", "cert_file")

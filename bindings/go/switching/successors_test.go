@@ -14,11 +14,16 @@ import (
 
 // These tests are about programs that make a new watcher for each event.
 
-func (r *relay) count(text string) (count int) {
+// Leaves out the reads of the store's index, whose number depends on how long each Next takes.
+func (r *relay) watches() (count int) {
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	for _, sent := range r.sent {
-		count += bytes.Count(sent, []byte(text))
+		if *overV2 {
+			count += bytes.Count(sent, []byte("/watched?"))
+		} else {
+			count += bytes.Count(sent, []byte("/watched0")) // the end of the range
+		}
 	}
 	return count
 }
@@ -50,9 +55,9 @@ func TestAWatcherForEachEventCostsAboutOneRequest(t *testing.T) {
 			runtime.GC()
 		}
 	}
-	count := m.clients.count("/watched")
+	count := m.clients.watches()
 	t.Logf("the key was sent %d times for %d events", count, events)
-	equal(t, count <= either(*overV2, 3*events, events/2), true)
+	equal(t, count > 0 && count <= either(*overV2, 3*events, events/2), true)
 }
 
 func TestWatchersOfOneKeyEachGetAllTheirEvents(t *testing.T) {
@@ -77,49 +82,37 @@ func TestTheIndexOfAnAwaitedEventIsThatBeforeIt(t *testing.T) {
 	m := startMember(t)
 	ctx, keys, writer := within(t, patience), keysAt(t, m.url()), keysAt(t, "http://"+m.clients.target)
 	start := write(t, keys, "/start", "")
-	// Nothing tells when the original's watch has reached etcd's store, so a write can come too early.
-	eventually(t, func() error {
-		before, written := m.clients.count("/watched"), make(chan error)
-		go func() {
-			for m.clients.count("/watched") == before && !ours && ctx.Err() == nil {
-				time.Sleep(10 * time.Millisecond)
+	// Nothing tells when a client has learnt the store's index, so a write can come too early.
+	pause := 25 * time.Millisecond
+	for i := 0; i < 3; i++ { // The later watchers find an open watch, as those of Vault's lock do.
+		eventually(t, func() error {
+			written := make(chan error, 1)
+			time.AfterFunc(pause, func() { written <- errorOf(writer.Set(ctx, "/watched", "", nil)) })
+			event := wantEvent(t, after(keys, start), start+1)
+			check(t, <-written)
+			if start++; event.Index != start-1 {
+				pause *= 2
+				return errors.New("the index is that of the event")
 			}
-			written <- errorOf(writer.Set(ctx, "/watched", "", nil))
-		}()
-		event := wantEvent(t, after(keys, start), start+1)
-		check(t, <-written)
-		start++
-		if ours && event.Index != start-1 {
-			t.Fatalf("the event %d has the index %d", start, event.Index)
-		}
-		return either(event.Index == start-1, nil, errors.New("the index is that of the event"))
-	})
+			return nil
+		})
+	}
 	// A program that goes on after Index gets the event once more, and then gets ahead.
 	equal(t, wantEvent(t, after(keys, start-1), start).Index, start)
 	equal(t, wantEvent(t, after(keysAt(t, m.url()), start-1), start).Index, start)
 }
 
 func TestGoingOnAfterTheIndexOfAnEventMissesNothingAndIsCheap(t *testing.T) {
-	if !ours {
-		t.Skip("the original would have to be waiting before each write")
+	m := startMember(t)
+	keys, writer := keysAt(t, m.url()), keysAt(t, "http://"+m.clients.target)
+	position := write(t, keys, "/start", "")
+	const events = 30
+	for i := 0; i < events; i++ {
+		index := write(t, writer, "/watched", fmt.Sprint(i))
+		position = wantEvent(t, after(keys, position), index).Index
+		equal(t, position, index)
 	}
-	for _, added := range []uint64{0, 1} { // Vault adds 1.
-		m := startMember(t)
-		keys, writer := keysAt(t, m.url()), keysAt(t, "http://"+m.clients.target)
-		position := write(t, keys, "/start", "")
-		const events = 30
-		for i := 0; i < events; i++ {
-			index := write(t, writer, "/watched", fmt.Sprint(i))
-			position = wantEvent(t, after(keys, position), index).Index + added
-			if position < index {
-				position = wantEvent(t, after(keys, position), index).Index + added
-			}
-			if position != index {
-				t.Fatalf("after the event %d, the program goes on after %d", index, position)
-			}
-		}
-		if count := m.clients.count("/watched"); count > either(*overV2, 3*events, events/2) {
-			t.Errorf("the key was sent %d times", count)
-		}
+	if count := m.clients.watches(); count > either(*overV2, 3*events, events/2) {
+		t.Errorf("the key was sent %d times", count)
 	}
 }

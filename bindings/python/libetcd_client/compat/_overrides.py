@@ -18,6 +18,13 @@ class DefaultNumber(int):
     """Like DefaultText."""
 
 
+class DefaultFlag(DefaultNumber):
+    """Stands for a bool, which can have no subclass."""
+
+    def __repr__(self) -> str:
+        return repr(bool(self))
+
+
 def any_given(*arguments: object) -> bool:
     return not all(isinstance(argument, (DefaultText, DefaultNumber)) for argument in arguments)
 

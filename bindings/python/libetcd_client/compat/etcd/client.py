@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 from ... import Context, Error, Member, Response, ServerVersion, Settings
 from ..._arguments import flag
 from .._names import warn_of_original
-from .._overrides import DefaultNumber, DefaultText, any_given, read_overrides, seconds_of
+from .._overrides import DefaultFlag, DefaultNumber, DefaultText, any_given, read_overrides, seconds_of
 from . import _hosts, _parameters, _writes
 from ._connection import Connection
 from ._errors import EtcdException, EtcdKeyNotFound, raise_translated
@@ -25,6 +25,7 @@ logging.getLogger("etcd").addHandler(logging.NullHandler())
 
 _HOST, _PROTOCOL, _VERSION_PREFIX = DefaultText("127.0.0.1"), DefaultText("http"), DefaultText("/v2")
 _PORT, _READ_TIMEOUT = DefaultNumber(4001), DefaultNumber(60)
+_ALLOW_REDIRECT, _ALLOW_RECONNECT = cast(bool, DefaultFlag(True)), cast(bool, DefaultFlag(False))
 
 
 class Client:
@@ -55,32 +56,32 @@ class Client:
         srv_domain: str | None = None,
         version_prefix: str = _VERSION_PREFIX,
         read_timeout: float = _READ_TIMEOUT,
-        allow_redirect: bool = True,
+        allow_redirect: bool = _ALLOW_REDIRECT,
         protocol: str = _PROTOCOL,
         cert: str | tuple[str, str] | None = None,
         ca_cert: str | None = None,
         username: str | None = None,
         password: str | None = None,
-        allow_reconnect: bool = False,
+        allow_reconnect: bool = _ALLOW_RECONNECT,
         use_proxies: bool = False,
         expected_cluster_id: str | None = None,
         per_host_pool_size: int = 10,
         lock_prefix: str = "/_locks",
     ) -> None:
         warn_of_original("etcd")
-        allow_redirect, allow_reconnect = flag("allow_redirect", allow_redirect), flag("allow_reconnect", allow_reconnect)
         overrides = _overrides_beside(
             endpoints=any_given(host, port, protocol) or srv_domain is not None,
             keys_prefix=any_given(version_prefix),
             request_timeout=any_given(read_timeout),
-            max_redirects=not allow_redirect,
+            max_redirects=any_given(allow_redirect),
             cert_file=bool(cert),
             ca_file=bool(ca_cert),
             username=bool(username or password),
-            resend_sets=allow_reconnect,
+            resend_sets=any_given(allow_reconnect),
             cluster_id=bool(expected_cluster_id),
         )
         # Programs may serialize the properties, so these get the plain types.
+        allow_redirect, allow_reconnect = flag("allow_redirect", allow_redirect), flag("allow_reconnect", allow_reconnect)
         protocol, version_prefix = (one if any_given(one) else str(one) for one in (protocol, version_prefix))
         if not any_given(read_timeout):
             read_timeout = seconds_of(overrides["request_timeout"]) if "request_timeout" in overrides else int(read_timeout)

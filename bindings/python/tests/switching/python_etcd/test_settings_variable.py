@@ -41,6 +41,15 @@ def test_an_argument_wins_even_if_it_equals_the_default(v3_side, monkeypatch):
     assert etcd.Client(protocol="https").base_uri == "https://127.0.0.1:4001"
 
 
+@pytest.mark.parametrize(
+    ("arguments", "pair"), [({"allow_reconnect": False}, "resend_sets = true"), ({"allow_redirect": True}, "max_redirects = 0")]
+)
+def test_a_flag_wins_even_if_it_equals_the_default(v3_side, monkeypatch, arguments, pair):
+    monkeypatch.setenv(VARIABLE, pair)
+    assert pair in v3_side.connect()._native.describe_settings()
+    assert pair not in v3_side.connect(**arguments)._native.describe_settings()
+
+
 def test_a_login_is_never_mixed(v3_side, monkeypatch):
     monkeypatch.setenv(VARIABLE, "username=ann;password=hush")
     assert "username = ann" in v3_side.connect()._native.describe_settings()
