@@ -197,14 +197,14 @@ fn a_member_that_fails_slowly_or_ends_each_watch_at_once_is_not_asked_in_a_hot_l
 #[on_both_protocols]
 fn a_watch_from_now_on_that_broke_before_its_first_event_resumes_where_it_began(protocol: Protocol) {
     let member = protocol.member_by(|asked| match asked {
-        Asked::Watch(0) => BringsAndResets(41, vec![]),
+        Asked::Watch(0) => BringsAndResets(30, vec![]),
         Asked::Watch(from) => Brings(from - 1, vec![from, from + 1]),
         _ => Answers,
     });
     let watcher = watch(&protocol.client_of([&member]), &Watch::default());
     assert_eq!(fails(&watcher).status, ETCD_ERR_CLUSTER, "the only endpoint broke");
-    assert_eq!(indexes(&watcher, 2), [42, 43]);
-    assert_eq!(member.watched_from()[..2], [0, 42]);
+    assert_eq!(indexes(&watcher, 2), [31, 32]);
+    assert_eq!(member.watched_from()[..2], [0, 31]);
 }
 
 #[test]

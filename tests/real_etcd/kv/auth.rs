@@ -50,7 +50,7 @@ fn the_keys_api_names_the_grant_that_a_user_of_one_key_lacks() {
     let (server, root) = start();
     root.auth().role_grant("app", &["/foo"], ETCD_READ_WRITE).expect("a permission");
     let bob = config(&server).credentials("bob", PASSWORD).build();
-    for result in [bob.get("/foo"), bob.set("/foo", "bar")] {
+    for result in [bob.get("/foo"), bob.create("/foo", "bar")] {
         assert_names(&result.expect_err("denied"), &["needs to read the key '/foo' and the prefix '/foo/'"]);
     }
     root.auth().role_grant("app", &["/foo/*"], ETCD_READ).expect("a permission");

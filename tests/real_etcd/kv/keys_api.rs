@@ -77,7 +77,9 @@ fn a_name_in_order_is_not_taken_from_the_former_cluster() {
 #[test]
 fn a_watcher_gets_the_removal_of_a_large_directory() {
     let store = Store::with(&["/dir/"]);
-    let keys: Vec<_> = (0..50_000).map(|number| format!("/dir/{number}")).collect();
+    // etcd 3.4 needs as long to find the previous values, for any client.
+    let count = if store.client.version().expect("a version").0.starts_with("3.4.") { 500 } else { 50_000 };
+    let keys: Vec<_> = (0..count).map(|number| format!("/dir/{number}")).collect();
     let filled = store.kv().put_many(&keys, &vec!["v".repeat(50); keys.len()], &KvPut::default()).expect("all puts");
     let watch = Watch { recursive: true, after_index: filled.revision as u64, ..Watch::default() };
     let watcher = store.client.watch("/dir", &watch).expect("a watcher");
