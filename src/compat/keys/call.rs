@@ -71,6 +71,7 @@ impl KeysCall<'_> {
 
     /// Builds the response to an applied write. `new` is the lease of the new node.
     pub async fn report(&self, header: &ResponseHeader, change: Change, new: Option<Lease>) -> Result<Value> {
+        self.state.last_in_order.lock().iter_mut().for_each(|(last, _)| last.advance(header.revision));
         // The write is in the store even if the response cannot be built.
         self.build_response(header, change, new).await.map_err(|attempt_error| match attempt_error {
             AttemptError::Answered(error) => AttemptError::Answered(error.with_outcome(Outcome::Applied)),

@@ -1,8 +1,8 @@
 //! In-order create: creates keys whose names increase in the order of creation.
 //!
 //! Every create changes the directory's marker, and no name is above the revision of its create. So the number after a
-//! revision that the store has reached is a valid name, unless the marker has changed since. The revision of the client's
-//! last create serves for a moment, and saves a read.
+//! revision that the store has reached is a valid name, unless the marker has changed since. For a moment after a create,
+//! the revision of the client's last write serves, and saves a read.
 
 use std::time::Duration;
 
@@ -42,8 +42,15 @@ const MAX_SNAPSHOT_AGE: Duration = Duration::from_secs(1);
 pub struct Snapshot {
     revision: i64,
     has_marker: bool,
-    /// If the revision is from an earlier call, the marker that was changed at it. Another cluster may not have got so far.
-    witness: Option<Bytes>,
+    /// If the revision is from an earlier call, the marker and revision of the last create. Another cluster lacks them.
+    witness: Option<(Bytes, i64)>,
+}
+
+impl Snapshot {
+    /// Follows the client's other writes, so that the names of a sole writer are its indexes, as in v2.
+    pub fn advance(&mut self, revision: i64) {
+        self.revision = self.revision.max(revision);
+    }
 }
 
 pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
@@ -93,7 +100,7 @@ async fn create_with_lease(
             result => result?,
         };
         if response.succeeded {
-            let witness = Some(call.tree_key.directory());
+            let witness = Some((call.tree_key.directory(), header.revision));
             *call.state.last_in_order.lock() =
                 Some((Snapshot { revision: header.revision, has_marker: true, witness }, clock::now()));
             let PutRequest { key, value, lease, .. } = node;
@@ -134,12 +141,13 @@ fn create_txn(
 ) -> TxnRequest {
     let mut compare = no_files_above(child);
     // This is the usual case, and etcd reads the marker again for each comparison.
-    if snapshot.witness == Some(directory.directory()) {
+    if snapshot.witness == Some((directory.directory(), snapshot.revision)) {
         compare.push(was_changed_at(directory.directory(), snapshot.revision));
     } else {
         compare.push(if snapshot.has_marker { exists } else { is_missing }(directory.directory()));
         compare.push(was_changed_before(directory.directory(), snapshot.revision.saturating_add(1)));
-        compare.extend(snapshot.witness.clone().map(|key| was_changed_after(key, snapshot.revision.saturating_sub(1))));
+        compare
+            .extend(snapshot.witness.clone().map(|(key, revision)| was_changed_after(key, revision.saturating_sub(1))));
     }
     compare.push(is_missing(child.file()));
     compare.extend(no_directory(child));
