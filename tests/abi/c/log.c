@@ -36,6 +36,8 @@ static void test_messages(void)
     server_bind(&refused);
     (void)etcd_config_add_endpoint(config, refused.url);
     (void)etcd_config_set_credentials(config, "user", "secret");
+    /* Under valgrind, a first request can take longer than the default. */
+    (void)etcd_config_set_request_timeout_ms(config, 60000);
     CHECK(etcd_config_set_log(config, ETCD_LOG_DEBUG, record, &seen, count_drop) == ETCD_OK, "a log callback");
     CHECK_STATUS(ETCD_OK, etcd_client_new(config, &client, &error), &error, "new");
     etcd_config_free(config);
