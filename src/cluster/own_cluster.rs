@@ -143,6 +143,19 @@ impl Cluster {
         }
     }
 
+    /// The server has answered, so the wait for the others does not count against it.
+    async fn await_first_vote(
+        self: &Arc<Self>,
+        target: &Target,
+        stage: Stage,
+        patience: Duration,
+        progress: &Progress,
+    ) {
+        progress.set_due_at(clock::now() + patience.min(MAX_SHARE));
+        _ = clock::timeout(patience, self.finish_first_vote(target, stage)).await;
+        progress.set_due_at(clock::now());
+    }
+
     /// Holds back the response to a first read until the vote has ended, and fails if it comes from another cluster.
     /// The application may write what it has derived from that response.
     pub async fn confirm_first_read(
@@ -152,11 +165,7 @@ impl Cluster {
         progress: &Progress,
         reported: Option<ClusterId>,
     ) -> Result<()> {
-        let patience = half_until(budget.deadline).min(MAX_SHARE);
-        // The endpoint has answered, so this wait does not count against it.
-        progress.set_due_at(clock::now() + patience);
-        _ = clock::timeout(patience, self.finish_first_vote(target, Stage::Read)).await;
-        progress.set_due_at(clock::now());
+        self.await_first_vote(target, Stage::Read, half_until(budget.deadline).min(MAX_SHARE), progress).await;
         reported.filter(|_| target.cluster.is_none()).map_or(Ok(()), |id| self.require_own_id(&target.origin, id))
     }
 
@@ -212,20 +221,23 @@ impl Caller {
     }
 
     /// Lets the endpoints vote while it prepares a connection, so that a first write takes one round trip more.
-    pub async fn connect_and_vote(&self, target: &Target, budget: &Budget) -> Result<()> {
+    pub async fn connect_and_vote(&self, target: &Target, budget: &Budget, progress: &Progress) -> Result<()> {
         let (cluster, sender) = (&self.cluster, self.sender());
         if cluster.has_one_server(target) {
             return Ok(());
         }
         cluster.begin_first_vote(target, Stage::Bound);
         let channel = sender.channel(false, target, budget, clock::now()).await?;
+        // Only now may a name have turned out to have several addresses.
+        cluster.begin_first_vote(target, Stage::Bound);
         let learning = sender.learn_from_query(&channel, target, || {
             cluster.needs_first_vote(target, Stage::Bound) && !cluster.must_follow(target)
         });
         // The write does not overtake the question: if the connection breaks meanwhile, it is still unsent.
         let patience = GRPC_QUERY_TIMEOUT.min(half_until(budget.share_end)) + channel.round_trip();
+        progress.set_due_at(clock::now() + patience);
         if clock::timeout(patience, learning).await.is_ok() {
-            _ = clock::timeout(half_until(budget.deadline), cluster.finish_first_vote(target, Stage::Bound)).await;
+            cluster.await_first_vote(target, Stage::Bound, half_until(budget.deadline), progress).await;
         }
         // The write needs neither further connections nor an answer to this question.
         cluster.identity.reach(Stage::Bound);

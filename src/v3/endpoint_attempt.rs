@@ -222,7 +222,7 @@ impl EndpointAttempt<'_> {
             // Connecting can lead the client to another cluster, which a first write has to know before it leaves.
             let is_guarded = target.is_for_own_cluster && cluster.identity.cluster_of_first_write().is_some();
             if is_binding && (is_guarded || cluster.needs_first_vote(&target, Stage::Bound)) {
-                if let Err(error) = caller.connect_and_vote(&target, self.budget).await {
+                if let Err(error) = caller.connect_and_vote(&target, self.budget, self.progress).await {
                     return Err(self.failed(Failure::NotSent(error), Effect::Read).await);
                 }
                 self.progress.mark_prepared(clock::now());

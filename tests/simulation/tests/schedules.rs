@@ -120,6 +120,7 @@ schedules! {
     a_watch_stream_keeps_an_outdated_login_for_good,
     each_move_to_another_address_opens_64_connections,
     an_abandoned_snapshot_blocks_a_shared_link,
+    a_first_write_leaves_its_server_while_the_others_vote,
 }
 
 #[test]
