@@ -16,7 +16,7 @@ use crate::common::secrets::Credentials;
 use crate::net::cluster_id::ClusterId;
 use crate::net::dialer::Dial;
 use crate::net::extra_headers::ExtraHeaders;
-use crate::net::http::carrier::Carrier;
+use crate::net::http::carrier::{self, Carrier};
 use crate::net::proxy::ProxySetting;
 use crate::net::tls::TlsSettings;
 use crate::net::url::Url;
@@ -162,9 +162,9 @@ impl Default for Config {
 }
 
 impl Config {
-    /// What carries HTTP/1.1 where both could. reqwest takes no socket from a dialer.
+    /// What carries HTTP/1.1 where both could.
     pub fn carrier(&self) -> Carrier {
-        if self.dialer.is_some() { Carrier::Hyper } else { self.v2_transport }
+        carrier::for_client(self.v2_transport, self.dialer.is_some())
     }
 
     /// Changes a setting and records whether the value was rejected.

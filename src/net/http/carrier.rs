@@ -13,6 +13,13 @@ pub enum Carrier {
     Hyper,
 }
 
+/// The choice of a client's settings, by which a lane also knows whether it needs a runtime.
+pub fn for_client(setting: Carrier, has_dialer: bool) -> Carrier {
+    if has_dialer { Carrier::Hyper } else { setting }
+}
+
+/// Chooses for one request. `preferred` is from `for_client`.
+///
 /// If reqwest is chosen and then cannot open the connection, hyper stands in for it: see `opening.rs`.
 pub fn choose(preferred: Carrier, is_background: bool, request: &Request, target: &Target) -> Carrier {
     let has_runtime = if is_background { simulation::current().is_none() } else { lane::has_runtime() };
