@@ -265,6 +265,9 @@ pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_m
 /// Stops the watch and frees the watcher. NULL is ignored. Never blocks: an etcd_watcher_next waiting on another thread
 /// returns ETCD_ERR_CLOSED. May be called from any thread, before or after the client is freed. In a forked child, an
 /// inherited watcher is left untouched.
+///
+/// If the watcher had an after_index and has given exactly one event, its watch stays open for a second after it is
+/// stopped or freed. A new watcher of the same client that goes on after that event takes it over at its first read.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
     guard::infallible((), || {

@@ -1,6 +1,7 @@
 //! The watcher of the keys API. Its task follows the key over v2, and goes on over v3 if the cluster serves only that.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use tokio_util::sync::DropGuard;
 
@@ -29,8 +30,8 @@ pub type KeysWatcher = Watcher<KeysSource>;
 pub struct KeysSource {
     subject: Subject,
     read: Mutex<Read>,
-    /// That of the client's idle watches when the watcher was made.
-    generation: u64,
+    /// That of the client's idle watches when the watch began.
+    generation: AtomicU64,
 }
 
 /// What the application has taken. Only a watcher that was made for one event is expected to have a successor.
@@ -54,13 +55,9 @@ impl Watcher<KeysSource> {
     pub fn new(client: Arc<Client>, key: &str, options: WatchOptions) -> Result<KeysWatcher> {
         let lifecycle = Lifecycle::new(client)?;
         let watched = WatchedKey::new(&lifecycle.client.cluster().config.keys.prefix, key, options.recursive)?;
-        let generation = lifecycle.client.idle_watches.generation();
-        let idle = lifecycle.client.idle_watches.take(key, &options);
         let subject = Subject { key: key.to_owned(), watched, options };
-        let source = KeysSource { subject, read: Mutex::new(Read::Nothing), generation };
-        let Some(IdleWatch { inbox, task, .. }) = idle else { return Ok(Watcher::of(lifecycle, source)) };
-        *lifecycle.task.lock() = Some(task);
-        Ok(Watcher { lifecycle, source, inbox })
+        let source = KeysSource { subject, read: Mutex::new(Read::Nothing), generation: AtomicU64::default() };
+        Ok(Watcher::of(lifecycle, source))
     }
 }
 
@@ -94,6 +91,11 @@ impl Source for KeysSource {
         Ok(())
     }
 
+    fn take_over(&self, client: &Client) -> Option<(Arc<Events>, DropGuard)> {
+        self.generation.store(client.idle_watches.generation(), Ordering::Relaxed);
+        client.idle_watches.take(&self.subject.key, &self.subject.options).map(|idle| (idle.inbox, idle.task))
+    }
+
     fn on_end(&self, client: &Client, inbox: &Arc<Events>, task: DropGuard) {
         let Subject { key, options, .. } = &self.subject;
         // This comes first, because only then can nothing more be taken.
@@ -105,7 +107,7 @@ impl Source for KeysSource {
         idle_watches::offer(
             client,
             IdleWatch { key: key.clone(), options, inbox: inbox.clone(), task },
-            self.generation,
+            self.generation.load(Ordering::Relaxed),
         );
     }
 }

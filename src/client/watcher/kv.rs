@@ -88,7 +88,7 @@ impl Watcher<KvSource> {
     }
 
     async fn wait_until_created(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
-        let known_failures = self.inbox.lock().known_failures();
+        let known_failures = self.inbox().lock().known_failures();
         self.wait(waiter, context, &|contents| contents.poll_created(known_failures)).await
     }
 

@@ -14,7 +14,7 @@ mod lifecycle;
 mod push;
 
 use std::pin::pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use tokio_util::sync::DropGuard;
@@ -46,6 +46,11 @@ pub trait Source: Send + Sync + 'static {
     /// The key that errors name.
     fn key(&self) -> Option<&str>;
 
+    /// The inbox and task of a former watcher that this one continues.
+    fn take_over(&self, _client: &Client) -> Option<(Arc<Inbox<Self::Item>>, DropGuard)> {
+        None
+    }
+
     /// Makes the task that fills the inbox.
     fn task(&self, dispatcher: Dispatcher, inbox: Arc<Inbox<Self::Item>>) -> BoxFuture<'static, ()>;
 
@@ -63,13 +68,23 @@ pub trait Source: Send + Sync + 'static {
 pub struct Watcher<S: Source> {
     lifecycle: Lifecycle,
     source: S,
-    inbox: Arc<Inbox<S::Item>>,
+    /// From the first read on.
+    inbox: OnceLock<Arc<Inbox<S::Item>>>,
 }
 
 impl<S: Source> Watcher<S> {
     fn of(lifecycle: Lifecycle, source: S) -> Watcher<S> {
-        let inbox = Arc::new(Inbox::new(lifecycle.client.cluster.config.waits_for_ready));
-        Watcher { lifecycle, source, inbox }
+        Watcher { lifecycle, source, inbox: OnceLock::new() }
+    }
+
+    fn inbox(&self) -> &Arc<Inbox<S::Item>> {
+        self.inbox.get_or_init(|| {
+            let (client, mut running) = (&self.lifecycle.client, self.lifecycle.task.lock());
+            let taken = if self.lifecycle.is_stopped() { None } else { self.source.take_over(client) };
+            let Some((inbox, task)) = taken else { return Arc::new(Inbox::new(client.cluster.config.waits_for_ready)) };
+            *running = Some(task);
+            inbox
+        })
     }
 
     /// Waits for the next item, and passes it to `receive`. After an error that is not final, the next call resumes at
@@ -122,13 +137,13 @@ impl<S: Source> Watcher<S> {
 
     /// Passes the oldest item to `receive`. If that fails, the next read gets the item again.
     pub fn take(&self, receive: Receive<'_, S::Item>) -> Result<()> {
-        self.inbox.read(|contents| self.source.take(contents, receive))
+        self.inbox().read(|contents| self.source.take(contents, receive))
     }
 
     /// Ends the watcher without waiting for anything.
     pub fn end(&self) {
         if let Some(task) = self.lifecycle.end() {
-            self.source.on_end(&self.lifecycle.client, &self.inbox, task);
+            self.source.on_end(&self.lifecycle.client, self.inbox(), task);
         }
     }
 
@@ -148,8 +163,8 @@ impl<S: Source> Watcher<S> {
         let keeps_claims = S::FUTURE_KEEPS_RESULT && matches!(reader, Reader::Future { .. });
         // Checked again under the lock, because the inbox of a stopped watcher may be its successor's.
         let call =
-            self.inbox.read(|contents| self.ensure_running().and_then(|()| contents.enter(reader, keeps_claims)))?;
-        Ok(ReadGuard { inbox: self.inbox.clone(), call })
+            self.inbox().read(|contents| self.ensure_running().and_then(|()| contents.enter(reader, keeps_claims)))?;
+        Ok(ReadGuard { inbox: self.inbox().clone(), call })
     }
 
     /// Starts the watch, and waits until `poll` has a result.
@@ -158,7 +173,7 @@ impl<S: Source> Watcher<S> {
             return result;
         }
         let started = Some(clock::read());
-        let (interrupted, polled) = (pin!(self.lifecycle.interrupted(context)), pin!(self.inbox.wait(poll)));
+        let (interrupted, polled) = (pin!(self.lifecycle.interrupted(context)), pin!(self.inbox().wait(poll)));
         match waiter.until(first(interrupted, polled), context.and_then(Context::deadline)).await {
             Some(First::Right(result)) => result,
             Some(First::Left(())) | None => {
@@ -172,7 +187,7 @@ impl<S: Source> Watcher<S> {
     fn begin_wait(&self, context: Option<&Context>, poll: PollContents<'_, S::Item>) -> Result<Option<Result<()>>> {
         self.ensure_active(context, None)?;
         self.start_task()?;
-        Ok(self.inbox.read(poll))
+        Ok(self.inbox().read(poll))
     }
 
     /// Fails if the context, the client or the watcher has ended.
@@ -185,7 +200,7 @@ impl<S: Source> Watcher<S> {
     }
 
     fn ensure_open(&self) -> Result<()> {
-        if let Some(error) = self.inbox.lock().final_error() {
+        if let Some(error) = self.inbox().lock().final_error() {
             return Err(error.clone());
         }
         self.ensure_running()
@@ -214,10 +229,10 @@ impl<S: Source> Watcher<S> {
     }
 
     fn start_task(&self) -> Result<()> {
+        let inbox = self.inbox();
         self.lifecycle.start_task(&|dispatcher| {
-            let inbox = self.inbox.clone();
-            let on_end = move |error| inbox.fill(|contents| contents.fail(error, true));
-            (self.source.task(dispatcher, self.inbox.clone()), Box::new(on_end))
+            let (task, inbox) = (self.source.task(dispatcher, inbox.clone()), inbox.clone());
+            (task, Box::new(move |error| inbox.fill(|contents| contents.fail(error, true))))
         })
     }
 }
@@ -242,7 +257,7 @@ struct ClaimGuard<S: Source> {
 
 impl<S: Source> ClaimGuard<S> {
     fn take(mut self, receive: Receive<'_, S::Item>) -> Result<()> {
-        self.watcher.inbox.read(|contents| match self.call.take().is_some_and(|call| contents.end_claim(call)) {
+        self.watcher.inbox().read(|contents| match self.call.take().is_some_and(|call| contents.end_claim(call)) {
             true => self.watcher.source.take(contents, receive),
             false => Err(Error::new(Status::AlreadyTaken, "a later call on the watcher gets the result of this one")),
         })
@@ -252,6 +267,6 @@ impl<S: Source> ClaimGuard<S> {
 impl<S: Source> Drop for ClaimGuard<S> {
     /// Wakes the readers also after a `take`, which leaves the item if it fails.
     fn drop(&mut self) {
-        self.watcher.inbox.fill(|contents| _ = self.call.map(|call| contents.end_claim(call)));
+        self.watcher.inbox().fill(|contents| _ = self.call.map(|call| contents.end_claim(call)));
     }
 }

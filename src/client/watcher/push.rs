@@ -53,7 +53,7 @@ fn run_callback<S: Source>(
         callback(event)
     });
     watcher.source.after_callback();
-    if is_last || failure == Some(Status::Panic) || watcher.inbox.lock().final_error().is_some() {
+    if is_last || failure == Some(Status::Panic) || watcher.inbox().lock().final_error().is_some() {
         return AfterCallback::Stop;
     }
     if failure.is_some() { AfterCallback::Retry } else { AfterCallback::Next }
@@ -96,7 +96,7 @@ async fn deliver<S: Source>(
     loop {
         let event = {
             // Polled side by side, because nested futures are larger and thousands of idle watches wait here.
-            let mut event = pin!(watcher.inbox.wait(&Contents::poll));
+            let mut event = pin!(watcher.inbox().wait(&Contents::poll));
             let (mut stopped, mut gone) = (pin!(watcher.lifecycle.stopped.cancelled()), pin!(target.queue_freed()));
             poll_fn(|waker| match event.as_mut().poll(waker) {
                 Poll::Ready(event) => Poll::Ready(Some(event)),

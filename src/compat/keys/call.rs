@@ -20,6 +20,7 @@ use crate::types::response::Builder;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::features::Feature;
+use crate::v3::watch::commits::Moment;
 use crate::v3::wire::decode::index;
 use crate::v3::wire::messages::request_op::Request;
 use crate::v3::wire::messages::{
@@ -118,7 +119,7 @@ impl KeysCall<'_> {
         if !new.is_proven_by(header) {
             Box::pin(self.renew_again(new)).await?;
         }
-        let mut known = Known::new(new.ttl, new.began_at.unwrap_or_else(clock::now), header);
+        let mut known = Known::new(new.ttl, new.began_at.unwrap_or_else(Moment::now), header);
         let is_refresh = lease::is_refreshed(new.id, previous.map(|previous| previous.lease));
         // An earlier copy of the request may still attach the lease, whichever key has it by then.
         known.is_reusable = !self.attempt.progress.was_sent_before() && !is_refresh;
@@ -141,9 +142,9 @@ impl KeysCall<'_> {
     /// Returns None if the lease of the overwritten value has to be released.
     fn keep_for_reuse(&self, previous: &KeyValue, new: Lease, header: &ResponseHeader) -> Option<Known> {
         let known = self.state.known_leases.current(previous, header)?;
-        let (lease, expires_at) = (Lease { id: previous.lease, ..new }, clock::now().checked_add(known.remainder())?);
+        let lease = Lease { id: previous.lease, ..new };
         let is_wanted = known.is_reusable && known.ttl == new.ttl && !self.state.spare_leases.was_taken(lease.id);
-        (is_wanted && self.state.replaced_leases.keep(lease, expires_at)).then_some(known)
+        (is_wanted && self.state.replaced_leases.keep(lease, known.remainder())).then_some(known)
     }
 }
 

@@ -17,6 +17,7 @@ use super::lookup::{Found, Lookup};
 use super::nodes::{Nodes, Tree};
 use super::refused::StoreError;
 use super::tree_key::{TreeKey, node_key};
+use crate::cluster::attempt::Failed;
 use crate::common::error::Error;
 use crate::common::memory;
 use crate::compat::txn::{Responses, read, read_first, read_key};
@@ -50,6 +51,8 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions, batched: Option<&Ran
         match get_with_lookup(call, options).await {
             // The file alone may still be readable.
             Err(AttemptError::Refused(_)) => hint.record(false),
+            // So may a small file be that has large keys below it.
+            Err(AttemptError::Failed(Failed::Final(_))) => hint.record(false),
             Err(why) if why.is_method_barred() || why.is_of_learner() => hint.record(false),
             result => return result,
         }

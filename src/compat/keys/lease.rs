@@ -1,6 +1,6 @@
 //! The leases of keys with a TTL. Each such key has its own.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::call::KeysCall;
 use super::state::SpareLeases;
@@ -15,6 +15,7 @@ use crate::types::keys::Ttl;
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::lease::{auxiliary, is_proven};
+use crate::v3::watch::commits::Moment;
 use crate::v3::wire::messages::{
     LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseTimeToLiveResponse, ResponseHeader,
 };
@@ -47,7 +48,7 @@ pub struct Lease {
     /// The header of its renewal. None for a new lease.
     pub renewal: Option<ResponseHeader>,
     /// When it was granted or renewed for this call.
-    pub began_at: Option<Instant>,
+    pub began_at: Option<Moment>,
 }
 
 impl Lease {
@@ -95,7 +96,7 @@ pub fn grant(KeysCall { attempt, state, .. }: KeysCall<'_>, ttl: Ttl, reason: Re
                 return Ok(Lease {
                     id: granted.id,
                     ttl: granted.ttl,
-                    began_at: Some(clock::now()),
+                    began_at: Some(Moment::now()),
                     ..Lease::default()
                 });
             }
@@ -114,7 +115,7 @@ pub async fn renew(attempt: EndpointAttempt<'_>, id: i64, ttl: Ttl) -> Result<Op
         ttl: renewed.ttl,
         is_spare: false,
         renewal: renewed.header,
-        began_at: Some(clock::now()),
+        began_at: Some(Moment::now()),
     }))
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::{HashMap, HashSet};
 use std::pin::pin;
-use std::time::{Duration, Instant, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
 use super::call::KeysCall;
 use super::known_leases::{Known, KnownLeases};
@@ -15,6 +15,7 @@ use crate::rt::future::BoxFuture;
 use crate::rt::{clock, future};
 use crate::types::response::{Builder, Expiration, Lifetime};
 use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
+use crate::v3::watch::commits::Moment;
 use crate::v3::wire::messages::{KeyValue, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader};
 use crate::v3::wire::method;
 
@@ -159,7 +160,7 @@ pub struct LeaseQuery {
     /// In the order in which they are asked for.
     leases: Vec<i64>,
     /// Each with the time of its arrival.
-    answers: Mutex<HashMap<i64, (LeaseLifetime, Instant)>>,
+    answers: Mutex<HashMap<i64, (LeaseLifetime, Moment)>>,
 }
 
 impl LeaseQuery {
@@ -190,7 +191,7 @@ impl LeaseQuery {
         };
         let response =
             attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &LeaseTimeToLiveRequest { id, keys: false }).await?;
-        self.answers.lock().insert(id, (LeaseLifetime::from_response(id, &response), clock::now()));
+        self.answers.lock().insert(id, (LeaseLifetime::from_response(id, &response), Moment::now()));
         Ok(())
     }
 

@@ -30,17 +30,18 @@ pub enum Found {
 pub fn for_write(call: KeysCall<'_>) -> BoxFuture<'_, endpoint_attempt::Result<Vec<RequestOp>>> {
     Box::pin(async move {
         call.refuse_too_deep().await?;
-        let first_key = if may_nest(call).await? { by_marker_or_range } else { by_range };
+        let first_key = if may_nest(call).await { by_marker_or_range } else { by_range };
         Ok(requests(call.tree_key, &first_key, first_key(call.tree_key)))
     })
 }
 
 /// Nested transactions need etcd 3.3. Asking for the release is worth a round trip only once a lookup was needed.
-async fn may_nest(KeysCall { attempt, state, .. }: KeysCall<'_>) -> endpoint_attempt::Result<bool> {
+async fn may_nest(KeysCall { attempt, state, .. }: KeysCall<'_>) -> bool {
     if state.has_write_looked_up.load(Ordering::Relaxed) {
-        Box::pin(attempt.release()).await?;
+        // Without an answer, the flat lookup does.
+        drop(Box::pin(attempt.release()).await);
     }
-    Ok(attempt.api.state.releases.has(attempt.endpoint.origin(), Feature::KeysOverV3))
+    attempt.api.state.releases.has(attempt.endpoint.origin(), Feature::KeysOverV3)
 }
 
 /// The lookup of a read, which assumes that the upper `marked` ancestors have markers. `inside` reads the key as a directory.

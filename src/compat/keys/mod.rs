@@ -19,6 +19,7 @@ mod get;
 pub mod in_order;
 mod known_leases;
 pub mod lease;
+mod lease_pool;
 pub mod lifetimes;
 mod lookup;
 pub mod nodes;
@@ -152,9 +153,12 @@ impl Procedure for KeysProcedure<'_> {
                 Err(AttemptError::Refused(refusal)) => {
                     Err(AttemptError::Answered(match refused::unauthorized(&refusal) {
                         // v2 reports this error without an index.
-                        Some(store_error) => {
-                            refused::with_permission_hint(store_error.at(attempt.endpoint, 0), &refusal, &self.tree_key)
-                        }
+                        Some(store_error) => refused::with_permission_hint(
+                            store_error.at(attempt.endpoint, 0),
+                            &refusal,
+                            &self.tree_key,
+                            self.effect,
+                        ),
                         None => refused::with_limit_advice(refusal, attempt.endpoint, &self.tree_key),
                     }))
                 }

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use super::call::KeysCall;
 use super::tree_key::TreeKey;
 use crate::cluster::endpoint::Endpoint;
-use crate::common::error::{Error, Quoted, ServerError};
+use crate::common::error::{Effect, Error, Quoted, ServerError};
 use crate::common::memory;
 use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
@@ -114,15 +114,19 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
 
 /// Adds v3's more specific reason, and advice: a call needs wider permissions than on v2, because it reads the key's
 /// ancestors, and the directory of the same name.
-pub fn with_permission_hint(error: Error, refusal: &Refusal, tree_key: &TreeKey) -> Error {
+pub fn with_permission_hint(error: Error, refusal: &Refusal, tree_key: &TreeKey, effect: Effect) -> Error {
     let mut hint = "check user name, password and the role's permissions; where they end at a prefix, name it by \
                     «etcd_config_set_v3_root», and the keys as seen from there"
         .to_owned();
     if refusal.code == Code::PERMISSION_DENIED && !tree_key.is_root() {
-        let top = tree_key.ancestors().next().unwrap_or_else(|| tree_key.clone());
-        let (key, prefix) = (top.file(), top.directory());
-        let (key, prefix) = (Quoted(&key), Quoted(&prefix));
-        hint += &format!("; over v3, the role also needs to read the key {key} and the prefix {prefix}");
+        let top = tree_key.ancestors().next().filter(|_| effect.is_write());
+        let widest = top.as_ref().unwrap_or(tree_key);
+        let (key, prefix) = (widest.file(), widest.directory());
+        hint +=
+            &format!("; over v3, the role needs to read the key {} and the prefix {}", Quoted(&key), Quoted(&prefix));
+        if effect.is_write() {
+            hint += if top.is_some() { ", and to write below that prefix" } else { ", and to write what it changes" };
+        }
     }
     let text = refusal::auth_failure_message(refusal, error.endpoint().unwrap_or_default(), &hint);
     error.with_message(text).with_grpc_code(refusal.code.0)
@@ -136,7 +140,7 @@ pub fn unauthorized(refusal: &Refusal) -> Option<StoreError> {
 /// The error of a refused watch. A missing permission is reported as on v2, without an index.
 pub fn watch_error(refusal: &Refusal, error: &Error, tree_key: &TreeKey) -> Error {
     let Some(store_error) = unauthorized(refusal) else { return error.clone() };
-    with_permission_hint(store_error.at_url(error.endpoint().unwrap_or_default(), 0), refusal, tree_key)
+    with_permission_hint(store_error.at_url(error.endpoint().unwrap_or_default(), 0), refusal, tree_key, Effect::Read)
         .with_list(error.list().to_vec())
 }
 

@@ -19,6 +19,7 @@ use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
 use super::in_order::Snapshot;
 use super::known_leases::KnownLeases;
 use super::lease::Lease;
+use super::lease_pool::{LeasePool, MAX_POOLED};
 use super::replaced_leases::ReplacedLeases;
 use super::tree_key::TreeKey;
 use crate::common::mutex::Mutex;
@@ -107,45 +108,23 @@ impl Hint {
     }
 }
 
-/// Further leases are left to expire.
-const MAX_SPARES: usize = 1024;
-
 #[derive(Debug, Default)]
 pub struct SpareLeases {
-    unused: Mutex<Vec<Spare>>,
+    unused: LeasePool,
     /// The ids of those that were taken last, oldest first. A watch is least likely to lag behind the oldest.
     taken: Mutex<VecDeque<i64>>,
 }
 
-#[derive(Debug, Clone, Copy)]
-struct Spare {
-    lease: Lease,
-    expires_at: Instant,
-}
-
 impl SpareLeases {
-    /// Keeps an unused lease that expires after `remaining`.
+    /// Keeps an unused lease that expires after `remaining`, or else leaves it to expire.
     pub fn keep(&self, lease: Lease, remaining: Duration) {
-        let now = clock::read();
-        let Some(expires_at) = now.checked_add(remaining) else { return };
-        let mut spares = self.unused.lock();
-        if spares.len() >= MAX_SPARES {
-            spares.retain(|spare| spare.expires_at > now);
-        }
-        if spares.len() < MAX_SPARES {
-            spares.push(Spare { lease, expires_at });
-        }
+        self.unused.keep(lease, remaining);
     }
 
-    /// Takes the newest lease with this TTL, so that the older ones expire.
     pub fn take(&self, ttl: Ttl) -> Option<Lease> {
-        let now = clock::read();
-        let mut spares = self.unused.lock();
-        let fits = |spare: &Spare| u64::try_from(spare.lease.ttl).ok() == Some(ttl.seconds()) && spare.expires_at > now;
-        let position = spares.iter().rposition(fits)?;
-        let (lease, mut taken) = (spares.remove(position).lease, self.taken.lock());
+        let (lease, mut taken) = (self.unused.take(ttl)?, self.taken.lock());
         taken.retain(|id| *id != lease.id);
-        if taken.len() >= MAX_SPARES {
+        if taken.len() >= MAX_POOLED {
             taken.pop_front();
         }
         taken.push_back(lease.id);
@@ -191,21 +170,6 @@ mod tests {
         assert!(hint.is_likely());
         hint.record(false);
         assert!(!hint.is_likely());
-    }
-
-    #[test]
-    fn a_lease_is_taken_once_for_the_same_ttl_and_never_after_its_end() {
-        let spares = SpareLeases::default();
-        let minute = Ttl::from_ms(60_000).expect("a TTL");
-        let keep =
-            |id, ttl, remaining| spares.keep(Lease { id, ttl, ..Lease::default() }, Duration::from_secs(remaining));
-        keep(1, 60, 30);
-        keep(2, 90, 30);
-        keep(3, 60, 0);
-        assert_eq!(spares.take(minute).map(|lease| lease.id), Some(1));
-        assert!(spares.take(minute).is_none());
-        (0..5000).for_each(|id| keep(id, 60, 60));
-        assert_eq!(spares.unused.lock().len(), MAX_SPARES);
     }
 
     #[test]

@@ -91,7 +91,9 @@ impl CompatWatch {
         loop {
             let mut delivered = self.watch.position();
             let update = if std::mem::take(&mut begins_now) {
-                Box::pin(self.watch.next_from_now()).await
+                let narrow = range(&self.tree_key, true, self.options.recursive);
+                let key = if narrow.key.is_empty() { self.tree_key.directory() } else { narrow.key.to_vec().into() };
+                Box::pin(self.watch.next_from_now(&key)).await
             } else {
                 self.watch.next().await
             };

@@ -193,22 +193,29 @@ impl KvWatch {
 
     /// Like `next`, for a watch from now on whose caller does not wait for `Update::Created`. Opening a stream takes
     /// several round trips, so a read beside it tells when "now" was. The watch never waits for that read.
-    pub async fn next_from_now(&mut self) -> Result<Update> {
+    ///
+    /// It reads `key`, which the user must be allowed to read even if the range has to be narrowed.
+    pub async fn next_from_now(&mut self, key: &[u8]) -> Result<Update> {
         let History { api, range, front } = &self.history;
         if api.state.watches.has_stream.load(Ordering::Relaxed) {
             return self.next().await;
         }
-        let history = History { api: api.clone(), range: range.try_to_owned()?, front: *front };
+        let range = range.try_to_owned()?;
+        let history = History { api: api.clone(), range: KeyRange::single(key)?.try_to_owned()?, front: *front };
         let read = match first(pin!(self.next()), pin!(history.current_revision())).await {
             First::Left(update) => return update,
             First::Right(read) => read,
         };
-        match (self.next().await?, read) {
-            (Update::Created(revision), Ok(now)) if now < revision => {
-                self.retry(history.range, now);
+        match (self.next().await, read) {
+            (Ok(Update::Created(revision)), Ok(now)) if now < revision => {
+                self.retry(range, now);
                 Ok(Update::Progress(now))
             }
-            (update, _) => Ok(update),
+            (Err(error), Ok(now)) if self.details.refused.is_some() => {
+                self.settings.after_revision = now;
+                Err(error)
+            }
+            (update, _) => update,
         }
     }
 

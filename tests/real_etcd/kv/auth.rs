@@ -53,6 +53,8 @@ fn the_keys_api_names_the_grant_that_a_user_of_one_key_lacks() {
     for result in [bob.get("/foo"), bob.create("/foo", "bar")] {
         assert_names(&result.expect_err("denied"), &["needs to read the key '/foo' and the prefix '/foo/'"]);
     }
+    assert_names(&bob.get("/a/b").expect_err("denied"), &["needs to read the key '/a/b' and the prefix '/a/b/'"]);
+    assert_names(&bob.set("/public/b", "").expect_err("denied"), &["prefix '/public/', and to write below"]);
     root.auth().role_grant("app", &["/foo/*"], ETCD_READ).expect("a permission");
     bob.set("/foo", "bar").expect("that grant is enough");
 }

@@ -1,11 +1,12 @@
 //! What the calls of the keys API ask of etcd over v3, and that they stay right where they rely on earlier calls.
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, KvPut, Set};
+use etcd_test_harness::{Client, Context, KvPut, Set};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::TxnRequest;
 use etcd_test_simulation::etcd::messages::request_op::Request;
+use etcd_test_simulation::machine::{self, Process};
 use etcd_test_simulation::network::Condition;
 use etcd_test_simulation::world::{World, sleep};
 
@@ -83,6 +84,16 @@ fn a_client_that_only_deletes_lets_etcd_count_once() {
 }
 
 #[test]
+fn a_write_does_without_the_release_if_the_server_does_not_tell_it() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        treat_at(world, &[0], Asked::Status, Refuse(Refusal::TOO_MANY_REQUESTS));
+        client.delete("/missing").expect_err("no such key");
+        client.delete("/k").expect("a delete");
+    });
+}
+
+#[test]
 fn a_heartbeat_by_sets_takes_one_proposal_and_always_changes_the_lease() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
@@ -135,6 +146,16 @@ fn a_series_of_missing_keys_does_not_keep_a_get_from_a_learner() {
     });
 }
 
+#[test]
+fn nor_from_a_small_file_that_has_large_keys_below_it() {
+    on_cluster(|world| {
+        let client = client_with(world, &[0], |config| config.max_response_bytes(1000));
+        client.kv().put("/k/large", [b'v'; 2000]).expect("a put");
+        (0..8).for_each(|_| drop(client.get("/missing")));
+        assert_eq!(client.get("/k").expect("a plain read").value(), "v");
+    });
+}
+
 // A grpc-proxy does that.
 #[test]
 fn a_server_that_holds_renewals_back_delays_only_one_set() {
@@ -142,6 +163,62 @@ fn a_server_that_holds_renewals_back_delays_only_one_set() {
         let client = client_of(world, &[0]);
         treat_at(world, &[0], Asked::Renew, Ignore);
         assert_eq!(timed(|| [(); 10].map(|()| announce(&client, "/d/a"))).1, ms(100));
+    });
+}
+
+#[test]
+fn a_set_does_not_wait_for_the_keys_of_a_used_lease_where_a_grant_would_do() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let used = [(); 2].map(|()| announce(&client, "/d/a"));
+        world.etcd.intercept(|request| if &*request.method == "LeaseTimeToLive" { Ignore } else { Serve });
+        let (lease, took) = timed(|| announce(&client, "/d/b"));
+        assert_eq!((used.contains(&lease), took), (false, ms(100)));
+    });
+}
+
+#[test]
+fn a_used_lease_is_renewed_again_if_the_leader_changes_before_the_write() {
+    for is_confirmed in [true, false] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[1]);
+            (0..2).for_each(|_| _ = announce(&client, "/d/a"));
+            let mut renewals = 0;
+            treat(world, move |_, asked| {
+                renewals += u32::from(asked == Asked::Renew);
+                match asked {
+                    Asked::Write => ServeAfter(ms(3000)),
+                    Asked::Renew if renewals > 1 && !is_confirmed => Ignore,
+                    _ => Serve,
+                }
+            });
+            world.etcd.forget_requests();
+            let context = Context::with_timeout_ms(30_000);
+            let etcd = world.etcd.clone();
+            Process::WORLD.spawn(async move {
+                machine::sleep(ms(10)).await;
+                etcd.kill(0);
+            });
+            let failure = client.set_with(Some(&context), "/d/a", "new", &for_a_minute()).err();
+            let failure = failure.map(|failure| (failure.status, failure.outcome));
+            assert_eq!(failure, (!is_confirmed).then_some((ETCD_ERR_TIMEOUT, ETCD_APPLIED)));
+            assert_eq!(times_of(world, Asked::Renew).len(), 2);
+        });
+    }
+}
+
+#[test]
+fn a_known_ttl_runs_on_while_the_machine_is_suspended() {
+    on_cluster(|world| {
+        let (client, process) = (client_of(world, &[0]), Process::current());
+        announce(&client, "/d/a");
+        Process::WORLD.spawn(async move {
+            process.suspend();
+            machine::sleep(ms(40_000)).await;
+            process.wake_up();
+        });
+        sleep(ms(1000));
+        assert!(ttls(&client)[0] <= 20);
     });
 }
 

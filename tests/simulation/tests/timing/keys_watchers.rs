@@ -183,10 +183,12 @@ fn a_stopped_watcher_stays_stopped_beside_its_successor() {
         first.stop(0);
         let second = client.watch("/k", &Watch { after_index: written[0], ..recursive(false) }).expect("a watcher");
         assert_eq!(first.next_within(1000).expect_err("stopped").status, ETCD_ERR_CLOSED);
+        assert_eq!(index(second.next_within(1000)), written[1]);
+        assert_eq!(first.next_within(1000).expect_err("still stopped").status, ETCD_ERR_CLOSED);
         drop(first);
         sleep(ms(3000));
         let later = write(world, "later");
-        assert_eq!([(); 2].map(|()| index(second.next_within(1000))), [written[1], later]);
+        assert_eq!(index(second.next_within(1000)), later);
         assert_eq!(watches_created(world), 1);
     });
 }
@@ -196,8 +198,8 @@ fn a_watch_is_not_taken_over_for_another_user() {
     simulate(Setup { has_users: true, ..Setup::default() }, |world| {
         let (client, written) = (client_of(world, &[0]), [(); 2].map(|()| write(world, "new")));
         assert_eq!(read_one(&client, "/k", written[0] - 1), written[0]);
-        client.set_credentials("stranger", "wrong").expect("set");
         let watcher = client.watch("/k", &Watch { after_index: written[0], ..recursive(false) }).expect("a watcher");
+        client.set_credentials("stranger", "wrong").expect("set");
         assert_eq!(watcher.next_within(5000).expect_err("no such user").api_code, 110);
     });
 }
@@ -215,6 +217,20 @@ fn a_watcher_from_now_on_has_what_is_written_while_its_stream_is_opened() {
         // The same stream must not take a later watcher back.
         let later = client.watch("/k", &Watch::default()).expect("a watcher");
         assert_eq!(later.next_within(10_000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    });
+}
+
+#[test]
+fn so_has_a_watcher_whose_user_may_read_only_the_contents_of_the_directory() {
+    let rules = Rules { has_narrow_rights: true, ..Rules::default() };
+    simulate(Setup { has_users: true, rules, ..Setup::default() }, |world| {
+        let client = client_of(world, &[0]);
+        client.set_async("/k", "before").finish().expect("a set");
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(300) }.impose();
+        let watcher = client.watch("/contents", &Watch { recursive: true, ..Watch::default() }).expect("a watcher");
+        watcher.next_within(310).expect_err("no event yet");
+        change(world, &["/contents/a"]);
+        assert_eq!(watcher.next_within(10_000).expect("an event").node.expect("a node").key, "/contents/a");
     });
 }
 
