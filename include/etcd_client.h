@@ -685,7 +685,7 @@ typedef struct etcd_kv_response etcd_kv_response;
 
 /**
  * Reads a range of any size page by page, at one revision. Keeps its client alive. Use it from one thread at a time.
- * On etcd 3.7, a scan of more than 20,000 keys may keep a connection until its last page, or until it is freed.
+ * Between its calls it has no request open. It holds at most one response, which may serve several pages.
  */
 typedef struct etcd_kv_scan etcd_kv_scan;
 
@@ -1902,11 +1902,18 @@ ETCD_API etcd_status etcd_config_set_resend_sets(struct etcd_config *config, int
  * quotes, a line end, a trailing comma and a comment that begins with " #" change nothing. But a password, token,
  * namespace, prefix or path is taken exactly as it is, and the client logs a warning if it has such things around it.
  *
+ * An empty value means the default, except that an empty proxy or keys_prefix means none, and that empty endpoints are
+ * refused. An empty setting of TLS removes no earlier file or PEM text, and etcd_client_new then wants a scheme on every
+ * endpoint. A word for false, or "none", is like an empty value for the files and PEM texts of TLS, and for cluster_id,
+ * headers, proxy, receipts and token. A password, name or prefix is never read as such a word.
+ *
+ * After "NAME.encoded", the value is percent-encoded, and means nothing but its bytes.
+ *
  * A setting that is set again is replaced, except that ca_file, ca_pem and headers add to their earlier values. The name
  * "headers.NAME" sets one header, whatever its value contains.
  *
- * ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has the nearest known one; or the
- * value is invalid, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
+ * ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has a known one if that is near; or
+ * the value is invalid, or is the *** of a hidden secret, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
  * decides where the client connects, as whom, or which keys it uses, etcd_client_new fails too, unless a later call
  * replaces it, or other endpoints or CAs were accepted.
  * ETCD_ERR_NO_MEMORY.
@@ -1958,8 +1965,9 @@ etcd_status etcd_config_overrides(const char *text,
 
 /**
  * Gets the settings that a client would have, for a log or a report of a fault: one line of "name = value" for each that
- * has a value, defaults included. Passwords, tokens, PEM text and the values of headers appear as ***, and URLs have no
- * credentials. The caller frees the text with etcd_string_free.
+ * has a value, defaults included, and one for each CA file. etcd_config_set reads each line back, unless it hides a secret.
+ * Passwords, tokens, PEM text and the values of headers other than host appear as ***. URLs have no credentials, and a line
+ * such as "proxy.login = ***" stands for them. The caller frees the text with etcd_string_free.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or text is NULL.
  */
@@ -2017,7 +2025,8 @@ ETCD_API etcd_status etcd_config_set_log_language(struct etcd_config *config, et
  * etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
  * opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
  * contents. A connection waits at most 0.5 s for a reload. Anything but a regular file, such as a pipe, is read only
- * once. A relative path refers to the working directory at the time of this call.
+ * once. A relative path refers to the working directory at the time of this call, and one that begins with ~/ to the
+ * home directory.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
  * If no authority was accepted, etcd_client_new then fails and reports the reason.
@@ -2398,13 +2407,29 @@ etcd_status etcd_client_set_credentials(struct etcd_client *client,
  * before the old token expires. Sessions, locks and watchers go on, as after etcd_client_set_credentials. NULL or empty
  * means no credentials. The token is copied. May be called from any thread and inside callbacks.
  *
- * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or the token has a character other than visible ASCII. Nothing was changed.
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, the token has a character other than visible ASCII, or the client sends an
+ * authorization header. Nothing was changed.
  * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
  */
 ETCD_API
 etcd_status etcd_client_set_token(struct etcd_client *client,
                                   const char *token,
                                   struct etcd_error **error);
+
+/**
+ * Sets or replaces one of the "headers" of a running client, such as the authorization that a proxy wants. Call it before
+ * the old value expires. Every request from then on has it, and watches and sessions go on. A NULL or empty value removes
+ * the header. Both texts are copied. May be called from any thread and inside callbacks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or name is NULL; the setting "headers" would refuse the name or the value; or it is
+ * authorization, and the client has a user name or a token. Nothing was changed.
+ * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_client_set_header(struct etcd_client *client,
+                                   const char *name,
+                                   const char *value,
+                                   struct etcd_error **error);
 
 /**
  * Returns the timeout of calls with a NULL context, in milliseconds, as after etcd_config_read_env. Returns 0 if there is
@@ -2504,7 +2529,8 @@ ETCD_API etcd_status etcd_client_stop_auto_sync(struct etcd_client *client);
  * ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
  * ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
  * are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login:
- * no user name, not even in a URL, and no client certificate.
+ * no user name, not even in a URL, no client certificate and no authorization header. The client goes on without it if
+ * etcd refuses it and has no authentication.
  *
  * `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
  * Each replaces its variable, and its value is taken as it is.
@@ -3566,6 +3592,9 @@ ETCD_API etcd_status etcd_watcher_stop(struct etcd_watcher *watcher, int64_t tim
  * Stops the watch and frees the watcher. NULL is ignored. Never blocks: an etcd_watcher_next waiting on another thread
  * returns ETCD_ERR_CLOSED. May be called from any thread, before or after the client is freed. In a forked child, an
  * inherited watcher is left untouched.
+ *
+ * If the watcher had an after_index and has given exactly one event, its watch stays open for a second after it is
+ * stopped or freed. A new watcher of the same client that goes on after that event takes it over at its first read.
  */
 ETCD_API void etcd_watcher_free(struct etcd_watcher *watcher);
 
@@ -5363,7 +5392,10 @@ struct etcd_future *etcd_kv_get_many_async(struct etcd_client *client,
 /**
  * Sets `count` keys in their order, with up to 128 of them in each request. The keys of one request get one revision, and
  * the response has that of the last, or 0 for an empty list. If a key occurs twice, its later value stays. `value_lens` is
- * like `key_lens`. Of the options it takes _set_lease. Lengths, context, response and threads are as for etcd_kv_get_many.
+ * like `key_lens`. Lengths, context, response and threads are as for etcd_kv_get_many.
+ *
+ * Of the options it takes _set_lease and _set_lock. A lock fences each request, so after its loss no further key is
+ * written, and the call returns ETCD_ERR_LEASE_LOST.
  *
  * It is not atomic, and stops at the first failure. Then the first etcd_error_written_count keys were written, the next
  * etcd_error_maybe_written_count may have been, and the others were not. The outcome is ETCD_NOT_APPLIED only if both
@@ -5557,7 +5589,8 @@ etcd_status etcd_kv_scan_new(struct etcd_client *client,
  * ETCD_ERR_TOO_LARGE: a single key-value is larger than etcd_config_set_max_response_bytes allows.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
  * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
- * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
+ * ETCD_ERR_INVALID_RESPONSE: a response is malformed, or the server has sent fewer keys than it has counted.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
  * ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
  */
 ETCD_API

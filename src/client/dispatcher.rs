@@ -9,7 +9,6 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use super::admission::{AsyncAdmission, Pacing};
-use super::kv::StreamingScans;
 use super::turns::Turns;
 use crate::cluster::Cluster;
 use crate::cluster::caller::{Boxed, Caller};
@@ -35,7 +34,6 @@ pub struct CallState {
     pub admission: AsyncAdmission,
     pub batches: Arc<Batches>,
     pub registrations: Pacing,
-    pub streaming_scans: StreamingScans,
     pub update_turns: Arc<Turns>,
     pub uptime_timers: UptimeTimers,
     pub v2_watches: Arc<WatchState>,

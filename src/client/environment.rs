@@ -3,6 +3,7 @@
 use std::env::VarError;
 use std::time::Duration;
 
+use super::settings::meaning;
 use super::settings::value::endpoints;
 use super::{discovery, settings};
 use crate::cluster::config::{Config, Setting};
@@ -82,8 +83,8 @@ impl Source<'_> {
 
     /// Each file is loaded here, because the client's error about it would not name the variable.
     fn apply_tls(&self, config: &mut Config) -> Result<()> {
-        if let Some(authority) = self.get_unless(config.tls.has_authorities(), "cacert")? {
-            let tls = config.tls_settings();
+        if let Some(authority) = self.file_unless(config.tls.has_authorities(), "cacert", config)? {
+            let tls = config.tls.chosen_by(&authority.name);
             let added = tls.add_ca_file(&authority.value).and_then(|()| tls.check_authorities());
             added.map_err(|error| authority.blame(&error))?;
         }
@@ -93,8 +94,11 @@ impl Source<'_> {
             false => self.switch("insecure-skip-tls-verify")?,
         };
         skips_verify.into_iter().for_each(|skip| config.tls.set_insecure_skip_verify(skip));
-        if self.switch("insecure-transport")? == Some(false) || skips_verify == Some(true) {
-            config.tls.mark_configured();
+        if self.switch("insecure-transport")? == Some(false) {
+            config.tls.chosen_by("insecure-transport=false");
+        }
+        if skips_verify == Some(true) {
+            config.tls.chosen_by("insecure-skip-tls-verify");
         }
         Ok(())
     }
@@ -104,9 +108,10 @@ impl Source<'_> {
             path.clone().filter(|_| self.keeps_settings).map(|value| Given { name: name.to_owned(), value })
         };
         let (cert, key) = (kept("cert_file", &config.given.cert_file), kept("key_file", &config.given.key_file));
-        let is_complete = config.given.cert_pem.is_some() || (config.tls.has_identity() && cert.is_none());
-        let cert = self.get_unless(is_complete || cert.is_some(), "cert")?.or(cert);
-        let key = self.get_unless(is_complete || key.is_some(), "key")?.or(key);
+        let is_set = config.tls.has_identity() || config.given.declines_certificate;
+        let is_complete = config.given.cert_pem.is_some() || (is_set && cert.is_none());
+        let cert = self.file_unless(is_complete || cert.is_some(), "cert", config)?.or(cert);
+        let key = self.file_unless(is_complete || key.is_some(), "key", config)?.or(key);
         let Some(cert) = cert else {
             return key.map_or(Ok(()), |key| Err(key.invalid("belongs to a certificate; set ETCDCTL_CERT too")));
         };
@@ -116,7 +121,7 @@ impl Source<'_> {
         let name = key.as_ref().map_or(cert.name.clone(), |key| format!("{} and {}", cert.name, key.name));
         config.given.forget_certificate();
         config.given.key_file = key.map(|key| key.value);
-        config.tls.mark_configured();
+        config.tls.chosen_by(&cert.name);
         let loaded = config.set_cert_file(&cert.value).and_then(|()| config.tls.check_identity());
         loaded.map_err(|error| settings::renamed(&error, &name))
     }
@@ -129,6 +134,7 @@ impl Source<'_> {
         }
         let Some(user) = self.get("user")? else {
             config.given.fallback_token = self.get("auth-jwt-token")?.map(|token| token.value);
+            config.given.fallback_token.take_if(|token| meaning::switch(token) == Some(false));
             return Ok(());
         };
         let password = self.get_unless(kept_password.is_some(), "password")?.map(|given| given.value).or(kept_password);
@@ -188,6 +194,13 @@ impl Source<'_> {
     /// `is_set` is whether the program has set what the flag stands for.
     fn get_unless(&self, is_set: bool, flag: &str) -> Result<Option<Given>> {
         if self.keeps_settings && is_set { Ok(None) } else { self.get(flag) }
+    }
+
+    /// Like `get_unless`, for a path.
+    fn file_unless(&self, is_set: bool, flag: &str, config: &mut Config) -> Result<Option<Given>> {
+        let mut given = self.get_unless(is_set, flag)?;
+        given.take_if(|given| meaning::names_no_file(&given.value)).inspect(|given| config.tls.leave_out(&given.name));
+        Ok(given)
     }
 
     /// An empty flag hides its variable.

@@ -1,6 +1,6 @@
 //! The calls about key-values, scans and leases. They speak v3 whatever protocol the client uses for its other calls.
 
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 
 use tokio::sync::Mutex;
 
@@ -10,7 +10,6 @@ use super::call::Call;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::common::error::Result;
-use crate::common::mutex;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::kv::KvCall;
 use crate::types::kv::many::{ManyGets, ManyPuts};
@@ -89,29 +88,6 @@ impl Scan {
         let mut cursor =
             unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, self.cursor.lock()).await?;
         let new = if self.pages.has_unclaimed() { Ok(None) } else { scan::next_page(&api, &mut cursor).await };
-        if cursor.has_stream() {
-            dispatcher.state.streaming_scans.add(&self);
-        }
         Ok(self.pages.claim(new?))
-    }
-}
-
-/// The scans that keep a connection between their calls, which closing the client has to close.
-#[derive(Default)]
-pub struct StreamingScans(mutex::Mutex<Vec<Weak<Scan>>>);
-
-impl StreamingScans {
-    fn add(&self, scan: &Arc<Scan>) {
-        let mut scans = self.0.lock();
-        scans.retain(|other| other.strong_count() > 0 && other.as_ptr() != Arc::as_ptr(scan));
-        scans.push(Arc::downgrade(scan));
-    }
-
-    /// Passes over a scan whose call is still running, since closing interrupts that call.
-    pub fn end_streams(&self) {
-        let scans = std::mem::take(&mut *self.0.lock());
-        for scan in scans.iter().filter_map(Weak::upgrade) {
-            _ = scan.cursor.try_lock().map(|mut cursor| cursor.end_stream());
-        }
     }
 }

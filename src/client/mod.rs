@@ -45,6 +45,7 @@ use self::dispatcher::{CallState, Dispatcher};
 use self::probe::MemberProbe;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::{Config, Protocol, SelectionMode};
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::{Cluster, balance, config};
 use crate::common::error;
 use crate::common::error::{Error, Result};
@@ -182,6 +183,8 @@ impl Client {
         for url in urls {
             list.extend(self.cluster.config.endpoints_from("endpoints", url)?);
         }
+        let has_credentials = list.iter().any(|endpoint| endpoint.own_credentials().is_some());
+        self.cluster.connector.headers.get().refuse_second_login(has_credentials)?;
         list.iter()
             .filter_map(|endpoint| endpoint.own_credentials())
             .for_each(|user| self.cluster.secrets.add_credentials(user));
@@ -197,24 +200,41 @@ impl Client {
     /// Later requests and streams use these credentials. `v3/stream.rs` says what becomes of the open ones.
     pub fn set_credentials(&self, username: &str, password: &str) -> Result<()> {
         self.ensure_open()?;
-        self.replace_credentials(config::credentials(username, password)?);
-        Ok(())
+        self.replace_credentials(config::credentials(username, password)?)
     }
 
     /// Like `set_credentials`.
     pub fn set_token(&self, token: &str) -> Result<()> {
         self.ensure_open()?;
-        self.replace_credentials(config::token(token)?);
+        self.replace_credentials(config::token(token)?)
+    }
+
+    /// None removes the header. Streams that are open go on.
+    pub fn set_header(&self, name: &str, value: Option<&str>) -> Result<()> {
+        self.ensure_open()?;
+        let has_login = |endpoint: &Arc<Endpoint>| self.cluster.credentials_at(endpoint).is_some();
+        let has_credentials = self.cluster.ring.current().list().iter().any(has_login);
+        value.filter(|_| !name.eq_ignore_ascii_case("host")).inspect(|value| self.cluster.secrets.add_temporary(value));
+        self.cluster.connector.headers.change(|headers| {
+            headers.set(name, value.unwrap_or("none"))?;
+            if value.is_none() {
+                headers.remove(name);
+            }
+            headers.refuse_second_login(has_credentials)
+        })?;
+        self.idle_watches.clear();
         Ok(())
     }
 
-    fn replace_credentials(&self, new: Option<Credentials>) {
+    fn replace_credentials(&self, new: Option<Credentials>) -> Result<()> {
+        self.cluster.connector.headers.get().refuse_second_login(new.is_some())?;
         if let Some(former) =
             self.cluster.replace_credentials(new.clone()).filter(|former| Some(former) != new.as_ref())
         {
             self.state.v3.logins.forget(&former);
         }
         self.idle_watches.clear();
+        Ok(())
     }
 
     /// Registers a blocking call. `close` waits until the guard is dropped.
@@ -251,7 +271,6 @@ impl Client {
         self.lanes.wake_all();
         let left = self.running.wait_for_zero(until);
         cleanup::wait(self, until);
-        self.state.streaming_scans.end_streams();
         self.lanes.clear();
         // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
         let has_stopped = left == 0 && self.background.stop(until) && self.callbacks.stop(until);

@@ -180,16 +180,12 @@ impl Config {
 
     /// Notes an attempt to change a setting. Any TLS setting, even an invalid one, shows that TLS is intended.
     pub fn note_tls_intent(&mut self, setting: Setting) {
-        if matches!(setting, Setting::Authority | Setting::ClientCertificate | Setting::ClientKey | Setting::ServerName)
-        {
-            self.tls.mark_configured();
-        }
-    }
-
-    /// For a change that shows that TLS is intended.
-    pub fn tls_settings(&mut self) -> &mut TlsSettings {
-        self.tls.mark_configured();
-        &mut self.tls
+        match setting {
+            Setting::Authority => self.tls.chosen_by("ca_file or ca_pem"),
+            Setting::ClientCertificate | Setting::ClientKey => self.tls.chosen_by("cert_file or cert_pem"),
+            Setting::ServerName => self.tls.chosen_by("server_name"),
+            _ => return,
+        };
     }
 
     /// Adds a comma-separated list of URLs. Adds none if one is invalid.
@@ -213,19 +209,21 @@ impl Config {
             self.add_endpoints(self.default_endpoint)?;
         }
         self.complete_certificate()?;
+        let has_credentials =
+            self.credentials.is_some() || self.endpoints.iter().any(|url| url.own_credentials().is_some());
+        self.headers.refuse_second_login(has_credentials)?;
         // With a client certificate, etcd takes the user from its name.
-        let has_login = self.credentials.is_some()
-            || self.tls.has_identity()
-            || self.endpoints.iter().any(|url| url.own_credentials().is_some());
-        if let Some(fallback) = self.given.fallback_token.as_deref().filter(|_| !has_login) {
-            self.credentials = token(fallback)
-                .map(|token| token.map(Credentials::unless_over_v2))
+        let has_login = has_credentials || self.tls.has_identity() || self.headers.has_authorization();
+        if let Some(fallback) = self.given.fallback_token.take_if(|_| !has_login) {
+            self.credentials = token(&fallback)
+                .map(|token| token.map(Credentials::unless_needless))
                 .map_err(|error| error.with_message(error.message().replacen("token", "ETCDCTL_AUTH_JWT_TOKEN", 1)))?;
         }
         let endpoints = std::mem::take(&mut self.endpoints);
         if endpoints.iter().any(|endpoint| endpoint.origin().scheme.is_encrypted()) {
-            self.tls.mark_configured();
+            self.tls.chosen_by("an endpoint with TLS");
         }
+        self.tls.chooser.take_if(|_| endpoints.iter().all(Url::has_scheme));
         self.endpoints =
             endpoints.into_iter().map(|endpoint| self.resolve_url("url", endpoint)).collect::<Result<_>>()?;
         Ok(())
@@ -270,6 +268,11 @@ impl Config {
     /// Applies the other settings to a URL. Without a scheme it uses TLS if TLS is configured. Its path must not repeat
     /// the API's path, which is appended to it.
     fn resolve_url(&self, argument: &str, endpoint: Url) -> Result<Url> {
+        if let Some(name) = self.tls.left_out.as_ref().filter(|_| !endpoint.has_scheme()) {
+            let why = "is empty, which leaves open whether an endpoint without a scheme uses TLS; write http:// or https:// \
+                       before each endpoint";
+            return Err(Error::invalid_argument(name, why));
+        }
         match endpoint.api_path_error(&self.keys.prefix) {
             Some(why) => Err(Error::invalid_argument(argument, why)),
             None if self.tls.is_configured() => Ok(endpoint.default_to_https()),
@@ -434,7 +437,7 @@ mod tests {
         let endpoints: fn(&mut Config) -> Result<()> = |config| config.add_endpoints("a:1,http://c:3");
         let encrypted = ["https://a:1", "http://c:3", "https://b:2"];
         let mention: fn(&mut Config) -> Result<()> = |config| {
-            config.tls.mark_configured();
+            config.tls.chosen_by("server_name");
             Ok(())
         };
         assert_eq!(urls_with([endpoints, mention]), encrypted);

@@ -305,7 +305,7 @@ impl<'a> Failover<'a> {
         self.share = None;
         let slow = self.newest.take();
         if slow.is_some() {
-            self.call_log.report_silence(&self.caller.cluster, "its share of the deadline passed", false);
+            self.call_log.report_silence(&self.caller.cluster, "the time for this endpoint ran out", false);
         }
         if self.limits.deadline.is_some_and(|deadline| deadline <= clock::now()) {
             // The deadline has passed, perhaps during a stall, so another attempt would be useless.

@@ -14,12 +14,18 @@ pub struct Given {
     pub key_pem: Option<Vec<u8>>,
     /// From ETCDCTL_AUTH_JWT_TOKEN. It applies only if there is no other login.
     pub fallback_token: Option<String>,
+    /// Whether the program has said that it has no client certificate.
+    pub declines_certificate: bool,
 }
 
 impl Given {
     pub fn record(&mut self, name: &'static str, suspicion: Option<&'static str>) {
-        self.names.retain(|(other, _)| *other != name);
+        self.forget(name);
         self.names.push((name, suspicion));
+    }
+
+    pub fn forget(&mut self, name: &str) {
+        self.names.retain(|(other, _)| *other != name);
     }
 
     pub fn has(&self, name: &str) -> bool {
@@ -31,7 +37,13 @@ impl Given {
         (self.cert_file, self.key_file, self.cert_pem, self.key_pem) = Default::default();
     }
 
+    /// Call this once the configuration is complete, and has taken the token if it uses it.
     pub fn warn_of_suspicions(&self, log: &Log) {
+        if self.fallback_token.is_some() {
+            let text = "ETCDCTL_AUTH_JWT_TOKEN is not used, because the client has a certificate or another login; to use \
+                        the token, give it as the setting token";
+            log.write(Level::Warn, text);
+        }
         for (name, suspicion) in &self.names {
             if let Some(suspicion) = suspicion {
                 log.write(Level::Warn, &format!("the setting {name} {suspicion}, which counts as part of its value"));

@@ -222,15 +222,16 @@ impl Cluster {
             && own.is_some()
             && self.ring.current().list().iter().all(|endpoint| endpoint.health().state_log.is_failing());
         let of_cluster = is_down.then(|| self.state_log.count_failure(Trouble::Outage, now)).flatten();
+        let cause = without_url(error.message(), url);
         let line = match (of_endpoint, of_cluster) {
-            (Some(repeats), None) => format!("endpoint {url} failed: {error}{repeats}"),
+            (Some(repeats), None) => format!("endpoint {url} failed: {cause}{repeats}"),
             (Some(repeats), Some(_)) => {
-                format!("endpoint {url} failed: {error}{repeats}; no endpoint is left, so the cluster is unavailable")
+                format!("endpoint {url} failed: {cause}{repeats}; no endpoint is left, so the cluster is unavailable")
             }
             (None, Some(repeats)) => {
                 format!("the cluster is unavailable: every endpoint has failed, the last one with: {error}{repeats}")
             }
-            (None, None) => return log.debug(format_args!("an attempt at {url} failed: {error}")),
+            (None, None) => return log.debug(format_args!("an attempt at {url} failed: {cause}")),
         };
         log.write(Level::Warn, &line);
     }
@@ -250,6 +251,15 @@ impl Cluster {
     /// None for a server that only a single call has named, or that is no longer an endpoint.
     pub(super) fn own_endpoint(&self, url: &str) -> Option<Arc<Endpoint>> {
         self.ring.current().list().iter().find(|endpoint| endpoint.url() == url).cloned()
+    }
+}
+
+/// For a line that has named the endpoint already.
+fn without_url(message: &str, url: &str) -> String {
+    match message.split_once(url) {
+        Some(("", rest)) if rest.starts_with(": ") => rest.trim_start_matches(": ").to_owned(),
+        Some((before, rest)) if rest.starts_with(' ') || rest.starts_with(": ") => format!("{before}it{rest}"),
+        _ => message.to_owned(),
     }
 }
 

@@ -117,7 +117,7 @@ impl Cluster {
             .chain(in_urls)
             .chain(proxies.credentials())
             .for_each(|user| secrets.add_credentials(user));
-        config.headers.iter().for_each(|(_, value)| secrets.add(value));
+        config.headers.secret().for_each(|(_, value)| secrets.add(value));
         config.log = with_clock_update(config.log.translated(config.log_language).redacted(&secrets));
         std::mem::take(&mut config.given).warn_of_suspicions(&config.log);
         let order = if config.selection_mode == SelectionMode::Balanced { Order::lasting() } else { Order::Shuffled };

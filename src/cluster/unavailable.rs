@@ -89,14 +89,11 @@ pub fn unwrap_single_error(error: Error) -> Error {
     }
 }
 
-/// Joins the messages. A long list is grouped by reason, because many endpoints usually fail in the same way.
+/// Joins the messages. They are grouped by reason, because endpoints usually fail in the same way.
 fn summarize(list: &[Error]) -> String {
-    if list.len() <= error::MAX_SHOWN {
-        return error::short_list(&list.iter().map(Error::message).collect::<Vec<_>>(), "; ");
-    }
     let mut reasons: Vec<(String, &str, Vec<&str>)> = Vec::new();
     for error in list {
-        let (reason, endpoint) = (reason(error), error.endpoint().unwrap_or_default());
+        let (reason, endpoint) = (reason(error, list.len() > error::MAX_SHOWN), error.endpoint().unwrap_or_default());
         match reasons.iter_mut().find(|(known, ..)| *known == reason) {
             Some((_, _, others)) => others.push(endpoint),
             None => reasons.push((reason, error.message(), Vec::new())),
@@ -109,10 +106,10 @@ fn summarize(list: &[Error]) -> String {
     error::short_list(&summaries.collect::<Vec<_>>(), "; ")
 }
 
-/// The message without the parts that vary by endpoint: its URL and numbers such as durations.
-fn reason(error: &Error) -> String {
+/// The message without the parts that vary by endpoint: its URL and, in a long list, numbers such as durations.
+fn reason(error: &Error, is_in_long_list: bool) -> String {
     let message = error.message().replace(error.endpoint().unwrap_or_default(), "");
-    message.chars().filter(|character| !character.is_ascii_digit()).collect()
+    message.chars().filter(|character| !(is_in_long_list && character.is_ascii_digit())).collect()
 }
 
 #[cfg(test)]

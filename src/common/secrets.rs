@@ -22,7 +22,7 @@ const COMMON_WORD: &[u8; FRAGMENT_LEN] = b"password";
 /// How many short-lived secrets are remembered: tokens, and the passwords of users being created or changed.
 const MAX_RECENT: usize = 64;
 
-const REDACTED: &str = "***";
+pub const REDACTED: &str = "***";
 
 type Fragments = HashSet<[u8; FRAGMENT_LEN]>;
 
@@ -155,10 +155,16 @@ impl Credentials {
         Credentials(Arc::new(Parts { username, secret, is_token: true, header: "Bearer".to_owned() }))
     }
 
-    /// For a token that the program has not asked for, which must not end its access to v2 as a guest.
-    pub fn unless_over_v2(self) -> Credentials {
+    /// For a token that the program has not asked for, which must not end its access to v2 as a guest, nor to an etcd
+    /// without authentication.
+    pub fn unless_needless(self) -> Credentials {
         let (username, secret) = (self.0.username.clone(), self.0.secret.clone());
         Credentials(Arc::new(Parts { username, secret, is_token: self.0.is_token, header: String::new() }))
+    }
+
+    /// See `unless_needless`.
+    pub fn may_be_needless(&self) -> bool {
+        self.0.header.is_empty()
     }
 
     pub fn token(&self) -> Option<&str> {

@@ -119,7 +119,7 @@ branches! {
     TokenIsOfFormerCluster,
     LoginIsOverdue,
     LoginPausesAfterRefusal,
-    ScanPageShrinks,
+    PartShrinks,
     WatchStreamIsSilent,
     WatchMemberIsDistrusted,
     WatchLoginIsOutdated,

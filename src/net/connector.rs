@@ -11,7 +11,7 @@ use tokio::net::UnixStream;
 
 use super::dialer::{Dial, Dialed, Dialer};
 use super::dns::addresses::{Addresses, Resolution, Resolver, Route, race};
-use super::extra_headers::ExtraHeaders;
+use super::extra_headers::{CurrentHeaders, ExtraHeaders};
 use super::message::Failure;
 use super::proxy;
 use super::proxy::{Proxies, Via};
@@ -49,7 +49,7 @@ pub struct Connector {
     pub(super) resolver: Resolver,
     pub(super) proxies: Proxies,
     dialer: Option<Dialer>,
-    pub(super) headers: ExtraHeaders,
+    pub headers: CurrentHeaders,
     pub(super) tls: Tls,
     probe: TlsProbe,
     pub(super) metrics: Arc<Metrics>,
@@ -66,7 +66,7 @@ impl Connector {
         let (resolver, probe) = Default::default();
         let proxies = if dial.is_some() { Proxies::default() } else { proxies };
         let dialer = dial.map(Dialer::new);
-        Connector { resolver, proxies, dialer, headers, tls, probe, metrics }
+        Connector { resolver, proxies, dialer, headers: CurrentHeaders::new(headers), tls, probe, metrics }
     }
 
     /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.

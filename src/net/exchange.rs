@@ -38,9 +38,13 @@ pub struct Sender<'a> {
 
 impl Sender<'_> {
     /// Like credentials, the application's headers go only to its endpoints, and not wherever a redirect leads.
-    pub(super) fn headers_for(&self, target: &Target) -> &ExtraHeaders {
-        let headers = &self.connector.headers;
-        if headers.is_empty() || self.own_cluster.has_endpoint(&target.origin) { headers } else { ExtraHeaders::NONE }
+    fn headers_for(&self, target: &Target) -> ExtraHeaders {
+        let headers = self.connector.headers.get();
+        if headers.is_empty() || self.own_cluster.has_endpoint(&target.origin) {
+            headers
+        } else {
+            ExtraHeaders::default()
+        }
     }
 
     /// Sends a request and reads the whole response.
@@ -68,7 +72,7 @@ impl Sender<'_> {
             let started = clock::now();
             let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
             let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
-            let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: self.headers_for(target) };
+            let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: &self.headers_for(target) };
             let carrier = carrier::choose(self.carrier, self.pool.is_background(), request, target);
             let (mut is_cluster_checked, mut may_check_again) = (false, true);
             loop {

@@ -1,16 +1,20 @@
-//! The headers that the application adds to every request, usually for a proxy. Their values count as secrets.
+//! The headers that the application adds to every request, usually for a proxy. Their values count as secrets,
+//! except that of `host`, which names the server in place of the endpoint's own host.
 
 use std::sync::Arc;
 
+use http::uri::Authority;
+
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
+use crate::common::secrets::REDACTED;
 
 /// nginx's default limit for one header, and gRPC's for all.
 const MAX_BYTES: usize = 8 << 10;
 
 /// HTTP, gRPC or etcd gives these a meaning on which the client relies. The same holds for names that begin with `grpc-`.
-const RESERVED: [&str; 21] = [
+const RESERVED: [&str; 19] = [
     "accept-encoding",
-    "authorization",
     "client-api-version",
     "connection",
     "content-encoding",
@@ -18,7 +22,6 @@ const RESERVED: [&str; 21] = [
     "content-type",
     "expect",
     "hasleader",
-    "host",
     "http2-settings",
     "keep-alive",
     "proxy-authorization",
@@ -36,15 +39,68 @@ const RESERVED: [&str; 21] = [
 #[derive(Clone, Default)]
 pub struct ExtraHeaders(Option<Arc<[(String, String)]>>);
 
-impl ExtraHeaders {
-    pub const NONE: &ExtraHeaders = &ExtraHeaders(None);
+/// The headers of a client, which its open connections share so that the application can replace them.
+#[derive(Clone, Default)]
+pub struct CurrentHeaders(Arc<Mutex<ExtraHeaders>>);
 
+impl CurrentHeaders {
+    pub fn new(headers: ExtraHeaders) -> CurrentHeaders {
+        CurrentHeaders(Arc::new(Mutex::new(headers)))
+    }
+
+    pub fn get(&self) -> ExtraHeaders {
+        self.0.lock().clone()
+    }
+
+    /// Changes nothing if `change` fails.
+    pub fn change(&self, change: impl FnOnce(&mut ExtraHeaders) -> Result<()>) -> Result<()> {
+        let mut current = self.0.lock();
+        let mut changed = current.clone();
+        change(&mut changed).map(|()| *current = changed)
+    }
+}
+
+impl ExtraHeaders {
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
         self.0.iter().flat_map(|all| all.iter()).map(|(name, value)| (name.as_str(), value.as_str()))
+    }
+
+    pub fn host(&self) -> Option<&str> {
+        self.iter().find_map(|(name, value)| (name == "host").then_some(value))
+    }
+
+    /// All but `host`.
+    pub fn secret(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.iter().filter(|(name, _)| *name != "host")
+    }
+
+    pub fn shown(&self) -> String {
+        let shown = |(name, value)| format!("{name}: {}", if name == "host" { value } else { REDACTED });
+        self.iter().map(shown).collect::<Vec<_>>().join(", ")
+    }
+
+    pub fn has_authorization(&self) -> bool {
+        self.iter().any(|(name, _)| name == "authorization")
+    }
+
+    /// A login takes that header over v2, and etcd reads a token from it over v3.
+    pub fn refuse_second_login(&self, has_credentials: bool) -> Result<()> {
+        match has_credentials && self.has_authorization() {
+            true => {
+                Err(invalid("'authorization' cannot be combined with a user name or a token; leave one of them out"))
+            }
+            false => Ok(()),
+        }
+    }
+
+    pub fn remove(&mut self, name: &str) {
+        let others = self.iter().filter(|(other, _)| !other.eq_ignore_ascii_case(name));
+        let others: Arc<[_]> = others.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+        self.0 = Some(others).filter(|others| !others.is_empty());
     }
 
     /// Takes "NAME: VALUE", or several with a comma between them. Changes nothing if one is invalid.
@@ -76,6 +132,14 @@ impl ExtraHeaders {
         }
         if !value.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic()) {
             return Err(invalid(format_args!("the value of '{name}' has a line break, or is not printable ASCII")));
+        }
+        if value.trim() == REDACTED {
+            return Err(invalid(format_args!(
+                "'{name}' is ***, which a description shows in place of a secret; give its value"
+            )));
+        }
+        if name == "host" && (value.contains('@') || value.trim().parse::<Authority>().is_err()) {
+            return Err(invalid("'host' must be a host name, with a port or without"));
         }
         let others = self.iter().filter(|(other, _)| *other != name);
         let all: Vec<_> = others.chain([(name.as_str(), value.trim())]).collect();

@@ -40,7 +40,7 @@ enum Mark {
     /// On a connection of its own, with its counters and their values before this request.
     Exclusive { byte_counts: Arc<ByteCounts>, written: u64, read: u64 },
     /// On a shared connection. It counts as sent, because another thread can send it at any moment.
-    Shared { received: u64 },
+    Shared { received: u64, announced: u64 },
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -109,8 +109,16 @@ impl Progress {
     pub fn received(&self) -> u64 {
         self.0.lock().mark.as_ref().map_or(0, |mark| match mark {
             Mark::Exclusive { byte_counts, read, .. } => byte_counts.read().saturating_sub(*read),
-            Mark::Shared { received } => *received,
+            Mark::Shared { received, .. } => *received,
         })
+    }
+
+    /// The size of the gRPC response that is arriving, or 0.
+    pub fn announced(&self) -> u64 {
+        match self.0.lock().mark {
+            Some(Mark::Shared { announced, .. }) => announced,
+            _ => 0,
+        }
     }
 
     /// Whether more of a large request has reached the server, or of a large response has come from it, since the last
@@ -177,13 +185,14 @@ impl Progress {
     pub fn start_queued(&self, due_at: Instant, route: Option<&Route>) {
         let mut state = self.0.lock();
         (state.due_at, state.route) = (Some(due_at), route.cloned());
-        (state.phase, state.mark) = (Phase::Head, Some(Mark::Shared { received: 0 }));
+        (state.phase, state.mark) = (Phase::Head, Some(Mark::Shared { received: 0, announced: 0 }));
     }
 
     /// Records how much of the response has arrived on a shared connection.
-    pub fn set_received(&self, bytes: usize) {
+    pub fn set_received(&self, bytes: usize, announced: usize) {
         let mut state = self.0.lock();
-        (state.phase, state.mark) = (Phase::Body, Some(Mark::Shared { received: bytes as u64 }));
+        (state.phase, state.mark) =
+            (Phase::Body, Some(Mark::Shared { received: bytes as u64, announced: announced as u64 }));
     }
 
     /// Records that the server has applied the operation, so no other endpoint may repeat it. Further requests only

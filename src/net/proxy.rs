@@ -35,6 +35,10 @@ impl ProxySetting {
         }
     }
 
+    pub fn has_login(&self) -> bool {
+        matches!(self, ProxySetting::Url(url) if *url != self.shown())
+    }
+
     pub fn from_url(url: Option<&str>) -> Result<ProxySetting> {
         let Some(url) = url else { return Ok(ProxySetting::None) };
         if ["https://", "socks4://", "socks4a://", "socks5://", "socks5h://"].iter().any(|other| url.starts_with(other))

@@ -233,6 +233,10 @@ impl Url {
         self
     }
 
+    pub fn has_scheme(&self) -> bool {
+        self.has_scheme
+    }
+
     /// Switches to https if the URL had no scheme.
     pub fn default_to_https(self) -> Url {
         if self.has_scheme {

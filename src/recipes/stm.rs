@@ -348,6 +348,11 @@ impl Stm {
             return Ok(self.run.lock().response(Bytes::new(), Part { succeeded: true, ..Part::empty(PartKind::Txn) }));
         };
         txn.fence = self.fence.as_ref().map(Fence::try_clone).transpose()?;
+        if let Some(key) = self.run.lock().only_key().filter(|_| txn.fence.is_none()) {
+            // kine takes a comparison only in the form that Kubernetes gives it.
+            txn.start_else()?;
+            txn.add(&operation(key, Action::Get(Query { keys_only: true, ..Query::default() }), b"")?)?;
+        }
         let mut request = self.client.request_with_receipt(&KvCall::Commit(&txn))?;
         request.read_set = self.run.lock().read_set(api)?;
         let response = kv::run(api, &request).await?;
@@ -404,6 +409,11 @@ impl Run {
         let (name, _) = self.keys.iter().find(|(_, key)| key.is_read && key.change.is_some())?;
         (self.turn.is_none() && self.failure.is_none())
             .then(|| BuildHasherDefault::<DefaultHasher>::new().hash_one(name))
+    }
+
+    /// The key of a run that has read one key, and touches no other.
+    fn only_key(&self) -> Option<&[u8]> {
+        self.keys.iter().next().filter(|(_, key)| key.is_read && self.keys.len() == 1).map(|(name, _)| &**name)
     }
 
     /// None if no key that it has read exists.

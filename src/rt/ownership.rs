@@ -40,7 +40,9 @@ pub enum Loss {
 impl Loss {
     pub fn cause(self) -> &'static str {
         match self {
-            Loss::Unrenewed => "no renewal of the lease was confirmed in time (an outage, or this process stood still)",
+            Loss::Unrenewed => {
+                "no renewal of the lease was confirmed in time (etcd was unreachable, or this process was paused)"
+            }
             Loss::LeaseGone => "the lease was revoked, or has expired in etcd",
             Loss::KeyDeleted => "the lock's key was deleted while its lease was alive",
             Loss::KeyGone => "the lock's key was deleted, or its lease has ended",

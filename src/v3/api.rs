@@ -15,6 +15,7 @@ use super::refusal;
 use super::refusal_code::RefusalCode;
 use super::request::Request;
 use super::server_limits::ServerLimits;
+use super::sizer::Sizer;
 use super::watch::subscriptions::{ReadPermits, Subscriptions};
 use super::wire::decode::Decode;
 use crate::cluster::attempt::{Attempt, Failed};
@@ -28,6 +29,7 @@ use crate::cluster::policy::{Length, Policy, Source};
 use crate::cluster::retry::Retries;
 use crate::cluster::{Cluster, call, member_check};
 use crate::common::error::{Error, Outcome, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::grpc::status::Code;
@@ -46,6 +48,8 @@ pub struct State {
     pub locks: Arc<Locks>,
     pub receipts: Receipts,
     pub server_limits: ServerLimits,
+    /// As the last read of a list of keys has left it.
+    pub list_sizer: Mutex<Option<Sizer>>,
     /// The watchers that share the client's watch stream.
     pub watches: Subscriptions,
     pub watch_reads: ReadPermits,
@@ -95,7 +99,7 @@ impl Api {
         let has_user = |endpoint: &Arc<Endpoint>| {
             cluster.credentials_at(endpoint).is_some() || cluster.connector.offers_certificate(endpoint.origin())
         };
-        cluster.ring.current().pinned().is_some_and(has_user)
+        cluster.ring.current().pinned().is_some_and(has_user) || cluster.connector.headers.get().has_authorization()
     }
 
     /// Runs a procedure at the client's endpoints, with failover.

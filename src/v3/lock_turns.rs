@@ -3,7 +3,8 @@
 //! acquisition takes over an entry that is being deleted.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
-use std::sync::atomic::AtomicI64;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, Weak};
 
 use tokio::sync::{RwLock, Semaphore};
@@ -103,6 +104,8 @@ pub struct LockKey {
 
 #[derive(Default)]
 struct State {
+    /// The hashes of the values that requests without an answer may give the entry.
+    values_in_doubt: Vec<u64>,
     /// Of the acquisition that had the turn last.
     user: Option<Ownership>,
     /// Of the task that removes the entries which requests without an answer may still create.
@@ -112,6 +115,26 @@ struct State {
 impl LockKey {
     pub fn set_user(&self, ownership: &Ownership) {
         self.state.lock().user = Some(ownership.clone());
+    }
+
+    /// Call this before a value is sent.
+    pub fn add_doubt(&self, value: &[u8]) {
+        /// Only one of the requests can be applied, and most likely an early one.
+        const MAX_IN_DOUBT: usize = 64;
+        let doubts = &mut self.state.lock().values_in_doubt;
+        doubts.extend((doubts.len() < MAX_IN_DOUBT).then(|| hash(value)));
+    }
+
+    /// Records a change of the entry that this client has made or seen. No earlier request can be applied after it.
+    pub fn on_change(&self, mod_revision: i64) {
+        // The key may have its next entry by now.
+        if self.mod_revision.fetch_max(mod_revision, Ordering::Relaxed) < mod_revision {
+            self.state.lock().values_in_doubt.clear();
+        }
+    }
+
+    pub fn has_doubt(&self, value: Option<&[u8]>) -> bool {
+        self.state.lock().values_in_doubt.iter().any(|doubt| value.is_none_or(|value| *doubt == hash(value)))
     }
 
     /// Whether an acquisition holds the lock or waits for it, and is not just leaving.
@@ -125,6 +148,10 @@ impl LockKey {
 
         (!is_active(state.late_watch.as_ref())).then(|| state.late_watch.insert(session.child()).clone())
     }
+}
+
+fn hash(value: &[u8]) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(value)
 }
 
 fn is_active(ownership: Option<&Ownership>) -> bool {

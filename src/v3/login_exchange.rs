@@ -133,17 +133,28 @@ impl Exchange {
         let (url, mut sent_at) = (attempt.endpoint.url(), clock::read());
         attempt.api.config().log.write(Level::Debug, &format!("logs in at {url}"));
         let (name, password) = (self.credentials.username().to_owned(), self.credentials.password().to_owned());
-        let request = AuthenticateRequest { name, password };
+        let given = Login::given(&self.credentials);
+        // For a token, the request only asks whether etcd has authentication.
+        let request =
+            if given.is_some() { AuthenticateRequest::default() } else { AuthenticateRequest { name, password } };
         let mut sending = pin!(attempt.send_with_token(method::AUTHENTICATE, &request, None));
         // The wait for a connection does not show that etcd is busy.
         let answered = std::future::poll_fn(|context| {
             sent_at = if attempt.progress.is_sent() { sent_at } else { clock::read() };
             sending.as_mut().poll(context)
         });
-        let response: AuthenticateResponse = match answered.await {
-            Err(AttemptError::Refused(refusal)) if RefusalCode::AuthNotEnabled.is(&refusal) => {
-                return Ok(Login::default());
+        let answered = answered.await;
+        if matches!(&answered, Err(AttemptError::Refused(refusal)) if RefusalCode::AuthNotEnabled.is(refusal)) {
+            if given.is_some() {
+                let text = "etcd has no authentication, so the client goes on without ETCDCTL_AUTH_JWT_TOKEN; unset it";
+                attempt.api.config().log.write(Level::Warn, text);
             }
+            return Ok(Login::default());
+        }
+        if let Some(given) = given.filter(|_| matches!(answered, Ok(_) | Err(AttemptError::Refused(_)))) {
+            return Ok(given);
+        }
+        let response: AuthenticateResponse = match answered {
             Err(AttemptError::Refused(refusal)) if RefusalCode::AuthFailed.is(&refusal) => {
                 let refusal = self.name_user(refusal, attempt);
                 // The password may have been changed while the refusal was on its way, or while this process stood still.
@@ -182,6 +193,11 @@ impl Exchange {
 }
 
 impl Login {
+    /// None unless the credentials are a token.
+    pub(super) fn given(credentials: &Credentials) -> Option<Login> {
+        Some(Login { is_given: true, ..Login::with_token(credentials.token()?, Duration::ZERO)? })
+    }
+
     /// `took` is how long etcd needed for it. None if the token cannot be sent.
     pub(super) fn with_token(text: &str, took: Duration) -> Option<Login> {
         let mut token = HeaderValue::from_str(text).ok()?;

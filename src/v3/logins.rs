@@ -114,7 +114,7 @@ impl EndpointAttempt<'_> {
 
     /// Completes if etcd blocks the request that is now sent with `login`. The client then has a new login.
     pub async fn until_token_proves_stale(&self, login: Option<&Arc<Login>>) {
-        let Some(login) = login.filter(|login| login.log_index.is_some() && !login.is_given) else {
+        let Some(login) = login.filter(|login| login.log_index.is_some() && !self.has_given_token()) else {
             return std::future::pending().await;
         };
         let sent_at = clock::now();
@@ -125,6 +125,10 @@ impl EndpointAttempt<'_> {
             std::future::pending::<()>().await;
         }
         reach(Branch::TokenIsOfFormerCluster);
+    }
+
+    fn has_given_token(&self) -> bool {
+        self.credentials.is_some_and(|credentials| credentials.token().is_some())
     }
 
     /// Precedes a request that has no time limit. A member that is cut off may never get as far as the token either, and
@@ -271,8 +275,9 @@ impl Logins {
 
 impl User {
     fn new(credentials: &Credentials) -> User {
-        let given = credentials.token().and_then(|token| Login::with_token(token, Duration::ZERO));
-        let last = given.map(|login| Arc::new(Login { is_given: true, ..login }));
+        // A token that may be needless can be outdated once, and an exchange then finds out whether it is.
+        let is_given = !credentials.may_be_needless();
+        let last = Login::given(credentials).map(|login| Arc::new(Login { is_given, ..login }));
         User { credentials: credentials.clone(), last, exchanges: Vec::new(), wrong_password: None, pauses: PAUSES }
     }
 

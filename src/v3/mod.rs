@@ -9,7 +9,7 @@
 //! token. `refusal.rs` and `refusal_code.rs` decide whether a refused request may have been applied. `stream.rs` opens
 //! the streams of watches, leases and snapshots. `watch/mod.rs` explains how watches survive a reconnect. `features.rs`
 //! refuses a request that its server is too old for. `receipts/` makes writes safe to repeat, and `cluster/retry.rs`
-//! repeats them. `batch/` lets concurrent calls share a request.
+//! repeats them. `batch/` lets concurrent calls share a request. `sizer/` chooses the size of whatever goes in parts.
 //!
 //! A new native operation goes here, not in compat. Write it in a file named after its etcd service, as a `Request` or,
 //! if it takes several, as a `Procedure`. `maintenance.rs` has both. Add its path to `wire/method.rs`, its messages to
@@ -42,6 +42,7 @@ mod resends;
 pub mod scan;
 mod send;
 mod server_limits;
+pub mod sizer;
 pub mod snapshot;
 pub mod stream;
 pub mod watch;

@@ -69,12 +69,14 @@ impl Procedure for Health {
         Box::pin(async move {
             let status =
                 attempt.send_with_token::<StatusResponse>(method::STATUS, &StatusRequest {}, attempt.last_token());
+            let mut request = probe_read(false);
             match status.await {
+                // kine is no member of a cluster, and older releases refuse to leave values out.
+                Ok(status) if status.header.is_some_and(|header| header.member_id == 0) => request.keys_only = false,
                 Ok(status) if status.leader == 0 => return Ok(Value::Flag(false)),
                 Ok(_) | Err(AttemptError::Refused(_)) => {}
                 Err(attempt_error) => return Err(attempt_error),
             }
-            let request = probe_read(false);
             match attempt.send_with_token::<RangeResponse>(method::RANGE, &request, attempt.last_token()).await {
                 Ok(_) | Err(AttemptError::Refused(_)) => Ok(Value::Flag(true)),
                 Err(AttemptError::Failed(Failed::NotSent(error)))

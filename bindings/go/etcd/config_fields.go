@@ -142,8 +142,8 @@ type Config struct {
 	// The limit of a call whose context has no deadline. Waiting for a lock or a change has none. Default: none.
 	RequestTimeout time.Duration
 
-	// Headers for every request to an endpoint, as a proxy may need. Each value adds to the earlier ones, and an empty one removes
-	// all. Default: none.
+	// Headers for every request to an endpoint, as a proxy may need, also authorization and host. Each value adds to the earlier
+	// ones, and an empty one removes all. Default: none.
 	Headers map[string]string
 
 	// The password of a key that is encrypted in PKCS#8. Default: none.

@@ -25,8 +25,8 @@ class Settings(TypedDict, total=False):
                           its first choice when that has recovered. With nearest, it measures the latencies, and with leader, a
                           sync of the endpoints chooses the leader. Default: random.
     proxy                 The HTTP proxy for all endpoints. Default: from HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY.
-    headers               Headers for every request to an endpoint, as a proxy may need. Each value adds to the earlier ones,
-                          and an empty one removes all. Default: none.
+    headers               Headers for every request to an endpoint, as a proxy may need, also authorization and host. Each value
+                          adds to the earlier ones, and an empty one removes all. Default: none.
     max_redirects         How many redirects to follow at each endpoint. Default: 10.
     request_timeout       The limit of a call that has no context or timeout of its own. Default: 5s.
     connect_timeout       The limit for one connection, including DNS, the proxy and TLS. Default: 30s.

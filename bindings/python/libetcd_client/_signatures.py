@@ -102,6 +102,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_client_set_endpoints": (c_int32, c_void_p, c_void_p, c_void_p),
     "etcd_client_set_credentials": (c_int32, c_void_p, c_char_p, c_char_p, c_void_p),
     "etcd_client_set_token": (c_int32, c_void_p, c_char_p, c_void_p),
+    "etcd_client_set_header": (c_int32, c_void_p, c_char_p, c_char_p, c_void_p),
     "etcd_client_request_timeout_ms": (c_int64, c_void_p),
     "etcd_client_protocol": (c_int32, c_void_p),
     "etcd_client_sync": (c_int32, c_void_p, c_void_p, c_void_p),

@@ -160,7 +160,8 @@ REMARKS = {
     "cluster_id": "See [An endpoint of another cluster](failover.md#an-endpoint-of-another-cluster).",
     "selection": "See [Failover and retries](failover.md).",
     "proxy": "To use no proxy, call `no_proxy()` in C++. In Go write `none`, because an empty field keeps the default.",
-    "headers": "Python, Ruby and Go also take a mapping. If a header's value contains a comma, set it by the name `headers.NAME`.",
+    "headers": "Python, Ruby and Go also take a mapping. If a header's value contains a comma, set it by the name `headers.NAME`. "
+    "To change one on a running client, call its `set_header`. See [Behind an ingress](production.md#behind-an-ingress).",
     "max_redirects": "To follow none in Go, set the field to a negative number.",
     "request_timeout": "Go has no limit by default, and `ETCDCTL_COMMAND_TIMEOUT` does not give it one.",
     "connect_timeout": "In Go's field, 0 keeps the default.",

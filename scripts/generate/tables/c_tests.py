@@ -18,6 +18,7 @@ MAY_BE_NULL = {
     "etcd_client_new": {"config"},
     "etcd_client_set_credentials": {"username", "password"},
     "etcd_client_set_token": {"token"},
+    "etcd_client_set_header": {"value"},
     "etcd_config_overrides": {"text"},
     "etcd_context_new": {"parent"},
     "etcd_context_with_timeout_ms": {"parent"},

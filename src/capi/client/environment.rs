@@ -22,7 +22,8 @@ use crate::ffi::{out, strings};
 /// ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
 /// ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
 /// are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login:
-/// no user name, not even in a URL, and no client certificate.
+/// no user name, not even in a URL, no client certificate and no authorization header. The client goes on without it if
+/// etcd refuses it and has no authentication.
 ///
 /// `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
 /// Each replaces its variable, and its value is taken as it is.

@@ -192,7 +192,8 @@ pub unsafe extern "C" fn etcd_client_set_credentials(
 /// before the old token expires. Sessions, locks and watchers go on, as after etcd_client_set_credentials. NULL or empty
 /// means no credentials. The token is copied. May be called from any thread and inside callbacks.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or the token has a character other than visible ASCII. Nothing was changed.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, the token has a character other than visible ASCII, or the client sends an
+/// authorization header. Nothing was changed.
 /// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_set_token(
@@ -202,6 +203,26 @@ pub unsafe extern "C" fn etcd_client_set_token(
 ) -> etcd_status {
     call::with(client, ptr::null(), error, |owner, _| {
         owner.client.set_token(strings::optional_text("token", token)?.unwrap_or_default())
+    })
+}
+
+/// Sets or replaces one of the "headers" of a running client, such as the authorization that a proxy wants. Call it before
+/// the old value expires. Every request from then on has it, and watches and sessions go on. A NULL or empty value removes
+/// the header. Both texts are copied. May be called from any thread and inside callbacks.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client or name is NULL; the setting "headers" would refuse the name or the value; or it is
+/// authorization, and the client has a user name or a token. Nothing was changed.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_set_header(
+    client: *mut etcd_client,
+    name: *const c_char,
+    value: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(client, ptr::null(), error, |owner, _| {
+        let value = strings::optional_text("value", value)?.filter(|value| !value.is_empty());
+        owner.client.set_header(strings::text("name", name)?, value)
     })
 }
 

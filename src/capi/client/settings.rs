@@ -18,11 +18,18 @@ use crate::ffi::{out, strings};
 /// quotes, a line end, a trailing comma and a comment that begins with " #" change nothing. But a password, token,
 /// namespace, prefix or path is taken exactly as it is, and the client logs a warning if it has such things around it.
 ///
+/// An empty value means the default, except that an empty proxy or keys_prefix means none, and that empty endpoints are
+/// refused. An empty setting of TLS removes no earlier file or PEM text, and etcd_client_new then wants a scheme on every
+/// endpoint. A word for false, or "none", is like an empty value for the files and PEM texts of TLS, and for cluster_id,
+/// headers, proxy, receipts and token. A password, name or prefix is never read as such a word.
+///
+/// After "NAME.encoded", the value is percent-encoded, and means nothing but its bytes.
+///
 /// A setting that is set again is replaced, except that ca_file, ca_pem and headers add to their earlier values. The name
 /// "headers.NAME" sets one header, whatever its value contains.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has the nearest known one; or the
-/// value is invalid, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
+/// ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has a known one if that is near; or
+/// the value is invalid, or is the *** of a hidden secret, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
 /// decides where the client connects, as whom, or which keys it uses, etcd_client_new fails too, unless a later call
 /// replaces it, or other endpoints or CAs were accepted.
 /// ETCD_ERR_NO_MEMORY.
@@ -92,8 +99,9 @@ pub unsafe extern "C" fn etcd_config_overrides(
 }
 
 /// Gets the settings that a client would have, for a log or a report of a fault: one line of "name = value" for each that
-/// has a value, defaults included. Passwords, tokens, PEM text and the values of headers appear as ***, and URLs have no
-/// credentials. The caller frees the text with etcd_string_free.
+/// has a value, defaults included, and one for each CA file. etcd_config_set reads each line back, unless it hides a secret.
+/// Passwords, tokens, PEM text and the values of headers other than host appear as ***. URLs have no credentials, and a line
+/// such as "proxy.login = ***" stands for them. The caller frees the text with etcd_string_free.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or text is NULL.
 #[unsafe(no_mangle)]

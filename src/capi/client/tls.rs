@@ -17,7 +17,8 @@ use crate::ffi::strings;
 /// etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
 /// opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
 /// contents. A connection waits at most 0.5 s for a reload. Anything but a regular file, such as a pipe, is read only
-/// once. A relative path refers to the working directory at the time of this call.
+/// once. A relative path refers to the working directory at the time of this call, and one that begins with ~/ to the
+/// home directory.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
 /// If no authority was accepted, etcd_client_new then fails and reports the reason.
@@ -52,8 +53,7 @@ pub unsafe extern "C" fn etcd_config_add_ca_pem(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_system_roots(config: *mut etcd_config, on: c_int) -> etcd_status {
     let body = |config: &mut Config| {
-        config.tls.mark_configured();
-        config.tls.set_system_roots(on != 0);
+        config.tls.chosen_by("system_roots").set_system_roots(on != 0);
         Ok(())
     };
     change(config, body)
@@ -76,6 +76,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
     let body = |config: &mut Config| {
         let paths = (strings::optional_text("cert_path", cert_path)?, strings::optional_text("key_path", key_path)?);
         config.given.forget_certificate();
+        config.given.declines_certificate = paths == (None, None);
         config.tls.set_client_cert_files(paths.0, paths.1)
     };
     change_critical(config, Setting::ClientCertificate, true, body)
@@ -123,8 +124,7 @@ pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, n
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_insecure_skip_verify(config: *mut etcd_config, on: c_int) -> etcd_status {
     let body = |config: &mut Config| {
-        config.tls.mark_configured();
-        config.tls.set_insecure_skip_verify(on != 0);
+        config.tls.chosen_by("insecure_skip_verify").set_insecure_skip_verify(on != 0);
         config.given.record("insecure_skip_verify", None);
         Ok(())
     };

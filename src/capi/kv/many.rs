@@ -107,7 +107,10 @@ pub unsafe extern "C" fn etcd_kv_get_many_async(
 
 /// Sets `count` keys in their order, with up to 128 of them in each request. The keys of one request get one revision, and
 /// the response has that of the last, or 0 for an empty list. If a key occurs twice, its later value stays. `value_lens` is
-/// like `key_lens`. Of the options it takes _set_lease. Lengths, context, response and threads are as for etcd_kv_get_many.
+/// like `key_lens`. Lengths, context, response and threads are as for etcd_kv_get_many.
+///
+/// Of the options it takes _set_lease and _set_lock. A lock fences each request, so after its loss no further key is
+/// written, and the call returns ETCD_ERR_LEASE_LOST.
 ///
 /// It is not atomic, and stops at the first failure. Then the first etcd_error_written_count keys were written, the next
 /// etcd_error_maybe_written_count may have been, and the others were not. The outcome is ETCD_NOT_APPLIED only if both

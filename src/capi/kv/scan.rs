@@ -20,7 +20,7 @@ use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out};
 
 /// Reads a range of any size page by page, at one revision. Keeps its client alive. Use it from one thread at a time.
-/// On etcd 3.7, a scan of more than 20,000 keys may keep a connection until its last page, or until it is freed.
+/// Between its calls it has no request open. It holds at most one response, which may serve several pages.
 pub struct etcd_kv_scan {
     _opaque: [u8; 0],
 }
@@ -97,7 +97,8 @@ pub unsafe extern "C" fn etcd_kv_scan_new(
 /// ETCD_ERR_TOO_LARGE: a single key-value is larger than etcd_config_set_max_response_bytes allows.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
 /// ETCD_ERR_CLUSTER: no endpoint returned a usable response.
-/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
+/// ETCD_ERR_INVALID_RESPONSE: a response is malformed, or the server has sent fewer keys than it has counted.
+/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
 /// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_scan_next(

@@ -3,17 +3,26 @@
 //! Main types: `Row` (one setting) and `Value` (the text that it was given).
 //!
 //! Start reading at `table.rs`, which has a row for each setting. The packages' settings and the page of the manual are
-//! generated from that file. `value.rs` turns text into what a row needs. `overrides.rs` has the rules of
+//! generated from that file. `meaning.rs` decides for all rows what an empty text or "false" means, and `value.rs` turns
+//! other text into what a row needs. `description.rs` writes the settings back as text. `overrides.rs` has the rules of
 //! ETCD_CLIENT_SETTINGS, whose text `pairs.rs` splits.
 
+mod description;
+pub mod meaning;
 pub mod overrides;
 mod pairs;
+mod suggestion;
 mod table;
 #[cfg(test)]
 mod tests;
 pub mod value;
 
-use self::table::{Kind, ROWS, Row};
+use percent_encoding::percent_decode;
+
+pub use self::description::describe;
+use self::description::{ENCODED, LOGIN};
+use self::meaning::Meaning;
+use self::table::{ROWS, Row};
 use self::value::Value;
 use crate::cluster::config::{Config, Setting};
 use crate::common::error::{Error, Result};
@@ -33,9 +42,39 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
         let value = Value { name: "headers", accepts: "", bytes };
         return config.apply(Setting::Headers, |config| config.headers.set(header, value.text()?));
     }
+    if name.strip_suffix(LOGIN).and_then(row_named).is_some() {
+        return Err(Error::invalid_argument(name, "stands for a hidden login; write that into the URL instead"));
+    }
+    if let Some(row) = name.strip_suffix(ENCODED).and_then(row_named) {
+        let bytes: Vec<u8> = percent_decode(bytes.trim_ascii()).collect();
+        let value = Value { name: row.name, accepts: row.accepts, bytes: &bytes };
+        return apply(config, row, &|config| match row.name {
+            "username" => config.set_username(value.text()?),
+            _ => (row.set)(config, &value),
+        });
+    }
     let row = find(name)?;
     let value = Value { name: row.name, accepts: row.accepts, bytes };
-    let change = |config: &mut Config| (row.set)(config, &value);
+    match meaning::of(row, &value) {
+        Ok(Meaning::AsWritten) => {
+            apply(config, row, &|config| (row.set)(config, &value))?;
+            config.given.record(row.name, meaning::suspicion(row, &value));
+        }
+        Ok(Meaning::Off) => apply(config, row, &|config| (row.set)(config, &Value { bytes: b"", ..value }))?,
+        Ok(Meaning::Default) => {
+            (row.set)(config, &Value { bytes: row.default.as_bytes(), ..value })?;
+            config.given.forget(row.name);
+        }
+        Ok(Meaning::NoTls) => {
+            config.tls.leave_out(row.name);
+            config.given.forget(row.name);
+        }
+        Err(error) => apply(config, row, &|_| Err(error.clone()))?,
+    }
+    Ok(())
+}
+
+fn apply(config: &mut Config, row: &Row, change: &dyn Fn(&mut Config) -> Result<()>) -> Result<()> {
     match row.guards {
         Some(setting) => {
             config.note_tls_intent(setting);
@@ -44,27 +83,8 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
         None => change(config),
     }
     .map_err(|error| renamed(&error, row.name))?;
-    config.given.record(row.name, value.decoration().filter(|_| row.kind.is_verbatim()));
+    config.given.record(row.name, None);
     Ok(())
-}
-
-/// One line of `name = value` for each setting that has a value, without secrets.
-pub fn describe(config: &Config) -> String {
-    // What is wrong with it is for `Client::new` to say.
-    let mut completed = config.clone();
-    let config = if completed.complete().is_ok() { &completed } else { config };
-    let line = |row: &Row| {
-        let value = Some((row.get)(config)).filter(|value| !value.is_empty())?;
-        let escape =
-            |letter: char| if letter.is_control() { letter.escape_default().collect() } else { letter.to_string() };
-        let is_secret = matches!(row.kind, Kind::Secret | Kind::Pem);
-        Some(format!(
-            "{} = {}\n",
-            row.name,
-            if is_secret { "***".into() } else { value.chars().map(escape).collect::<String>() }
-        ))
-    };
-    ROWS.iter().filter_map(line).collect()
 }
 
 /// Puts the name of a setting, flag or variable in place of that of a C function's argument.
@@ -99,25 +119,8 @@ fn find(name: &str) -> Result<&'static Row> {
     }
     // A line that was split in the wrong place may have a password after the name.
     let shown: String = name.chars().take_while(|letter| is_of_name(*letter)).take(MAX_NAME_LEN).collect();
-    let nearest = ROWS.iter().min_by_key(|row| distance(&spelled(&shown), row.name)).map_or("", |row| row.name);
+    let advice = suggestion::nearest(&spelled(&shown))
+        .map_or_else(|| "«etcd_config_names» lists them".to_owned(), |nearest| format!("the nearest is '{nearest}'"));
     let rest = if shown.len() < name.len() { "..." } else { "" };
-    Err(Error::invalid_argument(
-        "name",
-        format_args!("there is no setting '{shown}{rest}'; the nearest is '{nearest}'"),
-    ))
-}
-
-/// The letters to add, remove or replace. A name that contains the other is nearer than any that does not.
-fn distance(typed: &str, known: &str) -> (bool, usize) {
-    let mut costs: Vec<usize> = (0..=known.len()).collect();
-    for letter in typed.bytes() {
-        let (mut diagonal, mut left) = (usize::MAX, usize::MAX);
-        for (cost, other) in costs.iter_mut().zip([0].into_iter().chain(known.bytes())) {
-            let replaced = diagonal.saturating_add(usize::from(letter != other));
-            left = replaced.min(*cost + 1).min(left.saturating_add(1));
-            diagonal = std::mem::replace(cost, left);
-        }
-    }
-    let edits = costs.last().copied().unwrap_or_default();
-    (edits > 2 && !known.contains(typed) && !typed.contains(known), edits)
+    Err(Error::invalid_argument("name", format_args!("there is no setting '{shown}{rest}'; {advice}")))
 }

@@ -2,8 +2,10 @@
 //!
 //! No error shows a value, because a wrong separator can put a password into any of them.
 
+use super::meaning::{self, Meaning};
 use super::pairs::{self, Form, Pair};
 use super::table::{Kind, Row};
+use super::value::Value;
 use super::{find, header_in, is_of_name, row_named, set};
 use crate::cluster::config::Config;
 use crate::common::error::{Error, Result};
@@ -56,6 +58,13 @@ fn checked(text: &str) -> Result<Vec<Override>> {
         let may_be_secret = is_secret(row) || matches!(row.name, "endpoints" | "proxy" | "username");
         open_secret = Some(row.name).filter(|_| may_be_secret && pair.form != Form::Quoted);
         let value = tried(&mut trial, row, pair)?;
+        let meaning = meaning::of(row, &Value { name: row.name, accepts: row.accepts, bytes: value.as_bytes() })?;
+        if matches!(meaning, Meaning::Default | Meaning::NoTls) {
+            // The replacement's own default stays.
+            all.retain(|earlier| earlier.name != row.name || row.kind.is_verbatim() || row.kind == Kind::Pem);
+            continue;
+        }
+        let value = if meaning == Meaning::Off { String::new() } else { value };
         if matches!(row.name, "insecure_skip_verify" | "server_name") {
             if (row.get)(&trial) != (row.get)(&Config::default()) {
                 return Err(refusal(row.name, "could weaken TLS, so only the program can set it; remove it"));
@@ -84,9 +93,10 @@ fn checked(text: &str) -> Result<Vec<Override>> {
     if trial.endpoints.iter().any(|url| url.own_credentials().is_some()) {
         return Err(refusal("endpoints", "has a login; give that as username and password"));
     }
+    trial.tls.left_out = None;
     trial.complete().map_err(|error| match error.message().split_once(": ") {
         Some(("url", _)) => refusal("endpoints", "must not have the path of the API; remove that"),
-        Some(("client certificate", why)) => refusal("cert_pem or key_pem", why),
+        Some(("client certificate", why)) => error.with_message(format!("cert_pem or key_pem: {why}")),
         _ => error,
     })?;
     // In this spelling the replacements can read a value without a parser of their own.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::value::{Value, endpoints};
 use crate::cluster::config::{Config, MIRROR_AGES, Protocol, SelectionMode, Setting};
 use crate::common::error::Result;
-use crate::common::{memory, text};
+use crate::common::{memory, percent, text};
 use crate::net::cluster_id::ClusterId;
 use crate::net::extra_headers::ExtraHeaders;
 use crate::net::http::carrier::Carrier;
@@ -95,7 +95,7 @@ pub const ROWS: &[Row] = &[
         example: "cdf818194e3a8c32",
         variables: "",
         guards: Some(Setting::ClusterId),
-        set: |config, value| value.read(hexadecimal).map(|id| config.cluster_id = ClusterId::new(id)),
+        set: |config, value| value.read(cluster_id).map(|id| config.cluster_id = ClusterId::new(id)),
         get: |config| config.cluster_id.map(|id| format!("{:x}", id.number())).unwrap_or_default(),
     },
     Row {
@@ -121,21 +121,21 @@ pub const ROWS: &[Row] = &[
         example: "http://127.0.0.1:3128",
         variables: "",
         guards: Some(Setting::Proxy),
-        set: |config, value| config.set_proxy(value.word()?.filter(|url| !url.eq_ignore_ascii_case("none"))),
+        set: |config, value| config.set_proxy(value.word()?),
         get: |config| config.proxy.shown(),
     },
     Row {
         name: "headers",
         subject: "Endpoints",
         kind: Kind::Headers,
-        help: "Headers for every request to an endpoint, as a proxy may need. Each value adds to the earlier ones, and an empty one removes all.",
+        help: "Headers for every request to an endpoint, as a proxy may need, also authorization and host. Each value adds to the earlier ones, and an empty one removes all.",
         accepts: "NAME: VALUE, or several with commas between them",
         default: "none",
         example: "x-tenant: blue",
         variables: "",
         guards: Some(Setting::Headers),
         set: |config, value| set_headers(config, value.text()?),
-        get: |config| config.headers.iter().map(|(name, _)| format!("{name}: ***")).collect::<Vec<_>>().join(", "),
+        get: |config| config.headers.shown(),
     },
     Row {
         name: "max_redirects",
@@ -277,7 +277,7 @@ pub const ROWS: &[Row] = &[
         example: "true",
         variables: "",
         guards: None,
-        set: |config, value| value.flag().map(|on| config.tls_settings().set_system_roots(on)),
+        set: |config, value| value.flag().map(|on| config.tls.chosen_by("system_roots").set_system_roots(on)),
         get: |config| config.tls.shown("system_roots"),
     },
     Row {
@@ -368,7 +368,7 @@ pub const ROWS: &[Row] = &[
         example: "true",
         variables: "ETCDCTL_INSECURE_SKIP_TLS_VERIFY",
         guards: None,
-        set: |config, value| value.flag().map(|on| config.tls_settings().set_insecure_skip_verify(on)),
+        set: |config, value| value.flag().map(|on| config.tls.chosen_by("insecure_skip_verify").set_insecure_skip_verify(on)),
         get: |config| config.tls.shown("insecure_skip_verify"),
     },
     Row {
@@ -389,12 +389,12 @@ pub const ROWS: &[Row] = &[
         subject: "The v3 API",
         kind: Kind::Bytes,
         help: "Turns receipts on, and stores them below this key prefix. The client can then retry a write without applying it twice.",
-        accepts: "from 1 byte to 64 KiB",
+        accepts: "a key prefix of at most 64 KiB, or empty for none",
         default: "none",
         example: "receipts/",
         variables: "",
         guards: Some(Setting::Receipts),
-        set: |config, value| ReceiptPrefix::new(value.bytes).map(|prefix| config.receipts = Some(prefix)),
+        set: |config, value| (!value.bytes.is_empty()).then(|| ReceiptPrefix::new(value.bytes)).transpose().map(|prefix| config.receipts = prefix),
         get: |config| String::from_utf8_lossy(config.receipts.as_ref().map_or(&[], ReceiptPrefix::prefix)).into(),
     },
     Row {
@@ -486,7 +486,7 @@ pub const ROWS: &[Row] = &[
         variables: "",
         guards: Some(Setting::KeysPrefix),
         set: |config, value| config.set_keys_prefix(value.text()?),
-        get: |config| config.keys.prefix.clone(),
+        get: |config| percent::decode(if config.keys.prefix.is_empty() { "/" } else { &config.keys.prefix }),
     },
     Row {
         name: "new_keys_as_set",
@@ -577,7 +577,8 @@ fn count(text: &str) -> Option<u32> {
     text.parse::<i32>().ok()?.try_into().ok()
 }
 
-fn hexadecimal(text: &str) -> Option<u64> {
+fn cluster_id(text: &str) -> Option<u64> {
+    let text = if text.is_empty() { "0" } else { text };
     let digits = text.strip_prefix("0x").or(text.strip_prefix("0X")).unwrap_or(text);
     u64::from_str_radix(digits, 16).ok().filter(|_| digits.len() <= 16 && !digits.starts_with('+'))
 }

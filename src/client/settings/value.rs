@@ -64,22 +64,13 @@ impl Value<'_> {
 
     /// Its error shows the value, so no secret is read this way.
     pub fn read<T>(&self, parse: impl FnOnce(&str) -> Option<T>) -> Result<T> {
-        let word = text::word(self.text()?);
-        parse(word).ok_or_else(|| {
-            let shown: String = word.chars().take(MAX_SHOWN_LEN).collect();
-            Error::invalid_argument(self.name, format_args!("is '{}', but must be {}", one_line(&shown), self.accepts))
-        })
+        parse(text::word(self.text()?)).ok_or_else(|| self.refusal())
     }
 
-    /// What a file may have left around the value.
-    pub fn decoration(&self) -> Option<&'static str> {
-        match str::from_utf8(self.bytes).ok()? {
-            text if text.ends_with(['\r', '\n']) => Some("ends with a carriage return or a line feed"),
-            text if text.trim() != text => Some("begins or ends with a space"),
-            text if text::unquoted(text).is_some() => Some("has quotes around it"),
-            text if text.ends_with(',') => Some("ends with a comma"),
-            _ => None,
-        }
+    /// It shows the value.
+    pub fn refusal(&self) -> Error {
+        let shown: String = text::word(&String::from_utf8_lossy(self.bytes)).chars().take(MAX_SHOWN_LEN).collect();
+        Error::invalid_argument(self.name, format_args!("is '{}', but must be {}", one_line(&shown), self.accepts))
     }
 }
 
@@ -87,7 +78,7 @@ impl Value<'_> {
 pub fn endpoints(list: &str) -> Result<Vec<Url>> {
     let entries: Vec<String> = text::entries(list).map(with_full_scheme).collect();
     if entries.is_empty() {
-        return Err(Error::invalid_argument("url", "gives no endpoint"));
+        return Err(Error::invalid_argument("url", "gives no endpoint; give URLs, or leave it out for the default"));
     }
     // The path of a socket may have spaces.
     let urls = Url::parse_list(&entries.join(",")).or_else(|why| Url::parse_list(text::word(list)).map_err(|_| why));

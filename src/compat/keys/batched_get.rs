@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::KeysProcedure;
 use super::get::build_file;
 use super::lifetimes::Lifetimes;
 use super::nodes::{Nodes, stored};
+use super::{KeysProcedure, listing};
 use crate::common::error::Result;
 use crate::types::keys::OwnedOperation;
 use crate::types::kv::KvCall;
@@ -32,8 +32,8 @@ pub(super) async fn run(batches: &Arc<Batches>, api: &Api, mut procedure: KeysPr
     let action = Action::Get(Query { serializable: !procedure.is_quorum_read, ..Query::default() });
     let read = Operation { action, range: KeyRange::single(&key)?, value: b"" };
     let request = KvRequest::new(&KvCall::Single(read), &Namespace::default())?;
-    let Some(mut turn) = batch::enter(batches, api, &request) else { return api.run(&procedure).await };
-    let Some(response) = turn.wait().await? else { return run_alone(turn, &procedure).await };
+    let Some(mut turn) = batch::enter(batches, api, &request) else { return listing::run(api, &mut procedure).await };
+    let Some(response) = turn.wait().await? else { return run_alone(turn, &mut procedure).await };
     let response = to_message(&response);
     if let Some(result) = complete(&procedure, &response) {
         turn.end_in_batch(result.is_err());
@@ -42,11 +42,11 @@ pub(super) async fn run(batches: &Arc<Batches>, api: &Api, mut procedure: KeysPr
     procedure.batched = Some(response);
     let api = turn.api().into_owned();
     drop(turn);
-    api.run(&procedure).await
+    listing::run(&api, &mut procedure).await
 }
 
-async fn run_alone(turn: Turn<'_>, procedure: &KeysProcedure<'_>) -> Result<Value> {
-    let result = turn.api().run(procedure).await;
+async fn run_alone(turn: Turn<'_>, procedure: &mut KeysProcedure<'_>) -> Result<Value> {
+    let result = listing::run(&turn.api(), procedure).await;
     // The time and size of a listing say nothing about the read of a file.
     match &result {
         Ok(Value::Response(response)) if response.node().is_some_and(|node| !node.is_dir) => {

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use super::get::Listing;
 use super::lease::{Lease, is_ours, is_refreshed};
 use super::lifetimes::Lifetimes;
+use super::listing::Listing;
 use super::nodes::Nodes;
 use super::tree_key::TreeKey;
 use crate::common::fuzz::{FuzzTarget, texts};
 use crate::types::keys::KeysSettings;
 use crate::types::response::{Builder, Response};
-use crate::v3::wire::messages::{KeyValue, RangeResponse};
+use crate::v3::wire::messages::KeyValue;
 
 pub const TARGETS: &[FuzzTarget] = &[
     FuzzTarget { name: "compat_tree", seeds: || texts(&[KEYS]), check: check_tree },
@@ -24,7 +24,7 @@ fn list(keys: impl Iterator<Item = Vec<u8>>, is_recursive: bool) -> Response {
     let (mut listing, mut builder) =
         (Listing::new(&directory, is_recursive), Builder::with_text_capacity(0).expect("memory"));
     let kvs = keys.map(|key| KeyValue { key: key.into(), ..KeyValue::default() }).collect();
-    listing.add(RangeResponse { kvs, more: true, ..RangeResponse::default() }).expect("memory");
+    listing.add(kvs, usize::MAX).expect("memory");
     let nodes = Nodes { root: "", lifetimes: &Lifetimes::default() };
     let top = listing.finish("").add(&mut builder, nodes, &directory).expect("memory");
     builder.set_node(top);

@@ -1,7 +1,4 @@
-//! Get: reads a file with one request, and a directory in pages at one revision.
-//!
-//! v3 has no directories, so a non-recursive listing also receives deeper keys. When a page ends inside a subdirectory,
-//! the next one skips the remainder of it.
+//! Get: reads a file with one request, and finds out what else a key is with one more. `listing.rs` reads on in a directory.
 //!
 //! A missing key gets a hint if it exists outside the tree, without a leading slash. `etcdctl put foo bar` creates such
 //! a key, but a get of `foo` reads `/foo`.
@@ -12,37 +9,35 @@ use bytes::Bytes;
 
 use super::call::{KeysCall, finish};
 use super::lifetimes::Lifetimes;
-use super::lookup;
+use super::listing::{Listing, Paging, Unfinished};
 use super::lookup::{Found, Lookup};
-use super::nodes::{Nodes, Tree};
+use super::nodes::Nodes;
 use super::refused::StoreError;
-use super::tree_key::{TreeKey, node_key};
+use super::tree_key::TreeKey;
+use super::{listing, lookup};
 use crate::cluster::attempt::Failed;
 use crate::common::error::Error;
-use crate::common::memory;
 use crate::compat::txn::{Responses, read, read_first, read_key};
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::response::Builder;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
-use crate::v3::refusal_code::RefusalCode;
+use crate::v3::scan::require_complete;
 use crate::v3::wire::messages::request_op::Request;
 use crate::v3::wire::messages::{KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest};
 use crate::v3::wire::method;
 
-/// How often a listing is tried if its revision is compacted between pages.
-const MAX_TRIES: u32 = 5;
-
-pub struct ReadOptions {
+pub struct ReadOptions<'a> {
     pub recursive: bool,
     /// Whether the member may respond without the quorum.
     pub serializable: bool,
     /// Whether the key has a trailing slash.
     pub is_directory: bool,
+    pub paging: &'a Paging,
 }
 
 /// `batched` is the response to the read of the file, if a batch has brought that.
-pub async fn get(call: KeysCall<'_>, options: &ReadOptions, batched: Option<&RangeResponse>) -> Result<Value> {
+pub async fn get(call: KeysCall<'_>, options: &ReadOptions<'_>, batched: Option<&RangeResponse>) -> Result<Value> {
     if call.tree_key.is_root() || options.is_directory {
         return get_any(call, options).await;
     }
@@ -79,25 +74,12 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions, batched: Option<&Ran
 }
 
 /// Reads a key that is probably no file.
-async fn get_any(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
-    let mut tries = 0;
-    loop {
-        tries += 1;
-        let result = match get_with_lookup(call, options).await {
-            Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
-                list_without_lookup(call, options, refusal, false).await
-            }
-            result => result,
-        };
-        match result {
-            Err(AttemptError::Refused(refusal))
-                if tries < MAX_TRIES
-                    && matches!(
-                        RefusalCode::of(&refusal),
-                        Some(RefusalCode::Compacted | RefusalCode::FutureRevision)
-                    ) => {}
-            result => return result,
+async fn get_any(call: KeysCall<'_>, options: &ReadOptions<'_>) -> Result<Value> {
+    match get_with_lookup(call, options).await {
+        Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
+            list_without_lookup(call, options, refusal, false).await
         }
+        result => result,
     }
 }
 
@@ -120,12 +102,14 @@ pub fn build_file(
 }
 
 /// Reads the key together with its ancestors and children, when a plain read of a file is not enough.
-async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
+async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions<'_>) -> Result<Value> {
     call.refuse_too_deep().await?;
     let (listing, mut marked) = (Listing::new(call.tree_key, options.recursive), call.tree_key.depth());
+    let Paging { sizer, transfer, .. } = options.paging;
     let (header, lookup, mut responses) = loop {
-        let requests = lookup::for_read(call.tree_key, marked, read(listing.next_page(0)));
-        let (header, mut responses) = send_lookup(call, options, requests).await?;
+        let requests = lookup::for_read(call.tree_key, marked, read(listing.first_page(sizer.keys())));
+        let sending = Box::pin(send_lookup(call, options, requests));
+        let (header, mut responses) = transfer.follow(call.attempt, (sizer, sizer.keys()), sending).await?;
         let lookup = Lookup::read(call.tree_key, &mut responses)?;
         if lookup.existing >= marked {
             break (header, lookup, responses);
@@ -144,7 +128,7 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Va
 
 async fn send_lookup(
     call: KeysCall<'_>,
-    options: &ReadOptions,
+    options: &ReadOptions<'_>,
     mut requests: Vec<RequestOp>,
 ) -> Result<(ResponseHeader, Responses)> {
     let lookup_count = requests.len();
@@ -168,13 +152,15 @@ async fn send_lookup(
 /// of this name may exist that the user cannot read, an empty listing does not prove that the key is missing.
 async fn list_without_lookup(
     call: KeysCall<'_>,
-    options: &ReadOptions,
+    options: &ReadOptions<'_>,
     refusal: Refusal,
     can_be_a_file: bool,
 ) -> Result<Value> {
     let listing = Listing::new(call.tree_key, options.recursive);
-    let request = RangeRequest { serializable: options.serializable, ..listing.next_page(0) };
-    let mut page: RangeResponse = match call.attempt.send(method::RANGE, &request, call.effect).await {
+    let Paging { sizer, transfer, .. } = options.paging;
+    let request = RangeRequest { serializable: options.serializable, ..listing.first_page(sizer.keys()) };
+    let sending = Box::pin(call.attempt.send(method::RANGE, &request, call.effect));
+    let mut page: RangeResponse = match transfer.follow(call.attempt, (sizer, sizer.keys()), sending).await {
         Err(AttemptError::Refused(_)) => return Err(AttemptError::Refused(refusal)),
         response => response?,
     };
@@ -189,123 +175,30 @@ async fn list_without_lookup(
     directory_response(call, options, &header, listing, page).await
 }
 
-/// Fetches the pages after the first, `page`, at the same revision, and builds the response.
+/// Returns nothing if the directory has more than this first page.
 async fn directory_response(
     call: KeysCall<'_>,
-    options: &ReadOptions,
+    options: &ReadOptions<'_>,
     header: &ResponseHeader,
     mut listing: Listing,
-    mut page: RangeResponse,
+    page: RangeResponse,
 ) -> Result<Value> {
-    while listing.add(page)? {
-        let request = RangeRequest { serializable: options.serializable, ..listing.next_page(header.revision) };
-        page = call.attempt.send(method::RANGE, &request, call.effect).await?;
+    if page.more && !page.kvs.is_empty() {
+        let unfinished =
+            Unfinished { header: *header, listing, first_page: page.kvs, serializable: options.serializable };
+        *options.paging.unfinished.lock() = Some(Box::new(unfinished));
+        return Ok(Value::Nothing);
     }
-    let found = listing.finish(call.root);
-    let lifetimes = Lifetimes::fetch(call, header, found.keys()).await?;
-    let mut builder = Builder::with_text_limit(found.text_length(), call.attempt.api.config().max_body)?;
-    let node = found.add(&mut builder, Nodes { root: call.root, lifetimes: &lifetimes }, call.tree_key)?;
-    builder.set_node(node);
-    Ok(finish(call.tree_key, builder, "get", header)?)
+    require_complete(page.kvs.len() as u64, page.count)?;
+    listing.add(page.kvs, usize::MAX)?;
+    let tree = listing.finish(call.root);
+    let lifetimes = &Lifetimes::fetch(call, header, tree.keys()).await?;
+    Ok(listing::build(call.attempt.api, call.tree_key, Nodes { root: call.root, lifetimes }, header, &tree)?)
 }
 
 fn make_serializable(request: &mut RequestOp) {
     if let Some(Request::RequestRange(range)) = &mut request.request {
         range.serializable = true;
-    }
-}
-
-/// Page sizes, in keys. A page with few children is followed by a small one, which reads less of the next large
-/// subdirectory.
-const FIRST_PAGE: usize = 1024;
-const MIN_PAGE: usize = 100;
-const MAX_PAGE: usize = 10_000;
-
-/// The intended maximum size of a page, estimated from the previous page.
-const MAX_PAGE_BYTES: usize = 8 << 20;
-
-pub struct Listing {
-    /// The directory's prefix, such as `/a/`.
-    directory: Bytes,
-    end: Bytes,
-    /// Where the next page begins.
-    next: Bytes,
-    is_recursive: bool,
-    page: usize,
-    /// The directory's own marker, or the first key in it.
-    itself: Option<KeyValue>,
-    /// Files and directory markers. Missing markers are synthesized.
-    kept: Vec<KeyValue>,
-}
-
-impl Listing {
-    pub fn new(tree_key: &TreeKey, is_recursive: bool) -> Listing {
-        let (directory, end) = (tree_key.directory(), tree_key.end());
-        let next = directory.clone();
-        Listing { directory, end, next, is_recursive, page: FIRST_PAGE, itself: None, kept: Vec::new() }
-    }
-
-    /// Revision 0 means the latest. A recursive listing is read in one response, as in v2.
-    pub fn next_page(&self, revision: i64) -> RangeRequest {
-        let limit = if self.is_recursive { 0 } else { i64::try_from(self.page).unwrap_or(i64::MAX) };
-        RangeRequest { key: self.next.clone(), range_end: self.end.clone(), limit, revision, ..Default::default() }
-    }
-
-    /// Adds a page. Returns whether there is more to read.
-    pub fn add(&mut self, page: RangeResponse) -> std::result::Result<bool, Error> {
-        let Some(last) = page.kvs.last().map(|last| last.key.clone()) else { return Ok(false) };
-        let (count, before) = (page.kvs.len(), self.kept.len());
-        memory::reserve(&mut self.kept, count, "the nodes of an answer")?;
-        let mut bytes = 0_usize;
-        for kv in page.kvs {
-            bytes = bytes.saturating_add(kv.key.len()).saturating_add(kv.value.len());
-            self.add_key(kv);
-        }
-        if !page.more {
-            return Ok(false);
-        }
-        let kept = self.kept.len().saturating_sub(before);
-        let fitting = MAX_PAGE_BYTES / (bytes / count.max(1)).max(1);
-        self.page = kept.saturating_mul(8).min(fitting).clamp(MIN_PAGE, MAX_PAGE);
-        self.next = self.next_start(&last);
-        Ok(self.next < self.end)
-    }
-
-    fn add_key(&mut self, kv: KeyValue) {
-        let below = kv.key.get(self.directory.len()..).unwrap_or_default();
-        let is_itself = below.is_empty();
-        let is_hidden = below.split(|byte| *byte == b'/').any(|name| name.starts_with(b"_"));
-        let child_ends = below.iter().position(|byte| *byte == b'/').map(|slash| self.directory.len() + slash + 1);
-        if self.itself.is_none() {
-            self.itself = Some(kv.clone());
-        }
-        let child = match child_ends {
-            _ if is_itself || is_hidden => return,
-            Some(end) if !self.is_recursive && end < kv.key.len() => {
-                KeyValue { key: kv.key.slice(..end), value: Bytes::new(), lease: 0, ..kv }
-            }
-            _ => kv,
-        };
-        // The first key in a subdirectory represents it.
-        if self.kept.last().is_none_or(|last| last.key != child.key) {
-            self.kept.push(child);
-        }
-    }
-
-    /// The first key after `last` that can belong to another child.
-    fn next_start(&self, last: &Bytes) -> Bytes {
-        let below = last.get(self.directory.len()..).unwrap_or_default();
-        match below.iter().position(|byte| *byte == b'/') {
-            // `0` is the byte after the slash, so `/a/b/...` ends where `/a/b0` begins.
-            Some(slash) => [&self.directory, below.get(..slash).unwrap_or_default(), b"0"].concat().into(),
-            None => [last, &b"\0"[..]].concat().into(),
-        }
-    }
-
-    /// Sorts the keys in v2's order and drops those that are not valid in its tree.
-    pub fn finish(mut self, root: &str) -> Tree {
-        self.kept.retain(|kv| node_key(root, &kv.key).is_some());
-        Tree::new(self.itself.unwrap_or_default(), self.kept)
     }
 }
 

@@ -4,7 +4,7 @@
 //! Main types: `KeysProcedure` (a keys call as a `Procedure`), `KeysCall` (that call at one endpoint) and `TreeKey` (a
 //! v2 key and its flat keys).
 //!
-//! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `set.rs`,
+//! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `listing.rs`, `set.rs`,
 //! `refresh.rs`, `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `lookup.rs` finds out why one
 //! failed, and `refused.rs` has the error codes and advice. `lease.rs` gives keys their TTLs, and `lifetimes.rs` reads them.
 //! `batched_get.rs`, `known_leases.rs` and `replaced_leases.rs` only save requests.
@@ -21,6 +21,7 @@ mod known_leases;
 pub mod lease;
 mod lease_pool;
 pub mod lifetimes;
+mod listing;
 mod lookup;
 pub mod nodes;
 mod refresh;
@@ -33,18 +34,21 @@ pub mod tree_key;
 use std::sync::Arc;
 
 use self::call::KeysCall;
+use self::listing::Paging;
 use self::tree_key::TreeKey;
 use super::State;
 use crate::cluster::call::unless_interrupted;
+use crate::cluster::config::Config;
 use crate::cluster::policy::{Policy, Source};
 use crate::common::error::{Effect, Outcome, Quoted, Result};
 use crate::common::status::Status;
-use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
+use crate::types::keys::{Operation, OwnedOperation};
 use crate::types::value::Value;
 use crate::v3::Api;
 use crate::v3::batch::Batches;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result as SessionResult};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::sizer::Sizer;
 use crate::v3::wire::messages::RangeResponse;
 
 /// Runs a keys call on v3. Without `batches`, a get goes alone.
@@ -54,11 +58,11 @@ pub async fn run(
     batches: Option<&Arc<Batches>>,
     operation: Arc<OwnedOperation>,
 ) -> Result<Value> {
-    let procedure = KeysProcedure::new(state, &api.config().keys, operation)?;
+    let mut procedure = KeysProcedure::new(state, api.config(), operation)?;
     if let Some(batches) = batches.filter(|_| batched_get::applies(&api, &procedure)) {
         return batched_get::run(batches, &api, procedure).await;
     }
-    let Some(directory) = procedure.directory_to_lock() else { return api.run(&procedure).await };
+    let Some(directory) = procedure.directory_to_lock() else { return listing::run(&api, &mut procedure).await };
     // The wait for the lock counts against the call's deadline.
     let api = api.with_shared_deadline();
     let locking = state.directory_locks.lock(directory);
@@ -77,10 +81,12 @@ struct KeysProcedure<'s> {
     is_quorum_read: bool,
     /// What a batch has read for a get.
     batched: Option<RangeResponse>,
+    paging: Paging,
 }
 
 impl<'s> KeysProcedure<'s> {
-    fn new(state: &'s State, settings: &KeysSettings, operation: Arc<OwnedOperation>) -> Result<KeysProcedure<'s>> {
+    fn new(state: &'s State, config: &Config, operation: Arc<OwnedOperation>) -> Result<KeysProcedure<'s>> {
+        let settings = &config.keys;
         let argument = if matches!(*operation, OwnedOperation::CreateInOrder { .. }) { "dir" } else { "key" };
         let is_quorum_read = match &*operation {
             OwnedOperation::Get { options, .. } => options.quorum.unwrap_or(settings.quorum_reads),
@@ -93,6 +99,7 @@ impl<'s> KeysProcedure<'s> {
             effect: operation.borrowed().effect(settings),
             is_quorum_read,
             batched: None,
+            paging: Paging::new(Sizer::for_listing(config.max_body)),
             operation,
         })
     }
@@ -100,6 +107,10 @@ impl<'s> KeysProcedure<'s> {
     /// The directory of an in-order create.
     fn directory_to_lock(&self) -> Option<&TreeKey> {
         matches!(*self.operation, OwnedOperation::CreateInOrder { .. }).then_some(&self.tree_key)
+    }
+
+    fn at<'a>(&'a self, attempt: EndpointAttempt<'a>) -> KeysCall<'a> {
+        KeysCall { attempt, state: self.state, tree_key: &self.tree_key, root: &self.root, effect: self.effect }
     }
 
     async fn run_operation(&self, call: KeysCall<'_>) -> SessionResult<Value> {
@@ -110,6 +121,7 @@ impl<'s> KeysProcedure<'s> {
                     // A quorum read also ensures that an isolated member does not respond.
                     serializable: !self.is_quorum_read && !call.attempt.api.config().refuse_isolated,
                     is_directory: key.ends_with('/'),
+                    paging: &self.paging,
                 };
                 get::get(call, &read_options, self.batched.as_ref()).await
             }
@@ -136,20 +148,17 @@ impl Procedure for KeysProcedure<'_> {
         Policy { source, subject: self.tree_key.key().as_bytes(), ..Policy::of(self.effect) }
     }
 
+    fn has_fallback(&self) -> bool {
+        self.paging.transfer.has_fallback()
+    }
+
     fn has_v2_codes(&self) -> bool {
         true
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let call = KeysCall {
-                attempt,
-                state: self.state,
-                tree_key: &self.tree_key,
-                root: &self.root,
-                effect: self.effect,
-            };
-            match self.run_operation(call).await {
+            match self.run_operation(self.at(attempt)).await {
                 Err(AttemptError::Refused(refusal)) => {
                     Err(AttemptError::Answered(match refused::unauthorized(&refusal) {
                         // v2 reports this error without an index.

@@ -139,7 +139,7 @@ fn nonsense_is_told_from_silence() {
         assert!(matches!(&result, Err(ConnectionError::Malformed(_))), "{result:?}");
     }
     assert!(matches!(call_with_reply(GrpcReply::http_status(503)).0, Err(ConnectionError::HttpStatus(503))));
-    assert!(matches!(call_with_reply(GrpcReply::http_status(404)).0, Err(ConnectionError::HttpOnly)));
+    assert!(matches!(call_with_reply(GrpcReply::http_status(404)).0, Err(ConnectionError::HttpOnly { .. })));
     assert!(matches!(call_with_reply(GrpcReply::message(&[0; MAX_SIZE + 1])).0, Err(ConnectionError::TooLarge)));
 }
 
@@ -156,7 +156,7 @@ fn a_server_that_speaks_http_1_has_understood_nothing() {
     });
     run(async {
         let result = write(&open(address).await, "question").await;
-        assert!(matches!(&result, (Err(ConnectionError::HttpOnly), false)), "{result:?}");
+        assert!(matches!(&result, (Err(ConnectionError::HttpOnly { .. }), false)), "{result:?}");
     });
     serving.join().expect("no panic");
 }

@@ -20,7 +20,10 @@ pub enum ConnectionError {
     /// The server reset only this stream.
     Reset(String),
     /// The server speaks HTTP but not gRPC, so it did not understand the request.
-    HttpOnly,
+    /// It has the status 404 if it came over HTTP/2.
+    HttpOnly {
+        is_not_found: bool,
+    },
     /// The response is not valid HTTP/2 or gRPC.
     Malformed(String),
     /// The response came from an intermediary, or from a server that is not etcd.
@@ -33,7 +36,7 @@ pub enum ConnectionError {
 impl ConnectionError {
     /// Whether an HTTP server has answered in place of gRPC.
     pub fn is_http_response(&self) -> bool {
-        matches!(self, ConnectionError::HttpOnly | ConnectionError::HttpStatus(_))
+        matches!(self, ConnectionError::HttpOnly { .. } | ConnectionError::HttpStatus(_))
     }
 
     /// Whether something before etcd has said "unavailable". gRPC maps all but the first two of these to that code.

@@ -194,7 +194,7 @@ impl<'a> Exchange<'a> {
         };
         if matches!(cause, ConnectionError::Socket(_)) {
             // The response had begun, even if none of its frames was complete.
-            self.progress.set_received(copy.received.max(1));
+            self.progress.set_received(copy.received.max(1), 0);
         }
         Err(Failure::Unknown(self.sender.explain_grpc_error(cause, self.target, "in the middle of the answer")))
     }
@@ -227,13 +227,16 @@ impl Sender<'_> {
             ConnectionError::Reset(why) => {
                 error(Status::Io, format!("{origin}: the server ended the call {phase}: {why}"))
             }
-            ConnectionError::HttpOnly => error(
-                Status::ApiNotServed,
-                format!(
+            ConnectionError::HttpOnly { is_not_found } => {
+                let mut text = format!(
                     "{origin} speaks HTTP and no gRPC, which etcd v3 is: give the endpoints of etcd's --listen-client-urls, \
                      and not those of --listen-client-http-urls"
-                ),
-            ),
+                );
+                if is_not_found {
+                    text += "; it answered HTTP 404, as a proxy also does that routes by another host: give that as the header host";
+                }
+                error(Status::ApiNotServed, text)
+            }
             ConnectionError::Malformed(what) => error(
                 Status::InvalidResponse,
                 format!("{origin} does not answer in gRPC ({what}); is it an etcd client port?"),
@@ -282,12 +285,13 @@ struct TrackedCall<'a> {
 impl TrackedCall<'_> {
     fn wait(&mut self, until: Until) -> impl Future<Output = ()> {
         std::future::poll_fn(move |context| {
+            let mut announced = 0;
             let polled = self.call.poll_until(context, &mut |stream: &Stream| {
-                (self.has_head, self.received) = (stream.has_head, stream.body.len());
+                (self.has_head, self.received, announced) = (stream.has_head, stream.body.len(), stream.announced);
                 stream.has_head && until == Until::Head
             });
             if self.has_head && polled.is_pending() {
-                self.progress.set_received(self.received);
+                self.progress.set_received(self.received, announced);
             } else if let Some(before) = self.uploaded_before {
                 self.progress.set_uploaded(self.call.channel().uploaded().saturating_sub(before));
             }

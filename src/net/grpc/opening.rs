@@ -203,7 +203,7 @@ impl Sender<'_> {
         let authority = Authority {
             host: target.host_header.clone(),
             is_encrypted: target.origin.scheme.is_encrypted(),
-            headers: self.headers_for(target).clone(),
+            headers: self.own_cluster.has_endpoint(&target.origin).then(|| self.connector.headers.clone()),
         };
         let channel = Channel::new(Socket::new(stream), authority, sharing);
         let exchanged = clock::timeout(SILENCE_LIMIT, channel.exchange_settings()).await;

@@ -9,7 +9,7 @@ use http::HeaderValue;
 
 use super::http2::hpack::HeaderEncoder;
 use crate::common::error::Effect;
-use crate::net::extra_headers::ExtraHeaders;
+use crate::net::extra_headers::CurrentHeaders;
 
 /// The newest API that the library speaks. etcd only counts its requests by it.
 const API_VERSION: &str = "3.7";
@@ -43,7 +43,8 @@ pub struct GrpcRequest {
 pub struct Authority {
     pub host: Arc<str>,
     pub is_encrypted: bool,
-    pub headers: ExtraHeaders,
+    /// None unless the server is an endpoint of the application.
+    pub headers: Option<CurrentHeaders>,
 }
 
 impl GrpcRequest {
@@ -65,7 +66,8 @@ impl GrpcRequest {
 
     pub fn encode_headers(&self, authority: &Authority, encoder: &mut HeaderEncoder) {
         encoder.begin_post(authority.is_encrypted);
-        encoder.add(":authority", &authority.host);
+        let headers = authority.headers.as_ref().map(CurrentHeaders::get).unwrap_or_default();
+        encoder.add(":authority", headers.host().unwrap_or(&authority.host));
         encoder.add(":path", self.method);
         encoder.add("te", "trailers");
         encoder.add("content-type", "application/grpc");
@@ -77,7 +79,7 @@ impl GrpcRequest {
         if self.needs_leader {
             encoder.add("hasleader", "true");
         }
-        authority.headers.iter().for_each(|(name, value)| encoder.add_secret(name, value.as_bytes()));
+        headers.secret().for_each(|(name, value)| encoder.add_secret(name, value.as_bytes()));
         if let Some(traceparent) = &self.traceparent {
             // It differs for each call, so like a secret it stays out of the table of headers.
             encoder.add_secret("traceparent", traceparent.as_bytes());

@@ -47,7 +47,7 @@ pub struct Stream {
     max_response: usize,
     pub has_head: bool,
     /// The length that the response of a unary call has announced, with its prefix.
-    announced: usize,
+    pub announced: usize,
     /// The response of a unary call.
     pub body: Vec<u8>,
     /// What a streaming call has yet to take, in pieces so small that their allocation cannot fail.
@@ -141,7 +141,7 @@ impl Stream {
             // A refusal has no body, and its trailers are in the head.
             (Some(200), status) | (_, status @ Some(Err(_))) => return Some(status.ok_or_else(|| NO_STATUS.into())),
             // It comes from an HTTP server that does not know the method's path.
-            (Some(404), _) => return Some(Err(ConnectionError::HttpOnly)),
+            (Some(404), _) => return Some(Err(ConnectionError::HttpOnly { is_not_found: true })),
             (Some(other), _) => return Some(Err(ConnectionError::HttpStatus(other))),
         }
         None

@@ -27,7 +27,7 @@ fn exchange(body: Bytes) -> (HttpResponse, Option<Box<Connection>>) {
     let sending = async {
         let socket = LaneSocket::adopt(ours.into()).expect("adopted");
         let mut connection = Connection::on_hyper(Stream::Plain(socket.into()), Carrier::Hyper).await;
-        let outgoing = Outgoing { request, target, via: None, extra_headers: ExtraHeaders::NONE };
+        let outgoing = Outgoing { request, target, via: None, extra_headers: &ExtraHeaders::default() };
         let head = connection.send(&outgoing, true).await.expect("a head");
         StreamingResponse::new(head, connection).complete(&pool, target, 1000).await.expect("a response")
     };

@@ -42,7 +42,7 @@ pub fn is_client_rejected(error: &TlsError) -> bool {
 
 /// Replaces the error of rustls, whose text refers to its manual.
 pub fn cut_off() -> io::Error {
-    io::Error::new(io::ErrorKind::UnexpectedEof, "it was cut off without TLS's word that it ends")
+    io::Error::new(io::ErrorKind::UnexpectedEof, "the server closed it without ending the TLS session")
 }
 
 /// The server responded to a plaintext request with a TLS record.
@@ -105,7 +105,7 @@ pub(super) fn handshake_failure(origin: &Origin, error: &io::Error, received: u6
         Some(error) => return describe(origin, error, settings),
         None => {}
     }
-    let plain = plain_scheme(origin);
+    let plain = plain_scheme(origin, settings);
     match (error.kind(), received > 0) {
         (io::ErrorKind::UnexpectedEof, false) => format!(
             "the server closed the connection at the first TLS message; unless it is a proxy whose etcd is down, it does \
@@ -121,8 +121,12 @@ pub(super) fn handshake_failure(origin: &Origin, error: &io::Error, received: u6
     }
 }
 
-fn plain_scheme(origin: &Origin) -> &'static str {
-    if origin.scheme == Scheme::Unixs { "unix://" } else { "http://" }
+fn plain_scheme(origin: &Origin, settings: &TlsSettings) -> String {
+    let scheme = if origin.scheme == Scheme::Unixs { "unix://" } else { "http://" };
+    match &settings.chooser {
+        Some(name) => format!("{scheme}, because an endpoint without a scheme uses TLS when {name} is given"),
+        None => scheme.to_owned(),
+    }
 }
 
 pub(super) fn describe(origin: &Origin, error: &TlsError, settings: &TlsSettings) -> String {
@@ -130,7 +134,7 @@ pub(super) fn describe(origin: &Origin, error: &TlsError, settings: &TlsSettings
         TlsError::InvalidCertificate(why) => describe_certificate_failure(why, settings),
         TlsError::AlertReceived(alert) => describe_alert(*alert, settings),
         TlsError::InvalidMessage(InvalidMessage::InvalidContentType) => {
-            format!("the server does not speak TLS: use {}", plain_scheme(origin))
+            format!("the server does not speak TLS: use {}", plain_scheme(origin, settings))
         }
         TlsError::PeerIncompatible(PeerIncompatible::ServerDoesNotSupportTls12Or13) => {
             "the server speaks only TLS versions older than 1.2, which are not safe any more".into()

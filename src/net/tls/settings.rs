@@ -1,6 +1,6 @@
 //! The TLS options of a configuration.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
@@ -8,9 +8,9 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use super::files::{Files, Reading};
 use super::{client_certificate, material, pem};
 use crate::common::error::{Error, Result};
-use crate::common::memory;
 use crate::common::redacted_url::redact_private_key;
 use crate::common::status::Status;
+use crate::common::{language, memory};
 
 #[derive(Clone, Default)]
 pub struct TlsSettings {
@@ -25,6 +25,10 @@ pub struct TlsSettings {
     /// What was passed over in the PEM texts of authorities, for the log of each client.
     pub(super) warnings: Vec<String>,
     is_configured: bool,
+    /// The setting, flag or variable that has made an endpoint without a scheme use TLS.
+    pub chooser: Option<String>,
+    /// One that was given, but empty.
+    pub left_out: Option<String>,
 }
 
 /// A source of CA certificates. A file is read again whenever it changes.
@@ -49,7 +53,7 @@ impl TlsSettings {
 
     pub fn add_ca_pem(&mut self, text: &[u8]) -> Result<()> {
         check_size("pem", text)?;
-        let certificates = pem::authorities(text).map_err(|why| Error::invalid_argument("pem", why))?;
+        let certificates = pem::authorities(text).map_err(|why| unusable("pem", &why))?;
         self.authorities.push(Authorities::Pem(certificates.into()));
         self.warnings.extend(material::warning("the PEM text of the CA", text));
         Ok(())
@@ -85,11 +89,10 @@ impl TlsSettings {
         check_size("cert", chain)?;
         check_size("key", key)?;
         let warning = material::warning("the PEM text of the client certificate", chain);
-        let chain = pem::certificates(chain).map_err(|why| Error::invalid_argument("cert", why))?;
-        let key =
-            pem::private_key(key, self.key_password.as_deref()).map_err(|why| Error::invalid_argument("key", why))?;
+        let chain = pem::certificates(chain).map_err(|why| unusable("cert", why))?;
+        let key = pem::private_key(key, self.key_password.as_deref()).map_err(|why| unusable("key", &why))?;
         let (chain, key) = (chain, Arc::new(key));
-        client_certificate::certified_key(&chain, &key).map_err(|why| Error::invalid_argument("key", why))?;
+        client_certificate::certified_key(&chain, &key).map_err(|why| unusable("key", &why))?;
         self.identity = Some(Identity::Pem { chain, key, warning });
         Ok(())
     }
@@ -143,9 +146,18 @@ impl TlsSettings {
         self.skip_verify = skip;
     }
 
-    /// Records that the application set a TLS option, even to its default or to an invalid value.
-    pub fn mark_configured(&mut self) {
+    /// Records that the application has set a TLS option, even to its default or to an invalid value.
+    pub fn chosen_by(&mut self, name: &str) -> &mut TlsSettings {
         self.is_configured = true;
+        self.chooser.get_or_insert_with(|| name.to_owned());
+        self
+    }
+
+    /// For a setting that is empty. It removes no CA, which would make the client trust the system's.
+    pub fn leave_out(&mut self, name: &str) {
+        self.left_out.get_or_insert_with(|| name.to_owned());
+        self.system_roots.take_if(|_| name == "system_roots");
+        self.skip_verify &= name != "insecure_skip_verify";
     }
 
     pub fn is_configured(&self) -> bool {
@@ -157,7 +169,7 @@ impl TlsSettings {
         !self.skip_verify && self.system_roots.unwrap_or(self.authorities.is_empty())
     }
 
-    fn ca_files(&self) -> impl Iterator<Item = &PathBuf> {
+    pub fn ca_files(&self) -> impl Iterator<Item = &PathBuf> {
         self.authorities.iter().filter_map(|authorities| match authorities {
             Authorities::File(path) => Some(path),
             Authorities::Pem(_) => None,
@@ -194,6 +206,11 @@ impl TlsSettings {
     }
 }
 
+/// The advice about PEM never has the input. It names the lines of PEM, which `Error::invalid_argument` would cut off.
+fn unusable(argument: &str, why: &str) -> Error {
+    Error::invalid_argument(argument, "").with_message(format!("{}: {why}", language::marked(argument)))
+}
+
 /// Checks the size and the available memory first, because the parsing libraries abort if an allocation fails.
 fn check_size(argument: &str, text: &[u8]) -> Result<()> {
     if text.len() > pem::MAX_BYTES {
@@ -214,7 +231,10 @@ fn checked_path(argument: &str, path: &str) -> Result<PathBuf> {
                    «etcd_config_set_client_cert_pem» take the text";
         return Err(Error::invalid_argument(argument, why));
     }
-    Ok(std::path::absolute(path).unwrap_or_else(|_| path.into()))
+    // Only a shell replaces the tilde, and configuration files have it too.
+    let in_home = path.strip_prefix("~/").filter(|_| !Path::new("~").exists());
+    let path = in_home.and_then(|rest| Some(std::env::home_dir()?.join(rest))).unwrap_or_else(|| path.into());
+    Ok(std::path::absolute(&path).unwrap_or(path))
 }
 
 #[cfg(test)]

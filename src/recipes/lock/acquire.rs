@@ -229,7 +229,11 @@ impl Candidate<'_> {
             if self.mode == Mode::Try && first.as_ref().is_some_and(|first| first.entry.create_revision < revision) {
                 return Err(locked(key.access, first, response.root.revision));
             }
-            // Even the same value is a change, after which a late delete of the former process fails.
+            // Even the same value is a change, after which a late delete of the former process fails. That process could take a
+            // single change for its own, if its last one had no answer.
+            if self.session.is_resumed() {
+                set_value(api, self.lock_key, revision, value).await?;
+            }
             if self.session.is_resumed()
                 || existing.entry.value.of(&existing.buffer) != value
                 || existing.entry.lease != self.session.lease()

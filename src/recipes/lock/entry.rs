@@ -15,13 +15,14 @@ use crate::cluster::retry::Retries;
 use crate::common::error::{Outcome, Result};
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
 use crate::recipes::request;
 use crate::recipes::session::{FormerKeys, Session};
 use crate::rt::clock;
 use crate::rt::ownership::{End, Loss, Ownership};
 use crate::types::kv::KvCall;
-use crate::types::kv::operation::Operation;
-use crate::types::kv::options::WatchSettings;
+use crate::types::kv::operation::{Action, Operation};
+use crate::types::kv::options::{Query, WatchSettings};
 use crate::types::kv::range::KeyRange;
 use crate::types::lease::{LeaseCall, LeaseInfo};
 use crate::types::value::Value;
@@ -205,6 +206,7 @@ pub async fn set_value(api: &Api, lock_key: &LockKey, revision: i64, value: &[u8
     let (mut outcome, mut mod_revision) = (Outcome::NotApplied, lock_key.mod_revision.load(Ordering::Relaxed));
     let changed_at = loop {
         let txn = lock_key.key.set_value(revision, mod_revision, value)?;
+        lock_key.add_doubt(value);
         let (response, has_other_copy) =
             send_traced(api, &KvCall::Commit(&txn)).await.map_err(|error| error.with_outcome(outcome))?;
         outcome = if has_other_copy { Outcome::MaybeApplied } else { outcome };
@@ -213,12 +215,14 @@ pub async fn set_value(api: &Api, lock_key: &LockKey, revision: i64, value: &[u8
             Some(found) if has_other_copy && found.entry.value.of(&found.buffer) == value => {
                 break found.entry.mod_revision;
             }
-            Some(found) if found.entry.mod_revision != mod_revision => mod_revision = found.entry.mod_revision,
+            Some(found) if found.entry.mod_revision != mod_revision => {
+                mod_revision = found.entry.mod_revision;
+                lock_key.on_change(mod_revision);
+            }
             _ => return Err(super::lock_lost(Loss::KeyGone).with_outcome(outcome)),
         }
     };
-    // The key may have its next entry by now.
-    lock_key.mod_revision.fetch_max(changed_at, Ordering::Relaxed);
+    lock_key.on_change(changed_at);
     Ok(())
 }
 
@@ -232,13 +236,15 @@ pub async fn delete(api: &Api, lock_key: &LockKey, revision: i64, session: &Owne
                 Err(error) if RefusalCode::NoSpace.is_in(&error) => break,
                 result => result?,
             };
-        match found(&response, 0).filter(|found| found.entry.create_revision == revision) {
-            // After a detach, the change may be that of the process that has taken the entry over.
-            Some(found) if found.entry.mod_revision != mod_revision && session.ended() != Some(End::Detached) => {
-                mod_revision = found.entry.mod_revision;
-            }
-            _ => return Ok(response.root.succeeded || has_other_copy),
+        let entry = found(&response, 0).map(|found| found.entry).filter(|entry| entry.create_revision == revision);
+        let Some(changed_at) = entry.map(|entry| entry.mod_revision).filter(|at| *at != mod_revision) else {
+            return Ok(response.root.succeeded || has_other_copy);
+        };
+        // After a detach, the change may be that of the process that has taken the entry over.
+        if session.ended() == Some(End::Detached) && !is_own_change(api, lock_key, mod_revision, changed_at).await? {
+            return Ok(has_other_copy);
         }
+        mod_revision = changed_at;
     }
     if create_revision(api, lock_key).await? == Some(revision) {
         let plain_delete = KvCall::Single(Operation::delete(key.bytes(), None)?);
@@ -248,6 +254,25 @@ pub async fn delete(api: &Api, lock_key: &LockKey, revision: i64, session: &Owne
         result?;
     }
     Ok(true)
+}
+
+/// Whether a `set_value` without an answer explains how the entry got from one mod revision to the other. It makes one
+/// change, whereas a process that takes the entry over makes two before it holds the lock.
+async fn is_own_change(api: &Api, lock_key: &LockKey, before: i64, after: i64) -> Result<bool> {
+    if !lock_key.has_doubt(None) {
+        return Ok(false);
+    }
+    let mut states = Vec::new();
+    for revision in [after - 1, after] {
+        let get = Operation { action: Action::Get(Query { revision, ..Query::default() }), ..lock_key.key.get()? };
+        match send(api, &KvCall::Single(get)).await {
+            Err(error) if error.status() == Status::Api => return Ok(false),
+            response => states.push(response?),
+        }
+    }
+    let entry = |number: usize| states.get(number).and_then(|state| Some((state.root.entries.first()?, &state.buffer)));
+    Ok(entry(0).is_some_and(|(entry, _)| entry.mod_revision == before)
+        && entry(1).is_some_and(|(entry, buffer)| lock_key.has_doubt(Some(entry.value.of(buffer)))))
 }
 
 /// A plain delete that has no answer can still arrive and remove the session's next entry, so there must be none.

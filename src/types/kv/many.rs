@@ -2,7 +2,7 @@
 
 use super::options::{GetOptions, PutOptions, Query, Revisions};
 use super::range::RangeEnd;
-use super::txn::Fenced;
+use super::txn::{Fence, Fenced};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 
@@ -73,12 +73,13 @@ pub struct ManyPuts {
     pub keys: KeyList,
     pub values: KeyList,
     pub options: PutOptions,
+    pub fence: Option<Fence>,
 }
 
 impl ManyPuts {
     pub fn new(keys: KeyList, values: KeyList, options: Option<&Fenced<PutOptions>>) -> Result<ManyPuts> {
         keys.check_keys()?;
-        let has_fence = options.is_some_and(|fenced| fenced.fence.is_some());
+        let fence = options.and_then(|fenced| fenced.fence.as_ref()).map(Fence::try_clone).transpose()?;
         let options = options.map(|fenced| fenced.options).unwrap_or_default();
         refuse_any([
             (options.ttl_seconds.is_some(), "«_set_ttl_ms»"),
@@ -86,9 +87,8 @@ impl ManyPuts {
             (options.ignore_value, "«_set_ignore_value»"),
             (options.ignore_lease, "«_set_ignore_lease»"),
             (options.prev_revision.is_some(), "«_set_prev_revision»"),
-            (has_fence, "«_set_lock»"),
         ])?;
-        Ok(ManyPuts { keys, values, options })
+        Ok(ManyPuts { keys, values, options, fence })
     }
 }
 

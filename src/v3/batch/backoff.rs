@@ -1,13 +1,14 @@
 //! Learns when calls had better go alone. A batch that etcd refuses is wasted, because its calls are then sent again.
 
 use std::collections::VecDeque;
+use std::time::Duration;
 
 use super::queue::Candidate;
-use super::transaction::MAX_BATCH_RESPONSE;
 use crate::cluster::retry::Cause;
 use crate::common::error::Error;
 use crate::types::kv::response::{KvResponse, Responder};
 use crate::v3::kv::KeyCall;
+use crate::v3::sizer::Sizer;
 
 /// After a batch has failed, this many times its calls go alone. The factor doubles with each further failure, so that a
 /// server without transactions gets hardly any.
@@ -19,17 +20,26 @@ const MAX_UNBATCHABLE_KEYS: usize = 64;
 /// A key with a larger value is read alone.
 const LARGE_VALUE: usize = 32 << 10;
 
-#[derive(Default)]
+/// The calls of a batch wait for a third of this for a large value of one of them. Then it is cheaper to send them again.
+const TIME_OF_BATCH: Duration = Duration::from_millis(600);
+
 pub struct BatchBackoff {
     /// The calls that go alone before the next batch.
     pause: usize,
     doublings: u32,
     /// The calls that were refused, or had a large response, when they last went alone. Oldest first.
     unbatchable_keys: VecDeque<(KeyCall, u64)>,
-    /// A moving average of the responses to gets.
-    bytes_per_get: usize,
+    /// For gets.
+    sizer: Sizer,
     /// Who has answered the last batch.
     pub responder: Responder,
+}
+
+impl Default for BatchBackoff {
+    fn default() -> BatchBackoff {
+        let (pause, doublings, unbatchable_keys, responder) = Default::default();
+        BatchBackoff { pause, doublings, unbatchable_keys, sizer: Sizer::for_batches(TIME_OF_BATCH), responder }
+    }
 }
 
 impl BatchBackoff {
@@ -40,15 +50,20 @@ impl BatchBackoff {
         !is_paused && self.find_unbatchable(call).is_none()
     }
 
-    /// So many calls probably have half of the response that a batch may have.
     pub fn max_calls(&self, kind: KeyCall) -> usize {
-        if kind.is_write() { usize::MAX } else { MAX_BATCH_RESPONSE / 2 / self.bytes_per_get.max(1) }
+        if kind.is_write() { usize::MAX } else { self.sizer.keys().try_into().unwrap_or(usize::MAX) }
     }
 
-    pub fn on_answered_batch(&mut self, kind: KeyCall, response: &KvResponse) {
+    /// A larger response would hold up the small calls among those of a batch.
+    pub fn max_response(&self) -> usize {
+        self.sizer.carried_bytes().max(self.sizer.oversize()).try_into().unwrap_or(usize::MAX)
+    }
+
+    pub fn on_answered_batch(&mut self, kind: KeyCall, response: &KvResponse, elapsed: Duration) {
         (self.doublings, self.responder) = (0, response.responder);
         if !kind.is_write() {
-            self.bytes_per_get = response.buffer.len() / response.root.parts.len().max(1);
+            self.sizer.record(response.root.parts.len() as u64, response.buffer.len());
+            self.sizer.record_speed(response.buffer.len(), elapsed);
         }
     }
 
@@ -57,11 +72,14 @@ impl BatchBackoff {
         self.doublings = MAX_DOUBLINGS.min(self.doublings + 1);
     }
 
-    pub fn on_lone_call(&mut self, call: &Candidate<'_>, result: Result<usize, &Error>) {
+    pub fn on_lone_call(&mut self, call: &Candidate<'_>, result: Result<usize, &Error>, elapsed: Duration) {
         let is_unbatchable = match result {
             Ok(bytes) => {
-                if !call.kind.is_write() && bytes <= LARGE_VALUE {
-                    self.bytes_per_get = (3 * self.bytes_per_get + bytes) / 4;
+                if !call.kind.is_write() {
+                    self.sizer.record_speed(bytes, elapsed);
+                    if bytes <= LARGE_VALUE {
+                        self.sizer.record(1, bytes);
+                    }
                 }
                 bytes > LARGE_VALUE
             }

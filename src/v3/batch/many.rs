@@ -2,15 +2,17 @@
 
 use std::collections::HashSet;
 use std::ops::Range;
+use std::time::Duration;
 
 use bytes::Bytes;
 
 use super::transaction;
-use super::transaction::would_fail_alone;
+use super::transaction::{Bound, would_fail_alone};
 use crate::common::error::{Error, Outcome, Result, Written};
 use crate::common::key_value::{Entry, Span};
 use crate::common::memory;
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::rt::context::{Context, within};
 use crate::types::kv::KvCall;
 use crate::types::kv::many::{KeyList, ManyGets, ManyPuts};
@@ -18,13 +20,11 @@ use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::Query;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
+use crate::types::kv::txn::Txn;
 use crate::v3::kv::{KeyCall, KvRequest};
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::sizer::{Sizer, Transfer};
 use crate::v3::{Api, kv};
-
-/// Of a request or a response. More is no faster, and may not cross a slow link within the request timeout.
-const WANTED_BYTES: usize = 256 << 10;
-const MAX_RESPONSE: usize = 8 * WANTED_BYTES;
 
 /// A store that is compacted this often during one call will not let it finish.
 const MAX_BEGINNINGS: usize = 10;
@@ -54,29 +54,41 @@ fn is_revision_gone(error: &Error) -> bool {
 async fn get_at_one_revision(api: &Api, keys: &KeyList, mut query: Query) -> Result<KvResponse> {
     let kind = if query.serializable { KeyCall::SerializableGet } else { KeyCall::Get };
     let mut found = Found::new(keys.len())?;
-    let (mut parts, mut max_len) = (Parts::new(api, kind, keys), usize::MAX);
-    while let Some(part) = parts.next(max_len) {
+    let sizer = api.state.list_sizer.lock().unwrap_or_else(|| Sizer::for_gets(api.config().max_body));
+    let mut parts = Parts::new(api, kind, keys, sizer);
+    while let Some(part) = parts.next() {
         let messages = part.clone().map(|number| get_request(api, keys.get(number), query).map(|get| get.message));
         let messages = messages.collect::<Result<Vec<Bytes>>>()?;
-        let timed = with_timeout(api);
+        let (timed, transfer, started) = (with_timeout(api), Transfer::default(), clock::read());
+        let bound = Bound::Part(&transfer, (&parts.sizer, part.len() as u64));
         let result = match part.len() {
             1 => kv::run(&timed, &get_request(api, keys.get(part.start), query)?).await.map(|response| *response),
-            _ => transaction::send(&timed, kind, &messages, &timed.config().namespace, MAX_RESPONSE).await,
+            _ => transaction::send(&timed, kind, &messages, &timed.config().namespace, bound).await,
         };
-        match result {
+        let (elapsed, is_patient) = (clock::since(started), part_timeout(api).is_some() && transfer.has_fallback());
+        let failure = match result {
             Ok(response) => {
                 found.add(&response)?;
-                max_len = (WANTED_BYTES * part.len() / response.buffer.len().max(1)).max(1);
+                parts.sizer.record(part.len() as u64, response.buffer.len());
+                parts.sizer.record_speed(response.buffer.len(), elapsed);
                 if query.revision == 0 {
                     query.revision = response.root.revision;
                 }
                 parts.advance(&part);
+                None
             }
-            Err(error) if part.len() == 1 || would_fail_alone(&error) || is_revision_gone(&error) => {
+            Err(error) if parts.sizer.on_failed_read(&error, &transfer, elapsed) => None,
+            // The call has no deadline, so a smaller part gets the timeout again.
+            Err(error) if error.status() == Status::DeadlineExceeded && is_patient => None,
+            Err(error) => Some(error),
+        };
+        *api.state.list_sizer.lock() = Some(parts.sizer);
+        match failure {
+            Some(error) if part.len() == 1 || would_fail_alone(&error) || is_revision_gone(&error) => {
                 return Err(error);
             }
-            Err(error) if is_too_large(&error) => max_len = part.len().div_ceil(8),
-            Err(error) => parts.split(&part, &error, &messages),
+            Some(error) => parts.split(&part, &error, &messages),
+            None => {}
         }
     }
     Ok(found.into_response(query.revision))
@@ -87,40 +99,50 @@ fn get_request(api: &Api, key: &[u8], query: Query) -> Result<KvRequest> {
     KvRequest::new(&KvCall::Single(get), &api.config().namespace)
 }
 
-/// Whether the response has exceeded a limit of this client, or of a server.
-fn is_too_large(error: &Error) -> bool {
-    matches!(error.status(), Status::TooLarge | Status::NoMemory)
-        || error.server().is_some_and(|server| server.message.contains("message larger than max"))
-}
-
 /// The response is that of the last request. An error tells how far the keys were written.
 pub async fn put(api: &Api, puts: &ManyPuts) -> Result<Box<KvResponse>> {
     kv::record_native_call(api);
-    let mut parts = Parts::new(api, KeyCall::Put, &puts.keys);
-    parts.values = Some(&puts.values);
-    // Older servers check the permissions for the other keys of a lease only outside transactions.
-    parts.alone_until = usize::from(puts.options.lease != 0 && api.has_user());
+    // For each put, etcd checks the user's right to every key of the lease. Older servers do so only outside transactions,
+    // which is another reason for the first put to go alone.
+    let may_be_costly = puts.options.lease != 0 && api.has_user();
+    let sizer = Sizer::for_puts(may_be_costly);
+    let mut parts = Parts { values: Some(&puts.values), ..Parts::new(api, KeyCall::Put, &puts.keys, sizer) };
     let mut last = Found::new(0)?.into_response(0);
-    while let Some(part) = parts.next(usize::MAX) {
-        let request = |number| {
-            let put = Operation::put(puts.keys.get(number), puts.values.get(number), Some(&puts.options))?;
-            KvRequest::new(&KvCall::Single(put), &api.config().namespace)
-        };
-        let (timed, mut messages) = (with_timeout(api), Vec::new());
+    while let Some(part) = parts.next() {
+        let put = |number| Operation::put(puts.keys.get(number), puts.values.get(number), Some(&puts.options));
+        let (timed, namespace, started) = (with_timeout(api), &api.config().namespace, clock::read());
+        let mut messages = Vec::new();
         let sending = async {
-            if part.len() == 1 {
-                let put = request(part.start)?.with_receipt(api.cluster().receipt_range.as_ref())?;
-                return Ok(*kv::run(&timed, &put).await?);
+            let message = |number| Ok(KvRequest::new(&KvCall::Single(put(number)?), namespace)?.message);
+            if part.len() > 1 {
+                messages = part.clone().map(message).collect::<Result<_>>()?;
             }
-            messages = part.clone().map(|number| Ok(request(number)?.message)).collect::<Result<_>>()?;
-            transaction::send(&timed, KeyCall::Put, &messages, &timed.config().namespace, MAX_RESPONSE).await
+            let request = match &puts.fence {
+                Some(fence) => {
+                    let mut txn = Txn::default();
+                    part.clone().try_for_each(|number| txn.add(&put(number)?))?;
+                    txn.fence = Some(fence.try_clone()?);
+                    KvRequest::new(&KvCall::Commit(&txn), namespace)?
+                }
+                None if part.len() == 1 => KvRequest::new(&KvCall::Single(put(part.start)?), namespace)?,
+                None => return transaction::send(&timed, KeyCall::Put, &messages, namespace, Bound::Bytes(0)).await,
+            };
+            Ok(*kv::run(&timed, &request.with_receipt(api.cluster().receipt_range.as_ref())?).await?)
+        };
+        let is_final = |error: &Error| {
+            would_fail_alone(error) || error.outcome() != Outcome::NotApplied || error.status() == Status::LeaseLost
         };
         match sending.await {
             Ok(response) => {
                 (last.root.revision, last.responder) = (response.root.revision, response.responder);
+                let (bytes, elapsed) = (part.clone().map(|number| parts.size_of(number)).sum(), clock::since(started));
+                parts.sizer.record_speed(bytes, elapsed);
+                if may_be_costly {
+                    parts.sizer.record_work(part.len() as u64, elapsed);
+                }
                 parts.advance(&part);
             }
-            Err(error) if part.len() == 1 || would_fail_alone(&error) || error.outcome() != Outcome::NotApplied => {
+            Err(error) if part.len() == 1 || is_final(&error) => {
                 return Err(partly_written(error, &part, puts.keys.len()));
             }
             Err(error) => parts.split(&part, &error, &messages),
@@ -146,10 +168,12 @@ fn partly_written(error: Error, part: &Range<usize>, total: usize) -> Error {
 }
 
 /// No timeout suits every number of keys, so without a deadline each request gets the client's.
+fn part_timeout(api: &Api) -> Option<Duration> {
+    api.config().request_timeout.filter(|_| api.caller.context.as_ref().and_then(Context::deadline).is_none())
+}
+
 fn with_timeout(api: &Api) -> Api {
-    let context = api.caller.context.as_ref();
-    let timeout = api.config().request_timeout.filter(|_| context.and_then(Context::deadline).is_none());
-    api.with_context(within(context, timeout))
+    api.with_context(within(api.caller.context.as_ref(), part_timeout(api)))
 }
 
 /// Divides a list of keys into those of each request.
@@ -158,6 +182,7 @@ struct Parts<'a> {
     kind: KeyCall,
     keys: &'a KeyList,
     values: Option<&'a KeyList>,
+    sizer: Sizer,
     /// The first key that has not been read or written.
     start: usize,
     /// The keys before this one get a request each.
@@ -165,23 +190,31 @@ struct Parts<'a> {
 }
 
 impl<'a> Parts<'a> {
-    fn new(api: &'a Api, kind: KeyCall, keys: &'a KeyList) -> Parts<'a> {
-        Parts { api, kind, keys, values: None, start: 0, alone_until: 0 }
+    fn new(api: &'a Api, kind: KeyCall, keys: &'a KeyList, mut sizer: Sizer) -> Parts<'a> {
+        sizer.plan(part_timeout(api));
+        Parts { api, kind, keys, values: None, sizer, start: 0, alone_until: 0 }
     }
 
     /// Returns None after the last key.
-    fn next(&self, max_len: usize) -> Option<Range<usize>> {
+    fn next(&self) -> Option<Range<usize>> {
         let room = self.api.state.server_limits.room(self.api.cluster(), self.kind.is_write());
+        let [max_len, max_bytes] =
+            [self.sizer.keys(), self.sizer.bytes()].map(|it| it.try_into().unwrap_or(usize::MAX));
         let max_len = if self.start < self.alone_until { 1 } else { max_len.min(room.operations).max(1) };
         let (mut bytes, mut written) = (0, HashSet::new());
         let fitting = (self.start..self.keys.len()).take(max_len).take_while(|number| {
-            let (key, value) = (self.keys.get(*number), self.values.map_or(&[][..], |values| values.get(*number)));
-            bytes += self.api.config().namespace.prefix().len() + key.len() + value.len();
+            bytes += self.size_of(*number);
             // etcd refuses two puts of a key in one transaction.
-            let is_new = self.values.is_none() || written.insert(key);
-            is_new && (*number == self.start || bytes <= room.bytes.min(WANTED_BYTES))
+            let is_new = self.values.is_none() || written.insert(self.keys.get(*number));
+            is_new && (*number == self.start || bytes <= room.bytes.min(max_bytes))
         });
         Some(self.start..fitting.last()? + 1)
+    }
+
+    /// What a key adds to its request.
+    fn size_of(&self, number: usize) -> usize {
+        let value_len = self.values.map_or(0, |values| values.get(number).len());
+        self.api.config().namespace.prefix().len() + self.keys.get(number).len() + value_len
     }
 
     fn advance(&mut self, part: &Range<usize>) {
@@ -191,7 +224,7 @@ impl<'a> Parts<'a> {
     /// Makes the next parts smaller than one that has failed. Alone, each key shows whether it was the cause.
     fn split(&mut self, part: &Range<usize>, error: &Error, messages: &[Bytes]) {
         if !self.api.state.server_limits.learn(error, self.kind.is_write(), messages)
-            || self.next(usize::MAX).as_ref() == Some(part)
+            || self.next().as_ref() == Some(part)
         {
             self.alone_until = part.end;
         }

@@ -122,8 +122,12 @@ impl Batches {
         let State { lines, backoff } = &mut *self.0.lock();
         if let Some(line) = lines.get_mut(line) {
             line.latency.record(clock::since(sent_at));
-            backoff.on_answered_batch(line.id.0, response);
+            backoff.on_answered_batch(line.id.0, response, clock::since(sent_at));
         }
+    }
+
+    pub(super) fn max_response(&self) -> usize {
+        self.0.lock().backoff.max_response()
     }
 
     pub(super) fn on_failed_batch(&self, calls: usize) {
@@ -201,7 +205,7 @@ impl Ticket<'_> {
         if let Some(line) = state.lines.get_mut(self.line).filter(|_| result.is_ok()) {
             line.latency.record(time);
         }
-        state.backoff.on_lone_call(call, result);
+        state.backoff.on_lone_call(call, result, time);
         let responder = state.backoff.responder;
         leave_line(state, self.line);
         responder

@@ -189,7 +189,8 @@ async fn send(
     api.cluster().metrics.record_batch(messages.len());
     let (limits, sent_at) = (&api.state.server_limits, clock::now());
     let namespace = if has_namespace { &api.config().namespace } else { &Namespace::default() };
-    let error = match transaction::send(&api, kind, &messages, namespace, transaction::MAX_BATCH_RESPONSE).await {
+    let bound = transaction::Bound::Bytes(batches.max_response());
+    let error = match transaction::send(&api, kind, &messages, namespace, bound).await {
         Ok(response) => {
             batches.on_answered_batch(line, &response, sent_at);
             return Ending::Answered(response);

@@ -6,29 +6,35 @@ use crate::cluster::attempt::Failed;
 use crate::cluster::policy::Policy;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::net::grpc::stream::SHARED_WINDOW;
 use crate::types::kv::range::Namespace;
 use crate::types::kv::response::KvResponse;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, has_read_from_stray_member};
 use crate::v3::kv::{KeyCall, KvRequest};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::sizer::{Sizer, Transfer};
 use crate::v3::{Api, kv};
 
-/// A larger response would hold up the other calls on its connection.
-pub const MAX_BATCH_RESPONSE: usize = SHARED_WINDOW as usize;
+/// What bounds the response to gets.
+#[derive(Clone, Copy)]
+pub enum Bound<'a> {
+    /// A larger one is refused.
+    Bytes(usize),
+    /// It is a part of so many keys.
+    Part(&'a Transfer, (&'a Sizer, u64)),
+}
 
-/// `messages` are requests of this `kind`. `max_response` limits the response to gets.
+/// `messages` are requests of this `kind`.
 pub async fn send(
     api: &Api,
     kind: KeyCall,
     messages: &[Bytes],
     namespace: &Namespace,
-    max_response: usize,
+    bound: Bound<'_>,
 ) -> Result<KvResponse> {
     let request = KvRequest::combined(kind, messages, namespace)?;
     if !kind.is_write() {
-        return read(api, &request, max_response).await;
+        return read(api, &request, bound).await;
     }
     if let Some(range) = &api.cluster().receipt_range {
         return Ok(*kv::send_with_receipt(api, &request.with_receipt(Some(range))?).await?);
@@ -37,7 +43,7 @@ pub async fn send(
     let limits = &api.state.server_limits;
     if !limits.took_writes_lately() {
         let empty = KvRequest::combined(KeyCall::SerializableGet, &[], namespace)?;
-        read(api, &empty, max_response).await?;
+        read(api, &empty, Bound::Bytes(usize::MAX)).await?;
     }
     let result = api.run(&request).await.and_then(Box::<KvResponse>::try_from);
     limits.record_writes(result.is_ok());
@@ -53,13 +59,13 @@ pub fn would_fail_alone(error: &Error) -> bool {
     }
 }
 
-async fn read(api: &Api, request: &KvRequest, max_response: usize) -> Result<KvResponse> {
-    Ok(*Box::<KvResponse>::try_from(api.run(&Reads { request, max_response }).await?)?)
+async fn read(api: &Api, request: &KvRequest, bound: Bound<'_>) -> Result<KvResponse> {
+    Ok(*Box::<KvResponse>::try_from(api.run(&Reads { request, bound }).await?)?)
 }
 
 struct Reads<'a> {
     request: &'a KvRequest,
-    max_response: usize,
+    bound: Bound<'a>,
 }
 
 impl Procedure for Reads<'_> {
@@ -71,13 +77,22 @@ impl Procedure for Reads<'_> {
         self.request.policy()
     }
 
+    fn has_fallback(&self) -> bool {
+        matches!(self.bound, Bound::Part(transfer, _) if transfer.has_fallback())
+    }
+
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let reading = async {
                 if self.request.has_operations() {
                     attempt.require_safe_cancellation().await?;
                 }
-                self.request.send_limited(attempt, self.max_response).await
+                match self.bound {
+                    Bound::Bytes(bytes) => self.request.send_limited(attempt, bytes).await,
+                    Bound::Part(transfer, size) => {
+                        Box::pin(transfer.follow(attempt, size, self.request.send_limited(attempt, usize::MAX))).await
+                    }
+                }
             };
             match reading.await {
                 Ok(response) => Ok(Value::Kv(Box::new(response))),

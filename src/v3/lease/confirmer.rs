@@ -113,7 +113,9 @@ fn reply(api: &Api, stream: &Stream, query: TermQuery, result: CallResult) -> Re
         return Ok(result.ok().and_then(|response| term_of_sole_member(response.ok()?)).map(Reply::Current));
     }
     // A proxy may let only some of etcd's services through.
-    if let (Err(ConnectionError::HttpOnly | ConnectionError::HttpStatus(403)), Some(next)) = (&result, query.next()) {
+    if let (Err(ConnectionError::HttpOnly { .. } | ConnectionError::HttpStatus(403)), Some(next)) =
+        (&result, query.next())
+    {
         return Ok(Some(Reply::Ask(next)));
     }
     match result.map_err(|error| stream.explain(api, error))?.map_err(refusal::restore_code) {

@@ -1,22 +1,19 @@
 //! The position of a scan: what to ask for next, and which part of a response is a page.
-//!
-//! etcd counts all keys of a range, whatever the limit, so asking for the whole remainder with each page takes
-//! quadratic time. A *window* is a start of the remainder that is expected to hold a few pages. A bad guess costs only
-//! time: a wide window makes etcd count more keys, and a narrow one gives a short or empty response.
 
 use std::borrow::Cow;
+use std::collections::VecDeque;
 
-use super::page_size::PageSize;
-use super::range_stream::Streaming;
+use super::window::Window;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
-use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{Query, Revisions, non_negative};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
-use crate::types::kv::response::{KvResponse, Part, Responder};
+use crate::types::kv::response::{KvResponse, Part, PartKind};
+use crate::v3::sizer::{PAGE_KEYS, Sizer};
 
 /// Moves only with a response, so after a failure the same keys are asked for, though perhaps fewer of them.
 pub struct Cursor {
@@ -28,21 +25,36 @@ pub struct Cursor {
     count: Option<i64>,
     /// The keys that have been read, including those that a filter removed.
     read: u64,
+    /// Whether the caller has passed over keys, which are then missing from `read`.
+    has_gaps: bool,
     /// The keys that a filter removed from the last response.
     skipped: u64,
     /// The keys that the scan may still return. 0 at its end.
     wanted: u64,
-    pub(super) size: PageSize,
+    /// The most keys of a page.
+    max_keys: u64,
+    pub sizer: Sizer,
     /// Whether a member has refused the current page because it has not reached the revision.
     pub(super) is_member_behind: bool,
     /// Of the first page. 0 before that, or if the server tells none.
     pub cluster_id: u64,
     window: Window,
-    pub(super) streaming: Streaming,
-    /// The member that has sent the last response with a header.
-    responder: Responder,
+    windows: Windows,
+    /// The last response, and those of its keys that no page has had yet.
+    held: Option<(KvResponse, VecDeque<Entry>)>,
     /// Whoever keeps all pages may fill the memory with small ones.
     allocations: SmallAllocations,
+}
+
+/// Whether the server takes any key as the end of a range. kine 0.13 takes only the end of a prefix, and finds nothing
+/// before any other.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Windows {
+    Untried,
+    /// The first window was empty. The next request covers the whole remainder, and shows whether that was true.
+    InDoubt,
+    Work,
+    Fail,
 }
 
 impl Cursor {
@@ -57,21 +69,31 @@ impl Cursor {
             Action::Get(query) if !query.count_only => query,
             _ => return refuse("a scan refuses «_set_count_only»; use «etcd_kv_get»"),
         };
-        Ok(Cursor {
-            remainder: get.range.try_to_owned()?,
+        let page_len = non_negative("page_len", page_len)?.unsigned_abs();
+        let sizer = Sizer::for_scan(page_len != 0, max_response_bytes);
+        let max_keys = if page_len == 0 { PAGE_KEYS } else { page_len };
+        Ok(Cursor { max_keys, ..Cursor::with_sizer(get.range.try_to_owned()?, query, sizer) })
+    }
+
+    /// A cursor whose pages are as long as `sizer` allows.
+    pub fn with_sizer(range: KeyRange<'static>, query: Query, sizer: Sizer) -> Cursor {
+        Cursor {
+            remainder: range,
             query,
             count: None,
             read: 0,
+            has_gaps: false,
             skipped: 0,
             wanted: if query.limit == 0 { u64::MAX } else { query.limit.unsigned_abs() },
-            size: PageSize::new(non_negative("page_len", page_len)?.unsigned_abs(), max_response_bytes),
+            max_keys: u64::MAX,
+            sizer,
             is_member_behind: false,
             cluster_id: 0,
             window: Window::default(),
-            streaming: Streaming::default(),
-            responder: Responder::default(),
+            windows: Windows::Untried,
+            held: None,
             allocations: SmallAllocations::default(),
-        })
+        }
     }
 
     /// The revision that the scan shows. It may be 0 before the first response.
@@ -86,7 +108,8 @@ impl Cursor {
 
     /// The next request, or None at the end of the scan.
     pub(super) fn request(&self) -> Option<(KeyRange<'_>, Query)> {
-        let end = self.window_end().map_or(Cow::Borrowed(&*self.remainder.end), Cow::Owned);
+        let window_end = self.window_end().filter(|_| self.windows != Windows::InDoubt);
+        let end = window_end.map_or(Cow::Borrowed(&*self.remainder.end), Cow::Owned);
         // With a filter, etcd would read every value of the range whatever the limit. So `accept` filters.
         let (mod_revisions, create_revisions) = Default::default();
         let limit = i64::try_from(self.limit()).unwrap_or(i64::MAX);
@@ -94,64 +117,77 @@ impl Cursor {
         (self.wanted > 0).then(|| (KeyRange { key: Cow::Borrowed(&self.remainder.key), end }, query))
     }
 
-    pub fn has_stream(&self) -> bool {
-        matches!(self.streaming, Streaming::Open(_))
-    }
-
-    pub fn end_stream(&mut self) {
-        self.streaming = Streaming::Over;
-    }
-
-    /// Whether the next keys should come from a stream. That costs a connection, and etcd chooses the size of its chunks.
-    pub(super) fn should_stream(&self) -> bool {
-        match self.streaming {
-            Streaming::NotYet => {
-                let left = self.count.unwrap_or(0).unsigned_abs().saturating_sub(self.read);
-                left.min(self.wanted) > MIN_STREAMED_KEYS && self.size.has_room_for_chunks()
-            }
-            Streaming::Open(_) => self.wanted > 0,
-            Streaming::Over => false,
+    /// Passes over the keys before this one.
+    pub fn skip_to(&mut self, key: Vec<u8>) {
+        if contains(&self.remainder, &key) {
+            (self.remainder.key, self.has_gaps) = (key.into(), true);
+        } else if *key > *self.remainder.key {
+            self.wanted = 0;
         }
-    }
-
-    /// The request for all keys that have not been read.
-    pub(super) fn rest(&self) -> (KeyRange<'_>, Query) {
-        let range = KeyRange { key: Cow::Borrowed(&self.remainder.key), end: Cow::Borrowed(&self.remainder.end) };
-        let Query { revision, serializable, keys_only, .. } = self.query;
-        (range, Query { revision, serializable, keys_only, ..Query::default() })
-    }
-
-    /// Makes the next request smaller. Returns false if it asks for one key already.
-    pub(super) fn shrink(&mut self) -> bool {
-        reach(Branch::ScanPageShrinks);
-        self.size.shrink(self.limit())
-    }
-
-    /// The largest response that is wanted for `request`. One key cannot be asked for in parts.
-    pub(super) fn max_response(&self) -> usize {
-        if self.limit() > 1 { self.size.max_response() } else { usize::MAX }
     }
 
     /// Whether the response to `request` will probably hold up the other calls on its connection.
     pub(super) fn expects_large_page(&self) -> bool {
         let left = self.count.unwrap_or(0).unsigned_abs().saturating_sub(self.read);
-        self.size.is_large(self.limit().min(left))
+        self.sizer.is_large(self.limit().min(left))
     }
 
     /// Moves past the response to `request`. Returns its page, unless that would be empty.
     pub(super) fn accept(&mut self, response: KvResponse) -> Result<Option<KvResponse>> {
-        self.responder = response.responder;
-        self.advance(response, self.window_end())
+        let (mut window_end, root) = (self.window_end(), &response.root);
+        let first = root.entries.first().map(|entry| entry.key.of(&response.buffer));
+        match (self.windows, window_end.as_deref(), first) {
+            (Windows::Untried, Some(_), None) => {
+                self.windows = Windows::InDoubt;
+                return Ok(None);
+            }
+            (Windows::Untried, Some(_), Some(_)) => self.windows = Windows::Work,
+            (Windows::InDoubt, end, first) => {
+                let was_missed = first.zip(end).is_some_and(|(first, end)| first < end);
+                (self.windows, window_end) = (if was_missed { Windows::Fail } else { Windows::Work }, None);
+            }
+            _ => {}
+        }
+        if !root.more {
+            let (read, is_last) = (root.entries.len() as u64, window_end.is_none() && !self.has_gaps);
+            require_complete(read, root.count)?;
+            require_complete(self.read + read, self.count.filter(|_| is_last).unwrap_or(0))?;
+        }
+        self.advance(response, window_end)
     }
 
-    /// The same for keys from the stream.
-    pub(super) fn accept_streamed(&mut self, keys: KvResponse) -> Result<Option<KvResponse>> {
-        let page = self.advance(KvResponse { responder: self.responder, ..keys }, None);
-        // After an error the stream is ahead of the cursor.
-        if page.is_err() || self.wanted == 0 {
-            self.end_stream();
+    pub(super) fn has_unreturned_keys(&self) -> bool {
+        self.held.is_some()
+    }
+
+    /// Keeps what `accept` has returned for `take_page`.
+    pub(super) fn hold(&mut self, response: Option<KvResponse>) {
+        self.held = response.map(|mut response| {
+            let entries = std::mem::take(&mut response.root.entries);
+            (response, entries.into())
+        });
+    }
+
+    /// A response that is far larger than was wanted becomes several pages.
+    pub(super) fn take_page(&mut self) -> Result<Option<KvResponse>> {
+        let Some((KvResponse { buffer, root, responder }, entries)) = &mut self.held else { return Ok(None) };
+        let mut bytes = 0;
+        let fits = |entry: &&Entry| {
+            bytes += u64::from(entry.key.len) + u64::from(entry.value.len);
+            bytes <= self.sizer.max_part_bytes()
+        };
+        let len = entries.iter().take_while(fits).count().max(1);
+        if len >= entries.len() {
+            let last = |(last, entries): (KvResponse, VecDeque<Entry>)| KvResponse {
+                root: Part { entries: entries.into(), ..last.root },
+                ..last
+            };
+            return Ok(self.held.take().map(last));
         }
-        page
+        let mut page = Part { revision: root.revision, count: root.count, more: true, ..Part::empty(PartKind::Get) };
+        memory::reserve(&mut page.entries, len, "a page")?;
+        page.entries.extend(entries.drain(..len));
+        Ok(Some(KvResponse { buffer: buffer.clone(), root: page, responder: *responder }))
     }
 
     fn advance(&mut self, mut response: KvResponse, window_end: Option<Vec<u8>>) -> Result<Option<KvResponse>> {
@@ -188,14 +224,14 @@ impl Cursor {
         }
         if let Some((first, last)) = root.entries.first().zip(root.entries.last()) {
             let (keys, len) = ([first.key.of(buffer), last.key.of(buffer)], root.entries.len() as u64);
-            self.size.record(len, buffer.len());
+            self.sizer.record(len, buffer.len());
             self.window.record(keys, len, root.count.unsigned_abs(), self.limit());
         }
     }
 
     /// Cuts a response before the first key for which the page has no room.
     fn truncate(&self, page: &mut Part) {
-        let room = usize::try_from(self.wanted.min(self.size.max_keys)).unwrap_or(usize::MAX);
+        let room = usize::try_from(self.wanted.min(self.max_keys)).unwrap_or(usize::MAX);
         let surplus = page.entries.iter().enumerate().filter(|(_, entry)| self.passes_filters(entry)).nth(room);
         if let Some((position, _)) = surplus {
             page.entries.truncate(position);
@@ -209,15 +245,28 @@ impl Cursor {
             && contains(self.query.create_revisions, entry.create_revision)
     }
 
+    /// It grows with the keys that a filter has removed, so that short pages do not need a request for every few of them.
     fn limit(&self) -> u64 {
-        self.size.limit(self.wanted, self.skipped)
+        self.wanted.min(self.max_keys).max(PAGE_KEYS.min(2 * self.skipped)).min(self.sizer.keys())
     }
 
     /// None if the next request covers the whole remainder.
     fn window_end(&self) -> Option<Vec<u8>> {
-        let remaining = self.count?.unsigned_abs().saturating_sub(self.read);
+        let remaining = self.count.filter(|_| self.windows != Windows::Fail)?.unsigned_abs().saturating_sub(self.read);
         self.window.end(&self.remainder.key, self.limit(), remaining).filter(|end| contains(&self.remainder, end))
     }
+}
+
+/// Fails if a range has ended before the server's own `count` of its keys. etcd 3.5.0 counts too few.
+pub fn require_complete(read: u64, count: i64) -> Result<()> {
+    if read >= count.max(0).unsigned_abs() {
+        return Ok(());
+    }
+    let text = format!(
+        "the server has counted {count} keys in a range, but has sent only {read}; if it was restored meanwhile, read again, \
+         and otherwise upgrade it"
+    );
+    Err(Error::new(Status::InvalidResponse, text))
 }
 
 pub(super) fn contains(range: &KeyRange<'_>, key: &[u8]) -> bool {
@@ -225,97 +274,4 @@ pub(super) fn contains(range: &KeyRange<'_>, key: &[u8]) -> bool {
         [] => key == &*range.key,
         end => key >= &*range.key && (end == UNBOUNDED || key < end),
     }
-}
-
-/// Fewer keys are read before a stream has gained the time of its connection.
-const MIN_STREAMED_KEYS: u64 = 20_000;
-
-/// etcd counts about this many keys in the time that one more request takes.
-const KEYS_PER_REQUEST: u64 = 1000;
-
-/// A window should hold about this many pages.
-const PAGES: u64 = 3;
-
-/// A remainder of up to this many keys is cheap enough to count with each page.
-const SMALL_RANGE: u64 = 10_000;
-
-/// Reads keys as strings of bits. The window covers the keys that share `depth` bits with its start, and those of the
-/// next prefix of that length. So one more bit halves it.
-#[derive(Debug, Default)]
-pub struct Window {
-    /// 0 covers all keys.
-    depth: usize,
-    /// The bits at which earlier pages branch off from the last key, in ascending order. Later keys probably branch off
-    /// there too, however long the constant parts between them are.
-    branches: Vec<usize>,
-    last_key: Vec<u8>,
-    /// How many windows in a row have been widened beyond all `branches`.
-    misses: u32,
-}
-
-impl Window {
-    /// The end of the window at `start`, or None for the whole remainder, which has `remaining` keys.
-    pub fn end(&self, start: &[u8], limit: u64, remaining: u64) -> Option<Vec<u8>> {
-        if remaining <= SMALL_RANGE.max(wanted_keys(limit)) {
-            return None;
-        }
-        let len = self.depth.div_ceil(8);
-        let unused_bits = len * 8 - self.depth;
-        let mut end: Vec<u8> = start.iter().copied().chain(std::iter::repeat(0)).take(len).collect();
-        *end.last_mut()? &= u8::MAX << unused_bits;
-        let mut carry = 2u16 << unused_bits;
-        for byte in end.iter_mut().rev() {
-            let [high, low] = (u16::from(*byte) + carry).to_be_bytes();
-            (carry, *byte) = (high.into(), low);
-        }
-        (carry == 0).then_some(end)
-    }
-
-    /// Learns from a response whose first and last `keys` span `len` keys, out of `count` in its window. `limit`
-    /// is that of the next request.
-    pub fn record(&mut self, keys: [&[u8]; 2], len: u64, count: u64, limit: u64) {
-        // Keeps the copies of a key small enough for infallible allocation.
-        let [first, last] = keys.map(|key| key.get(..memory::LARGE).unwrap_or(key));
-        let previous = if self.last_key.is_empty() { first } else { &self.last_key };
-        let branch = common_bits(previous, last);
-        self.branches.truncate(self.branches.partition_point(|earlier| *earlier < branch));
-        self.branches.push(branch);
-        last.clone_into(&mut self.last_key);
-        self.misses = 0;
-
-        let wanted = wanted_keys(limit);
-        if count / 3 > wanted {
-            let span = if len > 1 { common_bits(first, last) } else { branch };
-            let by_density = span.saturating_sub(log2(wanted / len.max(1)));
-            self.depth = by_density.max(self.depth + 1).min(last.len() * 8);
-        } else if count < wanted {
-            self.depth = self.depth.saturating_sub(1);
-        }
-    }
-
-    /// Widens the window after its last key has been read.
-    pub fn widen(&mut self) {
-        self.depth = match self.branches.iter().rfind(|branch| **branch + 1 < self.depth) {
-            Some(branch) => *branch,
-            None => {
-                self.misses += 1;
-                self.depth.saturating_sub(2usize.saturating_pow(self.misses))
-            }
-        };
-    }
-}
-
-fn wanted_keys(limit: u64) -> u64 {
-    limit.saturating_mul(PAGES).saturating_add(KEYS_PER_REQUEST)
-}
-
-fn log2(number: u64) -> usize {
-    number.checked_ilog2().unwrap_or(0) as usize
-}
-
-/// The length of the common prefix, in bits.
-fn common_bits(left: &[u8], right: &[u8]) -> usize {
-    let bytes = left.iter().zip(right).take_while(|(left, right)| left == right).count();
-    let bits = left.get(bytes).zip(right.get(bytes)).map_or(0, |(left, right)| (left ^ right).leading_zeros());
-    bytes * 8 + bits as usize
 }

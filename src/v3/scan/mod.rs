@@ -3,25 +3,24 @@
 //!
 //! Main types: `Cursor` (the position of a scan) and `Window` (the part of the range that a request covers).
 //!
-//! Start reading at `cursor.rs`, which decides what to ask for and does no I/O. `page_size.rs` chooses the limit of a
-//! request, and this file sends it. `range_stream.rs` is a faster way to the pages of a very large range.
+//! Start reading at `cursor.rs`, which decides what to ask for and does no I/O. `v3/sizer` chooses the limit of a
+//! request, `window.rs` its end, and this file sends it.
 
 mod cursor;
 #[cfg(test)]
 mod cursor_tests;
-mod page_size;
-mod range_stream;
+mod window;
 
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-pub use self::cursor::Cursor;
 use self::cursor::contains;
+pub use self::cursor::{Cursor, require_complete};
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode_error};
 use super::kv::KvRequest;
 use super::kv::decode::malformed;
 use super::procedure::{Procedure, ProcedureFuture};
 use super::refusal_code::RefusalCode;
+use super::sizer::{Sizer, Transfer};
 use super::wire::method;
 use super::{Api, kv, refusal};
 use crate::cluster::attempt::Failed;
@@ -29,70 +28,74 @@ use crate::cluster::policy::Policy;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::context::within;
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::{Action, Operation};
-use crate::types::kv::range::KeyRange;
+use crate::types::kv::range::{KeyRange, Namespace};
 use crate::types::kv::response::KvResponse;
 use crate::types::value::Value;
 
 /// Returns None after the last page.
 pub async fn next_page(api: &Api, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
-    fetch(api, cursor, 1, &AtomicU64::default()).await
+    kv::record_native_call(api);
+    if !cursor.has_unreturned_keys() {
+        let response = fetch(api, cursor, &api.config().namespace, Some(1), &mut Transfer::default()).await?;
+        cursor.hold(response);
+    }
+    cursor.take_page()
 }
 
-/// Like `next_page`, for a reader without a deadline. Each request gets `timeout`, which doubles whenever the link was
-/// too slow for it. So this ends with `DeadlineExceeded` only if nothing has arrived.
-pub async fn next_page_patiently(api: &Api, cursor: &mut Cursor, timeout: &mut Duration) -> Result<Option<KvResponse>> {
+/// Like `next_page`, for a reader without a deadline that keeps all keys. Each request gets `timeout`, which doubles
+/// whenever the link was too slow for it. So this ends with `DeadlineExceeded` only if nothing has arrived.
+pub async fn next_keys_patiently(api: &Api, cursor: &mut Cursor, timeout: &mut Duration) -> Result<Option<KvResponse>> {
     // etcd may have needed all the time to build a large page. The first one is small.
     let mut may_retry = cursor.has_started();
     loop {
-        let (api, arrived) = (api.with_context(within(None, Some(*timeout))), AtomicU64::default());
-        match fetch(&api, cursor, 2, &arrived).await {
+        let (api, mut transfer) = (api.with_context(within(None, Some(*timeout))), Transfer::default());
+        match fetch(&api, cursor, &api.config().namespace, Some(2), &mut transfer).await {
             Err(error) if error.status() != Status::DeadlineExceeded => return Err(error),
-            Err(_) if arrived.into_inner() > 0 => *timeout = timeout.saturating_mul(2),
+            Err(_) if transfer.arrived() > 0 => *timeout = timeout.saturating_mul(2),
             Err(_) if may_retry => may_retry = false,
             result => return result,
         }
     }
 }
 
+/// The same for a listing of the keys API, which has no namespace, and one deadline for all its keys.
+pub async fn next_keys_of_listing(api: &Api, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
+    fetch(api, cursor, &Namespace::default(), None, &mut Transfer::default()).await
+}
+
 /// A page should take so many `thirds` of the time. With two, pages grow quickly also on a link with a long round trip.
-/// Leaves in `arrived` how many bytes of the last response have arrived.
-async fn fetch(api: &Api, cursor: &mut Cursor, thirds: u32, arrived: &AtomicU64) -> Result<Option<KvResponse>> {
-    kv::record_native_call(api);
+/// Leaves in `transfer` what has become of the last request.
+async fn fetch(
+    api: &Api,
+    cursor: &mut Cursor,
+    namespace: &Namespace,
+    thirds: Option<u32>,
+    transfer: &mut Transfer,
+) -> Result<Option<KvResponse>> {
     loop {
         let started = clock::read();
-        let time = api
-            .caller
-            .deadline(started)
-            .map(|deadline| deadline.saturating_duration_since(started).saturating_mul(thirds));
-        cursor.size.plan(time);
-        if cursor.should_stream()
-            && let Some(keys) = Box::pin(range_stream::next(api, cursor, time.map(|time| time / thirds))).await?
-        {
-            arrived.store(keys.buffer.len() as u64, Ordering::Relaxed);
-            match cursor.accept_streamed(keys)? {
-                Some(page) => return Ok(Some(page)),
-                None => continue,
-            }
-        }
+        let left = api.caller.deadline(started).map(|deadline| deadline.saturating_duration_since(started));
+        cursor.sizer.plan(left.zip(thirds).map(|(left, thirds)| left.saturating_mul(thirds)));
         let Some((range, mut query)) = cursor.request() else { return Ok(None) };
         // A linearizable read makes the member wait until it has caught up.
         query.serializable &= !cursor.is_member_behind;
         let borrowed = KeyRange { key: (&*range.key).into(), end: (&*range.end).into() };
         let get = KvCall::Single(Operation { action: Action::Get(query), range: borrowed, value: b"" });
-        let request = KvRequest::new(&get, &api.config().namespace)?;
-        // A member that has asked the quorum cannot lag, so its refusal holds for all.
-        let (may_lag, max_response) = (cursor.has_started() && query.serializable, cursor.max_response());
-        arrived.store(0, Ordering::Relaxed);
-        let is_large = cursor.expects_large_page();
-        let result = api
-            .run(&PageRequest { request, range: &range, limit: query.limit, may_lag, max_response, is_large, arrived })
-            .await;
-        match result.and_then(Box::<KvResponse>::try_from) {
+        *transfer = Transfer::default();
+        let request = PageRequest {
+            request: KvRequest::new(&get, namespace)?,
+            range: &range,
+            size: (&cursor.sizer, if range.is_single() { 1 } else { query.limit.unsigned_abs() }),
+            // A member that has asked the quorum cannot lag, so its refusal holds for all.
+            may_lag: cursor.has_started() && query.serializable,
+            is_large: cursor.expects_large_page(),
+            transfer,
+        };
+        match api.run(&request).await.and_then(Box::<KvResponse>::try_from) {
             Ok(response)
                 if cursor.cluster_id != 0 && ![0, cursor.cluster_id].contains(&response.responder.cluster_id) =>
             {
@@ -100,34 +103,18 @@ async fn fetch(api: &Api, cursor: &mut Cursor, thirds: u32, arrived: &AtomicU64)
             }
             Ok(response) => {
                 cursor.is_member_behind = false;
-                cursor.size.record_speed(response.buffer.len(), clock::since(started), time);
+                cursor.sizer.record_speed(response.buffer.len(), clock::since(started));
                 if let Some(page) = cursor.accept(*response)? {
                     return Ok(Some(page));
                 }
             }
-            Err(error) if is_too_large(&error) && cursor.shrink() => {}
-            // A link that breaks in the middle of a page may still carry a smaller one.
-            Err(error)
-                if error.status() == Status::Cluster && arrived.load(Ordering::Relaxed) > 0 && cursor.shrink() => {}
-            Err(error) if error.status() == Status::NoMemory && cursor.shrink() => cursor.size.save_memory(),
+            Err(error) if cursor.sizer.on_failed_read(&error, transfer, clock::since(started)) => {}
             Err(error) if query.serializable && error.list().iter().any(is_future_revision) => {
                 cursor.is_member_behind = true
             }
-            Err(error) => {
-                if error.status() == Status::DeadlineExceeded {
-                    cursor.shrink();
-                    cursor.size.slow_down(arrived.load(Ordering::Relaxed), clock::since(started));
-                }
-                return Err(error);
-            }
+            Err(error) => return Err(error),
         }
     }
-}
-
-/// Whether the response exceeded the limit of the page, of this client, or of the server.
-fn is_too_large(error: &Error) -> bool {
-    error.status() == Status::TooLarge
-        || error.server().is_some_and(|server| server.message.contains("trying to send message larger than max"))
 }
 
 /// It has the code with which etcd refuses a revision that its cluster never had.
@@ -144,20 +131,10 @@ fn is_future_revision(error: &Error) -> bool {
 struct PageRequest<'a> {
     request: KvRequest,
     range: &'a KeyRange<'a>,
-    limit: i64,
+    size: (&'a Sizer, u64),
     may_lag: bool,
-    max_response: usize,
     is_large: bool,
-    arrived: &'a AtomicU64,
-}
-
-/// Records how far an attempt has got, however it ends.
-struct Arrival<'a>(&'a Progress, &'a AtomicU64);
-
-impl Drop for Arrival<'_> {
-    fn drop(&mut self) {
-        self.1.fetch_max(self.0.received(), Ordering::Relaxed);
-    }
+    transfer: &'a Transfer,
 }
 
 /// Any other response could make the scan repeat keys, or never end.
@@ -178,16 +155,15 @@ impl Procedure for PageRequest<'_> {
         self.request.policy()
     }
 
-    /// A page that has broken off is followed by a smaller one.
     fn has_fallback(&self) -> bool {
-        self.limit > 1 && self.arrived.load(Ordering::Relaxed) > 0
+        self.transfer.has_fallback()
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let _arrival = Arrival(attempt.progress, self.arrived);
             let budget = &Budget { expects_large_response: self.is_large, ..*attempt.budget };
-            match self.request.send_limited(EndpointAttempt { budget, ..attempt }, self.max_response).await {
+            let reading = self.request.send_limited(EndpointAttempt { budget, ..attempt }, usize::MAX);
+            match self.transfer.follow(attempt, self.size, reading).await {
                 Ok(response) if !is_page(self.range, &response) => {
                     let why = malformed("its keys are not the next ones of the range");
                     let limit = attempt.api.config().max_body;

@@ -56,6 +56,10 @@ const MAX_PROBE_KEY_LEN: usize = 64 << 10;
 /// changed.
 const MAX_LOGINS_IN_A_ROW: u32 = 3;
 
+/// kine 0.13 passes over a watch whose id the client has chosen. After this time, a server that could be one gets a probe
+/// without an id.
+const WAIT_FOR_CHOSEN_ID: Duration = Duration::from_millis(500);
+
 /// How often a stream is opened again at a proxy that has chosen a dead member. Each time costs a connection.
 const MAX_UNDELIVERED: u32 = 4;
 
@@ -234,6 +238,8 @@ pub struct OpenStream {
     pub cluster_id: u64,
     /// Whether the server gave a watch the requested id.
     pub uses_requested_ids: bool,
+    /// Whether it passes over a request that names one.
+    pub refuses_ids: bool,
 }
 
 impl OpenStream {
@@ -346,7 +352,13 @@ impl StreamAttempt<'_> {
         let broken = |stream: &GrpcStream, error| Failed::Unknown(stream.explain(self.api, error));
         let malformed = |stream: &GrpcStream, what: &str| broken(stream, ConnectionError::Malformed(what.to_owned()));
         stream.send(&requests::probe(FIRST_ID, self.key.clone())).map_err(|error| broken(&stream, error))?;
-        let response = match stream.next().await {
+        let (mut next, mut has_second_probe) = (None, false);
+        // kine tells no cluster id.
+        if self.api.cluster().identity.id().is_none() {
+            next = clock::timeout(WAIT_FOR_CHOSEN_ID + stream.channel().round_trip(), stream.next()).await.ok();
+            has_second_probe = next.is_none() && stream.send(&requests::probe(0, self.key.clone())).is_ok();
+        }
+        let response = match if let Some(next) = next { next } else { stream.next().await } {
             Ok(Next::Message(message)) => Ok(Ok(message)),
             Ok(Next::End(Err(refused))) => Ok(Err(refused)),
             Ok(Next::End(Ok(()))) => return Err(malformed(&stream, "a watch that ends at once")),
@@ -370,7 +382,19 @@ impl StreamAttempt<'_> {
             return Ok(Start::OutdatedLogin(refused));
         }
         let (key, cluster_id) = (self.key.clone(), created.header.map_or(0, |header| header.cluster_id));
+        let refuses_ids = has_second_probe && cluster_id == 0 && !created.canceled && created.watch_id != FIRST_ID;
+        if has_second_probe && !refuses_ids {
+            // The server was only slow. Its second response would be taken for that of the next watch.
+            let Next::Message(second) = stream.next().await.map_err(|error| broken(&stream, error))? else {
+                return Err(broken(&stream, ConnectionError::Reset("it ended at its start".into())));
+            };
+            if let Some(second) =
+                decode::read::<WatchResponse>(second, MIN_RESPONSE_LIMIT).ok().filter(|it| !it.canceled)
+            {
+                stream.send(&requests::cancel(second.watch_id)).map_err(|error| broken(&stream, error))?;
+            }
+        }
         let uses_requested_ids = created.watch_id == FIRST_ID;
-        Ok(Start::Open(Box::new(OpenStream { grpc: stream, key, cluster_id, uses_requested_ids })))
+        Ok(Start::Open(Box::new(OpenStream { grpc: stream, key, cluster_id, uses_requested_ids, refuses_ids })))
     }
 }

@@ -81,7 +81,7 @@ impl History {
         let _permit = permit(&self.api).await;
         let mut timeout = read_timeout(&self.api);
         while let Some(KvResponse { buffer, root, .. }) =
-            Box::pin(scan::next_page_patiently(&self.api, &mut cursor, &mut timeout))
+            Box::pin(scan::next_keys_patiently(&self.api, &mut cursor, &mut timeout))
                 .await
                 .map_err(timeout_as_outage)?
         {

@@ -93,9 +93,9 @@ pub struct Unanswered<T> {
 
 impl<T> Unanswered<T> {
     /// The request that opened the stream has already used `FIRST_ID`.
-    pub fn new(uses_requested_ids: bool) -> Unanswered<T> {
+    pub fn new(uses_requested_ids: bool, refuses_ids: bool) -> Unanswered<T> {
         let (sent, waiting) = (BTreeMap::new(), VecDeque::new());
-        Unanswered { sent, waiting, next_id: FIRST_ID + 1, uses_requested_ids, refuses_ids: false }
+        Unanswered { sent, waiting, next_id: FIRST_ID + 1, uses_requested_ids, refuses_ids }
     }
 
     /// Leaves the ids to the server from now on. Returns false if it has already accepted one, or if they were already
@@ -159,7 +159,7 @@ mod tests {
     }
 
     fn pending(uses_requested_ids: bool, waiting: &[&'static str]) -> Unanswered<&'static str> {
-        let mut unanswered = Unanswered::new(uses_requested_ids);
+        let mut unanswered = Unanswered::new(uses_requested_ids, false);
         waiting.iter().copied().for_each(|request| unanswered.add(request));
         unanswered
     }

@@ -101,7 +101,7 @@ pub enum Heard {
 
 impl Stream {
     pub fn new(open: OpenStream, endpoint: Arc<Endpoint>, may_log_in_again: bool) -> Stream {
-        let (registered, unanswered) = (BTreeMap::new(), Unanswered::new(open.uses_requested_ids));
+        let (registered, unanswered) = (BTreeMap::new(), Unanswered::new(open.uses_requested_ids, open.refuses_ids));
         let now = clock::read();
         Stream {
             heeds_go_away: !open.grpc.channel().is_going_away(),

@@ -15,8 +15,8 @@
     }
     config&& proxy(std::string_view text) && { return std::move(proxy(text)); }
 
-    /// Headers for every request to an endpoint, as a proxy may need. Each value adds to the earlier ones, and an empty one
-    /// removes all. Default: none.
+    /// Headers for every request to an endpoint, as a proxy may need, also authorization and host. Each value adds to the
+    /// earlier ones, and an empty one removes all. Default: none.
     config& headers(std::string_view text) &
     {
         return set_as("etcd_config_set", "headers", text);

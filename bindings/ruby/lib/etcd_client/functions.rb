@@ -87,6 +87,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_client_set_endpoints: [%i[pointer pointer pointer], :int32],
     etcd_client_set_credentials: [%i[pointer string string pointer], :int32],
     etcd_client_set_token: [%i[pointer string pointer], :int32],
+    etcd_client_set_header: [%i[pointer string string pointer], :int32],
     etcd_client_request_timeout_ms: [[:pointer], :int64],
     etcd_client_protocol: [[:pointer], :int32],
     etcd_client_sync: [%i[pointer pointer pointer], :int32],

@@ -313,7 +313,9 @@ impl BufferedSocket {
         match poll_read_buf(Pin::new(&mut self.socket), context, &mut self.incoming) {
             Poll::Pending => Ok(false),
             Poll::Ready(Ok(0)) => Err(self.closed(if is_first { CLOSED_BEFORE_SETTINGS } else { CLOSED })),
-            Poll::Ready(Ok(_)) if is_first && self.incoming.starts_with(b"HTTP/1.") => Err(ConnectionError::HttpOnly),
+            Poll::Ready(Ok(_)) if is_first && self.incoming.starts_with(b"HTTP/1.") => {
+                Err(ConnectionError::HttpOnly { is_not_found: false })
+            }
             Poll::Ready(Ok(_)) => Ok(true),
             // The first error caused the others.
             Poll::Ready(Err(error)) => Err(self.write_error.take().unwrap_or(error).into()),

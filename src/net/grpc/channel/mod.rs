@@ -244,7 +244,7 @@ impl Channel {
         let may_be_processed = match (&stream.ending, stream.started_at_byte) {
             (_, None) => false,
             _ if stream.has_head => true,
-            (Some(Err(ConnectionError::NotTaken(_) | ConnectionError::HttpOnly)), _) => false,
+            (Some(Err(ConnectionError::NotTaken(_) | ConnectionError::HttpOnly { .. })), _) => false,
             (_, Some(start)) => state.connection.failure().is_none() || self.byte_counts.written() > start,
         };
         let is_cancelled = stream.ending.is_none() && !(stream.request.is_streaming && stream.has_head);

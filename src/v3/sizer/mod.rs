@@ -1,0 +1,246 @@
+//! Chooses how many keys go into each request of whatever reads or writes in *parts*: scans, first states, listings of the
+//! keys API, lists of keys and batches. Parts begin small, grow while they are quick, and shrink after a slow or broken one.
+//!
+//! etcd limits a response by keys and not by bytes, so the size of the next values is guessed from the last ones. It has
+//! built a response before the client learns its size. So one that is larger than was wanted is still taken, if it can
+//! arrive in time.
+//!
+//! Main types: `Sizer` (decides, and does no I/O) and `Transfer` (follows the response to one part).
+
+mod transfer;
+
+use std::time::Duration;
+
+pub use self::transfer::Transfer;
+use crate::common::error::Error;
+use crate::common::key_value::Entry;
+use crate::common::memory;
+use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
+use crate::net::grpc::stream::SHARED_WINDOW;
+
+/// The most keys to ask for while their size is unknown: 48 MiB if all have etcd's largest value.
+const FIRST_KEYS: u64 = 32;
+
+/// Most directories fit into one request.
+const FIRST_KEYS_OF_LISTING: u64 = 1024;
+
+/// By how much a part may exceed the last one.
+const GROWTH: u64 = 16;
+const GROWTH_AFTER_FAILURE: u64 = 2;
+
+/// The size of a scan's page if the caller leaves it to the library.
+pub const PAGE_KEYS: u64 = 4096;
+const PAGE_BYTES: usize = 4 << 20;
+
+/// Larger parts are no faster, for a range and for a list of single keys.
+const MAX_RANGE_BYTES: usize = 16 << 20;
+const MAX_LIST_BYTES: usize = 256 << 10;
+
+/// The bytes per second that a link is taken to carry. A response may be slow for other reasons than its size, so only
+/// a missed deadline proves that it carries less. For a write, that would be too late.
+const ASSUMED_READ_RATE: u64 = 128 << 10;
+const ASSUMED_WRITE_RATE: u64 = 32 << 10;
+
+/// How long etcd should work on a part, beyond its time for one key. It applies nothing else meanwhile.
+const MAX_WORK: Duration = Duration::from_millis(100);
+
+#[derive(Clone, Copy)]
+pub struct Sizer {
+    max_bytes: u64,
+    /// What the next part has, if that is limited. It should take a third of this.
+    time: Option<Duration>,
+    /// In the last response. 0 before the first.
+    bytes_per_key: u64,
+    bytes_per_second: u64,
+    assumed_rate: u64,
+    /// The most keys of the next part, whatever their size.
+    ceiling: u64,
+    growth: u64,
+    /// Of the parts that `record_work` has seen.
+    quickest: Duration,
+}
+
+/// `max_response` is the client's limit for one response.
+impl Sizer {
+    fn new(first_keys: u64, max_bytes: usize, assumed_rate: u64) -> Sizer {
+        Sizer {
+            max_bytes: max_bytes as u64,
+            time: None,
+            bytes_per_key: 0,
+            bytes_per_second: assumed_rate,
+            assumed_rate,
+            ceiling: first_keys,
+            growth: GROWTH,
+            quickest: Duration::MAX,
+        }
+    }
+
+    pub fn for_scan(has_page_len: bool, max_response: usize) -> Sizer {
+        let bytes = if has_page_len { MAX_RANGE_BYTES } else { PAGE_BYTES };
+        Sizer::new(FIRST_KEYS, bytes.min(max_response / 2), ASSUMED_READ_RATE)
+    }
+
+    pub fn for_listing(max_response: usize) -> Sizer {
+        Sizer::new(FIRST_KEYS_OF_LISTING, MAX_RANGE_BYTES.min(max_response / 2), ASSUMED_READ_RATE)
+    }
+
+    pub fn for_gets(max_response: usize) -> Sizer {
+        Sizer::new(FIRST_KEYS, MAX_LIST_BYTES.min(max_response / 2), ASSUMED_READ_RATE)
+    }
+
+    /// If a put `may_be_costly`, the first goes alone, and the caller uses `record_work`.
+    pub fn for_puts(may_be_costly: bool) -> Sizer {
+        Sizer::new(if may_be_costly { 1 } else { u64::MAX }, MAX_LIST_BYTES, ASSUMED_WRITE_RATE)
+    }
+
+    /// A batch is as small as its crowd. Its response should leave room for the other calls on its connection.
+    pub fn for_batches(time: Duration) -> Sizer {
+        Sizer { time: Some(time), ..Sizer::new(u64::MAX, SHARED_WINDOW as usize / 2, MAX_LIST_BYTES as u64 * 3) }
+    }
+
+    /// Fits the next part to the `time` that it has. None if smaller parts would not help to meet the deadline.
+    pub fn plan(&mut self, time: Option<Duration>) {
+        self.time = time;
+    }
+
+    /// How much the link is known to carry in the time of a part.
+    pub fn carried_bytes(&self) -> u64 {
+        let carried = |time: Duration| u128::from(self.bytes_per_second).saturating_mul(time.as_millis()) / 3000;
+        self.time.and_then(|time| carried(time).try_into().ok()).unwrap_or(u64::MAX)
+    }
+
+    /// The size that the next part should have.
+    pub fn bytes(&self) -> u64 {
+        self.carried_bytes().min(self.max_bytes)
+    }
+
+    /// The size above which a part is far larger than was wanted.
+    pub fn oversize(&self) -> u64 {
+        (2 * self.bytes()).max(SHARED_WINDOW.into())
+    }
+
+    /// The most that a part should have on any link.
+    pub fn max_part_bytes(&self) -> u64 {
+        (2 * self.max_bytes).max(SHARED_WINDOW.into())
+    }
+
+    /// The most keys of the next part.
+    pub fn keys(&self) -> u64 {
+        self.bytes().checked_div(self.bytes_per_key).unwrap_or(u64::MAX).clamp(1, self.ceiling.max(1))
+    }
+
+    /// Whether so many keys like the last ones make a large response.
+    pub fn is_large(&self, keys: u64) -> bool {
+        keys.saturating_mul(self.bytes_per_key) > SHARED_WINDOW.into()
+    }
+
+    /// Records the size of a response.
+    pub fn record(&mut self, keys: u64, bytes: usize) {
+        self.bytes_per_key = bytes as u64 / keys.max(1) + size_of::<Entry>() as u64;
+        self.ceiling = self.ceiling.max(self.growth.saturating_mul(keys));
+    }
+
+    /// Records the time of a part.
+    pub fn record_speed(&mut self, bytes: usize, elapsed: Duration) {
+        let measured = rate(bytes as u64, elapsed);
+        // A short part that was in time shows only the latency.
+        if measured > self.bytes_per_second || self.time.is_some_and(|time| elapsed > time / 3) {
+            self.bytes_per_second = measured.max(self.bytes_per_second.min(self.assumed_rate));
+        }
+    }
+
+    /// Records that the caller has dropped all but this much of the last response. It will probably do so again.
+    pub fn record_use(&mut self, keys: u64, bytes: usize) {
+        /// etcd reads about so many keys in the time that one more request takes.
+        const MIN_KEYS: u64 = 100;
+        let worthwhile_bytes = bytes.saturating_mul(8).max(MAX_LIST_BYTES) as u64;
+        let worthwhile = keys.saturating_mul(8).max(MIN_KEYS).min(worthwhile_bytes / self.bytes_per_key.max(1));
+        self.ceiling = self.ceiling.min(worthwhile);
+    }
+
+    /// Records the time of a part whose cost for etcd does not follow from its bytes. On a long link, that work shows only
+    /// beside the time of the quickest part.
+    pub fn record_work(&mut self, keys: u64, elapsed: Duration) {
+        self.quickest = self.quickest.min(elapsed);
+        let fitting = |work: Duration| rate(keys, work).saturating_mul(MAX_WORK.as_millis() as u64) / 1000;
+        self.ceiling = fitting(elapsed).max(fitting(elapsed - self.quickest).min(keys.saturating_mul(2)));
+    }
+
+    /// Learns from a read that has failed after `elapsed`. Returns whether a smaller one should follow at once.
+    pub fn on_failed_read(&mut self, error: &Error, transfer: &Transfer, elapsed: Duration) -> bool {
+        let keys = transfer.keys();
+        if let Some(bytes) = transfer.abandoned_size() {
+            reach(Branch::PartShrinks);
+            (self.bytes_per_key, self.ceiling) = (bytes / keys.max(1), keys / 2);
+            return true;
+        }
+        match error.status() {
+            Status::DeadlineExceeded => {
+                let arrived = transfer.arrived();
+                let measured = if arrived == 0 { self.assumed_rate } else { rate(arrived, elapsed) };
+                self.bytes_per_second = self.bytes_per_second.min(measured);
+                self.shrink(keys);
+                false
+            }
+            Status::NoMemory if keys > 1 => {
+                self.max_bytes = self.max_bytes.min((self.bytes() / 2).max(memory::LARGE as u64));
+                self.shrink(keys)
+            }
+            // A link that breaks in the middle of a part may still carry a smaller one.
+            Status::Cluster => transfer.has_fallback() && self.shrink(keys),
+            _ => is_too_large(error) && self.shrink(keys),
+        }
+    }
+
+    /// Records that so many keys were too many. Returns false if there is no smaller part.
+    fn shrink(&mut self, keys: u64) -> bool {
+        if keys > 0 {
+            reach(Branch::PartShrinks);
+            (self.ceiling, self.growth) = ((keys / 8).clamp(1, FIRST_KEYS), GROWTH_AFTER_FAILURE);
+        }
+        keys > 1
+    }
+}
+
+/// Whether the response has exceeded a limit of this client, or of a server.
+fn is_too_large(error: &Error) -> bool {
+    error.status() == Status::TooLarge
+        || error.server().is_some_and(|server| server.message.contains("trying to send message larger than max"))
+}
+
+fn rate(count: u64, elapsed: Duration) -> u64 {
+    (u128::from(count) * 1_000_000 / elapsed.as_micros().max(1)).try_into().unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The largest part of puts that cost etcd `each`, and the number of parts for 1000 of them.
+    fn parts(round_trip_ms: u64, each: Duration) -> (u64, u32) {
+        let (mut sizer, mut written, mut largest, mut count) = (Sizer::for_puts(true), 0, 0, 0);
+        while written < 1000 {
+            let keys = sizer.keys().min(128);
+            sizer.record_work(keys, Duration::from_millis(round_trip_ms) + each * keys as u32);
+            (written, largest, count) = (written + keys, largest.max(keys), count + 1);
+        }
+        (largest, count)
+    }
+
+    #[test]
+    fn costly_puts_hold_etcd_for_at_most_200_ms_on_any_link() {
+        for (round_trip_ms, each_ms) in [0, 10, 400].into_iter().flat_map(|it| [1, 5, 20, 60, 90].map(|ms| (it, ms))) {
+            let (largest, _) = parts(round_trip_ms, Duration::from_millis(each_ms));
+            assert!(largest * each_ms <= 200, "{largest} puts of {each_ms} ms at {round_trip_ms} ms");
+        }
+    }
+
+    #[test]
+    fn cheap_puts_soon_fill_their_requests_on_any_link() {
+        assert_eq!(
+            [1, 400].map(|round_trip_ms| parts(round_trip_ms, Duration::from_micros(10))),
+            [(128, 9), (128, 14)]
+        );
+    }
+}
