@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.org/etcd/etcd"
@@ -40,6 +41,9 @@ type Versions struct {
 type cluster struct {
 	settings  etcd.Config
 	redirects redirectLimit
+
+	endpointChanges atomic.Uint64               // the calls of SetEndpoints
+	former          atomic.Pointer[etcd.Client] // the group's client, from leaving it for a watch until native has surely connected
 
 	lock      sync.Mutex
 	native    *etcd.Client
@@ -116,6 +120,7 @@ func (c *cluster) SetEndpoints(eps []string) error {
 	if err := native.SetEndpoints(eps...); err != nil {
 		return err
 	}
+	defer c.endpointChanges.Add(1) // A watch with the new number must find the new endpoints in the variants too.
 	return c.shareEndpoints()
 }
 

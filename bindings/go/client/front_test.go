@@ -74,3 +74,22 @@ func serveValue(t *testing.T, value string) string {
 	t.Cleanup(server.Close)
 	return server.URL
 }
+
+// Starts a server of v2 that answers a get and a watch alike, with this value at index 2.
+func serveMember(t *testing.T, value string) string {
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		response.Header().Set("X-Etcd-Index", "2")
+		if request.FormValue("waitIndex") != "3" {
+			io.WriteString(response, `{"action":"set","node":{"key":"/key","value":"`+value+`","modifiedIndex":2}}`+"\n")
+		}
+		if request.FormValue("wait") == "true" {
+			response.(http.Flusher).Flush()
+			<-request.Context().Done()
+		}
+	}))
+	t.Cleanup(func() {
+		server.Listener.Close()
+		server.CloseClientConnections()
+	})
+	return server.URL
+}

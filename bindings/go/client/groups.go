@@ -35,7 +35,7 @@ func (t *groupTable) join(like likeness, settings etcd.Config) (g *group, isNew 
 	if isShared {
 		t.lock.Lock()
 		defer t.lock.Unlock()
-		if g = t.groups[like]; g != nil {
+		if g = t.groups[like]; g != nil && g.isUsable() {
 			g.joined++
 			g.alive++
 			return g, false, nil
@@ -50,6 +50,12 @@ func (t *groupTable) join(like likeness, settings etcd.Config) (g *group, isNew 
 		t.groups[like] = g
 	}
 	return g, true, nil
+}
+
+// After a panic, even one in the background that no call has reported yet, the library refuses every call of that client.
+func (g *group) isUsable() bool {
+	_, err := g.native.Endpoints()
+	return err == nil
 }
 
 // Counts a client out. A group that has had several waits a moment for the next.

@@ -33,6 +33,8 @@ type subject struct {
 	native    *etcd.Client
 	key       string
 	recursive bool
+
+	endpointChanges uint64 // those before the watch was opened, because it may still hold events from the old endpoints
 }
 
 // An offer says which new watchers an idle watch can serve. The zero value serves none.

@@ -101,3 +101,33 @@ func TestSharedConnectionsEndWithTheirLastClient(t *testing.T) {
 	check(t, keysAt(t, endpoint, 0).(*keysAPI).client.Sync(testContext(t)))
 	awaitDescriptors(t, before, runtime.GC)
 }
+
+func TestAClientForEachWatcherExhaustsNothing(t *testing.T) {
+	if ranInNewProcess(t) {
+		return
+	}
+	endpoint := etcdtest.Start(t).Endpoint()
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	before, each := descriptors(t), 0
+	lasting := keysAt(t, endpoint, 3)
+	index := set(t, lasting, "/key")
+	const clients = 8 * clientsBetweenCollections
+	for i := 1; i <= clients; i++ {
+		// Most of them give up, because etcd takes 100 ms to deliver an event of the past.
+		wait := 5 * time.Millisecond
+		if i <= mostIdleWatches {
+			wait = time.Minute
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), wait)
+		if _, err := keysAt(t, endpoint, 3).Watcher("/key", &WatcherOptions{AfterIndex: index - 1}).Next(ctx); err != context.DeadlineExceeded {
+			check(t, err)
+		}
+		cancel()
+		if i == mostIdleWatches {
+			each = (descriptors(t) - before) / i
+		}
+	}
+	awaitDescriptors(t, before+each*clients*3/4, func() {})
+	runtime.KeepAlive(lasting)
+	awaitDescriptors(t, before, runtime.GC)
+}

@@ -6,7 +6,7 @@ import (
 	"example.org/etcd/etcd"
 )
 
-// A client uses the connections of its group until it needs another protocol, or endpoints of its own.
+// A client uses the connections of its group until it needs another protocol, endpoints of its own, or a watch.
 
 func (c *cluster) current() *etcd.Client {
 	c.lock.Lock()
@@ -40,12 +40,43 @@ func (c *cluster) ready(ctx context.Context) (*etcd.Client, error) {
 func (c *cluster) own() (*etcd.Client, error) {
 	c.lock.Lock()
 	defer c.lock.Unlock()
+	c.former.Store(nil)
+	return c.leaveGroup(etcd.New)
+}
+
+// Like own, but stays with the member, because another one may not have the client's latest writes yet.
+func (c *cluster) ownForWatch() (*etcd.Client, error) {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	return c.leaveGroup(func(settings etcd.Config) (*etcd.Client, error) {
+		c.former.Store(c.native)
+		return newWithSameFirstEndpoint(settings, c.native)
+	})
+}
+
+// The library shuffles the endpoints and has no way to choose the first, but a client that is rejected here has not connected.
+func newWithSameFirstEndpoint(settings etcd.Config, model *etcd.Client) (*etcd.Client, error) {
+	wanted, _ := model.Endpoints()
+	for triesLeft := 20 * len(wanted); ; triesLeft-- {
+		native, err := etcd.New(settings)
+		if err != nil || triesLeft == 0 {
+			return native, err
+		}
+		if got, _ := native.Endpoints(); len(got) == 0 || got[0] == wanted[0] {
+			return native, nil
+		}
+		native.Close()
+	}
+}
+
+// The caller holds the lock.
+func (c *cluster) leaveGroup(open func(etcd.Config) (*etcd.Client, error)) (*etcd.Client, error) {
 	if c.group != nil && !openGroups.closeIfAlone(c.group) {
 		settings := c.settings
 		if c.hasBegun {
 			settings = withProtocol(settings, c.native.Protocol())
 		}
-		native, err := etcd.New(settings)
+		native, err := open(settings)
 		if err != nil {
 			return nil, err
 		}

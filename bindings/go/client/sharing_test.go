@@ -186,3 +186,63 @@ func TestAWatcherOfAClientThatSharesBeginsBeforeItConnects(t *testing.T) {
 	_, err := NewKeysAPI(c).Watcher("/key", nil).Next(ctx)
 	check(t, err)
 }
+
+func TestAClientThatSharedWatchesAndReadsOnOneMember(t *testing.T) {
+	// Each server gives its own value, both in events and to a get.
+	config := Config{Endpoints: []string{serveMember(t, "a"), serveMember(t, "b"), serveMember(t, "c")}}
+	config.Adjust = func(settings *etcd.Config) { settings.Protocol = 2 }
+	clientWith(t, config)
+	for i := 0; i < 20; i++ {
+		c := clientWith(t, config)
+		before, err := NewKeysAPI(c).Get(testContext(t), "/key", nil)
+		check(t, err)
+		event, err := NewKeysAPI(c).Watcher("/key", &WatcherOptions{AfterIndex: 1}).Next(testContext(t))
+		check(t, err)
+		wantValue(t, c, event.Node.Value)
+		if event.Node.Value != before.Node.Value {
+			t.Fatalf("the client has moved from %s to %s", before.Node.Value, event.Node.Value)
+		}
+	}
+}
+
+func TestALaterWatcherAlsoBeginsBeforeItsClientConnects(t *testing.T) {
+	ctx, endpoint := testContext(t), startWithKey(t)
+	var isWatching atomic.Bool
+	dialing, release := make(chan struct{}, 100), make(chan struct{})
+	transport := &http.Transport{DialContext: func(_ context.Context, network, address string) (net.Conn, error) {
+		if isWatching.Load() {
+			dialing <- struct{}{}
+			<-release
+		}
+		return net.Dial(network, address)
+	}}
+	adjust := func(settings *etcd.Config) { settings.Protocol, settings.ConnectTimeout = 3, time.Minute }
+	config := Config{Endpoints: []string{endpoint}, Transport: transport, Adjust: adjust}
+	c, other := clientWith(t, config), clientWith(t, config)
+	wantValue(t, c, "value")
+	isWatching.Store(true)
+	go NewKeysAPI(c).Watcher("/other", nil).Next(ctx)
+	<-dialing
+	// Only the end of its first Next shows that the watcher has begun.
+	w := NewKeysAPI(c).Watcher("/key", nil)
+	brief, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	w.Next(brief)
+	set(t, NewKeysAPI(other), "/key")
+	close(release)
+	_, err := w.Next(ctx)
+	check(t, err)
+}
+
+// Go cannot make the library panic, but a closed client refuses every call just as a poisoned one does.
+func TestANewClientDoesNotJoinAnUnusableGroup(t *testing.T) {
+	config := Config{Endpoints: []string{startWithKey(t)}}
+	broken := clientWith(t, config)
+	wantValue(t, broken, "value")
+	check(t, broken.cluster().current().Close())
+	first, second := clientWith(t, config), clientWith(t, config)
+	wantValue(t, first, "value")
+	if first.cluster().current() != second.cluster().current() {
+		t.Error("the new clients do not share")
+	}
+}

@@ -8,9 +8,8 @@ import (
 
 // A variant has what a program may choose after New, although the library fixes it for a whole client.
 type variant struct {
-	urlPath    string
-	addLog     bool // a debug log that was always on would slow down every call
-	forWatches bool
+	urlPath string
+	addLog  bool // a debug log that was always on would slow down every call
 }
 
 // Returns the client for the keys below a URL path.

@@ -52,13 +52,18 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	watched, start := subject{native, w.key, w.recursive}, w.afterIndex
-	// An open watch must follow a later Sync or SetEndpoints, and cannot move to another client of the library.
-	if !c.claim(native) {
-		if start == 0 && !w.hasRead {
-			start = watched.storeIndex(ctx) // The variant may have to connect, and would miss the writes of that time.
-		}
-		if watched.native, err = c.variant(variant{urlPath: usualPrefix, forWatches: true}); err != nil {
+	watched, start := subject{native, w.key, w.recursive, c.endpointChanges.Load()}, w.afterIndex
+	isOwn, connected := c.claim(native), c.former.Load()
+	if !isOwn {
+		connected = native
+	}
+	// A client that leaves its group has to connect again, and would miss the writes of that time.
+	if connected != nil && start == 0 && !w.hasRead {
+		start = subject{native: connected, key: w.key}.storeIndex(ctx)
+	}
+	// An open watch cannot move to another client of the library, yet must follow SetEndpoints and use the member that gets the reads.
+	if !isOwn {
+		if watched.native, err = c.ownForWatch(); err != nil {
 			return nil, err
 		}
 	}
@@ -69,6 +74,7 @@ func (w *watcher) Next(ctx context.Context) (*Response, error) {
 	if err != nil {
 		return nil, c.translate(ctx, err)
 	}
+	c.former.Store(nil)
 	return event, nil
 }
 

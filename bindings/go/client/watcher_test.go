@@ -63,7 +63,7 @@ func TestASuccessorInheritsNoError(t *testing.T) {
 	broken, err := native.Watcher("/key", nil)
 	check(t, err)
 	broken.Stop()
-	idleWatches.put(broken, offer{subject: subject{native, "/key", false}, first: first, last: first})
+	idleWatches.put(broken, offer{subject: subject{native: native, key: "/key"}, first: first, last: first})
 	_, err = keys.Watcher("/key", &WatcherOptions{AfterIndex: first}).Next(testContext(t))
 	check(t, err)
 }
@@ -106,5 +106,25 @@ func TestALongLivedWatcherKeepsItsWatch(t *testing.T) {
 			t.Error("the watch was taken; after a timeout:", endsInTimeout)
 		}
 		runtime.KeepAlive(w)
+	}
+}
+
+func TestANewWatcherUsesTheNewEndpoints(t *testing.T) {
+	before, after := etcdtest.Start(t).Endpoint(), etcdtest.Start(t).Endpoint()
+	ctx, keys := testContext(t), keysAt(t, before, 3)
+	var index uint64
+	for _, endpoint := range []string{before, after} {
+		writer := keysAt(t, endpoint, 0) // With equal settings, SetEndpoints would replace the client of the library.
+		index = set(t, writer, "/key")
+		_, err := writer.Set(ctx, "/key", endpoint, nil)
+		check(t, err)
+	}
+	_, err := keys.Watcher("/key", &WatcherOptions{AfterIndex: index - 1}).Next(ctx)
+	check(t, err)
+	check(t, keys.(*keysAPI).client.SetEndpoints([]string{after}))
+	event, err := keys.Watcher("/key", &WatcherOptions{AfterIndex: index}).Next(ctx)
+	check(t, err)
+	if event.Node.Value != after {
+		t.Errorf("the event is from %s, want %s", event.Node.Value, after)
 	}
 }
