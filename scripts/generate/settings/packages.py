@@ -1,10 +1,11 @@
 """The settings of each package, and the values with which its tests go through all of them."""
 
+import re
 import textwrap
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from . import irregular
+from . import irregular, readings
 from .irregular import GoField
 from .table import NOTICE, TABLE, Row, rows
 
@@ -25,13 +26,13 @@ KINDS = {
     "Duration": Kind("Union[Seconds, str, None]", "time.Duration", "duration", "duration time", "soon"),
     "Integer": Kind("Union[int, str, None]", "int64", "integer", "std::int64_t number", "many"),
     "Choice": Kind("Union[str, int, None]", "string", "text", "std::string_view text", "other"),
-    "Text": Kind("Optional[str]", "string", "text", "std::string_view text", "NUL"),
+    "Text": Kind("Union[str, int, None]", "string", "text", "std::string_view text", "NUL"),
     "List": Kind("Union[str, Iterable[str], None]", "[]string", "list", "std::string_view text", "NUL"),
-    "Headers": Kind("Union[str, Mapping[str, str], None]", "map[string]string", "headers", "std::string_view text", "host: other"),
+    "Headers": Kind("Union[str, Mapping[str, str], None]", "map[string]string", "headers", "std::string_view text", "upgrade: other"),
     "Secret": Kind("Optional[str]", "string", "text", "std::string_view text", "NUL"),
     "Path": Kind("Optional[FilePath]", "string", "text", "std::string_view path", "NUL"),
-    "Prefix": Kind("Optional[str]", "string", "text", "std::string_view prefix", "NUL"),
-    "Bytes": Kind("Optional[Value]", "string", "text", "std::string_view bytes", "LONG"),
+    "Prefix": Kind("Union[str, int, None]", "string", "text", "std::string_view prefix", "NUL"),
+    "Bytes": Kind("Union[Value, int, None]", "string", "text", "std::string_view bytes", "LONG"),
     "Pem": Kind("Optional[Value]", "[]byte", "bytes", "std::string_view pem", "nonsense"),
 }
 HIDDEN_KINDS = ("Secret", "Pem", "Headers")
@@ -45,7 +46,7 @@ PYTHON = '''\
 
 import logging
 from collections.abc import {collections}
-from typing import Optional, TypedDict, Union
+from typing import Literal, Optional, TypedDict, Union
 
 from ._arguments import FilePath, Seconds, Value
 from .hook import Hook
@@ -65,6 +66,11 @@ class Settings(TypedDict, total=False):
 #: The kind of each plain setting, which decides how its value becomes text
 KINDS = {{
 {kinds}
+}}
+
+#: The settings that False turns off, each with what turns it on
+OPTIONAL = {{
+{accepts}
 }}
 
 #: What each number must be
@@ -92,6 +98,11 @@ module EtcdClient
     # The name in the library of each keyword that has another.
     ALIASES = {{
 {aliases}
+    }}.freeze
+
+    # The settings that false turns off, each with what turns it on.
+    OPTIONAL = {{
+{accepts}
     }}.freeze
 
     # What each number must be.
@@ -149,7 +160,7 @@ CPP = """\
     /// {comment}
     config& {method}({parameter}) &
     {{
-        return set_as("{call}", "{name}", {text});
+        return {setter}("{call}", "{name}", {text});
     }}
     config&& {method}({parameter}) && {{ return std::move({method}({argument})); }}
 """
@@ -176,6 +187,18 @@ def rules() -> dict[str, str]:
     return {row.name: row.rule for row in rows() if row.rule}
 
 
+def accepts() -> dict[str, str]:
+    """What turns on each setting that can be off."""
+    return {row.name: re.sub(r"(, or \w+ for none|;.*)$", "", row.accepts) for row in rows() if row.is_optional}
+
+
+def python_hint(row: Row) -> str:
+    hint = KINDS[row.kind].python
+    if not row.is_optional or " int," in hint:
+        return hint
+    return f"Union[{hint.partition('[')[2].removesuffix(']').removesuffix(', None')}, Literal[False], None]"
+
+
 def wrapped(text: str, first: str, others: str) -> str:
     return textwrap.fill(text, 128, initial_indent=first, subsequent_indent=others, break_on_hyphens=False)
 
@@ -184,7 +207,7 @@ def python() -> str:
     def entries(texts: Mapping[str, str]) -> str:
         return "\n".join(f'    "{name}": "{text}",' for name, text in texts.items())
 
-    every = {row.name: (KINDS[row.kind].python, row.summary) for row in keywords()} | irregular.PYTHON_OTHER_KEYWORDS
+    every = {row.name: (python_hint(row), row.summary) for row in keywords()} | irregular.PYTHON_OTHER_KEYWORDS
     width = max(map(len, every)) + 2
     annotations = "\n".join(f"    {name}: {hint}" for name, (hint, _) in every.items())
     return PYTHON.format(
@@ -193,6 +216,7 @@ def python() -> str:
         explanations="\n".join(wrapped(text, f"    {name:{width}}", " " * (4 + width)) for name, (_, text) in every.items()),
         annotations=annotations,
         kinds=entries({row.name: row.kind.lower() for row in rows()}),
+        accepts=entries(accepts()),
         rules=entries(rules()),
         openings=entries(irregular.OPENINGS["Python"]),
     )
@@ -207,6 +231,7 @@ def ruby() -> str:
         notice=NOTICE,
         kinds=entries(kinds | {alias: kinds[name] for alias, name in irregular.RUBY_ALIASES.items()}, ":{}"),
         aliases=entries(irregular.RUBY_ALIASES, ":{}"),
+        accepts=entries(accepts(), '"{}"'),
         rules=entries(rules(), '"{}"'),
         openings=entries(irregular.OPENINGS["Ruby"], '"{}"'),
     )
@@ -264,6 +289,7 @@ def cpp_method(row: Row) -> str:
     return CPP.format(
         comment=wrapped(row.summary, " " * 8, "    /// ").lstrip(),
         method=irregular.CPP_NAMES.get(row.name, row.name),
+        setter="set_nonempty" if row.kind in ("Path", "Pem") or row.name == "receipts" else "set_as",
         parameter=parameter,
         argument=argument,
         call=row.c_setter or "etcd_config_set",
@@ -273,10 +299,15 @@ def cpp_method(row: Row) -> str:
 
 
 def examples() -> str:
-    """The last column is the line of a description. It is "-" for TLS, whose values the tests have to make."""
-    lines = [f"# {NOTICE}", "# For the packages' tests: name, kind, a good value, a bad value, and how the good one is described."]
+    """The fifth column is the line of a description. It is "-" for TLS, whose values the tests have to make."""
+    lines = [
+        f"# {NOTICE}",
+        "# For the packages' tests: name, kind, a good value, a bad value, and how the good one is described.",
+        "# Each further column is TEXT|RESULT, for a client that has only an endpoint, and a user if the setting is the password.",
+        "# The result is a line of the description, or - if the description does not change, or ! and a part of the refusal.",
+    ]
     for row in rows():
         shown = {"Secret": "***", "Headers": f"{row.example.partition(':')[0]}: ***"}.get(row.kind, row.example)
         described = "-" if row.subject == "TLS" else f"{row.name} = {shown}"
-        lines.append("\t".join([row.name, row.kind, row.example or "-", KINDS[row.kind].bad, described]))
+        lines.append("\t".join([row.name, row.kind, row.example or "-", KINDS[row.kind].bad, described, *readings.cases(row)]))
     return "\n".join(lines) + "\n"

@@ -28,6 +28,11 @@ class Row:
         return f"{self.help} Default: {self.default}."
 
     @property
+    def is_optional(self) -> bool:
+        """Whether a word for false turns it off or leaves it out."""
+        return self.kind in ("Path", "Pem") or self.name in switches()
+
+    @property
     def c_setter(self) -> str:
         """The C function that is named after the setting. It is empty if there is only etcd_config_set."""
         names = (f"etcd_config_{form}" for form in (f"set_{self.name}", f"set_{self.name}_ms", f"add_{self.name}"))
@@ -67,6 +72,15 @@ def value_of(field: str, block: str) -> str:
     if not found:
         raise SystemExit(f"{TABLE}: this row needs its '{field}' on one line, without a backslash:\n{block}")
     return found[2] or found[1]
+
+
+@cache
+def switches() -> list[str]:
+    """The settings that turn something on by having a value."""
+    found = re.search(r"const SWITCHES: .*? = \[(.*?)\];", source("src/client/settings/meaning.rs"), re.DOTALL)
+    if not found:
+        raise SystemExit("src/client/settings/meaning.rs has no SWITCHES, which the packages need.")
+    return re.findall(r'"(\w+)"', found[1])
 
 
 def words(truth: str) -> list[str]:
