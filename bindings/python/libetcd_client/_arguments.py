@@ -166,6 +166,15 @@ def flag(name: str, on: object) -> bool:
     return meaning
 
 
+def says_none(content: object) -> bool:
+    """Whether the value of a setting is False, empty, a word for false or "none"."""
+    if isinstance(content, (bytes, bytearray, memoryview)):
+        content = bytes(content).decode(errors="replace")
+    if not isinstance(content, str):
+        return content is False
+    return _AROUND_A_WORD.sub("", content).lower() in ("", "none", *_constants.FALSE_WORDS)
+
+
 def _truth_of(on: object) -> Optional[bool]:
     if isinstance(on, (bytes, bytearray)):
         on = on.decode(errors="replace")

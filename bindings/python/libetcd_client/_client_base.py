@@ -81,6 +81,16 @@ class ClientBase(ClientPart):
         content = text("token", token)
         self._core.change("credentials", lambda client: invoke(lib.etcd_client_set_token, client, content))
 
+    def set_header(self, name: str, value: str) -> None:
+        """Sets or replaces one of the `headers`, from any thread, such as an authorization that is about to expire.
+
+        Sessions, locks and watchers go on. It sends nothing, so it is not awaited. An empty value removes the header.
+        """
+        header = text("name", name), text("value", value)
+        # A login and an authorization exclude each other, so a child must remove the one before it sets the other.
+        rank = 1 if value else -1
+        self._core.change(f"headers.{name.lower()}", lambda client: invoke(lib.etcd_client_set_header, client, *header), rank)
+
     def describe_settings(self) -> str:
         """The settings with which the client was created, as lines of `name = value`, with defaults and without secrets."""
         return describe(self._core.config)

@@ -8,30 +8,28 @@ from ctypes import string_at
 from typing import Any, Callable, Iterable, Mapping, NamedTuple, Optional, Union
 
 from . import _arguments, _constants, _hook_notes
-from ._arguments import flag, integer, milliseconds, path, sized, text
+from ._arguments import flag, integer, milliseconds, path, says_none, sized, text
 from ._handle import Handle
 from ._invoke import invoke, new_strings, obtain, obtain_strings
 from ._library import lib
 from ._logging import Log
-from ._settings import KINDS, OPENINGS, RULES
+from ._settings import KINDS, OPENINGS, OPTIONAL, RULES
 from ._settings import Settings as Settings
 from ._threaded import beside_greenlets
-from .errors import InvalidArgument, check
+from .errors import InvalidArgument, InvalidNumber, check
 
 #: URLs: one, several with commas between, or a list
 Endpoints = Union[str, Iterable[str]]
 
 _HIDING_FLAGS = {"cert_file": "--cert=", "key_file": "--key="}
+# A description has these after a name.
+_SUFFIXES = "encoded", "login"
 
 
 class Environment(NamedTuple):
     """Takes the place of the endpoints in a client's constructor. `endpoints` are those that the caller has given."""
 
     endpoints: Optional[Endpoints]
-
-
-class _NoNumber(InvalidArgument, TypeError):
-    """Text that is no time or number. Programs may catch it as a wrong type or as a wrong value."""
 
 
 def setting_names() -> tuple[str, ...]:
@@ -65,33 +63,39 @@ def new_config(endpoints: Union[Endpoints, Environment], settings: Settings, log
         _fill_with_environment(config, given)
     else:
         _set(config, "endpoints", endpoints)
-        if "username" not in given:
+        if not _has(given, "username"):
             given.pop("password", None)
         _fill(config, given)
     return config
 
 
+def _has(given: dict[str, Any], name: str) -> bool:
+    return name in given or f"{name}.encoded" in given
+
+
 def _fill(config: Handle, given: dict[str, Any]) -> None:
-    if "key_pem" in given:
-        sized("cert_pem", given.get("cert_pem"))  # type: ignore[arg-type]  # A key without its certificate is a TypeError.
+    if not says_none(given.get("key_pem", "")) and not _has(given, "cert_pem"):
+        raise TypeError("cert_pem: has to be a str or bytes, not NoneType, because key_pem belongs to a certificate")
     # The login comes first, so that a token replaces it.
     if "username" in given:
-        user, password = given["username"], given.get("password", "")
+        user, password = _typed_as_text("username", given["username"]), given.get("password", "")
         _set(config, "username", user)
         _set(config, "password", password)
         # The library has trimmed the name, which could make it that of another user.
         check(lib.etcd_config_set_credentials(config, text("username", user), text("password", password)), about="username")
+    if "username.encoded" in given:
+        _set(config, "username.encoded", given["username.encoded"])
     for name, value in given.items():
-        if name != "username":
+        if name not in ("username", "username.encoded"):
             _set(config, name, value)
 
 
 def _fill_with_environment(config: Handle, given: dict[str, Any]) -> None:
-    if "username" in given and "password" not in given:
+    if _has(given, "username") and not _has(given, "password"):
         given["password"] = _variable("ETCDCTL_PASSWORD")
-    # An empty path only hides its variable.
-    hidden = {name: hiding for name, hiding in _HIDING_FLAGS.items() if given.get(name) in ("", b"")}
-    _fill(config, {name: value for name, value in given.items() if name not in hidden})
+    # A path that names no file hides its variable, and an empty one does nothing else.
+    hidden = {name: hiding for name, hiding in _HIDING_FLAGS.items() if says_none(given.get(name))}
+    _fill(config, {name: value for name, value in given.items() if name not in hidden or value not in ("", b"")})
     flags = new_strings("settings", list(hidden.values()))
     beside_greenlets(lambda: invoke(lib.etcd_config_fill_from_env, config, flags))  # it may ask DNS
 
@@ -105,7 +109,7 @@ def _known(config: Handle, keyword: str) -> str:
     """The setting's name as the table spells it."""
     group, dot, header = keyword.strip().partition(".")
     name = group.lower().replace("-", "_")
-    if KINDS.get(name) == "headers" or (name in KINDS and not dot):
+    if KINDS.get(name) == "headers" or (name in KINDS and (not dot or header in _SUFFIXES)):
         return name + dot + header
     advice = ""
     try:
@@ -134,18 +138,32 @@ _AS_TEXT: dict[str, Callable[[str, Any], bytes]] = {
 }
 
 
+def _typed_as_text(name: str, value: object) -> Any:
+    """The text of what YAML or JSON has made a boolean or a number, where that is certain. Any other value stays."""
+    kind = KINDS.get(name, "text")
+    if kind in ("flag", "duration", "integer", "choice", "list") or not isinstance(value, (int, float)):
+        return value
+    if value is False and name in OPTIONAL:
+        return "false"
+    # YAML has already changed a secret such as 0123, and a number is no path.
+    if isinstance(value, int) and not isinstance(value, bool) and kind in ("text", "prefix", "bytes", "headers"):
+        return f"{value:d}"
+    cure = f"give {OPTIONAL[name]}" if value is True and name in OPTIONAL else "put it in quotes"
+    raise TypeError(f"{name}: has to be a str, not {type(value).__name__}; {cure}")
+
+
 def _set(config: Handle, name: str, value: Any) -> None:
     kind = KINDS.get(name, "text")
     if kind == "headers" and isinstance(value, Mapping):
         for header, content in value.items():
             _pass(config, f"{name}.{header}", text(name, str(content) if type(content) is int else content))
         return
-    content = _AS_TEXT.get(kind, text)(name, value)
+    content = _AS_TEXT.get(kind, text)(name, _typed_as_text(name, value))
     try:
         _pass(config, name, content)
     except InvalidArgument as error:
         if name in RULES and isinstance(value, str):
-            raise _NoNumber(str(error)) from None
+            raise InvalidNumber(str(error)) from None
         if name in RULES:
             raise InvalidArgument(f"{name}: {RULES[name]}, not {value}") from None
         if name in OPENINGS:

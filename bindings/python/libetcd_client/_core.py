@@ -29,10 +29,10 @@ class Core:
 
     def __init__(self, config: Handle, *, decode: bool, hook: Hook | None, log: _logging.Log | None) -> None:
         self.decode = decode
-        self.closed = self.has_exited = False
+        self.closed = self.has_exited = self.has_explained_watch = False
         self.config = config
         self.hook, self.log = hook, log
-        self._changes: dict[str, Change] = {}
+        self._changes: dict[str, tuple[int, Change]] = {}
         self._handles: dict[int, Handle] = {}
         self._queues: dict[int, LoopQueue] = {}
         self.request_timeout: float | None = lib.etcd_client_request_timeout_ms(self.handle) / 1000 or None
@@ -60,16 +60,16 @@ class Core:
         if self.log is not None:
             self.log.attach(self.config)
         handle = obtain(lib.etcd_client_new, self.config, free=lib.etcd_client_free)
-        for change in list(self._changes.values()):
+        for _, change in sorted(self._changes.values(), key=lambda ranked: ranked[0]):
             change(handle)
         if self.closed:
             lib.etcd_client_close(handle, 0, None)
         return handle
 
-    def change(self, setting: str, change: Change) -> None:
-        """Applies a change now, and again in each child. It replaces an earlier one of the same setting."""
+    def change(self, setting: str, change: Change, rank: int = 0) -> None:
+        """Applies a change now, and again in each child, from the lowest rank up. It replaces an earlier one of the same setting."""
         change(self.handle)
-        self._changes[setting] = change
+        self._changes[setting] = rank, change
 
     def wait(self, call: Call[T]) -> T:
         try:

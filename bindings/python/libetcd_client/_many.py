@@ -14,13 +14,14 @@ from ._arguments import AnyLease, Seconds, Value, sized
 from ._calls import Call, ClientPart
 from ._handle import Handle
 from ._invoke import obtain
-from ._kv_options import GetOptions, get_options, put_options
+from ._kv_options import GetOptions, PutOptions, get_options, put_options
 from ._library import lib, quick_lib
 from ._packed import columns, copy_block, named_tuples
 from ._warnings import OMITTED
 from .context import Context
 from .errors import Error, Outcome
 from .key_values import KeyValue, KVResponse
+from .locks import LockBase
 
 # The key type of a Mapping is invariant, so Mapping[Value, Value] would refuse a dict[str, str].
 Key = TypeVar("Key", bound=Value)
@@ -104,10 +105,17 @@ def _split(mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]]) -> tupl
     return keys, values
 
 
+def _given(lease: AnyLease | None, lock: LockBase | None) -> PutOptions:
+    given: PutOptions = {} if lease is OMITTED else {"lease": lease}
+    if lock is not OMITTED:
+        given["lock"] = lock
+    return given
+
+
 def _put_call(
-    kv: ClientPart, keys: list[Value], values: list[Value], lease: AnyLease | None, context: Context | None, timeout: Seconds | None
+    kv: ClientPart, keys: list[Value], values: list[Value], given: PutOptions, context: Context | None, timeout: Seconds | None
 ) -> Call[KVResponse]:
-    options = put_options({} if lease is OMITTED else {"lease": lease})
+    options = put_options(given)
     arguments = *_pointers_and_lengths("keys", keys), *_pointers_and_lengths("values", values), len(keys), options
     return kv._request(lib.etcd_kv_put_many_async, kv._core.take_response, context, timeout, *arguments)
 
@@ -125,6 +133,7 @@ def put_many(
     mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]],
     *,
     lease: AnyLease | None = OMITTED,
+    lock: LockBase | None = OMITTED,
     context: Context | None = None,
     timeout: Seconds | None = None,
 ) -> KVResponse:
@@ -132,12 +141,13 @@ def put_many(
 
     It is not atomic: an error has the keys in its lists `written`, `maybe_written` and `not_written`.
     A KeyboardInterrupt has none, and any of the keys may then have been written.
+    Once `lock` is no longer held, it writes no further key, and raises LeaseLost.
     `timeout` limits the whole call. Without it, each request has the client's request timeout.
     """
     keys: list[Value] = []
     try:
         keys, values = _split(mapping)
-        return self._core.wait(_put_call(self, keys, values, lease, context, timeout))
+        return self._core.wait(_put_call(self, keys, values, _given(lease, lock), context, timeout))
     except (Error, TypeError) as error:
         _divide(keys, error)
         raise
@@ -148,6 +158,7 @@ async def put_many_async(
     mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]],
     *,
     lease: AnyLease | None = OMITTED,
+    lock: LockBase | None = OMITTED,
     context: Context | None = None,
     timeout: Seconds | None = None,
 ) -> KVResponse:
@@ -155,7 +166,7 @@ async def put_many_async(
     keys: list[Value] = []
     try:
         keys, values = _split(mapping)
-        return await self._core.wait_async(_put_call(self, keys, values, lease, context, timeout))
+        return await self._core.wait_async(_put_call(self, keys, values, _given(lease, lock), context, timeout))
     except (Error, TypeError) as error:
         _divide(keys, error)
         raise

@@ -6,7 +6,7 @@
 
 import logging
 from collections.abc import Mapping
-from typing import Optional, TypedDict, Union
+from typing import Literal, Optional, TypedDict, Union
 
 from ._arguments import FilePath, Seconds, Value
 from .hook import Hook
@@ -75,37 +75,37 @@ class Settings(TypedDict, total=False):
     """
 
     wait_for_ready: Union[bool, str, None]
-    cluster_id: Optional[str]
+    cluster_id: Union[str, int, None]
     selection: Union[str, int, None]
-    proxy: Optional[str]
-    headers: Union[str, Mapping[str, str], None]
+    proxy: Union[str, int, None]
+    headers: Union[str, Mapping[str, str], Literal[False], None]
     max_redirects: Union[int, str, None]
     request_timeout: Union[Seconds, str, None]
     connect_timeout: Union[Seconds, str, None]
     header_timeout: Union[Seconds, str, None]
     max_response_bytes: Union[int, str, None]
-    username: Optional[str]
+    username: Union[str, int, None]
     password: Optional[str]
-    token: Optional[str]
-    ca_file: Optional[FilePath]
-    ca_pem: Optional[Value]
+    token: Union[str, Literal[False], None]
+    ca_file: Union[FilePath, Literal[False], None]
+    ca_pem: Union[Value, Literal[False], None]
     system_roots: Union[bool, str, None]
-    cert_file: Optional[FilePath]
-    key_file: Optional[FilePath]
-    cert_pem: Optional[Value]
-    key_pem: Optional[Value]
+    cert_file: Union[FilePath, Literal[False], None]
+    key_file: Union[FilePath, Literal[False], None]
+    cert_pem: Union[Value, Literal[False], None]
+    key_pem: Union[Value, Literal[False], None]
     key_password: Optional[str]
-    server_name: Optional[str]
+    server_name: Union[str, int, None]
     insecure_skip_verify: Union[bool, str, None]
-    namespace: Optional[Value]
-    receipts: Optional[Value]
+    namespace: Union[Value, int, None]
+    receipts: Union[Value, int, None]
     batch_reads: Union[bool, str, None]
     batch_writes: Union[bool, str, None]
     max_mirror_age: Union[Seconds, str, None]
     protocol: Union[str, int, None]
     v2_transport: Union[str, int, None]
-    v3_root: Optional[str]
-    keys_prefix: Optional[str]
+    v3_root: Union[str, int, None]
+    keys_prefix: Union[str, int, None]
     new_keys_as_set: Union[bool, str, None]
     quorum_reads: Union[bool, str, None]
     refuse_isolated: Union[bool, str, None]
@@ -156,6 +156,21 @@ KINDS = {
     "refuse_isolated": "flag",
     "resend_sets": "flag",
     "operation_label": "flag",
+}
+
+#: The settings that False turns off, each with what turns it on
+OPTIONAL = {
+    "cluster_id": "up to 16 hexadecimal digits, as in a response",
+    "proxy": "a URL such as http://host:port",
+    "headers": "NAME: VALUE, or several with commas between them",
+    "token": "visible ASCII characters",
+    "ca_file": "a path",
+    "ca_pem": "PEM text",
+    "cert_file": "a path",
+    "key_file": "a path",
+    "cert_pem": "PEM text",
+    "key_pem": "PEM text",
+    "receipts": "a key prefix of at most 64 KiB",
 }
 
 #: What each number must be

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from ._arguments import Seconds, Value, milliseconds, sized, text
 from ._calls import Call, ClientPart, awaitable, blocking
+from ._client_base import ClientBase
 from ._library import lib
 from ._options import watcher_options
 from ._request import take_nothing
 from ._requests import Requests
-from ._warnings import OMITTED
+from ._warnings import OMITTED, warn
 from .context import Context
 from .errors import Closed, check
 from .response import Response
@@ -21,6 +24,17 @@ def _keep_alive(
     """Refreshes a key of the keys API until the context ends, the key is gone or its value is not `prev_value`. Then it raises why."""
     arguments = text("key", key), *sized("prev_value", prev_value), milliseconds("ttl", ttl)
     return self._request(lib.etcd_keys_keep_alive_async, take_nothing, context, timeout, *arguments)
+
+
+def _explain_watch(part: ClientPart, key: object, *own_options: object) -> None:
+    """Warns once if the client itself is to watch a key without a leading slash, and no option shows that the keys API is meant."""
+    if not isinstance(part, ClientBase) or not isinstance(key, str) or key.startswith("/") or any(own_options):
+        return
+    if not part._core.has_explained_watch:
+        part._core.has_explained_watch = True
+        # A program that makes errors of warnings must keep its watch.
+        with suppress(Exception):
+            warn("client.watch is the keys API, which misses what client.kv writes to this key; call client.kv.watch or client.keys.watch")
 
 
 class Keys(ClientPart):
@@ -107,6 +121,7 @@ class Keys(ClientPart):
         idle_timeout: Seconds | None = None,
     ) -> Watcher:
         """The events of a key after an index: that of a response, to miss nothing. 0: from the first `next` on."""
+        _explain_watch(self, key, after_index, recursive, resync, stream)
         return Watcher(self._core, key, watcher_options(after_index, recursive, resync, stream, idle_timeout))
 
 
@@ -187,4 +202,5 @@ class AsyncKeys(ClientPart):
         """The events of a key after an index: that of a response, to miss nothing. 0: from now on."""
         if self._core.closed:
             check(Closed.status)
+        _explain_watch(self, key, after_index, recursive, resync, stream)
         return AsyncWatcher(self._core, key, watcher_options(after_index, recursive, resync, stream, idle_timeout))

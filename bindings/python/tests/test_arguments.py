@@ -81,7 +81,7 @@ class Arguments(ClusterTest):
                 self.refused(TypeError, "key", lambda: client.delete(other, recursive=True))
                 self.refused(TypeError, "key", lambda: client.watch(other))
                 self.refused(TypeError, "directory", lambda: client.create_in_order(other, "1"))
-                self.refused(TypeError, "username", lambda: Client(endpoints(), username=other or 0))
+                self.refused(TypeError, "username", lambda: Client(endpoints(), username=0.5 if other in (None, 5) else other))
                 if other is not None:
                     self.refused(TypeError, "endpoint", lambda: client.is_healthy(other))
                     self.refused(TypeError, "ca_file", lambda: Client(endpoints(), ca_file=other))

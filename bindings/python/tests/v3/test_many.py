@@ -6,7 +6,7 @@ import time
 from typing import Any, Callable
 from unittest import mock
 
-from libetcd_client import AsyncClient, Closed, DeadlineExceeded, Error, InvalidArgument, KeyValue, LeaseNotFound, Outcome
+from libetcd_client import AsyncClient, Closed, DeadlineExceeded, Error, InvalidArgument, KeyValue, LeaseLost, LeaseNotFound, Outcome
 from libetcd_client._library import lib
 
 from tests.cluster import SilentServer, endpoints
@@ -54,6 +54,20 @@ class Many(V3Test):
         self.assertEqual([(b"a", b""), (b"b", b"")], [kv[:2] for kv in self.kv.get_many(["a", "b"], keys_only=True)])
         with self.assertWarnsRegex(RuntimeWarning, "lease=None"):
             self.kv.put_many({"a": "3"}, lease=None)
+
+    def test_a_lock_fences_the_writes(self) -> None:
+        async def put_async(lock: Any) -> None:
+            async with AsyncClient(endpoints(), namespace=self.namespace, request_timeout=WAIT) as client:
+                await client.kv.put_many({"a": "3"}, lock=lock)
+
+        with self.assertRaises(LeaseLost), self.client.lock("job") as lock:
+            self.kv.put_many({"a": "1"}, lock=lock)
+            self.kv.delete(lock.key)
+            self.assertEqual(([], [], ["a"]), lists_of(self.failure(LeaseLost, self.kv.put_many, {"a": "2"}, lock=lock)))
+            self.failure(LeaseLost, asyncio.run, put_async(lock))
+        self.assertEqual(b"1", self.kv.get("a").value)
+        with self.assertWarnsRegex(RuntimeWarning, "lock=None"):
+            self.kv.put_many({"a": "4"}, lock=None)
 
     def test_wrong_arguments_send_nothing(self) -> None:
         for keys in "ab", b"ab", bytearray(b"ab"), None, ["a", 1]:

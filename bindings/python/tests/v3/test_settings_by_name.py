@@ -41,7 +41,7 @@ class ByName(V3Test):
     def test_every_row_takes_a_good_value_and_refuses_a_bad_one(self) -> None:
         self.assertEqual(setting_names(), tuple(row[0] for row in ROWS))
         made = self.certificate()
-        for name, kind, good, bad, line in ROWS:
+        for name, kind, good, bad, line, *_ in ROWS:
             with self.subTest(name):
                 pair = ("cert_pem", "key_pem") if kind == "Pem" else ("cert_file", "key_file")
                 others = {"username": "app", **{half: made[half] for half in pair}}
@@ -97,6 +97,30 @@ class ByName(V3Test):
     def test_set_token_replaces_the_login(self) -> None:
         self.assertRaisesRegex(InvalidArgument, "give the token alone", self.client.set_token, "Bearer a.b.c")
         self.assertNotIn(b"Basic", self.request_over_v2(lambda client: client.set_token("a.b.c"), username="bob"))
+
+    def test_set_header_replaces_and_removes_a_header(self) -> None:
+        def change(client: Client) -> None:
+            client.set_header("Authorization", "Bearer new")
+            client.set_header("x-tenant", "")
+
+        request = self.request_over_v2(change, headers={"authorization": "Bearer old", "host": "etcd.test", "x-tenant": "a"}).lower()
+        self.assertIn(b"authorization: bearer new\r\n", request)
+        self.assertIn(b"host: etcd.test\r\n", request)
+        self.assertNotIn(b"x-tenant", request)
+        self.assertRaisesRegex(InvalidArgument, "user name", self.new_client(username="bob").set_header, "authorization", "a")
+
+    def test_a_child_changes_the_login_and_the_header_in_a_possible_order(self) -> None:
+        first, second = self.new_client(username="bob"), self.new_client(headers="authorization: a")
+        first.set_header("authorization", "")
+        first.set_token("")
+        first.set_header("authorization", "a")
+        second.set_token("")
+        second.set_header("authorization", "")
+        second.set_token("a.b.c")
+        with mock.patch("libetcd_client._core.getpid", return_value=0):
+            for client in first, second:
+                self.assertTrue(client.endpoints)
+                client.close()
 
     def test_words_for_false_are_false_in_settings_and_calls(self) -> None:
         self.kv.put("u/10", "kept")

@@ -12,6 +12,9 @@ from pathlib import Path
 from typing import Any, Optional, Union
 from urllib.parse import urlsplit
 
+from ..._arguments import says_none
+from ...errors import InvalidArgument
+
 File = Union[str, os.PathLike[str]]
 GrpcOptions = Optional[Union[Mapping[str, Any], Iterable[tuple[str, Any]]]]
 
@@ -127,6 +130,9 @@ def _settings_of(credentials: Credentials | None, options: dict[str, Any]) -> di
     settings: dict[str, Any] = {}
     if credentials is not None:
         settings.update(ca_pem=credentials.ca, key_pem=credentials.key, cert_pem=credentials.certificate)
+        # The library would take an empty file for an unset one, and trust the system's CAs.
+        if empty := [name for name, pem in settings.items() if says_none(pem)]:
+            raise InvalidArgument(f"{empty[0]}: its file is empty; give a file with PEM text")
         settings["server_name"] = options.get("grpc.ssl_target_name_override") or options.get("grpc.default_authority")
     if (limit := options.get("grpc.max_receive_message_length")) is not None:
         settings["max_response_bytes"] = _LARGEST_GRPC_MESSAGE if int(limit) < 0 else int(limit)
