@@ -83,9 +83,9 @@ class ArgumentsTest < ClusterTest
   end
 
   def test_a_setting_of_another_type_is_named
-    assert_refused(TypeError, "username") { client(ENDPOINTS, username: 5) }
+    assert_refused(TypeError, "username") { client(ENDPOINTS, username: 0.5) }
     assert_refused(TypeError, "password") { client(ENDPOINTS, username: "root", password: nil) }
-    assert_refused(TypeError, "server_name") { client(ENDPOINTS, server_name: 5) }
+    assert_refused(TypeError, "server_name") { client(ENDPOINTS, server_name: 0.5) }
     assert_refused(TypeError, "ca_file") { client(ENDPOINTS, ca_file: 5) }
     assert_refused(TypeError, "cert_file") { client(ENDPOINTS, cert_file: 5) }
     assert_refused(TypeError, "cert_file") { client(ENDPOINTS, key_file: "/no/key.pem") }

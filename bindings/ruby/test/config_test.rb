@@ -16,8 +16,8 @@ class ConfigTest < ClusterTest
       "connect_timeout" => { connect_timeout: -1 },
       "max_redirects" => { max_redirects: 2**32 },
       "protocol" => { protocol: 4 },
-      "pem" => { ca_pem: "none" },
-      "cert" => { cert_pem: "none" },
+      "pem" => { ca_pem: "nonsense" },
+      "cert" => { cert_pem: "nonsense" },
       "v3 root: root: '/../above' climbs out" => { v3_root: "/../above" },
       "server name: name: 'not a name'" => { server_name: "not a name" }
     }.each do |name, settings|

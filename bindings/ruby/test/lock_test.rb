@@ -30,9 +30,13 @@ class LockTest < V3Test
   def test_a_lost_lock_fences_writes
     lock = v3.lock("job")
     refute lock.context.wait(timeout: 0.01)
+    kv.put_many({ "a" => "1" }, lock: lock)
     lose(lock)
     assert_kind_of EtcdClient::LeaseLost, lock.context.error
     assert_raises(EtcdClient::LeaseLost) { kv.delete("a", lock: lock) }
+    assert_equal %w[a], assert_raises(EtcdClient::LeaseLost) { kv.put_many({ "a" => "2" }, lock: lock) }.not_written
+    assert_raises(EtcdClient::LeaseLost) { kv.put_many_async({ "a" => "2" }, lock: lock).value }
+    assert_equal "1", kv["a"]
     assert_raises(EtcdClient::LeaseLost) { kv.transaction(lock: lock) { |txn| txn.put("a", "1") } }
   end
 

@@ -63,6 +63,15 @@ class SettingsByNameTest < V3Test
     refute_includes request_over_v2(username: "bob") { |running| running.set_token("a.b.c") }, "Basic"
   end
 
+  def test_set_header_replaces_and_removes_a_header
+    request = request_over_v2(headers: { "authorization" => "Bearer old", "host" => "etcd.test", "x-tenant" => "a" }) do |running|
+      running.set_header("Authorization", "Bearer new")
+      running.set_header("x-tenant", "")
+    end
+    assert_equal ["authorization: bearer new", "host: etcd.test"], request.downcase.lines(chomp: true).grep(/\A(auth|host|x-)/).sort
+    assert_raises(EtcdClient::InvalidArgument) { client(username: "bob").set_header("authorization", "a") }
+  end
+
   def test_words_for_false_are_false_in_settings_and_calls
     kv.put("u/10", "kept")
     assert_silent do

@@ -1,6 +1,14 @@
 require_relative "cluster"
 
 class WatcherTest < ClusterTest
+  def test_a_watch_of_the_client_itself_warns_once
+    watching = client
+    assert_silent do
+      [watching.keys.watch("greeting"), watching.watch("/greeting"), watching.watch("greeting", recursive: true)].each(&:stop)
+    end
+    assert_output("", /\A#{Regexp.escape(__FILE__)}:\d+: warning: .*client.kv.watch.*\n\z/) { 2.times { watching.watch("greeting").stop } }
+  end
+
   def test_nothing_is_missed
     index = client.set("#{key}/begin", "").index
     100.times { |number| client.set("#{key}/#{number}", number.to_s) }

@@ -86,6 +86,11 @@ module EtcdClient
       end
     end
 
+    # Whether the value of a setting is false, empty, a word for false or "none".
+    def self.none?(value)
+      value == false || (value.is_a?(String) && ["", "none", *Constants::FALSE_WORDS].include?(word_of(value)))
+    end
+
     def self.word_of(value)
       case value
       when String, Symbol, Integer then bytes("flag", value.to_s.scrub).gsub(AROUND_A_WORD, "").downcase

@@ -19,7 +19,7 @@ module EtcdClient
     attr_reader :kv, :keys, :leases, :auth, :maintenance
 
     # These are the keys API too, and not that of `kv`.
-    def_delegators :@keys, *Keys.public_instance_methods(false)
+    def_delegators :@keys, *(Keys.public_instance_methods(false) - [:watch])
 
     # With a block, the client is closed at its end.
     def self.open(...)
@@ -75,6 +75,22 @@ module EtcdClient
     def set_token(token)
       text = Arguments.text("token", token)
       @connection.change(:credentials) { |client, error| Native.etcd_client_set_token(client, text, error) }
+    end
+
+    # Sets or replaces one of the headers:, from any thread, such as an authorization that is about to expire. An empty value removes
+    # it. Sessions, locks and watchers go on.
+    def set_header(name, value)
+      texts = Arguments.text("name", name.is_a?(Symbol) ? name.to_s : name), Arguments.text("value", value)
+      # A login and an authorization exclude each other, so a child must remove the one before it sets the other.
+      @connection.change("headers.#{texts.first.downcase}", rank: texts.last.empty? ? -1 : 1) do |client, error|
+        Native.etcd_client_set_header(client, *texts, error)
+      end
+    end
+
+    # This is keys.watch. It warns once if the key has no leading slash, and no option shows that the keys API is meant.
+    def watch(key, **options)
+      explain_watch if key.is_a?(String) && !key.b.start_with?("/") && options.except(:idle_timeout).empty?
+      @keys.watch(key, **options)
     end
 
     # The settings with which the client was created, as lines of "name = value", with defaults and without secrets.
@@ -146,6 +162,16 @@ module EtcdClient
     end
 
     private
+
+    def explain_watch
+      return if defined?(@has_explained_watch)
+
+      @has_explained_watch = true
+      warn "etcd_client: client.watch is the keys API, which misses what client.kv writes to this key; call client.kv.watch or " \
+           "client.keys.watch", uplevel: 2
+    rescue StandardError
+      # A program that makes errors of warnings must keep its watch.
+    end
 
     # For a `close` that was interrupted before it began.
     def shut_down

@@ -2,6 +2,9 @@ module EtcdClient
   # How to reach a cluster. What is left out has the library's default. Every value goes to the library as text.
   module Config
     REQUEST_TIMEOUT = 5
+    # The library reads these names: one header, and what a description has after a name.
+    DOTTED = /\Aheaders\.|\.(?:encoded|login)\z/
+    private_constant :DOTTED
 
     class << self
       # The URLs in the arguments of Client.new.
@@ -29,16 +32,17 @@ module EtcdClient
       # The login comes first, so that a token replaces it. A key without its certificate is a TypeError.
       def fill(config, given)
         log_in(config, given[:username], given.fetch(:password, "")) unless given[:username].nil?
-        Arguments.path("cert_file", given[:cert_file]) if given[:key_file]
-        Arguments.bytes("cert_pem", given[:cert_pem]) if given[:key_pem]
-        given.except(:username, :password).compact.each { |name, value| set(config, name, value) }
+        given.slice(:"username.encoded", :password).compact.each { |name, value| set(config, name, value) } if given[:"username.encoded"]
+        Arguments.path("cert_file", nil) if lacks_certificate?(given, :key_file, :cert_file)
+        Arguments.bytes("cert_pem", nil) if lacks_certificate?(given, :key_pem, :cert_pem)
+        given.except(:username, :"username.encoded", :password).compact.each { |name, value| set(config, name, value) }
       end
 
       def set(config, name, value)
-        kind = SETTERS.fetch(name) { name.start_with?("headers.") ? :text : refuse_keyword(config, name) }
+        kind = SETTERS.fetch(name) { dotted?(name) ? :text : refuse_keyword(config, name) }
         return value.each { |header, text| set_header(config, "#{name}.#{header}", text) } if kind == :headers && value.is_a?(Hash)
 
-        text = text_of(kind, name, value)
+        text = text_of(kind, name, typed_as_text(kind, name, value))
         begin
           pass(config, ALIASES.fetch(name, name), text)
         rescue InvalidArgument => e
@@ -54,6 +58,24 @@ module EtcdClient
         :"#{group.downcase.tr('-', '_')}#{dot}#{header}"
       end
 
+      def dotted?(name) = name.match?(DOTTED) && [*SETTERS.keys, :endpoints].include?(name.to_s.partition(".").first.to_sym)
+
+      def lacks_certificate?(given, key, certificate)
+        given[key] && !Arguments.none?(given[key]) && given.values_at(certificate, :"#{certificate}.encoded").all?(&:nil?)
+      end
+
+      # The text of what YAML or JSON has made a boolean or a number, where that is certain. Any other value stays.
+      def typed_as_text(kind, name, value)
+        return value if %i[flag duration integer choice list].include?(kind) || !(value.is_a?(Numeric) || [true, false].include?(value))
+        return "false" if value == false && OPTIONAL.key?(name)
+        # YAML has already changed a secret such as 0123, and a number is no path.
+        return value.to_s if value.is_a?(Integer) && %i[text prefix bytes headers].include?(kind)
+
+        raise TypeError, "#{name}: has to be a String, not #{value.class}; #{cure(name, value)}"
+      end
+
+      def cure(name, value) = value == true && OPTIONAL.key?(name) ? "give #{OPTIONAL[name]}" : "put it in quotes"
+
       def set_endpoints(config, arguments, keyword)
         raise ArgumentError, "endpoints: are given both as arguments and as a keyword" unless arguments.empty? || keyword.nil?
 
@@ -62,7 +84,9 @@ module EtcdClient
       end
 
       def log_in(config, username, password)
-        texts = Arguments.text("username", username), Arguments.text("password", password)
+        texts = { username: username, password: password }.map do |name, value|
+          Arguments.text(name, typed_as_text(SETTERS[name], name, value))
+        end
         %i[username password].zip(texts) { |name, text| pass(config, name, text) }
         # The library has trimmed the name, which could make it that of another user.
         Error.check(Native.etcd_config_set_credentials(config, *texts), "username")

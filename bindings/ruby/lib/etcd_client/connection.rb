@@ -23,12 +23,13 @@ module EtcdClient
     def describe = @turn.take { Config.describe(@config) }
 
     # Changes a setting, here and in later children. The block gets an etcd_client and a place for an error, and returns a status.
-    def change(setting, &apply)
+    # A child applies the changes from the lowest rank up.
+    def change(setting, rank: 0, &apply)
       client = checked
       Interrupts.deferred do
         Error.check_call { |error| apply.call(client, error) }
         # A copy, because another thread may be going through the old one.
-        @changes = @changes.merge(setting => apply)
+        @changes = @changes.merge(setting => [rank, apply])
       end
       nil
     end
@@ -67,7 +68,8 @@ module EtcdClient
       if @closed
         Error.check_call { |error| Native.etcd_client_close(client, 0, error) }
       else
-        @changes.each_value { |apply| Error.check_call { |error| apply.call(client, error) } }
+        ranked = @changes.values.sort_by.with_index { |(rank, _), index| [rank, index] }
+        ranked.each { |_, apply| Error.check_call { |error| apply.call(client, error) } }
       end
       client
     end

@@ -6,15 +6,17 @@ module EtcdClient
     class << self
       # Applies the settings, and then the variables that none of them replaces.
       def fill(config, given)
-        given = { password: variable("ETCDCTL_PASSWORD") || "" }.merge(given) if given.key?(:username)
+        given = { password: variable("ETCDCTL_PASSWORD") || "" }.merge(given) if lacks_password?(given)
         Config.fill(config, given.except(*HIDING_FLAGS.keys))
-        # An empty path only hides its variable.
-        hidden = HIDING_FLAGS.select { |name, _| given[name] == "" }
-        set_halves(config, given.except(*hidden.keys))
+        # A path that names no file hides its variable, and an empty one does nothing else.
+        hidden = HIDING_FLAGS.select { |name, _| Arguments.none?(given[name]) }
+        set_halves(config, given.reject { |name, value| hidden.key?(name) && value == "" })
         read(config, Arguments.strings("flags", hidden.values))
       end
 
       private
+
+      def lacks_password?(given) = (given.key?(:username) || given.key?(:"username.encoded")) && !given.key?(:"password.encoded")
 
       # The other half of each of these may come from a variable.
       def set_halves(config, given)

@@ -30,7 +30,7 @@ module EtcdClient
       lock: %i[etcd_kv_put_options_set_lock lock]
     ).freeze
     GET_MANY = Kind.new(GET.create, GET.free, GET.setters.slice(:revision, :serializable, :keys_only)).freeze
-    PUT_MANY = Kind.new(PUT.create, PUT.free, PUT.setters.slice(:lease)).freeze
+    PUT_MANY = Kind.new(PUT.create, PUT.free, PUT.setters.slice(:lease, :lock)).freeze
     DELETE = Kind.new(
       :etcd_kv_delete_options_new, :etcd_kv_delete_options_free,
       prefix: %i[etcd_kv_delete_options_set_prefix flag],

@@ -6,7 +6,8 @@ module EtcdClient
     def get_many(keys, **options) = read_many(:finish, keys, **options)
     def get_many_async(keys, **options) = read_many(:start, keys, **options)
 
-    # Writes a Hash or an Enumerable of pairs in order. The KVResponse has the revision of the last key. Option: lease:.
+    # Writes a Hash or an Enumerable of pairs in order. The KVResponse has the revision of the last key. Options: lease:, lock:.
+    # Once the lock is no longer held, it writes no further key, and raises LeaseLost.
     # It is not atomic: an error has the keys in `written`, `maybe_written` and `not_written`.
     def put_many(hash, **options) = write_many(:finish, hash, **options)
     def put_many_async(hash, **options) = write_many(:start, hash, **options)

@@ -50,6 +50,21 @@ module EtcdClient
       selection_mode: :selection
     }.freeze
 
+    # The settings that false turns off, each with what turns it on.
+    OPTIONAL = {
+      cluster_id: "up to 16 hexadecimal digits, as in a response",
+      proxy: "a URL such as http://host:port",
+      headers: "NAME: VALUE, or several with commas between them",
+      token: "visible ASCII characters",
+      ca_file: "a path",
+      ca_pem: "PEM text",
+      cert_file: "a path",
+      key_file: "a path",
+      cert_pem: "PEM text",
+      key_pem: "PEM text",
+      receipts: "a key prefix of at most 64 KiB"
+    }.freeze
+
     # What each number must be.
     RULES = {
       max_redirects: "has to be a whole number, or 0 to follow none",
