@@ -69,8 +69,9 @@ func open(config Config, fromEnv bool) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, hasRequestTimeout := list.last("request_timeout")
-	return newClient(config, cConfig, log, dials, hasRequestTimeout)
+	// An empty one would give the library's default, and this package has none.
+	timeout, _ := list.last("request_timeout")
+	return newClient(config, cConfig, log, dials, !timeout.isEmpty())
 }
 
 func newClient(config Config, cConfig *C.etcd_config, log *logger, dials *dialErrors, hasRequestTimeout bool) (*Client, error) {
@@ -142,6 +143,15 @@ func (c *Client) SetToken(token string) error {
 	defer a.free()
 	cToken := a.text("token", token)
 	return c.direct(&a, func(cErr cError) C.etcd_status { return C.etcd_client_set_token(c.c, cToken, cErr) })
+}
+
+// SetHeader sets or replaces one of Config.Headers, such as an authorization that is about to expire. An empty value removes the
+// header. Sessions, locks and watchers go on.
+func (c *Client) SetHeader(name, value string) error {
+	var a arguments
+	defer a.free()
+	cName, cValue := a.text("name", name), a.text("value", value)
+	return c.direct(&a, func(cErr cError) C.etcd_status { return C.etcd_client_set_header(c.c, cName, cValue, cErr) })
 }
 
 // DescribeSettings gives the settings with which the client was created, as lines of "name = value", with defaults and without

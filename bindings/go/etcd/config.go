@@ -20,7 +20,7 @@ func SettingNames() []string {
 // The fields as text, and then Config.Settings.
 func (config Config) list(fromEnv bool) (settingList, error) {
 	var list settingList
-	if _, isReplaced := config.Settings.list().last("cert_file"); config.KeyFile == "" && !isReplaced {
+	if other, _ := config.Settings.list().last("cert_file"); config.KeyFile == "" && other.isEmpty() {
 		config.KeyFile = config.CertFile // Otherwise ETCDCTL_KEY would replace the key in that file.
 	}
 	// Unlike an empty CAPEM, these count as unset.

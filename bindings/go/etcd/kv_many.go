@@ -35,8 +35,8 @@ func (kv KV) GetMany(ctx context.Context, keys []string, options ...OpOption) (*
 	return copyPackedResponse(response)
 }
 
-// PutMany sets any number of keys, in sorted order. The response has the revision of the last. Its only option is WithLease, and
-// its time is limited like that of GetMany.
+// PutMany sets any number of keys, in sorted order. The response has the revision of the last. Its options are WithLease and
+// WithFence, which fences each request. Its time is limited like that of GetMany.
 //
 // It is not atomic, and stops at the first failure. Every error is an *Error with Written, MaybeWritten and NotWritten.
 func (kv KV) PutMany(ctx context.Context, values map[string]string, options ...OpOption) (*KVResponse, error) {

@@ -64,6 +64,16 @@ func TestV3ManyKeysTakeOptions(t *testing.T) {
 	try(kv.GetMany(ctx, []string{"a", ""})).fails(t, etcd.ErrInvalidArgument)
 }
 
+func TestV3ALockFencesPutMany(t *testing.T) {
+	client, ctx := v3Client(t), testContext(t)
+	kv, lock := client.KV(), try(client.Lock(ctx, "job", nil)).ok(t)
+	try(kv.PutMany(ctx, map[string]string{"a": "1"}, etcd.WithFence(lock))).ok(t)
+	try(kv.Delete(ctx, lock.Key())).ok(t)
+	failure := try(kv.PutMany(ctx, map[string]string{"a": "2"}, etcd.WithFence(lock))).fails(t, etcd.ErrLeaseLost)
+	wantLists(t, failure, nil, nil, []string{"a"})
+	wantEqual(t, string(try(kv.Get(ctx, "a")).ok(t).Kvs[0].Value), "1")
+}
+
 func TestV3AnErrorOfPutManyDividesTheKeys(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
 	kv := client.KV()

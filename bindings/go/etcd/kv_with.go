@@ -217,7 +217,7 @@ func WithPrevRev(revision int64) OpOption {
 	}
 }
 
-// WithFence makes a put, delete, Update or Transact fail with ErrLeaseLost unless the lock is still held in the store.
+// WithFence makes a put, delete, PutMany, Update or Transact fail with ErrLeaseLost unless the lock is still held in the store.
 func WithFence(lock *Lock) OpOption {
 	return OpOption{
 		name:   "WithFence",

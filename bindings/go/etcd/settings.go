@@ -57,14 +57,14 @@ func (settings Settings) list() (list settingList) {
 	return list.sorted()
 }
 
-// An unknown name may be a misspelt "password", so its value is hidden too.
+// An unknown name may be a misspelt "password", and an encoded URL may have a login, so their values are hidden too.
 func (settings Settings) withoutSecrets() Settings {
 	if settings == nil {
 		return nil
 	}
 	shown := Settings{}
 	for name, value := range settings {
-		if (setting{name: name}).row().isSecret {
+		if (setting{name: name}).row().isSecret || strings.Contains(name, ".") {
 			value = hidden
 		}
 		shown[name] = withoutLogin(value)
@@ -81,6 +81,12 @@ type settingRow struct {
 type setting struct {
 	name, value string
 	isField     bool
+}
+
+// Whether the value has nothing but what a file leaves around a word.
+func (one setting) isEmpty() bool {
+	word := strings.TrimLeft(one.value, " \t\r\n\"',\ufeff")
+	return word == "" || word[0] == '#'
 }
 
 // The place of a setting in settingRows. That of an unknown one is after the end.
@@ -136,7 +142,14 @@ func (list *settingList) flag(name string, on bool) { list.addIf(on, name, "true
 
 func (list *settingList) off(name string, off bool) { list.addIf(off, name, "false") }
 
-func (list *settingList) bytes(name string, data []byte) { list.addIf(data != nil, name, string(data)) }
+// An empty slice usually comes from an empty file, so it goes by the name under which the library does not take it for unset.
+func (list *settingList) bytes(name string, data []byte) {
+	if len(bytes.TrimSpace(data)) == 0 {
+		list.addIf(data != nil, name+".encoded", "")
+	} else {
+		list.addIf(true, name, string(data))
+	}
+}
 
 func (list *settingList) integer(name string, number int64) {
 	list.addIf(number != 0, name, strconv.FormatInt(number, 10))
