@@ -2376,14 +2376,14 @@ public:
     /// A PEM file with the CAs to trust, which is reloaded when it changes. Each value adds to the earlier ones. Default: none.
     config& add_ca_file(std::string_view path) &
     {
-        return set_as("etcd_config_add_ca_file", "ca_file", path);
+        return set_nonempty("etcd_config_add_ca_file", "ca_file", path);
     }
     config&& add_ca_file(std::string_view path) && { return std::move(add_ca_file(path)); }
 
     /// The CAs to trust. Each value adds to the earlier ones. Default: none.
     config& add_ca_pem(std::string_view pem) &
     {
-        return set_as("etcd_config_add_ca_pem", "ca_pem", pem);
+        return set_nonempty("etcd_config_add_ca_pem", "ca_pem", pem);
     }
     config&& add_ca_pem(std::string_view pem) && { return std::move(add_ca_pem(pem)); }
 
@@ -2426,7 +2426,7 @@ public:
     /// Default: none.
     config& receipts(std::string_view bytes) &
     {
-        return set_as("etcd_config_set_receipts", "receipts", bytes);
+        return set_nonempty("etcd_config_set_receipts", "receipts", bytes);
     }
     config&& receipts(std::string_view bytes) && { return std::move(receipts(bytes)); }
 
@@ -2684,7 +2684,7 @@ public:
     {
         // By name, they are checked when the client is created, so key_password may follow.
         const char* const call = "etcd_config_set_client_cert_pem";
-        return set_as(call, "cert_pem", certificate).set_as(call, "key_pem", key);
+        return set_nonempty(call, "cert_pem", certificate).set_nonempty(call, "key_pem", key);
     }
     config&& client_cert_pem(std::string_view certificate, std::string_view key) &&
     {
@@ -2707,6 +2707,13 @@ private:
         etcd_error* reason = nullptr;
         const etcd_status status = etcd_config_set(get(), name, value.empty() ? "" : value.data(), value.size(), &reason);
         return noted(call, status, reason);
+    }
+
+    /// Refuses an empty text as the typed setter does, because an empty file must not pass for a setting that is left out.
+    config& set_nonempty(const char* call, const char* name, std::string_view value)
+    {
+        if (!value.empty()) return set_as(call, name, value);
+        return refuse(call, {ETCD_ERR_INVALID_ARGUMENT, is_empty, nullptr});
     }
 
     /// A typed setter returns only a status. If the last one was the first to fail, etcd_config_set tells why.
@@ -2782,6 +2789,7 @@ private:
     }
 
     static constexpr const char* has_nul = "the text holds a NUL, which cannot be passed on";
+    static constexpr const char* is_empty = "the text is empty; leave the call out, or use set(name, value), which takes it for none";
     static constexpr const char* only_by_name =
         "endpoints: must be plain URLs with commas between them; set(\"endpoints\", ...) also takes spaces and quotes";
     static constexpr const char* endpoint_is_null =
@@ -4705,6 +4713,7 @@ public:
     }
 
     /// Sets any number of keys in their order. It is not atomic: see error::written_count. Time is limited as for get_many.
+    /// Of the options it takes `lease`, and `lock`, which fences each request.
     result<kv_response> put_many(const key_value_list& pairs, const kv_put_options& options = {},
                                  const etcd::context& context = {}) const
     {
@@ -4963,6 +4972,14 @@ public:
     result<void> set_token(std::string_view token) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_token), c(), detail::text(token, token_has_nul));
+    }
+
+    /// Sets or replaces one of the headers, such as an authorization that is about to expire. Sessions, locks and watchers go
+    /// on. An empty value removes the header.
+    result<void> set_header(std::string_view name, std::string_view value) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_header), c(), detail::text(name, header_has_nul),
+                                    detail::text(value, header_has_nul));
     }
 
     // Key-values and mirrors.
@@ -5794,6 +5811,7 @@ private:
     static constexpr const char* user_has_nul = "user: it holds a NUL, which cannot be passed on";
     static constexpr const char* password_has_nul = "password: it holds a NUL, which cannot be passed on";
     static constexpr const char* token_has_nul = "token: it holds a NUL, which cannot be passed on";
+    static constexpr const char* header_has_nul = "header: it holds a NUL, which cannot be passed on";
     static constexpr const char* role_has_nul = "role: it holds a NUL, which cannot be passed on";
     static constexpr const char* path_has_nul = "path: it holds a NUL, which cannot be passed on";
     static constexpr const char* prefix_has_nul = "prefix: it holds a NUL, which cannot be passed on";

@@ -47,6 +47,7 @@ int main()
              many_keys_keep_their_order,
              lists_come_from_any_range,
              a_failed_put_many_counts_its_keys,
+             a_lock_fences_put_many,
              updates_read_and_write,
              threads_count_exactly,
              transactions_run_again,

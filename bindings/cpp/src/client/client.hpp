@@ -39,6 +39,14 @@ public:
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_token), c(), detail::text(token, token_has_nul));
     }
 
+    /// Sets or replaces one of the headers, such as an authorization that is about to expire. Sessions, locks and watchers go
+    /// on. An empty value removes the header.
+    result<void> set_header(std::string_view name, std::string_view value) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_header), c(), detail::text(name, header_has_nul),
+                                    detail::text(value, header_has_nul));
+    }
+
 #include "client/kv.inc"
 #include "client/leases.inc"
 #include "client/locks.inc"
@@ -90,6 +98,7 @@ private:
     static constexpr const char* user_has_nul = "user: it holds a NUL, which cannot be passed on";
     static constexpr const char* password_has_nul = "password: it holds a NUL, which cannot be passed on";
     static constexpr const char* token_has_nul = "token: it holds a NUL, which cannot be passed on";
+    static constexpr const char* header_has_nul = "header: it holds a NUL, which cannot be passed on";
     static constexpr const char* role_has_nul = "role: it holds a NUL, which cannot be passed on";
     static constexpr const char* path_has_nul = "path: it holds a NUL, which cannot be passed on";
     static constexpr const char* prefix_has_nul = "prefix: it holds a NUL, which cannot be passed on";

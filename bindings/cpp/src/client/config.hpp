@@ -240,7 +240,7 @@ public:
     {
         // By name, they are checked when the client is created, so key_password may follow.
         const char* const call = "etcd_config_set_client_cert_pem";
-        return set_as(call, "cert_pem", certificate).set_as(call, "key_pem", key);
+        return set_nonempty(call, "cert_pem", certificate).set_nonempty(call, "key_pem", key);
     }
     config&& client_cert_pem(std::string_view certificate, std::string_view key) &&
     {
@@ -263,6 +263,13 @@ private:
         etcd_error* reason = nullptr;
         const etcd_status status = etcd_config_set(get(), name, value.empty() ? "" : value.data(), value.size(), &reason);
         return noted(call, status, reason);
+    }
+
+    /// Refuses an empty text as the typed setter does, because an empty file must not pass for a setting that is left out.
+    config& set_nonempty(const char* call, const char* name, std::string_view value)
+    {
+        if (!value.empty()) return set_as(call, name, value);
+        return refuse(call, {ETCD_ERR_INVALID_ARGUMENT, is_empty, nullptr});
     }
 
     /// A typed setter returns only a status. If the last one was the first to fail, etcd_config_set tells why.
@@ -338,6 +345,7 @@ private:
     }
 
     static constexpr const char* has_nul = "the text holds a NUL, which cannot be passed on";
+    static constexpr const char* is_empty = "the text is empty; leave the call out, or use set(name, value), which takes it for none";
     static constexpr const char* only_by_name =
         "endpoints: must be plain URLs with commas between them; set(\"endpoints\", ...) also takes spaces and quotes";
     static constexpr const char* endpoint_is_null =

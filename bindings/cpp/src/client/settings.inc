@@ -61,14 +61,14 @@
     /// A PEM file with the CAs to trust, which is reloaded when it changes. Each value adds to the earlier ones. Default: none.
     config& add_ca_file(std::string_view path) &
     {
-        return set_as("etcd_config_add_ca_file", "ca_file", path);
+        return set_nonempty("etcd_config_add_ca_file", "ca_file", path);
     }
     config&& add_ca_file(std::string_view path) && { return std::move(add_ca_file(path)); }
 
     /// The CAs to trust. Each value adds to the earlier ones. Default: none.
     config& add_ca_pem(std::string_view pem) &
     {
-        return set_as("etcd_config_add_ca_pem", "ca_pem", pem);
+        return set_nonempty("etcd_config_add_ca_pem", "ca_pem", pem);
     }
     config&& add_ca_pem(std::string_view pem) && { return std::move(add_ca_pem(pem)); }
 
@@ -111,7 +111,7 @@
     /// Default: none.
     config& receipts(std::string_view bytes) &
     {
-        return set_as("etcd_config_set_receipts", "receipts", bytes);
+        return set_nonempty("etcd_config_set_receipts", "receipts", bytes);
     }
     config&& receipts(std::string_view bytes) && { return std::move(receipts(bytes)); }
 

@@ -46,6 +46,7 @@ public:
     }
 
     /// Sets any number of keys in their order. It is not atomic: see error::written_count. Time is limited as for get_many.
+    /// Of the options it takes `lease`, and `lock`, which fences each request.
     result<kv_response> put_many(const key_value_list& pairs, const kv_put_options& options = {},
                                  const etcd::context& context = {}) const
     {

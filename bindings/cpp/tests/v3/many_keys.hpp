@@ -40,3 +40,15 @@ static void a_failed_put_many_counts_its_keys(const etcd::client& client)
     CHECK(failure.written_count() == 2 && failure.maybe_written_count() == 0, "the keys before the refused one were written");
     CHECK_EQUAL(2, client.kv().get_many({"a", "b", "large", "c"}).value().count(), "and no others");
 }
+
+static void a_lock_fences_put_many(const etcd::client& client)
+{
+    const auto kv = client.kv();
+    const auto lock = client.lock("job").value();
+    const auto fenced = etcd::kv_put_options().lock(lock);
+    CHECK_SUCCESS(kv.put_many({{"a", "1"}}, fenced), "a holder writes");
+    kv.remove(lock.key()).value();
+    CHECK_FAILURE(etcd::status::lease_lost, kv.put_many({{"a", "2"}}, fenced), "a former holder does not");
+    CHECK_FAILURE(etcd::status::lease_lost, kv.put_many_async({{"a", "2"}}, fenced).await(), "nor with a future");
+    CHECK(kv.get("a").value().first_value() == "1", "the value stays");
+}
