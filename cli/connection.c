@@ -152,6 +152,8 @@ etcd_client *connect_to_cluster(struct options *options)
     set_timeout(options);
     set("ca_file", options->ca_file, "--cacert");
     set("key_file", options->key_file, "--key");
+    if (options->key_password) set("key_password", options->key_password, "--key-password");
+    else set("key_password", getenv("ETCD_KEY_PASSWORD"), "ETCD_KEY_PASSWORD");
     set("cert_file", options->certificate_file, "--cert");
     set("v3_root", options->v3_root, "--v3-root");
     set_endpoints(options);

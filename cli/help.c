@@ -20,6 +20,7 @@ const char help_text[] =
     "  --cacert FILE     trust these certificate authorities alone (PEM)\n"
     "  --cert FILE       client certificate (PEM)\n"
     "  --key FILE        its private key; without it, the one in --cert\n"
+    "  --key-password TEXT  the password of an encrypted key (ETCD_KEY_PASSWORD, which ps does not show)\n"
     "  --user NAME       user (ETCD_USER); password from ETCD_PASSWORD, or asked for on the terminal\n"
     "  --v3-root PATH    on etcd v3, the keys below PATH alone, named from there; for rights that end at a prefix\n"
     "  --from-env        connect as a program does: ETCDCTL_* variables give what no option gives\n"

@@ -29,6 +29,7 @@ static const struct option known[] = {
     {"cacert", required_argument, NULL, CACERT},
     {"cert", required_argument, NULL, CERT},
     {"key", required_argument, NULL, KEY},
+    {"key-password", required_argument, NULL, KEY}, /* with another code, getopt_long would find --k and --ke ambiguous */
     {"user", required_argument, NULL, USER},
     {"v3-root", required_argument, NULL, V3_ROOT},
     {"from-env", no_argument, NULL, FROM_ENV},
@@ -90,13 +91,15 @@ static void read_timeout(struct options *options, const char *text)
     double seconds = strtod(word, &end);
     bool is_seconds = length > 0 && end == word + length && isfinite(seconds) && seconds >= 0 && seconds <= 1e9;
 
+    /* The library would take an empty one for its default, which a watch does not have. */
+    if (length == 0) return;
     options->has_timeout = true;
     options->timeout_with_unit = is_seconds ? NULL : text;
     /* Round up: a short timeout must not become 0, which means no limit. */
     if (is_seconds) options->timeout_ms = (int64_t)ceil(seconds * 1000);
 }
 
-/* An empty path or name usually comes from an unset variable, and etcd cannot compare with an empty previous value. */
+/* An empty name usually comes from an unset variable, and etcd cannot compare with an empty previous value. */
 static const char *read_text(const char *name, const char *text)
 {
     if (*text == '\0') refuse_usage("--%s: it is empty", name);
@@ -132,9 +135,9 @@ static void take_option(struct options *options, int option, const char *argumen
     switch (option) {
     case ENDPOINTS: options->endpoints = read_text("endpoints", argument); break;
     case TIMEOUT: read_timeout(options, argument); break;
-    case CACERT: options->ca_file = read_text("cacert", argument); break;
-    case CERT: options->certificate_file = read_text("cert", argument); break;
-    case KEY: options->key_file = read_text("key", argument); break;
+    case CACERT: options->ca_file = argument; break;
+    case CERT: options->certificate_file = argument; break;
+    case KEY: options->key_file = argument; break;
     case USER: options->user = read_text("user", argument); break;
     case V3_ROOT: options->v3_root = read_text("v3-root", argument); break;
     case FROM_ENV: options->from_env = true; break;
@@ -172,15 +175,16 @@ static void refuse_etcdctl_command(const char *name)
  * reordered them itself, we could not tell which ones came after "--". */
 static void take_words(struct options *options, int count, char **words)
 {
-    int option, taken = 1;
+    int option, index = 0, taken = 1;
 
-    while ((option = getopt_long(count, words, "-vh", known, NULL)) != -1) {
+    while ((option = getopt_long(count, words, "-vh", known, &index)) != -1) {
         if (option == A_WORD) {
             if (taken == 1) refuse_etcdctl_command(optarg);
             words[taken++] = optarg;
             continue;
         }
-        take_option(options, option, optarg);
+        if (option == KEY && strcmp(known[index].name, "key-password") == 0) options->key_password = optarg;
+        else take_option(options, option, optarg);
         if (option <= COUNT) was_given[option] = true;
     }
     options->literal_from = taken - 2;
@@ -194,7 +198,7 @@ static void take_words(struct options *options, int count, char **words)
 /* Runs before the password prompt and before any connection. */
 static void refuse_contradictions(const struct options *options)
 {
-    if (options->key_file && !options->certificate_file && !options->from_env)
+    if (names_file(options->key_file) && !names_file(options->certificate_file) && !options->from_env)
         refuse_usage("--key belongs to a --cert, which is missing");
     if (options->create && options->update) refuse_usage("--create and --update exclude each other");
     if (options->create && (options->prev_value || options->prev_index))

@@ -7,7 +7,7 @@
 
 struct options {
     /* For every command. NULL = not given. */
-    const char *endpoints, *ca_file, *certificate_file, *key_file, *user, *v3_root;
+    const char *endpoints, *ca_file, *certificate_file, *key_file, *key_password, *user, *v3_root;
     char *endpoints_variable, *user_variable; /* owned; set if the variable stands in for its option */
     const char *timeout_with_unit;            /* for the library to read */
     int64_t timeout_ms;                       /* 0 = none */

@@ -13,10 +13,25 @@ bool read_switch(const char *text, bool *is_on)
     /* The library reads text only for a setting, so one without side effects stands in for the switch. */
     etcd_config *config = etcd_config_new();
     must(config ? ETCD_OK : ETCD_ERR_NO_MEMORY, "settings");
-    bool is_valid = etcd_config_set(config, "quorum_reads", text, ETCD_STRLEN, NULL) == ETCD_OK;
+    /* An empty setting has its default, but an empty switch could be meant either way. */
+    const char *word = text;
+    bool is_valid = find_word(&word) > 0 && etcd_config_set(config, "quorum_reads", text, ETCD_STRLEN, NULL) == ETCD_OK;
     *is_on = is_valid && setting_contains(config, "quorum_reads", "true");
     etcd_config_free(config);
     return is_valid;
+}
+
+bool names_file(const char *path)
+{
+    if (!path) return false;
+
+    etcd_config *config = etcd_config_new();
+    must(config ? ETCD_OK : ETCD_ERR_NO_MEMORY, "settings");
+    /* A path that is refused counts, so that its refusal is reported. */
+    bool is_file = etcd_config_set(config, "ca_file", path, ETCD_STRLEN, NULL) != ETCD_OK || setting_contains(config, "ca_file", "") ||
+                   setting_contains(config, "ca_file.encoded", "");
+    etcd_config_free(config);
+    return is_file;
 }
 
 size_t find_word(const char **text)

@@ -16,9 +16,10 @@ _etcdc_read_words() {
 
 _etcdc() {
     local commands='get set mk rm ls watch members health version ctl'
-    local options='--endpoints --timeout --cacert --cert --key --user --v3-root --from-env --json -v --verbose -h --help --version'
+    local options='--endpoints --timeout --cacert --cert --key --key-password --user --v3-root --from-env --json'
+    options+=' -v --verbose -h --help --version'
     local with_file='--cacert --cert --key'
-    local with_value="$with_file --endpoints --timeout --user --v3-root --ttl --prev-value --prev-index --after --count"
+    local with_value="$with_file --endpoints --timeout --key-password --user --v3-root --ttl --prev-value --prev-index --after --count"
     local words=() word command='' value_of='' options_ended='' candidates=''
     local IFS=$' \t\n'
 

@@ -2,7 +2,7 @@
 
 # Succeeds if the command before the cursor is one of the arguments; '' stands for no command yet.
 function __etcdc_command_is
-    set -l with_value --{endpoints,timeout,cacert,cert,key,user,v3-root,ttl,prev-value,prev-index,after,count}
+    set -l with_value --{endpoints,timeout,cacert,cert,key,key-password,user,v3-root,ttl,prev-value,prev-index,after,count}
     set -l words (commandline -opc)
     set -e words[1]
     while string match -q -- '-*' "$words[1]"
@@ -41,6 +41,7 @@ complete -c etcdc -n 'not __etcdc_command_is ctl' -l timeout -x -d 'Limit the wh
 complete -c etcdc -l cacert -rF -d 'Trust only these certificate authorities'
 complete -c etcdc -l cert -rF -d 'Use this client certificate'
 complete -c etcdc -l key -rF -d 'Use this private key for the client certificate'
+complete -c etcdc -l key-password -x -d 'Open an encrypted key with this password'
 complete -c etcdc -l user -x -d 'Authenticate as this user'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l v3-root -x -d 'On etcd v3, work below this path'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l from-env -d 'Read the variables of etcdctl, as a program does'

@@ -19,6 +19,7 @@ local -a specs=(
     '--cacert=[trust only these certificate authorities]:PEM file:_files'
     '--cert=[use this client certificate]:PEM file:_files'
     '--key=[use this private key for the client certificate]:PEM file:_files'
+    '--key-password=[open an encrypted key with this password]:password: '
     '--user=[authenticate as this user]:etcd user: '
     '--v3-root=[on etcd v3, work below this path]:key path: '
     '--from-env[read the variables of etcdctl, as a program does]'
@@ -45,7 +46,7 @@ fi
 local -i i
 for ((i = 2; i < CURRENT; i++)); do
     case $words[i] in
-    --(endpoints|timeout|cacert|cert|key|user|v3-root|ttl|prev-value|prev-index|after|count)) ((i++)) ;;
+    --(endpoints|timeout|cacert|cert|key|key-password|user|v3-root|ttl|prev-value|prev-index|after|count)) ((i++)) ;;
     [^-]*) break ;;
     esac
 done

@@ -3,6 +3,7 @@
 #include "client.h"
 
 #include "../output.h"
+#include "../typed.h"
 #include "compat.h"
 #include "errors.h"
 #include "login.h"
@@ -52,6 +53,8 @@ static etcd_strings *given_flags(void)
         enum flag flag = library_flags[i].flag;
         const char *value = settings->flags[flag];
         if (!value || is_from_variable(settings, flag)) continue;
+        /* An empty flag would only hide its variable, but for a blank path the library also wants a scheme on each endpoint. */
+        if (*value == '\0' && (flag == CACERT || flag == CERT || flag == KEY)) value = " ";
         /* The library would use the default, and --endpoints=$UNSET must not reach another cluster. */
         if (*value == '\0' && flag != DISCOVERY_SRV_NAME) fail(library_flags[i].code, "%s needs a value", flag_source(settings, flag));
         add_flag(flags, flag, value);
@@ -154,11 +157,22 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
 static void set_max_response(etcd_config *created)
 {
     const char *text = settings->flags[MAX_RECV_BYTES];
+    const char *word = text;
+    /* For an empty text the library would take its own default, which is not that of etcdctl. */
+    bool is_given = text && find_word(&word) > 0;
 
-    if (text && etcd_config_set(created, "max_response_bytes", text, ETCD_STRLEN, NULL) == ETCD_OK) return;
+    if (is_given && etcd_config_set(created, "max_response_bytes", text, ETCD_STRLEN, NULL) == ETCD_OK) return;
     /* The library refuses 0, which in etcdctl means the default. */
-    int64_t bytes = flag_number(settings, MAX_RECV_BYTES, 0);
+    int64_t bytes = is_given ? flag_number(settings, MAX_RECV_BYTES, 0) : 0;
     accept_flag(settings, MAX_RECV_BYTES, etcd_config_set_max_response_bytes(created, bytes ? bytes : INT32_MAX));
+}
+
+static void set_key_password(etcd_config *created)
+{
+    const char *password = settings->flags[KEY_PASSWORD];
+    etcd_error *error = NULL;
+
+    if (password) check_as(CTL_BAD_ARGUMENTS, etcd_config_set(created, "key_password", password, ETCD_STRLEN, &error), &error);
 }
 
 etcd_config *new_config(void)
@@ -168,6 +182,7 @@ etcd_config *new_config(void)
     etcd_config_set_protocol(created, ETCD_PROTOCOL_V3);
     etcd_config_set_wait_for_ready(created, waits_for_etcd());
     set_max_response(created);
+    set_key_password(created);
     etcd_config_set_log_language(created, ETCD_LANGUAGE_ETCDC);
     if (is_on(settings, DEBUG_LOG)) accept_flag(settings, DEBUG_LOG, etcd_config_set_log(created, ETCD_LOG_DEBUG, print_log, NULL, NULL));
     return created;

@@ -77,7 +77,7 @@ void read_environment(struct command_line *line)
         const char *name = variable_name(flag), *exact = getenv(name);
         if (!exact || *exact == '\0') continue;
         /* As in etcdctl, quotes are part of a password. */
-        bool has_password = flag == PASSWORD || (flag == USER && strchr(exact, ':'));
+        bool has_password = flag == PASSWORD || flag == KEY_PASSWORD || (flag == USER && strchr(exact, ':'));
         line->flags[flag] = line->variables[flag] = has_password ? allocated(strdup(exact)) : read_variable(name);
     }
 }

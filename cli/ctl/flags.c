@@ -10,6 +10,7 @@ const struct flag_description flag_descriptions[FLAG_COUNT] = {
     [CACERT] = {"cacert", 0, "FILE", "trust only these certificate authorities"},
     [CERT] = {"cert", 0, "FILE", "the client's certificate"},
     [KEY] = {"key", 0, "FILE", "the private key of that certificate"},
+    [KEY_PASSWORD] = {"key-password", 0, "PASSWORD", "the password of an encrypted key, also of that in --dest-key"},
     [INSECURE_TRANSPORT] = {"insecure-transport", 0, NULL, "=false uses TLS for HOST:PORT"},
     [SKIP_VERIFY] = {"insecure-skip-tls-verify", 0, NULL, "accept any server certificate"},
     [USER] = {"user", 0, "NAME[:PASSWORD]", "log in; a missing password is asked for, or without a terminal read from stdin"},

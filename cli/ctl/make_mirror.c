@@ -1,4 +1,5 @@
 /* make-mirror: copies the keys of a prefix to another cluster, and then each change, until a signal or an error. */
+#include "../typed.h"
 #include "client.h"
 #include "commands.h"
 #include "errors.h"
@@ -40,15 +41,16 @@ static etcd_client *connect_to_destination(const struct command_line *line)
     etcd_client *destination = NULL;
     etcd_error *error = NULL;
 
-    if (flags[DEST_KEY] && !flags[DEST_CERT]) fail(CTL_BAD_ARGUMENTS, "--dest-key needs --dest-cert");
+    if (names_file(flags[DEST_KEY]) && !names_file(flags[DEST_CERT])) fail(CTL_BAD_ARGUMENTS, "--dest-key needs --dest-cert");
     set_login(config, line, DEST_USER, DEST_PASSWORD);
     /* A write that times out ends the mirror, so the default is generous. */
     etcd_config_set_request_timeout_ms(config, flags[COMMAND_TIMEOUT] ? etcd_client_request_timeout_ms(client()) : WRITE_TIMEOUT_MS);
     /* etcd_client_new explains the failures of these setters. Any TLS setter makes HOST:PORT mean https. */
     etcd_config_set(config, "endpoints", url, ETCD_STRLEN, NULL);
     if (has_tls) etcd_config_set_insecure_skip_verify(config, 0);
-    if (flags[DEST_CACERT]) etcd_config_add_ca_file(config, flags[DEST_CACERT]);
-    if (flags[DEST_CERT]) etcd_config_set_client_cert_files(config, flags[DEST_CERT], flags[DEST_KEY]);
+    if (flags[DEST_CACERT]) etcd_config_set(config, "ca_file", flags[DEST_CACERT], ETCD_STRLEN, NULL);
+    if (flags[DEST_CERT]) etcd_config_set(config, "cert_file", flags[DEST_CERT], ETCD_STRLEN, NULL);
+    if (flags[DEST_KEY]) etcd_config_set(config, "key_file", flags[DEST_KEY], ETCD_STRLEN, NULL);
     if (etcd_client_new(config, &destination, &error) != ETCD_OK) {
         report("Error: the destination", error);
         exit(CTL_BAD_ARGUMENTS);

@@ -47,6 +47,7 @@ ETCDCTL_INSECURE_SKIP_TLS_VERIFY=no ETCDCTL_HEX='Off,' etcdc ctl get a --print-v
 etcdc ctl get a -w $'"JSON",\r' --limit $'1\r' --max-recv-bytes '1 MiB'; expect_code 0; expect_out_has '"count":1'
 etcdc ctl get a --max-recv-bytes 1B; expect_code 1
 etcdc ctl get a --max-recv-bytes 0; expect_code 0
+etcdc ctl get a --prefix=; expect_code 1; expect_err_has "takes true or false"
 for list in "[\"$endpoints\"],"$'\r' "$endpoints # ours"; do
     etcdc ctl endpoint health --endpoints "$list"; expect_code 0; expect_out_has "$endpoints is healthy"
 done

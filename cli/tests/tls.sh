@@ -36,6 +36,19 @@ etcdc --cacert ca.pem get /k; expect_code 4; expect_err_has "certificate"
 etcdc --cacert other.pem --cert client.pem --key client.key get /k; expect_code 4; expect_err_has "certificate"
 etcdc --cacert ca.pem --cert client.pem --key other.key get /k; expect_code 2
 
+openssl pkcs8 -topk8 -v2 aes256 -in client.key -out encrypted.key -passout 'pass:"open" sesame'
+encrypted=(--cacert ca.pem --cert client.pem --key encrypted.key)
+for command in "" ctl; do
+    etcdc $command "${encrypted[@]}" get /k; expect_err_has "--key-password"
+    etcdc $command "${encrypted[@]}" --key-password '"open" sesame' get /k; expect_code 0
+    ETCD_KEY_PASSWORD='"open" sesame' ETCDCTL_KEY_PASSWORD='"open" sesame' etcdc $command "${encrypted[@]}" get /k; expect_code 0
+    # An empty path or a word for false names no file, but leaves open whether a bare address uses TLS.
+    etcdc $command --cacert ca.pem --cert both.pem --key '' get /k; expect_code 0
+    etcdc $command --cacert ca.pem --cert off --key none get /k; expect_err_has "${endpoints#https://}"
+    etcdc $command --cacert '' --endpoints "${endpoints#https://}" get /k; expect_err_has "write http:// or https://"
+done
+etcdc --cacert ca.pem --cert client.pem --ke client.key get /k; expect_code 0
+
 export ETCDCTL_ENDPOINTS=${endpoints#https://} ETCDCTL_CACERT=ca.pem
 etcdc ctl put k v; expect_code 1; expect_err_has "certificate"
 ETCDCTL_CERT=client.pem ETCDCTL_KEY=client.key etcdc ctl put k v; expect_code 0
