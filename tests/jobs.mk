@@ -28,7 +28,7 @@ CI_ALL := $(CI_BUILDS) lint-scripts:idle check-oldest-rust:idle $(filter-out che
 
 # Each job of the night can be repeated alone. Split one that grows past an hour.
 RELEASED_JOBS := $(addprefix released-,$(shell cut -d ' ' -f 1 packaging/releases))
-NIGHTLY_JOBS := optimised sanitizers miri fuzz stress go python ruby-ffi ruby-fiddle suites transports versions $(RELEASED_JOBS) \
+NIGHTLY_JOBS := optimised sanitizers miri fuzz stress go python ruby-ffi ruby-fiddle suites transports versions kine $(RELEASED_JOBS) \
 	faults recovery watches watches-old proxies proxies-old counter deployments differential packaging benchmarks seeds advisories
 NIGHTLY_optimised := staged check-binary test-scarce-memory scenarios-optimised check-installed check-docs
 NIGHTLY_sanitizers := sanitize valgrind check-cpp test-go-race
@@ -45,6 +45,7 @@ NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:as
 	test-real-etcd:quick,slow:hyper test-catalogue:hyper
 NIGHTLY_versions := old-etcds test-real-etcd:long \
 	$(foreach etcd,3.5 3.6 3.7,test-real-etcd:quick,slow:$(etcd) examples:$(etcd) check-etcdc:$(etcd)) test-upgrade
+NIGHTLY_kine := test-kine
 $(foreach job,$(RELEASED_JOBS),$(eval NIGHTLY_$(job) := check-$(job)))
 NIGHTLY_faults := faults
 NIGHTLY_recovery := bench-recovery lock-contest

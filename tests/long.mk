@@ -49,6 +49,12 @@ test-upgrade: test-tools ## test-nightly: Upgrade clusters from 3.5 over 3.6 to 
 	@$(call GET_ETCDS,3.5 3.6 3.7)
 	$(call LONG_LOADS,120) scripts/rust-tests histories::upgrade -- --nocapture
 
+.PHONY: test-kine
+test-kine: staged-debug ## test-nightly: What Go's clientv3 can do on kine works on an old and a new one, which the first run builds
+	@scripts/install-missing gcc python3-venv
+	@$(call GET_ETCDS,kine-0.13 kine-0.17)
+	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; bindings/python/tests/run ../../tests/kine
+
 .PHONY: test-watches
 test-watches: test-tools ## test-nightly: Check watchers and mirrors under every fault (as root)
 	@$(LABORATORY_TOOLS)
