@@ -69,10 +69,10 @@ impl Procedure for Health {
         Box::pin(async move {
             let status =
                 attempt.send_with_token::<StatusResponse>(method::STATUS, &StatusRequest {}, attempt.last_token());
-            let mut request = probe_read(false);
+            let request = probe_read(false);
             match status.await {
-                // kine is no member of a cluster, and older releases refuse to leave values out.
-                Ok(status) if status.header.is_some_and(|header| header.member_id == 0) => request.keys_only = false,
+                // kine is no member of a cluster, and so has no leader.
+                Ok(status) if status.header.is_some_and(|header| header.member_id == 0) => {}
                 Ok(status) if status.leader == 0 => return Ok(Value::Flag(false)),
                 Ok(_) | Err(AttemptError::Refused(_)) => {}
                 Err(attempt_error) => return Err(attempt_error),
@@ -132,7 +132,7 @@ pub const ABSENT_KEY: &str = "\0etcd_client";
 
 /// The cheapest read. Unless it is `serializable`, it needs the quorum.
 pub fn probe_read(serializable: bool) -> RangeRequest {
-    RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() }
+    RangeRequest { key: ABSENT_KEY.into(), serializable, ..Default::default() }
 }
 
 /// Whether an encoded request reads `ABSENT_KEY`. The key comes first, after its tag and its length.

@@ -4,17 +4,15 @@
 use std::io::Read;
 use std::thread;
 
-use etcd_client::testing::messages::RangeRequest;
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Set};
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::{Authority, ConnectProxy, GrpcReply, RawServer, Reply, ScriptedGrpc, ScriptedServer};
-use prost::Message;
 
 use crate::carriers::is_on_reqwest;
 use crate::member::Protocol::V3;
-use crate::member::v3::{answer, answering, writes};
+use crate::member::v3::{answering, writes};
 use crate::operations::success;
 use crate::tls_connections::trusting;
 
@@ -165,21 +163,6 @@ fn grpc_goes_through_the_tunnel_of_a_proxy() {
     client.get("/k").expect("through the same tunnel");
     assert_eq!((proxy.heard().len(), writes(&server)), (1, 1));
     assert!(proxy.heard()[0].starts_with("CONNECT etcd.invalid:2379 HTTP/1.1\r\n"), "{:?}", proxy.heard());
-}
-
-/// kine has no serializable reads.
-#[test]
-fn a_server_without_serializable_reads_shows_v3_too() {
-    let server = ScriptedGrpc::by(|call| {
-        let is_range = call.method.ends_with("/Range");
-        match is_range && RangeRequest::decode(call.message()).expect("a range").serializable {
-            true => GrpcReply::refusal(12, "serializable is not implemented by kine"),
-            false => answer(call),
-        }
-    });
-    let client = Client::of(&server.endpoint());
-    client.members_list(None).expect("the members");
-    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
 }
 
 #[test]

@@ -120,7 +120,8 @@ impl KvRequest {
         if response.root.revision <= 0 {
             return Err(malformed("it has no revision"));
         }
-        if self.kind == PartKind::Txn && !self.outline.matches(&response.root) {
+        let is_of_kine = || response.responder.cluster_id == 0 && self.outline.matches_delete_of_kine(&response.root);
+        if self.kind == PartKind::Txn && !self.outline.matches(&response.root) && !is_of_kine() {
             return Err(malformed("its parts do not match the operations of the transaction"));
         }
         Ok(response)

@@ -132,7 +132,21 @@ fn count_fields(mut reader: Reader<'_>, wanted: u64) -> usize {
 
 /// Reads a `KeyValue`, whose key must begin with `namespace`.
 #[inline(always)]
-pub fn read_entry(mut reader: Reader<'_>, namespace: &[u8]) -> Result<Entry> {
+pub fn read_entry(reader: Reader<'_>, namespace: &[u8]) -> Result<Entry> {
+    require_key(read_fields(reader, namespace)?)
+}
+
+/// Reads the previous `KeyValue` of an event. kine 0.13 gives it only a mod revision and a value.
+pub fn read_previous(reader: Reader<'_>, namespace: &[u8], current: &Entry) -> Result<Entry> {
+    let mut previous = read_fields(reader, namespace)?;
+    if previous.key.len == 0 && previous.create_revision == 0 {
+        (previous.key, previous.create_revision) = (current.key, current.create_revision);
+    }
+    require_key(previous)
+}
+
+#[inline(always)]
+fn read_fields(mut reader: Reader<'_>, namespace: &[u8]) -> Result<Entry> {
     let mut entry = Entry::default();
     while !reader.is_empty() {
         match reader.field().ok_or_else(invalid_field)? {
@@ -146,6 +160,11 @@ pub fn read_entry(mut reader: Reader<'_>, namespace: &[u8]) -> Result<Entry> {
             _ => {}
         }
     }
+    Ok(entry)
+}
+
+#[inline(always)]
+fn require_key(entry: Entry) -> Result<Entry> {
     if entry.key.len == 0 {
         return Err(malformed("a key is empty or outside the namespace"));
     }

@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use tokio_util::sync::CancellationToken;
 
 use super::receipt;
@@ -12,6 +13,7 @@ use super::request::{KvRequest, Rewrite};
 use crate::cluster::policy::{Policy, Source};
 use crate::cluster::retry::Retries;
 use crate::common::error::{Effect, Error, Outcome, Result};
+use crate::common::memory;
 use crate::common::random;
 use crate::common::status::Status;
 use crate::rt;
@@ -77,15 +79,61 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
 }
 
 async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) -> Result<Box<KvResponse>> {
+    let mut renamed: Option<Bytes> = None;
     for lease in &request.leases {
         let mut retries = request.receipt_write.is_some().then(Retries::for_call);
         let result = api.run_with_retries(&TtlCall::Grant(*lease), retries.as_mut()).await;
         if result.as_ref().err().is_none_or(was_interrupted_in_flight) {
             granted.push(lease.id);
         }
-        result?;
+        if matches!(result?.response, Value::Flag(true)) {
+            renamed = Some(with_ttl_as_id(renamed.as_ref().unwrap_or(&request.message), *lease)?);
+        }
     }
-    receipt::send(api, request).await
+    match renamed {
+        // kine refuses the transaction of a receipt anyway.
+        Some(message) if request.receipt_write.is_none() => api.run(&Renamed { request, message }).await?.try_into(),
+        _ => receipt::send(api, request).await,
+    }
+}
+
+/// kine takes the id of a lease for its TTL. The new id is padded to the nine bytes of the old one, so no length changes.
+fn with_ttl_as_id(message: &[u8], lease: NewLease) -> Result<Bytes> {
+    let varint = |number: i64| -> [u8; 9] {
+        std::array::from_fn(|at| (number >> (7 * at)).to_le_bytes()[0] & 0x7f | if at < 8 { 0x80 } else { 0 })
+    };
+    let (old, mut copy) = (varint(lease.id), memory::copy_bytes(message, "a request")?);
+    let start = message.windows(old.len()).position(|bytes| bytes == old);
+    let place = start.and_then(|start| copy.get_mut(start..start + old.len()));
+    place
+        .ok_or_else(|| Error::new(Status::Internal, "a request lacks its lease"))?
+        .copy_from_slice(&varint(lease.ttl_seconds));
+    Ok(copy.into())
+}
+
+/// A request with the ids that the server has given its leases.
+struct Renamed<'a> {
+    request: &'a KvRequest,
+    message: Bytes,
+}
+
+impl Procedure for Renamed<'_> {
+    fn describe(&self) -> String {
+        self.request.describe()
+    }
+
+    fn policy(&self) -> Policy<'_> {
+        self.request.policy()
+    }
+
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let Renamed { request, message } = self;
+            let response =
+                attempt.send_if(request.read_set.as_deref(), request.method(), message.clone(), request.effect).await?;
+            Ok(Value::Kv(Box::new(request.result(response, attempt.api.config(), attempt.endpoint.url())?)))
+        })
+    }
 }
 
 fn was_interrupted_in_flight(error: &Error) -> bool {
@@ -103,7 +151,8 @@ async fn revoke(api: &Api, leases: &mut Vec<i64>) {
     }
 }
 
-/// Counts as a read: it is safe to repeat, and cannot apply the caller's write.
+/// Counts as a read: it is safe to repeat, and cannot apply the caller's write. A grant tells whether the lease has got
+/// its TTL as its id.
 enum TtlCall {
     Grant(NewLease),
     Revoke(i64),
@@ -118,7 +167,10 @@ impl Procedure for TtlCall {
         Box::pin(async move {
             match *self {
                 // If the lease exists, an earlier copy of this request was applied.
-                TtlCall::Grant(NewLease { id, ttl_seconds }) => _ = auxiliary::grant(attempt, id, ttl_seconds).await?,
+                TtlCall::Grant(NewLease { id, ttl_seconds }) => {
+                    let granted = auxiliary::grant(attempt, id, ttl_seconds).await?;
+                    return Ok(Value::Flag(granted.is_some_and(|granted| granted.id == ttl_seconds)));
+                }
                 TtlCall::Revoke(id) => _ = auxiliary::revoke(attempt, id).await?,
             }
             Ok(Value::Nothing)

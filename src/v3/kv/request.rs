@@ -244,6 +244,14 @@ impl Outline {
         walk(&mut self.0.iter(), Some(response), &mut |_| {}).is_some()
     }
 
+    /// kine answers a get and a delete, which is Kubernetes' unconditional delete, with the part of the delete alone.
+    pub fn matches_delete_of_kine(&self, response: &Part) -> bool {
+        let [Step::Operation(first), Step::Operation(second)] = self.0.as_slice() else { return false };
+        (first.kind, second.kind) == (PartKind::Get, PartKind::Delete)
+            && response.succeeded
+            && matches!(response.parts.as_slice(), [only] if only.kind == PartKind::Delete)
+    }
+
     /// The new leases of the branches that did not run. `response` is the caller's, so it lacks the transaction that a
     /// fence has added at `added_step`.
     pub fn unused_leases(&self, response: &Part, added_step: Option<usize>) -> Vec<i64> {

@@ -8,7 +8,7 @@ use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::types::kv::events::{Chunk, EVENTS, Events};
-use crate::v3::kv::decode::{into_mutable, invalid_field, malformed, read_entry, terminate_entry};
+use crate::v3::kv::decode::{into_mutable, invalid_field, malformed, read_entry, read_previous, terminate_entry};
 use crate::v3::wire::decode::DecodeError;
 use crate::v3::wire::reader::Field::{Delimited, Number};
 use crate::v3::wire::reader::Reader;
@@ -89,7 +89,7 @@ impl EventDecoder<'_> {
                 (1, Number(kind @ (0 | 1))) => is_delete = kind == 1,
                 (1, Number(_)) => return Err(malformed("an event is neither a put nor a delete")),
                 (2, Delimited(field)) => entry = read_entry(field, self.namespace)?,
-                (3, Delimited(field)) if self.prev_kv => previous = read_entry(field, self.namespace)?,
+                (3, Delimited(field)) if self.prev_kv => previous = read_previous(field, self.namespace, &entry)?,
                 (1 | 2, _) => return Err(invalid_field()),
                 _ => {}
             }

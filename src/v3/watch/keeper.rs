@@ -385,12 +385,18 @@ impl StreamAttempt<'_> {
         let refuses_ids = has_second_probe && cluster_id == 0 && !created.canceled && created.watch_id != FIRST_ID;
         if has_second_probe && !refuses_ids {
             // The server was only slow. Its second response would be taken for that of the next watch.
-            let Next::Message(second) = stream.next().await.map_err(|error| broken(&stream, error))? else {
-                return Err(broken(&stream, ConnectionError::Reset("it ended at its start".into())));
+            let second = loop {
+                let Next::Message(message) = stream.next().await.map_err(|error| broken(&stream, error))? else {
+                    return Err(broken(&stream, ConnectionError::Reset("it ended at its start".into())));
+                };
+                // grpc-proxy may confirm the cancel of the first probe before it has created the second.
+                match decode::read::<WatchResponse>(message, MIN_RESPONSE_LIMIT) {
+                    Ok(response) if response.created => break response,
+                    Ok(_) => {}
+                    Err(_) => return Err(malformed(&stream, "a watch that was not created")),
+                }
             };
-            if let Some(second) =
-                decode::read::<WatchResponse>(second, MIN_RESPONSE_LIMIT).ok().filter(|it| !it.canceled)
-            {
+            if !second.canceled {
                 stream.send(&requests::cancel(second.watch_id)).map_err(|error| broken(&stream, error))?;
             }
         }

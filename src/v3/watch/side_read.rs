@@ -10,7 +10,7 @@ use crate::net::grpc::request::GrpcRequest;
 use crate::rt::future::BoxFuture;
 use crate::v3::Api;
 use crate::v3::login::Login;
-use crate::v3::probes::login_for_probes;
+use crate::v3::probes::{ABSENT_KEY, login_for_probes};
 use crate::v3::stream::Stream;
 use crate::v3::wire::messages::RangeRequest;
 use crate::v3::wire::method;
@@ -31,7 +31,9 @@ pub fn quorum_read(api: &Api, stream: &Stream, key: Bytes) -> Result<SideRead> {
         false => login_for_probes(api, stream.endpoint()),
     };
     let token = login.as_deref().and_then(Login::token).cloned();
-    let read = side_read(stream, &RangeRequest { key, keys_only: true, ..RangeRequest::default() }, token)?;
+    // kine 0.13 refuses to leave values out, and the absent key has none.
+    let keys_only = key != ABSENT_KEY;
+    let read = side_read(stream, &RangeRequest { key, keys_only, ..RangeRequest::default() }, token)?;
     Ok(Box::pin(async move {
         let result = read.await;
         if let (Ok(Err(refusal)), Some(login)) = (&result, login) {

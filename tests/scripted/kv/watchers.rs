@@ -261,26 +261,32 @@ fn a_refused_watcher_pauses_and_continues() {
     assert!(started.elapsed() >= Duration::from_millis(150));
 }
 
+// A grpc-proxy chooses the ids, and confirms a cancel sooner than a create.
 #[test]
-fn a_server_that_refuses_chosen_ids_as_kine_does_may_choose_them() {
-    let mut ids = 1..;
+fn a_server_that_is_slow_to_answer_the_first_probe_is_not_taken_for_kine() {
+    let mut creates = 0;
     let server = ScriptedGrpc::by(move |call| {
         let request = WatchRequest::decode(call.message()).ok().filter(|_| method(call) == "Watch");
         let Some(request) = request else { return answer(call) };
-        let Some(RequestUnion::CreateRequest(create)) = request.request_union else { return GrpcReply::silence() };
-        let head = if call.earlier == 0 { GrpcReply::head() } else { GrpcReply::default() };
-        if create.watch_id != 0 {
-            let cancel_reason = "etcdserver: unsupported options in watch request".into();
-            let refusal = WatchResponse { watch_id: -1, canceled: true, cancel_reason, ..created(0) };
-            return head.data(&refusal.encode_to_vec());
+        let of = |watch_id, mut response: WatchResponse| {
+            response.header.get_or_insert_default().cluster_id = 7;
+            WatchResponse { watch_id, ..response }.encode_to_vec()
+        };
+        creates += i64::from(matches!(request.request_union, Some(RequestUnion::CreateRequest(_))));
+        match request.request_union {
+            Some(RequestUnion::CreateRequest(_)) if creates == 2 => GrpcReply::head().data(&of(1, created(REVISION))),
+            Some(RequestUnion::CancelRequest(cancel)) if cancel.watch_id == 1 => {
+                GrpcReply::default().data(&of(1, cancelled())).data(&of(2, created(REVISION)))
+            }
+            Some(RequestUnion::CreateRequest(_)) if creates > 2 => {
+                GrpcReply::default().data(&of(creates, created(REVISION))).data(&of(creates, puts(&[REVISION + 1])))
+            }
+            _ => GrpcReply::silence(),
         }
-        let watch_id = ids.next().expect("an id");
-        let encode = |response| WatchResponse { watch_id, ..response }.encode_to_vec();
-        head.data(&encode(created(0))).data(&encode(puts(&[REVISION + 1])))
     });
     let client = Config::new(&[server.endpoint()]).patient().build();
-    let watchers = [(); 2].map(|()| client.kv().watch("k", &unchecked()).expect("a watcher"));
-    assert_eq!(watchers.each_ref().map(revisions), [[REVISION + 1]; 2]);
+    assert_eq!(revisions(&client.kv().watch("k", &unchecked()).expect("a watcher")), [REVISION + 1]);
+    assert_eq!(client.metric("watch_reconnects_total"), 0.0);
 }
 
 #[test]

@@ -202,7 +202,8 @@ fn a_stream_that_the_only_endpoint_has_given_to_a_silent_member_is_overtaken_by_
             let mut probes = 0;
             treat(world, move |_, asked| {
                 probes += u32::from(asked == WatchProbe);
-                if asked == WatchProbe && probes == 1 { Ignore } else { Serve }
+                // The first stream has a second probe, in case its server is kine.
+                if asked == WatchProbe && probes <= 2 { Ignore } else { Serve }
             });
             let options = KvWatch { idle_timeout_ms, ..KvWatch::default() };
             let watcher = client_of(world, &[1]).kv().watch("k", &options).expect("a watcher");
