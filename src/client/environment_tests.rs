@@ -107,7 +107,9 @@ fn a_token_displaces_no_login() {
     assert_eq!((alone.token(), alone.authorization()), (Some("a.b"), ""));
     let mut with_certificate = Config::default();
     with_certificate.tls.set_client_cert_files(Some("client.pem"), None).unwrap();
-    assert!(apply(with_certificate, &[token], &[], false).unwrap().credentials.is_none());
+    let with_certificate = apply(with_certificate, &[token], &[], false).unwrap();
+    assert!(with_certificate.credentials.is_none());
+    assert!(with_certificate.given.fallback_token.is_some(), "it is left over for the warning");
     assert!(read_from(&[token, ("ETCDCTL_USER", "ann:p")], &[]).unwrap().credentials == ann);
     assert!(filled(&[("username", "ann"), ("password", "p")], &[token]).credentials == ann);
     assert!(read_from(&[token, ("ETCD_ENDPOINTS", "http://ann:p@a:1")], &[]).unwrap().credentials.is_none());
@@ -126,4 +128,20 @@ fn filling_reads_no_variable_of_a_setting_that_was_set_and_completes_a_login() {
     let variables = [("ETCDCTL_USER", "bob"), ("ETCDCTL_PASSWORD", "b")];
     assert!(filled(&[("username", "ann")], &variables).credentials == Some(Credentials::new("ann", "b")));
     assert!(filled(&[("password", "a")], &variables).credentials == Some(Credentials::new("bob", "a")));
+}
+
+#[test]
+fn a_program_that_declines_a_certificate_gets_none_from_the_variables() {
+    let mut config = Config::default();
+    config.given.declines_certificate = true;
+    let variables = [("ETCDCTL_CERT", "/no/such/client.pem"), ("ETCDCTL_KEY", "/no/such/key.pem")];
+    assert!(!apply(config, &variables, &[], true).unwrap().tls.has_identity());
+}
+
+#[test]
+fn a_word_for_false_names_no_file_and_no_token() {
+    let off = ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY", "ETCDCTL_AUTH_JWT_TOKEN"].map(|name| (name, "false"));
+    let config = read_from(&off, &["--endpoints=http://a:1"]).unwrap();
+    assert!(!config.tls.is_configured() && config.credentials.is_none());
+    assert!(read_from(&off, &["--endpoints=a:1"]).is_err_and(|error| error.message().contains("write http://")));
 }

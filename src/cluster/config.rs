@@ -269,7 +269,7 @@ impl Config {
     /// the API's path, which is appended to it.
     fn resolve_url(&self, argument: &str, endpoint: Url) -> Result<Url> {
         if let Some(name) = self.tls.left_out.as_ref().filter(|_| !endpoint.has_scheme()) {
-            let why = "is empty, which leaves open whether an endpoint without a scheme uses TLS; write http:// or https:// \
+            let why = "is empty or false, which leaves open whether an endpoint without a scheme uses TLS; write http:// or https:// \
                        before each endpoint";
             return Err(Error::invalid_argument(name, why));
         }

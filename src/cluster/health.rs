@@ -256,10 +256,12 @@ impl Cluster {
 
 /// For a line that has named the endpoint already.
 fn without_url(message: &str, url: &str) -> String {
-    match message.split_once(url) {
-        Some(("", rest)) if rest.starts_with(": ") => rest.trim_start_matches(": ").to_owned(),
-        Some((before, rest)) if rest.starts_with(' ') || rest.starts_with(": ") => format!("{before}it{rest}"),
-        _ => message.to_owned(),
+    let parts = message.split_once(url).filter(|(_, rest)| rest.starts_with(' ') || rest.starts_with(": "));
+    match parts {
+        Some(("", rest)) => rest.strip_prefix(": ").map_or_else(|| format!("it{rest}"), str::to_owned),
+        Some((before, rest)) if before.ends_with("member ") => format!("{}{rest}", before.trim_end()),
+        Some((before, rest)) => format!("{before}it{rest}"),
+        None => message.to_owned(),
     }
 }
 

@@ -94,7 +94,7 @@ fn summarize(list: &[Error]) -> String {
     let mut reasons: Vec<(String, &str, Vec<&str>)> = Vec::new();
     for error in list {
         let (reason, endpoint) = (reason(error, list.len() > error::MAX_SHOWN), error.endpoint().unwrap_or_default());
-        match reasons.iter_mut().find(|(known, ..)| *known == reason) {
+        match reasons.iter_mut().find(|(known, ..)| *known == reason && !endpoint.is_empty()) {
             Some((_, _, others)) => others.push(endpoint),
             None => reasons.push((reason, error.message(), Vec::new())),
         }

@@ -152,7 +152,8 @@ fn warn_tells_every_endpoint_that_failed_and_why(protocol: Protocol) {
     for ((level, line), cause) in lines.iter().zip(&failure.list) {
         assert_eq!(*level, ETCD_LOG_WARN);
         let endpoint = cause.endpoint.as_ref().expect("an endpoint");
-        assert!(line.contains(endpoint) && line.contains(&cause.message), "{line}");
+        let (_, why) = cause.message.split_once(endpoint).expect("the endpoint in its message");
+        assert!(line.matches(endpoint).count() == 1 && line.contains(why), "{line}");
     }
 }
 

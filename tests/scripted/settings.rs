@@ -2,6 +2,7 @@
 
 use etcd_test_harness::Config;
 use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
+use etcd_test_harness::capi::status::ETCD_ERR_INVALID_ARGUMENT;
 use etcd_test_support::{GrpcReply, Reply, ScriptedGrpc, ScriptedServer};
 
 use crate::log::Journal;
@@ -30,6 +31,68 @@ fn headers_reach_the_endpoints_of_both_apis_and_no_stranger() {
     with_headers(v2.endpoint()).build().get("/a").expect("followed");
     assert_eq!(v2.requests()[0].header("x-tenant"), Some("blue"));
     assert!(stranger.requests().iter().all(|request| request.header("x-tenant").is_none()));
+}
+
+#[test]
+fn a_running_client_sends_its_new_authorization_on_the_same_connection() {
+    let (v2, v3) = (ScriptedServer::always(accepted()), denying());
+    let client_of = |endpoint| Config::new(&[endpoint]).set("headers", "Authorization: Bearer one").build();
+    let (keys, kv) = (client_of(v2.endpoint()), client_of(v3.endpoint()));
+    for next in ["Bearer two", "", ""] {
+        drop((keys.get("/a"), kv.kv().get("a")));
+        [&keys, &kv].iter().for_each(|client| client.set_header("authorization", next).expect("set"));
+    }
+    let expected = [Some("Bearer one"), Some("Bearer two"), None];
+    assert!(v2.requests().iter().map(|request| request.header("authorization")).eq(expected));
+    assert!(v3.calls().iter().map(|call| call.header("authorization")).eq(expected));
+    assert_eq!([&keys, &kv].map(|client| client.metric("connections_total")), [1.0; 2]);
+}
+
+#[test]
+fn a_client_has_either_a_login_or_an_authorization_header() {
+    let config = || Config::new(&["http://127.0.0.1:1".into()]);
+    let (with_header, with_login) =
+        (config().set("headers.authorization", "x").build(), config().credentials("a", "b").build());
+    for refusal in [
+        with_header.set_credentials("a", "b"),
+        with_header.set_token("a.b"),
+        with_login.set_header("Authorization", "x"),
+        config().credentials("a", "b").set("headers.authorization", "x").client().map(drop),
+    ] {
+        let failure = refusal.expect_err("two logins");
+        assert!(failure.status == ETCD_ERR_INVALID_ARGUMENT && failure.message.contains("leave one"), "{failure:?}");
+    }
+}
+
+#[test]
+fn the_header_host_names_the_server_and_a_404_advises_it() {
+    let (v2, v3) = (ScriptedServer::always(accepted()), ScriptedGrpc::always(GrpcReply::http_status(404)));
+    let client_of = |endpoint| Config::new(&[endpoint]).set("headers", "host: etcd.test").build();
+    client_of(v2.endpoint()).get("/a").expect("a get");
+    assert_eq!(v2.requests()[0].header("host"), Some("etcd.test"));
+    let message = client_of(v3.endpoint()).kv().get("a").expect_err("not found").message;
+    assert!(message.contains("HTTP 404") && message.contains("header host"), "{message}");
+    assert_eq!((v3.calls()[0].header(":authority"), v3.calls()[0].header("host")), (Some("etcd.test"), None));
+}
+
+#[test]
+fn the_error_of_an_endpoint_without_a_scheme_names_the_setting_that_chose_tls() {
+    let server = ScriptedServer::always(accepted());
+    let message = |endpoint: String| {
+        Config::new(&[endpoint]).set("insecure_skip_verify", "false").build().get("/a").expect_err("TLS").message
+    };
+    assert!(message(server.endpoint().replace("http://", "")).contains("uses TLS when insecure_skip_verify is given"));
+    assert!(!message(server.endpoint().replace("http://", "https://")).contains("insecure_skip_verify"));
+}
+
+#[test]
+fn a_message_names_each_endpoint_and_each_cause_once() {
+    let (servers, journal) = ([(); 3].map(|()| ScriptedGrpc::always(GrpcReply::http_status(502))), Journal::new());
+    let endpoints = servers.each_ref().map(ScriptedGrpc::endpoint);
+    let message = journal.on(Config::new(&endpoints), ETCD_LOG_WARN).build().kv().get("a").expect_err("502").message;
+    assert_eq!(message.matches("HTTP 502").count(), 1, "{message}");
+    assert!(endpoints.iter().all(|endpoint| message.contains(endpoint)), "{message}");
+    assert_eq!(warnings(&journal).iter().map(|line| line.matches("http://").count()).max(), Some(1));
 }
 
 #[test]

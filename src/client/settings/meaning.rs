@@ -66,6 +66,7 @@ pub fn suspicion(row: &Row, value: &Value<'_>) -> Option<&'static str> {
     }
 }
 
-pub fn hidden(name: &str) -> Error {
-    Error::invalid_argument(name, "is ***, which a description shows in place of a secret; give the secret itself")
+fn hidden(name: &str) -> Error {
+    let why = "is ***, which a description shows in place of a secret; give the secret itself";
+    Error::invalid_argument(name, format_args!("{why}, or write {name}.encoded if it really is three stars"))
 }

@@ -58,7 +58,11 @@ fn checked(text: &str) -> Result<Vec<Override>> {
         let may_be_secret = is_secret(row) || matches!(row.name, "endpoints" | "proxy" | "username");
         open_secret = Some(row.name).filter(|_| may_be_secret && pair.form != Form::Quoted);
         let value = tried(&mut trial, row, pair)?;
-        let meaning = meaning::of(row, &Value { name: row.name, accepts: row.accepts, bytes: value.as_bytes() })?;
+        let header = header_in(text::word(pair.name));
+        let meaning = match header {
+            Some(_) => Meaning::AsWritten,
+            None => meaning::of(row, &Value { name: row.name, accepts: row.accepts, bytes: value.as_bytes() })?,
+        };
         if matches!(meaning, Meaning::Default | Meaning::NoTls) {
             // The replacement's own default stays.
             all.retain(|earlier| earlier.name != row.name || row.kind.is_verbatim() || row.kind == Kind::Pem);
@@ -71,7 +75,6 @@ fn checked(text: &str) -> Result<Vec<Override>> {
             }
             continue;
         }
-        let header = header_in(text::word(pair.name));
         let name = header.map_or_else(|| row.name.to_owned(), |it| format!("headers.{}", it.to_ascii_lowercase()));
         match all.iter_mut().find(|earlier| earlier.name == name) {
             // Elsewhere these add up, so that a replacement would come as a surprise.
@@ -93,7 +96,6 @@ fn checked(text: &str) -> Result<Vec<Override>> {
     if trial.endpoints.iter().any(|url| url.own_credentials().is_some()) {
         return Err(refusal("endpoints", "has a login; give that as username and password"));
     }
-    trial.tls.left_out = None;
     trial.complete().map_err(|error| match error.message().split_once(": ") {
         Some(("url", _)) => refusal("endpoints", "must not have the path of the API; remove that"),
         Some(("client certificate", why)) => error.with_message(format!("cert_pem or key_pem: {why}")),

@@ -215,9 +215,11 @@ impl Listing {
     /// The first key after the subdirectory that `key` lies in. None unless the rest of that can be skipped.
     fn end_of_subdirectory(&self, key: &[u8]) -> Option<Vec<u8>> {
         let below = key.get(self.directory.len()..).filter(|_| !self.is_recursive)?;
-        let name = below.get(..below.iter().position(|byte| *byte == b'/')?)?;
+        let (name, rest) = below.split_at_checked(below.iter().position(|byte| *byte == b'/')?)?;
+        // A hidden key does not show its subdirectory, but a later one may.
+        let is_undecided = !name.starts_with(b"_") && rest.windows(2).any(|pair| pair == b"/_");
         // `0` is the byte after the slash, so `/a/b/...` ends where `/a/b0` begins.
-        Some([&self.directory, name, b"0"].concat())
+        (!is_undecided).then(|| [&self.directory, name, b"0"].concat())
     }
 
     /// Sorts the keys in v2's order and drops those that are not valid in its tree.

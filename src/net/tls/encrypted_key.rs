@@ -6,7 +6,7 @@ use rustls::pki_types::{PrivateKeyDer, PrivatePkcs8KeyDer};
 
 use crate::common::memory;
 
-const UNSUPPORTED: &str = "the private key is damaged, or is encrypted in a way that key_password does not open: PBES2 with \
+const UNSUPPORTED: &str = "the private key is damaged, or is encrypted in a way that «key_password» does not open: PBES2 with \
                            AES or 3DES can be used; convert it with openssl pkcs8 -topk8 -v2 aes256 -in FILE -out NEW";
 const WRONG_PASSWORD: &str =
     "the private key is encrypted, and «key_password» is not its password; correct that setting";
@@ -59,7 +59,7 @@ mod tests {
             assert!(load(key, None).is_err_and(|why| why.contains("as the setting «key_password»")));
             for wrong in ["", "open sesame\n"] {
                 let why = load(key, Some(wrong)).expect_err("a wrong password");
-                assert!(why.contains("key_password is not its password") && !why.contains("sesame"), "{why}");
+                assert!(why.contains("«key_password» is not its password") && !why.contains("sesame"), "{why}");
             }
         }
     }

@@ -90,7 +90,7 @@ impl TlsSettings {
         check_size("key", key)?;
         let warning = material::warning("the PEM text of the client certificate", chain);
         let chain = pem::certificates(chain).map_err(|why| unusable("cert", why))?;
-        let key = pem::private_key(key, self.key_password.as_deref()).map_err(|why| unusable("key", &why))?;
+        let key = pem::private_key(key, self.key_password.as_deref()).map_err(|why| unusable("key", why))?;
         let (chain, key) = (chain, Arc::new(key));
         client_certificate::certified_key(&chain, &key).map_err(|why| unusable("key", &why))?;
         self.identity = Some(Identity::Pem { chain, key, warning });

@@ -26,7 +26,9 @@ pub struct Cursor {
     /// The keys that have been read, including those that a filter removed.
     read: u64,
     /// Whether the caller has passed over keys, which are then missing from `read`.
-    has_gaps: bool,
+    has_skipped: bool,
+    /// Whether the range has ended before the server's count.
+    pub is_incomplete: bool,
     /// The keys that a filter removed from the last response.
     skipped: u64,
     /// The keys that the scan may still return. 0 at its end.
@@ -82,7 +84,8 @@ impl Cursor {
             query,
             count: None,
             read: 0,
-            has_gaps: false,
+            has_skipped: false,
+            is_incomplete: false,
             skipped: 0,
             wanted: if query.limit == 0 { u64::MAX } else { query.limit.unsigned_abs() },
             max_keys: u64::MAX,
@@ -120,7 +123,7 @@ impl Cursor {
     /// Passes over the keys before this one.
     pub fn skip_to(&mut self, key: Vec<u8>) {
         if contains(&self.remainder, &key) {
-            (self.remainder.key, self.has_gaps) = (key.into(), true);
+            (self.remainder.key, self.has_skipped) = (key.into(), true);
         } else if *key > *self.remainder.key {
             self.wanted = 0;
         }
@@ -148,10 +151,10 @@ impl Cursor {
             }
             _ => {}
         }
-        if !root.more {
-            let (read, is_last) = (root.entries.len() as u64, window_end.is_none() && !self.has_gaps);
-            require_complete(read, root.count)?;
-            require_complete(self.read + read, self.count.filter(|_| is_last).unwrap_or(0))?;
+        if !root.more && window_end.is_none() && !self.has_skipped {
+            let complete = require_complete(self.read + root.entries.len() as u64, self.count.unwrap_or(root.count));
+            self.is_incomplete = complete.is_err();
+            complete?;
         }
         self.advance(response, window_end)
     }

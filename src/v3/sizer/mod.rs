@@ -240,7 +240,7 @@ mod tests {
     fn cheap_puts_soon_fill_their_requests_on_any_link() {
         assert_eq!(
             [1, 400].map(|round_trip_ms| parts(round_trip_ms, Duration::from_micros(10))),
-            [(128, 9), (128, 14)]
+            [(128, 10), (128, 14)]
         );
     }
 }

@@ -77,13 +77,19 @@ impl History {
     /// Also returns the id of its cluster, or 0 if the server tells none.
     pub async fn read_state(&self) -> Result<(Events, u64)> {
         let get = operation(&self.range.key, &self.range.end, Query::default());
-        let (mut cursor, mut chunks) = (Cursor::new(&get, STATE_PAGE_KEYS, self.api.config().max_body)?, Vec::new());
-        let _permit = permit(&self.api).await;
-        let mut timeout = read_timeout(&self.api);
+        let new_cursor = || Cursor::new(&get, STATE_PAGE_KEYS, self.api.config().max_body);
+        let (_permit, mut cursor) = (permit(&self.api).await, new_cursor()?);
+        match self.read_pages(&mut cursor).await {
+            // A restore between two pages explains that once.
+            Err(_) if cursor.is_incomplete => self.read_pages(&mut new_cursor()?).await,
+            result => result,
+        }
+    }
+
+    async fn read_pages(&self, cursor: &mut Cursor) -> Result<(Events, u64)> {
+        let (mut chunks, mut timeout) = (Vec::new(), read_timeout(&self.api));
         while let Some(KvResponse { buffer, root, .. }) =
-            Box::pin(scan::next_keys_patiently(&self.api, &mut cursor, &mut timeout))
-                .await
-                .map_err(timeout_as_outage)?
+            Box::pin(scan::next_keys_patiently(&self.api, cursor, &mut timeout)).await.map_err(timeout_as_outage)?
         {
             memory::reserve(&mut chunks, 1, EVENTS)?;
             chunks.push(Chunk { buffer, entries: root.entries, ..Chunk::default() });

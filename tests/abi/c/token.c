@@ -69,6 +69,9 @@ static void test_the_variable(const char *token)
     client = client_from_env("first");
     CHECK(refusal_of(client) == 0, "it does not displace the program's login");
     etcd_client_free(client);
+    client = client_from_env(NULL);
+    CHECK(refusal_of(client) == ETCD_API_INVALID_AUTH_TOKEN, "a stale one is refused where etcd has authentication");
+    etcd_client_free(client);
     setenv("ETCDCTL_USER", "root:first", 1);
     client = client_from_env(NULL);
     CHECK(refusal_of(client) == 0, "it does not displace the login of ETCDCTL_USER");
@@ -116,6 +119,11 @@ int main(void)
     FINE(etcd_auth_disable(root, NULL, &error));
     FINE(etcd_auth_user_remove(client, NULL, "root", &error));
     etcd_client_free(root);
+    etcd_client_free(client);
+
+    setenv("ETCDCTL_AUTH_JWT_TOKEN", "stale.1", 1);
+    client = client_from_env(NULL);
+    CHECK(refusal_of(client) == 0, "the variable does no harm where etcd has no authentication");
     etcd_client_free(client);
     return checks_done();
 }

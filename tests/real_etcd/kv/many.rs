@@ -49,7 +49,7 @@ fn the_keys_share_requests_within_the_limits() {
     let store = Store::empty();
     let before = store.server.count_of_calls("Txn");
     assert_round_trip(&store.client, 1280, 10);
-    assert_eq!(store.server.count_of_calls("Txn") - before, 1 + 2 * 10);
+    assert_eq!(store.server.count_of_calls("Txn") - before, 1 + 2 * 10 + 1, "the first read is a small one");
     assert_round_trip(&store.client, 130, 100_000);
     assert_round_trip(&store.client, 3, 1_500_000);
     assert_round_trip(&config(&store.server).max_response_bytes(3000).build(), 300, 1000);
@@ -93,6 +93,20 @@ fn an_error_tells_how_far_the_keys_were_written() {
     assert!(
         refused(bob.kv().get_many(&keys, &KvGet::default()), ETCD_API_PERMISSION_DENIED).message.contains("'/denied'")
     );
+}
+
+#[test]
+fn a_lock_fences_every_request() {
+    let store = Store::empty();
+    for client in [config(&store.server).build(), config(&store.server).receipts("r/").build()] {
+        let (lock, keys) = (client.lock(None, "job", "", 60_000).expect("the lock"), keys(300));
+        let put = |value| client.kv().put_many_fenced(&keys, &[value; 300], &KvPut::default(), Some(&lock));
+        put("held").expect("all puts");
+        store.kv().delete(lock.key()).expect("a delete");
+        let failure = put("lost").expect_err("fenced");
+        assert_eq!((failure.status, failure.outcome, failure.written), (ETCD_ERR_LEASE_LOST, ETCD_NOT_APPLIED, (0, 0)));
+        assert!(values_of(&client, &keys, &KvGet::default()).iter().all(|value| value.as_deref() == Some(b"held")));
+    }
 }
 
 #[test]

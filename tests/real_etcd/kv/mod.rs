@@ -24,9 +24,9 @@ mod updates;
 mod watchers;
 mod writes;
 
-/// The first starts many servers, and the second needs etcd 3.7.
+/// The first starts many servers, and the second moves much data.
 #[path = "."]
 mod slow {
     mod clientv3;
-    mod range_streams;
+    mod part_sizes;
 }

@@ -325,6 +325,13 @@ impl Client {
         self.0
     }
 
+    pub fn set_header(&self, name: &str, value: &str) -> Result<(), Failure> {
+        let mut error = null_mut();
+        // SAFETY: the client is alive, the strings live for the call.
+        let status = unsafe { etcd_client_set_header(self.0, c(name).as_ptr(), c(value).as_ptr(), &mut error) };
+        outcome(status, error)
+    }
+
     pub fn set_token(&self, token: &str) -> Result<(), Failure> {
         let mut error = null_mut();
         // SAFETY: the client is alive, the string lives for the call.

@@ -85,7 +85,7 @@ fn an_outage_of_27_seconds_is_told_in_at_most_12_lines() {
                 "registration 'service/a' is in etcd again",
             ];
             assert_told_once(&after, &told);
-            assert!(why_lost(&lock).starts_with("no renewal of the lease was confirmed in time (an outage"));
+            assert!(why_lost(&lock).starts_with("no renewal of the lease was confirmed in time (etcd was unreachable"));
         });
     }
 }

@@ -1,9 +1,12 @@
-//! The pages of scans and states follow the speed of the link and the size of the values.
+//! The parts of scans, states, listings and lists of keys follow the speed of the link and the size of the values.
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, KvGet, KvWatch, Txn};
+use etcd_test_harness::{Context, Get, KvGet, KvPut, KvWatch, Txn};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::etcd::messages::{RangeRequest, TxnRequest};
 use etcd_test_simulation::network::{self, Condition, Direction};
-use etcd_test_simulation::world::World;
+use etcd_test_simulation::world::{Setup, World, simulate};
+use prost::Message;
 
 use crate::fixture::*;
 
@@ -136,5 +139,131 @@ fn a_state_arrives_although_one_value_takes_longer_than_the_timeout() {
         let watcher = client_of(world, &[0]).kv().watch("s/", &KvWatch::prefix().with_state()).expect("a watcher");
         watcher.next_with(Some(&Context::with_timeout_ms(60_000))).expect("the state, and no error before it");
         assert_received_at_most(bytes + 1_200_000);
+    });
+}
+
+fn names(prefix: &str, count: usize) -> Vec<String> {
+    (0..count).map(|number| format!("{prefix}{number:05}")).collect()
+}
+
+/// Tiny, usual, huge and mixed values, as numbers of keys and lengths.
+const MIXTURES: [&[(usize, usize)]; 4] = [&[(3000, 1)], &[(128, 15_000)], &[(12, 150_000)], &[(600, 1), (8, 150_000)]];
+
+fn fill_mixture(world: &World, runs: &[(usize, usize)]) -> Vec<String> {
+    let fill_run = |(&(keys, len), prefix)| (fill(world, prefix, keys, len), names(prefix, keys)).1;
+    runs.iter().zip(["/s/a", "/s/b"]).flat_map(fill_run).collect()
+}
+
+#[test]
+fn every_read_in_parts_passes_a_slow_link_and_one_that_breaks() {
+    for (runs, is_slow) in MIXTURES.into_iter().flat_map(|runs| [(runs, true), (runs, false)]) {
+        on_cluster(move |world| {
+            let keys = fill_mixture(world, runs);
+            if is_slow {
+                slow_down(250_000)
+            } else {
+                cut_responses(200_000)
+            }
+            let (client, minute) = (|| client_of(world, &[0]), || Context::with_timeout_ms(60_000));
+            let pages = client().kv().scan("/s/", &KvGet::prefix(), 0).expect("a scan").pages();
+            assert_eq!(pages.iter().map(|page| page.kvs.len()).sum::<usize>(), keys.len());
+            let (_, found) = client().kv().get_many(&keys, &KvGet::default()).expect("a list");
+            assert_eq!(found.iter().flatten().count(), keys.len());
+            for recursive in [false, true] {
+                let listing = client().get_with(Some(&minute()), "/s", &Get { recursive, ..Get::default() });
+                assert_eq!(listing.expect("a listing").node.expect("a node").children.len(), keys.len());
+            }
+            let watcher = client().kv().watch("/s/", &KvWatch::prefix().with_state()).expect("a watcher");
+            assert_eq!(watcher.next_with(Some(&minute())).expect("a state").events.len(), keys.len());
+        });
+    }
+}
+
+#[test]
+fn a_list_on_a_slow_link_is_read_once() {
+    on_cluster(|world| {
+        let bytes = fill(world, "s/", 128, 15_000);
+        slow_down(250_000);
+        client_of(world, &[0]).kv().get_many(&names("s/", 128), &KvGet::default()).expect("a list");
+        assert_received_at_most(bytes + 20_000);
+    });
+}
+
+#[test]
+fn a_list_shrinks_after_a_timeout() {
+    on_cluster(|world| {
+        fill(world, "s/", 200, 2000);
+        let (client, keys) = (client_of(world, &[0]), names("s/", 200));
+        client.kv().get_many(&keys, &KvGet::default()).expect("a list");
+        slow_down(20_000);
+        client.kv().get_many(&keys, &KvGet::default()).expect("the same list");
+    });
+}
+
+#[test]
+fn a_list_is_written_over_a_slow_link() {
+    on_cluster(|world| {
+        slow_down(20_000);
+        client_of(world, &[0])
+            .kv()
+            .put_many(&names("s/", 100), &[[b'v'; 5000]; 100], &KvPut::default())
+            .expect("all puts");
+    });
+}
+
+#[test]
+fn puts_on_a_lease_that_etcd_takes_long_to_check_go_in_short_requests() {
+    simulate(Setup { has_users: true, ..Setup::default() }, |world| {
+        let client = client_of(world, &[0]);
+        let lease = client.session(None, 3_600_000).expect("a session");
+        let puts = |request: &_| decode::<TxnRequest>(request).success.len() as u64;
+        world.etcd.intercept(move |request| match &*request.method {
+            "Txn" => ServeAfter(ms(20 * puts(request))),
+            "Put" => ServeAfter(ms(20)),
+            _ => Serve,
+        });
+        let options = KvPut { lease: Some(lease.lease()), ..KvPut::default() };
+        client.kv().put_many(&names("s/", 300), &[""; 300], &options).expect("all puts");
+        let longest = world.etcd.requests().iter().filter(|it| &*it.method == "Txn").map(puts).max();
+        assert!(matches!(longest, Some(4..=10)), "{longest:?}");
+    });
+}
+
+#[test]
+fn a_scan_fails_if_the_server_has_left_keys_out() {
+    on_cluster(|world| {
+        fill(world, "s/", 100, 1);
+        let scan = client_of(world, &[0]).kv().scan("s/", &KvGet::prefix(), 0).expect("a scan");
+        scan.page();
+        world.etcd.intercept(|request| {
+            ServeInstead(RangeRequest { key: "s/00050".into(), ..decode(request) }.encode_to_vec().into())
+        });
+        let failure = scan.next_with(None).expect_err("a gap");
+        assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE);
+        assert!(failure.message.contains("counted 100 keys in a range, but has sent only 82"), "{failure:?}");
+    });
+}
+
+#[test]
+fn a_listing_skips_large_subdirectories_and_has_the_ttls_of_all_its_pages() {
+    on_cluster(|world| {
+        let bytes = ["/s/a/", "/s/b/", "/s/c/"].map(|prefix| fill(world, prefix, 3000, 100)).iter().sum::<u64>();
+        let with_ttl = KvPut { ttl_ms: Some(60_000), ..KvPut::default() };
+        as_other_client(world, move |other| other.kv().put_with("/s/d", "v", &with_ttl)).expect("a put");
+        let children = client_of(world, &[0]).get("/s").expect("a listing").node.expect("a node").children;
+        let shown: Vec<_> = children.iter().map(|node| (node.key.as_str(), node.ttl)).collect();
+        assert_eq!(shown, [("/s/a", 0), ("/s/b", 0), ("/s/c", 0), ("/s/d", 60)]);
+        assert_received_at_most(bytes / 5);
+    });
+}
+
+#[test]
+fn a_page_that_ends_at_a_hidden_key_does_not_hide_its_directory() {
+    on_cluster(|world| {
+        for (prefix, keys) in [("/s/a", 1023), ("/s/b/_", 1), ("/s/b/c", 1)] {
+            fill(world, prefix, keys, 1);
+        }
+        let children = client_of(world, &[0]).get("/s").expect("a listing").node.expect("a node").children;
+        assert_eq!((children.len(), children[1023].key.as_str()), (1024, "/s/b"));
     });
 }

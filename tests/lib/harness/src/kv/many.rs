@@ -5,10 +5,11 @@ use std::ptr::null_mut;
 
 use ::etcd_client::capi::kv::many::*;
 use ::etcd_client::capi::kv::response::*;
+use ::etcd_client::capi::recipes::lock_fence::etcd_kv_put_options_set_lock;
 
 use super::{KeyValue, Kv, KvGet, KvPut, KvResult, bytes, kv_result};
 use crate::client::outcome;
-use crate::{Failure, Future};
+use crate::{Failure, Future, Lock};
 
 /// The revision, and an entry for each key.
 pub type Found = (i64, Vec<Option<KeyValue>>);
@@ -46,11 +47,22 @@ impl Kv<'_> {
     }
 
     pub fn put_many(&self, keys: &[impl AsRef<[u8]>], values: &[impl AsRef<[u8]>], options: &KvPut) -> KvResult {
+        self.put_many_fenced(keys, values, options, None)
+    }
+
+    pub fn put_many_fenced(
+        &self,
+        keys: &[impl AsRef<[u8]>],
+        values: &[impl AsRef<[u8]>],
+        options: &KvPut,
+        lock: Option<&Lock>,
+    ) -> KvResult {
         let ((client, context), (keys, key_lens), (values, lens)) = (self.handles(), arrays(keys), arrays(values));
         assert_eq!(keys.len(), values.len());
         // SAFETY: everything lives for the call.
         options.with(|options| {
             kv_result(|out, error| unsafe {
+                lock.inspect(|lock| _ = etcd_kv_put_options_set_lock(options.cast_mut(), lock.raw()));
                 let (count, keys, values) = (keys.len(), keys.as_ptr(), values.as_ptr());
                 etcd_kv_put_many(
                     client,

@@ -182,3 +182,34 @@ fn a_lock_that_was_changed_and_freed_is_removed_although_its_session_is_detached
         assert_eq!(values(world, "job/"), [""; 0]);
     });
 }
+
+#[test]
+fn so_is_one_whose_change_got_no_answer_unless_the_next_process_has_taken_it_over() {
+    for is_taken_over in [false, true] {
+        on_cluster(move |world| {
+            let session = session(&client_of(world, &[0]), HOUR_MS);
+            let (lock, lease) = (session.acquire(None, "job", "").expect("the lock"), session.lease());
+            // With a successor, the change is lost, and the successor gives the entry the same value.
+            let mut treatments = if is_taken_over { vec![ServeAfter(ms(500)), Ignore] } else { vec![] };
+            world.etcd.intercept(move |request| match request.from == CLIENT && &*request.method == "Txn" {
+                true => treatments.pop().unwrap_or(Serve),
+                false => Serve,
+            });
+            let _far = network::Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
+            lock.set_value(Some(&etcd_test_harness::Context::with_timeout_ms(75)), "changed").expect_err("no answer");
+            drop(lock);
+            assert_eq!(session.detach(), ETCD_OK);
+            if is_taken_over {
+                as_other_client(world, move |other| {
+                    let session = other.resume_session(None, lease).expect("the session");
+                    let lock = session.acquire(None, "job", "changed").expect("the lock");
+                    sleep(ms(2000));
+                    assert_eq!(lock.status(), ETCD_OK);
+                });
+            } else {
+                sleep(ms(2000));
+                assert_eq!(values(world, "job/"), [""; 0]);
+            }
+        });
+    }
+}
