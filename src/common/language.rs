@@ -103,7 +103,6 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
     ["etcd_config_set_protocol", "config::protocol", "Config.Protocol", "protocol=", "protocol:", "etcdc ctl"],
     ["etcd_config_set_v3_root", "config::v3_root", "Config.V3Root", "v3_root=", "v3_root:", "--v3-root"],
     ["etcd_config_names", "config::names", "SettingNames", "setting_names()", "EtcdClient.setting_names", "--help"],
-    ["key_password", "config::key_password", "Config.KeyPassword", "key_password=", "key_password:", "--key-password"],
     ["etcd_discover_srv_at", "discover_srv_at", "the nameServers of DiscoverSRV",
         "name_servers=", "name_servers:", "/etc/resolv.conf"],
     // Options. The name of a setter begins with that of its options.

@@ -109,7 +109,8 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions<'_>) -> Resul
     let (header, lookup, mut responses) = loop {
         let requests = lookup::for_read(call.tree_key, marked, read(listing.first_page(sizer.keys())));
         let sending = Box::pin(send_lookup(call, options, requests));
-        let (header, mut responses) = transfer.follow(call.attempt, (sizer, sizer.keys()), sending).await?;
+        let (header, mut responses) =
+            transfer.follow((call.attempt.budget, call.attempt.progress), (sizer, sizer.keys()), sending).await?;
         let lookup = Lookup::read(call.tree_key, &mut responses)?;
         if lookup.existing >= marked {
             break (header, lookup, responses);
@@ -160,10 +161,11 @@ async fn list_without_lookup(
     let Paging { sizer, transfer, .. } = options.paging;
     let request = RangeRequest { serializable: options.serializable, ..listing.first_page(sizer.keys()) };
     let sending = Box::pin(call.attempt.send(method::RANGE, &request, call.effect));
-    let mut page: RangeResponse = match transfer.follow(call.attempt, (sizer, sizer.keys()), sending).await {
-        Err(AttemptError::Refused(_)) => return Err(AttemptError::Refused(refusal)),
-        response => response?,
-    };
+    let mut page: RangeResponse =
+        match transfer.follow((call.attempt.budget, call.attempt.progress), (sizer, sizer.keys()), sending).await {
+            Err(AttemptError::Refused(_)) => return Err(AttemptError::Refused(refusal)),
+            response => response?,
+        };
     let header = page.header.take().unwrap_or_default();
     if page.kvs.is_empty() {
         return Err(if can_be_a_file {

@@ -90,7 +90,12 @@ impl Procedure for Reads<'_> {
                 match self.bound {
                     Bound::Bytes(bytes) => self.request.send_limited(attempt, bytes).await,
                     Bound::Part(transfer, size) => {
-                        Box::pin(transfer.follow(attempt, size, self.request.send_limited(attempt, usize::MAX))).await
+                        Box::pin(transfer.follow(
+                            (attempt.budget, attempt.progress),
+                            size,
+                            self.request.send_limited(attempt, usize::MAX),
+                        ))
+                        .await
                     }
                 }
             };

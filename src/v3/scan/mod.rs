@@ -163,7 +163,7 @@ impl Procedure for PageRequest<'_> {
         Box::pin(async move {
             let budget = &Budget { expects_large_response: self.is_large, ..*attempt.budget };
             let reading = self.request.send_limited(EndpointAttempt { budget, ..attempt }, usize::MAX);
-            match self.transfer.follow(attempt, self.size, reading).await {
+            match self.transfer.follow((budget, attempt.progress), self.size, reading).await {
                 Ok(response) if !is_page(self.range, &response) => {
                     let why = malformed("its keys are not the next ones of the range");
                     let limit = attempt.api.config().max_body;

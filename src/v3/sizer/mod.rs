@@ -6,6 +6,8 @@
 //! arrive in time.
 //!
 //! Main types: `Sizer` (decides, and does no I/O) and `Transfer` (follows the response to one part).
+//!
+//! Start reading at `Sizer::keys`, then `Sizer::on_failed_read`.
 
 mod transfer;
 

@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 use super::Sizer;
 use crate::common::error::Error;
 use crate::common::status::Status;
+use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
-use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
 
 /// How often the speed of a response is looked at.
 const INTERVAL: Duration = Duration::from_millis(100);
@@ -36,16 +36,16 @@ impl Drop for Arrival<'_> {
 impl Transfer {
     /// Runs `reading`, which asks for so many `keys`. Fails if its response is far larger than `sizer` has wanted, and
     /// cannot arrive before the deadline.
-    pub async fn follow<T>(
+    pub async fn follow<T, E: From<Error>>(
         &self,
-        attempt: EndpointAttempt<'_>,
+        (budget, progress): (&Budget, &Progress),
         (sizer, keys): (&Sizer, u64),
-        reading: impl Future<Output = Result<T>>,
-    ) -> Result<T> {
+        reading: impl Future<Output = Result<T, E>>,
+    ) -> Result<T, E> {
         self.keys.store(keys, Ordering::Relaxed);
-        let _arrival = Arrival(attempt.progress, &self.arrived);
-        let deadline = attempt.budget.deadline.filter(|_| keys > 1 && sizer.time.is_some());
-        match first(pin!(reading), pin!(until_too_slow(attempt.progress, sizer.oversize(), deadline))).await {
+        let _arrival = Arrival(progress, &self.arrived);
+        let deadline = budget.deadline.filter(|_| keys > 1 && sizer.time.is_some());
+        match first(pin!(reading), pin!(until_too_slow(progress, sizer.oversize(), deadline))).await {
             First::Left(result) => result,
             First::Right(size) => {
                 self.abandoned_size.store(size, Ordering::Relaxed);
