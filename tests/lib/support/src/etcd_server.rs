@@ -293,7 +293,8 @@ impl EtcdServer {
     pub fn metric(&self, name: &str) -> u64 {
         let (_, metrics) =
             self.inside(|| plain_http::get(&self.health_endpoint(), "/metrics")).expect("the server's metrics");
-        metrics.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok()).expect("the metric")
+        // Large numbers are written with an exponent.
+        metrics.lines().find_map(|line| line.strip_prefix(name)?.trim().parse::<f64>().ok()).expect("the metric") as u64
     }
 
     /// Where health is told in plain text.
