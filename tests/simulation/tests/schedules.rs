@@ -121,6 +121,7 @@ schedules! {
     each_move_to_another_address_opens_64_connections,
     an_abandoned_snapshot_blocks_a_shared_link,
     a_first_write_leaves_its_server_while_the_others_vote,
+    a_write_with_a_receipt_outlasts_an_overloaded_cluster,
 }
 
 #[test]

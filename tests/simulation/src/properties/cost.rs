@@ -93,17 +93,17 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     judge.count("bytes", bytes as usize);
 }
 
-/// A write with a receipt is sent until etcd answers. So a link that cuts it costs a copy for each endpoint in each
-/// round, of which there are five in a second.
+/// A write with a receipt is sent until etcd takes it. So a link that cuts it, or a cluster that is overloaded, costs a
+/// copy for each endpoint in each round, of which there are five in a second.
 fn resent_bytes(schedule: &Schedule) -> u64 {
-    let cut_ms = |client: usize| -> u64 {
-        let is_cut = |fault: &&Fault| match fault.kind {
+    let rejecting_ms = |client: usize| -> u64 {
+        let rejects = |fault: &&Fault| match fault.kind {
             Kind::Cuts { host: Host::Client(other), .. } => other == client,
-            kind => matches!(kind, Kind::Cuts { .. }),
+            kind => matches!(kind, Kind::Cuts { .. } | Kind::Overload(_)),
         };
-        schedule.faults.iter().filter(is_cut).filter_map(|fault| fault.for_ms).sum()
+        schedule.faults.iter().filter(rejects).filter_map(|fault| fault.for_ms).sum()
     };
-    let copies = |client: usize| schedule.setup.members as u64 * 5 * cut_ms(client).div_ceil(1000);
+    let copies = |client: usize| schedule.setup.members as u64 * 5 * rejecting_ms(client).div_ceil(1000);
     let bytes = schedule.loads.iter().map(|load| match load.work {
         Work::Calls { large_bytes, .. } if schedule.settings.has_receipts(load.client) => {
             large_bytes as u64 * copies(load.client)
