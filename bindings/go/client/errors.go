@@ -34,7 +34,8 @@ var (
 	ErrNoEndpoints      = errors.New("client: the list of endpoints is empty; give the client URL of at least one member")
 	ErrNoLeaderEndpoint = errors.New("client: found no leader with a usable client URL; check the cluster's health, and sync again")
 	ErrInvalidJSON      = errors.New("client: the response is not one of etcd's keys API; check that the endpoints are client URLs of " +
-		"the cluster; if it has stopped serving v2, make a new client, and let any proxy before it pass gRPC, which needs HTTP/2")
+		"the cluster; if it has stopped serving v2, make a new client whose Protocol is not 2, " +
+		"and let any proxy before it pass gRPC, which needs HTTP/2")
 	ErrEmptyBody = errors.New("client: the response has no body; check the proxies between this program and etcd")
 
 	// ErrTooManyRedirects appears in ClusterError.Errors.
