@@ -122,6 +122,7 @@ schedules! {
     an_abandoned_snapshot_blocks_a_shared_link,
     a_first_write_leaves_its_server_while_the_others_vote,
     a_write_with_a_receipt_outlasts_an_overloaded_cluster,
+    a_scan_finds_fewer_keys_in_a_rebuilt_cluster,
 }
 
 #[test]

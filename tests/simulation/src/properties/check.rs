@@ -82,7 +82,7 @@ pub enum Exception {
     RevisionsLookAlike,
     /// A saved revision does not say which cluster it belongs to, so the program starts over.
     RevisionOfReplacedCluster,
-    /// The pages of a scan can come from two clusters.
+    /// The pages of a scan can come from two clusters. It fails if that leaves it with too few keys.
     ScanOfReplacedCluster,
     /// A call that runs while the cluster is replaced can belong to either history. Of the keys API, no later call is
     /// checked for linearizability either.
