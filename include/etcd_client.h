@@ -5590,6 +5590,7 @@ etcd_status etcd_kv_scan_new(struct etcd_client *client,
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
  * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
  * ETCD_ERR_INVALID_RESPONSE: a response is malformed, or the server has sent fewer keys than it has counted.
+ * That happens if the cluster was restored during the scan. This scan cannot finish then: start a new one.
  * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
  * ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
  */
