@@ -685,7 +685,8 @@ typedef struct etcd_kv_response etcd_kv_response;
 
 /**
  * Reads a range of any size page by page, at one revision. Keeps its client alive. Use it from one thread at a time.
- * Between its calls it has no request open. It holds at most one response, which may serve several pages.
+ * It holds at most one response, which may serve several pages. On etcd 3.7, a scan of over 32 MiB may keep a
+ * connection of its own, and start the client's background thread, which closes that within a second of a pause.
  */
 typedef struct etcd_kv_scan etcd_kv_scan;
 

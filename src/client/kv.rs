@@ -1,6 +1,8 @@
 //! The calls about key-values, scans and leases. They speak v3 whatever protocol the client uses for its other calls.
 
-use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use tokio::sync::Mutex;
 
@@ -10,6 +12,7 @@ use super::call::Call;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::common::error::Result;
+use crate::rt::clock;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::kv::KvCall;
 use crate::types::kv::many::{ManyGets, ManyPuts};
@@ -21,6 +24,9 @@ use crate::v3::kv::KvRequest;
 use crate::v3::procedure::Procedure;
 use crate::v3::scan::Cursor;
 use crate::v3::{Api, batch, scan};
+
+/// A member that shuts down waits for its open streams. So a scan that has had no call for this long goes on without one.
+const MAX_STREAM_PAUSE: Duration = Duration::from_millis(500);
 
 impl Client {
     /// Encodes a call. The request borrows nothing from the caller.
@@ -64,18 +70,22 @@ pub struct Scan {
     cursor: Mutex<Cursor>,
     pages: Arc<Pages>,
     answered_by: AnsweredBy,
+    client: Weak<Client>,
+    /// Since `StreamGuard` last looked.
+    has_had_call: AtomicBool,
 }
 
 impl Scan {
     /// Sends nothing.
-    pub fn new(client: &Client, get: &Operation<'_>, page_len: i64) -> Result<Scan> {
+    pub fn new(client: &Arc<Client>, get: &Operation<'_>, page_len: i64) -> Result<Scan> {
         client.ensure_open()?;
         let cursor = Cursor::new(get, page_len, client.cluster.config.max_body)?;
         let answered_by = match get.action {
             Action::Get(query) if query.serializable => AnsweredBy::Member,
             _ => AnsweredBy::Cluster,
         };
-        Ok(Scan { cursor: Mutex::new(cursor), pages: Arc::default(), answered_by })
+        let (client, has_had_call) = (Arc::downgrade(client), AtomicBool::new(false));
+        Ok(Scan { cursor: Mutex::new(cursor), pages: Arc::default(), answered_by, client, has_had_call })
     }
 
     pub fn next(self: Arc<Scan>) -> Call<PageClaim> {
@@ -87,7 +97,42 @@ impl Scan {
         let api = dispatcher.v3();
         let mut cursor =
             unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, self.cursor.lock()).await?;
+        let had_stream = cursor.has_stream();
         let new = if self.pages.has_unclaimed() { Ok(None) } else { scan::next_page(&api, &mut cursor).await };
+        self.has_had_call.store(true, Ordering::Relaxed);
+        if cursor.has_stream() && !had_stream {
+            let guard = StreamGuard(Arc::downgrade(&self));
+            if self.client.upgrade().is_none_or(|client| client.spawn(|_| guard.until_pause()).is_err()) {
+                cursor.end_stream();
+            }
+        }
         Ok(self.pages.claim(new?))
+    }
+}
+
+/// Ends the stream that a scan keeps between its calls, when the scan pauses or closing the client drops the task.
+struct StreamGuard(Weak<Scan>);
+
+impl StreamGuard {
+    async fn until_pause(self) {
+        while self.0.upgrade().is_some_and(|scan| Self::keep_or_end(&scan)) {
+            clock::sleep(MAX_STREAM_PAUSE).await;
+        }
+    }
+
+    /// Returns whether the scan may still have its stream.
+    fn keep_or_end(scan: &Scan) -> bool {
+        let Ok(mut cursor) = scan.cursor.try_lock() else { return true };
+        if !scan.has_had_call.swap(false, Ordering::Relaxed) {
+            cursor.end_stream();
+        }
+        cursor.has_stream()
+    }
+}
+
+impl Drop for StreamGuard {
+    fn drop(&mut self) {
+        // Closing interrupts a call that is still running, which ends the stream too.
+        _ = self.0.upgrade().map(|scan| scan.cursor.try_lock().map(|mut cursor| cursor.end_stream()));
     }
 }

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::VecDeque;
 
+use super::range_stream::Streaming;
 use super::window::Window;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::Entry;
@@ -12,7 +13,7 @@ use crate::common::status::Status;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{Query, Revisions, non_negative};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
-use crate::types::kv::response::{KvResponse, Part, PartKind};
+use crate::types::kv::response::{KvResponse, Part, PartKind, Responder};
 use crate::v3::sizer::{PAGE_KEYS, Sizer};
 
 /// Moves only with a response, so after a failure the same keys are asked for, though perhaps fewer of them.
@@ -34,7 +35,7 @@ pub struct Cursor {
     /// The keys that the scan may still return. 0 at its end.
     wanted: u64,
     /// The most keys of a page.
-    max_keys: u64,
+    pub(super) max_keys: u64,
     pub sizer: Sizer,
     /// Whether a member has refused the current page because it has not reached the revision.
     pub(super) is_member_behind: bool,
@@ -42,6 +43,9 @@ pub struct Cursor {
     pub cluster_id: u64,
     window: Window,
     windows: Windows,
+    pub(super) streaming: Streaming,
+    /// The member that has sent the last response with a header.
+    responder: Responder,
     /// The last response, and those of its keys that no page has had yet.
     held: Option<(KvResponse, VecDeque<Entry>)>,
     /// Whoever keeps all pages may fill the memory with small ones.
@@ -74,10 +78,11 @@ impl Cursor {
         let page_len = non_negative("page_len", page_len)?.unsigned_abs();
         let sizer = Sizer::for_scan(page_len != 0, max_response_bytes);
         let max_keys = if page_len == 0 { PAGE_KEYS } else { page_len };
-        Ok(Cursor { max_keys, ..Cursor::with_sizer(get.range.try_to_owned()?, query, sizer) })
+        let streaming = if max_keys >= PAGE_KEYS { Streaming::NotYet } else { Streaming::Over };
+        Ok(Cursor { max_keys, streaming, ..Cursor::with_sizer(get.range.try_to_owned()?, query, sizer) })
     }
 
-    /// A cursor whose pages are as long as `sizer` allows.
+    /// A cursor whose pages are as long as `sizer` allows. It uses no stream.
     pub fn with_sizer(range: KeyRange<'static>, query: Query, sizer: Sizer) -> Cursor {
         Cursor {
             remainder: range,
@@ -94,6 +99,8 @@ impl Cursor {
             cluster_id: 0,
             window: Window::default(),
             windows: Windows::Untried,
+            streaming: Streaming::Over,
+            responder: Responder::default(),
             held: None,
             allocations: SmallAllocations::default(),
         }
@@ -120,6 +127,30 @@ impl Cursor {
         (self.wanted > 0).then(|| (KeyRange { key: Cow::Borrowed(&self.remainder.key), end }, query))
     }
 
+    pub fn has_stream(&self) -> bool {
+        matches!(self.streaming, Streaming::Open(_))
+    }
+
+    /// The scan goes on with requests, and opens no other stream.
+    pub fn end_stream(&mut self) {
+        self.streaming = Streaming::Over;
+    }
+
+    pub(super) fn should_stream(&self) -> bool {
+        match self.streaming {
+            Streaming::NotYet => self.sizer.is_worth_a_stream(self.remaining().min(self.wanted)),
+            Streaming::Open(_) => true,
+            Streaming::Over => false,
+        }
+    }
+
+    /// The request for all keys that have not been read.
+    pub(super) fn rest(&self) -> (KeyRange<'_>, Query) {
+        let range = KeyRange { key: Cow::Borrowed(&self.remainder.key), end: Cow::Borrowed(&self.remainder.end) };
+        let Query { revision, serializable, keys_only, .. } = self.query;
+        (range, Query { revision, serializable, keys_only, ..Query::default() })
+    }
+
     /// Passes over the keys before this one.
     pub fn skip_to(&mut self, key: Vec<u8>) {
         if contains(&self.remainder, &key) {
@@ -131,8 +162,7 @@ impl Cursor {
 
     /// Whether the response to `request` will probably hold up the other calls on its connection.
     pub(super) fn expects_large_page(&self) -> bool {
-        let left = self.count.unwrap_or(0).unsigned_abs().saturating_sub(self.read);
-        self.sizer.is_large(self.limit().min(left))
+        self.sizer.is_large(self.limit().min(self.remaining()))
     }
 
     /// Moves past the response to `request`. Returns its page, unless that would be empty.
@@ -151,12 +181,18 @@ impl Cursor {
             }
             _ => {}
         }
-        if !root.more && window_end.is_none() && !self.has_skipped {
-            let complete = require_complete(self.read + root.entries.len() as u64, self.count.unwrap_or(root.count));
-            self.is_incomplete = complete.is_err();
-            complete?;
-        }
+        self.responder = response.responder;
         self.advance(response, window_end)
+    }
+
+    /// The same for keys from the stream.
+    pub(super) fn accept_streamed(&mut self, keys: KvResponse) -> Result<Option<KvResponse>> {
+        let page = self.advance(KvResponse { responder: self.responder, ..keys }, None);
+        // After an error the stream is ahead of the cursor.
+        if page.is_err() || self.wanted == 0 || !self.sizer.bounds_chunks() {
+            self.end_stream();
+        }
+        page
     }
 
     pub(super) fn has_unreturned_keys(&self) -> bool {
@@ -194,6 +230,12 @@ impl Cursor {
     }
 
     fn advance(&mut self, mut response: KvResponse, window_end: Option<Vec<u8>>) -> Result<Option<KvResponse>> {
+        let root = &response.root;
+        if !root.more && window_end.is_none() && !self.has_skipped {
+            let complete = require_complete(self.read + root.entries.len() as u64, self.count.unwrap_or(root.count));
+            self.is_incomplete = complete.is_err();
+            complete?;
+        }
         // A large allocation has been checked already.
         let sizes = [response.buffer.len(), size_of_val(response.root.entries.as_slice())];
         self.allocations.add(sizes.into_iter().filter(|size| *size <= memory::LARGE).sum(), "a page")?;
@@ -253,9 +295,14 @@ impl Cursor {
         self.wanted.min(self.max_keys).max(PAGE_KEYS.min(2 * self.skipped)).min(self.sizer.keys())
     }
 
+    /// The keys that have been counted and not read. 0 before the first response.
+    fn remaining(&self) -> u64 {
+        self.count.unwrap_or(0).unsigned_abs().saturating_sub(self.read)
+    }
+
     /// None if the next request covers the whole remainder.
     fn window_end(&self) -> Option<Vec<u8>> {
-        let remaining = self.count.filter(|_| self.windows != Windows::Fail)?.unsigned_abs().saturating_sub(self.read);
+        let remaining = Some(self.remaining()).filter(|_| self.windows != Windows::Fail)?;
         self.window.end(&self.remainder.key, self.limit(), remaining).filter(|end| contains(&self.remainder, end))
     }
 }

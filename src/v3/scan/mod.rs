@@ -4,11 +4,12 @@
 //! Main types: `Cursor` (the position of a scan) and `Window` (the part of the range that a request covers).
 //!
 //! Start reading at `cursor.rs`, which decides what to ask for and does no I/O. `v3/sizer` chooses the limit of a
-//! request, `window.rs` its end, and this file sends it.
+//! request, `window.rs` its end, and this file sends it. `range_stream.rs` is a faster way to the pages of a very large range.
 
 mod cursor;
 #[cfg(test)]
 mod cursor_tests;
+mod range_stream;
 mod window;
 
 use std::time::Duration;
@@ -80,6 +81,14 @@ async fn fetch(
         let started = clock::read();
         let left = api.caller.deadline(started).map(|deadline| deadline.saturating_duration_since(started));
         cursor.sizer.plan(left.zip(thirds).map(|(left, thirds)| left.saturating_mul(thirds)));
+        if cursor.should_stream()
+            && let Some(keys) = Box::pin(range_stream::next(api, cursor, left)).await?
+        {
+            match cursor.accept_streamed(keys)? {
+                Some(page) => return Ok(Some(page)),
+                None => continue,
+            }
+        }
         let Some((range, mut query)) = cursor.request() else { return Ok(None) };
         // A linearizable read makes the member wait until it has caught up.
         query.serializable &= !cursor.is_member_behind;

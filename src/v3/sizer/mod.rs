@@ -39,6 +39,12 @@ const PAGE_BYTES: usize = 4 << 20;
 const MAX_RANGE_BYTES: usize = 16 << 20;
 const MAX_LIST_BYTES: usize = 256 << 10;
 
+/// etcd doubles the keys in a chunk of RangeStream until it has up to this size, and halves them above twice that.
+const CHUNK_BYTES: u64 = 3 << 19;
+
+/// etcd builds several megabytes ahead of a stream's reader, which are wasted if the stream ends early.
+const MIN_STREAM_BYTES: u64 = 32 << 20;
+
 /// The bytes per second that a link is taken to carry. A response may be slow for other reasons than its size, so only
 /// a missed deadline proves that it carries less. For a write, that would be too late.
 const ASSUMED_READ_RATE: u64 = 128 << 10;
@@ -135,6 +141,18 @@ impl Sizer {
     /// Whether so many keys like the last ones make a large response.
     pub fn is_large(&self, keys: u64) -> bool {
         keys.saturating_mul(self.bytes_per_key) > SHARED_WINDOW.into()
+    }
+
+    /// Whether a chunk of keys like the last ones has no more of them than a page. With smaller values, etcd would take
+    /// tens of thousands at once, however large the next ones are.
+    pub fn bounds_chunks(&self) -> bool {
+        PAGE_KEYS.saturating_mul(self.bytes_per_key) >= CHUNK_BYTES
+    }
+
+    /// Whether so many keys like the last ones should come from RangeStream, whose chunks must fit the link and the memory.
+    pub fn is_worth_a_stream(&self, keys: u64) -> bool {
+        let is_long = keys > 4 * PAGE_KEYS && keys.saturating_mul(self.bytes_per_key) >= MIN_STREAM_BYTES;
+        is_long && self.bounds_chunks() && self.bytes() >= 2 * CHUNK_BYTES
     }
 
     /// Records the size of a response.

@@ -24,9 +24,10 @@ mod updates;
 mod watchers;
 mod writes;
 
-/// The first starts many servers, and the second moves much data.
+/// The first starts many servers, and the others move much data.
 #[path = "."]
 mod slow {
     mod clientv3;
     mod part_sizes;
+    mod range_streams;
 }

@@ -1,0 +1,106 @@
+//! A very large scan on etcd 3.7 reads from a stream, and goes on without it whatever happens to that.
+
+use etcd_test_harness::capi::refusal_codes::*;
+use etcd_test_harness::{Client, Config, KvGet, KvPut, KvWatch, Scan};
+use etcd_test_support::{EtcdServer, GrpcProxy, Relay, wait_until};
+
+use crate::kv::store::{config, refused, v3_only};
+
+const KEYS: usize = 40_000;
+const VALUE: [u8; 1000] = [b'v'; 1000];
+
+fn key(number: usize) -> String {
+    format!("k/{number:06}")
+}
+
+/// Checks the keys from the number `next` on, until the end or `until`. Returns the number of the next key.
+fn read(scan: &Scan, mut next: usize, until: usize, page_len: usize) -> usize {
+    while next < until
+        && let Some(page) = scan.next_with(None).expect("a page")
+    {
+        assert!(page.kvs.len() <= page_len && page.count == KEYS as i64);
+        for kv in page.kvs {
+            assert_eq!((kv.key, kv.value.len()), (key(next).into_bytes(), VALUE.len()));
+            next += 1;
+        }
+    }
+    next
+}
+
+fn start(client: &Client, options: &KvGet<'_>, page_len: i64) -> Scan {
+    client.kv().scan("k/", options, page_len).expect("a scan")
+}
+
+fn streams(server: &EtcdServer) -> u64 {
+    server.count_of_calls("RangeStream")
+}
+
+#[test]
+fn a_large_scan_streams_and_outlasts_its_stream() {
+    let server = v3_only().plain().version("3.7").start();
+    let (client, keys) = (config(&server).patient().namespace("n/").build(), (0..KEYS).map(key).collect::<Vec<_>>());
+    client.kv().put_many(&keys, &vec![VALUE; KEYS], &KvPut::default()).expect("all puts");
+
+    for (page_len, limit, expected) in [(0, 0, KEYS), (5000, 0, KEYS), (0, 39_001, 39_001)] {
+        let (before, scan) = (streams(&server), start(&client, &KvGet { limit, ..KvGet::prefix() }, page_len));
+        assert_eq!(read(&scan, 0, usize::MAX, if page_len == 0 { 4096 } else { 5000 }), expected);
+        assert_eq!(streams(&server), before + 1);
+    }
+    let before = streams(&server);
+    let watcher = client.kv().watch("k/", &KvWatch::prefix().with_state()).expect("a watcher");
+    assert_eq!((watcher.batch().events.len(), streams(&server)), (KEYS, before + 1));
+
+    // etcd would put tens of thousands of small values into one chunk.
+    let scan = start(&client, &KvGet { keys_only: true, ..KvGet::prefix() }, 0);
+    let pages = std::iter::from_fn(|| scan.next_with(None).expect("a page"));
+    assert_eq!((pages.map(|page| page.kvs.len()).sum::<usize>(), streams(&server)), (KEYS, before + 1));
+
+    let (relay, proxy) = (Relay::to(server.endpoint()), GrpcProxy::of(&server));
+    for (endpoint, trouble) in [
+        (relay.endpoint(), Relay::cut as fn(&Relay)),
+        (relay.endpoint(), Relay::forget_connections),
+        (proxy.endpoint(), |_| {}),
+    ] {
+        let client = Config::new(&[endpoint]).request_timeout_ms(9000).namespace("n/").build();
+        let scan = start(&client, &KvGet::prefix(), 0);
+        let next = read(&scan, 0, 10_000, 4096);
+        trouble(&relay);
+        assert_eq!(read(&scan, next, usize::MAX, 4096), KEYS);
+    }
+
+    // A future cannot use the socket of a blocking call.
+    let (before, scan) = (streams(&server), start(&client, &KvGet::prefix(), 0));
+    let mut next = 0;
+    while next < 10_000 {
+        next += scan.next_blocking(None).expect("no error").expect("a page").kvs.len();
+    }
+    assert_eq!(streams(&server), before + 1);
+    client.kv().compact(client.kv().put("other", "").expect("a put").revision, false).expect("a compaction");
+    refused(scan.next_async(None).finish_page(), ETCD_API_COMPACTED);
+}
+
+fn established_connections_to(relay: &Relay) -> usize {
+    let port: u16 = relay.endpoint().rsplit(':').next().and_then(|port| port.parse().ok()).expect("a port");
+    let sockets = std::fs::read_to_string("/proc/net/tcp").expect("the table of sockets");
+    sockets.matches(&format!(":{port:04X} 01 ")).count()
+}
+
+#[test]
+fn a_pause_closes_the_stream_of_a_scan_and_so_does_closing_the_client() {
+    let server = v3_only().plain().version("3.7").start();
+    let (client, keys) = (config(&server).build(), (0..KEYS).map(key).collect::<Vec<_>>());
+    client.kv().put_many(&keys, &vec![VALUE; KEYS], &KvPut::default()).expect("all puts");
+    let relay = Relay::to(server.endpoint());
+    // With the default timeout, a scan streams only if its first pages have been quick.
+    let client = Config::new(&[relay.endpoint()]).patient().build();
+    let scan = start(&client, &KvGet::prefix(), 0);
+    let next = read(&scan, 0, 10_000, 4096);
+    wait_until("only the connection for requests is left", || established_connections_to(&relay) == 1);
+    assert_eq!((read(&scan, next, usize::MAX, 4096), streams(&server)), (KEYS, 1));
+
+    let scan = start(&client, &KvGet::prefix(), 0);
+    read(&scan, 0, 10_000, 4096);
+    assert_eq!(streams(&server), 2);
+    client.close(60_000).expect("a close");
+    assert_eq!(established_connections_to(&relay), 0);
+}
