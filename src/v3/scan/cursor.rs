@@ -13,7 +13,7 @@ use crate::common::status::Status;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{Query, Revisions, non_negative};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
-use crate::types::kv::response::{KvResponse, Part, PartKind, Responder};
+use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::v3::sizer::{PAGE_KEYS, Sizer};
 
 /// Moves only with a response, so after a failure the same keys are asked for, though perhaps fewer of them.
@@ -35,7 +35,7 @@ pub struct Cursor {
     /// The keys that the scan may still return. 0 at its end.
     wanted: u64,
     /// The most keys of a page.
-    pub(super) max_keys: u64,
+    max_keys: u64,
     pub sizer: Sizer,
     /// Whether a member has refused the current page because it has not reached the revision.
     pub(super) is_member_behind: bool,
@@ -44,8 +44,6 @@ pub struct Cursor {
     window: Window,
     windows: Windows,
     pub(super) streaming: Streaming,
-    /// The member that has sent the last response with a header.
-    responder: Responder,
     /// The last response, and those of its keys that no page has had yet.
     held: Option<(KvResponse, VecDeque<Entry>)>,
     /// Whoever keeps all pages may fill the memory with small ones.
@@ -100,7 +98,6 @@ impl Cursor {
             window: Window::default(),
             windows: Windows::Untried,
             streaming: Streaming::Over,
-            responder: Responder::default(),
             held: None,
             allocations: SmallAllocations::default(),
         }
@@ -181,13 +178,12 @@ impl Cursor {
             }
             _ => {}
         }
-        self.responder = response.responder;
         self.advance(response, window_end)
     }
 
     /// The same for keys from the stream.
     pub(super) fn accept_streamed(&mut self, keys: KvResponse) -> Result<Option<KvResponse>> {
-        let page = self.advance(KvResponse { responder: self.responder, ..keys }, None);
+        let page = self.advance(keys, None);
         // After an error the stream is ahead of the cursor.
         if page.is_err() || self.wanted == 0 || !self.sizer.bounds_chunks() {
             self.end_stream();

@@ -81,9 +81,8 @@ async fn fetch(
         let started = clock::read();
         let left = api.caller.deadline(started).map(|deadline| deadline.saturating_duration_since(started));
         cursor.sizer.plan(left.zip(thirds).map(|(left, thirds)| left.saturating_mul(thirds)));
-        if cursor.should_stream()
-            && let Some(keys) = Box::pin(range_stream::next(api, cursor, left)).await?
-        {
+        if cursor.should_stream() {
+            let Some(keys) = Box::pin(range_stream::next(api, cursor, left)).await? else { continue };
             match cursor.accept_streamed(keys)? {
                 Some(page) => return Ok(Some(page)),
                 None => continue,

@@ -12,6 +12,7 @@ use super::cursor::Cursor;
 use super::is_page;
 use crate::cluster::call::unless_interrupted;
 use crate::common::error::Result;
+use crate::net::cluster_check::OwnCluster;
 use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::net::grpc::call::Next;
 use crate::net::grpc::channel::Sharing;
@@ -21,14 +22,15 @@ use crate::rt::{clock, lane};
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::Query;
-use crate::types::kv::response::{KvResponse, Part, PartKind};
+use crate::types::kv::response::{KvResponse, PartKind, Responder};
+use crate::v3::Api;
 use crate::v3::endpoint_attempt::EndpointAttempt;
 use crate::v3::kv::KvRequest;
 use crate::v3::kv::decode::Decoder;
+use crate::v3::sizer::PAGE_KEYS;
 use crate::v3::stream::{Purpose, Stream};
 use crate::v3::wire::method;
 use crate::v3::wire::reader::{Field, Reader};
-use crate::v3::{Api, probes};
 
 #[derive(Default)]
 pub enum Streaming {
@@ -42,8 +44,7 @@ pub struct RangeStream {
     grpc: Stream,
     /// A socket serves either the lanes or the background thread.
     is_of_lanes: bool,
-    /// The keys of the last chunk that the last page had no room for.
-    rest: Option<KvResponse>,
+    responder: Responder,
 }
 
 /// Returns the next keys of the scan, or None if a request has to fetch them. `time` is what the call has left.
@@ -88,51 +89,44 @@ async fn open(api: &Api, cursor: &Cursor) -> Option<Box<RangeStream>> {
     let get = Operation { action: Action::Get(query), range, value: b"" };
     let encode =
         |get| KvRequest::new(&KvCall::Single(get), &api.config().namespace).ok().map(|request| request.message);
-    // Only the last chunk tells its cluster.
+    // Only the last chunk tells its cluster and member.
     let count = encode(get.on_same_key(Action::Get(Query { count_only: true, ..query })))?;
     let token = grpc.login.as_ref().and_then(|login| login.token()).cloned();
     let counted = grpc.ask(GrpcRequest::read(method::RANGE, count, token), max_response).await.ok()?.ok()?;
-    probes::cluster_id_in(&counted).filter(|id| id.number() == cursor.cluster_id)?;
+    let responder = decode(api, counted).filter(|count| count.responder.cluster_id == cursor.cluster_id)?.responder;
 
     grpc.send_encoded(encode(Operation { action: get.action, range: cursor.rest().0, value: b"" })?);
     grpc.end_requests();
-    Some(Box::new(RangeStream { grpc, is_of_lanes, rest: None }))
+    Some(Box::new(RangeStream { grpc, is_of_lanes, responder }))
 }
 
 impl RangeStream {
     async fn read(&mut self, api: &Api, cursor: &Cursor) -> Option<KvResponse> {
         let can_use_socket = if self.is_of_lanes { lane::shares_sockets() } else { api.caller.pool.is_background() };
-        if !can_use_socket || self.grpc.has_former_user() {
+        let is_endpoint = api.caller.cluster.has_endpoint(self.grpc.endpoint().origin());
+        if !can_use_socket || !is_endpoint || self.grpc.has_former_user() {
             return None;
         }
-        let mut chunk = match self.rest.take() {
-            Some(rest) => rest,
-            None => {
-                let Next::Message(message) = self.grpc.next().await.ok()? else { return None };
-                decode(api, message).filter(|chunk| is_page(&cursor.rest().0, chunk))?
-            }
-        };
-        let room = usize::try_from(cursor.max_keys).unwrap_or(usize::MAX);
-        if chunk.root.entries.len() <= room {
-            return Some(chunk);
-        }
-        let root =
-            Part { entries: chunk.root.entries.drain(..room).collect(), more: true, ..Part::empty(PartKind::Get) };
-        let page = KvResponse { buffer: chunk.buffer.clone(), root, responder: chunk.responder };
-        self.rest = Some(chunk);
-        Some(page)
+        let Next::Message(message) = self.grpc.next().await.ok()? else { return None };
+        // With a high --max-request-bytes, etcd's chunks outgrow a page.
+        let fits = |chunk: &KvResponse| chunk.root.entries.len() as u64 <= PAGE_KEYS;
+        let chunk = decode_chunk(api, message).filter(|chunk| fits(chunk) && is_page(&cursor.rest().0, chunk))?;
+        Some(KvResponse { responder: self.responder, ..chunk })
     }
 }
 
 /// A `RangeStreamResponse` has a `RangeResponse` as its only field. That has a header only in the last chunk.
-fn decode(api: &Api, message: Bytes) -> Option<KvResponse> {
+fn decode_chunk(api: &Api, message: Bytes) -> Option<KvResponse> {
     let (1, Field::Delimited(inner)) = Reader::new(&message)?.field()? else { return None };
     let span = inner.span();
     let inner = message.slice(span.start as usize..span.end());
     // The decoder writes into the buffer, and would copy one that is shared.
     drop(message);
-    let mut chunk =
-        Decoder::new(api.config().namespace.prefix(), api.config().max_body).decode(inner, PartKind::Get, 0).ok()?;
+    let mut chunk = decode(api, inner)?;
     chunk.root.more |= chunk.root.revision == 0;
     Some(chunk)
+}
+
+fn decode(api: &Api, message: Bytes) -> Option<KvResponse> {
+    Decoder::new(api.config().namespace.prefix(), api.config().max_body).decode(message, PartKind::Get, 0).ok()
 }

@@ -39,7 +39,7 @@ const PAGE_BYTES: usize = 4 << 20;
 const MAX_RANGE_BYTES: usize = 16 << 20;
 const MAX_LIST_BYTES: usize = 256 << 10;
 
-/// etcd doubles the keys in a chunk of RangeStream until it has up to this size, and halves them above twice that.
+/// By default, etcd doubles the keys in a chunk of RangeStream until it has up to this size, and halves them above twice that.
 const CHUNK_BYTES: u64 = 3 << 19;
 
 /// etcd builds several megabytes ahead of a stream's reader, which are wasted if the stream ends early.

@@ -68,6 +68,13 @@ fn a_large_scan_streams_and_outlasts_its_stream() {
         assert_eq!(read(&scan, next, usize::MAX, 4096), KEYS);
     }
 
+    // The stream ends with its endpoint.
+    let (moved, other) = (config(&server).patient().namespace("n/").build(), v3_only().plain().version("3.7").start());
+    let scan = start(&moved, &KvGet::prefix(), 0);
+    read(&scan, 0, 10_000, 4096);
+    moved.set_endpoints(&[other.endpoint()]).expect("an endpoint");
+    refused(scan.next_with(None), ETCD_API_FUTURE_REVISION);
+
     // A future cannot use the socket of a blocking call.
     let (before, scan) = (streams(&server), start(&client, &KvGet::prefix(), 0));
     let mut next = 0;
