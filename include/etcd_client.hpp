@@ -2445,6 +2445,22 @@ public:
     }
     config&& batch_writes(bool on = true) && { return std::move(batch_writes(on)); }
 
+    /// Concurrent conditional writes and small transactions on different keys share a request, and then also a revision.
+    /// Default: false.
+    config& batch_transactions(bool on = true) &
+    {
+        return set_as("etcd_config_set", "batch_transactions", on ? "true" : "false");
+    }
+    config&& batch_transactions(bool on = true) && { return std::move(batch_transactions(on)); }
+
+    /// Concurrent updates of one key build on each other and share a commit. Watchers miss the values in between. Default:
+    /// false.
+    config& combine_updates(bool on = true) &
+    {
+        return set_as("etcd_config_set", "combine_updates", on ? "true" : "false");
+    }
+    config&& combine_updates(bool on = true) && { return std::move(combine_updates(on)); }
+
     /// How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
     config& max_mirror_age(duration time) &
     {

@@ -101,6 +101,9 @@ pub struct Config {
     /// Whether concurrent calls on single keys share requests.
     pub batches_reads: bool,
     pub batches_writes: bool,
+    pub batches_transactions: bool,
+    /// Whether concurrent updates of one key share a commit.
+    pub combines_updates: bool,
     /// Whether a call that no endpoint has taken tries again until its deadline.
     pub waits_for_ready: bool,
     /// None lets the endpoints decide.
@@ -143,6 +146,8 @@ impl Default for Config {
             receipts: None,
             batches_reads: true,
             batches_writes: false,
+            batches_transactions: false,
+            combines_updates: false,
             waits_for_ready: false,
             cluster_id: None,
             hook: None,

@@ -159,6 +159,13 @@ type Config struct {
 	// Concurrent puts and deletes of single keys without a condition share a request, and then also a revision. Default: false.
 	BatchWrites bool
 
+	// Concurrent conditional writes and small transactions on different keys share a request, and then also a revision. Default:
+	// false.
+	BatchTransactions bool
+
+	// Concurrent updates of one key build on each other and share a commit. Watchers miss the values in between. Default: false.
+	CombineUpdates bool
+
 	// The library that carries requests over v2. hyper takes less processor time and fewer descriptors. Default: reqwest.
 	V2Transport string
 }
@@ -189,6 +196,8 @@ func (config *Config) regularSettings(list *settingList) {
 	list.text("receipts", config.Receipts)
 	list.off("batch_reads", config.NoBatchReads)
 	list.flag("batch_writes", config.BatchWrites)
+	list.flag("batch_transactions", config.BatchTransactions)
+	list.flag("combine_updates", config.CombineUpdates)
 	list.duration("max_mirror_age", config.MaxMirrorAge)
 	list.text("v2_transport", config.V2Transport)
 	list.text("v3_root", config.V3Root)
@@ -243,6 +252,8 @@ var settingRows = []settingRow{
 	{"receipts", "receipts", false},
 	{"batch_reads", "batch_reads", false},
 	{"batch_writes", "batch_writes", false},
+	{"batch_transactions", "batch_transactions", false},
+	{"combine_updates", "combine_updates", false},
 	{"max_mirror_age", "max_mirror_age", false},
 	{"protocol", "protocol", false},
 	{"v2_transport", "v2_transport", false},

@@ -57,6 +57,10 @@ class Settings(TypedDict, total=False):
                           transactions. Default: true.
     batch_writes          Concurrent puts and deletes of single keys without a condition share a request, and then also a
                           revision. Default: false.
+    batch_transactions    Concurrent conditional writes and small transactions on different keys share a request, and then also
+                          a revision. Default: false.
+    combine_updates       Concurrent updates of one key build on each other and share a commit. Watchers miss the values in
+                          between. Default: false.
     max_mirror_age        How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
     protocol              The API of etcd that serves the keys API, members, users and roles. With auto, it is v2 if the cluster
                           serves that. Default: auto.
@@ -101,6 +105,8 @@ class Settings(TypedDict, total=False):
     receipts: Union[Value, int, None]
     batch_reads: Union[bool, str, None]
     batch_writes: Union[bool, str, None]
+    batch_transactions: Union[bool, str, None]
+    combine_updates: Union[bool, str, None]
     max_mirror_age: Union[Seconds, str, None]
     protocol: Union[str, int, None]
     v2_transport: Union[str, int, None]
@@ -146,6 +152,8 @@ KINDS = {
     "receipts": "bytes",
     "batch_reads": "flag",
     "batch_writes": "flag",
+    "batch_transactions": "flag",
+    "combine_updates": "flag",
     "max_mirror_age": "duration",
     "protocol": "choice",
     "v2_transport": "choice",

@@ -32,6 +32,8 @@ module EtcdClient
       receipts: :bytes,
       batch_reads: :flag,
       batch_writes: :flag,
+      batch_transactions: :flag,
+      combine_updates: :flag,
       max_mirror_age: :duration,
       protocol: :choice,
       v2_transport: :choice,
