@@ -4653,6 +4653,15 @@ public:
                                                kv_get_options().prefix());
     }
 
+    /// A linearizable read of the prefix from memory: sync, and then snapshot. Without a context there is no time limit.
+    /// A coroutine awaits sync_async instead, and then takes the snapshot.
+    result<mirror_snapshot> current(const etcd::context& context = {}) const
+    {
+        const auto synced = sync(context);
+        if (!synced) return synced.error();
+        return snapshot();
+    }
+
     /// The value, or nothing if the key is missing. This, contains and size throw, like result::value, where get would
     /// fail: before the first state, for a key outside the prefix, and after client::close.
     std::optional<std::string> operator[](std::string_view key) const { return get(key).value().first_value(); }

@@ -59,6 +59,7 @@ int main()
              watch_loops_end,
              watch_callbacks_get_batches,
              mirrors_read_like_maps,
+             current_reads_have_every_write,
              waits_have_futures,
              a_poll_uses_up_one_wakeup,
              leases_are_granted_and_resumed,

@@ -76,6 +76,20 @@ func TestV3AMirrorFollowsUntilItIsClosed(t *testing.T) {
 	wantEqual(t, mirror.Revision(), 0)
 }
 
+func TestV3ACurrentReadOfAMirrorHasEveryWrite(t *testing.T) {
+	client, ctx := v3Client(t), testContext(t)
+	mirror := try(client.Mirror("c/")).ok(t)
+	defer mirror.Close()
+	wantEqual(t, try(mirror.Current(ctx)).ok(t), map[string]string{})
+	for _, value := range []string{"1", "2", "3"} {
+		try(client.KV().Put(ctx, "c/a", value)).ok(t)
+		wantEqual(t, try(mirror.Current(ctx)).ok(t), map[string]string{"c/a": value})
+	}
+	ended, cancel := context.WithCancel(ctx)
+	cancel()
+	try(mirror.Current(ended)).fails(t, context.Canceled)
+}
+
 func TestV3AWatchWaitsForItsStartRevision(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
 	start := putKeys(t, client, "a") + 3

@@ -96,6 +96,14 @@ func (m *Mirror) Map() (map[string]string, error) {
 	return values, nil
 }
 
+// Current is a linearizable read of the prefix from memory: Sync, and then Map. During an outage it waits until ctx ends.
+func (m *Mirror) Current(ctx context.Context) (map[string]string, error) {
+	if err := m.Sync(ctx); err != nil {
+		return nil, err
+	}
+	return m.Map()
+}
+
 // Changed waits until a key has changed after the known revision, and returns the revision for the next call. 0 waits for the
 // first state. Where several goroutines follow one mirror, each also compares Replacements before it waits.
 //

@@ -237,6 +237,11 @@ class Mirror(_MirrorBase[Text]):
     wait = blocking(_wait)
     changed = blocking(_changed)
 
+    def current(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> dict[Any, Text]:
+        """A linearizable read: waits for all that was committed before this call, by default without a limit, and returns a `copy`."""
+        self.wait(context=context, timeout=timeout)
+        return self.copy()
+
     def changes(self, *, context: Optional[Context] = None, keep_going: bool = False) -> Iterator[dict[Any, Text]]:
         """Yields a copy now and after changes, until the mirror or its client is closed. It waits through outages.
 
@@ -271,6 +276,11 @@ class AsyncMirror(_MirrorBase[Text]):
 
     wait = awaitable(_wait)
     changed = awaitable(_changed)
+
+    async def current(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> dict[Any, Text]:
+        """As Mirror.current."""
+        await self.wait(context=context, timeout=timeout)
+        return self.copy()
 
     async def changes(self, *, context: Optional[Context] = None, keep_going: bool = False) -> AsyncIterator[dict[Any, Text]]:
         """As Mirror.changes."""

@@ -44,6 +44,17 @@ class KVWatcherTest < V3Test
     assert reader.join(PATIENCE)
   end
 
+  def test_a_current_read_of_a_mirror_has_every_write
+    kv.mirror("m/") do |mirror|
+      assert_empty mirror.current(timeout: PATIENCE)
+      %w[1 2 3].each do |value|
+        kv.put("m/a", value)
+        assert_equal({ "m/a" => value }, mirror.current(timeout: PATIENCE))
+      end
+      assert_raises(EtcdClient::Canceled) { mirror.current(context: EtcdClient::Context.new.tap(&:cancel)) }
+    end
+  end
+
   def test_a_mirror_without_a_state_is_not_empty
     mirror = client_of(silent_server).kv.mirror("m/")
     assert_raises(EtcdClient::NotReady) { mirror["m/a"] }

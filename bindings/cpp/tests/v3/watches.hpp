@@ -87,6 +87,20 @@ static void mirrors_read_like_maps(const etcd::client& client)
     for (const auto key : {"", "m/b", "m/d", "n"}) CHECK(!snapshot[key], "and no other");
 }
 
+static void current_reads_have_every_write(const etcd::client& client)
+{
+    const auto mirror = client.mirror("m/").value();
+    CHECK(mirror.current().value().empty(), "a current read waits for the first state");
+    for (const auto value : {"1", "2", "3"}) {
+        client.kv().put("m/a", value).value();
+        const auto snapshot = mirror.current().value();
+        CHECK(snapshot["m/a"] == value, "it has the write before it");
+    }
+    const auto ended = etcd::context::with_cancel();
+    ended.cancel();
+    CHECK_FAILURE(etcd::status::canceled, mirror.current(ended), "a failed wait gives no old state");
+}
+
 static void waits_have_futures(const etcd::client& client)
 {
     const auto mirror = client.mirror("m/").value();

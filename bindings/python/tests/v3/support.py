@@ -6,13 +6,15 @@ import sys
 import time
 import unittest
 import uuid
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any, Callable, Iterator
+from urllib.parse import urlsplit
 
 from libetcd_client import Client
 
 from tests.cluster import endpoints
+from tests.relay import Relay
 
 WAIT = 60  #: seconds, for what must happen
 
@@ -46,6 +48,11 @@ class V3Test(unittest.TestCase):
     def until_queued(self, count: int) -> None:
         """Waits until the lock "job" has so many holders and waiters."""
         until(lambda: self.kv.get("job/", prefix=True).count == count)
+
+
+def relay_to_etcd() -> "closing[Relay]":
+    url = urlsplit(endpoints().split(",")[0])
+    return closing(Relay((url.hostname, url.port)))
 
 
 @contextmanager

@@ -4,7 +4,7 @@ import unittest
 from libetcd_client import AsyncClient, Closed, LeaseLost, Txn
 
 from tests.cluster import endpoints
-from tests.v3.support import WAIT, V3Test
+from tests.v3.support import WAIT, V3Test, relay_to_etcd
 
 
 class Asyncio(V3Test, unittest.IsolatedAsyncioTestCase):
@@ -25,6 +25,16 @@ class Asyncio(V3Test, unittest.IsolatedAsyncioTestCase):
                 mirror.close()
         self.assertEqual({b"a": b"1", b"b": b"2", b"c": b"3"}, state)
         self.assertEqual([b"1", b"2"], [page.value async for page in self.aio.kv.scan("", prefix=True, page_size=1)])
+
+    async def test_a_current_read_of_a_mirror_waits_for_what_it_has_missed(self) -> None:
+        with relay_to_etcd() as relay:
+            async with AsyncClient(relay.url, namespace=self.namespace, request_timeout=WAIT) as client, client.mirror("m/") as mirror:
+                relay.cut()
+                self.kv.put("m/a", "1")
+                with self.assertRaises(TimeoutError):
+                    await mirror.current(timeout=0.05)
+                relay.mend()
+                self.assertEqual({b"m/a": b"1"}, await mirror.current(timeout=WAIT))
 
     async def test_a_cancelled_wait_loses_no_batch(self) -> None:
         async with self.aio.kv.watch("a") as watcher:

@@ -4,7 +4,7 @@ import libetcd_client
 from libetcd_client import Code, InvalidArgument, KeyValue, Txn
 
 from tests.cluster import Call
-from tests.v3.support import WAIT, V3Test
+from tests.v3.support import WAIT, V3Test, relay_to_etcd
 
 
 class KeyValues(V3Test):
@@ -112,6 +112,14 @@ class Watches(V3Test):
             self.assertLess(mirror.age, WAIT)
             self.assertEqual(0, mirror.replacements)
         self.assertEqual([], list(changes))
+
+    def test_a_current_read_of_a_mirror_waits_for_what_it_has_missed(self) -> None:
+        with relay_to_etcd() as relay, self.new_client(relay.url).mirror("m/") as mirror:
+            relay.cut()
+            self.kv.put("m/a", "1")
+            self.assertRaises(TimeoutError, mirror.current, timeout=0.05)
+            relay.mend()
+            self.assertEqual({b"m/a": b"1"}, mirror.current(timeout=WAIT))
 
     def test_the_snapshots_of_a_mirror_take_str_and_bytes_keys(self) -> None:
         self.kv.put("m/é", "1")

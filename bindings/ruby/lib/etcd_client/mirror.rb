@@ -27,6 +27,9 @@ module EtcdClient
       self
     end
 
+    # A linearizable read: waits for all that was committed before this call, and returns `to_h`.
+    def current(**limits) = wait(:current, **limits).to_h
+
     # Waits for a change after a revision (0: for the first state), and returns the revision to pass the next time.
     def wait_for_change(revision, **limits)
       @calls.finish(Result::REVISION, :etcd_mirror_changed_async, Arguments.integer("revision", revision), **limits)
