@@ -39,7 +39,7 @@ pub struct Call<T> {
 enum Admission {
     /// Its turn in this queue.
     Queued(Queue),
-    /// Nothing yet: it takes its place in this queue only for its requests, by `Dispatcher::admit`.
+    /// Nothing yet: it takes its place in this queue only for its requests, by `Client::admit`.
     Later(Queue),
     /// Nothing. It needs the background thread, and spends its time waiting, so it takes no lane and no place from others.
     Background,
@@ -242,13 +242,10 @@ impl Client {
         let timeout = if parent.is_some() { None } else { self.cluster().config.request_timeout };
         Context::for_call(parent, timeout)
     }
-}
 
-impl Dispatcher {
     /// See `Call::admitted_later`.
-    pub async fn admit(&self) -> Result<Admitted<'_>> {
-        admit(self.cluster(), &self.state.admission, self.caller.context.as_ref(), Queue::Native(AnsweredBy::Cluster))
-            .await
+    pub async fn admit(&self, context: Option<&Context>) -> Result<Admitted<'_>> {
+        admit(&self.cluster, &self.state.admission, context, Queue::Native(AnsweredBy::Cluster)).await
     }
 }
 

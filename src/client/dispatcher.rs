@@ -9,6 +9,7 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use super::admission::{AsyncAdmission, Pacing};
+use super::chains::Chains;
 use super::turns::Turns;
 use crate::cluster::Cluster;
 use crate::cluster::caller::{Boxed, Caller};
@@ -34,6 +35,7 @@ pub struct CallState {
     pub admission: AsyncAdmission,
     pub batches: Arc<Batches>,
     pub registrations: Pacing,
+    pub update_chains: Arc<Chains>,
     pub update_turns: Arc<Turns>,
     pub uptime_timers: UptimeTimers,
     pub v2_watches: Arc<WatchState>,

@@ -16,6 +16,7 @@ pub mod admission;
 mod auth;
 mod auto_sync;
 pub mod call;
+pub mod chains;
 pub(super) mod cleanup;
 pub mod discovery;
 pub mod dispatcher;

@@ -1,7 +1,8 @@
 //! Lets the updates of one client take turns at a key on which they conflict. Otherwise a thousand of them would keep etcd
-//! busy with commits of which only one can succeed.
+//! busy with commits of which only one can succeed. Each hands on what it has written, so the next need not read.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -9,8 +10,17 @@ use std::time::Duration;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+use crate::common::key_value::KeyValue;
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
+use crate::types::kv::response::{KvResponse, Responder};
+use crate::v3::watch::commits::Moment;
+
+/// While one commit follows the other, no other client can read and commit in between. So then one update reads.
+pub const HANDOVERS_IN_A_ROW: u32 = 32;
+
+/// This many updates read once another client has shown that it wants the key too.
+const READS_AFTER_CONFLICT: u32 = 16;
 
 /// By the hash of the key. A queue exists from a conflict until nobody is left in it.
 #[derive(Default)]
@@ -22,7 +32,38 @@ pub struct Queue {
     turns_taken: AtomicU64,
     /// The permits that were added because the queue stood still.
     extra_permits: AtomicU64,
+    history: Mutex<History>,
     turns: Arc<Turns>,
+}
+
+#[derive(Default)]
+struct History {
+    last_commit: Option<Arc<KnownKeys>>,
+    handovers: u32,
+    reads_due: u32,
+}
+
+/// The state of some keys at the revision of a commit.
+pub struct KnownKeys {
+    /// None for a missing key.
+    pub keys: BTreeMap<Vec<u8>, Option<KeyValue>>,
+    pub revision: i64,
+    pub responder: Responder,
+    /// When the commit was answered, and how long that took.
+    pub at: Moment,
+    pub commit_time: Duration,
+}
+
+impl KnownKeys {
+    pub fn new(keys: BTreeMap<Vec<u8>, Option<KeyValue>>, response: &KvResponse, commit_time: Duration) -> KnownKeys {
+        KnownKeys {
+            keys,
+            revision: response.root.revision,
+            responder: response.responder,
+            at: Moment::now(),
+            commit_time,
+        }
+    }
 }
 
 /// Passes on when it is dropped.
@@ -47,6 +88,7 @@ impl Turns {
                 turn: Arc::new(Semaphore::new(1)),
                 turns_taken: AtomicU64::new(0),
                 extra_permits: AtomicU64::new(0),
+                history: Mutex::default(),
                 turns: self.clone(),
             });
             queues.insert(key, Arc::downgrade(&queue));
@@ -56,6 +98,10 @@ impl Turns {
 }
 
 impl Queue {
+    pub fn name(key: &[u8]) -> u64 {
+        BuildHasherDefault::<DefaultHasher>::new().hash_one(key)
+    }
+
     /// The application's function runs during a turn and may do anything, so one more update may run at once when
     /// the queue has stood still for `patience`.
     pub async fn wait(self: Arc<Queue>, patience: Duration) -> Turn {
@@ -79,6 +125,28 @@ impl Queue {
         };
         let number = self.turns_taken.fetch_add(1, Ordering::Relaxed) + 1;
         Turn { number, permit, queue: self, has_waited }
+    }
+}
+
+impl Turn {
+    pub fn last_commit(&self) -> Option<Arc<KnownKeys>> {
+        self.queue.history.lock().last_commit.clone()
+    }
+
+    /// Counts an update that could build on the last commit, and returns whether it may.
+    pub fn may_skip_read(&self) -> bool {
+        let History { handovers, reads_due, .. } = &mut *self.queue.history.lock();
+        let may_skip = *reads_due == 0 && *handovers < HANDOVERS_IN_A_ROW;
+        (*handovers, *reads_due) = if may_skip { (*handovers + 1, 0) } else { (0, reads_due.saturating_sub(1)) };
+        may_skip
+    }
+
+    pub fn on_commit(self, known: KnownKeys) {
+        self.queue.history.lock().last_commit = Some(Arc::new(known));
+    }
+
+    pub fn on_conflict(&self) {
+        self.queue.history.lock().reads_due = READS_AFTER_CONFLICT;
     }
 }
 

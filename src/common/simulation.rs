@@ -148,6 +148,7 @@ branches! {
     ReceiptIsReadFromHistory,
     WriteIsSettled,
     UpdateMeetsConflict,
+    UpdatesAreCombined,
     UpdateFindsOtherHistory,
     ReadsAreCombined,
     WritesAreCombined,

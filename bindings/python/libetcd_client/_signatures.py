@@ -525,6 +525,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_kv_stm_get_async": (c_void_p, c_void_p, c_void_p, c_char_p, c_size_t),
     "etcd_kv_stm_put": (c_int32, c_void_p, c_char_p, c_size_t, c_char_p, c_size_t, c_void_p),
     "etcd_kv_stm_delete": (c_int32, c_void_p, c_char_p, c_size_t),
+    "etcd_kv_stm_discard": (c_bool, c_void_p),
     "etcd_kv_stm_commit": (c_int32, c_void_p, c_void_p, c_void_p, c_void_p),
     "etcd_kv_stm_commit_async": (c_void_p, c_void_p, c_void_p),
 }

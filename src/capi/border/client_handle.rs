@@ -86,7 +86,7 @@ impl Finished<'_> {
     }
 
     /// Catches a panic, after which the outcome of a write is unknown.
-    pub(crate) fn catch(self, body: impl FnOnce() -> Result<()>) -> Result<()> {
+    pub(crate) fn catch<T>(self, body: impl FnOnce() -> Result<T>) -> Result<T> {
         panics::catch(body).and_then(|result| result).map_err(|error| match error.status() {
             Status::Panic if self.is_write => error.with_outcome(Outcome::MaybeApplied),
             _ => error,

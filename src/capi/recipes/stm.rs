@@ -97,7 +97,7 @@ pub type etcd_kv_transact_fn = Option<
 >;
 
 /// Reads a key, lets `fn` decide on its new state, and writes that unless somebody has changed the key meanwhile. After
-/// such a conflict it pauses for a random time and starts again, until the context ends. A NULL context means the
+/// such a conflict it starts again, soon with random pauses, until the context ends. A NULL context means the
 /// client's request timeout for all of that. The key keeps its lease. Any number of threads may call it at once.
 ///
 /// `lock` may be NULL. Otherwise it fences the write, as etcd_kv_put_options_set_lock does. `response` may be NULL. It
@@ -105,6 +105,10 @@ pub type etcd_kv_transact_fn = Option<
 ///
 /// A write with the outcome ETCD_MAYBE_APPLIED is reported and never repeated. With etcd_config_set_receipts, the call
 /// finds out what happened and goes on.
+///
+/// With the setting combine_updates, `fn` may get the result of another update of this client, and both share a commit and
+/// its revision. The revisions and the version of such a value are 0. The call returns only when the commit has confirmed the
+/// value, even if `fn` changes nothing or gives up. If `fn` takes more than 100 ms, the others go on, and it runs again alone.
 ///
 /// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
 /// ETCD_ERR_INVALID_ARGUMENT: fn is NULL, lock is not a lock, or fn has returned a number that is no status.
@@ -214,7 +218,8 @@ unsafe fn repeat(
     let function = || function().and_then(|status| owner.call(|_| Ok(Status::from_number(status))));
     let finished = Finished { owner, is_write: true };
     let commit = || owner.run(c"kv_stm_commit", stm.clone().commit(context.is_some()), context);
-    stm.repeat(&function, &|| finished.catch(|| put_commit(response, *commit()?, finished)))
+    let committed = stm.repeat(&function, &|| finished.catch(commit))?;
+    finished.catch(|| put_commit(response, *committed, finished))
 }
 
 unsafe fn put_commit(output: *mut *mut etcd_kv_response, committed: KvResponse, finished: Finished<'_>) -> Result<()> {
@@ -266,8 +271,12 @@ unsafe fn get(
 /// returns that state, whose revisions, version and lease are 0. A missing key gives a response without key-values. The
 /// caller frees the response with etcd_kv_response_free. The read is repeated during an election.
 ///
+/// After a conflict, the first read may return what a commit has shown since the reads of the run before. With the setting
+/// combine_updates it may return a value that is not committed, as for etcd_kv_update. Act on that only after the commit.
+///
 /// Statuses as for etcd_kv_get, and:
-/// ETCD_ERR_CONDITION: that revision was compacted. Go on to etcd_kv_stm_commit, which begins the next run.
+/// ETCD_ERR_CONDITION: that revision was compacted, or a combined update reads a second key. Go on to etcd_kv_stm_commit,
+/// which begins the next run.
 /// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_stm_get(
@@ -334,12 +343,27 @@ pub unsafe extern "C" fn etcd_kv_stm_delete(stm: *mut etcd_kv_stm, key: *const c
     change(stm, |stm| stm.delete(strings::bytes("key", key, key_len)?))
 }
 
+/// Forgets the writes of this run, for a function that gives up. Sends nothing. May be called from any thread.
+///
+/// Returns true if the run has read a value that no commit has confirmed, which happens only with the setting combine_updates.
+/// Then call etcd_kv_stm_commit before you report the function's reason, and run the function again after ETCD_ERR_CONDITION.
+/// Does nothing and returns false if stm is NULL or inherited, or its commit has begun.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_discard(stm: *mut etcd_kv_stm) -> bool {
+    let mut is_tentative = false;
+    change(stm, |stm| {
+        is_tentative = stm.discard();
+        Ok(())
+    });
+    is_tentative
+}
+
 /// Applies the writes in one transaction, if none of the keys that were read has changed. `response` may be NULL, and
 /// the caller frees it with etcd_kv_response_free. Its revision is that of the writes. Without writes nothing is sent,
-/// no lock is checked, and the revision is that of the reads.
+/// no lock is checked, and the revision is that of the reads; a combined update still waits for the commit that it shares.
 ///
 /// Statuses as for etcd_kv_commit, and:
-/// ETCD_ERR_CONDITION: a conflict. Nothing was changed, the call has paused, and the STM is empty for the next run. Any
+/// ETCD_ERR_CONDITION: a conflict. Nothing was changed, any pause is over, and the STM is empty for the next run. Any
 /// other status ends the STM.
 /// ETCD_ERR_API: ETCD_API_TOO_MANY_OPS if more keys were read, or more written, than etcd allows (by default 128).
 /// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed.

@@ -5,7 +5,7 @@ use super::range::{KeyRange, RangeEnd};
 use crate::common::error::{Error, Result};
 
 /// The numbers are those of etcd's `CompareResult`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Relation {
     Equal = 0,
     Greater = 1,

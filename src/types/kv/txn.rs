@@ -166,7 +166,7 @@ impl Txn {
 
 /// Comparisons of create revisions, which hold while a lock does. The first is that of the lock's entry. Their keys include
 /// the lock's namespace, because the client that writes may have another.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq, Eq, Hash)]
 pub struct Fence(Vec<(KeyRange<'static>, Relation, i64)>);
 
 impl Fence {

@@ -510,6 +510,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_kv_stm_get_async: [%i[pointer pointer bytes size_t], :pointer],
     etcd_kv_stm_put: [%i[pointer bytes size_t bytes size_t pointer], :int32],
     etcd_kv_stm_delete: [%i[pointer bytes size_t], :int32],
+    etcd_kv_stm_discard: [[:pointer], :bool],
     etcd_kv_stm_commit: [%i[pointer pointer pointer pointer], :int32],
     etcd_kv_stm_commit_async: [%i[pointer pointer], :pointer]
   }.freeze
