@@ -1,7 +1,7 @@
 # The benchmarks, and the counts of a call: docs/contributing/performance.md. `make bench NAME=scan` runs the target measure-scan.
 
 # Each of these has a driver of its name in benches/drivers, and a tiny round.
-DRIVEN_BENCHMARKS := v3 v3-member batching keys watch scan locks options languages
+DRIVEN_BENCHMARKS := v3 v3-member batching contention keys watch scan locks options languages
 # These are Rust tests in the fault laboratory.
 FAULT_BENCHMARKS := recovery lock-contest
 MEASURE_ALL := $(addprefix measure-,$(DRIVEN_BENCHMARKS) $(FAULT_BENCHMARKS))
@@ -43,6 +43,10 @@ measure-v3-member: ## bench: The same on one member in memory, and beside gRPC C
 measure-batching: ## bench: batch_reads, batch_writes, get_many and put_many (3 minutes)
 	@scripts/install-missing gcc python3 go openssl
 	$(BUILD) && benches/drivers/batching "$(BUILT)"
+
+measure-contention: ## bench: Conditional writes, one counter, current mirrors and locks, beside Go (3 minutes)
+	@scripts/install-missing gcc python3 go openssl
+	$(BUILD) && benches/drivers/contention "$(BUILT)"
 
 measure-watch: ## bench: Watchers and mirrors of v3, Go's clientv3 and std::map (3 minutes)
 	@scripts/install-missing gcc g++ python3 go

@@ -12,6 +12,7 @@ QUIET_SECONDS = 0.15
 QUIET_LIMIT = 0.05  # of one processor
 # Messages are counted instead of calls, because a request that starts or cancels a watch is only a message on a stream.
 COUNTERS = {
+    "proposals": "etcd_server_proposals_committed_total",
     "requests": "grpc_server_msg_received_total",
     "sent_bytes": "etcd_network_client_grpc_sent_bytes_total",
     "received_bytes": "etcd_network_client_grpc_received_bytes_total",

@@ -5,6 +5,7 @@ import random
 import resource
 import select
 import subprocess
+import sys
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
@@ -20,6 +21,8 @@ MAX_SECONDS = 180  # of one run or turn
 PINNED_TO = min(os.sched_getaffinity(0))  # the first one, for client and servers alike
 
 Result = TypeVar("Result")
+# It is called after each turn, with the place of the program and its figures so far.
+Observer = Callable[[int, dict[str, float]], None]
 
 
 def busy_seconds():
@@ -30,8 +33,8 @@ def busy_seconds():
 
 
 class Runner:
-    def __init__(self, servers, patience=300):
-        self.servers = servers
+    def __init__(self, servers, patience=300, allows_errors=False):
+        self.servers, self.allows_errors = servers, allows_errors
         # How many seconds may be spent on waiting for a quieter machine.
         self.patience = tiny.choose(patience, 0)
         self.runs = self.repeated = self.disturbed = 0
@@ -52,13 +55,14 @@ class Runner:
         (result, companion), foreign = self.undisturbed(lambda: self.run_once(command, beside, is_pinned))
         return result | companion | {"foreign": foreign}
 
-    def run_in_turns(self, commands: list[list[str]], first_warm: float, turns: list[tuple[float, float]]) -> list[dict[str, float]]:
+    def run_in_turns(self, commands: list[list[str]], first_warm: float, turns: list[tuple[float, float]],
+                     observe: Observer | None = None) -> list[dict[str, float]]:
         """Starts all programs, warms each up, and measures them in turn (benches/programs/c/turns.h), in random order.
         A turn is a pair of seconds: warming up, and measuring. Returns the figures of each program."""
-        results, foreign = self.undisturbed(lambda: self.take_turns(commands, [(first_warm, 0), *turns]))
+        results, foreign = self.undisturbed(lambda: self.take_turns(commands, [(first_warm, 0), *turns], observe))
         return [result | {"foreign": foreign} for result in results]
 
-    def take_turns(self, commands: list[list[str]], turns: list[tuple[float, float]]) -> list[dict[str, float]]:
+    def take_turns(self, commands: list[list[str]], turns: list[tuple[float, float]], observe: Observer | None = None) -> list[dict[str, float]]:
         with ExitStack() as stack:
             pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
             processes = [stack.enter_context(subprocess.Popen([*command, "turns=1"], text=True, **pipes)) for command in commands]
@@ -72,6 +76,8 @@ class Runner:
                     if not lines[place]:
                         status, _, errors = self.finish(processes[place])
                         raise SystemExit(f"{' '.join(commands[place])}: exit status {status} during a turn\n{errors}")
+                    if observe is not None:
+                        observe(place, json.loads(lines[place]))
             endings = map(self.finish, processes)
             return [self.answer_of(command, status, line, errors) for command, line, (status, _, errors) in zip(commands, lines, endings)]
 
@@ -110,13 +116,14 @@ class Runner:
             output, errors = process.communicate()
         return process.returncode, output, errors
 
-    @staticmethod
-    def answer_of(command, status, output, errors):
+    def answer_of(self, command, status, output, errors):
         if status != 0 or not output.strip():
             raise SystemExit(f"{' '.join(command)}: exit status {status}\n{output}{errors}")
         answer = json.loads(output.strip().splitlines()[-1])
-        if answer.get("errors"):
+        if answer.get("errors") and not self.allows_errors:
             raise SystemExit(f"{' '.join(command)}: {answer['errors']} wrong answers {errors}")
+        if answer.get("errors"):
+            print(errors, end="", file=sys.stderr)
         return answer
 
     def remark(self):

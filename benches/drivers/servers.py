@@ -164,6 +164,12 @@ class Cluster(Server):
                         [*new, "-subj", "/CN=bench", "-keyout", "client.key", "-out", "client.pem", *signed]):
             subprocess.run(command, cwd=self.folder.name, check=True, capture_output=True)
 
+    def connection(self) -> http.client.HTTPConnection:
+        """Connects to the first member."""
+        context = ssl.create_default_context(cafile=self.authority)
+        context.load_cert_chain(self.files["cert"], self.files["key"])
+        return http.client.HTTPSConnection(self.url.split(",")[0].removeprefix("https://"), timeout=5, context=context)
+
     def arguments(self) -> list[str]:
         """What a program of the benchmarks needs to connect."""
         return [self.url, *(f"{name}={path}" for name, path in self.files.items())]

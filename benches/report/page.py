@@ -22,7 +22,7 @@ import tiny  # noqa: E402
 from running import FOREIGN_LIMIT  # noqa: E402
 
 PAGE = building.REPOSITORY / "docs" / "performance.md"
-# Only `make figures` sets this, so that the whole page is from one commit.
+# `make figures` sets this for all benchmarks, so that the whole page is from one commit.
 WRITES = "ETCD_WRITE_FIGURES" in os.environ and not tiny.IS_ON
 # A tiny round composes its parts of the page too, and only prints them.
 COMPOSES = WRITES or tiny.IS_ON
@@ -335,7 +335,9 @@ def conditions(head: dict[str, Any]) -> list[str]:
     named = ", ".join(f"{name} {version}" for name, version in versions.items() if name not in machine.OF_EVERY_RUN)
     disturbed = (f" Other processes used more than {FOREIGN_LIMIT * 100:.0f} % of a processor in {head['disturbed']} of {head['runs']} runs."
                  if head.get("disturbed") else "")
-    return [f"{named}. {head['repeats']} rounds.{disturbed}", ""]
+    is_apart = WRITES and f"All figures are from commit {versions['commit']} " not in PAGE.read_text(encoding="utf-8")
+    apart = f" Unlike the rest of the page, this is from commit {versions['commit']}, measured on {head['measured']['date']}." if is_apart else ""
+    return [f"{named}. {head['repeats']} rounds.{disturbed}{apart}", ""]
 
 
 def publish(name: str, lines: list[str]) -> None:

@@ -59,6 +59,8 @@ static inline etcd_client *connect_client(const char *url, int argc, char **argv
     if (certificate != NULL) must(etcd_config_set_client_cert_files(config, certificate, text_argument(argc, argv, "key", NULL)), certificate, NULL);
     set_from_argument(config, argc, argv, "batch_reads");
     set_from_argument(config, argc, argv, "batch_writes");
+    set_from_argument(config, argc, argv, "batch_transactions");
+    set_from_argument(config, argc, argv, "combine_updates");
     set_from_argument(config, argc, argv, "v2_transport");
     if (number_argument(argc, argv, "quorum", 0) != 0) must(etcd_config_set_quorum_reads(config, 1), "quorum", NULL);
     if (receipts != NULL) must(etcd_config_set_receipts(config, receipts, ETCD_STRLEN), "receipts", NULL);

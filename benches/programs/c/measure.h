@@ -4,6 +4,7 @@
  *
  * warm=SECONDS   before the measuring begins (0.1)
  * turns=1        measures in turns, which the standard input asks for (benches/programs/c/turns.h)
+ * late=1         the percentiles include calls that end after the measured time, so that they show a starved thread
  * calls=N        N calls on one thread without warming up: for a fixed amount of work, for the time to the first answer, for peak memory
  * server=PID     the process whose processor time is reported as the server's
  * first=N        the index of the first event that a watch gets (1)
@@ -42,13 +43,14 @@ static void client_disconnect(void *connection);
 
 enum { WARMING, MEASURING, MEASURED, RESTING, ENDED };
 static atomic_int phase;
+static bool turn_times_late;
 /* All threads meet here at the start and at the end of a turn. */
 static pthread_barrier_t barrier;
 
 typedef struct worker {
     pthread_t thread;
     unsigned number;
-    uint64_t errors;
+    uint64_t errors, succeeded, late;
     histogram durations;
 } worker;
 
@@ -56,6 +58,15 @@ static uint64_t event_of_call(uint64_t call)
 {
     const setting *setting = &setting_of_this_run;
     return setting->first_event + (setting->events == 0 ? call : call % setting->events);
+}
+
+static void count_success(worker *worker, uint64_t duration)
+{
+    int now = atomic_load_explicit(&phase, memory_order_relaxed);
+    bool is_late = turn_times_late && now > MEASURING;
+    worker->succeeded++;
+    worker->late += is_late;
+    if (now == MEASURING || is_late) histogram_add(&worker->durations, duration);
 }
 
 static void *work(void *argument)
@@ -72,7 +83,7 @@ static void *work(void *argument)
             bool is_right = client_call(connection, setting, event);
             uint64_t end = now_ns();
             if (!is_right) worker->errors++;
-            else if (atomic_load_explicit(&phase, memory_order_relaxed) == MEASURING) histogram_add(&worker->durations, end - begin);
+            else count_success(worker, end - begin);
         }
     }
     client_disconnect(connection);
@@ -81,6 +92,7 @@ static void *work(void *argument)
 
 static void take_turn(turns *turns)
 {
+    turn_times_late = turns->times_late && turns->seconds > 0;
     atomic_store(&phase, WARMING);
     pthread_barrier_wait(&barrier);
     sleep_seconds(turns->warm);
@@ -93,13 +105,16 @@ static void take_turn(turns *turns)
     pthread_barrier_wait(&barrier);
 }
 
-static void print_figures(const turns *turns, const worker *workers, unsigned threads)
+static void print_figures(turns *turns, const worker *workers, unsigned threads)
 {
     histogram all = {0};
     uint64_t errors = 0;
+    turns->succeeded = turns->late = 0;
     for (unsigned i = 0; i < threads; i++) {
         histogram_merge(&all, &workers[i].durations);
         errors += workers[i].errors;
+        turns->succeeded += workers[i].succeeded;
+        turns->late += workers[i].late;
     }
     turns_print(turns, &all, errors);
 }
@@ -152,7 +167,7 @@ static int make_calls(uint64_t calls)
 int main(int argc, char **argv)
 {
     if (argc < 5) {
-        fprintf(stderr, "usage: %s WORKLOAD THREADS SECONDS URL [warm=SECONDS] [turns=1] [calls=N] [server=PID] [first=N] [events=N]\n", argv[0]);
+        fprintf(stderr, "usage: %s WORKLOAD THREADS SECONDS URL [warm=SECONDS] [turns=1] [late=1] [calls=N] [server=PID] [first=N] [events=N]\n", argv[0]);
         return 2;
     }
     setting_of_this_run = (setting){

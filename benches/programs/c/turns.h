@@ -10,7 +10,7 @@
 #include "process.h"
 
 typedef struct turns {
-    bool are_read, has_begun;
+    bool are_read, has_begun, times_late;
     pid_t server;
     /* The lengths of the current turn's parts, in seconds. */
     double warm, seconds;
@@ -18,11 +18,14 @@ typedef struct turns {
     double elapsed, server_us;
     usage used;
     long peak_kb, threads, descriptors;
+    /* Only measure.h counts these: all successful calls, and those among the durations that ended after a measured part. */
+    uint64_t succeeded, late;
 } turns;
 
 static inline turns turns_of(int argc, char **argv)
 {
     return (turns){.are_read = number_argument(argc, argv, "turns", 0) != 0,
+                   .times_late = number_argument(argc, argv, "late", 0) != 0,
                    .server = (pid_t)number_argument(argc, argv, "server", 0),
                    .warm = number_argument(argc, argv, "warm", 0.1),
                    .seconds = strtod(argv[3], NULL)};
@@ -66,13 +69,15 @@ static inline void turns_stop_measuring(turns *turns, readings start)
 
 static inline void turns_print(const turns *turns, const histogram *durations, uint64_t errors)
 {
-    double calls = durations->count > 0 ? (double)durations->count : 1;
+    uint64_t measured = durations->count - turns->late;
+    double calls = measured > 0 ? (double)measured : 1;
     printf("{\"calls\": %llu, \"errors\": %llu, \"calls_per_second\": %.0f, \"p50_us\": %.2f, \"p99_us\": %.2f, "
            "\"cpu_us\": %.2f, \"user_us\": %.2f, \"switches\": %.2f, \"peak_kb\": %ld, \"threads\": %ld, \"descriptors\": %ld, "
-           "\"server_us\": %.2f}\n",
-           (unsigned long long)durations->count, (unsigned long long)errors, (double)durations->count / turns->elapsed,
+           "\"server_us\": %.2f, \"succeeded\": %llu}\n",
+           (unsigned long long)measured, (unsigned long long)errors, (double)measured / turns->elapsed,
            histogram_us(durations, 0.5), histogram_us(durations, 0.99), turns->used.all_us / calls, turns->used.user_us / calls,
-           (double)turns->used.switches / calls, turns->peak_kb, turns->threads, turns->descriptors, turns->server_us / calls);
+           (double)turns->used.switches / calls, turns->peak_kb, turns->threads, turns->descriptors, turns->server_us / calls,
+           (unsigned long long)turns->succeeded);
     fflush(stdout);
 }
 

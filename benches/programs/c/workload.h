@@ -10,7 +10,9 @@
 typedef enum workload {
     GET, PUT, LARGE, DIRECTORY, LISTING, WATCH, OWN,
     /* Those of benches/programs/c/everyday.c. */
-    MISSING, MISSING_DELETE, REFUSED_CREATE, FAILED_SWAP, REFRESH, IN_ORDER, QUEUE, TTL_SET, TTL_FILL, TTL_LISTING, NEW_WATCHER
+    MISSING, MISSING_DELETE, REFUSED_CREATE, FAILED_SWAP, REFRESH, IN_ORDER, QUEUE, TTL_SET, TTL_FILL, TTL_LISTING, NEW_WATCHER,
+    /* Those of benches/programs/c/contention.c. */
+    SWAP, COUNTER, FREE_LOCK, CURRENT
 } workload;
 
 #define VALUE_LENGTH 100
@@ -42,6 +44,10 @@ static const struct {
     [TTL_FILL] = {"ttl-fill", "/expiring", 0, 0},
     [TTL_LISTING] = {"ttl-listing", "/expiring", 0, 0},
     [NEW_WATCHER] = {"new-watcher", "/events", 0, 0},
+    [SWAP] = {"swap", "/bench/swap", 0, 0},
+    [COUNTER] = {"counter", "/bench/counter", 0, 0},
+    [FREE_LOCK] = {"free-lock", "/bench/lock", 0, 0},
+    [CURRENT] = {"current", "/bench/elsewhere", 0, 0},
 };
 
 static inline workload workload_named(const char *name)

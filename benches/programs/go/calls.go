@@ -34,18 +34,23 @@ var workloads = map[string]workload{
 	"listing":   {"/bench/listing", 0, 100000},
 	"watch":     {"/bench/watch", 0, 0},
 	"own":       {"/bench/own", 100, 0},
+	"swap":      {"/bench/swap", 0, 0},
+	"counter":   {"/bench/counter", 0, 0},
+	"free-lock": {"/bench/lock", 0, 0},
+	"current":   {"/bench/elsewhere", 0, 0},
 }
 
 var putValue = strings.Repeat("p", 100)
 
 // callerOverV3 is there in the program that is built with the tag v3 (v3.go): the other one must not carry gRPC with it.
-var callerOverV3 func(url string, arguments arguments) func(*caller) bool
+var callerOverV3 func(url, name string, goroutines int, arguments arguments) func(*caller) bool
 
 // caller is what a goroutine makes its calls with.
 type caller struct {
 	keys     client.KeysAPI
 	overV3   func(*caller) bool // nil where the v2 client is measured
 	name     string
+	number   int
 	workload workload
 	ownKey   string
 	first    uint64
@@ -91,7 +96,7 @@ func (c *caller) call(event uint64) bool {
 func measure(arguments arguments, url, name string, goroutines int, seconds float64) {
 	maker := caller{name: name, workload: workloads[name]}
 	if callerOverV3 != nil {
-		maker.overV3 = callerOverV3(url, arguments)
+		maker.overV3 = callerOverV3(url, name, goroutines, arguments)
 	} else {
 		maker.keys = connect(url, arguments)
 		if maker.everyday = everydayCalls[name]; maker.everyday != nil {
@@ -108,6 +113,7 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 	}
 	callerOf := func(number int) *caller {
 		caller := maker
+		caller.number = number
 		caller.ownKey, caller.first = caller.workload.key+"-"+strconv.Itoa(number), first
 		return &caller
 	}
@@ -116,7 +122,7 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		return
 	}
 
-	callers, durations, errors := make([]*caller, goroutines), make([]histogram, goroutines), make([]uint64, goroutines)
+	callers, tallies := make([]*caller, goroutines), make([]tally, goroutines)
 	for number := range callers {
 		callers[number] = callerOf(number)
 	}
@@ -131,9 +137,9 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 				right := caller.call(eventOf(caller.calls))
 				duration := time.Since(begin)
 				if !right {
-					errors[number]++
-				} else if atomic.LoadInt32(&phase) == measuring {
-					durations[number].add(uint64(duration))
+					tallies[number].errors++
+				} else {
+					turns.countSuccess(&tallies[number], atomic.LoadInt32(&phase), duration)
 				}
 			}
 		}
@@ -149,7 +155,7 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		turns.stopMeasuring(start)
 		atomic.StoreInt32(&phase, resting)
 		wait.Wait()
-		turns.print(durations, errors)
+		turns.print(tallies)
 	}
 }
 

@@ -5,24 +5,15 @@ package main
 import (
 	"context"
 	"crypto/tls"
-	"strconv"
 	"strings"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	client "go.etcd.io/etcd/client/v3"
-	"go.etcd.io/etcd/client/v3/concurrency"
 )
 
 const childLength = 35
 
 func init() { callerOverV3 = overV3 }
-
-// addOne is the counterpart of benches/programs/c/update.c.
-func addOne(stm concurrency.STM) error {
-	count, _ := strconv.Atoi(stm.Get("/bench/counter"))
-	stm.Put("/bench/counter", strconv.Itoa(count+1))
-	return nil
-}
 
 // clientTLS is nil without the arguments ca, cert and key.
 func clientTLS(arguments arguments) *tls.Config {
@@ -36,19 +27,21 @@ func clientTLS(arguments arguments) *tls.Config {
 	return config
 }
 
-// overV3 makes the Go client of etcd v3 as it comes, and calls as a program does that was written for it: a directory is all
-// that begins with its name. Gets are linearizable with quorum=1. With stm=1, each call raises one counter.
-func overV3(url string, arguments arguments) func(*caller) bool {
+func connectV3(url string, arguments arguments) *client.Client {
 	keys, err := client.New(client.Config{Endpoints: strings.Split(url, ","), TLS: clientTLS(arguments)})
 	if err != nil {
 		panic(err)
 	}
-	if arguments.number("stm", 0) != 0 {
-		return func(*caller) bool {
-			_, err := concurrency.NewSTM(keys, addOne)
-			return err == nil
-		}
+	return keys
+}
+
+// overV3 makes the Go client of etcd v3 as it comes, and calls as a program does that was written for it: a directory is all
+// that begins with its name. Gets are linearizable with quorum=1.
+func overV3(url, name string, goroutines int, arguments arguments) func(*caller) bool {
+	if prepare := contentionCalls[name]; prepare != nil {
+		return contend(prepare, url, arguments.text("name", workloads[name].key), goroutines, arguments)
 	}
+	keys := connectV3(url, arguments)
 	var ofKey []client.OpOption
 	if arguments.number("quorum", 0) == 0 {
 		ofKey = append(ofKey, client.WithSerializable())
