@@ -4,7 +4,7 @@ use std::thread;
 
 use etcd_test_harness::capi::refusal_codes::ETCD_API_TOO_MANY_OPS;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Context, Failure, KvPut, Txn};
+use etcd_test_harness::{Context, Failure, KvGet, KvPut, Txn};
 use etcd_test_support::relay::Fault;
 use etcd_test_support::{Relay, transport, wait_until};
 
@@ -32,6 +32,49 @@ fn threads_lose_no_update() {
     assert_eq!(add().revision, store.base + 1);
     thread::scope(|scope| (0..8).for_each(|_| drop(scope.spawn(|| (0..10).for_each(|_| transfer())))));
     assert_eq!(store.content(), "from=-80 n=81 to=80");
+}
+
+#[test]
+fn combined_updates_see_each_value_once_and_keep_the_lease() {
+    let store = Store::empty();
+    let lease = store.oracle.grant();
+    store.kv().put_with("n", "0", &with_lease(lease)).expect("a put");
+    let client = config(&store.server).set("combine_updates", "true").build();
+    let add = |_| {
+        let mut seen = 0;
+        let updated = client.kv().update("n", None, |value| {
+            seen = number(value);
+            Some((seen + 1).to_string())
+        });
+        (updated.expect("an update").revision, seen)
+    };
+    // More threads than a client has lanes.
+    let mut updates: Vec<_> = thread::scope(|scope| {
+        let threads: Vec<_> = (0..80).map(|_| scope.spawn(|| (0..10).map(add).collect::<Vec<_>>())).collect();
+        threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()
+    });
+    updates.sort_unstable();
+    assert!(updates.iter().map(|(_, seen)| *seen).eq(0..800), "{updates:?}");
+    let stored = store.kv().get("n").expect("a get");
+    assert_eq!((stored.value(), stored.kv().lease), ("800", lease));
+    assert!(stored.kv().version < 800, "no commit was shared");
+}
+
+#[test]
+fn a_value_that_is_handed_on_is_the_one_that_etcd_has() {
+    let store = Store::empty();
+    let client = &store.client;
+    let add = |_| {
+        let mut read = None;
+        let updated = client.kv().transact(None, |stm| {
+            read = Some(stm.get_async("n").finish_kv()?);
+            stm.put("n", &(number(stm.get("n")?) + 1).to_string());
+            Ok(())
+        });
+        let before = KvGet { revision: updated.expect("an update").revision - 1, ..KvGet::default() };
+        assert_eq!(read.expect("a read").kvs, client.kv().get_with("n", &before).expect("a get").kvs);
+    };
+    thread::scope(|scope| (0..8).for_each(|_| drop(scope.spawn(|| (0..5).for_each(add)))));
 }
 
 #[test]

@@ -6,6 +6,7 @@
 mod balance;
 mod batches;
 mod connections;
+mod contended_updates;
 mod deadlines;
 mod first_calls;
 mod fixture;

@@ -1,7 +1,8 @@
 //! `etcd_kv_update` and `etcd_kv_transact`. A panic in their function aborts the test, so it only records.
 
 use std::ffi::c_void;
-use std::ptr::null;
+use std::ops::Deref;
+use std::ptr::{null, null_mut};
 
 use ::etcd_client::capi::border::context::etcd_context;
 use ::etcd_client::capi::border::key_value::etcd_kv;
@@ -17,7 +18,39 @@ type TransactFunction<'a> = &'a mut dyn FnMut(&Stm) -> Result<(), Failure>;
 /// What the function of `Kv::transact` reads and writes through.
 pub struct Stm(*mut etcd_kv_stm, *const etcd_context);
 
+/// An STM whose steps the test runs itself. Its context must outlive it.
+pub struct OwnedStm(Stm);
+
+impl OwnedStm {
+    pub fn commit_async(&self) -> Future {
+        // SAFETY: everything lives for the call.
+        Future::of(unsafe { etcd_kv_stm_commit_async(self.0.0, self.0.1) })
+    }
+}
+
+impl Deref for OwnedStm {
+    type Target = Stm;
+
+    fn deref(&self) -> &Stm {
+        &self.0
+    }
+}
+
+impl Drop for OwnedStm {
+    fn drop(&mut self) {
+        // SAFETY: this owns the STM.
+        unsafe { etcd_kv_stm_free(self.0.0) }
+    }
+}
+
 impl Kv<'_> {
+    pub fn stm(&self) -> OwnedStm {
+        let ((client, context), mut stm) = (self.handles(), null_mut());
+        // SAFETY: everything lives for the call.
+        assert_eq!(unsafe { etcd_kv_stm_new(client, null(), &mut stm, null_mut()) }, ETCD_OK);
+        OwnedStm(Stm(stm, context))
+    }
+
     /// `function` gets the value and returns the new one. None is a missing key.
     pub fn update(
         &self,

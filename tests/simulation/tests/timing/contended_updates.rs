@@ -1,0 +1,216 @@
+//! How the updates of one key take turns, and how they share a commit with `combine_updates`.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::time::Duration;
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Context, Failure, KvPut, KvResult, Stm};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::{Process, now};
+use etcd_test_simulation::network::{Condition, Host};
+use etcd_test_simulation::world::{World, sleep};
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+const ROUND_TRIP: Duration = Duration::from_millis(10);
+
+fn number(value: Option<String>) -> u32 {
+    value.map_or(0, |value| value.parse().unwrap_or(0))
+}
+
+fn plus(step: u32, value: Option<String>) -> Option<String> {
+    Some((number(value) + step).to_string())
+}
+
+fn verdict(result: KvResult) -> (i32, i32) {
+    result.map_or_else(|failure| (failure.status, failure.outcome), |_| (ETCD_OK, ETCD_APPLIED))
+}
+
+/// What 16 threads have done that add 1 to the key `n`, again and again.
+#[derive(Default)]
+struct Crowd {
+    updates: Cell<u32>,
+    longest: Cell<Duration>,
+    failures: RefCell<Vec<Failure>>,
+    should_stop: Cell<bool>,
+}
+
+impl Crowd {
+    fn count(&self, client: &Client) {
+        while !self.should_stop.get() {
+            let (result, took) = timed(|| client.kv().update("n", None, |value| plus(1, value)));
+            self.longest.set(self.longest.get().max(took));
+            match result {
+                Ok(_) => self.updates.set(self.updates.get() + 1),
+                Err(failure) => self.failures.borrow_mut().push(failure),
+            }
+        }
+    }
+
+    fn updates_in(&self, time: Duration) -> u32 {
+        let before = self.updates.get();
+        sleep(time);
+        self.updates.get() - before
+    }
+}
+
+/// `test` returns what it has added itself. The sum must be exact, and no update of the crowd may fail.
+fn beside_a_crowd(combines: bool, test: impl FnOnce(&World, &Client, &Crowd) -> u32 + 'static) {
+    on_cluster(move |world| {
+        let _delays =
+            [CLIENT, Host::Client(1)].map(|host| Condition::Delay { host, each_way: ROUND_TRIP / 2 }.impose());
+        let client = Rc::new(client_with(world, &[1], |config| config.set("combine_updates", &combines.to_string())));
+        let crowd = Rc::new(Crowd::default());
+        let threads = [(); 16].map(|()| {
+            let (crowd, client) = (crowd.clone(), client.clone());
+            Process::current().spawn_thread(move || crowd.count(&client))
+        });
+        sleep(ms(203));
+        crowd.longest.take();
+        let added = test(world, &client, &crowd);
+        crowd.should_stop.set(true);
+        threads.into_iter().for_each(|thread| thread.join());
+        assert_eq!(*crowd.failures.borrow(), []);
+        assert_eq!(client.kv().get("n").expect("a get").value(), (crowd.updates.get() + added).to_string());
+    });
+}
+
+#[test]
+fn a_contended_update_takes_one_round_trip_and_one_commit() {
+    beside_a_crowd(false, |world, _, crowd| {
+        world.etcd.forget_requests();
+        let (updates, commits) = (crowd.updates_in(100 * ROUND_TRIP), times_of(world, Write).len());
+        assert!(updates >= 96 && commits <= updates as usize + 1, "{updates} updates, {commits} commits");
+        0
+    });
+}
+
+#[test]
+fn another_client_is_not_starved() {
+    for (combines, other_combines) in [(false, "false"), (false, "true"), (true, "false"), (true, "true")] {
+        beside_a_crowd(combines, move |world, _, _| {
+            let config = world.config().set("combine_updates", other_combines).request_timeout_ms(1000);
+            let other = World::start_process(1).spawn_thread(move || {
+                let client = config.build();
+                for _ in 0..3 {
+                    client.kv().update("n", None, |value| plus(1, value)).expect("an update");
+                    sleep(40 * ROUND_TRIP);
+                }
+            });
+            other.join();
+            3
+        });
+    }
+}
+
+#[test]
+fn all_waiting_updates_share_a_commit() {
+    beside_a_crowd(true, |world, _, crowd| {
+        world.etcd.forget_requests();
+        assert_eq!((crowd.updates_in(20 * ROUND_TRIP), times_of(world, Write).len()), (160, 10));
+        0
+    });
+}
+
+#[test]
+fn a_lone_update_is_not_combined() {
+    on_cluster(|world| {
+        let client = client_with(world, &[1], |config| config.set("combine_updates", "true"));
+        (0..5).for_each(|_| drop(client.kv().update("n", None, |value| plus(1, value)).expect("an update")));
+        assert_eq!((now(), times_of(world, Read).len(), times_of(world, Write).len()), (ms(0), 5, 5));
+    });
+}
+
+#[test]
+fn a_result_that_rests_on_a_refused_commit_is_not_returned() {
+    for status in [ETCD_OK, ETCD_ERR_TOO_LARGE] {
+        beside_a_crowd(true, move |_, client, _| {
+            let mut runs = 0;
+            let result = client.kv().transact(None, |stm| {
+                stm.get("n")?;
+                runs += 1;
+                if runs == 1 {
+                    client.kv().put("n", client.kv().get("n")?.value())?;
+                }
+                if status == ETCD_OK {
+                    return Ok(());
+                }
+                stm.put("n", "discarded");
+                Err(Failure { status, ..Failure::default() })
+            });
+            assert_eq!((verdict(result).0, runs), (status, 2));
+            0
+        });
+    }
+}
+
+#[test]
+fn the_chain_goes_on_without_a_slow_function() {
+    beside_a_crowd(true, |_, client, crowd| {
+        let mut pause = ms(500);
+        let slow_once = |value| (sleep(std::mem::take(&mut pause)), plus(1000, value)).1;
+        client.kv().update("n", None, slow_once).expect("an update");
+        assert!(crowd.longest.get() <= ms(100) + 6 * ROUND_TRIP, "{:?}", crowd.longest);
+        client.kv().update("n", None, |value| (sleep(ms(150)), plus(1000, value)).1).expect("one that is always slow");
+        2000
+    });
+}
+
+#[test]
+fn an_update_that_leaves_before_the_commit_is_not_applied() {
+    beside_a_crowd(true, |_, client, _| {
+        let context = Context::with_timeout_ms(5000);
+        let (leaving, staying) = (client.kv_with(Some(&context)).stm(), client.kv().stm());
+        let [first, second] = [&leaving, &staying].map(|stm| stm.get_async("n"));
+        first.finish_kv().expect("a value");
+        leaving.put("n", "1000000");
+        let left = leaving.commit_async();
+        let built_on = second.finish_kv().expect("a value");
+        assert_eq!((built_on.value(), built_on.kv().mod_revision, built_on.kv().version), ("1000000", 0, 0));
+        context.cancel();
+        assert_eq!(verdict(left.finish_kv()), (ETCD_ERR_CANCELED, ETCD_NOT_APPLIED));
+        staying.put("n", "1000001");
+        assert_eq!(verdict(staying.commit_async().finish_kv()), (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED));
+        0
+    });
+}
+
+#[test]
+fn an_update_that_leaves_during_the_commit_is_in_doubt_alone() {
+    beside_a_crowd(true, |world, client, _| {
+        treat_at(world, &[1], Write, ServeAfter(ms(300)));
+        let stm = client.kv().stm();
+        stm.put("n", &(number(stm.get("n").expect("a value")) + 1000).to_string());
+        let commit = stm.commit_async();
+        sleep(ms(100));
+        commit.cancel();
+        assert_eq!(verdict(commit.finish_kv()), (ETCD_ERR_CANCELED, ETCD_MAYBE_APPLIED));
+        1000
+    });
+}
+
+#[test]
+fn what_a_chain_cannot_take_gets_its_own_result() {
+    beside_a_crowd(true, |_, client, _| {
+        let add_and = |then: &dyn Fn(&Stm)| {
+            verdict(client.kv().transact(None, |stm| {
+                stm.put("n", &(number(stm.get("n")?) + 1000).to_string());
+                then(stm);
+                Ok(())
+            }))
+        };
+        assert_eq!(add_and(&|stm| drop(stm.get("second"))).0, ETCD_OK);
+        assert_eq!(add_and(&|stm| stm.put("second", "written")).0, ETCD_OK);
+        assert_eq!(client.kv().get("second").expect("a get").value(), "written");
+        let missing_lease = KvPut { lease: Some(77), ..KvPut::default() };
+        assert_eq!(add_and(&|stm| stm.put_with("n", "0", &missing_lease)), (ETCD_ERR_API, ETCD_NOT_APPLIED));
+
+        let lock = client.lock(None, "job", "", 60_000).expect("a lock");
+        client.kv().update("n", Some(&lock), |value| plus(1000, value)).expect("a fenced update");
+        let lose_lock = |value| (client.kv().delete(lock.key()), plus(1000, value)).1;
+        assert_eq!(verdict(client.kv().update("n", Some(&lock), lose_lock)), (ETCD_ERR_LEASE_LOST, ETCD_NOT_APPLIED));
+        3000
+    });
+}
