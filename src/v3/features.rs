@@ -22,11 +22,30 @@ pub enum Feature {
     RangeComparison,
     NestedTransaction,
     KeysOverV3,
+    /// The server checks the permissions of the operations in a nested transaction.
+    NestedPermissions,
 }
 
 impl Feature {
-    fn since(self) -> Release {
-        Release([3, if self == Feature::IgnoreValueOrLease { 2 } else { 3 }, 0])
+    /// `release` is None if the server does not tell it.
+    fn is_in(self, release: Option<Release>) -> bool {
+        match (self, release) {
+            // Every etcd that lacks one of the others tells its version to any user.
+            (_, None) => self != Feature::NestedPermissions,
+            (Feature::NestedPermissions, Some(Release(numbers))) => {
+                !matches!(numbers, [..=2, ..] | [3, ..=3, _] | [3, 4, ..42] | [3, 5, ..28] | [3, 6, ..9])
+            }
+            (Feature::IgnoreValueOrLease, Some(release)) => release >= Release([3, 2, 0]),
+            (_, Some(release)) => release >= Release([3, 3, 0]),
+        }
+    }
+
+    fn since(self) -> &'static str {
+        match self {
+            Feature::IgnoreValueOrLease => "3.2",
+            Feature::NestedPermissions => "3.4.42, 3.5.28, 3.6.9",
+            _ => "3.3",
+        }
     }
 
     fn describe(self) -> &'static str {
@@ -36,6 +55,7 @@ impl Feature {
             Feature::RangeComparison => "a comparison of a range, as in a try for a lock or in a fence,",
             Feature::NestedTransaction => "a nested transaction, as in a fenced write with a condition,",
             Feature::KeysOverV3 => "this write of the keys API, over v3,",
+            Feature::NestedPermissions => "a batch of transactions",
         }
     }
 }
@@ -45,13 +65,13 @@ impl Feature {
 pub struct Releases(Mutex<Vec<(Arc<Origin>, Option<Release>)>>);
 
 impl Releases {
-    /// Whether the server is known to have the feature. Every etcd that lacks one tells its version to any user.
+    /// Whether the server is known to have the feature.
     pub fn has(&self, origin: &Arc<Origin>, feature: Feature) -> bool {
-        self.get(origin).is_some_and(|release| release.is_none_or(|release| release >= feature.since()))
+        self.get(origin).is_some_and(|release| feature.is_in(release))
     }
 
     pub fn is_missing_somewhere(&self, feature: Feature) -> bool {
-        self.0.lock().iter().any(|(_, release)| release.is_some_and(|release| release < feature.since()))
+        self.0.lock().iter().any(|(_, release)| !feature.is_in(*release))
     }
 
     fn get(&self, origin: &Arc<Origin>) -> Option<Option<Release>> {
@@ -74,13 +94,13 @@ impl EndpointAttempt<'_> {
         if self.api.state.releases.has(self.endpoint.origin(), feature) {
             return Ok(());
         }
-        let Some(release) = self.ask_for_release().await?.filter(|release| *release < feature.since()) else {
+        let release = self.ask_for_release().await?;
+        if feature.is_in(release) {
             return Ok(());
-        };
-        let (what, Release([major, minor, _]), url) = (feature.describe(), feature.since(), self.endpoint.url());
-        let text = format!(
-            "{what} needs etcd {major}.{minor} or newer, and {url} is etcd {release}; nothing was changed; upgrade etcd"
-        );
+        }
+        let found = release.map_or("does not tell its release".to_owned(), |release| format!("is etcd {release}"));
+        let (what, since, url) = (feature.describe(), feature.since(), self.endpoint.url());
+        let text = format!("{what} needs etcd {since} or newer, and {url} {found}; nothing was changed; upgrade etcd");
         Err(Error::new(Status::Unsupported, text).at(url).into())
     }
 
@@ -100,9 +120,7 @@ impl EndpointAttempt<'_> {
 
     /// Whether the server is known to check the permissions of the operations in a nested transaction.
     pub async fn checks_nested_permissions(&self) -> Result<bool> {
-        Ok(self.release().await?.is_some_and(|release| {
-            !matches!(release.0, [..=2, ..] | [3, ..=3, _] | [3, 4, ..42] | [3, 5, ..28] | [3, 6, ..9])
-        }))
+        Ok(Feature::NestedPermissions.is_in(self.release().await?))
     }
 
     /// Like `ask_for_release`, but asks only once.

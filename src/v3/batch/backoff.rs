@@ -93,14 +93,14 @@ impl BatchBackoff {
             if self.unbatchable_keys.len() == MAX_UNBATCHABLE_KEYS {
                 self.unbatchable_keys.pop_front();
             }
-            self.unbatchable_keys.push_back((call.kind, call.request.key_hash()));
+            self.unbatchable_keys.push_back((call.kind, call.key_hash()));
         }
     }
 
     fn find_unbatchable(&self, call: &Candidate<'_>) -> Option<usize> {
         // Nearly every call can skip the hash.
         self.unbatchable_keys.front()?;
-        let wanted = (call.kind, call.request.key_hash());
+        let wanted = (call.kind, call.key_hash());
         self.unbatchable_keys.iter().position(|key| *key == wanted)
     }
 }

@@ -10,11 +10,13 @@ use super::seats::{Ending, Seat};
 use crate::cluster::call::describe_interruption;
 use crate::cluster::caller::interruption;
 use crate::common::error::{Error, Result};
+use crate::common::status::Status;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
 use crate::rt::{clock, lane};
 use crate::types::kv::response::{KvResponse, Responder};
-use crate::v3::kv::{KvRequest, SingleKey};
+use crate::v3::features::Feature;
+use crate::v3::kv::{Footprint, KeyCall, KvRequest, SingleKey};
 use crate::v3::{Api, kv};
 
 /// A larger request costs etcd more for its bytes than for being a request.
@@ -28,7 +30,12 @@ pub async fn run(batches: &Arc<Batches>, api: &Api, request: &KvRequest) -> Resu
         return Ok(response);
     }
     let mut result = kv::run(&turn.api(), request).await;
-    let last_responder = turn.end_alone(result.as_ref().map(|response| response.buffer.len()));
+    let last_responder = turn.end_alone(match &result {
+        Ok(response) => Ok(response.buffer.len()),
+        // A comparison that does not hold would not have failed a batch.
+        Err(error) if error.status() == Status::Condition => Ok(0),
+        Err(error) => Err(error),
+    });
     // grpc-proxy also caches the parts of a transaction, which do not name their member.
     if let Some(response) = result.as_mut().ok().filter(|response| response.responder.cluster_id == 0) {
         response.responder = last_responder;
@@ -56,25 +63,35 @@ pub fn enter<'a>(batches: &'a Arc<Batches>, api: &'a Api, request: &'a KvRequest
 }
 
 fn candidate<'a>(api: &'a Api, request: &'a KvRequest, started: Instant) -> Option<Candidate<'a>> {
-    let (caller, SingleKey { kind, names_lease }) = (&api.caller, request.single_key?);
-    let is_wanted = if kind.is_write() { api.config().batches_writes } else { api.config().batches_reads };
-    // Older servers check the permissions for the other keys of a lease only outside transactions.
-    if !is_wanted
-        || request.message.len() > MAX_MESSAGE_LEN
-        || caller.traceparent().is_some()
-        || (names_lease && api.has_user())
-    {
+    let caller = &api.caller;
+    if request.message.len() > MAX_MESSAGE_LEN || caller.traceparent().is_some() {
         return None;
     }
+    let (kind, footprint) = classify(api, request)?;
     let runners = if lane::shares_sockets() { Runners::Threads } else { Runners::Tasks };
     // On Windows, the sockets of a request are tied to the lane that has begun it.
     (runners == Runners::Threads || caller.pool.is_background()).then(|| Candidate {
         request,
         kind,
+        footprint,
         runners,
         context: caller.context.as_ref(),
         deadline: caller.deadline(started),
     })
+}
+
+/// Returns None if the settings or the servers keep such a request out of batches.
+fn classify(api: &Api, request: &KvRequest) -> Option<(KeyCall, Option<Arc<Footprint>>)> {
+    let config = api.config();
+    if let Some(SingleKey { kind, names_lease }) = request.single_key {
+        let is_wanted = if kind.is_write() { config.batches_writes } else { config.batches_reads };
+        // Older servers check the permissions for the other keys of a lease only outside transactions.
+        return (is_wanted && !(names_lease && api.has_user())).then_some((kind, None));
+    }
+    if !config.batches_transactions || api.state.releases.is_missing_somewhere(Feature::NestedPermissions) {
+        return None;
+    }
+    Footprint::of(request).map(|footprint| (footprint.kind(), Some(Arc::new(footprint))))
 }
 
 impl Turn<'_> {
@@ -86,6 +103,8 @@ impl Turn<'_> {
         match &result {
             Ok(Some(_)) => {}
             Ok(None) => self.seat = None,
+            // As for a lone call, an answer counts as a success even if a comparison has not held.
+            Err(_) if matches!(seat.ending(), Some((Ending::Answered(_), _))) => self.end_in_batch(false),
             Err(_) => self.end_in_batch(true),
         }
         result
@@ -129,7 +148,9 @@ async fn wait_seated(
         (Some((status, is_in_request)), _) => {
             Err(seat.progress().interrupted(status, describe_interruption(status, started, context), is_in_request))
         }
-        (None, Some((Ending::Answered(response), Some(part)))) => kv::part_of(response, part).map(Some),
+        (None, Some((Ending::Answered(answer), Some(part)))) => {
+            candidate.request.result_in(answer, part, api.config()).map(Some)
+        }
         (None, Some((Ending::Failed(error), Some(_)))) => Err(error.clone()),
         (None, _) => Ok(None),
     }

@@ -223,7 +223,7 @@ impl<'a> Parts<'a> {
 
     /// Makes the next parts smaller than one that has failed. Alone, each key shows whether it was the cause.
     fn split(&mut self, part: &Range<usize>, error: &Error, messages: &[Bytes]) {
-        if !self.api.state.server_limits.learn(error, self.kind.is_write(), messages)
+        if !self.api.state.server_limits.learn(error, self.kind.is_write(), messages, 0)
             || self.next().as_ref() == Some(part)
         {
             self.alone_until = part.end;

@@ -4,30 +4,28 @@
 //! batch leaves when those have returned, or take longer than `latency.rs` allows. So its size follows the load, and nobody
 //! waits for calls that may yet come.
 
+use std::hash::{DefaultHasher, Hasher};
 use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
 use super::backoff::BatchBackoff;
 use super::latency::Latency;
+use super::load::Load;
 use super::seats::{Batch, Seat};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::{Mutex, MutexGuard};
-use crate::net::grpc::stream::MAX_SMALL_REQUEST;
 use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::types::kv::response::{KvResponse, Responder};
 use crate::v3::Api;
-use crate::v3::kv::{KeyCall, KvRequest};
+use crate::v3::kv::{Footprint, KeyCall, KvRequest};
 
 /// Fewer calls gain more from being sent side by side than from sharing a request.
 const MIN_CROWD: usize = 2;
 
 /// A call waits only if it has this many times the longest wait left.
 const MIN_DELAYS_LEFT: u32 = 8;
-
-/// Leaves room for a receipt in a request that does not count as an upload.
-const MAX_BYTES: usize = MAX_SMALL_REQUEST * 3 / 4;
 
 /// Who runs a call. A request can pass from one lane to another, but not to the background thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,9 +38,27 @@ pub enum Runners {
 pub struct Candidate<'a> {
     pub request: &'a KvRequest,
     pub kind: KeyCall,
+    /// Set for a transaction.
+    pub footprint: Option<Arc<Footprint>>,
     pub runners: Runners,
     pub context: Option<&'a Context>,
     pub deadline: Option<Instant>,
+}
+
+impl Candidate<'_> {
+    pub fn load(&self) -> Load {
+        Load::of(self.request, self.footprint.as_deref())
+    }
+
+    /// Of its key, or of the keys that its transaction writes.
+    pub fn key_hash(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        match &self.footprint {
+            Some(footprint) => footprint.written().for_each(|key| hasher.write(key)),
+            None => hasher.write(self.request.key()),
+        }
+        hasher.finish()
+    }
 }
 
 #[derive(Default)]
@@ -165,7 +181,8 @@ impl Line {
         );
         let mut room = api.state.server_limits.room(api.cluster(), call.kind.is_write());
         room.operations = room.operations.min(backoff.max_calls(call.kind));
-        if left < MIN_DELAYS_LEFT * delay || room.operations < 2 {
+        let load = call.load();
+        if left < MIN_DELAYS_LEFT * delay || !load.has_room_for(load, &room) {
             return None;
         }
         let (deadline_bucket, leaves_by) = (left.as_millis().ilog2(), self.last_departure + delay);
@@ -178,8 +195,8 @@ impl Line {
             }
         };
         let open = self.open.get(position)?;
-        let (seat, calls, bytes) = open.batch.join(batches, api, call)?;
-        if !is_crowded || now >= open.leaves_by || calls >= room.operations || bytes >= room.bytes.min(MAX_BYTES) {
+        let (seat, total) = open.batch.join(batches, api, call, &room)?;
+        if !is_crowded || now >= open.leaves_by || !total.has_room_for(load, &room) {
             // This call is running anyway, while the one that has opened the batch would have to be woken.
             seat.take_lead();
             self.close(position, now);

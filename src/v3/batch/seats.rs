@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
+use super::load::Load;
 use super::queue::{Batches, Candidate, Runners};
 use super::transaction;
 use crate::cluster::batch_progress::BatchProgress;
@@ -27,13 +28,15 @@ use crate::rt::{clock, lane};
 use crate::types::kv::range::Namespace;
 use crate::types::kv::response::KvResponse;
 use crate::v3::Api;
-use crate::v3::kv::KeyCall;
+use crate::v3::kv::{Footprint, KeyCall, KvRequest};
+use crate::v3::receipts::delivery::Answer;
+use crate::v3::server_limits::Room;
 
 /// A thread replaces a leader that has not run for this long.
 const TAKEOVER_INTERVAL: Duration = Duration::from_millis(50);
 
 pub enum Ending {
-    Answered(KvResponse),
+    Answered(Answer<Box<KvResponse>>),
     /// Each call would have failed in this way, or its write may have been applied.
     Failed(Error),
     /// Nothing was applied, and each call goes alone.
@@ -59,7 +62,8 @@ struct State {
     /// None after its call has left.
     seats: Vec<Option<Occupant>>,
     occupied: usize,
-    bytes: usize,
+    /// Includes the calls that have left.
+    load: Load,
     /// Its seat, and when it last ran.
     leader: Option<(usize, Instant)>,
     /// Whether the request has a write whose call has returned.
@@ -68,11 +72,28 @@ struct State {
 
 struct Occupant {
     message: Bytes,
-    /// None for a read.
-    key_hash: Option<u64>,
+    claim: Claim,
     context: Option<Context>,
     deadline: Option<Instant>,
     waker: Option<Waker>,
+}
+
+/// The keys that a call keeps the others of its batch from.
+enum Claim {
+    Nothing,
+    /// The hash of the key of a put or a delete. etcd would refuse a second write of it.
+    Key(u64),
+    Transaction(Arc<Footprint>),
+}
+
+/// What the request of a batch is made from.
+struct Contents {
+    kind: KeyCall,
+    has_namespace: bool,
+    messages: Vec<Bytes>,
+    /// See `KvRequest::combined`.
+    nested_put: Option<Bytes>,
+    load: Load,
 }
 
 /// A call's place in a batch. Dropping it leaves the batch.
@@ -102,27 +123,26 @@ impl Batch {
         })
     }
 
-    /// Also returns the calls and bytes of the batch. Returns None for a second write of a key, which etcd would refuse.
+    /// Also returns the load of the batch. Returns None if the call does not fit, or conflicts with another.
     pub fn join<'a>(
         self: &Arc<Batch>,
         batches: &'a Arc<Batches>,
         api: &'a Api,
         call: &Candidate<'_>,
-    ) -> Option<(Seat<'a>, usize, usize)> {
-        let key_hash = self.kind.is_write().then(|| call.request.key_hash());
+        room: &Room,
+    ) -> Option<(Seat<'a>, Load)> {
+        let (claim, load) = (Claim::of(call), call.load());
         let mut state = self.state.lock();
-        if key_hash.is_some() && state.seats.iter().flatten().any(|other| other.key_hash == key_hash) {
+        let has_conflict =
+            self.kind.is_write() && state.seats.iter().flatten().any(|other| claim.conflicts_with(&other.claim));
+        if has_conflict || !state.load.has_room_for(load, room) {
             return None;
         }
         let (message, context, number) = (call.request.message.clone(), call.context.cloned(), state.seats.len());
         state.occupied += 1;
-        state.bytes += message.len();
-        state.seats.push(Some(Occupant { message, key_hash, context, deadline: call.deadline, waker: None }));
-        Some((
-            Seat { batches, api, batch: self.clone(), number, has_left: false, departure: None },
-            number + 1,
-            state.bytes,
-        ))
+        state.load = state.load.with(load);
+        state.seats.push(Some(Occupant { message, claim, context, deadline: call.deadline, waker: None }));
+        Some((Seat { batches, api, batch: self.clone(), number, has_left: false, departure: None }, state.load))
     }
 
     pub fn len(&self) -> usize {
@@ -137,15 +157,20 @@ impl Batch {
     /// Makes the request from the calls that are still there.
     fn start(&self, batches: &Arc<Batches>, api: &Api, now: Instant) -> BoxFuture<'static, Ending> {
         let state = self.state.lock();
-        let (mut messages, mut deadline) = (Vec::with_capacity(state.occupied), Some(now));
+        let (mut messages, mut deadline, mut nested_put) = (Vec::with_capacity(state.occupied), Some(now), None);
         let parts = state.seats.iter().map(|seat| {
             // Its thread may not have noticed the end yet.
             let occupant = seat.as_ref().filter(|occupant| occupant.is_waiting(now))?;
             deadline = deadline.zip(occupant.deadline).map(|(latest, own)| latest.max(own));
+            if let (None, Claim::Transaction(footprint)) = (&nested_put, &occupant.claim) {
+                nested_put = footprint.first_put().cloned();
+            }
             messages.push(occupant.message.clone());
             Some(messages.len() - 1)
         });
         _ = self.parts.set(parts.collect());
+        let contents =
+            Contents { kind: self.kind, has_namespace: self.has_namespace, messages, nested_put, load: state.load };
         drop(state);
         let caller = Caller {
             // Calls that wait for their cluster do that alone.
@@ -153,7 +178,7 @@ impl Batch {
             batch_progress: Some(self.progress.clone()),
             ..Caller::new(api.caller.cluster.clone(), api.caller.pool.clone(), Some(Context::since(now, deadline)))
         };
-        Box::pin(send(batches.clone(), api.with_caller(caller), self.kind, self.has_namespace, self.line, messages))
+        Box::pin(send(batches.clone(), api.with_caller(caller), self.line, contents))
     }
 
     /// Takes back a request that no server can have got, so that a write is not sent after its call has returned.
@@ -174,14 +199,8 @@ impl Batch {
     }
 }
 
-async fn send(
-    batches: Arc<Batches>,
-    api: Api,
-    kind: KeyCall,
-    has_namespace: bool,
-    line: usize,
-    messages: Vec<Bytes>,
-) -> Ending {
+async fn send(batches: Arc<Batches>, api: Api, line: usize, contents: Contents) -> Ending {
+    let Contents { kind, has_namespace, messages, nested_put, load } = contents;
     if messages.len() < 2 {
         return Ending::Dissolved;
     }
@@ -190,10 +209,14 @@ async fn send(
     let (limits, sent_at) = (&api.state.server_limits, clock::now());
     let namespace = if has_namespace { &api.config().namespace } else { &Namespace::default() };
     let bound = transaction::Bound::Bytes(batches.max_response());
-    let error = match transaction::send(&api, kind, &messages, namespace, bound).await {
-        Ok(response) => {
-            batches.on_answered_batch(line, &response, sent_at);
-            return Ending::Answered(response);
+    let sending = async {
+        let request = KvRequest::combined(kind, &messages, nested_put.as_deref(), namespace)?;
+        transaction::send_combined(&api, request, bound).await
+    };
+    let error = match sending.await {
+        Ok(answer) => {
+            batches.on_answered_batch(line, &answer.response, sent_at);
+            return Ending::Answered(answer);
         }
         Err(error)
             if api.config().waits_for_ready && may_be_starting(&error) && transaction::would_fail_alone(&error) =>
@@ -203,7 +226,7 @@ async fn send(
         Err(error) if transaction::would_fail_alone(&error) => return Ending::Failed(error),
         Err(error) => error,
     };
-    if !limits.learn(&error, kind.is_write(), &messages) {
+    if !limits.learn(&error, kind.is_write(), &messages, load.nested) {
         batches.on_failed_batch(messages.len());
     }
     if error.outcome() != Outcome::NotApplied {
@@ -221,6 +244,25 @@ impl State {
             None => self.seats.iter().flatten().next(),
         };
         occupant?.waker.clone()
+    }
+}
+
+impl Claim {
+    fn of(call: &Candidate<'_>) -> Claim {
+        match &call.footprint {
+            Some(footprint) => Claim::Transaction(footprint.clone()),
+            None if call.kind.is_write() => Claim::Key(call.key_hash()),
+            None => Claim::Nothing,
+        }
+    }
+
+    /// The calls of a batch are all of one kind.
+    fn conflicts_with(&self, other: &Claim) -> bool {
+        match (self, other) {
+            (Claim::Key(own), Claim::Key(other)) => own == other,
+            (Claim::Transaction(own), Claim::Transaction(other)) => own.conflicts_with(other),
+            _ => false,
+        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Sends operations on single keys as one transaction.
+//! Sends the operations of several calls, or of one with many keys, as one transaction.
 
 use bytes::Bytes;
 
@@ -12,6 +12,7 @@ use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, has_read_from_stray_member};
 use crate::v3::kv::{KeyCall, KvRequest};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::receipts::delivery::Answer;
 use crate::v3::sizer::{Sizer, Transfer};
 use crate::v3::{Api, kv};
 
@@ -32,22 +33,26 @@ pub async fn send(
     namespace: &Namespace,
     bound: Bound<'_>,
 ) -> Result<KvResponse> {
-    let request = KvRequest::combined(kind, messages, namespace)?;
-    if !kind.is_write() {
+    Ok(*send_combined(api, KvRequest::combined(kind, messages, None, namespace)?, bound).await?.response)
+}
+
+/// `request` is from `KvRequest::combined`.
+pub async fn send_combined(api: &Api, request: KvRequest, bound: Bound<'_>) -> Result<Answer<Box<KvResponse>>> {
+    if !request.effect.is_write() {
         return read(api, &request, bound).await;
     }
     if let Some(range) = &api.cluster().receipt_range {
-        return Ok(*kv::send_with_receipt(api, &request.with_receipt(Some(range))?).await?);
+        return kv::send_as_is(api, &request.with_receipt(Some(range))?).await;
     }
     // A full store or a proxy can refuse a transaction in words that leave its writes in doubt. So an empty one goes first.
     let limits = &api.state.server_limits;
     if !limits.took_writes_lately() {
-        let empty = KvRequest::combined(KeyCall::SerializableGet, &[], namespace)?;
+        let empty = KvRequest::combined(KeyCall::SerializableGet, &[], None, &api.config().namespace)?;
         read(api, &empty, Bound::Bytes(usize::MAX)).await?;
     }
-    let result = api.run(&request).await.and_then(Box::<KvResponse>::try_from);
+    let result = kv::send_as_is(api, &request).await;
     limits.record_writes(result.is_ok());
-    Ok(*result?)
+    result
 }
 
 /// Whether a transaction has failed for a reason that has nothing to do with its operations, or with being a transaction.
@@ -59,8 +64,9 @@ pub fn would_fail_alone(error: &Error) -> bool {
     }
 }
 
-async fn read(api: &Api, request: &KvRequest, bound: Bound<'_>) -> Result<KvResponse> {
-    Ok(*Box::<KvResponse>::try_from(api.run(&Reads { request, bound }).await?)?)
+async fn read(api: &Api, request: &KvRequest, bound: Bound<'_>) -> Result<Answer<Box<KvResponse>>> {
+    let answered = api.run_at(&api.caller.all_endpoints(), &Reads { request, bound }).await?;
+    Ok(Answer { response: answered.response.try_into()?, endpoint: answered.endpoint })
 }
 
 struct Reads<'a> {

@@ -88,7 +88,11 @@ impl KvRequest {
 
     pub(super) fn result(&self, message: Bytes, config: &Config, endpoint: &str) -> Result<KvResponse> {
         let unusable = |why| decode_error(endpoint, self.method(), why, self.effect, config.max_body);
-        let mut response = self.decode(message, config).map_err(unusable)?;
+        self.undo_rewrite(self.decode(message, config).map_err(unusable)?, endpoint)
+    }
+
+    /// Turns the response to what was sent into the result of what the caller has asked for.
+    pub(super) fn undo_rewrite(&self, mut response: KvResponse, endpoint: &str) -> Result<KvResponse> {
         match self.rewrite {
             Rewrite::None => {}
             Rewrite::AddedRead => response.root.parts.clear(),
@@ -122,10 +126,14 @@ impl KvRequest {
         }
         let is_of_kine = || response.responder.cluster_id == 0 && self.outline.matches_delete_of_kine(&response.root);
         if self.kind == PartKind::Txn && !self.outline.matches(&response.root) && !is_of_kine() {
-            return Err(malformed("its parts do not match the operations of the transaction"));
+            return Err(mismatched_parts());
         }
         Ok(response)
     }
+}
+
+pub(super) fn mismatched_parts() -> DecodeError {
+    malformed("its parts do not match the operations of the transaction")
 }
 
 #[cold]

@@ -1,22 +1,27 @@
-//! Puts requests about single keys together into a transaction, and takes its response apart.
-
-use std::hash::{DefaultHasher, Hasher};
+//! Puts the requests of several calls together into a transaction, and takes its response apart.
 
 use bytes::Bytes;
 
-use super::decode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE};
-use super::encode::SUCCESS;
+use super::call::mismatched_parts;
+use super::decode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
+use super::encode::{FAILURE, SUCCESS};
+use super::footprint::MAX_STEPS;
 use super::request::{Expected, KvRequest};
-use crate::common::error::{Effect, Error, Result};
+use crate::cluster::config::Config;
+use crate::common::error::{Effect, Result};
 use crate::common::key_value::{Entry, Span};
 use crate::common::memory;
-use crate::common::status::Status;
 use crate::net::grpc::message::PREFIX_LEN;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::PutOptions;
 use crate::types::kv::range::Namespace;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::kv::txn::Step;
+use crate::v3::endpoint_attempt::decode_error;
+use crate::v3::features::Feature;
+use crate::v3::receipts::delivery::Answer;
+use crate::v3::wire::decode::DecodeError;
+use crate::v3::wire::method;
 use crate::v3::wire::reader::{Field, Reader};
 use crate::v3::wire::writer::Writer;
 
@@ -27,11 +32,13 @@ pub enum KeyCall {
     SerializableGet,
     Put,
     Delete,
+    TxnWithPut,
+    TxnWithoutPut,
 }
 
 impl KeyCall {
     pub fn is_write(self) -> bool {
-        matches!(self, KeyCall::Put | KeyCall::Delete)
+        !matches!(self, KeyCall::Get | KeyCall::SerializableGet)
     }
 }
 
@@ -65,16 +72,27 @@ impl SingleKey {
 }
 
 impl KvRequest {
-    /// `messages` are those of requests of this `kind`.
-    pub fn combined(kind: KeyCall, messages: &[Bytes], namespace: &Namespace) -> Result<KvRequest> {
+    /// `messages` are those of requests of this `kind`. `nested_put` is a key that one of them puts in a transaction.
+    pub fn combined(
+        kind: KeyCall,
+        messages: &[Bytes],
+        nested_put: Option<&[u8]>,
+        namespace: &Namespace,
+    ) -> Result<KvRequest> {
         let (field, part) = match kind {
             KeyCall::Get | KeyCall::SerializableGet => (OP_RANGE, PartKind::Get),
             KeyCall::Put => (OP_PUT, PartKind::Put),
             KeyCall::Delete => (OP_DELETE_RANGE, PartKind::Delete),
+            KeyCall::TxnWithPut | KeyCall::TxnWithoutPut => (OP_TXN, PartKind::Txn),
         };
         let mut request = KvRequest::empty(namespace);
         request.effect = if kind.is_write() { Effect::OneShotWrite } else { Effect::Read };
         (request.is_serializable, request.steps) = (kind == KeyCall::SerializableGet, messages.len());
+        if part == PartKind::Txn {
+            (request.nests_calls, request.needs) = (true, Some(Feature::NestedPermissions));
+            // Each level takes a step to begin and one to end.
+            request.nesting = 1 + MAX_STEPS / 2;
+        }
         for _ in messages {
             request.outline.push(Step::Operation(Expected { kind: part, new_lease: None }))?;
         }
@@ -82,6 +100,14 @@ impl KvRequest {
             for message in messages {
                 writer.begin(SUCCESS)?;
                 writer.explicit_bytes(field, [message.get(PREFIX_LEN..).unwrap_or_default(), b""]);
+                writer.end();
+            }
+            // The quota of older servers overlooks nested puts. This one never runs, but makes a full store refuse them.
+            if let Some(key) = nested_put {
+                writer.begin(FAILURE)?;
+                writer.begin(OP_PUT)?;
+                writer.bytes(1, [key, b""]);
+                writer.end();
                 writer.end();
             }
             Ok(())
@@ -94,29 +120,71 @@ impl KvRequest {
     }
 
     /// Of a request about a single key, which is its first field.
-    pub fn key_hash(&self) -> u64 {
-        let (message, mut hasher) = (self.message.get(PREFIX_LEN..).unwrap_or_default(), DefaultHasher::new());
-        if let Some((_, Field::Delimited(key))) = Reader::new(message).and_then(|mut reader| reader.field()) {
-            hasher.write(key.span().of(message));
+    pub fn key(&self) -> &[u8] {
+        let message = self.message.get(PREFIX_LEN..).unwrap_or_default();
+        match Reader::new(message).and_then(|mut reader| reader.field()) {
+            Some((_, Field::Delimited(key))) => key.span().of(message),
+            _ => b"",
         }
-        hasher.finish()
+    }
+
+    /// The result that this request would have got alone. It has its own memory, because it may be kept for long.
+    pub fn result_in(
+        &self,
+        batch: &Answer<Box<KvResponse>>,
+        position: usize,
+        config: &Config,
+    ) -> Result<Box<KvResponse>> {
+        let Answer { response: whole, endpoint } = batch;
+        let unusable = |why| decode_error(endpoint, method::TXN, why, self.effect, config.max_body);
+        let part =
+            whole.root.parts.get(position).filter(|part| part.kind != PartKind::Txn || self.outline.matches(part));
+        let part = part.ok_or_else(|| unusable(mismatched_parts()))?;
+        let buffer =
+            memory::vec_with_capacity(buffer_len(part), "an answer").map_err(DecodeError::Failed).map_err(unusable)?;
+        let mut extract = Extract { whole, buffer, is_before_change: has_change(part) };
+        let root = extract.part(part);
+        let response = KvResponse { buffer: extract.buffer.into(), root, responder: whole.responder };
+        self.undo_rewrite(response, endpoint).map(Box::new)
     }
 }
 
-/// The response that one operation would have got alone. It has its own memory, because it may be kept for long.
-pub fn part_of(whole: &KvResponse, position: usize) -> Result<Box<KvResponse>> {
-    let missing = || Error::new(Status::Internal, "the response of a batch lacks one of its calls");
-    let Part { kind, count, more, entries, .. } = whole.root.parts.get(position).ok_or_else(missing)?;
-    let len = entries.iter().map(|entry| entry.key.len as usize + entry.value.len as usize + 2).sum();
-    let mut buffer = memory::vec_with_capacity(len, "an answer")?;
-    let mut copy = |span: Span| {
-        let start = buffer.len() as u32;
-        buffer.extend_from_slice(span.of(&whole.buffer));
-        buffer.push(0);
+/// Copies the part of one call out of the response to its batch.
+struct Extract<'a> {
+    whole: &'a KvResponse,
+    buffer: Vec<u8>,
+    /// Whether the call's first change is yet to come. Until then it sees its keys as they were at the previous revision,
+    /// although etcd reports the new one as soon as another call has written.
+    is_before_change: bool,
+}
+
+impl Extract<'_> {
+    fn part(&mut self, part: &Part) -> Part {
+        self.is_before_change &= !is_change(part);
+        let revision = self.whole.root.revision - i64::from(self.is_before_change && part.kind != PartKind::Txn);
+        let copy = |entry: &Entry| Entry { key: self.span(entry.key), value: self.span(entry.value), ..*entry };
+        let entries = part.entries.iter().map(copy).collect();
+        Part { revision, entries, parts: part.parts.iter().map(|nested| self.part(nested)).collect(), ..*part }
+    }
+
+    fn span(&mut self, span: Span) -> Span {
+        let start = self.buffer.len() as u32;
+        self.buffer.extend_from_slice(span.of(&self.whole.buffer));
+        self.buffer.push(0);
         Span { start, ..span }
-    };
-    let entries =
-        entries.iter().map(|entry| Entry { key: copy(entry.key), value: copy(entry.value), ..*entry }).collect();
-    let root = Part { revision: whole.root.revision, count: *count, more: *more, entries, ..Part::empty(*kind) };
-    Ok(Box::new(KvResponse { buffer: buffer.into(), root, responder: whole.responder }))
+    }
+}
+
+/// The bytes of all keys and values, each with its NUL.
+fn buffer_len(part: &Part) -> usize {
+    let own = part.entries.iter().map(|entry| entry.key.len as usize + entry.value.len as usize + 2);
+    own.chain(part.parts.iter().map(buffer_len)).sum()
+}
+
+fn is_change(part: &Part) -> bool {
+    part.kind == PartKind::Put || (part.kind == PartKind::Delete && part.count > 0)
+}
+
+fn has_change(part: &Part) -> bool {
+    is_change(part) || part.parts.iter().any(has_change)
 }

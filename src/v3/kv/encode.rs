@@ -22,7 +22,7 @@ const MAX_OVERHEAD: usize = 96;
 /// The fields of `TxnRequest`.
 const COMPARE: u64 = 1;
 pub const SUCCESS: u64 = 2;
-const FAILURE: u64 = 3;
+pub const FAILURE: u64 = 3;
 
 /// Passes the steps of a transaction to a visitor, the same ones at each call.
 pub type Steps<'a> = &'a dyn Fn(Visitor<'_>) -> Result<()>;

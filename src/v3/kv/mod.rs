@@ -5,18 +5,21 @@
 //! Start reading at `request.rs`, then `call.rs`, which runs a request. `encode.rs` and `decode.rs` map the messages to
 //! the protobuf fields of `wire/writer.rs` and `wire/reader.rs`. They replace prost here, which would copy each
 //! argument and count a reference for each key and value. `leases.rs` grants and revokes the leases of puts with a TTL.
-//! `receipt.rs` sends a write through `v3/receipts`. `combined.rs` makes the transactions of `v3/batch`.
+//! `receipt.rs` sends a write through `v3/receipts`. `combined.rs` makes the transactions of `v3/batch`, and
+//! `footprint.rs` tells which transactions can be nested in one.
 
 mod call;
 mod combined;
 pub mod decode;
 mod encode;
+mod footprint;
 mod leases;
 mod receipt;
 mod request;
 
 pub use self::call::{record_native_call, run};
-pub use self::combined::{KeyCall, SingleKey, part_of};
+pub use self::combined::{KeyCall, SingleKey};
+pub use self::footprint::Footprint;
 pub use self::leases::NewLease;
-pub use self::receipt::send_with_receipt;
+pub use self::receipt::send_as_is;
 pub use self::request::KvRequest;

@@ -26,7 +26,8 @@ impl KvRequest {
             return Err(Error::invalid_argument("txn", why));
         }
         memory::check_available(self.steps.saturating_mul(STEP_SIZE), "a transaction")?;
-        let write = Write::new(self.kind, &self.message, range.clone())?;
+        let mut write = Write::new(self.kind, &self.message, range.clone())?;
+        write.nests_calls = self.nests_calls;
         Ok(KvRequest { receipt_write: Some(Box::new(write)), ..self })
     }
 }
@@ -34,21 +35,24 @@ impl KvRequest {
 /// `api` must have the deadline of the whole call.
 pub async fn send(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     let Some(write) = &request.receipt_write else { return api.run(request).await?.try_into() };
-    match send_with_receipt(api, request).await {
+    match send_as_is(api, request).await {
         Err(error)
             if RefusalCode::NoSpace.is_in(&error) && error.outcome() == Outcome::NotApplied && !write.has_put() =>
         {
             boxed_cold(|| delete_in_full_store(api, request, write)).await
         }
-        result => result,
+        result => Ok(result?.response),
     }
 }
 
-/// Like `send`, but a full store refuses deletes too.
-pub async fn send_with_receipt(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
-    let Some(write) = &request.receipt_write else { return api.run(request).await?.try_into() };
+/// Like `send`, but a delete keeps its receipt, so that a full store refuses it too.
+pub async fn send_as_is(api: &Api, request: &KvRequest) -> Result<Answer<Box<KvResponse>>> {
+    let Some(write) = &request.receipt_write else {
+        let answered = api.run_at(&api.caller.all_endpoints(), request).await?;
+        return Ok(Answer { response: answered.response.try_into()?, endpoint: answered.endpoint });
+    };
     let Answer { response, endpoint } = deliver(api, write, request.needs, request.read_set.as_deref()).await?;
-    request.result(response, api.config(), &endpoint).map(Box::new)
+    Ok(Answer { response: Box::new(request.result(response, api.config(), &endpoint)?), endpoint })
 }
 
 /// Deletes are how a full store gets room again, so they cannot wait for a receipt.

@@ -60,8 +60,10 @@ pub struct KvRequest {
     pub(super) receipt_write: Option<Box<Write>>,
     /// Set for the commit of an update.
     pub read_set: Option<Box<ReadSet>>,
-    /// Set if it can share a transaction with other requests.
+    /// Set if it can be one operation of a transaction that other requests share.
     pub single_key: Option<SingleKey>,
+    /// Whether its operations are the transactions of several calls.
+    pub(super) nests_calls: bool,
 }
 
 impl KvRequest {
@@ -82,6 +84,7 @@ impl KvRequest {
             receipt_write: None,
             read_set: None,
             single_key: None,
+            nests_calls: false,
         }
     }
 

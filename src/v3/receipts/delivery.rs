@@ -52,7 +52,7 @@ pub async fn deliver(
         true => error.with_outcome(Outcome::MaybeApplied),
         false => error,
     })?;
-    let outcome = if response.succeeded { Outcome::Applied } else { Outcome::MaybeApplied };
+    let outcome = if response.succeeded && !write.nests_calls { Outcome::Applied } else { Outcome::MaybeApplied };
     Ok(Answer { response: write.encode_response(response).map_err(|error| error.with_outcome(outcome))?, endpoint })
 }
 

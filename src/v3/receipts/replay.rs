@@ -9,7 +9,7 @@ use super::write::{Write, branch, contains, join, only_txn, overlap, requests};
 use crate::cluster::retry::Retries;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
-use crate::rt::future::BoxFuture;
+use crate::rt::future::{BoxFuture, join_bounded};
 use crate::v3::Api;
 use crate::v3::request::Request;
 use crate::v3::wire::messages::compare::{CompareResult, TargetUnion};
@@ -17,9 +17,12 @@ use crate::v3::wire::messages::request_op::Request::{RequestDeleteRange, Request
 use crate::v3::wire::messages::response_op::Response::{ResponseDeleteRange, ResponsePut, ResponseRange, ResponseTxn};
 use crate::v3::wire::messages::{
     Compare, DeleteRangeRequest, DeleteRangeResponse, KeyValue, PutRequest, PutResponse, RangeRequest, RangeResponse,
-    ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
+    ResponseHeader, ResponseOp, TxnRequest, TxnResponse, request_op,
 };
 use crate::v3::wire::method;
+
+/// Leaves most streams of a connection to other calls, also behind a proxy that allows only 100.
+const CALLS_AT_ONCE: usize = 32;
 
 /// `header` has the revision of the write, and `branches` is from its receipt.
 pub async fn rebuild(
@@ -29,15 +32,35 @@ pub async fn rebuild(
     header: ResponseHeader,
     branches: &[u8],
 ) -> Result<TxnResponse> {
-    let mut replay = Replay { api, retries, write, header, written: Vec::new(), read_afterwards: Vec::new() };
-    match replay.txn(&write.txn, branches).await {
+    let rebuilt = match write.nests_calls {
+        true => rebuild_calls(api, write, header).await,
+        false => Replay::new(api, retries, write, header).txn(&write.txn, branches).await,
+    };
+    match rebuilt {
         Ok(response) => Ok(TxnResponse { header: Some(header), ..response }),
-        Err(error) => Err(not_rebuilt(&error, has_written(&write.txn, branches), header.revision)),
+        Err(error) => Err(not_rebuilt(&error, write, branches, header.revision)),
     }
 }
 
-fn not_rebuilt(error: &Error, has_written: bool, revision: i64) -> Error {
-    let (what, outcome) = match has_written {
+/// No call of a batch touches what another writes. So they are rebuilt side by side, which spares each the round trips of
+/// the others.
+async fn rebuild_calls(api: &Api, write: &Write, header: ResponseHeader) -> Result<TxnResponse> {
+    let mut calls = Vec::new();
+    for (position, request) in requests(&write.txn.success).enumerate() {
+        calls.push(async move {
+            let response = Replay::new(api, &mut Retries::for_call(), write, header).operation(request, b"").await;
+            response.map(|response| (position, response))
+        });
+    }
+    let mut rebuilt = join_bounded(calls.into_iter(), CALLS_AT_ONCE, Vec::new()).await?;
+    rebuilt.sort_unstable_by_key(|(position, _)| *position);
+    let responses = rebuilt.into_iter().map(|(_, response)| response).collect();
+    Ok(TxnResponse { header: None, succeeded: true, responses })
+}
+
+fn not_rebuilt(error: &Error, write: &Write, branches: &[u8], revision: i64) -> Error {
+    let (what, outcome) = match has_written(&write.txn, branches) {
+        _ if write.nests_calls => ("the write was applied if its comparisons held", Outcome::MaybeApplied),
         true => ("the write was applied", Outcome::Applied),
         false => ("a comparison or the lock kept the write from changing anything", Outcome::NotApplied),
     };
@@ -66,7 +89,11 @@ struct Replay<'a> {
     read_afterwards: Vec<(Bytes, Bytes)>,
 }
 
-impl Replay<'_> {
+impl<'a> Replay<'a> {
+    fn new(api: &'a Api, retries: &'a mut Retries, write: &'a Write, header: ResponseHeader) -> Replay<'a> {
+        Replay { api, retries, write, header, written: Vec::new(), read_afterwards: Vec::new() }
+    }
+
     fn txn<'r>(&'r mut self, txn: &'r TxnRequest, branches: &'r [u8]) -> BoxFuture<'r, Result<TxnResponse>> {
         Box::pin(async move {
             let (succeeded, branches) = match branches.split_first() {
@@ -75,16 +102,20 @@ impl Replay<'_> {
             };
             let mut responses = Vec::new();
             for request in requests(branch(txn, succeeded)) {
-                let response = match request {
-                    RequestRange(get) => ResponseRange(self.get(get).await?),
-                    RequestPut(put) => ResponsePut(self.put(put).await?),
-                    RequestDeleteRange(delete) => ResponseDeleteRange(self.delete(delete).await?),
-                    RequestTxn(nested) => ResponseTxn(self.txn(nested, branches).await?),
-                };
-                responses.push(ResponseOp { response: Some(response) });
+                responses.push(self.operation(request, branches).await?);
             }
             Ok(TxnResponse { header: None, succeeded, responses })
         })
+    }
+
+    async fn operation(&mut self, request: &request_op::Request, branches: &[u8]) -> Result<ResponseOp> {
+        let response = match request {
+            RequestRange(get) => ResponseRange(self.get(get).await?),
+            RequestPut(put) => ResponsePut(self.put(put).await?),
+            RequestDeleteRange(delete) => ResponseDeleteRange(self.delete(delete).await?),
+            RequestTxn(nested) => ResponseTxn(self.txn(nested, branches).await?),
+        };
+        Ok(ResponseOp { response: Some(response) })
     }
 
     /// On every level, comparisons see the store as it was before the transaction.

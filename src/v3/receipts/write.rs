@@ -34,6 +34,8 @@ pub struct Write {
     kind: PartKind,
     /// The keys of all receipts with this prefix, in the store.
     pub(super) reserved: ReceiptRange,
+    /// Whether its operations are the transactions of several calls. The receipt does not tell which of them have written.
+    pub nests_calls: bool,
 }
 
 /// `R` is the comparison of the receipt. The caller's transaction is `if C then T else E`.
@@ -64,7 +66,8 @@ impl Write {
             PartKind::Delete => DeleteRangeRequest::decode(message).map(RequestDeleteRange).map(only),
             _ => TxnRequest::decode(message),
         };
-        let write = Write { txn: txn.map_err(|why| Error::invalid_argument("txn", why))?, kind, reserved };
+        let txn = txn.map_err(|why| Error::invalid_argument("txn", why))?;
+        let write = Write { txn, kind, reserved, nests_calls: false };
         let is_about_receipts = |request: &Request| match request {
             RequestPut(put) => write.reserved.contains(&put.key),
             RequestDeleteRange(delete) => write.pieces(delete).is_empty(),
@@ -269,7 +272,7 @@ fn comparison(key: Bytes, result: CompareResult, mod_revision: i64) -> Compare {
 }
 
 /// As etcd counts for its limit: the longest lists of all levels together.
-fn counted_operations(txn: &TxnRequest) -> usize {
+pub fn counted_operations(txn: &TxnRequest) -> usize {
     let below = requests(&txn.success).chain(requests(&txn.failure)).map(|request| match request {
         RequestTxn(nested) => counted_operations(nested),
         _ => 0,
@@ -281,7 +284,7 @@ pub(super) fn operation(request: Request) -> RequestOp {
     RequestOp { request: Some(request) }
 }
 
-pub(super) fn requests(operations: &[RequestOp]) -> impl Iterator<Item = &Request> {
+pub fn requests(operations: &[RequestOp]) -> impl Iterator<Item = &Request> {
     operations.iter().filter_map(|operation| operation.request.as_ref())
 }
 
@@ -302,7 +305,7 @@ pub(super) fn contains(operations: &[RequestOp], is_wanted: &dyn Fn(&Request) ->
 }
 
 /// Each range is a key and a range end, as etcd takes them.
-pub(super) fn overlap(one: (&Bytes, &Bytes), other: (&Bytes, &Bytes)) -> bool {
+pub fn overlap(one: (&Bytes, &Bytes), other: (&Bytes, &Bytes)) -> bool {
     let first = one.0.max(other.0);
     [one, other]
         .into_iter()

@@ -11,18 +11,18 @@ use etcd_test_support::{EtcdCluster, EtcdServer, GrpcProxy, transport, wait_unti
 use crate::kv::auth;
 use crate::kv::store::{Store, config, if_revision, not_applied, refused, v3_only, with_lease, with_ttl_ms};
 
-const CROWD: usize = 40;
+pub(super) const CROWD: usize = 40;
 
 fn batching(server: &EtcdServer) -> Config {
     config(server).set("batch_writes", "true")
 }
 
-fn key(number: usize) -> String {
+pub(super) fn key(number: usize) -> String {
     format!("/own/{number:03}")
 }
 
 /// Starts all calls before it waits for any.
-fn at_once(start: impl Fn(usize) -> Future) -> Vec<KvResult> {
+pub(super) fn at_once(start: impl Fn(usize) -> Future) -> Vec<KvResult> {
     (0..CROWD).map(start).collect::<Vec<_>>().iter().map(Future::finish_kv).collect()
 }
 
@@ -35,7 +35,7 @@ fn put_all(client: &Client, value: &[u8], options: &KvPut) -> Vec<KvResult> {
 }
 
 #[track_caller]
-fn assert_all_ok(results: &[KvResult]) {
+pub(super) fn assert_all_ok(results: &[KvResult]) {
     assert!(results.iter().all(Result::is_ok), "{:?}", results.iter().find(|result| result.is_err()));
 }
 
@@ -44,7 +44,7 @@ fn batches(client: &Client) -> f64 {
 }
 
 /// Whether calls meet depends on the scheduler.
-fn until_combined(client: &Client, mut round: impl FnMut()) {
+pub(super) fn until_combined(client: &Client, mut round: impl FnMut()) {
     let before = batches(client);
     wait_until("calls share a request", || {
         round();

@@ -1,6 +1,7 @@
 //! The native v3 API on real servers.
 
 mod auth;
+mod batched_transactions;
 mod batches;
 mod bytes;
 mod comparisons;

@@ -16,7 +16,7 @@ use crate::fixture::Asked::*;
 use crate::fixture::*;
 
 /// So many calls go alone before the next one waits.
-const ALONE: usize = 2;
+pub(super) const ALONE: usize = 2;
 
 /// Its connections are open, and it knows that the members take transactions.
 fn client(world: &World, members: &[usize], configure: impl Fn(Config) -> Config) -> Client {
@@ -39,7 +39,7 @@ fn puts(client: &Client, context: Option<&Context>, prefix: &str, count: usize) 
         .collect()
 }
 
-fn succeed(futures: Vec<Future>) {
+pub(super) fn succeed(futures: Vec<Future>) {
     futures.iter().for_each(|future| drop(future.finish_kv().expect("a response")));
 }
 
@@ -51,11 +51,11 @@ fn batches_since(world: &World, since: Duration) -> Vec<usize> {
     txns.map(|request| decode::<TxnRequest>(request).success.len()).collect()
 }
 
-fn exists(world: &World, key: &str) -> bool {
+pub(super) fn exists(world: &World, key: &str) -> bool {
     world.etcd.store().get(key.as_bytes(), i64::MAX).is_some()
 }
 
-fn verdict(result: KvResult) -> (i32, i32) {
+pub(super) fn verdict(result: KvResult) -> (i32, i32) {
     result.map_or_else(|failure| (failure.status, failure.outcome), |_| (ETCD_OK, ETCD_APPLIED))
 }
 

@@ -4,6 +4,7 @@
 //! twice has no spare one. `fixture.rs` has what the files have in common.
 
 mod balance;
+mod batched_transactions;
 mod batches;
 mod connections;
 mod contended_updates;

@@ -1,0 +1,232 @@
+//! Which transactions share a request, and what each of them learns if that is interrupted.
+
+use std::time::Duration;
+
+use etcd_test_harness::capi::kv::arguments::*;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Config, Future, KvDelete, KvGet, KvPut, Txn};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::etcd::messages::TxnRequest;
+use etcd_test_simulation::etcd::messages::request_op::Request::{RequestPut, RequestTxn};
+use etcd_test_simulation::etcd::{Refusal, Request, Version};
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::{self, Condition};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
+
+use crate::batches::{ALONE, exists, succeed, verdict};
+use crate::fixture::*;
+
+#[track_caller]
+fn on_new_etcd(test: impl FnOnce(&World) + 'static) {
+    simulate(Setup { version: Version::V3_7_4, ..Setup::default() }, test);
+}
+
+fn batching(config: Config) -> Config {
+    config.set("batch_transactions", "true")
+}
+
+/// It knows that its member takes batches. Each request takes a millisecond.
+fn client(world: &World, configure: impl Fn(Config) -> Config) -> Client {
+    let client = client_with(world, &[1], |config| configure(batching(config)));
+    treat(world, |_, _| ServeAfter(ms(1)));
+    succeed(creates(&client, "warm", ALONE + 2));
+    sleep(ms(1));
+    client
+}
+
+fn creates(client: &Client, prefix: &str, count: usize) -> Vec<Future> {
+    let if_absent = KvPut { prev_revision: Some(0), ..KvPut::default() };
+    (0..count).map(|number| client.kv().put_async(format!("{prefix}{number}"), "v", &if_absent)).collect()
+}
+
+fn batches_since(world: &World, since: Duration) -> Vec<TxnRequest> {
+    let requests = world.etcd.requests();
+    let txns =
+        requests.iter().filter(|request| request.from == CLIENT && request.at >= since && &*request.method == "Txn");
+    txns.map(decode::<TxnRequest>).filter(|txn| calls_in(txn) > 0).collect()
+}
+
+fn calls_in(batch: &TxnRequest) -> usize {
+    batch.success.iter().filter(|operation| matches!(operation.request, Some(RequestTxn(_)))).count()
+}
+
+/// The number of calls in each batch that `act` causes.
+fn batches_of(world: &World, act: impl FnOnce()) -> Vec<usize> {
+    let began = now();
+    act();
+    batches_since(world, began).iter().map(calls_in).collect()
+}
+
+#[test]
+fn a_lone_call_goes_at_once_and_as_it_is() {
+    on_new_etcd(|world| {
+        let client = client_with(world, &[1], batching);
+        (0..10).for_each(|number| succeed(creates(&client, &number.to_string(), 1)));
+        assert_eq!((now(), batches_since(world, ms(0)).len()), (ms(0), 0));
+    });
+}
+
+#[test]
+fn two_calls_share_a_request_unless_one_writes_what_the_other_touches() {
+    on_new_etcd(|world| {
+        let client = client(world, |config| config.namespace("n/"));
+        let if_empty = |key, end| Txn::new().if_range(key, end, ETCD_KV_VERSION, ETCD_EQUAL, 0);
+        let one = Txn::new().if_value("read", ETCD_EQUAL, "").put("b", "").otherwise().delete("d");
+        let cases = [
+            (Txn::new().get("read"), true),
+            (if_empty("a", "b"), true),
+            (if_empty("e", "\0"), true),
+            (if_empty("a", "c"), false),
+            (if_empty("c", "\0"), false),
+            (Txn::new().if_value("b", ETCD_EQUAL, ""), false),
+            (Txn::new().get("d"), false),
+            (Txn::new().delete("d"), false),
+            (Txn::new().otherwise().txn(&Txn::new().delete("read")), false),
+        ];
+        for (number, (other, is_shared)) in cases.into_iter().enumerate() {
+            let other = other.put("own", "");
+            for (order, pair) in [[&one, &other], [&other, &one]].into_iter().enumerate() {
+                let batches = batches_of(world, || {
+                    let mut futures = creates(&client, &format!("{number}/{order}/"), ALONE);
+                    futures.extend(pair.map(|txn| client.kv().commit_async(txn)));
+                    succeed(futures);
+                });
+                assert_eq!(batches, Vec::from_iter(is_shared.then_some(2)), "case {number}");
+            }
+        }
+    });
+}
+
+#[test]
+fn only_the_applications_small_transactions_that_write_are_nested() {
+    let calls: [fn(&Client, &str) -> Future; 7] = [
+        |client, key| client.kv().put_async(key, "", &KvPut::default()),
+        |client, key| client.kv().commit_async(&Txn::new().get(key)),
+        |client, key| client.kv().commit_async(&Txn::new().delete_with(key, &KvDelete::prefix())),
+        |client, key| client.kv().commit_async(&Txn::new().delete(key).delete(key)),
+        |client, key| client.kv().commit_async(&Txn::new().put(key, "").get_with(key, &KvGet::prefix())),
+        |client, key| client.kv().commit_async(&(0..16).fold(Txn::new().put(key, ""), |txn, _| txn.get(key))),
+        |client, key| {
+            client.kv().commit_async(&Txn::new().put_with(key, "", &KvPut { ttl_ms: Some(9000), ..KvPut::default() }))
+        },
+    ];
+    on_new_etcd(move |world| {
+        let client = client(world, |config| config);
+        let before = client.metric("batches_total");
+        for (position, call) in calls.into_iter().enumerate() {
+            succeed((0..8).map(|number| call(&client, &format!("k{number}"))).collect());
+            assert_eq!(client.metric("batches_total"), before, "call {position}");
+        }
+        let session = client.session(None, 0).expect("a session");
+        let locks: Vec<_> = (0..8).map(|number| session.acquire_async(None, format!("lock{number}"), "")).collect();
+        locks.iter().for_each(|lock| drop(lock.completed().take_lock().expect("a lock")));
+        assert_eq!(client.metric("batches_total"), before);
+    });
+}
+
+#[test]
+fn a_full_batch_leaves_room_for_its_nested_operations_and_its_receipt() {
+    for (has_receipts, most) in [(false, 127), (true, 126)] {
+        on_new_etcd(move |world| {
+            let client = client(world, |config| if has_receipts { config.receipts("r/") } else { config });
+            assert_eq!(batches_of(world, || succeed(creates(&client, "k", ALONE + 140))), [most, 140 - most]);
+        });
+    }
+}
+
+#[test]
+fn a_comparison_that_does_not_hold_is_no_reason_to_go_alone() {
+    on_new_etcd(|world| {
+        let client = client(world, |config| config);
+        succeed(creates(&client, "k", 8));
+        for number in 0..8 {
+            let if_absent = KvPut { prev_revision: Some(0), ..KvPut::default() };
+            client.kv().put_with(format!("k{number}"), "", &if_absent).expect_err("it exists");
+        }
+        let refuse = |future: &Future| assert_eq!(verdict(future.finish_kv()), (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED));
+        assert_eq!(batches_of(world, || creates(&client, "k", 8).iter().for_each(refuse)), [8 - ALONE]);
+        assert_eq!(client.metric("failed_calls_total"), 0.0);
+    });
+}
+
+#[test]
+fn a_quota_that_overlooks_nested_operations_sees_which_batches_put() {
+    on_new_etcd(|world| {
+        let (client, began) = (client(world, |config| config), now());
+        let mut futures = creates(&client, "k", 8);
+        futures.extend((0..6).map(|number| client.kv().commit_async(&Txn::new().delete(number.to_string()))));
+        succeed(futures);
+        let shows_put = |batch: &TxnRequest| batch.failure.iter().any(|it| matches!(it.request, Some(RequestPut(_))));
+        let mut batches: Vec<_> = batches_since(world, began).iter().map(|it| (calls_in(it), shows_put(it))).collect();
+        batches.sort_unstable();
+        assert_eq!(batches, [(6 - ALONE, false), (8 - ALONE, true)]);
+    });
+}
+
+#[test]
+fn nothing_is_nested_unless_the_server_is_known_to_check_the_permissions() {
+    for (version, tells_release) in [(Version::V3_4_23, true), (Version::V3_5_5, true), (Version::V3_7_4, false)] {
+        for has_receipts in [false, true] {
+            simulate(Setup { version, ..Setup::default() }, move |world| {
+                world.etcd.intercept(move |request: &Request| match &*request.method {
+                    "Status" if !tells_release => Refuse(Refusal::PERMISSION_DENIED),
+                    _ => ServeAfter(ms(1)),
+                });
+                let client = client_with(world, &[1], |it| batching(if has_receipts { it.receipts("r/") } else { it }));
+                (0..20).for_each(|round| succeed(creates(&client, &format!("{round}/"), 8)));
+                assert_eq!(batches_since(world, ms(0)), []);
+                assert!(client.metric("batches_total") <= 1.0, "calls keep waiting for batches that cannot leave");
+            });
+        }
+    }
+}
+
+#[test]
+fn a_cancelled_call_is_in_doubt_only_if_its_batch_has_left() {
+    for (pause, outcome) in [(Duration::from_micros(100), ETCD_NOT_APPLIED), (ms(50), ETCD_MAYBE_APPLIED)] {
+        on_new_etcd(move |world| {
+            let client = client(world, |config| config);
+            treat(world, |_, _| ServeAfter(ms(100)));
+            let mut futures = creates(&client, "k", 8);
+            sleep(pause);
+            let cancelled = futures.remove(ALONE);
+            cancelled.cancel();
+            assert_eq!(verdict(cancelled.finish_kv()), (ETCD_ERR_CANCELED, outcome));
+            succeed(futures);
+            assert_eq!(exists(world, &format!("k{ALONE}")), outcome == ETCD_MAYBE_APPLIED);
+        });
+    }
+}
+
+#[test]
+fn a_lost_response_is_rebuilt_in_a_few_round_trips_unless_the_history_is_gone() {
+    for compacts in [false, true] {
+        on_new_etcd(move |world| {
+            let client = client(world, |config| config.receipts("r/"));
+            client.kv().put("k7", "taken").expect("a put");
+            let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
+            let (began, futures) = (now(), creates(&client, "k", 100));
+            while !exists(world, "k99") {
+                sleep(ms(1));
+            }
+            network::reset_connections(CLIENT);
+            as_other_client(world, move |other| {
+                let revision = other.kv().delete("k7").expect("a delete").revision;
+                if compacts {
+                    other.kv().compact(revision, false).expect("a compaction");
+                }
+            });
+            for (number, future) in futures.iter().enumerate().skip(ALONE) {
+                let expected = match number {
+                    _ if compacts => (ETCD_ERR_API, ETCD_MAYBE_APPLIED),
+                    7 => (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED),
+                    _ => (ETCD_OK, ETCD_APPLIED),
+                };
+                assert_eq!(verdict(future.finish_kv()), expected, "call {number}");
+                assert_eq!(exists(world, &format!("k{number}")), number != 7);
+            }
+            assert_eq!(batches_since(world, began).len(), 2, "it is sent again");
+            assert!(now() - began < ms(1500), "{:?}", now() - began);
+        });
+    }
+}
