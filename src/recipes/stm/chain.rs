@@ -43,7 +43,16 @@ pub fn start(client: &Client, id: ChainId) -> Result<()> {
         // Updates that wait for their cluster do that alone.
         let caller = Caller { is_retried: true, ..Caller::new(client.cluster.clone(), pool.unbounded(), None) };
         let api = Api { state: client.state.v3.clone(), caller };
-        Chain { api, id, turns, pauses: Pauses::default(), max_group: usize::MAX, known: None }.run(waiters)
+        Chain {
+            api,
+            id,
+            turns,
+            pauses: Pauses::default(),
+            max_group: usize::MAX,
+            known: None,
+            last_commit_time: Some(Duration::ZERO),
+        }
+        .run(waiters)
     })
 }
 
@@ -80,6 +89,8 @@ struct Chain {
     max_group: usize,
     /// What a refused commit has read, if the next round begins at once.
     known: Option<Arc<KnownKeys>>,
+    /// None if the last round had nothing to commit.
+    last_commit_time: Option<Duration>,
 }
 
 impl Chain {
@@ -102,19 +113,21 @@ impl Chain {
         let wanted = run.lock().keys_to_fetch(&self.id.key).ok()?;
         requests::fetch(&self.api.with_context(within(None, Some(MAX_PAUSE))), &run, wanted).await.ok()?;
 
-        let mut group = self.gather(&run, oldest, &mut waiters, clock::since(started)).await;
+        let last_commit_time = self.last_commit_time.take();
+        let expected_time = clock::since(started).max(last_commit_time.unwrap_or_default());
+        let (mut group, earliest_deadline) = self.gather(&run, oldest, &mut waiters, expected_time).await;
         let progress = seal(&mut group);
         let Some(value) = group.iter().rev().find_map(|proposal| proposal.value.clone()) else {
-            // No commit would confirm what these have read.
+            // No commit would confirm what these have read. If that happens twice in a row, the chain is of no use.
             announce(group, &Verdict::RunAlone);
-            return None;
+            return last_commit_time.and(Some(waiters));
         };
         run.lock().put(self.id.key.clone(), value, None);
 
         let (mut waiters, size, started) = (Some(waiters), group.len(), clock::read());
         let result = {
             let mut committing = pin!(self.commit(&run, &mut group, progress));
-            match clock::timeout(MAX_PAUSE, committing.as_mut()).await {
+            match clock::timeout(patience(earliest_deadline).max(MAX_WAIT), committing.as_mut()).await {
                 Ok(result) => result,
                 // The commit may hang at a frozen member, which the waiters can go around.
                 Err(_) => {
@@ -124,6 +137,7 @@ impl Chain {
             }
         };
         let commit_time = clock::since(started);
+        self.last_commit_time = Some(commit_time);
         match result {
             Some(Ok(response)) => {
                 turn.on_commit(run.lock().after_commit(&response, commit_time));
@@ -151,36 +165,40 @@ impl Chain {
         waiters
     }
 
-    /// Lets the waiting updates run their functions, each on the result of the one before.
+    /// Lets the waiting updates run their functions, each on the result of the one before. Also returns their earliest deadline.
     async fn gather(
         &self,
         run: &Mutex<Run>,
         oldest: Waiter,
         waiters: &mut Waiters,
-        read_time: Duration,
-    ) -> Vec<Proposal> {
+        commit_time: Duration,
+    ) -> (Vec<Proposal>, Option<Instant>) {
         let (mut value, revision, responder) = {
             let mut run = run.lock();
             (run.read(self.id.key.clone()), run.revision, run.responder)
         };
         let lease = value.as_ref().map_or(0, |stored| stored.entry.lease);
         let (mut oldest, mut group, started) = (Some(oldest), Vec::new(), clock::read());
+        let (mut earliest_deadline, mut max_wait) = (None, MAX_WAIT);
         while group.len() < self.max_group
-            && clock::since(started) < MAX_WAIT
+            && clock::since(started) < max_wait
             && let Some(waiter) = oldest.take().or_else(|| waiters.queue.try_recv().ok())
         {
-            if is_too_late(waiter.deadline, Duration::ZERO, read_time) {
+            if is_too_late(waiter.deadline, Duration::ZERO, commit_time) {
                 continue;
             }
             let (reply, replied) = oneshot::channel();
             _ = waiter.offer.send(Offer { value: value.clone(), revision, responder, reply });
-            let Ok(Ok(proposal)) = clock::timeout(MAX_WAIT, replied).await else { continue };
+            let Ok(Ok(proposal)) = clock::timeout(max_wait, replied).await else { continue };
             if let Some(new) = &proposal.value {
                 value.insert(new.clone()).entry.lease = lease;
             }
             group.push(proposal);
+            // An update that expired meanwhile would take all later ones out of the commit.
+            earliest_deadline = earliest_deadline.into_iter().chain(waiter.deadline).min();
+            max_wait = max_wait.min(patience(waiter.deadline));
         }
-        group
+        (group, earliest_deadline)
     }
 
     /// Returns None if the commit was given up: all its writers have left, or one has before any server can have got it.

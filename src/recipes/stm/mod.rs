@@ -254,13 +254,14 @@ impl Stm {
     }
 
     async fn commit_alone(&self, api: &Api) -> Result<Box<KvResponse>> {
+        // This is decided before the commit, which reads a key that the function has only put.
         let (turns, chain) = (&self.client.state.update_turns, self.chain_for_write());
-        if chain.is_some_and(|id| self.client.state.update_chains.contains(&id)) && self.move_to_chain() {
+        if self.move_to(chain.as_ref().filter(|id| self.client.state.update_chains.contains(id))) {
             return Err(conflict());
         }
         let last_commit = self.take_turn(api, |name| turns.find(name)).await?;
         if let Some(known) = last_commit.filter(|known| self.run.lock().is_outdated_by(known)) {
-            if !self.move_to_chain() {
+            if !self.move_to(chain.as_ref()) {
                 self.pause(api, None, known.commit_time, self.handed_over(known)).await?;
             }
             return Err(conflict());
@@ -276,16 +277,15 @@ impl Stm {
                 let turn = self.contest.lock().turn.take();
                 turn.into_iter().for_each(|turn| turn.on_commit(self.run.lock().after_commit(response, commit_time)));
             }
-            Err(error) if is_conflict(error) => self.after_refused_commit(api, commit_time).await?,
+            Err(error) if is_conflict(error) && !self.move_to(chain.as_ref()) => {
+                self.after_refused_commit(api, commit_time).await?
+            }
             _ => {}
         }
         result
     }
 
     async fn after_refused_commit(&self, api: &Api, commit_time: Duration) -> Result<()> {
-        if self.move_to_chain() {
-            return Ok(());
-        }
         self.contest.lock().turn.iter().for_each(Turn::on_conflict);
         let last_commit = self.take_turn(api, |name| Some(self.client.state.update_turns.find_or_add(name))).await?;
         let pause = self.contest.lock().pauses.next(commit_time, deadline(api));
@@ -345,8 +345,8 @@ impl Stm {
     }
 
     /// Returns whether the next run can be part of a chain, and prepares it if so.
-    fn move_to_chain(&self) -> bool {
-        let has_chain = self.chain_for_write().is_some_and(|id| chain::start(&self.client, id).is_ok());
+    fn move_to(&self, chain: Option<&ChainId>) -> bool {
+        let has_chain = chain.is_some_and(|id| chain::start(&self.client, id.clone()).is_ok());
         if has_chain {
             self.contest.lock().turn = None;
             self.start_again(None);

@@ -159,6 +159,36 @@ fn the_chain_goes_on_without_a_slow_function() {
 }
 
 #[test]
+fn a_slow_function_does_not_use_up_the_time_of_another() {
+    beside_a_crowd(true, |_, client, _| {
+        let context = Context::with_timeout_ms(100);
+        let (hurried, slow) = (client.kv_with(Some(&context)).stm(), client.kv().stm());
+        let [read, _never_used] = [&hurried, &slow].map(|stm| stm.get_async("n"));
+        hurried.put("n", read.finish_kv().expect("a value").value());
+        hurried.commit_async().finish_kv().expect("a commit");
+        0
+    });
+}
+
+#[test]
+fn functions_that_put_without_reading_take_turns() {
+    on_cluster(|world| {
+        let _delay = Condition::Delay { host: CLIENT, each_way: ROUND_TRIP / 2 }.impose();
+        let client = Rc::new(client_with(world, &[1], |config| config.set("combine_updates", "true")));
+        let put = |stm: &Stm| {
+            stm.put("n", "blind");
+            Ok(())
+        };
+        let threads = [(); 16].map(|()| {
+            let client = client.clone();
+            Process::current().spawn_thread(move || client.kv().transact(None, put))
+        });
+        threads.into_iter().for_each(|thread| drop(thread.join().expect("a commit")));
+        assert_eq!(times_of(world, Write).len(), 16 + 15);
+    });
+}
+
+#[test]
 fn an_update_that_leaves_before_the_commit_is_not_applied() {
     beside_a_crowd(true, |_, client, _| {
         let context = Context::with_timeout_ms(5000);
