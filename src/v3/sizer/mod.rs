@@ -182,9 +182,11 @@ impl Sizer {
     /// Records the time of a part whose cost for etcd does not follow from its bytes. On a long link, that work shows only
     /// beside the time of the quickest part.
     pub fn record_work(&mut self, keys: u64, elapsed: Duration) {
+        // The first part may have included a connection and a login, which would pass for a long link.
+        let growth = if self.quickest == Duration::MAX { 1 } else { 2 };
         self.quickest = self.quickest.min(elapsed);
         let fitting = |work: Duration| rate(keys, work).saturating_mul(MAX_WORK.as_millis() as u64) / 1000;
-        self.ceiling = fitting(elapsed).max(fitting(elapsed - self.quickest).min(keys.saturating_mul(2)));
+        self.ceiling = fitting(elapsed).max(fitting(elapsed - self.quickest).min(keys.saturating_mul(growth)));
     }
 
     /// Learns from a read that has failed after `elapsed`. Returns whether a smaller one should follow at once.
@@ -237,12 +239,13 @@ fn rate(count: u64, elapsed: Duration) -> u64 {
 mod tests {
     use super::*;
 
-    /// The largest part of puts that cost etcd `each`, and the number of parts for 1000 of them.
+    /// The largest part of puts that cost etcd `each`, and the number of parts for 1000 of them. The first logs in.
     fn parts(round_trip_ms: u64, each: Duration) -> (u64, u32) {
         let (mut sizer, mut written, mut largest, mut count) = (Sizer::for_puts(true), 0, 0, 0);
         while written < 1000 {
             let keys = sizer.keys().min(128);
-            sizer.record_work(keys, Duration::from_millis(round_trip_ms) + each * keys as u32);
+            let login_ms = if count == 0 { 100 } else { 0 };
+            sizer.record_work(keys, Duration::from_millis(round_trip_ms + login_ms) + each * keys as u32);
             (written, largest, count) = (written + keys, largest.max(keys), count + 1);
         }
         (largest, count)
@@ -260,7 +263,7 @@ mod tests {
     fn cheap_puts_soon_fill_their_requests_on_any_link() {
         assert_eq!(
             [1, 400].map(|round_trip_ms| parts(round_trip_ms, Duration::from_micros(10))),
-            [(128, 10), (128, 14)]
+            [(128, 11), (128, 15)]
         );
     }
 }
