@@ -217,9 +217,9 @@ impl Client {
         let has_credentials = self.cluster.ring.current().list().iter().any(has_login);
         value.filter(|_| !name.eq_ignore_ascii_case("host")).inspect(|value| self.cluster.secrets.add_temporary(value));
         self.cluster.connector.headers.change(|headers| {
-            headers.set(name, value.unwrap_or("none"))?;
-            if value.is_none() {
-                headers.remove(name);
+            match value {
+                Some(value) => headers.set(name, value)?,
+                None => headers.remove(name)?,
             }
             headers.refuse_second_login(has_credentials)
         })?;

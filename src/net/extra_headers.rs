@@ -97,10 +97,12 @@ impl ExtraHeaders {
         }
     }
 
-    pub fn remove(&mut self, name: &str) {
-        let others = self.iter().filter(|(other, _)| !other.eq_ignore_ascii_case(name));
+    pub fn remove(&mut self, name: &str) -> Result<()> {
+        let name = checked_name(name)?;
+        let others = self.iter().filter(|(other, _)| *other != name);
         let others: Arc<[_]> = others.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
         self.0 = Some(others).filter(|others| !others.is_empty());
+        Ok(())
     }
 
     /// Takes "NAME: VALUE", or several with a comma between them. Changes nothing if one is invalid.
@@ -122,14 +124,7 @@ impl ExtraHeaders {
 
     /// Replaces a header of the same name.
     pub fn set(&mut self, name: &str, value: &str) -> Result<()> {
-        // Such a name is not shown, because it may be a value.
-        if !is_name(name) {
-            return Err(invalid("a name must have only letters, digits, '-', '_' and '.', and no line break"));
-        }
-        let name = name.to_ascii_lowercase();
-        if name.starts_with("grpc-") || RESERVED.contains(&name.as_str()) {
-            return Err(invalid(format_args!("'{name}' belongs to the protocol; choose another name")));
-        }
+        let name = checked_name(name)?;
         if !value.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic()) {
             return Err(invalid(format_args!("the value of '{name}' has a line break, or is not printable ASCII")));
         }
@@ -150,6 +145,19 @@ impl ExtraHeaders {
         self.0 = Some(all);
         Ok(())
     }
+}
+
+/// Returns it in lower case.
+fn checked_name(name: &str) -> Result<String> {
+    // Such a name is not shown, because it may be a value.
+    if !is_name(name) {
+        return Err(invalid("a name must have only letters, digits, '-', '_' and '.', and no line break"));
+    }
+    let name = name.to_ascii_lowercase();
+    if name.starts_with("grpc-") || RESERVED.contains(&name.as_str()) {
+        return Err(invalid(format_args!("'{name}' belongs to the protocol; choose another name")));
+    }
+    Ok(name)
 }
 
 /// What gRPC allows, which is less than HTTP does.
