@@ -83,7 +83,8 @@ impl Source<'_> {
 
     /// Each file is loaded here, because the client's error about it would not name the variable.
     fn apply_tls(&self, config: &mut Config) -> Result<()> {
-        if let Some(authority) = self.file_unless(config.tls.has_authorities(), "cacert", config)? {
+        let is_set = config.tls.has_authorities() || config.given.has("ca_file");
+        if let Some(authority) = self.file_unless(is_set, "cacert", config)? {
             let tls = config.tls.chosen_by(&authority.name);
             let added = tls.add_ca_file(&authority.value).and_then(|()| tls.check_authorities());
             added.map_err(|error| authority.blame(&error))?;
@@ -108,10 +109,11 @@ impl Source<'_> {
             path.clone().filter(|_| self.keeps_settings).map(|value| Given { name: name.to_owned(), value })
         };
         let (cert, key) = (kept("cert_file", &config.given.cert_file), kept("key_file", &config.given.key_file));
-        let is_set = config.tls.has_identity() || config.given.declines_certificate;
+        let is_set = config.tls.has_identity() || config.given.declines_certificate || config.given.has("cert_file");
         let is_complete = config.given.cert_pem.is_some() || (is_set && cert.is_none());
         let cert = self.file_unless(is_complete || cert.is_some(), "cert", config)?.or(cert);
-        let key = self.file_unless(is_complete || key.is_some(), "key", config)?.or(key);
+        let key =
+            self.file_unless(is_complete || key.is_some() || config.given.has("key_file"), "key", config)?.or(key);
         let Some(cert) = cert else {
             return key.map_or(Ok(()), |key| Err(key.invalid("belongs to a certificate; set ETCDCTL_CERT too")));
         };
@@ -133,7 +135,8 @@ impl Source<'_> {
             return password.map_or(Ok(()), |password| config.set_password(&password.value));
         }
         let Some(user) = self.get("user")? else {
-            config.given.fallback_token = self.get("auth-jwt-token")?.map(|token| token.value);
+            config.given.fallback_token =
+                self.get_unless(config.given.has("token"), "auth-jwt-token")?.map(|token| token.value);
             config.given.fallback_token.take_if(|token| meaning::switch(token) == Some(false));
             return Ok(());
         };

@@ -145,3 +145,22 @@ fn a_word_for_false_names_no_file_and_no_token() {
     assert!(!config.tls.is_configured() && config.credentials.is_none());
     assert!(read_from(&off, &["--endpoints=a:1"]).is_err_and(|error| error.message().contains("write http://")));
 }
+
+#[test]
+fn a_setting_that_is_turned_off_hides_its_variable_and_an_empty_one_does_not() {
+    for (name, variable) in [
+        ("ca_file", "ETCDCTL_CACERT"),
+        ("cert_file", "ETCDCTL_CERT"),
+        ("cert_file", "ETCDCTL_KEY"),
+        ("key_file", "ETCDCTL_KEY"),
+    ] {
+        let is_read = |value: &str| {
+            let mut config = Config::default();
+            settings::set(&mut config, name, value.as_bytes()).unwrap();
+            apply(config, &[(variable, "/no/such/file")], &["--endpoints=https://a:1"], true).is_err()
+        };
+        assert_eq!(["false", ""].map(is_read), [false, true], "{name} and {variable}");
+    }
+    let has_token = |value| filled(&[("token", value)], &[("ETCDCTL_AUTH_JWT_TOKEN", "a.b")]).credentials.is_some();
+    assert_eq!(["false", ""].map(has_token), [false, true]);
+}

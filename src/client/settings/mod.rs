@@ -59,6 +59,9 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
         Ok(Meaning::AsWritten) => {
             apply(config, row, &|config| (row.set)(config, &value))?;
             config.given.record(row.name, meaning::suspicion(row, &value));
+            if bytes.is_empty() {
+                config.given.forget(row.name);
+            }
         }
         Ok(Meaning::Off) => apply(config, row, &|config| (row.set)(config, &Value { bytes: b"", ..value }))?,
         Ok(Meaning::Default) => {
@@ -67,7 +70,11 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
         }
         Ok(Meaning::NoTls) => {
             config.tls.leave_out(row.name);
-            config.given.forget(row.name);
+            // Unlike an empty text, a word for false is a choice, which wins over the setting's variable.
+            match meaning::switch(value.text()?) {
+                Some(_) => config.given.record(row.name, None),
+                None => config.given.forget(row.name),
+            }
         }
         Err(error) => apply(config, row, &|_| Err(error.clone()))?,
     }
