@@ -4,7 +4,7 @@ import itertools
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from libetcd_client import ClusterError, ConditionFailed, Context, DeadlineExceeded, Error, Txn
+from libetcd_client import ClusterError, ConditionFailed, Context, DeadlineExceeded, Error, InvalidResponse, Txn
 
 # How kine words its refusals.
 REFUSED = "not implemented by kine|not supported|unsupported operations"
@@ -132,11 +132,17 @@ def test_the_transactions_of_kubernetes(client, prefix):
     assert (refused.succeeded, refused.parts[0].value) == (False, "2")
 
 
-def test_an_unconditional_delete_in_the_form_of_kubernetes(client, prefix):
+def test_an_unconditional_delete_in_the_form_of_kubernetes_needs_the_old_kine(kine, client, prefix):
     key = prefix + "a"
     client.kv.put(key, "1", prev_revision=0)
-    assert client.kv.commit(Txn().get(key).delete(key)).succeeded
-    assert client.kv.get(key).value is None
+    delete = Txn().get(key).delete(key)
+    if kine.is_old:
+        assert client.kv.commit(delete).succeeded
+    else:
+        # It reports a failed comparison, although there is none. etcdctl gets the same answer.
+        with pytest.raises(InvalidResponse, match="do not match the operations"):
+            client.kv.commit(delete)
+    assert client.kv.get(key).value == (None if kine.is_old else "1")
 
 
 def test_update_of_a_new_key(client, prefix):
