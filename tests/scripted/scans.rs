@@ -6,6 +6,7 @@ use etcd_client::testing::messages::{KeyValue, RangeRequest, RangeResponse, Resp
 use etcd_test_harness::capi::border::future::etcd_future_take;
 use etcd_test_harness::capi::kv::arguments::ETCD_KV_KEY;
 use etcd_test_harness::capi::kv::scan::etcd_kv_scan_next;
+use etcd_test_harness::capi::refusal_codes::ETCD_API_FUTURE_REVISION;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, Future, KvGet, Scan};
 use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};
@@ -197,4 +198,41 @@ fn a_call_without_an_output_skips_a_page() {
         assert_eq!(etcd_kv_scan_next(scan.raw(), null(), null_mut(), null_mut()), ETCD_OK);
     }
     assert_eq!(remaining_keys(&scan), KEYS[2..]);
+}
+
+fn page(keys: &[&'static str], more: bool, count: i64) -> GrpcReply {
+    let page = RangeResponse::decode(&*encoded(keys, more)).expect("a page");
+    GrpcReply::message(&RangeResponse { count, ..page }.encode_to_vec())
+}
+
+/// Refuses the lookup of the keys API, so that the first page of a listing is a plain range too.
+fn serving(pages: Vec<GrpcReply>) -> ScriptedGrpc {
+    let mut pages = pages.into_iter().cycle();
+    ScriptedGrpc::by(move |call| match call.method.ends_with("/Range") {
+        true => pages.next().expect("a page"),
+        false => GrpcReply::refusal(7, "etcdserver: permission denied"),
+    })
+}
+
+#[test]
+fn a_scan_that_lacks_keys_tells_the_program_to_start_again() {
+    let server = serving(vec![page(&["k1"], true, 3), page(&["k3"], false, 1)]);
+    let scan = scan_of(&[&server]);
+    scan.page();
+    let failure = scan.next_with(None).expect_err("a gap");
+    assert_eq!((failure.status, failure.api_code), (ETCD_ERR_API, ETCD_API_FUTURE_REVISION));
+    assert!(failure.message.contains("counted 3 keys in a range, but has sent only 2"), "{failure:?}");
+}
+
+#[test]
+fn a_listing_that_lacks_keys_is_read_once_more() {
+    let after_the_first_page = vec![page(&["/d/a"], true, 3), page(&["/d/c"], false, 1)];
+    let after_a_skip = vec![page(&["/d/a/1"], true, 9), page(&["/d/b"], true, 2), page(&[], false, 0)];
+    let complete = vec![page(&["/d/a/1"], true, 9), page(&["/d/b", "/d/c"], false, 2)];
+    for lacking in [after_the_first_page, after_a_skip] {
+        let (always, once) = (serving(lacking.clone()), serving([lacking, complete.clone()].concat()));
+        let list = |server: &ScriptedGrpc| V3.client(&[server.endpoint()]).get("/d/");
+        assert_eq!(list(&always).expect_err("a gap").status, ETCD_ERR_INVALID_RESPONSE);
+        assert_eq!(list(&once).expect("a listing").node.expect("a node").children.len(), 3);
+    }
 }

@@ -185,13 +185,14 @@ async fn directory_response(
     mut listing: Listing,
     page: RangeResponse,
 ) -> Result<Value> {
+    let count = u64::try_from(page.count).unwrap_or(0);
     if page.more && !page.kvs.is_empty() {
         let unfinished =
-            Unfinished { header: *header, listing, first_page: page.kvs, serializable: options.serializable };
+            Unfinished { header: *header, listing, first_page: page.kvs, count, serializable: options.serializable };
         *options.paging.unfinished.lock() = Some(Box::new(unfinished));
         return Ok(Value::Nothing);
     }
-    require_complete(page.kvs.len() as u64, page.count)?;
+    require_complete(page.kvs.len() as u64, count)?;
     listing.add(page.kvs, usize::MAX)?;
     let tree = listing.finish(call.root);
     let lifetimes = &Lifetimes::fetch(call, header, tree.keys()).await?;

@@ -45,6 +45,8 @@ pub struct Unfinished {
     pub header: ResponseHeader,
     pub listing: Listing,
     pub first_page: Vec<KeyValue>,
+    /// The server's count of all keys below the directory.
+    pub count: u64,
     pub serializable: bool,
 }
 
@@ -82,6 +84,8 @@ async fn go_on(
                 // The lookup of the next try says why, with the codes of v2.
                 Err(error) if error.server().is_some() && tries < MAX_TRIES => tries += 1,
                 Err(error) if error.server().is_some() => return Err(error.with_api_code(0)),
+                // A restore between two pages explains missing keys once.
+                Err(error) if error.status() == Status::InvalidResponse && tries == 1 => tries += 1,
                 result => return result,
             },
             (result, _) => return result,
@@ -92,12 +96,13 @@ async fn go_on(
 }
 
 async fn read_rest(api: &Api, procedure: &KeysProcedure<'_>, unfinished: Unfinished) -> Result<Value> {
-    let Unfinished { header, mut listing, first_page: mut page, serializable } = unfinished;
+    let Unfinished { header, mut listing, first_page: mut page, count, serializable } = unfinished;
     let mut range = KeyRange { key: listing.directory.to_vec().into(), end: listing.end.to_vec().into() };
     page.last().map_or(Ok(()), |last| range.start_after(&last.key))?;
     let query = Query { revision: header.revision, serializable, ..Query::default() };
     let mut cursor = Cursor::with_sizer(range, query, procedure.paging.sizer);
     cursor.cluster_id = header.cluster_id;
+    cursor.expected = Some(count.saturating_sub(page.len() as u64));
     cursor.sizer.record(page.len() as u64, page.iter().map(size_of).sum());
     loop {
         let next = page.last().and_then(|last| listing.end_of_subdirectory(&last.key));

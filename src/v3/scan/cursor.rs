@@ -26,8 +26,8 @@ pub struct Cursor {
     count: Option<i64>,
     /// The keys that have been read, including those that a filter removed.
     read: u64,
-    /// Whether the caller has passed over keys, which are then missing from `read`.
-    has_skipped: bool,
+    /// What `read` has to reach, by the server's count. The first response sets it, and so does the first after a skip.
+    pub expected: Option<u64>,
     /// Whether the range has ended before the server's count.
     pub is_incomplete: bool,
     /// The keys that a filter removed from the last response.
@@ -87,7 +87,7 @@ impl Cursor {
             query,
             count: None,
             read: 0,
-            has_skipped: false,
+            expected: None,
             is_incomplete: false,
             skipped: 0,
             wanted: if query.limit == 0 { u64::MAX } else { query.limit.unsigned_abs() },
@@ -151,7 +151,7 @@ impl Cursor {
     /// Passes over the keys before this one.
     pub fn skip_to(&mut self, key: Vec<u8>) {
         if contains(&self.remainder, &key) {
-            (self.remainder.key, self.has_skipped) = (key.into(), true);
+            (self.remainder.key, self.expected) = (key.into(), None);
         } else if *key > *self.remainder.key {
             self.wanted = 0;
         }
@@ -227,8 +227,9 @@ impl Cursor {
 
     fn advance(&mut self, mut response: KvResponse, window_end: Option<Vec<u8>>) -> Result<Option<KvResponse>> {
         let root = &response.root;
-        if !root.more && window_end.is_none() && !self.has_skipped {
-            let complete = require_complete(self.read + root.entries.len() as u64, self.count.unwrap_or(root.count));
+        let expected = self.expected.unwrap_or(self.read.saturating_add_signed(root.count));
+        if !root.more && window_end.is_none() {
+            let complete = require_complete(self.read + root.entries.len() as u64, expected);
             self.is_incomplete = complete.is_err();
             complete?;
         }
@@ -236,6 +237,7 @@ impl Cursor {
         let sizes = [response.buffer.len(), size_of_val(response.root.entries.as_slice())];
         self.allocations.add(sizes.into_iter().filter(|size| *size <= memory::LARGE).sum(), "a page")?;
         self.cluster_id = self.cluster_id.max(response.responder.cluster_id);
+        self.expected = Some(expected);
         self.learn_from(&response);
         let KvResponse { buffer, root: page, .. } = &mut response;
         self.truncate(page);
@@ -304,8 +306,8 @@ impl Cursor {
 }
 
 /// Fails if a range has ended before the server's own `count` of its keys. etcd 3.5.0 counts too few.
-pub fn require_complete(read: u64, count: i64) -> Result<()> {
-    if read >= count.max(0).unsigned_abs() {
+pub fn require_complete(read: u64, count: u64) -> Result<()> {
+    if read >= count {
         return Ok(());
     }
     let text = format!(

@@ -41,8 +41,9 @@ use crate::types::value::Value;
 pub async fn next_page(api: &Api, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
     kv::record_native_call(api);
     if !cursor.has_unreturned_keys() {
-        let response = fetch(api, cursor, &api.config().namespace, Some(1), &mut Transfer::default()).await?;
-        cursor.hold(response);
+        let response = fetch(api, cursor, &api.config().namespace, Some(1), &mut Transfer::default()).await;
+        let is_incomplete = std::mem::take(&mut cursor.is_incomplete);
+        cursor.hold(response.map_err(|error| if is_incomplete { cannot_finish(error.message()) } else { error })?);
     }
     cursor.take_page()
 }
@@ -107,7 +108,9 @@ async fn fetch(
             Ok(response)
                 if cursor.cluster_id != 0 && ![0, cursor.cluster_id].contains(&response.responder.cluster_id) =>
             {
-                return Err(other_cluster());
+                return Err(cannot_finish(
+                    "the cluster has been replaced since the first page of the scan; start a new scan",
+                ));
             }
             Ok(response) => {
                 cursor.is_member_behind = false;
@@ -125,10 +128,10 @@ async fn fetch(
     }
 }
 
-/// It has the code with which etcd refuses a revision that its cluster never had.
-fn other_cluster() -> Error {
-    let text = "the cluster has been replaced since the first page of the scan; start a new scan";
-    Error::new(Status::Api, text).with_api_code(RefusalCode::FutureRevision.number())
+/// It has the code with which etcd refuses a revision that its cluster never had. After most other errors, a
+/// program would ask for the same page again.
+fn cannot_finish(why: &str) -> Error {
+    Error::new(Status::Api, why.to_owned()).with_api_code(RefusalCode::FutureRevision.number())
 }
 
 fn is_future_revision(error: &Error) -> bool {

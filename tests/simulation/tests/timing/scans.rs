@@ -239,7 +239,7 @@ fn a_scan_fails_if_the_server_has_left_keys_out() {
             ServeInstead(RangeRequest { key: "s/00050".into(), ..decode(request) }.encode_to_vec().into())
         });
         let failure = scan.next_with(None).expect_err("a gap");
-        assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE);
+        assert_eq!(failure.status, ETCD_ERR_API);
         assert!(failure.message.contains("counted 100 keys in a range, but has sent only 82"), "{failure:?}");
     });
 }
