@@ -6625,7 +6625,8 @@ struct etcd_future *etcd_lock_set_value_async(struct etcd_lock *lock,
 /**
  * Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before
  * etcd can give the lock to another. If somebody deletes the key or revokes the lease, it reports the loss when that
- * event arrives. If a restore of the cluster takes the lock away, it reports that after the client has reconnected.
+ * event arrives, but not within 50 ms of asking for the lock. If a restore of the cluster takes the lock away, it
+ * reports that after the client has reconnected.
  *
  * ETCD_ERR_LEASE_LOST: the lock was lost or released, or its session or client was closed.
  * ETCD_ERR_CLOSED: the session is detached.
@@ -6772,7 +6773,8 @@ etcd_status etcd_mirror_new(struct etcd_client *client,
 /**
  * Waits until the mirror has all changes up to `revision`, also if etcd has not reached it yet. To read your own
  * write, pass the revision of its response. 0 waits for the first state. -1 asks etcd, and waits until the mirror has
- * all that was committed before this call. A NULL context means no limit. Failures of endpoints do not end the wait.
+ * all that was committed before this call, so that a get after it is linearizable. That normally takes one or two
+ * round trips, which concurrent calls share. A NULL context means no limit. Failures of endpoints do not end the wait.
  *
  * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
  * ETCD_ERR_API: etcd refused the mirror, for example with ETCD_API_PERMISSION_DENIED; the mirror keeps trying.

@@ -43,6 +43,9 @@ pub enum Section {
     AfterReaders,
 }
 
+/// The sections in which writers have their entries.
+pub const WRITERS: [Section; 2] = [Section::BeforeReaders, Section::AfterReaders];
+
 #[derive(Clone)]
 pub struct LockQueue {
     prefix: Vec<u8>,
@@ -114,6 +117,7 @@ fn get_sorted(range: KeyRange<'_>, descending: bool, query: Query) -> Operation<
 }
 
 /// A key of one lease in a queue. Successive entries share it, so requests name an entry by its create revision.
+#[derive(Clone)]
 pub struct EntryKey {
     pub queue: LockQueue,
     pub access: Access,
@@ -152,7 +156,7 @@ impl EntryKey {
     pub fn rivals(&self) -> &'static [Section] {
         match self.access {
             Access::Exclusive => &[Section::Whole],
-            Access::Shared => &[Section::BeforeReaders, Section::AfterReaders],
+            Access::Shared => &WRITERS,
         }
     }
 

@@ -7,11 +7,12 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, Weak};
 
-use tokio::sync::{RwLock, Semaphore};
+use tokio::sync::{RwLock, Semaphore, oneshot};
 
-use super::lock_queue::{EntryKey, LockQueue};
+use super::lock_queue::{EntryKey, LockQueue, WRITERS};
 use crate::common::mutex::Mutex;
 use crate::rt::ownership::Ownership;
+use crate::types::kv::response::KvResponse;
 
 /// etcd reads a whole queue for each request on it, so more at once would only delay other calls.
 const MAX_REQUESTS: usize = 32;
@@ -20,6 +21,18 @@ const MAX_REQUESTS: usize = 32;
 /// queue for that while it applies nothing else, and a renewal waits until it has caught up.
 const LONG_QUEUE: usize = 64;
 
+/// The most readers that share a transaction. etcd allows 128 operations, unless it is configured otherwise.
+const MAX_GROUP: usize = 128 - WRITERS.len();
+
+/// A reader that wants to know its place in the queue.
+pub struct PlaceRead {
+    pub key: EntryKey,
+    /// The create revision of its entry.
+    pub revision: i64,
+    /// Takes the response for its group, and the number of the part that has its entry.
+    pub reply: oneshot::Sender<(Arc<KvResponse>, usize)>,
+}
+
 /// The waiting writers at one name, by the create revision of their entry.
 type Waiters = BTreeMap<i64, Arc<LockKey>>;
 
@@ -27,12 +40,19 @@ type Waiters = BTreeMap<i64, Arc<LockKey>>;
 pub struct Locks {
     waiters: Mutex<HashMap<Vec<u8>, Waiters>>,
     lock_keys: Mutex<HashMap<Vec<u8>, Weak<LockKey>>>,
+    /// The reads that are not sent yet, by name, oldest first.
+    reads: Mutex<HashMap<Vec<u8>, VecDeque<PlaceRead>>>,
     pub requests: Semaphore,
 }
 
 impl Default for Locks {
     fn default() -> Locks {
-        Locks { waiters: Mutex::default(), lock_keys: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
+        Locks {
+            waiters: Mutex::default(),
+            lock_keys: Mutex::default(),
+            reads: Mutex::default(),
+            requests: Semaphore::new(MAX_REQUESTS),
+        }
     }
 }
 
@@ -54,6 +74,24 @@ impl Locks {
             lock_keys.insert(lock_key.key.bytes().to_vec(), Arc::downgrade(&lock_key));
             lock_key
         })
+    }
+
+    /// Returns true if the read begins a group, for which the caller must have `take_reads` called once.
+    #[must_use]
+    pub fn add_read(&self, read: PlaceRead) -> bool {
+        let mut all = self.reads.lock();
+        let reads = all.entry(read.key.queue.name().to_vec()).or_default();
+        reads.push_back(read);
+        reads.len() % MAX_GROUP == 1
+    }
+
+    /// Takes the oldest group of reads.
+    pub fn take_reads(&self, queue: &LockQueue) -> Vec<PlaceRead> {
+        let mut all = self.reads.lock();
+        match all.get_mut(queue.name()) {
+            Some(reads) if reads.len() > MAX_GROUP => reads.drain(..MAX_GROUP).collect(),
+            _ => all.remove(queue.name()).unwrap_or_default().into(),
+        }
     }
 
     /// The newest waiting writer of this client, if it has very many in the queue.

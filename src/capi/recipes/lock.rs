@@ -448,7 +448,8 @@ pub unsafe extern "C" fn etcd_lock_set_value_async(
 
 /// Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before
 /// etcd can give the lock to another. If somebody deletes the key or revokes the lease, it reports the loss when that
-/// event arrives. If a restore of the cluster takes the lock away, it reports that after the client has reconnected.
+/// event arrives, but not within 50 ms of asking for the lock. If a restore of the cluster takes the lock away, it
+/// reports that after the client has reconnected.
 ///
 /// ETCD_ERR_LEASE_LOST: the lock was lost or released, or its session or client was closed.
 /// ETCD_ERR_CLOSED: the session is detached.

@@ -93,7 +93,8 @@ pub unsafe extern "C" fn etcd_mirror_new(
 
 /// Waits until the mirror has all changes up to `revision`, also if etcd has not reached it yet. To read your own
 /// write, pass the revision of its response. 0 waits for the first state. -1 asks etcd, and waits until the mirror has
-/// all that was committed before this call. A NULL context means no limit. Failures of endpoints do not end the wait.
+/// all that was committed before this call, so that a get after it is linearizable. That normally takes one or two
+/// round trips, which concurrent calls share. A NULL context means no limit. Failures of endpoints do not end the wait.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
 /// ETCD_ERR_API: etcd refused the mirror, for example with ETCD_API_PERMISSION_DENIED; the mirror keeps trying.

@@ -9,7 +9,9 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 use super::entry::{Entry, Stored, set_value};
-use super::requests::{Change, Changes, Place, found, permit, read_place, send_traced, wait};
+use super::entry_watch::EntryWatch;
+use super::place::{Place, read_alone, read_place};
+use super::requests::{Change, Changes, found, permit, send_traced, wait};
 use super::turn::{self, Entering, Turn};
 use super::{Lock, OwnedLock, lock_lost};
 use crate::client::Client;
@@ -135,7 +137,7 @@ struct Win {
     revision: i64,
     rivals: Vec<Section>,
     awaited: Vec<KeyValue>,
-    deletion: Box<Changes>,
+    deletion: EntryWatch,
 }
 
 struct Enqueued {
@@ -155,7 +157,7 @@ impl Candidate<'_> {
         drop(entering);
         let is_writer = self.lock_key.key.access == Access::Exclusive;
         let _waiting = (is_writer && !place.ahead.is_empty()).then(|| Waiting::new(self.lock_key, revision));
-        let mut deletion = Changes::deletions(self.api, self.lock_key.key.bytes(), place.seen)?.asked_at(asked_at);
+        let mut deletion = EntryWatch::new(self.api, &self.lock_key.key, place.seen, asked_at)?;
         let mut awaited = Vec::new();
         // Each waiter watches only its predecessor, so that a release wakes one writer, or the readers behind it.
         while let Some(KeyValue { buffer, entry: predecessor }) = place.ahead.first().cloned() {
@@ -248,7 +250,7 @@ impl Candidate<'_> {
 
     /// For the fence of a reader whose entry was taken over, and may have waited earlier.
     async fn writers_at_creation(&self, revision: i64, rivals: &[Section]) -> Result<Vec<KeyValue>> {
-        match read_place(self.api, &self.lock_key.key, revision, rivals, revision).await {
+        match read_alone(self.api, &self.lock_key.key, revision, rivals, revision).await {
             Err(error) if RefusalCode::Compacted.is_in(&error) => Ok(Vec::new()),
             place => Ok(place?.map(|place| place.ahead).unwrap_or_default()),
         }
@@ -256,7 +258,7 @@ impl Candidate<'_> {
 
     /// This also proves that the own entry still exists, and with it the lease.
     async fn read_place(&self, revision: i64, rivals: &[Section]) -> Result<Place> {
-        match read_place(self.api, &self.lock_key.key, revision, rivals, 0).await? {
+        match read_place(self.api, &self.lock_key.key, revision, rivals).await? {
             Some(place) => Ok(place),
             None => Err(lock_lost(Box::pin(self.session.explain_missing_key(self.api, None)).await)),
         }

@@ -5,11 +5,14 @@
 //! etcd, which is removed when it is dropped).
 //!
 //! Start reading at `acquire.rs`, then `entry.rs`. `turn.rs` finds the key that an acquisition may use, and
-//! `inherited.rs` the entries of a resumed session. `requests.rs` sends and watches for all of them.
+//! `inherited.rs` the entries of a resumed session. `place.rs` reads where an entry stands, and `entry_watch.rs`
+//! notices its loss. `requests.rs` sends and watches for all of them.
 
 mod acquire;
 mod entry;
+mod entry_watch;
 mod inherited;
+mod place;
 mod requests;
 mod turn;
 
@@ -19,7 +22,8 @@ use tokio_util::sync::CancellationToken;
 
 pub use self::acquire::{Acquisition, Owner};
 use self::entry::{Entry, Stored};
-use self::requests::{Change, Changes, read_place, read_until_answered, send, send_limited, wait};
+use self::entry_watch::EntryWatch;
+use self::requests::{Changes, read_until_answered, send, send_limited, wait};
 use super::request::with_timeout;
 use super::session::{EXPLANATION_TIMEOUT, Session};
 use crate::client::call::Call;
@@ -170,13 +174,13 @@ impl Lock {
     }
 
     /// Ends the lock when the store says that it is lost, and passes on the turn when the session ends.
-    fn watch_entry(self: &Arc<Lock>, api: &Api, mut deletion: Box<Changes>) {
+    fn watch_entry(self: &Arc<Lock>, api: &Api, deletion: EntryWatch) {
         api.config().log.debug(format_args!("lock {} is held", self.name()));
         let (lock, held) = (self.clone(), api.with_context(Some(self.ownership.kept_context(None))));
         spawn(
             api,
             Box::pin(async move {
-                if let Ok(loss) = lock.wait_for_loss(&held, &mut deletion).await {
+                if let Ok(loss) = deletion.wait_for_loss(&held, &lock.lock_key.key, lock.revision, &lock.rivals).await {
                     lock.lose(loss);
                 }
                 if lock.session.ownership().ended().is_some() {
@@ -211,24 +215,6 @@ impl Lock {
         let explained = clock::timeout(EXPLANATION_TIMEOUT, self.explained.cancelled());
         _ = unless_interrupted(call.caller.context.as_ref(), &call.cluster().closed, explained).await;
         self.ownership.loss().unwrap_or(Loss::KeyGone)
-    }
-
-    async fn wait_for_loss(&self, api: &Api, deletion: &mut Changes) -> Result<Loss> {
-        let mut change = Change::Possible;
-        loop {
-            wait(api, Box::pin(async { change = deletion.after(self.revision).await })).await?;
-            if change == Change::Certain {
-                return Ok(Loss::KeyGone);
-            }
-            if let Ok(Some(loss)) = Box::pin(self.read_loss(api)).await {
-                return Ok(loss);
-            }
-        }
-    }
-
-    async fn read_loss(&self, api: &Api) -> Result<Option<Loss>> {
-        let place = read_place(api, &self.lock_key.key, self.revision, &self.rivals, 0).await?;
-        Ok(place.map_or(Some(Loss::KeyGone), |place| place.ahead.first().map(|_| Loss::Displaced)))
     }
 
     fn lose(&self, loss: Loss) {

@@ -8,7 +8,7 @@ use tokio::sync::SemaphorePermit;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::retry::Retries;
 use crate::common::error::{Outcome, Result};
-use crate::common::key_value::{Entry, KeyValue};
+use crate::common::key_value::KeyValue;
 use crate::common::status::Status;
 use crate::recipes::request::{Reconnects, repeat, with_timeout};
 use crate::rt::clock;
@@ -18,7 +18,6 @@ use crate::types::kv::options::WatchSettings;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::v3::kv::KvRequest;
-use crate::v3::lock_queue::{EntryKey, MAX_WRITERS_READ, Section};
 use crate::v3::watch::kv_watch::{KvWatch, Update};
 use crate::v3::{Api, kv};
 
@@ -65,52 +64,6 @@ pub fn read_until_answered<'a>(api: &'a Api, call: &'a KvCall<'_>) -> Reply<'a> 
     let send =
         move |caller| -> Reply<'a> { Box::pin(async move { send_limited(&api.with_caller(caller), call).await }) };
     Box::pin(async move { Ok(Retries::until_answered().run(&api.caller, &send).await?.0) })
-}
-
-/// Where an entry stands in its queue.
-pub struct Place {
-    /// The store's revision at the first read.
-    pub seen: i64,
-    /// The last few of the older entries that it has to wait for, the newest first.
-    pub ahead: Vec<KeyValue>,
-}
-
-impl Place {
-    pub fn at(seen: i64) -> Place {
-        Place { seen, ahead: Vec::new() }
-    }
-
-    pub fn add(&mut self, response: &KvResponse, entry: Entry) {
-        let position = self.ahead.partition_point(|known| known.entry.create_revision > entry.create_revision);
-        self.ahead.insert(position, KeyValue { buffer: response.buffer.clone(), entry });
-        self.ahead.truncate(MAX_WRITERS_READ);
-    }
-}
-
-/// Looks in `rivals` for the entries before the one of this create revision, in the store as it is now (0) or was `at` a
-/// revision. Returns None if that entry is gone. These are plain gets: older servers refuse every transaction when their
-/// store is full, and a cancelled one can crash some.
-pub async fn read_place(
-    api: &Api,
-    key: &EntryKey,
-    revision: i64,
-    rivals: &[Section],
-    at: i64,
-) -> Result<Option<Place>> {
-    let (mut place, mut exists) = (Place::at(i64::MAX), false);
-    // The own entry is read last, so that it has outlasted the rivals that were not found.
-    let own = (rivals != [Section::Whole]).then(|| key.get_key());
-    for get in rivals.iter().map(|section| key.queue.get_last(*section, revision, at)).chain(own) {
-        let response = read_until_answered(api, &KvCall::Single(get?)).await?;
-        place.seen = place.seen.min(response.root.revision);
-        for &entry in &response.root.entries {
-            match entry.key.of(&response.buffer) == key.bytes() {
-                true => exists = entry.create_revision == revision,
-                false => place.add(&response, entry),
-            }
-        }
-    }
-    Ok(exists.then_some(place))
 }
 
 /// Waits for `future`, unless the call's context ends or the client is closed first.
@@ -194,7 +147,9 @@ impl Changes {
                     Err(error) if error.status() == Status::Cluster => {}
                     // If etcd refuses the watch, the read reports why.
                     Err(_) => {
-                        self.restart_if_ended();
+                        if self.watch.has_ended() {
+                            self.restart_after(0);
+                        }
                         return Change::Possible;
                     }
                 }
@@ -202,12 +157,10 @@ impl Changes {
         })
     }
 
-    fn restart_if_ended(&mut self) {
-        let from_now = WatchSettings { after_revision: 0, ..self.settings };
-        if self.watch.has_ended()
-            && let Ok(watch) = KvWatch::new(&self.api, &self.range, from_now)
-        {
-            (self.watch, self.is_starting) = (watch, true);
+    /// Replaces the watch by one of the changes after this revision, or from now on (0). Without memory it keeps the old one.
+    pub fn restart_after(&mut self, after_revision: i64) {
+        if let Ok(watch) = KvWatch::new(&self.api, &self.range, WatchSettings { after_revision, ..self.settings }) {
+            (self.watch, self.is_starting) = (watch, after_revision == 0);
         }
     }
 }

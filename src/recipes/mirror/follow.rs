@@ -1,19 +1,17 @@
 //! Keeps a mirror current. A batch of its watch changes a private copy of the tree, which readers get when it is
 //! complete.
 //!
-//! Writes outside the prefix raise the store's revision without an event. The watch learns of them some seconds later,
-//! and through etcd's gRPC proxy never. But if no key of the prefix is newer than the mirror, and there are as many as
-//! it has, then they are the same keys. That *confirmation* runs only on demand: of a caller, or of a watch that cannot
-//! confirm the mirror.
+//! Writes outside the prefix raise the store's revision without an event. A *confirmation* reads that revision, and asks
+//! the watch for its progress. Old servers and etcd's gRPC proxy cannot prove that, and any server may withhold it. Then
+//! a *comparison* follows: if no key of the prefix is newer than the mirror, and there are as many as it has, they are
+//! the same keys. A confirmation runs only on demand: of a caller, or of a watch that cannot confirm the mirror.
 
 use std::ops::ControlFlow;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
-use tokio::sync::Notify;
-
+use super::demand::Wanted;
 use super::replica::Replica;
 use super::snapshot::{Link, Snapshot, Snapshots};
 use super::tree::{BYTES_PER_CHANGE, Copier, Tree, announce_allocation};
@@ -38,6 +36,7 @@ use crate::v3::kv::KvRequest;
 use crate::v3::watch::commits::Moment;
 use crate::v3::watch::kv_watch::{KvWatch, Update};
 use crate::v3::watch::reads::permit;
+use crate::v3::wire::decode::index;
 use crate::v3::{Api, kv};
 
 const PAUSE_WITHOUT_MEMORY: Duration = Duration::from_secs(1);
@@ -106,7 +105,7 @@ async fn follow(replica: &Replica, log: &Log, watch: &mut KvWatch) -> ControlFlo
                     watch.skip_history();
                 }
                 if latest.current_at() < Some(at) {
-                    replica.demand.raise(0);
+                    replica.demand.raise(Wanted::CurrentAt(at));
                 }
             }
             Err(error) => report(replica, log, error),
@@ -197,39 +196,18 @@ const GRACE: Duration = Duration::from_millis(2);
 const GRACE_PER_KEY: Duration = Duration::from_micros(10);
 const MAX_DOUBLED_GRACE: Duration = Duration::from_secs(3);
 
+/// A report gets twice the time of the read before it, up to this limit, since that read may have failed over.
+const MAX_REPORT_TIME: Duration = Duration::from_millis(500);
+
 /// The client's request timeout may be unlimited, and a read that hangs would prevent all later ones.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// Stands for the absence of a demand.
-const NO_REVISION: i64 = i64::MAX;
-
-/// The lowest revision that callers wait for. They repeat their demand for as long as they wait.
-pub struct Demand {
-    revision: AtomicI64,
-    raised: Notify,
-}
-
-impl Default for Demand {
-    fn default() -> Demand {
-        Demand { revision: AtomicI64::new(NO_REVISION), raised: Notify::new() }
-    }
-}
-
-impl Demand {
-    /// Asks for a confirmation, provided that the store has reached `revision`.
-    pub fn raise(&self, revision: i64) {
-        self.revision.fetch_min(revision, Ordering::AcqRel);
-        self.raised.notify_one();
-    }
-}
 
 pub async fn confirm_on_demand(replica: &Replica, api: &Api) {
     let mut pauses = pauses::CALL;
     loop {
-        replica.demand.raised.notified().await;
-        let wanted = replica.demand.revision.swap(NO_REVISION, Ordering::AcqRel);
+        let wanted = replica.demand.next(&replica.snapshots).await;
         let latest = replica.snapshots.latest();
-        let result = if matches!(latest.link, Link::Following) && wanted != NO_REVISION {
+        let result = if matches!(latest.link, Link::Following) {
             // Reads that still wait for their turn are pointless once the watch has broken.
             let has_broken = |snapshot: &Snapshot| !is_same_history(snapshot, &latest);
             let (confirming, broken) =
@@ -238,7 +216,7 @@ pub async fn confirm_on_demand(replica: &Replica, api: &Api) {
                 First::Left(_) => Ok(()),
                 First::Right(result) => result,
             }
-        } else if latest.is_refused() && wanted != NO_REVISION {
+        } else if latest.is_refused() {
             // The watch pauses for seconds, and a caller should learn sooner whether etcd still refuses.
             read(api, &KvCall::Single(count(replica))).await.map(drop)
         } else {
@@ -263,6 +241,9 @@ async fn confirm(replica: &Replica, api: &Api, before: &Snapshot, wanted: i64) -
     }
     let is_decided = |snapshot: &Snapshot| snapshot.revision >= store;
     let mut grace = GRACE + GRACE_PER_KEY * u32::try_from(before.tree.len()).unwrap_or(u32::MAX);
+    if !is_decided(&snapshots.latest()) && api.state.watches.request_progress(index(store)) {
+        grace += MAX_REPORT_TIME.min(2 * clock::since(asked_at.instant));
+    }
     while clock::timeout(grace, snapshots.wait_for(&is_decided)).await.is_err() {
         let compared = snapshots.latest();
         // A failure decides nothing, because the watch may still catch up.

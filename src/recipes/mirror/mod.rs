@@ -4,8 +4,10 @@
 //! Main types: `Mirror` (the application's side), `Replica` (what the task and the readers share), `Snapshot` (its
 //! state at one moment) and `Tree`.
 //!
-//! Start reading at `replica.rs` and `snapshot.rs`. `follow.rs` keeps the copy current.
+//! Start reading at `replica.rs` and `snapshot.rs`. `follow.rs` keeps the copy current, and `demand.rs` tells it what
+//! callers wait for.
 
+mod demand;
 mod follow;
 pub mod replica;
 pub mod snapshot;
@@ -18,6 +20,7 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 
+use self::demand::Wanted;
 use self::replica::Replica;
 use self::snapshot::{Link, Snapshot};
 use crate::client::Client;
@@ -116,13 +119,14 @@ impl Mirror {
 
     async fn wait_for_revision(&self, waiter: Waiter, context: Option<&Context>, revision: i64) -> Result<()> {
         if revision == CURRENT {
-            let now = Some(Moment::now());
-            self.replica.demand.raise(0);
-            return self.wait_for(waiter, context, Some(0), &|snapshot| snapshot.current_at() >= now).await.map(drop);
+            let now = Moment::now();
+            let is_current = |snapshot: &Snapshot| snapshot.current_at() >= Some(now);
+            self.replica.demand.raise(Wanted::CurrentAt(now));
+            return self.wait_for(waiter, context, Some(Wanted::CurrentAt(now)), &is_current).await.map(drop);
         }
         let (revision, replacements) = (revision.max(1), self.replica.snapshots.latest().replacements);
         let is_decided = |snapshot: &Snapshot| snapshot.revision >= revision || snapshot.replacements != replacements;
-        let reached = self.wait_for(waiter, context, Some(revision), &is_decided).await?.revision;
+        let reached = self.wait_for(waiter, context, Some(Wanted::Revision(revision)), &is_decided).await?.revision;
         if reached >= revision {
             return Ok(());
         }
@@ -174,13 +178,12 @@ impl Mirror {
         change.revision
     }
 
-    /// Waits for a snapshot that meets `condition`, or for the next refusal. A confirmation helps if the store has
-    /// reached the revision `wanted`.
+    /// Waits for a snapshot that meets `condition`, or for the next refusal. `wanted` is the confirmation that helps.
     async fn wait_for(
         &self,
         waiter: Waiter,
         context: Option<&Context>,
-        wanted: Option<i64>,
+        wanted: Option<Wanted>,
         condition: &(dyn Fn(&Snapshot) -> bool + Sync),
     ) -> Result<Arc<Snapshot>> {
         let _running = self.client.enter()?;
@@ -190,7 +193,7 @@ impl Mirror {
         let (mut over, mut interrupted) = (pin!(snapshots.wait_for(&is_over)), pin!(self.interrupted(context)));
         self.ensure_active(context, started)?;
         loop {
-            let wanted = wanted.or_else(|| snapshots.latest().is_refused().then_some(0));
+            let wanted = wanted.or_else(|| snapshots.latest().is_refused().then_some(Wanted::Revision(0)));
             let demand_at = wanted.map(|_| clock::read() + pauses.next_pause());
             let until = [demand_at, context.and_then(Context::deadline)].into_iter().flatten().min();
             if let Some(First::Right(snapshot)) = waiter.until(first(interrupted.as_mut(), over.as_mut()), until).await
@@ -201,8 +204,8 @@ impl Mirror {
                 };
             }
             self.ensure_active(context, started)?;
-            if let Some(revision) = wanted {
-                self.replica.demand.raise(revision);
+            if let Some(wanted) = wanted {
+                self.replica.demand.raise(wanted);
             }
         }
     }

@@ -5,8 +5,8 @@ use std::cmp::Ordering;
 use std::ops::Range;
 use std::pin::pin;
 
+use super::demand::Demand;
 use super::follow;
-use super::follow::Demand;
 use super::snapshot::{Snapshot, Snapshots, View};
 use super::tree::{Record, Tree};
 use crate::cluster::state_log::StateLog;

@@ -1,6 +1,7 @@
 //! What the quorum reads of a stream have shown. All mirrors on the stream share it, so an idle one costs no work.
 
 use std::collections::VecDeque;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use crate::common::mutex::Mutex;
@@ -12,16 +13,19 @@ pub const MIN_RESTORE_TIME: Duration = Duration::from_millis(500);
 /// A mirror that is further behind than this many reads is confirmed by reads of its own.
 const MAX_COMMITS: usize = 16;
 
-/// A time whose age includes suspends of the machine. Moments are ordered by `instant`, which is the finer clock.
+/// A time whose age includes suspends of the machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
+    /// Orders the moments, because a read and a call that follows it can fall into the same tick of the clock.
+    number: u64,
     pub instant: Instant,
     uptime: Duration,
 }
 
 impl Moment {
     pub fn now() -> Moment {
-        Moment { instant: clock::read(), uptime: clock::uptime() }
+        static COUNT: AtomicU64 = AtomicU64::new(0);
+        Moment { number: COUNT.fetch_add(1, Ordering::AcqRel), instant: clock::read(), uptime: clock::uptime() }
     }
 
     pub fn age(self) -> Duration {

@@ -31,6 +31,7 @@
 //! | `events.rs` | decodes events and joins fragments |
 //! | `checks.rs` | whether the stream still works |
 //! | `progress.rs`, `position.rs`, `commits.rs` | advance the watches whose keys do not change, and give mirrors their age |
+//! | `inquiry.rs` | asks for progress at once when a mirror waits for it |
 //! | `continuity.rs` | whether history has gone back after a reconnect |
 //! | `reads.rs`, `side_read.rs` | the reads of the watchers, and those of the stream itself |
 
@@ -40,6 +41,7 @@ pub mod continuity;
 mod events;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
+mod inquiry;
 pub mod keeper;
 pub mod kv_watch;
 mod position;

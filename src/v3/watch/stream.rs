@@ -242,6 +242,14 @@ impl Stream {
         self.unanswered.uses_requested_ids() && self.rounds.may_begin()
     }
 
+    pub fn has_ordered_reports(&self) -> bool {
+        self.rounds.is_ordered()
+    }
+
+    pub fn current_report(&self) -> Option<u64> {
+        self.current_report
+    }
+
     /// Whether a report could move a watch to a revision that the store is known to have.
     pub fn can_advance(&self) -> bool {
         let mut positions = self.registered.values().map(|subscription| subscription.position());

@@ -1,12 +1,14 @@
 //! The event loop of an open watch stream. It adds and removes watchers, dispatches responses, and runs the timers of
-//! `checks.rs` and `progress.rs`.
+//! `checks.rs`, `progress.rs` and `inquiry.rs`.
 
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use super::checks::{Checks, response_timeout};
+use super::inquiry::Inquiry;
 use super::progress::{Finding, Reporting};
 use super::refusals::{Cause, find_cause, oversized};
 use super::requests::response_limit;
@@ -56,6 +58,7 @@ pub struct StreamLoop<'a> {
     oversized: Option<&'a Oversized>,
     pub checks: Checks,
     reporting: Reporting,
+    inquiry: Inquiry,
     /// When the last watcher left.
     unneeded_since: Option<Instant>,
     bytes_since_yield: usize,
@@ -65,7 +68,7 @@ pub struct StreamLoop<'a> {
 
 enum Event {
     Received(Result<Next, ConnectionError>),
-    /// Watchers were added or removed.
+    /// Watchers were added or removed, or one waits for progress.
     Changed,
     Checked(CallResult),
     Reported(Result<Finding, ConnectionError>),
@@ -87,6 +90,7 @@ impl<'a> StreamLoop<'a> {
             oversized,
             checks: Checks::new(silent_streams),
             reporting: Reporting::new(api.config().max_mirror_age),
+            inquiry: Inquiry::default(),
             unneeded_since: None,
             bytes_since_yield: 0,
             has_delivered: false,
@@ -107,7 +111,7 @@ impl<'a> StreamLoop<'a> {
     pub async fn serve(&mut self, added: Vec<Arc<Subscription>>) -> StreamEnd {
         // Only an old server answers this on a stream without watches, which shows that its reports are not ordered.
         let mut sent = self.stream.request_progress();
-        let mut changes = Changes { added, removed: Vec::new() };
+        let mut changes = Changes { added, ..Changes::default() };
         loop {
             let event = match std::mem::replace(&mut sent, Ok(())).and(self.apply_changes(changes)) {
                 Ok(()) if !self.stream.held_back.is_empty() && !self.stream.has_watchers() => Event::Leave,
@@ -141,7 +145,12 @@ impl<'a> StreamLoop<'a> {
             .iter()
             .map(|subscription| subscription.settings.reports)
             .fold(self.reporting.reports, Ord::max);
+        let awaited_revision = changes.awaited_revision;
         self.stream.apply_changes(changes)?;
+        self.api.state.watches.has_ordered_reports.store(self.stream.has_ordered_reports(), Ordering::Relaxed);
+        if let Some(revision) = awaited_revision {
+            self.inquiry.begin(revision, self.stream)?;
+        }
         self.unneeded_since = match self.stream.has_watchers() {
             true => None,
             false => self.unneeded_since.or_else(|| Some(clock::read())),
@@ -229,8 +238,8 @@ impl<'a> StreamLoop<'a> {
     /// When the next timer expires.
     fn next_timer(&self) -> Instant {
         let linger_end = self.unneeded_since.map(|since| since + LINGER);
-        let earliest = [self.next_check(), self.next_report(), linger_end].into_iter().flatten().min();
-        earliest.unwrap_or_else(clock::read)
+        let timers = [self.next_check(), self.next_report(), self.inquiry.next_request(self.stream), linger_end];
+        timers.into_iter().flatten().min().unwrap_or_else(clock::read)
     }
 
     fn next_check(&self) -> Option<Instant> {
@@ -255,6 +264,9 @@ impl<'a> StreamLoop<'a> {
         if self.next_report().is_some_and(|at| now >= at) {
             let reported = self.reporting.on_timer(self.api, self.stream, self.checks.max_silence());
             reported.map_err(|error| self.on_error(error))?;
+        }
+        if self.inquiry.next_request(self.stream).is_some_and(|at| now >= at) {
+            self.inquiry.request(self.stream).map_err(|error| self.on_error(error))?;
         }
         if self.next_check().is_some_and(|at| now >= at) {
             self.checks.on_timer(self.api, self.stream)?;

@@ -2,7 +2,7 @@
 //! streams, and the permits for reads.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use tokio::sync::{Notify, Semaphore};
@@ -16,6 +16,8 @@ use crate::common::mutex::Mutex;
 pub struct Subscriptions {
     /// Whether a new subscription goes to a member at once.
     pub has_stream: AtomicBool,
+    /// Whether a report of progress on the latest stream proves how far its watches are.
+    pub has_ordered_reports: AtomicBool,
     state: Mutex<State>,
     changed: Notify,
 }
@@ -34,6 +36,8 @@ struct State {
 pub struct Changes {
     pub added: Vec<Arc<Subscription>>,
     pub removed: Vec<Arc<Subscription>>,
+    /// The highest revision that was passed to `request_progress`.
+    pub awaited_revision: Option<u64>,
 }
 
 impl Subscriptions {
@@ -58,6 +62,15 @@ impl Subscriptions {
         }
     }
 
+    /// Has the stream ask whether its watches have reached a committed revision. Returns false if its server cannot tell.
+    pub fn request_progress(&self, revision: u64) -> bool {
+        let mut state = self.state.lock();
+        state.changes.awaited_revision = state.changes.awaited_revision.max(Some(revision));
+        drop(state);
+        self.changed.notify_one();
+        self.has_ordered_reports.load(Ordering::Relaxed)
+    }
+
     pub fn take(&self) -> Changes {
         std::mem::take(&mut self.state.lock().changes)
     }
@@ -67,7 +80,7 @@ impl Subscriptions {
         shortest_idle_timeout(self.state.lock().changes.added.iter())
     }
 
-    /// Waits until a subscription is added or removed.
+    /// Waits until there are changes to take.
     pub async fn changed(&self) {
         self.changed.notified().await;
     }

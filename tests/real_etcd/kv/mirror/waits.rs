@@ -95,3 +95,34 @@ fn freeing_ends_all_waits() {
         assert_eq!(calls.map(|call| call.join().expect("no panic")), [ETCD_ERR_CLOSED; 2]);
     });
 }
+
+mod slow {
+    use etcd_test_harness::Txn;
+    use etcd_test_support::etcd_program::skips_without;
+
+    use super::*;
+    use crate::kv::store::{config, v3_only};
+
+    #[test]
+    fn a_server_that_proves_its_progress_does_not_compare_a_large_mirror() {
+        if skips_without(&["3.7"]) {
+            return;
+        }
+        let server = v3_only().version("3.7").plain().start();
+        let client = config(&server).build();
+        // So many keys give a report half a second before the comparison.
+        for part in 0..400 {
+            let txn = (0..125).fold(Txn::new(), |txn, number| txn.put(format!("m/{part}/{number}"), ""));
+            client.kv().commit(&txn).expect("puts");
+        }
+        let mirror = loaded(&client, "m/");
+        reach(&mirror, client.kv().put("m/last", "").expect("a put").revision);
+        let before = server.count_of_calls("Txn");
+        for _ in 0..10 {
+            let revision = client.kv().put("other", "").expect("a put").revision;
+            reach(&mirror, -1);
+            assert_eq!(mirror.revision(), revision);
+        }
+        assert_eq!(server.count_of_calls("Txn"), before);
+    }
+}

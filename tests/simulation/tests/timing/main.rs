@@ -20,6 +20,7 @@ mod keys_watchers;
 mod leases;
 mod log;
 mod logins;
+mod mirrors;
 mod nearest;
 mod readiness;
 mod receipts;

@@ -1,6 +1,7 @@
 //! Sessions, locks and registrations: what counts as proof that they are held, and what they cost.
 
 mod crowds;
+mod losses;
 mod proof;
 mod readers;
 mod requests;

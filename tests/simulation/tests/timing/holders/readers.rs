@@ -4,9 +4,10 @@ use etcd_test_harness::capi::recipes::lock::{ETCD_LOCK_NO_WAIT, ETCD_LOCK_SHARED
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Future, KvPut};
 use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::etcd::{Refusal, Version};
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network;
-use etcd_test_simulation::world::{simulate, sleep};
+use etcd_test_simulation::world::{Setup, simulate, sleep};
 
 use super::*;
 use crate::fixture::Asked::*;
@@ -47,6 +48,61 @@ fn ten_times_the_readers_cost_ten_times_the_requests_and_bytes() {
 }
 
 #[test]
+fn a_reader_in_a_crowd_sends_little_but_its_two_writes_and_two_watches() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let (held, session) = (client.lock(None, "job", "", HOUR_MS).expect("the lock"), session(&client, HOUR_MS));
+        let waiters: Vec<_> = (0..300).map(|_| session.acquire_with_async(None, "job", "", ETCD_LOCK_SHARED)).collect();
+        sleep(ms(500));
+        held.release(None).expect("a release");
+        waiters.iter().for_each(|waiter| waiter.finish_lock().expect("the lock").release(None).expect("a release"));
+        sleep(ms(10));
+        let messages = asked(world).len();
+        assert!(messages <= 6 * 300 + 50, "{messages}");
+    });
+}
+
+#[test]
+fn readers_that_share_a_read_each_learn_their_own_place() {
+    // Four writers fill the response, so that it lacks the holder.
+    for between in [1, 4] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[0]);
+            let (held, session) = (client.lock(None, "job", "", HOUR_MS).expect("the lock"), session(&client, HOUR_MS));
+            let early = enter(&session, "", ETCD_LOCK_SHARED);
+            let _writers: Vec<_> = (0..between).map(|_| client.lock_async("job")).collect();
+            sleep(ms(10));
+            let late = enter(&session, "", ETCD_LOCK_SHARED);
+            sleep(seconds(2));
+            network::reset_connections(CLIENT);
+            assert_eq!([early.wait(2000), late.wait(0)], [ETCD_ERR_NOT_READY; 2]);
+            held.release(None).expect("a release");
+            assert_eq!([early.wait(10), late.wait(10)], [ETCD_OK, ETCD_ERR_NOT_READY]);
+        });
+    }
+}
+
+#[test]
+fn readers_read_alone_where_a_transaction_is_refused_or_could_crash_etcd() {
+    for (version, transactions) in [(Version::V3_7_4, 1), (Version::V3_5_5, 0)] {
+        simulate(Setup { version, ..Setup::default() }, move |world| {
+            let client = client_of(world, &[0]);
+            let (held, session) = (client.lock(None, "job", "", HOUR_MS).expect("the lock"), session(&client, HOUR_MS));
+            let waiters = [(); 3].map(|()| enter(&session, "", ETCD_LOCK_SHARED));
+            sleep(ms(500));
+            world.etcd.forget_requests();
+            world.etcd.intercept(|request| match (&*request.method, Asked::of(request)) {
+                ("Txn", Read) => Refuse(Refusal::PERMISSION_DENIED),
+                _ => Serve,
+            });
+            held.release(None).expect("a release");
+            let _locks = waiters.map(|waiter| waiter.finish_lock().expect("the lock"));
+            assert_eq!(times_of(world, Read).len(), transactions + 3 * 2);
+        });
+    }
+}
+
+#[test]
 fn a_release_wakes_only_those_who_can_go_on() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
@@ -60,8 +116,9 @@ fn a_release_wakes_only_those_who_can_go_on() {
             sleep(ms(10));
             times_of(world, Read).len() - before
         };
-        // A reader reads the writers and its own entry, and a writer the queue.
-        assert_eq!(reads_after(held), 4);
+        // Readers share a read, a lone one reads the writers and its own entry, and a writer the queue.
+        sleep(ms(500));
+        assert_eq!(reads_after(held), 1);
         let reads = [0, 1, 2, 3].map(|number| reads_after(waiters[number].take_lock().expect("the lock")));
         assert_eq!(reads, [0, 1, 2, 1]);
     });

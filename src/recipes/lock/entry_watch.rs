@@ -1,0 +1,88 @@
+//! Watches the own entry of a waiter or holder for its deletion. Most entries are gone again within milliseconds, so the
+//! watch starts after a delay, and those need none.
+
+use std::pin::pin;
+use std::time::{Duration, Instant};
+
+use super::place::read_place;
+use super::requests::{Change, Changes, wait};
+use crate::common::error::Result;
+use crate::rt::clock;
+use crate::rt::future::{First, first};
+use crate::rt::ownership::Loss;
+use crate::v3::Api;
+use crate::v3::lock_queue::{EntryKey, Section};
+
+/// It counts from the request that has found the entry, which makes up for the round trip of a holder's read.
+const DELAY: Duration = Duration::from_millis(50);
+
+pub struct EntryWatch {
+    deletions: Box<Changes>,
+    /// A revision at which the store had the entry.
+    seen: i64,
+    /// None once the delay is over.
+    starts_at: Option<Instant>,
+}
+
+impl EntryWatch {
+    /// A request that was sent at the uptime `asked_at` has found the entry at revision `seen`. Sends nothing.
+    pub fn new(api: &Api, key: &EntryKey, seen: i64, asked_at: Duration) -> Result<EntryWatch> {
+        let deletions = Changes::deletions(api, key.bytes(), seen)?.asked_at(asked_at);
+        let starts_at = (asked_at + DELAY).checked_sub(clock::uptime()).map(|left| clock::read() + left);
+        Ok(EntryWatch { deletions, seen, starts_at })
+    }
+
+    /// See `Changes::after`.
+    pub async fn after(&mut self, revision: i64) -> Change {
+        self.delay().await;
+        self.deletions.after(revision).await
+    }
+
+    /// Returns false if the delay was over before.
+    async fn delay(&mut self) -> bool {
+        if let Some(starts_at) = self.starts_at {
+            clock::sleep_until(starts_at).await;
+        }
+        self.starts_at.take().is_some()
+    }
+
+    /// For the holder of the entry with this create revision.
+    pub async fn wait_for_loss(mut self, api: &Api, key: &EntryKey, revision: i64, rivals: &[Section]) -> Result<Loss> {
+        // etcd would add up to 100 ms to the delay for a watch from the past. So a read covers the gap before the watch.
+        let mut has_gap = false;
+        wait(api, Box::pin(async { has_gap = self.delay().await })).await?;
+        if has_gap {
+            self.deletions.restart_after(0);
+        }
+        let mut pending = None;
+        loop {
+            let change = if let Some(change) = pending.take() { change } else { self.next_change(api).await? };
+            if change == Change::Certain {
+                return Ok(Loss::KeyGone);
+            }
+            // The read can take long, and an event must not wait for it.
+            let deleted = async {
+                while *pending.insert(self.next_change(api).await?) != Change::Certain {}
+                Ok(Loss::KeyGone)
+            };
+            let place = match first(pin!(deleted), Box::pin(read_place(api, key, revision, rivals)).as_mut()).await {
+                First::Left(loss) => return loss,
+                First::Right(place) => place,
+            };
+            match place {
+                Ok(None) => return Ok(Loss::KeyGone),
+                Ok(Some(place)) if !place.ahead.is_empty() => return Ok(Loss::Displaced),
+                // An open stream can outlast the password that a read needs.
+                Err(_) if has_gap => self.deletions.restart_after(self.seen),
+                _ => {}
+            }
+            has_gap = false;
+        }
+    }
+
+    async fn next_change(&mut self, api: &Api) -> Result<Change> {
+        let mut change = Change::Possible;
+        wait(api, Box::pin(async { change = self.deletions.after(self.seen).await })).await?;
+        Ok(change)
+    }
+}
