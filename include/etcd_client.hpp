@@ -4102,7 +4102,7 @@ private:
 /// with status::condition. Commit also after a failed read: the commit reports it, or begins the next run.
 ///
 /// Pass the same context to all its calls. Without one, they share the client's request timeout, measured from the
-/// creation. put and remove must not run at the same time as another of its functions.
+/// creation. put, remove and discard must not run at the same time as another of its functions.
 class stm : public detail::options<etcd_kv_stm> {
 public:
     explicit stm(etcd_kv_stm* adopted) noexcept : options(adopted) {}
@@ -4129,6 +4129,10 @@ public:
 
     /// Deletes a key at the commit, which also reports a mistake (etcd_kv_stm_delete).
     void remove(std::string_view key) noexcept { etcd_kv_stm_delete(get(), key.data(), key.size()); }
+
+    /// Forgets the writes of this run, to give up. Returns true if the run has read a value that is not committed, as it
+    /// can with config::combine_updates. Then commit before you act on that value, and run again after status::condition.
+    [[nodiscard]] bool discard() noexcept { return etcd_kv_stm_discard(get()); }
 
     /// Applies the writes, if none of the keys that were read has changed. Otherwise it pauses, fails with
     /// status::condition, and leaves the STM empty for the next run. Any other result ends the STM.
@@ -4198,8 +4202,11 @@ private:
             stm_run run(*made, limit);
             auto returned = run.result_of(function);
             // The status alone would not do: the function's own calls can fail with status::condition too.
-            if (!returned.has_value() && !run.is_outdated_) return returned;
+            if (!returned.has_value() && !run.is_outdated_ && !run.unconfirmed_ && !made->discard()) return returned;
             const auto committed = made->commit(limit);
+#if ETCD_CLIENT_HPP_EXCEPTIONS
+            if (committed && run.unconfirmed_) std::rethrow_exception(run.unconfirmed_);
+#endif
             if (committed) return returned;
             if (committed.error().status() != status::condition) return committed.error();
         }
@@ -4219,10 +4226,21 @@ private:
             }
 #if ETCD_CLIENT_HPP_EXCEPTIONS
         } catch (const exception& thrown) {
-            if (!is_outdated_) throw;
+            if (!is_outdated_ && !postpone_exception()) throw;
             return thrown.error();
+        } catch (...) {
+            if (!postpone_exception()) throw;
+            return error(ETCD_ERR_CANCELED, nullptr);
         }
 #endif
+    }
+
+    /// Keeps the current exception, if a commit has to confirm the value on which the function has thrown it.
+    bool postpone_exception() noexcept
+    {
+        // The cancellation of a thread has no exception_ptr, so it passes at once.
+        if (stm_.discard()) unconfirmed_ = std::current_exception();
+        return unconfirmed_ != nullptr;
     }
 
     /// Turns the function of kv_client::update into one for kv_client::transact.
@@ -4257,6 +4275,7 @@ private:
     stm& stm_;
     const context& context_;
     bool is_outdated_ = false;
+    std::exception_ptr unconfirmed_;
 };
 
 namespace detail {
@@ -4798,6 +4817,9 @@ public:
     /// else the request timeout, limits all runs together.
     ///
     /// The function may return a value, void or a result. Its error or exception is passed on, and nothing is written.
+    ///
+    /// With config::combine_updates it may read the uncommitted result of another update, whose revisions and version are
+    /// 0. Then its error or exception, too, waits for that commit. If that fails, it runs again or the call fails.
     template <class Function>
     detail::result_for<Function, stm_run&> transact(Function&& function, const etcd::context& context = {}) const
     {

@@ -5,11 +5,13 @@
 #include <netdb.h>
 #include <sys/wait.h>
 
+#include <atomic>
 #include <csignal>
 #include <cstdio>
 #include <fstream>
 #include <functional>
 #include <map>
+#include <set>
 #include <thread>
 #include <vector>
 
@@ -31,6 +33,7 @@ static etcd::config config_in(std::string_view name)
 #include "v3/many_keys.hpp"
 #include "v3/settings.hpp"
 #include "v3/updates.hpp"
+#include "v3/shared_commits.hpp"
 #include "v3/watches.hpp"
 
 int main()
@@ -55,6 +58,9 @@ int main()
              mistakes_prevent_the_commit,
              updates_are_fenced,
              an_stm_has_futures,
+             combined_updates_count_exactly,
+             only_confirmed_refusals_are_reported,
+             batched_swaps_keep_their_results,
              watches_start_at_a_revision,
              watch_loops_end,
              watch_callbacks_get_batches,

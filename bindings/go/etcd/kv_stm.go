@@ -46,6 +46,9 @@ func (kv KV) Update(ctx context.Context, key string, change func(value []byte) (
 // pauses and runs apply again, until ctx ends. So apply, which runs on the caller's goroutine, should have no other effect than
 // to set variables. If it returns an error or panics, nothing is written, and the caller gets that error or panic.
 //
+// With Config.CombineUpdates, apply may read the uncommitted result of another update, whose revisions and version are 0. Then its
+// error or panic, too, waits for that commit. If that fails, apply runs again or the caller gets the commit's error.
+//
 // The only option is WithFence. The response has the revision of the writes; without writes nothing is sent, no lock is checked,
 // and the revision is that of the reads. A commit with the outcome MaybeApplied is reported and never repeated: see Config.Receipts.
 func (kv KV) Transact(ctx context.Context, apply func(stm *STM) error, options ...OpOption) (*KVResponse, error) {
@@ -61,16 +64,48 @@ func (kv KV) Transact(ctx context.Context, apply func(stm *STM) error, options .
 		return nil, err
 	}
 	defer inTurn(func() { C.etcd_kv_stm_free(c) })
+	commit := func() (*KVResponse, error) {
+		return kv.client.keyValues(ctx, &a, func(context cContext) cFuture { return C.etcd_kv_stm_commit_async(c, context) })
+	}
+	confirm := func() (err error) {
+		var isTentative C.bool
+		inTurn(func() { isTentative = C.etcd_kv_stm_discard(c) })
+		if isTentative {
+			_, err = commit()
+		}
+		return err
+	}
 	for {
 		stm := &STM{handle: own(kv.client, c, func(*C.etcd_kv_stm) {}), ctx: ctx} // all runs share the object
-		if err := stm.run(apply); err != nil {
-			return nil, err
+		refusal, err := confirmRefusal(func() error { return stm.run(apply) }, confirm)
+		if refusal != nil {
+			return nil, refusal
 		}
-		response, err := kv.client.keyValues(ctx, &a, func(context cContext) cFuture { return C.etcd_kv_stm_commit_async(c, context) })
+		var response *KVResponse
+		if err == nil {
+			response, err = commit()
+		}
 		if !errors.Is(err, ErrCondition) {
 			return response, err
 		}
 	}
+}
+
+// Passes on an error or a panic of run only if confirm succeeds. Otherwise err is that of confirm.
+func confirmRefusal(run, confirm func() error) (refusal, err error) {
+	hasSucceeded := false
+	defer func() {
+		if hasSucceeded {
+			return
+		}
+		if err = confirm(); err != nil {
+			refusal = nil
+			_ = recover() // only here, so that a confirmed panic keeps its stack
+		}
+	}()
+	refusal = run()
+	hasSucceeded = refusal == nil
+	return refusal, nil
 }
 
 // STM has the reads and writes of one run of the function of KV.Transact, for any number of goroutines. When that function has

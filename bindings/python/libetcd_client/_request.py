@@ -29,7 +29,7 @@ class Call(Protocol[Result]):
 
 
 class Request(Generic[T]):
-    """Dropping the future cancels the call and discards its result. After an exception, a traceback would put that off."""
+    """Dropping the future cancels the call and discards its result. A traceback would keep it, and the arguments too."""
 
     def __init__(self, begin: Function, arguments: tuple[object, ...], take: Callable[[Handle], T]) -> None:
         self._begin, self._arguments, self._take = begin, arguments, take
@@ -45,6 +45,7 @@ class Request(Generic[T]):
         except BaseException:
             if future is not None:
                 future.free()
+            self._arguments = ()
             raise
 
     async def result_async(self, queue: LoopQueue) -> T:
@@ -57,6 +58,7 @@ class Request(Generic[T]):
         except BaseException:
             if future is not None:
                 future.free()
+            self._arguments = ()
             raise
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Awaitable, Callable
+from contextlib import closing
 from typing import TypeVar, cast
 
 from ._arguments import AnyLease, Seconds, Value, sized
@@ -31,10 +32,20 @@ class _Loop(Owned):
     def __init__(self, kv: ClientPart, lock: LockBase | None, context: Context | None, timeout: Seconds | None) -> None:
         fence = None if (lock := guard("lock", lock)) is None else as_lock("lock", lock)[0]
         self.context = context if timeout is None else Context(context, timeout=timeout)
+        self.refusal: Exception | None = None
         super().__init__(kv._core, obtain(lib.etcd_kv_stm_new, kv._handle, fence, free=lib.etcd_kv_stm_free))
 
     def commit(self) -> Call[None]:
         return self._request(lib.etcd_kv_stm_commit_async, take_nothing, self.context, None)
+
+    def postpone(self, refusal: Exception) -> bool:
+        """Keeps the function's exception, if a commit has to confirm what the run has read."""
+        self.refusal = refusal if lib.etcd_kv_stm_discard(self._own) else None
+        return self.refusal is not None
+
+    def close(self) -> None:
+        """Other updates may be waiting for this STM, so no traceback must keep it. A thread that still uses it frees it."""
+        self._own, self.refusal = Handle(), None
 
 
 class _Run:
@@ -85,9 +96,10 @@ class _Run:
         pass
 
     def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> bool:
-        """Swallows the conflict of a read: the commit then fails too, and begins the next run."""
-        self._running = None
-        return isinstance(error, Exception) and self._is_conflict(error)
+        """Swallows what the commit decides on: the conflict of a read, and an exception that rests on an uncommitted value."""
+        loop, self._running = self._loop(), None
+        loop.refusal = None
+        return isinstance(error, Exception) and (self._is_conflict(error) or loop.postpone(error))
 
 
 class STM(_Run):
@@ -98,7 +110,10 @@ class STM(_Run):
         return _value_of(self.get_kv(key))
 
     def get_kv(self, key: Value) -> KeyValue | None:
-        """As `get`, with revisions, version and lease. They are 0 for a key that this run has written."""
+        """As `get`, with revisions, version and lease. They are 0 for a key that this run has written.
+
+        The uncommitted result of another update has its lease, and 0 for the rest.
+        """
         return self._read(key).result()
 
 
@@ -126,17 +141,22 @@ def transact(
 
     After a conflict the function runs again, on this thread, so it should have no other effect. If it raises, nothing is written.
     `timeout` is for all runs together. Raises LeaseLost if there are writes and `lock` is no longer held.
+
+    With `combine_updates` the function may read the uncommitted result of another update. Then its Exception, too, waits for that
+    commit. If that fails, the function runs again or the commit's error is raised. Any other BaseException passes at once.
     """
-    loop = _Loop(self, lock, context, timeout)
-    while True:
-        stm = STM(loop)
-        with stm:
-            result = _plain(function(stm))
-        try:
-            loop.commit().result()
-        except ConditionFailed:
-            continue
-        return result
+    with closing(_Loop(self, lock, context, timeout)) as loop:
+        while True:
+            stm = STM(loop)
+            with stm:
+                result = _plain(function(stm))
+            try:
+                loop.commit().result()
+            except ConditionFailed:
+                continue
+            if loop.refusal is not None:
+                raise loop.refusal
+            return result
 
 
 async def transact_async(
@@ -152,16 +172,18 @@ async def transact_async(
     Cancelling the task writes nothing, unless the commit is under way: then all writes are applied, or none.
     """
     self._core.queue()  # refuses another loop before the function runs
-    loop = _Loop(self, lock, context, timeout)
-    while True:
-        stm = AsyncSTM(loop)
-        with stm:
-            result = await _awaited(function(stm))
-        try:
-            await self._core.wait_async(loop.commit())
-        except ConditionFailed:
-            continue
-        return result
+    with closing(_Loop(self, lock, context, timeout)) as loop:
+        while True:
+            stm = AsyncSTM(loop)
+            with stm:
+                result = await _awaited(function(stm))
+            try:
+                await self._core.wait_async(loop.commit())
+            except ConditionFailed:
+                continue
+            if loop.refusal is not None:
+                raise loop.refusal
+            return result
 
 
 def update(

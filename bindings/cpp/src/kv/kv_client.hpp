@@ -106,6 +106,9 @@ public:
     /// else the request timeout, limits all runs together.
     ///
     /// The function may return a value, void or a result. Its error or exception is passed on, and nothing is written.
+    ///
+    /// With config::combine_updates it may read the uncommitted result of another update, whose revisions and version are
+    /// 0. Then its error or exception, too, waits for that commit. If that fails, it runs again or the call fails.
     template <class Function>
     detail::result_for<Function, stm_run&> transact(Function&& function, const etcd::context& context = {}) const
     {

@@ -13,6 +13,7 @@ module EtcdClient
 
     # The object's Handle.
     def pointer = @object.checked
+    def combines_updates? = @connection.combines_updates?
     def inspect = "#<#{self.class}>"
 
     def on(handle) = Calls.new(@connection, @default_timeout, @hook, handle)

@@ -7,6 +7,7 @@ module EtcdClient
       @logger = logger
       @changes = {}
       @closed = false
+      @combines_updates = Config.describe(config).b.match?(/^combine_updates = true\b/)
       @turn = Turn.new
       open
     end
@@ -18,6 +19,7 @@ module EtcdClient
     end
 
     def closed? = @closed
+    def combines_updates? = @combines_updates
 
     # The lock keeps a forked child from changing the log of the settings meanwhile.
     def describe = @turn.take { Config.describe(@config) }

@@ -68,6 +68,10 @@ module EtcdClient
     # Yields an STM on the calling thread, applies its writes together, and returns the block's value. If a key that was read has
     # changed, it pauses and runs the block again; timeout: limits all runs together. Nothing is written if the block is left by an
     # exception, break, return or throw. With lock: it raises LeaseLost unless etcd still has that lock.
+    #
+    # With combine_updates: the block may read the uncommitted result of another update, whose revisions and version are 0. Then a
+    # StandardError, break, return or throw waits for that commit. If that fails, the block runs again or the commit's Error is raised.
+    # Timeout::Error, Thread#kill and other exceptions pass at once. A StandardError from Thread#raise counts as the block's own.
     def transact(lock: NO_LOCK, timeout: nil, context: nil, &block)
       raise ArgumentError, "no block given" unless block
 

@@ -8,12 +8,14 @@ module EtcdClient
 
     # Yields an STM and commits it, until there is no conflict. `lock` is an etcd_lock or nil.
     def self.repeat(calls, lock, context, &block)
-      # Only the garbage collector frees it, because the block may have left it to another thread.
       handle = Handle.written(:etcd_kv_stm_free, "transaction") { |*places| Native.etcd_kv_stm_new(calls.pointer, lock, *places) }
       calls = calls.on(handle)
-      # Kernel#loop would swallow a StopIteration of the block.
-      committed, result = new(calls, context).send(:run, &block) until committed
-      result
+      # Other updates of the key may be waiting for this one.
+      Interrupts.ensuring(-> { handle.free }) do
+        # Kernel#loop would swallow a StopIteration of the block.
+        committed, result = new(calls, context).send(:run, &block) until committed
+        result
+      end
     end
 
     def initialize(calls, context)
@@ -50,17 +52,24 @@ module EtcdClient
     private
 
     # Returns whether the run was committed, and the block's value.
-    def run
-      begin
-        result = yield self
-      rescue ConditionFailed => e
-        # After a conflict of a read, the commit begins the next run. That of any other call is the block's own failure.
-        raise unless @run.conflicts.any? { |conflict| conflict.equal?(e) }
-      ensure
-        @run.ended = true
-      end
+    def run(&block)
+      # This return takes the place of the block's exception, break, return or throw.
+      confirm = proc { return false if discard && !commit }
+      result = @calls.combines_updates? ? Refusals.intercept(confirm) { result_of(&block) } : result_of(&block)
       [commit, result]
     end
+
+    def result_of
+      yield self
+    rescue ConditionFailed => e
+      # After a conflict of a read, the commit begins the next run. That of any other call is the block's own failure.
+      raise unless @run.conflicts.any? { |conflict| conflict.equal?(e) }
+    ensure
+      @run.ended = true
+    end
+
+    # Returns whether a commit has to confirm what the run has read.
+    def discard = @calls.pointer.use { |stm| Native.etcd_kv_stm_discard(stm) }
 
     def commit
       finish(:etcd_kv_stm_commit_async)
@@ -71,7 +80,7 @@ module EtcdClient
 
     def change(function, key, *arguments)
       refuse_when_ended
-      status = Native.send(function, @calls.pointer, *Arguments.sized("key", key), *arguments)
+      status = @calls.pointer.use { |stm| Native.send(function, stm, *Arguments.sized("key", key), *arguments) }
       return if status.zero?
 
       # A write tells only a status. The next read raises the reason, and sends nothing.

@@ -1,0 +1,102 @@
+// Part of v3.cpp, after updates.hpp: config::combine_updates and config::batch_transactions.
+
+static void combined_updates_count_exactly(const etcd::client&)
+{
+    const auto client = etcd::client::make(config_in("combined/").combine_updates()).value();
+    std::vector<std::thread> threads(8);
+    for (auto& thread : threads) {
+        thread = std::thread([&] {
+            for (int i = 0; i < 10; i++) client.kv().update("count", plus_one).value();
+        });
+    }
+    for (auto& thread : threads) thread.join();
+    const auto found = client.kv().get("count").value();
+    CHECK(found.front().value() == "80" && found.front().version() < 80, "combined updates count exactly, in fewer revisions");
+    client.close().value();
+}
+
+// Gives up on each uncommitted value, and keeps the first one from being committed. `refuse` gets the status for its error.
+template <class Refuse>
+static etcd::status refuse_uncommitted(const etcd::kv_client& kv, Refuse refuse)
+{
+    const auto limit = etcd::context::with_timeout(60s);
+    bool is_first = true;
+    const auto function = [&](etcd::stm_run& run) -> etcd::result<void> {
+        const auto found = run.get("count").value();
+        if (found.empty() || found.front().mod_revision() != 0) {
+            run.put("count", plus_one(found.first_value()));
+            return {};
+        }
+        run.put("count", "no number");
+        if (!std::exchange(is_first, false)) return refuse(ETCD_ERR_LOCKED);
+        kv.put("count", "0").value();
+        return refuse(ETCD_ERR_BUSY);
+    };
+    for (;;) {
+        if (const auto done = kv.transact(function, limit); !done) return done.error().status();
+    }
+}
+
+static void only_confirmed_refusals_are_reported(const etcd::client&)
+{
+    const auto client = etcd::client::make(config_in("refused/").combine_updates()).value();
+    std::atomic<bool> is_over{false};
+    std::vector<std::thread> threads(4);
+    for (auto& thread : threads) {
+        thread = std::thread([&] {
+            while (!is_over) client.kv().update("count", plus_one).value();
+        });
+    }
+    const auto as_error = [](etcd_status status) { return etcd::result<void>(etcd::error(status, nullptr)); };
+    CHECK(refuse_uncommitted(client.kv(), as_error) == etcd::status::locked, "only a confirmed error is returned");
+#if defined(__cpp_exceptions)
+    try {
+        refuse_uncommitted(client.kv(), [](etcd_status status) -> etcd::result<void> { throw status; });
+        CHECK(false, "an exception of any type is passed on");
+    } catch (const etcd_status& thrown) {
+        CHECK(thrown == ETCD_ERR_LOCKED, "only a confirmed exception is thrown");
+    }
+    try {
+        refuse_uncommitted(client.kv(), [&](etcd_status status) -> etcd::result<void> {
+            as_error(status).value();
+            return {};
+        });
+        CHECK(false, "an etcd::exception is passed on");
+    } catch (const etcd::exception& thrown) {
+        CHECK(thrown.error().status() == etcd::status::locked, "only a confirmed etcd::exception is thrown");
+    }
+#endif
+    is_over = true;
+    for (auto& thread : threads) thread.join();
+    client.close().value();
+}
+
+static void batched_swaps_keep_their_results(const etcd::client&)
+{
+    constexpr std::size_t count = 64;
+    const auto client = etcd::client::make(config_in("batched/").batch_transactions()).value();
+    const auto kv = client.kv();
+    const auto limit = etcd::context::with_timeout(60s);
+    const auto version = client.version().value();
+    std::size_t wrong = 0;
+    std::set<std::int64_t> revisions;
+    // Until two have shared a revision. The keys are new, so the odd ones fail.
+    for (std::size_t first = 0; wrong == 0 && revisions.size() == first / 2; first += count) {
+        std::vector<etcd::future<etcd::kv_response>> swaps;
+        for (std::size_t i = 0; i < count; i++) {
+            swaps.push_back(kv.put_async(std::to_string(first + i), "new", etcd::kv_put_options().prev_revision(i % 2 ? 1 : 0)));
+        }
+        for (std::size_t i = 0; i < count; i++) {
+            const auto swapped = swaps[i].await();
+            const auto found = kv.get(std::to_string(first + i), {}, limit).value();
+            if (swapped) revisions.insert(swapped->revision());
+            const bool is_right = i % 2 ? swapped.error().status() == etcd::status::condition && found.empty()
+                                        : swapped && !found.empty() && found.front().mod_revision() == swapped->revision();
+            if (!is_right) wrong++;
+        }
+        // Only the later patches of older releases let them share.
+        if (version.server() < "3.7") break;
+    }
+    CHECK(wrong == 0, "swaps that share a request keep their own results");
+    client.close().value();
+}
