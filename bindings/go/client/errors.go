@@ -57,7 +57,12 @@ type Error struct {
 }
 
 func (e Error) Error() string {
-	return fmt.Sprintf("%d: %s (%s) [%d]", e.Code, e.Message, e.Cause, e.Index)
+	cause := e.Cause
+	if e.Code == 0 {
+		// The cause is then the library's message, which begins with etcd's.
+		cause = strings.TrimPrefix(cause, e.Message+" ")
+	}
+	return fmt.Sprintf("%d: %s (%s) [%d]", e.Code, e.Message, cause, e.Index)
 }
 
 // ClusterError says that no endpoint has completed a call.
