@@ -5586,12 +5586,12 @@ etcd_status etcd_kv_scan_new(struct etcd_client *client,
  *
  * ETCD_ERR_INVALID_ARGUMENT: scan is NULL.
  * ETCD_ERR_API: etcd refused the request. After ETCD_API_COMPACTED the scan's revision is gone: start a new scan, with
- * _set_after_key if the remaining keys may show a newer revision. After ETCD_API_FUTURE_REVISION start from the beginning.
+ * _set_after_key if the remaining keys may show a newer revision. After ETCD_API_FUTURE_REVISION start from the beginning:
+ * the cluster was restored or replaced, or the server has sent fewer keys than it has counted.
  * ETCD_ERR_TOO_LARGE: a single key-value is larger than etcd_config_set_max_response_bytes allows.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
  * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
- * ETCD_ERR_INVALID_RESPONSE: a response is malformed, or the server has sent fewer keys than it has counted.
- * That happens if the cluster was restored during the scan. This scan cannot finish then: start a new one.
+ * ETCD_ERR_INVALID_RESPONSE: a response is malformed.
  * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
  * ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
  */

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use etcd_test_checker::Seeded;
 use etcd_test_checker::transactions::{Call, Outcome, Request};
 use etcd_test_harness::capi::refusal_codes::{ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION};
-use etcd_test_harness::capi::status::{ETCD_ERR_INVALID_RESPONSE, ETCD_NOT_APPLIED};
+use etcd_test_harness::capi::status::ETCD_NOT_APPLIED;
 use etcd_test_harness::{Failure, KvGet, KvResponse, KvResult};
 use etcd_test_load::kv_calls::{self, KvCalls};
 use etcd_test_load::kv_requests::Requests;
@@ -170,7 +170,6 @@ fn scan_once(program: &Program, page_len: i64) -> Option<Vec<KvResponse>> {
                 pages.push(page);
             }
             Err(failure) if check_lost_history(program, &failure) => return None,
-            Err(failure) if failure.status == ETCD_ERR_INVALID_RESPONSE => return None,
             Err(failure) if program.has_run_out(LOAD_ENDS_AT) => {
                 program.report_late(Check::ScanStuck, &failure.message);
                 return None;

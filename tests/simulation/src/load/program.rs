@@ -269,10 +269,6 @@ impl Program {
                 self.judge().except(Exception::NamedServerIsOfAnotherCluster);
                 true
             }
-            (ETCD_ERR_INVALID_RESPONSE, _) if name == "scan" && self.etcd().clusters().len() > 1 => {
-                self.judge().except(Exception::ScanOfReplacedCluster);
-                true
-            }
             (_, ETCD_API_AUTH_FAILED | ETCD_API_INVALID_AUTH_TOKEN | ETCD_API_UNAUTHORIZED) => has_wrong_password(),
             (ETCD_ERR_CANCELED..=ETCD_ERR_MEMBERS | ETCD_ERR_CONDITION..=ETCD_ERR_LEASE_LOST, _) => true,
             _ => self.shared.is_over.get(),
