@@ -5,12 +5,14 @@
 #include "failure.h"
 #include "output.h"
 #include "password.h"
+#include "progress.h"
 #include "typed.h"
 
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* All clients come from one configuration, because a certificate in a pipe can be read only once. */
 static etcd_config *config;
@@ -24,6 +26,8 @@ static etcd_log_level log_level(const struct options *options)
 
     if (options->verbosity > 1) return ETCD_LOG_DEBUG;
     if (options->verbosity > 0) return error_says_all ? ETCD_LOG_ERROR : ETCD_LOG_INFO;
+    /* The screen of health names each failure itself. */
+    if (strcmp(options->command, "health") == 0 && !options->json && isatty(STDOUT_FILENO)) return ETCD_LOG_ERROR;
     return options->has_several_endpoints ? ETCD_LOG_WARN : ETCD_LOG_ERROR;
 }
 
@@ -33,6 +37,7 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
     const char *kind = level == ETCD_LOG_ERROR ? "error" : level == ETCD_LOG_WARN ? "warning" : "note";
 
     flockfile(stderr); /* the library's threads call this too */
+    progress_clear();
     if (options->json) {
         fprintf(stderr, "{\"%s\":", kind);
         json_text(stderr, message);
@@ -43,6 +48,12 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
         fputc('\n', stderr);
     }
     funlockfile(stderr);
+}
+
+static void set_log(const struct options *options)
+{
+    must(etcd_config_set_log(config, log_level(options), print_log, (void *)(uintptr_t)options, NULL), "log");
+    must(etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC), "log");
 }
 
 /* Does not show the values, which may be secrets. */
@@ -156,20 +167,57 @@ etcd_client *connect_to_cluster(struct options *options)
     else set("key_password", getenv("ETCD_KEY_PASSWORD"), "ETCD_KEY_PASSWORD");
     set("cert_file", options->certificate_file, "--cert");
     set("v3_root", options->v3_root, "--v3-root");
+    set("protocol", strcmp(options->command, "migrate") == 0 ? "v2" : options->protocol, "--protocol");
     set_endpoints(options);
     if (!options->from_env) warn_of_unread_variables(options);
     if (options->user) add_user(options->user);
     if (options->from_env) check_setup(options, etcd_config_fill_from_env(config, NULL, &error), &error);
 
     options->has_several_endpoints = setting_contains(config, "endpoints", ",");
-    must(etcd_config_set_log(config, log_level(options), print_log, options, NULL), "log");
-    must(etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC), "log");
+    set_log(options);
     check_setup(options, etcd_client_new(config, &client, &error), &error);
     options->timeout_ms = etcd_client_request_timeout_ms(client);
+    return client;
+}
 
-    /* From here on the configuration serves connect_to_member. */
-    must(etcd_config_set_credentials(config, NULL, NULL), "settings");
-    must(etcd_config_set_log(config, ETCD_LOG_ERROR, NULL, NULL, NULL), "log");
+/* ETCD_PASSWORD belongs to the source, so a script passes this password on stdin. */
+static void add_destination_user(const char *user)
+{
+    if (strchr(user, ':')) refuse_usage("--to-user: takes the name alone, without a colon; the password is asked for, or read from stdin");
+
+    char *password = isatty(STDIN_FILENO) ? ask_password(user) : password_from_stdin();
+    if (!password) refuse_usage("--to-user: the password of '%s' is missing: give it as a line on stdin", user);
+    if (etcd_config_set_credentials(config, user, password) != ETCD_OK) refuse_usage("--to-user: name and password must be UTF-8");
+    note_login_text("--to-user", user);
+    forget_password(password);
+}
+
+/* Begins with a new configuration, so that no secret of the source can reach another cluster. */
+static void configure_other_cluster(const struct options *options)
+{
+    etcd_config_free(config);
+    config = etcd_config_new();
+    must(config ? ETCD_OK : ETCD_ERR_NO_MEMORY, "settings");
+    must(etcd_config_set_request_timeout_ms(config, options->timeout_ms), "--timeout");
+    set("ca_file", options->to.ca_file, "--to-cacert");
+    set("key_file", options->to.key_file, "--to-key");
+    set("key_password", options->to.key_password, "--to-key-password");
+    set("cert_file", options->to.certificate_file, "--to-cert");
+    set("v3_root", options->v3_root, "--v3-root");
+    set("endpoints", options->to.endpoints, "--to");
+    set_log(options);
+}
+
+etcd_client *connect_to_destination(const struct options *options)
+{
+    etcd_client *client = NULL;
+    etcd_error *error = NULL;
+
+    if (options->to.endpoints) configure_other_cluster(options);
+    set("protocol", "v3", "settings");
+    set("v3_root", options->to.v3_root, "--to-v3-root");
+    if (options->to.user) add_destination_user(options->to.user);
+    check_setup(options, etcd_client_new(config, &client, &error), &error);
     return client;
 }
 
@@ -178,6 +226,8 @@ etcd_client *connect_to_member(const etcd_strings *urls)
     etcd_client *client = NULL;
 
     pthread_mutex_lock(&config_lock);
+    must(etcd_config_set_credentials(config, NULL, NULL), "settings");
+    must(etcd_config_set_log(config, ETCD_LOG_ERROR, NULL, NULL, NULL), "log");
     /* The first URL replaces those of the previous client. */
     etcd_status status = etcd_config_set(config, "endpoints", etcd_strings_get(urls, 0), ETCD_STRLEN, NULL);
     for (size_t i = 1; i < etcd_strings_len(urls) && status == ETCD_OK; i++)
@@ -187,10 +237,15 @@ etcd_client *connect_to_member(const etcd_strings *urls)
     return client;
 }
 
-void disconnect(etcd_client *client)
+void end_client(etcd_client *client)
 {
     /* Unlike free, close waits for the library's threads. The command has finished, so an error here is ignored. */
     etcd_client_close(client, 5000, NULL);
     etcd_client_free(client);
+}
+
+void disconnect(etcd_client *client)
+{
+    end_client(client);
     etcd_config_free(config);
 }

@@ -9,6 +9,13 @@
 /* Returns a client for the whole cluster, and completes the options with what the library has read. Exits if they are unusable. */
 etcd_client *connect_to_cluster(struct options *options);
 
+/* Returns a client over v3 for the destination of migrate. Without --to it has the settings of connect_to_cluster, which must come first.
+ * With --to it shares only the timeout and the root. Exits if the options are unusable. */
+etcd_client *connect_to_destination(const struct options *options);
+
+/* Ends the client of connect_to_destination or connect_to_member, which may be NULL. */
+void end_client(etcd_client *client);
+
 /* Ends the client of connect_to_cluster. */
 void disconnect(etcd_client *client);
 

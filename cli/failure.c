@@ -2,6 +2,7 @@
 
 #include "output.h"
 #include "password.h"
+#include "progress.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -60,6 +61,7 @@ static void print_json(const struct options *options, const char *key, etcd_stat
 
 void print_failure(const struct options *options, const char *key, etcd_status status, const etcd_error *error)
 {
+    progress_clear();
     if (options->json) {
         print_json(options, key, status, error);
         return;
@@ -95,6 +97,7 @@ int report_failure(const struct options *options, const char *key, etcd_status s
 void must(etcd_status status, const char *what)
 {
     if (status == ETCD_OK) return;
+    progress_end();
     fprintf(stderr, "etcdc: %s: %s\n", what, etcd_status_text(status));
     exit(status == ETCD_ERR_INVALID_ARGUMENT ? EXIT_USAGE : EXIT_OTHER);
 }

@@ -1,7 +1,9 @@
 #include "help.h"
 
+#include "output.h"
+
 /* cli/tests/usage.sh compares this with docs/man/etcdc.1. It is split because C guarantees only 4095 characters per literal. */
-const char help_text[] =
+static const char help_text[] =
     "usage: etcdc [OPTION...] COMMAND [ARGUMENT...]\n"
     "\n"
     "  get KEY           print the value and a newline   --quorum --print-value-only\n"
@@ -46,7 +48,7 @@ const char help_text[] =
     "Options may stand anywhere; after -- there are none, for values that begin with '-'; there - is a value too.\n"
     "SIGINT and SIGTERM end a watch. Where SIGINT is ignored, as in a script's background command, SIGTERM alone does.\n";
 
-const char exit_codes_text[] =
+static const char exit_codes_text[] =
     "\n"
     "exit codes\n"
     "  0  done; watch: ended by SIGINT, SIGTERM or --count\n"
@@ -61,3 +63,10 @@ const char exit_codes_text[] =
     "  9  nobody knows whether the write happened: look before sending it again\n"
     " 10  anything else: an answer without sense, output that cannot be written, no memory\n"
     "141  the reader of the output went away (SIGPIPE), as with | head\n";
+
+int print_help(void)
+{
+    fputs(help_text, stdout);
+    fputs(exit_codes_text, stdout);
+    return flush_output();
+}

@@ -2,6 +2,7 @@
 #ifndef ETCDC_HELP_H
 #define ETCDC_HELP_H
 
-extern const char help_text[], exit_codes_text[]; /* print them in this order */
+/* Prints it to stdout, and returns the exit code. */
+int print_help(void);
 
 #endif

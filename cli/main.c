@@ -3,7 +3,9 @@
 #include "connection.h"
 #include "ctl/ctl.h"
 #include "failure.h"
+#include "help.h"
 #include "output.h"
+#include "suggestion.h"
 
 #include <string.h>
 
@@ -26,9 +28,22 @@ static const struct command {
 
 static const struct command *find_command(const char *name)
 {
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)
+    struct suggestion suggestion = suggestion_for(name, strlen(name));
+
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
         if (strcmp(commands[i].name, name) == 0) return &commands[i];
+        consider_word(&suggestion, commands[i].name);
+    }
+    consider_word(&suggestion, "ctl");
+    consider_word(&suggestion, "help");
+    if (suggestion.word) refuse_usage("there is no command '%s'\nDid you mean '%s'?", name, suggestion.word);
     refuse_usage("there is no command '%s'", name);
+}
+
+/* "help ctl ..." is "ctl help ...". All other commands share one text. */
+static int help(int count, char **words)
+{
+    return count > 2 && strcmp(words[2], "ctl") == 0 ? ctl_main(count, words, 2) : print_help();
 }
 
 int main(int count, char **words)
@@ -38,6 +53,10 @@ int main(int count, char **words)
 
     if (ctl >= 0) return ctl_main(count, words, ctl);
     read_options(&options, count, words);
+    if (strcmp(options.command, "help") == 0) {
+        free_options(&options);
+        return help(options.argument_count + 2, words);
+    }
     const struct command *command = find_command(options.command);
     if (options.argument_count < command->least_arguments || options.argument_count > command->most_arguments)
         refuse_usage("usage: etcdc %s%s%s", command->name, *command->arguments ? " " : "", command->arguments);

@@ -6,6 +6,7 @@
 #include "failure.h"
 #include "help.h"
 #include "output.h"
+#include "suggestion.h"
 #include "typed.h"
 
 #include <errno.h>
@@ -20,8 +21,9 @@
 enum { A_WORD = 1 };
 
 /* Codes of the options without a short form. Those from QUORUM on apply only to some commands. */
-enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, FROM_ENV, JSON, VERSION,
-       QUORUM, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT };
+enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, PROTOCOL, FROM_ENV, JSON, VERSION,
+       QUORUM, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT,
+       TO, TO_CACERT, TO_CERT, TO_KEY, TO_KEY_PASSWORD, TO_USER, TO_V3_ROOT, RENUMBER, DRY_RUN, FOLLOW, VERIFY, FORCE, END_OF_CODES };
 
 static const struct option known[] = {
     {"endpoints", required_argument, NULL, ENDPOINTS},
@@ -32,6 +34,7 @@ static const struct option known[] = {
     {"key-password", required_argument, NULL, KEY}, /* with another code, getopt_long would find --k and --ke ambiguous */
     {"user", required_argument, NULL, USER},
     {"v3-root", required_argument, NULL, V3_ROOT},
+    {"protocol", required_argument, NULL, PROTOCOL},
     {"from-env", no_argument, NULL, FROM_ENV},
     {"json", no_argument, NULL, JSON},
     {"verbose", no_argument, NULL, 'v'},
@@ -50,10 +53,29 @@ static const struct option known[] = {
     {"long", no_argument, NULL, LONG},
     {"after", required_argument, NULL, AFTER},
     {"count", required_argument, NULL, COUNT},
+    {"to", required_argument, NULL, TO},
+    {"to-cacert", required_argument, NULL, TO_CACERT},
+    {"to-cert", required_argument, NULL, TO_CERT},
+    {"to-key", required_argument, NULL, TO_KEY},
+    {"to-key-password", required_argument, NULL, TO_KEY_PASSWORD},
+    {"to-user", required_argument, NULL, TO_USER},
+    {"to-v3-root", required_argument, NULL, TO_V3_ROOT},
+    {"renumber", no_argument, NULL, RENUMBER},
+    {"dry-run", no_argument, NULL, DRY_RUN},
+    {"follow", no_argument, NULL, FOLLOW},
+    {"verify", no_argument, NULL, VERIFY},
+    {"force", no_argument, NULL, FORCE},
+    /* Scripts may use these abbreviations, which newer options would make ambiguous. */
+    {"d", no_argument, NULL, DIRECTORY},
+    {"f", no_argument, NULL, FROM_ENV},
+    {"r", no_argument, NULL, RECURSIVE},
+    {"re", no_argument, NULL, RECURSIVE},
     {NULL, 0, NULL, 0},
 };
 
-static bool was_given[COUNT + 1];
+enum { ABBREVIATIONS = 4, FULL_NAMES = sizeof known / sizeof *known - ABBREVIATIONS - 1 };
+
+static bool was_given[END_OF_CODES];
 
 void refuse_usage(const char *format, ...)
 {
@@ -115,16 +137,23 @@ static char *from_environment(const char *name)
     return text;
 }
 
-static void print_and_end(const char *text, const char *more)
+static void suggest_option(const char *word)
 {
-    fputs(text, stdout);
-    fputs(more, stdout);
-    exit(flush_output());
+    const char *name = word + strspn(word, "-");
+    struct suggestion suggestion = suggestion_for(name, strcspn(name, "="));
+
+    for (size_t i = 0; i < FULL_NAMES; i++) {
+        /* The option is then ambiguous or has the wrong number of values, and getopt_long has named it. */
+        if (name == word + 2 && strncmp(known[i].name, name, suggestion.typed_length) == 0) return;
+        consider_word(&suggestion, known[i].name);
+    }
+    if (suggestion.word) fprintf(stderr, "Did you mean '--%s'?\n", suggestion.word);
 }
 
-/* getopt_long has already printed the error. */
-static _Noreturn void end_after_getopt(void)
+/* getopt_long has already printed the error about `word`. */
+static _Noreturn void end_after_getopt(const char *word)
 {
+    suggest_option(word);
     fputs("A KEY or VALUE that begins with '-' stands after --, as in: etcdc set KEY -- -1\n"
           "The options of etcdctl belong to 'etcdc ctl'.\nTry 'etcdc --help'.\n", stderr);
     exit(EXIT_USAGE);
@@ -140,11 +169,12 @@ static void take_option(struct options *options, int option, const char *argumen
     case KEY: options->key_file = argument; break;
     case USER: options->user = read_text("user", argument); break;
     case V3_ROOT: options->v3_root = read_text("v3-root", argument); break;
+    case PROTOCOL: options->protocol = read_text("protocol", argument); break;
     case FROM_ENV: options->from_env = true; break;
     case JSON: options->json = true; break;
     case 'v': options->verbosity++; break;
-    case 'h': print_and_end(help_text, exit_codes_text); break;
-    case VERSION: printf("etcdc "); print_and_end(etcd_version(), "\n"); break;
+    case 'h': exit(print_help());
+    case VERSION: printf("etcdc %s\n", etcd_version()); exit(flush_output());
     case QUORUM: options->quorum = true; break;
     case VALUE_ONLY: options->value_only = true; break;
     case TTL: options->ttl_ms = (int64_t)read_number("ttl", argument, 1, 1000000000) * 1000; break;
@@ -158,7 +188,19 @@ static void take_option(struct options *options, int option, const char *argumen
     case LONG: options->long_form = true; break;
     case AFTER: options->after_index = read_number("after", argument, 1, UINT64_MAX); break;
     case COUNT: options->count = read_number("count", argument, 1, UINT64_MAX); break;
-    default: end_after_getopt();
+    case TO: options->to.endpoints = read_text("to", argument); break;
+    case TO_CACERT: options->to.ca_file = argument; break;
+    case TO_CERT: options->to.certificate_file = argument; break;
+    case TO_KEY: options->to.key_file = argument; break;
+    case TO_KEY_PASSWORD: options->to.key_password = argument; break;
+    case TO_USER: options->to.user = read_text("to-user", argument); break;
+    case TO_V3_ROOT: options->to.v3_root = read_text("to-v3-root", argument); break;
+    case RENUMBER: options->renumber = true; break;
+    case DRY_RUN: options->dry_run = true; break;
+    case FOLLOW: options->follow = true; break;
+    case VERIFY: options->verify = true; break;
+    case FORCE: options->force = true; break;
+    default: break;
     }
 }
 
@@ -177,7 +219,8 @@ static void take_words(struct options *options, int count, char **words)
 {
     int option, index = 0, taken = 1;
 
-    while ((option = getopt_long(count, words, "-vh", known, &index)) != -1) {
+    for (int current = optind; (option = getopt_long(count, words, "-vh", known, &index)) != -1; current = optind) {
+        if (option == '?') end_after_getopt(words[current]);
         if (option == A_WORD) {
             if (taken == 1) refuse_etcdctl_command(optarg);
             words[taken++] = optarg;
@@ -185,7 +228,7 @@ static void take_words(struct options *options, int count, char **words)
         }
         if (option == KEY && strcmp(known[index].name, "key-password") == 0) options->key_password = optarg;
         else take_option(options, option, optarg);
-        if (option <= COUNT) was_given[option] = true;
+        was_given[option] = true;
     }
     options->literal_from = taken - 2;
     while (optind < count) words[taken++] = words[optind++];
@@ -200,6 +243,12 @@ static void refuse_contradictions(const struct options *options)
 {
     if (names_file(options->key_file) && !names_file(options->certificate_file) && !options->from_env)
         refuse_usage("--key belongs to a --cert, which is missing");
+    if (names_file(options->to.key_file) && !names_file(options->to.certificate_file))
+        refuse_usage("--to-key belongs to a --to-cert, which is missing");
+    if (!options->to.endpoints && (options->to.ca_file || options->to.certificate_file || options->to.key_password))
+        refuse_usage("--to-cacert, --to-cert and --to-key-password belong to a --to, which is missing");
+    if (options->protocol && strcmp(options->command, "migrate") == 0)
+        refuse_usage("migrate has no option --protocol: it reads over v2 and writes over v3");
     if (options->create && options->update) refuse_usage("--create and --update exclude each other");
     if (options->create && (options->prev_value || options->prev_index))
         refuse_usage("--create has no previous value to compare with");
@@ -225,7 +274,7 @@ void free_options(struct options *options)
 
 void allow_only(const char *command, const char *allowed)
 {
-    for (const struct option *option = known; option->name; option++) {
+    for (const struct option *option = known; option < known + FULL_NAMES; option++) {
         char name[32];
         if (option->val < QUORUM || !was_given[option->val]) continue;
         snprintf(name, sizeof name, " %s ", option->name);

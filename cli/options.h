@@ -7,7 +7,7 @@
 
 struct options {
     /* For every command. NULL = not given. */
-    const char *endpoints, *ca_file, *certificate_file, *key_file, *key_password, *user, *v3_root;
+    const char *endpoints, *ca_file, *certificate_file, *key_file, *key_password, *user, *v3_root, *protocol;
     char *endpoints_variable, *user_variable; /* owned; set if the variable stands in for its option */
     const char *timeout_with_unit;            /* for the library to read */
     int64_t timeout_ms;                       /* 0 = none */
@@ -21,6 +21,12 @@ struct options {
     int64_t ttl_ms;         /* 0 = none */
     uint64_t after_index;   /* 0 = from now on */
     uint64_t count;         /* 0 = no limit */
+
+    /* For migrate. NULL = not given. */
+    struct {
+        const char *endpoints, *ca_file, *certificate_file, *key_file, *key_password, *user, *v3_root;
+    } to;
+    bool renumber, dry_run, follow, verify, force;
 
     const char *command;
     char **arguments; /* the command's arguments */

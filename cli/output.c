@@ -1,4 +1,4 @@
-#define _POSIX_C_SOURCE 200809L
+#define _DEFAULT_SOURCE /* TIOCGWINSZ is not in POSIX */
 
 #include "output.h"
 
@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 const char *colour(FILE *stream, const char *sequence)
@@ -16,6 +17,24 @@ const char *colour(FILE *stream, const char *sequence)
     if (no_colour && *no_colour) return "";
     if (terminal && strcmp(terminal, "dumb") == 0) return "";
     return isatty(fileno(stream)) ? sequence : "";
+}
+
+size_t terminal_columns(FILE *stream)
+{
+    struct winsize size = {0};
+    return ioctl(fileno(stream), TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+}
+
+struct short_text size_text(uint64_t bytes)
+{
+    static const char *const units[] = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
+    struct short_text size;
+    double amount = (double)bytes;
+    size_t unit = 0;
+
+    for (; amount >= 999.5 && unit + 1 < sizeof units / sizeof *units; unit++) amount /= 1000;
+    snprintf(size.text, sizeof size.text, "%.*f %s", unit > 0 && amount < 9.95 ? 1 : 0, amount, units[unit]);
+    return size;
 }
 
 size_t character_length(const unsigned char *bytes, size_t length)

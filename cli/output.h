@@ -14,6 +14,16 @@
 /* Returns `sequence`, or "" if the stream is not a terminal, the terminal is dumb, or NO_COLOR is set. */
 const char *colour(FILE *stream, const char *sequence);
 
+/* Returns the terminal's width, or 80 if it is unknown. */
+size_t terminal_columns(FILE *stream);
+
+struct short_text {
+    char text[32];
+};
+
+/* Formats a size in decimal units, as etcdctl does: "25 kB", "2.1 GB". */
+struct short_text size_text(uint64_t bytes);
+
 /* Returns the length of the first UTF-8 character, or 0 if it is invalid (RFC 3629: no surrogates, no overlong forms). */
 size_t character_length(const unsigned char *bytes, size_t length);
 /* Returns the length of the first character if it is non-ASCII and affects how a terminal shows other text; otherwise 0. */
