@@ -208,12 +208,3 @@ fn a_lowered_limit_on_operations_is_learnt() {
         until_shared(&client, || revisions(at_once(commit)));
     }
 }
-
-#[test]
-fn the_values_that_other_calls_find_leave_no_write_in_doubt() {
-    let store = Store::empty();
-    store.oracle.put("large", vec![b'v'; 400_000]);
-    let client = batching(&store.server).max_response_bytes(5 << 20).build();
-    let commit = |number| client.kv().commit_async(&overwrite(&key(number)).get("large"));
-    until_shared(&client, || revisions(at_once(commit)));
-}

@@ -135,6 +135,16 @@ fn a_full_batch_leaves_room_for_its_nested_operations_and_its_receipt() {
 }
 
 #[test]
+fn the_largest_values_that_a_batch_can_return_fit_the_limit_on_a_response() {
+    for (limit, expected) in [(3 << 20, &[][..]), (5 << 20, &[3, 3, 3])] {
+        on_new_etcd(move |world| {
+            let client = client(world, |config| config.max_response_bytes(limit));
+            assert_eq!(batches_of(world, || succeed(creates(&client, "k", ALONE + 9))), expected);
+        });
+    }
+}
+
+#[test]
 fn a_comparison_that_does_not_hold_is_no_reason_to_go_alone() {
     on_new_etcd(|world| {
         let client = client(world, |config| config);
