@@ -1,64 +1,92 @@
-//! Threads raise one counter with `etcd_kv_update` and receipts while members are killed. No call fails, and the counter is
+//! Threads raise one counter with updates and receipts while members are killed. No call fails, and the counter is
 //! exact. ETCD_FAULT_COUNT is how far they count.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread;
 use std::time::Instant;
 
+use etcd_test_checker::{Clock, counters};
 use etcd_test_harness::{Config, Context};
+use etcd_test_load::counter_calls::Form;
 use etcd_test_support::{EtcdCluster, EtcdServer, ProxyKind, ReverseProxy, wait_until};
 
-use crate::settings;
+use crate::faults::StopWhenDropped;
+use crate::settings::{self, Seed};
+use crate::updaters::{self, COUNTER, Updater};
 
-const THREADS: u64 = 16;
+const THREADS: usize = 16;
 const DEADLINE_MS: i64 = 60_000;
 
 /// The updates between the return of a member and the death of the next.
 const CALM_UPDATES: u64 = 200;
 
-fn count(proxy: Option<ProxyKind>) {
+/// The threads go on until then, however quickly they count.
+const MIN_KILLS: usize = 2;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Updates {
+    Separate,
+    /// By two clients, so that the commit of a group can meet a conflict.
+    Combined,
+}
+
+fn count(proxy: Option<ProxyKind>, updates: Updates) {
     let cluster = EtcdCluster::start_with(3, EtcdServer::builder().enable_v2(false).plain());
     let proxy = proxy.map(|kind| ReverseProxy::builder(kind, &cluster.endpoints()).start());
     let endpoints = proxy.as_ref().map_or(cluster.endpoints(), |proxy| vec![proxy.endpoint()]);
-    let client = Config::new(&endpoints).receipts("receipts/").build();
-    let (total, started, done, began) = (settings::count(), AtomicU64::new(0), AtomicU64::new(0), Instant::now());
-    let raise = |value: Option<String>| Some((value.map_or(0, |value| value.parse().unwrap_or(0_u64)) + 1).to_string());
-    let work = || {
-        while started.fetch_add(1, Ordering::Relaxed) < total {
-            let context = Context::with_timeout_ms(DEADLINE_MS);
-            client.kv_with(Some(&context)).update("counter", None, raise).expect("no call fails");
-            done.fetch_add(1, Ordering::Relaxed);
-        }
+    let config = || Config::new(&endpoints).receipts("receipts/");
+    let clients = match updates {
+        Updates::Separate => vec![config().build()],
+        Updates::Combined => (0..2).map(|_| config().set("combine_updates", "true").build()).collect(),
     };
-    let kills = thread::scope(|scope| {
-        let workers: Vec<_> = (0..THREADS).map(|_| scope.spawn(work)).collect();
+    let (total, done, may_end, began) = (settings::count(), AtomicU64::new(0), AtomicBool::new(false), Instant::now());
+    let (seed, clock) = (Seed::choose("counter"), Clock::start());
+    let work = &|thread: usize| {
+        let (mut updater, mut random) = (Updater::new(clock, thread), seed.sequence(thread as u64));
+        while done.load(Ordering::Relaxed) < total || !may_end.load(Ordering::Relaxed) {
+            let (context, form) = (Context::with_timeout_ms(DEADLINE_MS), Form::choose(|limit| random.below(limit)));
+            updater.call(clients[thread % clients.len()].kv_with(Some(&context)), form).expect("no call fails");
+            done.fetch_add(form.raises().into(), Ordering::Relaxed);
+        }
+        updater.calls
+    };
+    let mut kills = 0;
+    let calls = thread::scope(|scope| {
+        let _ending = StopWhenDropped(&may_end);
+        let workers: Vec<_> = (0..THREADS).map(|thread| scope.spawn(move || work(thread))).collect();
         let goes_on = || {
             let goal = done.load(Ordering::Relaxed) + CALM_UPDATES;
             let have_ended = || workers.iter().all(|worker| worker.is_finished());
             wait_until("the counter rises", || done.load(Ordering::Relaxed) >= goal || have_ended());
             !have_ended()
         };
-        let mut kills = 0;
         while goes_on() {
             // Every other victim leads. The others include the member that has the client's writes.
             let victim = &cluster[if kills % 2 == 0 { cluster.leader() } else { kills / 2 % 3 }];
             victim.kill();
             kills += 1;
+            may_end.store(kills >= MIN_KILLS, Ordering::Relaxed);
             goes_on();
             victim.start_again();
             cluster.wait_healthy();
         }
-        kills
+        workers.into_iter().flat_map(|worker| worker.join().expect("no panic")).collect()
     });
-    let counter = Config::new(&cluster.endpoints()).patient().build().kv().get("counter").expect("a get");
-    println!("{total} updates in {:.0?}, with {kills} kills", began.elapsed());
-    assert_eq!((counter.value(), counter.kv().version), (total.to_string().as_str(), total as i64));
-    assert!(kills > 0);
+    println!("{done:?} updates in {:.0?}, with {kills} kills", began.elapsed());
+    let (changes, combines) = (cluster[0].oracle().v3().changes_after(1), updates == Updates::Combined);
+    assert_eq!(updaters::assert_exact(calls, &changes, "", combines) > 0, combines, "whether commits were shared");
+    let counter = Config::new(&cluster.endpoints()).patient().build().kv().get(COUNTER).expect("a get");
+    assert_eq!(counters::count(counter.value()), done.into_inner() as i64);
 }
 
 #[test]
 fn updates_with_receipts_count_exactly_while_members_are_killed() {
-    count(None);
+    count(None, Updates::Separate);
+}
+
+#[test]
+fn combined_updates_do_so_too() {
+    count(None, Updates::Combined);
 }
 
 mod long {
@@ -67,12 +95,14 @@ mod long {
     #[test]
     #[ignore = "long: make test-counter"]
     fn they_do_so_behind_haproxy_over_http2() {
-        count(Some(ProxyKind::HaproxyHttp2));
+        count(Some(ProxyKind::HaproxyHttp2), Updates::Separate);
+        count(Some(ProxyKind::HaproxyHttp2), Updates::Combined);
     }
 
     #[test]
     #[ignore = "long: make test-counter"]
     fn they_do_so_behind_haproxy_over_tcp() {
-        count(Some(ProxyKind::HaproxyTcp));
+        count(Some(ProxyKind::HaproxyTcp), Updates::Separate);
+        count(Some(ProxyKind::HaproxyTcp), Updates::Combined);
     }
 }

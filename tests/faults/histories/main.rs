@@ -20,6 +20,7 @@ mod queue;
 mod schedule;
 mod settings;
 mod stale_reads;
+mod updaters;
 mod watch_check;
 mod watchers;
 mod workload;

@@ -81,7 +81,7 @@ fn conduct(shared: &Rc<Shared>) {
     shared.is_over.set(true);
     close(shared, &processes, clients);
     wait_for(Duration::from_secs(5), have_ended);
-    shared.calls.check(etcd, judge);
+    shared.calls.check(etcd, judge, schedule.settings);
     holders::check_fenced_writes(etcd, judge);
 }
 

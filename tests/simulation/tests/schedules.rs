@@ -8,20 +8,25 @@ use etcd_test_simulation::trace::Lines;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/schedules");
 
-fn assert_no_violation(name: &str) {
+/// `counted` is what the run must have had, to be of any use.
+fn assert_no_violation(name: &str, counted: &[&str]) {
     let schedule: Schedule = fs::read_to_string(format!("{FOLDER}/{name}.ron")).unwrap().parse().unwrap();
-    if let Some(violation) = schedule.run(Lines::Skip).verdict.violations.first() {
+    let verdict = schedule.run(Lines::Skip).verdict;
+    if let Some(violation) = verdict.violations.first() {
         panic!("{}: {}", violation.check, violation.detail);
+    }
+    for what in counted {
+        assert!(verdict.counts.get(what).is_some_and(|count| *count > 0), "no {what}: {:?}", verdict.counts);
     }
 }
 
 macro_rules! schedules {
-    ($($name:ident,)*) => {
+    ($($name:ident $(: $counted:literal)?,)*) => {
         const NAMES: &[&str] = &[$(stringify!($name)),*];
         $(
             #[test]
             fn $name() {
-                assert_no_violation(stringify!($name));
+                assert_no_violation(stringify!($name), &[$($counted)?]);
             }
         )*
     };
@@ -123,6 +128,9 @@ schedules! {
     a_first_write_leaves_its_server_while_the_others_vote,
     a_write_with_a_receipt_outlasts_an_overloaded_cluster,
     a_scan_finds_fewer_keys_in_a_rebuilt_cluster,
+    a_combined_update_returns_before_its_commit: "combined updates",
+    a_mirror_trusts_an_answer_from_before_the_call: "current reads of mirrors",
+    transactions_that_share_a_request_lose_its_response: "transactions that shared a revision",
 }
 
 #[test]

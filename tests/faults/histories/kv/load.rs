@@ -5,9 +5,10 @@ use std::thread;
 use std::time::Duration;
 
 use etcd_test_checker::transactions::{Call, Entry, History, Outcome, Request};
-use etcd_test_checker::{Clock, Seeded};
-use etcd_test_harness::KvResult;
-use etcd_test_harness::{Client, Config, Context};
+use etcd_test_checker::{Clock, Seeded, counters};
+use etcd_test_harness::capi::status::{ETCD_ERR_API, ETCD_ERR_CANCELED};
+use etcd_test_harness::{Client, Config, Context, Kv, KvResult, Mirror};
+use etcd_test_load::counter_calls::Form;
 use etcd_test_load::kv_calls::{self, KvCalls};
 use etcd_test_load::kv_requests::Requests;
 use etcd_test_support::Laboratory;
@@ -16,22 +17,47 @@ use etcd_test_support::oracle::Stored;
 use crate::client_log::logging;
 use crate::faults::{Ended, Progress, StopWhenDropped};
 use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
+use crate::updaters::{self, Updater};
 
 /// The client has a namespace of its own.
 const CALLS: KvCalls = KvCalls("");
 
-const BLOCKING_THREADS: usize = 12;
-const THREADS_WITH_FUTURES: usize = 2;
-/// These make only calls that can share a request, and the last of them with futures.
-const PLAIN_THREADS: usize = 9;
-const THREADS: usize = BLOCKING_THREADS + THREADS_WITH_FUTURES + PLAIN_THREADS;
-/// What a thread with futures has in flight.
-const FUTURES: usize = 4;
-const PLAIN_FUTURES: usize = 8;
+#[derive(Clone, Copy)]
+enum Role {
+    Blocking(Mix),
+    /// With so many in flight.
+    Futures(Mix, usize),
+    /// Current reads of the mirror that these threads share.
+    Mirror,
+    Counter,
+}
+
+#[derive(Clone, Copy)]
+enum Mix {
+    All,
+    /// Calls that can share a request under `batch_writes`.
+    Plain,
+    /// Calls that can share a request under `batch_transactions`.
+    Small,
+}
+
+/// How many threads have each role.
+const ROLES: [(Role, usize); 8] = [
+    (Role::Blocking(Mix::All), 12),
+    (Role::Futures(Mix::All, 4), 2),
+    (Role::Blocking(Mix::Plain), 8),
+    (Role::Futures(Mix::Plain, 8), 1),
+    (Role::Blocking(Mix::Small), 6),
+    (Role::Futures(Mix::Small, 8), 1),
+    (Role::Mirror, 3),
+    (Role::Counter, 5),
+];
+
 /// For so long the plain threads prefer one kind of call.
 const PHASE_NS: u64 = 50_000_000;
 /// One call in so many is cancelled. Short deadlines would move the client away from the member that a fault is aimed at.
 const CANCELLED: u64 = 64;
+const MAX_READER_PAUSE_US: u64 = 20_000;
 const PAUSE_AFTER_FAILURE: Duration = Duration::from_millis(10);
 
 #[derive(Clone, Copy)]
@@ -39,14 +65,16 @@ pub(super) struct Load {
     pub(super) seed: Seed,
     /// A planted fault: an undecided blocking call is made again, and only its second result is recorded.
     pub(super) resends: bool,
+    /// Whether the client has `batch_transactions` and `combine_updates`.
+    pub(super) shares_commits: bool,
 }
 
 impl Load {
     pub(super) fn new(name: &str) -> Load {
-        Load { seed: Seed::choose(name), resends: false }
+        Load { seed: Seed::choose(name), resends: false, shares_commits: true }
     }
 
-    /// Runs until `faults` returns, which leaves the cluster healthy.
+    /// Runs until `faults` returns, which leaves the cluster healthy. Checks the counter, and returns the other calls.
     pub(super) fn run(
         self,
         laboratory: &Laboratory,
@@ -67,41 +95,51 @@ impl Load {
         let store = laboratory.member(0).oracle().v3();
         let before = store.revision();
         let namespace = format!("load-{before}/");
-        let calls = laboratory.in_client_namespace(|| {
+        let (calls, updates) = laboratory.in_client_namespace(|| {
             let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).set("batch_writes", "true");
+            let shares = self.shares_commits.to_string();
+            let config = config.set("batch_transactions", &shares).set("combine_updates", &shares);
             let client = configure(logging(config)).namespace(&namespace).build();
             let calls = self.record(&client, faults);
             assert!(client.metric("batches_total") > 0.0, "no calls have shared a request");
             calls
         });
+        let changes = store.changes_after(before);
+        updaters::assert_exact(updates, &changes, &namespace, self.shares_commits);
         let of_the_load = |Stored { key, value, version, create_revision, mod_revision, .. }| {
-            let (key, value) = (key.strip_prefix(namespace.as_bytes())?[0], String::from_utf8_lossy(&value).into());
-            Some(Entry { key, value, version, create_revision, mod_revision })
+            let &[key] = key.strip_prefix(namespace.as_bytes())? else { return None };
+            Some(Entry { key, value: String::from_utf8_lossy(&value).into(), version, create_revision, mod_revision })
         };
-        History { calls, changes: store.changes_after(before).into_iter().filter_map(of_the_load).collect() }
+        let changes = changes.into_iter().filter_map(of_the_load).collect();
+        History { calls, changes, batches_transactions: self.shares_commits }
     }
 
-    fn record(self, client: &Client, faults: impl FnOnce(&Client, &Progress)) -> Vec<Call> {
-        let (stop, progress, clock) = (&AtomicBool::new(false), &Progress::of(THREADS), Clock::start());
+    fn record(self, client: &Client, faults: impl FnOnce(&Client, &Progress)) -> (Vec<Call>, Vec<counters::Call>) {
+        let roles = &ROLES.map(|(role, threads)| vec![role; threads]).concat();
+        let (stop, progress, clock) = (&AtomicBool::new(false), &Progress::of(roles.len()), Clock::start());
+        let mirror = &client.kv().mirror(CALLS.0).expect("a mirror");
         let work = move |thread: usize| {
             let random = self.seed.sequence(thread as u64);
-            let requests = Requests::new(random.branch(1), thread);
+            let (requests, mut updater) = (Requests::new(random.branch(1), thread), Updater::new(clock, thread));
             let mut caller = Caller { client, progress, clock, thread, random, requests, calls: Vec::new() };
             while !stop.load(Ordering::Relaxed) {
-                match thread {
-                    _ if thread == THREADS - 1 => caller.call_with_futures(PLAIN_FUTURES),
-                    _ if thread < BLOCKING_THREADS || caller.is_plain() => caller.call(self.resends),
-                    _ => caller.call_with_futures(FUTURES),
+                match roles[thread] {
+                    Role::Blocking(mix) => caller.call(mix, self.resends),
+                    Role::Futures(mix, count) => caller.call_with_futures(mix, count),
+                    Role::Mirror => caller.read_current(mirror),
+                    Role::Counter => caller.update(&mut updater),
                 }
             }
-            caller.calls
+            (caller.calls, updater.calls)
         };
         thread::scope(|scope| {
             let stopping = StopWhenDropped(stop);
-            let threads: Vec<_> = (0..THREADS).map(|thread| scope.spawn(move || work(thread))).collect();
+            let threads: Vec<_> = (0..roles.len()).map(|thread| scope.spawn(move || work(thread))).collect();
             faults(client, progress);
             drop(stopping);
-            threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()
+            let (calls, updates): (Vec<_>, Vec<_>) =
+                threads.into_iter().map(|thread| thread.join().expect("no panic")).unzip();
+            (calls.into_iter().flatten().collect(), updates.into_iter().flatten().collect())
         })
     }
 }
@@ -117,23 +155,28 @@ struct Caller<'a> {
 }
 
 impl Caller<'_> {
-    fn is_plain(&self) -> bool {
-        self.thread >= THREADS - PLAIN_THREADS
+    fn choose(&mut self, mix: Mix) -> Request {
+        match mix {
+            Mix::All => self.requests.choose(),
+            Mix::Plain => self.requests.choose_plain(self.clock.now() / PHASE_NS),
+            Mix::Small => self.requests.choose_small(),
+        }
     }
 
-    fn choose(&mut self) -> Request {
-        if self.is_plain() { self.requests.choose_plain(self.clock.now() / PHASE_NS) } else { self.requests.choose() }
-    }
-
-    fn call(&mut self, resends: bool) {
-        let (request, start) = (self.choose(), self.clock.now());
+    /// Also returns whether it has cancelled the call.
+    fn cancel_now_and_then<T>(&mut self, call: impl FnOnce(Kv<'_>) -> T) -> (T, bool) {
         let (context, is_cancelled) = (&Context::new(), self.random.below(CANCELLED) == 0);
-        let result = thread::scope(|scope| {
+        thread::scope(|scope| {
             if is_cancelled {
                 scope.spawn(|| context.cancel());
             }
-            CALLS.run(self.client.kv_with(is_cancelled.then_some(context)), &request)
-        });
+            (call(self.client.kv_with(is_cancelled.then_some(context))), is_cancelled)
+        })
+    }
+
+    fn call(&mut self, mix: Mix, resends: bool) {
+        let (request, start) = (self.choose(mix), self.clock.now());
+        let (result, is_cancelled) = self.cancel_now_and_then(|kv| CALLS.run(kv, &request));
         let mut outcome = outcome_of(&request, result);
         if resends && outcome == Outcome::Maybe {
             outcome = outcome_of(&request, CALLS.run(self.client.kv(), &request));
@@ -141,9 +184,9 @@ impl Caller<'_> {
         self.note(Call { start, end: self.clock.now(), request, outcome }, is_cancelled);
     }
 
-    fn call_with_futures(&mut self, count: usize) {
+    fn call_with_futures(&mut self, mix: Mix, count: usize) {
         let running = (0..count).map(|_| {
-            let (request, start) = (self.choose(), self.clock.now());
+            let (request, start) = (self.choose(mix), self.clock.now());
             (CALLS.start(self.client.kv(), &request), request, start)
         });
         for (future, request, start) in running.collect::<Vec<_>>() {
@@ -154,6 +197,25 @@ impl Caller<'_> {
             let outcome = outcome_of(&request, future.finish_kv());
             self.note(Call { start, end: self.clock.now(), request, outcome }, is_cancelled);
         }
+    }
+
+    fn read_current(&mut self, mirror: &Mirror) {
+        // Without a pause, the readers would stay in step, and none would come while the question of another is under way.
+        thread::sleep(Duration::from_micros(self.random.below(MAX_READER_PAUSE_US)));
+        let (keys, start) = (self.requests.choose_range(), self.clock.now());
+        let result = CALLS.read_current(mirror, &Context::with_timeout_ms(REQUEST_TIMEOUT_MS), &keys);
+        let request = Request::Get { keys, revision: 0 };
+        self.note(Call { start, end: self.clock.now(), outcome: outcome_of(&request, result), request }, false);
+    }
+
+    fn update(&mut self, updater: &mut Updater) {
+        let form = Form::choose(|limit| self.random.below(limit));
+        if let (Err(failure), _) = self.cancel_now_and_then(|kv| updater.call(kv, form)) {
+            let is_explained = (ETCD_ERR_CANCELED..ETCD_ERR_API).contains(&failure.status);
+            assert!(is_explained, "no fault explains this failure of {form:?}: {failure:?}");
+            thread::sleep(PAUSE_AFTER_FAILURE);
+        }
+        self.progress.note(self.thread, Ended::Otherwise);
     }
 
     fn note(&mut self, call: Call, is_cancelled: bool) {

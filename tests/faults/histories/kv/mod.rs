@@ -1,11 +1,12 @@
 //! `etcd_kv_*` is linearizable, with ranges and transactions, and its outcomes are true, whatever happens to the cluster.
+//! The same holds for current reads of a mirror, and for the updates of a counter.
 
 mod load;
 
 use std::convert::identity;
 use std::iter::once;
 
-use etcd_test_checker::transactions::{History, Outcome, check};
+use etcd_test_checker::transactions::{Counts, History, Outcome, check};
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{Authority, EtcdServer, Laboratory, TlsFiles};
 
@@ -18,10 +19,11 @@ use load::Load;
 /// A try finds nothing only if no undecided write was applied, which is rare.
 const TRIES: usize = 10;
 
-fn assert_linearizable(history: &History) {
+fn assert_linearizable(history: &History) -> Counts {
     let counts = check(history).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{counts:?}");
     assert!(counts.answered >= 300, "a running load: {counts:?}");
+    counts
 }
 
 /// Checks the load of a client of these endpoints while `steps` happen to the cluster.
@@ -32,9 +34,12 @@ pub(crate) fn check_at(laboratory: &Laboratory, endpoints: &[String], steps: imp
 
 #[test]
 fn transactions_are_linearizable_under_random_faults() {
-    let (laboratory, load): (&Laboratory, _) = (&laboratory(), Load::new("transactions"));
+    check_under_random_faults(&laboratory(), Load::new("transactions"));
+}
+
+fn check_under_random_faults(laboratory: &Laboratory, load: Load) -> Counts {
     let steps = schedule(load.seed, ALL);
-    assert_linearizable(&load.run(laboratory, identity, |client, progress| drive(laboratory, client, steps, progress)));
+    assert_linearizable(&load.run(laboratory, identity, |client, progress| drive(laboratory, client, steps, progress)))
 }
 
 fn under(laboratory: &Laboratory, load: Load, step: Step) -> History {
@@ -55,7 +60,7 @@ fn assert_found(load: Load, distort: fn(&mut History)) {
 
 #[test]
 fn a_client_that_takes_no_answer_for_not_applied_is_found() {
-    assert_found(Load::new("wrong outcomes"), |history| {
+    assert_found(Load { shares_commits: false, ..Load::new("wrong outcomes") }, |history| {
         assert_linearizable(history);
         let undecided = history.calls.iter_mut().filter(|call| call.outcome == Outcome::Maybe);
         undecided.for_each(|call| call.outcome = Outcome::NotApplied);
@@ -69,6 +74,21 @@ fn a_client_that_sends_an_undecided_write_again_is_found() {
 
 mod long {
     use super::*;
+
+    // The usual etcd may be too old for nested transactions, and for true reports of progress.
+    #[test]
+    #[ignore = "starts a cluster of its own: make faults"]
+    fn transactions_share_revisions_and_are_linearizable_on_a_new_etcd() {
+        let laboratory = Laboratory::start_with(3, EtcdServer::builder().enable_v2(false).plain().version("3.7"));
+        let counts = check_under_random_faults(&laboratory, Load::new("batched transactions"));
+        assert!(counts.sharing > 0, "{counts:?}");
+    }
+
+    #[test]
+    #[ignore = "takes a minute: make faults"]
+    fn transactions_that_share_no_commit_are_linearizable_under_random_faults() {
+        check_under_random_faults(&laboratory(), Load { shares_commits: false, ..Load::new("separate transactions") });
+    }
 
     #[test]
     #[ignore = "takes minutes: make faults"]

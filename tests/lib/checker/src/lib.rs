@@ -2,11 +2,12 @@
 //!
 //! [`linearizability`] judges the operations on single keys, [`in_order_queue`] the in-order creates in a directory,
 //! [`watch_events`] what watchers saw of a prefix, [`transactions`] the calls of the v3 API,
-//! [`watches`] its watchers and mirrors.
+//! [`watches`] its watchers and mirrors, [`counters`] the updates of one key.
 //! [`locks`] checks who held a lock, and who wrote under it.
 //! None knows the client that is tested: they see calls, answers and times.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
+pub mod counters;
 mod encoded;
 pub mod history;
 pub mod in_order_queue;

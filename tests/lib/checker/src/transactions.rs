@@ -8,15 +8,19 @@
 //!    never shows, and none is applied twice.
 //!
 //! Plain writes share revisions, so each key that has any is checked apart. Other calls on it must be gets of only that key.
+//! With `batch_transactions` any writes may share a revision, provided that none changes a key that another touches.
+//! A current read of a mirror is recorded as a get.
 
+mod matching;
 mod model;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use model::Revisions;
+use matching::Unclaimed;
 pub use model::{Compare, Entry, Reply, Request};
+use model::{Keys, Revisions};
 
 use crate::Violation;
 
@@ -47,12 +51,16 @@ pub struct History {
     pub calls: Vec<Call>,
     /// What the store recorded for the keys, which did not exist before, in order. Version 0 is a delete.
     pub changes: Vec<Entry>,
+    /// Whether other writes than plain ones may share a revision.
+    pub batches_transactions: bool,
 }
 
 /// How many calls of each kind a correct history had.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Counts {
     pub answered: usize,
+    /// The answered writes, other than plain ones, that made only a part of their revision.
+    pub sharing: usize,
     pub not_applied: usize,
     pub undecided: usize,
     pub undecided_and_applied: usize,
@@ -82,9 +90,10 @@ pub fn check(history: &History) -> Result<Counts, Violation> {
         parts.entry(plain_keys.get(&change.key).copied()).or_default().changes.push(change.clone());
     }
     parts.values().try_fold(Counts::default(), |sum, part| {
-        let counts = check_together(part)?;
+        let counts = check_together(part, history.batches_transactions)?;
         Ok(Counts {
             answered: sum.answered + counts.answered,
+            sharing: sum.sharing + counts.sharing,
             not_applied: sum.not_applied + counts.not_applied,
             undecided: sum.undecided + counts.undecided,
             undecided_and_applied: sum.undecided_and_applied + counts.undecided_and_applied,
@@ -92,25 +101,33 @@ pub fn check(history: &History) -> Result<Counts, Violation> {
     })
 }
 
-fn check_together(history: &History) -> Result<Counts, Violation> {
+fn check_together(history: &History, may_share: bool) -> Result<Counts, Violation> {
     let revisions = Revisions::of(&history.changes);
-    let mut unclaimed: BTreeSet<i64> = history.changes.iter().map(|change| change.mod_revision).collect();
-    let mut answered = Vec::new();
+    let changes = history.changes.chunk_by(|one, next| one.mod_revision == next.mod_revision);
+    let changes: BTreeMap<i64, &[Entry]> = changes.map(|changes| (changes[0].mod_revision, changes)).collect();
+    let (mut claimed, mut answered, mut sharing) = (BTreeSet::new(), Vec::new(), 0);
     for call in &history.calls {
         let Outcome::Answered { revision, ref reply } = call.outcome else { continue };
-        let access = if revisions.reply_if_it_sees(&call.request, revision).as_ref() == Some(reply) {
-            Access::Sees
-        } else if revisions.reply_if_it_makes(&call.request, revision).as_ref() != Some(reply) {
+        if revisions.reply_if_it_sees(&call.request, revision).as_ref() == Some(reply) {
+            answered.push(((revision, Access::Sees), call));
+            continue;
+        }
+        let made = revisions.reply_if_it_makes(&call.request, revision, may_share);
+        let Some((_, keys)) = made.filter(|(expected, _)| expected == reply) else {
             return Err(violation(&revisions, revision, "the answer does not match the store", [call]));
-        } else if unclaimed.remove(&revision) {
-            Access::Makes
-        } else {
-            return Err(violation(&revisions, revision, "two calls claim to have made it", [call]));
         };
-        answered.push(((revision, access), call));
+        if !keys.iter().all(|key| claimed.insert((revision, *key))) {
+            return Err(violation(&revisions, revision, "two calls claim to have made it", [call]));
+        }
+        sharing += usize::from(keys.len() < changes[&revision].len());
+        answered.push(((revision, Access::Makes), call));
     }
     let first_to_end = first_to_end(&answered);
-    let first_after = |position| first_to_end.range(position..).find(|(at, _)| **at > position).map(|(_, call)| *call);
+    // The writes of one revision happen at once, so each also counts as being after the others.
+    let first_after = |(revision, access): Position| {
+        let next = (revision + i64::from(access == Access::Sees), Access::Makes);
+        first_to_end.range(next..).next().map(|(_, call)| *call)
+    };
     for &(position, call) in &answered {
         if let Some(earlier) = first_after(position).filter(|other| other.end < call.start) {
             let what = "a call is ordered before one that ended before its start";
@@ -119,27 +136,37 @@ fn check_together(history: &History) -> Result<Counts, Violation> {
     }
 
     let undecided: Vec<&Call> = history.calls.iter().filter(|call| call.outcome == Outcome::Maybe).collect();
-    let mut matching = Matching::default();
-    for &revision in &unclaimed {
-        let seen_at = first_after((revision, Access::Makes)).map_or(u64::MAX, |call| call.end);
-        let value = revisions.value_put_at(revision);
-        let fits = |call: &Call| {
-            call.start <= seen_at
-                // Implied by the model, and far cheaper.
-                && value.is_none_or(|value| call.request.may_put(value))
-                && revisions.reply_if_it_makes(&call.request, revision).is_some()
-        };
-        matching.candidates.insert(revision, (0..undecided.len()).filter(|index| fits(undecided[*index])).collect());
-        if !matching.assign(revision, &mut BTreeSet::new()) {
-            let what = "a write was applied twice, or after it was reported as not applied";
-            return Err(violation(&revisions, revision, what, history.calls.iter().filter(|call| fits(call)).take(5)));
+    let mut unclaimed = Vec::new();
+    for (revision, changes) in changes {
+        let changes: Vec<_> = changes.iter().filter(|change| !claimed.contains(&(revision, change.key))).collect();
+        if changes.is_empty() {
+            continue;
         }
+        let seen_at = first_after((revision, Access::Makes)).map_or(u64::MAX, |call| call.end);
+        let mut candidates = BTreeMap::<Keys, Vec<usize>>::new();
+        for (number, call) in undecided.iter().enumerate() {
+            if call.start <= seen_at
+                // Implied by the model, and far cheaper.
+                && changes.iter().any(|change| call.request.may_make(change))
+                && let Some((_, keys)) = revisions.reply_if_it_makes(&call.request, revision, may_share)
+            {
+                candidates.entry(keys).or_default().push(number);
+            }
+        }
+        unclaimed.push(Unclaimed { revision, keys: changes.iter().map(|change| change.key).collect(), candidates });
     }
+    let undecided_and_applied = matching::explain(&unclaimed).map_err(|Unclaimed { revision, keys, .. }| {
+        let made = |call: &Call| revisions.reply_if_it_makes(&call.request, *revision, may_share);
+        let suspects = history.calls.iter().filter(|call| made(call).is_some_and(|(_, part)| part.is_subset(keys)));
+        let what = "a write was applied twice, or after it was reported as not applied";
+        violation(&revisions, *revision, what, suspects.take(5))
+    })?;
     Ok(Counts {
         answered: answered.len(),
+        sharing,
         not_applied: history.calls.len() - answered.len() - undecided.len(),
         undecided: undecided.len(),
-        undecided_and_applied: unclaimed.len(),
+        undecided_and_applied,
     })
 }
 
@@ -153,29 +180,6 @@ fn first_to_end<'a>(answered: &[(Position, &'a Call)]) -> BTreeMap<Position, &'a
         firsts.insert(position, first);
     }
     firsts
-}
-
-/// A bipartite matching of revisions and undecided calls: a delete has no value that would name its call.
-#[derive(Default)]
-struct Matching {
-    candidates: BTreeMap<i64, Vec<usize>>,
-    revision_of_call: BTreeMap<usize, i64>,
-}
-
-impl Matching {
-    /// Finds a call for the revision; other revisions move to other calls if necessary.
-    fn assign(&mut self, revision: i64, tried: &mut BTreeSet<usize>) -> bool {
-        let mut calls = self.candidates[&revision].clone();
-        calls.sort_by_key(|call| self.revision_of_call.contains_key(call));
-        for call in calls {
-            let taken_by = self.revision_of_call.get(&call).copied();
-            if tried.insert(call) && taken_by.is_none_or(|other| self.assign(other, tried)) {
-                self.revision_of_call.insert(call, revision);
-                return true;
-            }
-        }
-        false
-    }
 }
 
 fn violation<'a>(

@@ -8,7 +8,9 @@ use std::ops::Range;
 use etcd_test_checker::transactions::{Compare, Entry, Outcome, Reply, Request};
 use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Failure, Future, KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, KvResult, Txn};
+use etcd_test_harness::{
+    Context, Failure, Future, KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, KvResult, Mirror, Txn,
+};
 
 /// The calls on the keys below this prefix.
 #[derive(Clone, Copy)]
@@ -39,6 +41,13 @@ impl KvCalls {
             Arguments::Delete(key, options) => kv.delete_async(key, &options),
             Arguments::Txn(txn) => kv.commit_async(&txn),
         })
+    }
+
+    /// A linearizable get from a mirror's memory.
+    pub fn read_current(self, mirror: &Mirror, context: &Context, keys: &Range<u8>) -> KvResult {
+        mirror.wait(Some(context), -1)?;
+        let end = self.range_end(keys);
+        mirror.get_with(self.key(keys.start), &KvGet { range_end: end.as_deref(), ..KvGet::default() })
     }
 
     fn add_operation(self, txn: Txn, request: &Request) -> Txn {

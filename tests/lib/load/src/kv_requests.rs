@@ -9,6 +9,8 @@ use etcd_test_checker::transactions::{Compare, Entry, Reply, Request};
 pub const KEYS: u8 = 8;
 /// The keys of the calls that can share a request.
 const PLAIN_KEYS: Range<u8> = KEYS..KEYS + 12;
+/// The keys of the small transactions: so many that most of them can share a request, and so few that some cannot.
+const SPREAD_KEYS: Range<u8> = PLAIN_KEYS.end..PLAIN_KEYS.end + 16;
 
 /// One thread's requests. Their conditions come from what it saw last, so that some hold and some fail.
 pub struct Requests {
@@ -68,6 +70,37 @@ impl Requests {
             }
             _ => Request::PlainDelete { key },
         }
+    }
+
+    /// A conditional write or a small transaction, which can share a request under `batch_transactions`.
+    pub fn choose_small(&mut self) -> Request {
+        // A thread mostly keeps to one key, so that it knows the revision.
+        let own = SPREAD_KEYS.start + (self.thread % SPREAD_KEYS.len()) as u8;
+        let key = if self.random.below(4) == 0 { self.key(SPREAD_KEYS) } else { own };
+        let (other, known) = (self.key(SPREAD_KEYS), self.mod_revision(key));
+        let get = |key| Request::Get { keys: key..key + 1, revision: 0 };
+        let delete = |key, prev_revision| Request::Delete { keys: key..key + 1, prev_revision };
+        let pair = other..SPREAD_KEYS.end.min(other + 2);
+        let (compare, then) = match self.random.below(12) {
+            0..3 => return self.put(key, Some(known)),
+            3 => return self.put(key, Some(0)),
+            4 => return delete(key, Some(known)),
+            5 => (Compare::Exists(other), vec![self.put(key, None), get(key)]),
+            6 => (Compare::NotModifiedAfter(pair, self.revision), vec![self.put(key, None)]),
+            7 => (Compare::Exists(key), vec![delete(key, None), get(other)]),
+            8 if other != key => (Compare::Exists(key), vec![delete(key, None), self.put(other, None)]),
+            _ => (Compare::ModRevisionIs(key, known), vec![self.put(key, None), get(key)]),
+        };
+        let mut otherwise = vec![get(key)];
+        if self.random.below(2) == 0 {
+            otherwise.insert(0, self.put(key, None));
+        }
+        Request::Txn { compares: vec![compare], then, otherwise }
+    }
+
+    /// The keys for a read of a mirror.
+    pub fn choose_range(&mut self) -> Range<u8> {
+        if self.random.below(2) == 0 { 0..KEYS } else { SPREAD_KEYS }
     }
 
     fn txn(&mut self, writable: Range<u8>) -> Request {

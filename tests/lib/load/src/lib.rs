@@ -1,6 +1,7 @@
 //! The load of recorded histories, on real clusters and in the simulation: random requests as the checker knows them,
 //! the calls of the library that carry them out, and their results as the checker's answers.
 
+pub mod counter_calls;
 pub mod keys_calls;
 pub mod kv_calls;
 pub mod kv_requests;

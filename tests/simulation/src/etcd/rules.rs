@@ -57,7 +57,10 @@ impl Call {
             Request::RequestTxn(txn) => {
                 txn.compare.iter().try_for_each(|compare| self.check_range(&compare.key, &compare.range_end))?;
                 let mut requests = txn.success.iter().chain(&txn.failure).flat_map(|operation| &operation.request);
-                requests.try_for_each(|request| self.check_rights(request))
+                requests.try_for_each(|request| match request {
+                    Request::RequestTxn(_) if !self.etcd.version.checks_nested_permissions() => Ok(()),
+                    _ => self.check_rights(request),
+                })
             }
         }
     }

@@ -76,6 +76,11 @@ impl Version {
         self == Version::V3_7_4
     }
 
+    /// Otherwise a nested transaction may use any key. The suite `real_etcd` shows this one.
+    pub(super) fn checks_nested_permissions(self) -> bool {
+        self == Version::V3_7_4
+    }
+
     /// Whether it has `AuthStatus`, and can list members linearizably.
     pub(super) fn has_api_of_3_5(self) -> bool {
         self != Version::V3_4_23

@@ -11,12 +11,12 @@ use etcd_test_harness::{Failure, KvGet, KvResponse, KvResult};
 use etcd_test_load::kv_calls::{self, KvCalls};
 use etcd_test_load::kv_requests::Requests;
 
+use super::crowd;
 use super::program::{Limit, Program};
 use crate::etcd::{Command, KeyRange};
-use crate::machine::{Process, Thread};
 use crate::properties::watches::{is_state, told_summary};
 use crate::properties::{Check, Exception, calls, fits_any_history, was_replaced};
-use crate::schedule::{Keys, LOAD_ENDS_AT, Limits, Load};
+use crate::schedule::{Keys, LOAD_ENDS_AT, Limits};
 use crate::{machine, world};
 
 const CALLS: KvCalls = KvCalls(Keys::Small.prefix());
@@ -51,34 +51,20 @@ fn make_call(program: &Program, request: Request, limits: Limits) -> Outcome {
     record(program, request, start, result)
 }
 
-pub(super) fn crowd(program: &Program, threads: u64, limits: Limits) {
-    let start = |number| {
-        // Above the seeds of all loads, and of the threads of other crowds.
-        let load = Load { seed: 100 * program.load.seed + number, ..program.load };
-        let member = Program::new(program.shared.clone(), load, program.client.clone());
-        Process::current().spawn_thread(move || call_in_rounds(&member, limits))
-    };
-    (0..threads).map(start).collect::<Vec<_>>().into_iter().for_each(Thread::join);
+pub(super) fn plain_in_rounds(program: &Program, limits: Limits) {
+    let mut requests = Requests::new(Seeded::new(program.below(u64::MAX)), program.load.seed as usize);
+    crowd::in_rounds(program, |step| {
+        make_call(program, requests.choose_plain(step + program.load.client as u64), limits);
+    });
 }
 
-/// The rounds of all crowds begin together, so that the calls of one client meet the writes of another.
-fn call_in_rounds(program: &Program, limits: Limits) {
-    const ROUND_MS: u64 = 3100;
+pub(super) fn transactions_in_rounds(program: &Program, limits: Limits) {
     let mut requests = Requests::new(Seeded::new(program.below(u64::MAX)), program.load.seed as usize);
-    loop {
-        let round = machine::now().as_millis() as u64 / ROUND_MS + 1;
-        world::sleep(Duration::from_millis(round * ROUND_MS).min(LOAD_ENDS_AT).saturating_sub(machine::now()));
-        if !program.is_running() {
-            return;
+    crowd::in_rounds(program, |_| {
+        if let Outcome::Answered { revision, reply } = make_call(program, requests.choose_small(), limits) {
+            requests.note(revision, &reply);
         }
-        for step in (0..2).filter(|_| program.shared.lulls.get() == 0) {
-            // A few come while the request of the others is under way.
-            if program.below(5) == 0 {
-                world::sleep(Duration::from_micros(program.below(200) << program.below(11)));
-            }
-            make_call(program, requests.choose_plain(round + step + program.load.client as u64), limits);
-        }
-    }
+    });
 }
 
 /// It may be old, but it is the store at its revision.

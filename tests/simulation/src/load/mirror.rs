@@ -1,16 +1,18 @@
 //! A mirror, whose program reads all its keys and its age again and again.
 
+use std::rc::Rc;
 use std::time::Duration;
 
 use etcd_test_harness::{KvGet, Mirror};
 
+use super::crowd;
 use super::program::{Limit, NOTICE_TIME, Program};
-use crate::etcd::KeyRange;
+use crate::etcd::{Command, KeyRange};
 use crate::machine;
 use crate::properties::mirrors::Sample;
 use crate::properties::watches::told_summary;
 use crate::properties::{Check, Exception, was_replaced};
-use crate::schedule::{Keys, LOAD_ENDS_AT};
+use crate::schedule::{Keys, LOAD_ENDS_AT, Limits};
 
 /// The header promises an age below this while a mirror is connected.
 const MAX_AGE_MS: i64 = 5000;
@@ -22,14 +24,14 @@ struct Mirrored<'a> {
     program: &'a Program,
     keys: Keys,
     range: KeyRange,
-    mirror: Mirror,
+    mirror: &'a Mirror,
 }
 
 pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
     program.shared.effort.borrow_mut().long_lived += 1;
     let pause_ms = if keys == Keys::Small { 400 } else { 1500 };
     while let Ok(mirror) = program.client.kv().mirror(keys.prefix()) {
-        let mirrored = Mirrored { program, keys, range: KeyRange::prefix(keys.prefix()), mirror };
+        let mirrored = Mirrored::new(program, keys, &mirror);
         let renews_at = renews_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
         // The first state of each cluster is as old as its download has taken.
         let (mut cluster, mut replaced_at) = (program.etcd().current(), Duration::ZERO);
@@ -71,7 +73,40 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
     }
 }
 
-impl Mirrored<'_> {
+pub(super) fn run_crowd(program: &Program, threads: u64, limits: Limits) {
+    program.shared.effort.borrow_mut().long_lived += 1;
+    let Ok(mirror) = program.client.kv().mirror(Keys::Small.prefix()).map(Rc::new) else { return };
+    let shared = mirror.clone();
+    crowd::run(program, threads, move |member| {
+        let mirrored = Mirrored::new(member, Keys::Small, &shared);
+        crowd::in_rounds(member, |_| {
+            write_now_and_then(member);
+            mirrored.read_current(member.limit(limits).for_waiting());
+        });
+    });
+    Mirrored::new(program, Keys::Small, &mirror).count_bytes();
+}
+
+/// Writes past the network, so that the next read begins before the client can have heard of it.
+fn write_now_and_then(program: &Program) {
+    let key = match program.below(4) {
+        0 => format!("{}current", Keys::Small.prefix()),
+        1 => "elsewhere".to_owned(),
+        _ => return,
+    };
+    crowd::straggle(program);
+    if program.is_running() {
+        let write = program.etcd().commit(|_| Command::put(key, program.new_name()));
+        // A mirror is also read while there is no quorum.
+        machine::block_on(machine::timeout(Duration::from_millis(100), write));
+    }
+}
+
+impl<'a> Mirrored<'a> {
+    fn new(program: &'a Program, keys: Keys, mirror: &'a Mirror) -> Self {
+        Mirrored { program, keys, range: KeyRange::prefix(keys.prefix()), mirror }
+    }
+
     /// None before the first state, and if the content is wrong.
     fn sample(&self) -> Option<Sample<'_>> {
         // Copying the large values would take most of a run's time.
@@ -95,9 +130,8 @@ impl Mirrored<'_> {
     fn wait_now_and_then(&self) {
         let (program, asked_at, limit) = (self.program, machine::now(), Limit::Deadline(2000));
         let wanted = program.etcd().store().revision;
-        let choice = program.below(16);
-        let result = match choice {
-            0 => program.call("wait(-1)", limit, |context| self.mirror.wait(context, -1)),
+        let result = match program.below(16) {
+            0 => return self.read_current(limit),
             // A revision does not name its cluster, so the mirror must have had the time to notice a new one.
             1 if !was_replaced(program.etcd()) || program.calm().is_some() => {
                 program.call("wait", limit, |context| self.mirror.wait(context, wanted))
@@ -108,8 +142,19 @@ impl Mirrored<'_> {
         if let Some(sample) = result.ok().and_then(|()| self.sample())
             && !sample.was_current_at(program.etcd(), asked_at)
             // More can be written in the same instant in which a revision is chosen.
-            && (choice == 0 || sample.response.revision < wanted)
+            && sample.response.revision < wanted
         {
+            self.report(Check::MirrorWait, &sample, "a wait", asked_at);
+        }
+    }
+
+    /// The read is linearizable: it is a state of the store, and lacks nothing that was committed before the call.
+    fn read_current(&self, limit: Limit) {
+        let (program, asked_at) = (self.program, machine::now());
+        let result = program.call("wait(-1)", limit, |context| self.mirror.wait(context, -1));
+        let Some(sample) = result.ok().and_then(|()| self.sample()) else { return };
+        program.judge().count("current reads of mirrors", 1);
+        if !sample.was_current_at(program.etcd(), asked_at) {
             self.report(Check::MirrorWait, &sample, "a wait", asked_at);
         }
     }

@@ -4,6 +4,7 @@
 
 mod admin;
 mod calls;
+mod crowd;
 mod keys;
 mod locks;
 mod mirror;
@@ -31,7 +32,16 @@ impl Program {
             Work::Calls { pause_ms, large_bytes, limits } => calls::run(self, pause_ms, large_bytes, limits),
             Work::Updates { pause_ms, limits } => updates::run(self, pause_ms, limits),
             Work::Burst { calls } => calls::burst(self, calls),
-            Work::Crowd { threads, limits } => calls::crowd(self, threads, limits),
+            Work::Crowd { threads, limits } => {
+                crowd::run(self, threads, move |member| calls::plain_in_rounds(member, limits))
+            }
+            Work::TransactionCrowd { threads, limits } => {
+                crowd::run(self, threads, move |member| calls::transactions_in_rounds(member, limits))
+            }
+            Work::UpdateCrowd { threads, limits } => {
+                crowd::run(self, threads, move |member| updates::run_in_rounds(member, limits))
+            }
+            Work::MirrorCrowd { threads, limits } => mirror::run_crowd(self, threads, limits),
             Work::Fill { at_ms, keys, bytes } => calls::fill(self, at_ms, keys, bytes),
             Work::Scan { page_len } => calls::scan(self, page_len),
             Work::Watcher(watching) => watcher::run(self, watching),

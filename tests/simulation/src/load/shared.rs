@@ -81,6 +81,12 @@ impl Shared {
         if settings.batch_writes {
             config = config.set("batch_writes", "true");
         }
+        if settings.batch_transactions {
+            config = config.set("batch_transactions", "true");
+        }
+        if settings.combine_updates {
+            config = config.set("combine_updates", "true");
+        }
         if settings.wait_for_ready {
             config = config.wait_for_ready();
         }

@@ -1,57 +1,85 @@
 //! Counters that `etcd_kv_update` and `etcd_kv_transact` raise. A value is the count, and the name of the run that has
 //! written it.
 
-use super::program::Program;
-use crate::etcd::KeyRange;
-use crate::properties::Check;
+use std::mem;
+
+use etcd_test_checker::counters::{Call, count};
+use etcd_test_harness::Failure;
+use etcd_test_load::counter_calls::{self, Form};
+
+use super::crowd;
+use super::program::{Limit, Program};
+use crate::properties::{Check, calls};
 use crate::schedule::Limits;
 
-const PREFIX: &str = "counters/";
-const SINGLE: &str = "counters/single";
 const PAIR: [&str; 2] = ["counters/left", "counters/right"];
 
 pub(super) fn run(program: &Program, pause_ms: u64, limits: Limits) {
     while program.pause_writes(pause_ms) {
-        let (mut values, mut is_torn) = (Vec::new(), false);
-        let mut next = |value: &Option<String>| {
-            values.push(format!("{} {}", count(value.as_deref().unwrap_or_default()) + 1, program.new_name()));
-            values[values.len() - 1].clone()
-        };
-        let (limit, cluster) = (program.limit(limits), program.etcd().current());
-        let result = match program.below(2) {
-            0 => program.write("update", limit, |context| {
-                program.client.kv_with(context).update(SINGLE, None, |value| Some(next(&value)))
-            }),
-            _ => program.write("transact", limit, |context| {
-                program.client.kv_with(context).transact(None, |stm| {
-                    let (left, right) = (stm.get(PAIR[0])?, stm.get(PAIR[1])?);
-                    let [left_count, right_count] =
-                        [&left, &right].map(|value| count(value.as_deref().unwrap_or_default()));
-                    is_torn |= left_count != right_count;
-                    stm.put(PAIR[0], &next(&left));
-                    stm.put(PAIR[1], &(right_count + 1).to_string());
-                    Ok(())
-                })
-            }),
-        };
-        // Each run reads and commits.
-        program.shared.effort.borrow_mut().calls += 3 * values.len() as u64;
-        if let Some(last) = values.pop() {
-            program.shared.calls.add_kv_write(&last, &result, program.has_receipts());
-        }
-        values.iter().for_each(|value| program.shared.calls.add_unwritten(value, program.has_receipts()));
-        if is_torn && program.etcd().current() == cluster {
-            program.report(Check::Content, "the reads of one run have seen two revisions");
+        let limit = program.limit(limits);
+        match program.below(2) {
+            0 => call_single(program, Form::Update, limit, false),
+            _ => raise_pair(program, limit),
         }
     }
 
-    let (store, counters) = (program.etcd().store(), KeyRange::prefix(PREFIX));
-    let mut changes = store.all_changes().iter().filter(|change| counters.contains(&change.key));
+    let store = program.etcd().store();
+    let mut changes = store.all_changes().iter().filter(|change| PAIR.iter().any(|key| change.key == *key));
     if let Some(wrong) = changes.find(|change| count(&String::from_utf8_lossy(&change.value)) != change.version) {
         program.report(Check::LostUpdate, format_args!("{wrong:?}"));
     }
 }
 
-fn count(value: &str) -> i64 {
-    value.split(' ').next().and_then(|count| count.parse().ok()).unwrap_or(0)
+pub(super) fn run_in_rounds(program: &Program, limits: Limits) {
+    crowd::in_rounds(program, |_| {
+        let (form, limit) = (Form::choose(|limit| program.below(limit)), program.limit(limits));
+        // A call cannot keep a deadline while its own function sleeps.
+        call_single(program, form, limit, limit == Limit::NoDeadline && program.below(4) == 0);
+    });
+}
+
+/// With `is_slow`, the first run of the function takes a while.
+fn call_single(program: &Program, form: Form, limit: Limit, mut is_slow: bool) {
+    let (start, mut runs) = (calls::now(), Vec::new());
+    let new_name = || {
+        if mem::take(&mut is_slow) {
+            crowd::straggle(program);
+        }
+        program.new_name()
+    };
+    let call = |context: Option<&_>| form.call(program.client.kv_with(context), calls::COUNTER, &mut runs, new_name);
+    let result =
+        if form == Form::Get { program.read("get", limit, call) } else { program.write("update", limit, call) };
+    record_writes(program, runs.iter().filter_map(|run| run.written.clone()).collect(), &result);
+    let outcome = counter_calls::outcome(&result);
+    program.shared.calls.counter.borrow_mut().push(Call { start, end: calls::now(), runs, outcome });
+}
+
+fn raise_pair(program: &Program, limit: Limit) {
+    let (mut values, mut is_torn, cluster) = (Vec::new(), false, program.etcd().current());
+    let result = program.write("transact", limit, |context| {
+        program.client.kv_with(context).transact(None, |stm| {
+            let [left, right] = [stm.get(PAIR[0])?, stm.get(PAIR[1])?].map(|value| count(&value.unwrap_or_default()));
+            is_torn |= left != right;
+            let value = format!("{} {}", left + 1, program.new_name());
+            stm.put(PAIR[0], &value);
+            stm.put(PAIR[1], &(right + 1).to_string());
+            values.push(value);
+            Ok(())
+        })
+    });
+    record_writes(program, values, &result);
+    if is_torn && program.etcd().current() == cluster {
+        program.report(Check::Content, "the reads of one run have seen two revisions");
+    }
+}
+
+/// `values` has what each run of one call has put.
+fn record_writes<T>(program: &Program, mut values: Vec<String>, result: &Result<T, Failure>) {
+    // Each run reads and commits.
+    program.shared.effort.borrow_mut().calls += 3 * values.len() as u64;
+    if let Some(last) = values.pop() {
+        program.shared.calls.add_kv_write(&last, result, program.has_receipts());
+    }
+    values.iter().for_each(|value| program.shared.calls.add_unwritten(value, program.has_receipts()));
 }

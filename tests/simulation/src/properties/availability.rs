@@ -104,7 +104,9 @@ fn delay(shared: &Shared, kind: Kind, client: usize) -> Duration {
         loads().map(|load| if let Work::Calls { large_bytes, .. } = load.work { large_bytes } else { 0 }).max();
     let bytes_of = |work: Work| match work {
         Work::Burst { calls } => calls as u64 * largest.unwrap_or(0) as u64,
-        Work::Watcher(_) | Work::Mirror { .. } | Work::Scan { .. } => shared.world.etcd.store().history_bytes(),
+        Work::Watcher(_) | Work::Mirror { .. } | Work::MirrorCrowd { .. } | Work::Scan { .. } => {
+            shared.world.etcd.store().history_bytes()
+        }
         _ => LARGE_VALUES * largest.unwrap_or(0) as u64,
     };
     match kind {

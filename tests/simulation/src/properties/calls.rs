@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use etcd_test_checker::transactions::{self, Call, Entry, Outcome};
-use etcd_test_checker::{Answer, History, Operation, linearizability};
+use etcd_test_checker::{Answer, History, Operation, counters, linearizability};
 use etcd_test_harness::Failure;
 use etcd_test_harness::capi::status::{ETCD_MAYBE_APPLIED, ETCD_NOT_APPLIED};
 use etcd_test_load::kv_calls::value_name;
@@ -13,7 +13,10 @@ use etcd_test_load::kv_calls::value_name;
 use super::{Check, Exception, Judge, histories};
 use crate::etcd::{Cluster, Command, Etcd, UserCommand};
 use crate::machine;
-use crate::schedule::Keys;
+use crate::schedule::{Keys, Settings};
+
+/// The key of the calls in `Calls::counter`.
+pub const COUNTER: &str = "counters/single";
 
 /// Longer values name no write.
 const MAX_NAME_LEN: usize = 40;
@@ -22,6 +25,7 @@ const MAX_NAME_LEN: usize = 40;
 pub struct Calls {
     pub kv: RefCell<Vec<Call>>,
     pub keys: RefCell<Vec<(String, Operation)>>,
+    pub counter: RefCell<Vec<counters::Call>>,
     named: RefCell<Vec<NamedWrite>>,
 }
 
@@ -63,22 +67,32 @@ impl Calls {
         self.named.borrow_mut().push(NamedWrite { name: name.to_owned(), outcome, end: now(), has_receipt });
     }
 
-    pub fn check(&self, etcd: &Etcd, judge: &Judge) {
+    pub fn check(&self, etcd: &Etcd, judge: &Judge, settings: Settings) {
         let clusters = etcd.clusters();
         let clusters: Vec<_> = histories(&clusters).collect();
-        for number in 0..clusters.len() {
+        let mut written: Vec<_> = clusters.iter().map(|cluster| written_names(cluster)).collect();
+        for (number, written) in written.iter_mut().enumerate() {
             let history = transactions::History {
                 calls: self.kv_calls_of(&clusters, number, judge),
                 changes: kv_changes(clusters[number]),
+                batches_transactions: settings.batch_transactions,
             };
-            if let Err(violation) = transactions::check(&history) {
-                judge.report(Check::KvHistory, violation);
+            match transactions::check(&history) {
+                Ok(counts) => judge.count("transactions that shared a revision", counts.sharing),
+                Err(violation) => judge.report(Check::KvHistory, violation),
+            }
+            match counters::check(&self.counter_history(&clusters, number, settings.combine_updates)) {
+                Ok(combined) => {
+                    judge.count("combined updates", combined.len());
+                    written.extend(combined.into_iter().map(|name| (name, 1)));
+                }
+                Err(violation) => judge.report(Check::LostUpdate, violation),
             }
         }
         if let Err(violation) = linearizability::check(&self.keys_history(end_of(&clusters, 0), judge)) {
             judge.report(Check::KeysHistory, violation);
         }
-        self.check_named_writes(&clusters, judge);
+        self.check_named_writes(&clusters, &written, judge);
     }
 
     /// The calls that one cluster must explain: its own, and the earlier ones whose revisions it has inherited.
@@ -96,6 +110,22 @@ impl Calls {
         self.kv.borrow().iter().filter_map(of_this_cluster).collect()
     }
 
+    /// A cluster may have any run of a call that is not its own. `check_named_writes` judges the outcomes of those.
+    fn counter_history(&self, clusters: &[&Cluster], number: usize, combines_updates: bool) -> counters::History {
+        let (cluster, mut calls) = (clusters[number], Vec::new());
+        for call in self.counter.borrow().iter() {
+            if nanoseconds(cluster.began_at) <= call.start && call.end < end_of(clusters, number) {
+                calls.push(call.clone());
+            } else {
+                let outcome = counters::Outcome::Maybe;
+                calls.extend(call.runs.iter().map(|run| counters::Call { runs: vec![run.clone()], outcome, ..*call }));
+            }
+        }
+        let changes = cluster.state.store.all_changes().iter().filter(|change| change.key == COUNTER);
+        let changes = changes.map(|change| (change.mod_revision, String::from_utf8_lossy(&change.value).into()));
+        counters::History { calls, changes: changes.collect(), combines_updates }
+    }
+
     /// This checker knows one cluster alone.
     fn keys_history(&self, replaced_at: u64, judge: &Judge) -> History {
         let mut history = History::default();
@@ -109,8 +139,7 @@ impl Calls {
     }
 
     /// A write with a receipt is sent again to a restored cluster, and then has the outcome of that copy.
-    fn check_named_writes(&self, clusters: &[&Cluster], judge: &Judge) {
-        let written: Vec<_> = clusters.iter().map(|cluster| written_names(cluster)).collect();
+    fn check_named_writes(&self, clusters: &[&Cluster], written: &[BTreeMap<String, usize>], judge: &Judge) {
         for NamedWrite { name, outcome, end, has_receipt } in self.named.borrow().iter() {
             let times_since =
                 |first: usize| written[first..].iter().filter_map(|names| names.get(name)).max().copied().unwrap_or(0);

@@ -21,7 +21,7 @@ checks! {
     Outcome = "calls" "the store does not have what a call has reported, or has more";
     Content = "calls" "a scan, a serializable get or a lock's holder differs from the store at its revision";
     UnexplainedError = "calls" "no fault explains an error";
-    LostUpdate = "calls" "a counter differs from the number of its updates";
+    LostUpdate = "calls" "a counter differs from the number of its updates, or one has an untrue result";
 
     NeedlessDoubt = "receipts" "a write may have been applied, although a quorum was in reach";
 

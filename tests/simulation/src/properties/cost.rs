@@ -42,7 +42,9 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     // A server that takes few streams on a connection needs a connection for every few calls.
     let at_once = schedule.loads.iter().map(|load| match load.work {
         Work::Burst { calls } => calls as u64,
-        Work::Crowd { threads, .. } => threads,
+        Work::Crowd { threads, .. } | Work::TransactionCrowd { threads, .. } | Work::UpdateCrowd { threads, .. } => {
+            threads
+        }
         _ => 1,
     });
     // While no member answers, each gets two copies of a read, on at most 64 connections.

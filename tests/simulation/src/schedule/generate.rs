@@ -32,6 +32,9 @@ const WORKS: &[Maker<Work>] = &[
     |g| Work::Burst { calls: g.pick(&[20, 50, 100]) },
     Generator::crowd,
     Generator::crowd,
+    |g| Work::TransactionCrowd { threads: g.pick(&[8, 12]), limits: g.limits() },
+    |g| Work::UpdateCrowd { threads: g.pick(&[3, 6]), limits: g.limits() },
+    |g| Work::MirrorCrowd { threads: g.pick(&[2, 5]), limits: g.limits() },
     |g| Work::Scan { page_len: g.pick(&[0, 0, 50]) },
     Generator::watcher,
     Generator::watcher,
@@ -118,6 +121,8 @@ impl Schedule {
             names_cluster: one_of(3),
             batch_writes: !one_of(4),
             balanced: one_of(3),
+            batch_transactions: !one_of(3),
+            combine_updates: !one_of(3),
         };
         generator.settings = settings;
         Schedule { seed, setup: generator.setup, settings, loads: generator.loads(), faults: generator.faults() }

@@ -44,6 +44,10 @@ pub struct Settings {
     /// It replaces `nearest`.
     #[serde(default)]
     pub balanced: bool,
+    #[serde(default)]
+    pub batch_transactions: bool,
+    #[serde(default)]
+    pub combine_updates: bool,
 }
 
 impl Settings {
@@ -81,6 +85,21 @@ pub enum Work {
     },
     /// Threads that get, put and delete single keys at the same moments, so that their calls share requests.
     Crowd {
+        threads: u64,
+        limits: Limits,
+    },
+    /// Like `Crowd`, with conditional writes and small transactions.
+    TransactionCrowd {
+        threads: u64,
+        limits: Limits,
+    },
+    /// Like `Crowd`, with updates and reads of one counter.
+    UpdateCrowd {
+        threads: u64,
+        limits: Limits,
+    },
+    /// Like `Crowd`, with current reads of one mirror of the small keys.
+    MirrorCrowd {
         threads: u64,
         limits: Limits,
     },

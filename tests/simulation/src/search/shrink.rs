@@ -44,6 +44,8 @@ fn simpler(schedule: &Schedule) -> Vec<Schedule> {
     add(&|schedule| schedule.settings.wait_for_ready = false);
     add(&|schedule| schedule.settings.nearest = false);
     add(&|schedule| schedule.settings.balanced = false);
+    add(&|schedule| schedule.settings.batch_transactions = false);
+    add(&|schedule| schedule.settings.combine_updates = false);
     (0..schedule.loads.len()).for_each(|load| add(&|schedule| make_plain(&mut schedule.loads[load].work)));
     for fault in 0..schedule.faults.len() {
         add(&|schedule| {
@@ -56,9 +58,12 @@ fn simpler(schedule: &Schedule) -> Vec<Schedule> {
 fn make_plain(work: &mut Work) {
     match work {
         Work::Calls { large_bytes, limits, .. } => (*large_bytes, *limits) = (0, Limits::Default),
-        Work::Lock { limits, .. } | Work::KeysCalls { limits, .. } | Work::Updates { limits, .. } => {
-            *limits = Limits::Default
-        }
+        Work::Lock { limits, .. }
+        | Work::KeysCalls { limits, .. }
+        | Work::Updates { limits, .. }
+        | Work::TransactionCrowd { limits, .. }
+        | Work::UpdateCrowd { limits, .. }
+        | Work::MirrorCrowd { limits, .. } => *limits = Limits::Default,
         Work::Watcher(watching) => {
             (watching.events, watching.reader, watching.resumes_ms) = (Events::All, Reader::Blocking, None)
         }

@@ -1,7 +1,8 @@
 //! What one etcd does with a request. A key is one byte.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::rc::Rc;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
@@ -50,7 +51,9 @@ pub enum Reply {
     },
 }
 
-type State = BTreeMap<u8, Entry>;
+pub(super) type Keys = BTreeSet<u8>;
+/// States share their entries, because each call copies and compares one.
+type State = BTreeMap<u8, Rc<Entry>>;
 
 /// The state after each revision that changed it.
 pub(super) struct Revisions(BTreeMap<i64, State>);
@@ -62,7 +65,7 @@ impl Revisions {
         for change in changes {
             match change.version {
                 0 => state.remove(&change.key),
-                _ => state.insert(change.key, change.clone()),
+                _ => state.insert(change.key, Rc::new(change.clone())),
             };
             states.insert(change.mod_revision, state.clone());
         }
@@ -73,11 +76,6 @@ impl Revisions {
         self.0.range(..=revision).next_back().expect("the empty state").1
     }
 
-    /// One of the values that this revision put.
-    pub(super) fn value_put_at(&self, revision: i64) -> Option<&str> {
-        self.at(revision).values().find(|entry| entry.mod_revision == revision).map(|entry| entry.value.as_str())
-    }
-
     /// The reply at this revision, if the request changes nothing there.
     pub(super) fn reply_if_it_sees(&self, request: &Request, revision: i64) -> Option<Reply> {
         let mut state = self.at(revision).clone();
@@ -85,17 +83,23 @@ impl Revisions {
         (state == *self.at(revision)).then_some(reply)
     }
 
-    /// The reply, if the request turns the previous revision into this one.
-    pub(super) fn reply_if_it_makes(&self, request: &Request, revision: i64) -> Option<Reply> {
-        let mut state = self.at(revision - 1).clone();
+    /// The reply and the changed keys, if the request turns the previous revision into this one. With `may_share`,
+    /// others may have changed the keys that it does not touch.
+    pub(super) fn reply_if_it_makes(&self, request: &Request, revision: i64, may_share: bool) -> Option<(Reply, Keys)> {
+        let (before, after) = (self.at(revision - 1), self.0.get(&revision)?);
+        let mut state = before.clone();
         let reply = self.apply(request, revision, &mut state);
-        (Some(&state) == self.0.get(&revision)).then_some(reply)
+        let concerns = |key: &u8| !may_share || request.touches(*key);
+        let keys = [before, &state, after].into_iter().flat_map(State::keys).copied().filter(concerns);
+        let fits = keys.clone().all(|key| state.get(&key) == after.get(&key));
+        let changed: Keys = keys.filter(|key| state.get(key) != before.get(key)).collect();
+        (fits && !changed.is_empty()).then_some((reply, changed))
     }
 
     /// Runs a request whose writes get the revision `next`.
     fn apply(&self, request: &Request, next: i64, state: &mut State) -> Reply {
         let entries = |state: &State, keys: &Range<u8>| {
-            Reply::Entries(state.range(keys.clone()).map(|(_, entry)| entry.clone()).collect())
+            Reply::Entries(state.range(keys.clone()).map(|(_, entry)| Entry::clone(entry)).collect())
         };
         match request {
             Request::Get { keys, revision: 0 } => entries(state, keys),
@@ -104,15 +108,17 @@ impl Revisions {
             | Request::Delete { keys: Range { start: key, .. }, prev_revision: Some(expected) }
                 if !Compare::ModRevisionIs(*key, *expected).holds(state) =>
             {
-                Reply::Conflict(state.get(key).cloned())
+                Reply::Conflict(state.get(key).map(|entry| Entry::clone(entry)))
             }
             Request::Put { key, value, .. } => {
                 let (version, create_revision) =
                     state.get(key).map_or((1, next), |old| (old.version + 1, old.create_revision));
                 let entry = Entry { key: *key, value: value.clone(), version, create_revision, mod_revision: next };
-                Reply::Entries(state.insert(*key, entry).into_iter().collect())
+                Reply::Entries(state.insert(*key, Rc::new(entry)).map(Rc::unwrap_or_clone).into_iter().collect())
             }
-            Request::Delete { keys, .. } => Reply::Entries(keys.clone().filter_map(|key| state.remove(&key)).collect()),
+            Request::Delete { keys, .. } => {
+                Reply::Entries(keys.clone().filter_map(|key| state.remove(&key)).map(Rc::unwrap_or_clone).collect())
+            }
             Request::PlainPut { key, value } => {
                 self.apply(&Request::Put { key: *key, value: value.clone(), prev_revision: None }, next, state);
                 Reply::Entries(Vec::new())
@@ -133,16 +139,36 @@ impl Request {
         if let Request::PlainPut { key, .. } | Request::PlainDelete { key } = self { Some(*key) } else { None }
     }
 
-    pub(super) fn may_put(&self, wanted: &str) -> bool {
+    pub(super) fn may_make(&self, change: &Entry) -> bool {
         match self {
-            Request::Get { .. } | Request::Delete { .. } | Request::PlainDelete { .. } => false,
-            Request::Put { value, .. } | Request::PlainPut { value, .. } => value == wanted,
-            Request::Txn { then, otherwise, .. } => then.iter().chain(otherwise).any(|part| part.may_put(wanted)),
+            Request::Get { .. } => false,
+            Request::Delete { .. } | Request::PlainDelete { .. } => change.version == 0 && self.touches(change.key),
+            Request::Put { value, .. } | Request::PlainPut { value, .. } => *value == change.value,
+            Request::Txn { then, otherwise, .. } => then.iter().chain(otherwise).any(|part| part.may_make(change)),
+        }
+    }
+
+    /// Whether it compares, reads or writes the key, in any branch.
+    fn touches(&self, wanted: u8) -> bool {
+        match self {
+            Request::Get { keys, .. } | Request::Delete { keys, .. } => keys.contains(&wanted),
+            Request::Put { key, .. } | Request::PlainPut { key, .. } | Request::PlainDelete { key } => *key == wanted,
+            Request::Txn { compares, then, otherwise } => {
+                compares.iter().any(|compare| compare.touches(wanted))
+                    || then.iter().chain(otherwise).any(|part| part.touches(wanted))
+            }
         }
     }
 }
 
 impl Compare {
+    fn touches(&self, wanted: u8) -> bool {
+        match self {
+            Compare::ModRevisionIs(key, _) | Compare::ValueIs(key, _) | Compare::Exists(key) => *key == wanted,
+            Compare::NotModifiedAfter(keys, _) => keys.contains(&wanted),
+        }
+    }
+
     fn holds(&self, state: &State) -> bool {
         match self {
             Compare::ModRevisionIs(key, revision) => state.get(key).map_or(0, |entry| entry.mod_revision) == *revision,

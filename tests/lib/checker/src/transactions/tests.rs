@@ -31,7 +31,7 @@ fn correct() -> History {
         call(10, put(2, "c"), Outcome::Maybe),
         call(20, Request::Get { keys: 0..3, revision: 0 }, found(3, &changes)),
     ];
-    History { calls, changes }
+    History { calls, changes, batches_transactions: false }
 }
 
 #[track_caller]
@@ -44,7 +44,8 @@ fn assert_found(words: &str, plant: impl FnOnce(&mut History)) {
 
 #[test]
 fn a_correct_history_passes() {
-    assert_eq!(check(&correct()), Ok(Counts { answered: 2, not_applied: 0, undecided: 1, undecided_and_applied: 1 }));
+    let counts = Counts { answered: 2, sharing: 0, not_applied: 0, undecided: 1, undecided_and_applied: 1 };
+    assert_eq!(check(&correct()), Ok(counts));
 }
 
 #[test]
@@ -113,4 +114,71 @@ fn undecided_deletes_are_matched_in_the_only_order_that_works() {
     check(&history).expect("a call for each revision");
     history.calls.remove(4);
     check(&history).expect_err("one delete too few");
+}
+
+#[test]
+fn a_mirror_that_trusts_a_report_from_before_the_call_is_found() {
+    // The first reader asks before the transaction, and the second takes the same late answer after it.
+    let read = |start| Call { end: 9, ..call(start, Request::Get { keys: 0..3, revision: 0 }, found(1, &[])) };
+    let mut history = correct();
+    history.calls.push(read(0));
+    check(&history).expect("the first reader");
+    assert_found("ordered before", |history| history.calls.extend([read(0), read(6)]));
+}
+
+/// Adds two swaps that share a revision.
+fn add_batch(history: &mut History) -> &mut [Call] {
+    history.batches_transactions = true;
+    for (key, value) in [(3, "d"), (4, "e")] {
+        history.changes.push(created(key, value, 4));
+        history.calls.push(call(30, Request::Put { key, value: value.into(), prev_revision: Some(0) }, found(4, &[])));
+    }
+    &mut history.calls[3..]
+}
+
+#[test]
+fn transactions_share_a_revision_only_with_the_setting() {
+    let mut history = correct();
+    add_batch(&mut history);
+    assert_eq!(check(&history).expect("a batch").sharing, 2);
+    history.batches_transactions = false;
+    check(&history).expect_err("a revision for each");
+}
+
+#[test]
+fn each_call_of_a_batch_has_its_own_outcome() {
+    let mut history = correct();
+    add_batch(&mut history)[0].outcome = Outcome::Maybe;
+    assert_eq!(check(&history).expect("one undecided call").undecided_and_applied, 2);
+    history.calls[4].outcome = Outcome::Maybe;
+    assert_eq!(check(&history).expect("two undecided calls").undecided_and_applied, 3);
+    assert_found("not applied", |history| add_batch(history)[0].outcome = Outcome::NotApplied);
+}
+
+#[test]
+fn a_batch_whose_calls_touch_is_found() {
+    let compares = vec![Compare::ModRevisionIs(3, 0)];
+    let txn = Request::Txn { compares, then: vec![put(4, "e")], otherwise: Vec::new() };
+    let reply = Reply::Txn { succeeded: true, parts: vec![Reply::Entries(Vec::new())] };
+    let touching = call(30, txn, Outcome::Answered { revision: 4, reply });
+    assert_found("does not match", |history| add_batch(history)[1] = touching);
+}
+
+#[test]
+fn a_call_that_returns_before_its_batch_is_complete_is_found() {
+    assert_found("ordered before", |history| add_batch(history)[1] = call(40, put(4, "e"), found(4, &[])));
+}
+
+#[test]
+fn undecided_deletes_may_share_a_revision_but_none_makes_two() {
+    let mut history = correct();
+    add_batch(&mut history);
+    history.changes.extend([deleted(0, 5), deleted(1, 5), created(0, "f", 6), deleted(0, 7)]);
+    history.calls.push(call(40, put(0, "f"), found(6, &[])));
+    for keys in [0..1, 1..2, 0..2] {
+        history.calls.push(call(30, Request::Delete { keys, prev_revision: None }, Outcome::Maybe));
+    }
+    check(&history).expect("enough deletes");
+    history.calls.pop();
+    check(&history).expect_err("one delete for two revisions");
 }
