@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 static int exit_code_of_refusal(int32_t code)
 {
@@ -59,6 +60,13 @@ static void print_json(const struct options *options, const char *key, etcd_stat
     fputs("]}\n", stderr);
 }
 
+void print_two_apis_hint(const struct options *options)
+{
+    if (options->json || !isatty(STDOUT_FILENO) || !isatty(STDERR_FILENO)) return;
+    fputs("etcdc: note: this command sees only the tree of the keys API. To list the keys\n"
+          "  of etcdctl and the v3 API, run: etcdc ctl get --prefix --keys-only ''\n", stderr);
+}
+
 void print_failure(const struct options *options, const char *key, etcd_status status, const etcd_error *error)
 {
     progress_clear();
@@ -73,6 +81,7 @@ void print_failure(const struct options *options, const char *key, etcd_status s
     fputc('\n', stderr);
     if (etcd_error_api_code(error) == ETCD_API_NOT_FILE)
         fputs("  It is a directory: etcdc ls lists it, etcdc rm --dir or --recursive deletes it.\n", stderr);
+    if (etcd_error_api_code(error) == ETCD_API_KEY_NOT_FOUND && key && *key != '/') print_two_apis_hint(options);
     if (exit_code_of(status, error) == EXIT_NOT_ALLOWED) print_login_hint("  ");
     if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED)
         fputs("  Nobody knows whether the write happened or will: etcdc get shows what is there now.\n", stderr);
@@ -100,4 +109,12 @@ void must(etcd_status status, const char *what)
     progress_end();
     fprintf(stderr, "etcdc: %s: %s\n", what, etcd_status_text(status));
     exit(status == ETCD_ERR_INVALID_ARGUMENT ? EXIT_USAGE : EXIT_OTHER);
+}
+
+void *must_have(void *allocation)
+{
+    if (allocation) return allocation;
+    progress_end();
+    fputs("etcdc: there is not enough memory\n", stderr);
+    exit(EXIT_OTHER);
 }

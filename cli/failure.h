@@ -31,4 +31,10 @@ void print_failure(const struct options *options, const char *key, etcd_status s
 /* Exits unless `status` is ETCD_OK. For functions that fail only on invalid arguments or lack of memory. */
 void must(etcd_status status, const char *what);
 
+/* Returns `allocation`, or exits if it is NULL. */
+void *must_have(void *allocation) __attribute__((returns_nonnull));
+
+/* Tells a person at a terminal why a key that was written with ctl or etcdctl may seem to be missing. */
+void print_two_apis_hint(const struct options *options);
+
 #endif

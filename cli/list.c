@@ -70,6 +70,7 @@ int command_ls(const struct options *options, etcd_client *client)
     const etcd_node *node = etcd_response_node(response);
     if (!etcd_node_is_dir(node)) print_node(options, node, 0);
     for (size_t i = 0; i < etcd_node_child_count(node); i++) print_node(options, etcd_node_child(node, i), 0);
+    if (etcd_node_child_count(node) == 0 && strcmp(key, "/") == 0) print_two_apis_hint(options);
     etcd_response_free(response);
     return EXIT_OK;
 }

@@ -9,6 +9,7 @@
 #define RED "\033[31m"
 #define GREEN "\033[32m"
 #define BLUE "\033[34m"
+#define BOLD "\033[1m"
 #define PLAIN "\033[0m"
 
 /* Returns `sequence`, or "" if the stream is not a terminal, the terminal is dumb, or NO_COLOR is set. */

@@ -1,19 +1,26 @@
-#define _POSIX_C_SOURCE 200809L
-
 #include "probe.h"
 
 #include "connection.h"
+#include "ctl/timing.h"
+#include "failure.h"
+#include "output.h"
 
-#include <pthread.h>
-#include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
-static double now_ms(void)
+struct probe probe_of_member(const etcd_context *limit, const etcd_members *members, size_t index)
 {
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (double)now.tv_sec * 1e3 + (double)now.tv_nsec / 1e6;
+    const etcd_member *member = etcd_members_get(members, index);
+
+    return (struct probe){.limit = limit, .id = etcd_member_id(member), .name = etcd_member_name(member), .members = members,
+                          .urls = etcd_member_client_urls(member), .is_learner = etcd_member_is_learner(member)};
+}
+
+struct probe probe_of_endpoint(const etcd_context *limit, const char *endpoint)
+{
+    etcd_strings *urls = must_have(etcd_strings_new());
+
+    must(etcd_strings_add(urls, endpoint), "endpoints");
+    return (struct probe){.limit = limit, .id = "", .name = "", .urls = urls, .own_urls = urls};
 }
 
 /* A server whose leader is not in our member list belongs to another cluster. */
@@ -30,44 +37,69 @@ static bool is_of_another_cluster(const struct probe *probe)
     return true;
 }
 
-static void *ask(void *argument)
+static void ask_leader(struct probe *probe, etcd_client *client)
+{
+    etcd_error *error = NULL;
+
+    etcd_members_leader(client, probe->limit, &probe->leader, &error);
+    probe->wants_login = etcd_error_http_status(error) == 401;
+    etcd_error_free(error);
+}
+
+void *run_probe(void *argument)
 {
     struct probe *probe = argument;
     etcd_client *client = connect_to_member(probe->urls);
 
     if (client && etcd_client_version(client, probe->limit, &probe->version, &probe->error) == ETCD_OK) {
         probe->is_reachable = true;
-        etcd_members_leader(client, probe->limit, &probe->leader, NULL);
-        double start = now_ms();
+        ask_leader(probe, client);
+        double start = now_seconds();
         etcd_client_health(client, probe->limit, NULL, &probe->is_healthy, &probe->error);
-        probe->latency_ms = now_ms() - start;
+        probe->latency_ms = (now_seconds() - start) * 1000;
         probe->leads_elsewhere = is_of_another_cluster(probe);
         if (probe->leads_elsewhere) probe->is_reachable = probe->is_healthy = false;
     }
-    etcd_client_close(client, 5000, NULL);
-    etcd_client_free(client);
+    end_client(client);
     return NULL;
 }
 
-void run_probes(struct probe *probes, size_t count)
+bool has_started(const struct probe *probe)
 {
-    pthread_t *threads = calloc(count + 1, sizeof *threads);
-    bool *has_thread = calloc(count + 1, sizeof *has_thread);
+    return etcd_strings_len(probe->urls) > 0;
+}
 
-    for (size_t i = 0; i < count; i++) {
-        /* A member that was added and never started has no address. */
-        if (etcd_strings_len(probes[i].urls) == 0) continue;
-        if (threads && has_thread) has_thread[i] = pthread_create(&threads[i], NULL, ask, &probes[i]) == 0;
-        if (!has_thread || !has_thread[i]) ask(&probes[i]);
-    }
-    for (size_t i = 0; i < count; i++)
-        if (threads && has_thread && has_thread[i]) pthread_join(threads[i], NULL);
-    free(has_thread);
-    free(threads);
+bool is_proxy(const struct probe *probe)
+{
+    return strcmp(probe->id, "0") == 0;
+}
+
+const char *state_of(const struct probe *probe)
+{
+    return probe->is_healthy ? "healthy" : probe->is_reachable ? "UNHEALTHY" : "UNREACHABLE";
+}
+
+const char *first_url(const struct probe *probe)
+{
+    const char *url = etcd_strings_get(probe->urls, 0);
+    return url ? url : "";
+}
+
+/* Prefers the first attempt's error: most members have one URL, and the overall message refers to the cluster. */
+const char *reason_of(const struct probe *probe)
+{
+    const etcd_error *attempt = etcd_error_list_get(probe->error, 0);
+    if (!has_started(probe)) return "it was added, and has never started";
+    if (probe->leads_elsewhere) return "another cluster listens at the address that it advertises";
+    if (attempt) return message_of(attempt);
+    if (probe->error) return message_of(probe->error);
+    return probe->is_reachable ? "its /health says that it is not: it has no leader, an alarm is on, or it is a learner"
+                               : "the addresses that it advertises cannot be used";
 }
 
 void clear_probe(struct probe *probe)
 {
+    etcd_strings_free(probe->own_urls);
     etcd_server_version_free(probe->version);
     etcd_members_free(probe->leader);
     etcd_error_free(probe->error);

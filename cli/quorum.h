@@ -4,17 +4,16 @@
 
 #include <etcd_client.h>
 
-#include <stdbool.h>
+enum writes { WRITES_FAIL, WRITES_WORK, WRITES_DENIED, WRITES_NO_SPACE, WRITES_CORRUPT };
 
 struct quorum {
     etcd_client *client;
     const etcd_context *limit;
 
-    bool decides;      /* whether the cluster processed the write */
-    const char *state; /* static text: which requests work and which fail */
+    enum writes writes;
 };
 
-/* Sends a write that changes nothing. Fits pthread_create: `quorum` points to a struct quorum. */
+/* Sends a write that changes nothing. Fits start_job: `quorum` points to a struct quorum. */
 void *ask_quorum(void *quorum);
 
 #endif

@@ -15,11 +15,12 @@ _etcdc_read_words() {
 }
 
 _etcdc() {
-    local commands='get set mk rm ls watch members health version ctl'
-    local options='--endpoints --timeout --cacert --cert --key --key-password --user --v3-root --from-env --json'
+    local commands='get set mk rm ls watch migrate members health version help ctl'
+    local options='--endpoints --timeout --cacert --cert --key --key-password --user --protocol --v3-root --from-env --json'
     options+=' -v --verbose -h --help --version'
-    local with_file='--cacert --cert --key'
+    local with_file='--cacert --cert --key --to-cacert --to-cert --to-key'
     local with_value="$with_file --endpoints --timeout --key-password --user --v3-root --ttl --prev-value --prev-index --after --count"
+    with_value+=' --protocol --to --to-key-password --to-user --to-v3-root'
     local words=() word command='' value_of='' options_ended='' candidates=''
     local IFS=$' \t\n'
 
@@ -40,6 +41,7 @@ _etcdc() {
 
     if [[ ${words[1]} == ctl && $command && ! $value_of && ! $options_ended ]]; then
         mapfile -t COMPREPLY < <(compgen -W "$("${words[0]}" ctl __complete "${words[@]:2}" 2>/dev/null)" -- "$current")
+        [[ ${words[*]} != *' import '* && ${words[*]} != *' snapshot save '* ]] || compopt -o default
         return
     fi
     case $command in
@@ -49,11 +51,17 @@ _etcdc() {
     rm) options+=' --dir --recursive --prev-value --prev-index' ;;
     ls) options+=' --recursive --tree --long --quorum' ;;
     watch) options+=' --recursive --after --count --print-value-only' ;;
+    migrate)
+        options+=' --dry-run --follow --verify --renumber --force'
+        options+=' --to --to-cacert --to-cert --to-key --to-key-password --to-user --to-v3-root'
+        ;;
     esac
 
     # Readline's own completion of file names handles quoting and '~'.
     if [[ $current == [\<\>]* || ${word-} == *[\<\>] ]]; then
         compopt -o default
+    elif [[ $value_of == --protocol ]]; then
+        candidates='auto v2 v3' current=${current#*=}
     elif [[ $value_of ]]; then
         [[ " $with_file " != *" $value_of "* ]] || compopt -o default
     elif [[ $current == -* && ! $options_ended ]]; then

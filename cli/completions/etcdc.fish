@@ -3,6 +3,7 @@
 # Succeeds if the command before the cursor is one of the arguments; '' stands for no command yet.
 function __etcdc_command_is
     set -l with_value --{endpoints,timeout,cacert,cert,key,key-password,user,v3-root,ttl,prev-value,prev-index,after,count}
+    set -a with_value --protocol --to --to-{cacert,cert,key,key-password,user,v3-root}
     set -l words (commandline -opc)
     set -e words[1]
     while string match -q -- '-*' "$words[1]"
@@ -30,11 +31,14 @@ complete -c etcdc -n '__etcdc_command_is ""' -a mk -d 'Make a directory'
 complete -c etcdc -n '__etcdc_command_is ""' -a rm -d 'Delete a key or directory'
 complete -c etcdc -n '__etcdc_command_is ""' -a ls -d 'List the keys in a directory'
 complete -c etcdc -n '__etcdc_command_is ""' -a watch -d 'Print changes as they happen'
+complete -c etcdc -n '__etcdc_command_is ""' -a migrate -d 'Copy keys from the v2 store to v3'
 complete -c etcdc -n '__etcdc_command_is ""' -a members -d 'List the members of the cluster'
 complete -c etcdc -n '__etcdc_command_is ""' -a health -d 'Check the health of each member'
 complete -c etcdc -n '__etcdc_command_is ""' -a version -d 'Print the versions of library, server and cluster'
+complete -c etcdc -n '__etcdc_command_is ""' -a help -d 'Print the usage'
 complete -c etcdc -n '__etcdc_command_is ""' -a ctl -d 'Run a command of etcdctl'
 complete -c etcdc -n '__etcdc_command_is ctl' -a '(__etcdc_ctl_candidates)'
+complete -c etcdc -n '__etcdc_command_is ctl; and __fish_seen_subcommand_from import save' -F
 
 complete -c etcdc -l endpoints -x -d 'Connect to these comma-separated URLs'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l timeout -x -d 'Limit the whole call to this many seconds'
@@ -43,6 +47,7 @@ complete -c etcdc -l cert -rF -d 'Use this client certificate'
 complete -c etcdc -l key -rF -d 'Use this private key for the client certificate'
 complete -c etcdc -l key-password -x -d 'Open an encrypted key with this password'
 complete -c etcdc -l user -x -d 'Authenticate as this user'
+complete -c etcdc -n 'not __etcdc_command_is ctl' -l protocol -xa 'auto v2 v3' -d 'Use this API of etcd'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l v3-root -x -d 'On etcd v3, work below this path'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l from-env -d 'Read the variables of etcdctl, as a program does'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l json -d 'Print one JSON object on each line'
@@ -64,3 +69,15 @@ complete -c etcdc -n '__etcdc_command_is ls' -l long -d 'List with index, TTL an
 complete -c etcdc -n '__etcdc_command_is watch' -l after -x -d 'Begin with the first change after this index'
 complete -c etcdc -n '__etcdc_command_is watch' -l count -x -d 'End after this many changes'
 complete -c etcdc -n '__etcdc_command_is watch' -l print-value-only -d 'Print only the values'
+complete -c etcdc -n '__etcdc_command_is migrate' -l dry-run -d 'Only tell what would be done'
+complete -c etcdc -n '__etcdc_command_is migrate' -l follow -d 'Apply changes after the copy'
+complete -c etcdc -n '__etcdc_command_is migrate' -l verify -d 'Only compare both sides'
+complete -c etcdc -n '__etcdc_command_is migrate' -l renumber -d 'Give in-order keys new names'
+complete -c etcdc -n '__etcdc_command_is migrate' -l force -d 'Overwrite what others have written over v3'
+complete -c etcdc -n '__etcdc_command_is migrate' -l to -x -d 'Copy to the cluster at these URLs'
+complete -c etcdc -n '__etcdc_command_is migrate' -l to-cacert -rF -d 'Trust only these authorities for the destination'
+complete -c etcdc -n '__etcdc_command_is migrate' -l to-cert -rF -d 'Use this client certificate for the destination'
+complete -c etcdc -n '__etcdc_command_is migrate' -l to-key -rF -d 'Use this private key for the destination'
+complete -c etcdc -n '__etcdc_command_is migrate' -l to-key-password -x -d 'Open the key for the destination with this password'
+complete -c etcdc -n '__etcdc_command_is migrate' -l to-user -x -d 'Authenticate as this user at the destination'
+complete -c etcdc -n '__etcdc_command_is migrate' -l to-v3-root -x -d 'Put the copies below this path'

@@ -8,9 +8,11 @@ local -a etcdc_commands=(
     'rm:delete a key or directory'
     'ls:list the keys in a directory'
     'watch:print changes as they happen'
+    'migrate:copy keys from the v2 store to v3'
     'members:list the members of the cluster'
     'health:check the health of each member'
     'version:print the versions of library, server and cluster'
+    'help:print the usage'
     'ctl:run a command of etcdctl'
 )
 local -a specs=(
@@ -21,6 +23,7 @@ local -a specs=(
     '--key=[use this private key for the client certificate]:PEM file:_files'
     '--key-password=[open an encrypted key with this password]:password: '
     '--user=[authenticate as this user]:etcd user: '
+    '--protocol=[use this API of etcd]:protocol:(auto v2 v3)'
     '--v3-root=[on etcd v3, work below this path]:key path: '
     '--from-env[read the variables of etcdctl, as a program does]'
     '--json[print one JSON object on each line]'
@@ -38,6 +41,7 @@ local -a comparisons=(
 )
 
 if ((CURRENT > 2)) && [[ $words[2] == ctl && $words[CURRENT-1] != --(cacert|cert|key) ]]; then
+    [[ $PREFIX != -* && ${words[1,CURRENT-1]} == *' '(import|snapshot' 'save)(| *) ]] && _files && return
     compadd -- ${(f)"$($words[1] ctl __complete "${(@)words[3,CURRENT]}" 2>/dev/null)"}
     return
 fi
@@ -47,6 +51,7 @@ local -i i
 for ((i = 2; i < CURRENT; i++)); do
     case $words[i] in
     --(endpoints|timeout|cacert|cert|key|key-password|user|v3-root|ttl|prev-value|prev-index|after|count)) ((i++)) ;;
+    --(protocol|to|to-(cacert|cert|key|key-password|user|v3-root))) ((i++)) ;;
     [^-]*) break ;;
     esac
 done
@@ -76,6 +81,23 @@ watch)
         '--after=[begin with the first change after this index]:index: '
         '--count=[end after this many changes]:number of changes: '
         '--print-value-only[print only the values]'
+    )
+    ;;
+migrate)
+    specs+=(
+        '*:key or directory: '
+        '--dry-run[only tell what would be done]'
+        '--follow[apply changes after the copy]'
+        '--verify[only compare both sides]'
+        '--renumber[give in-order keys new names]'
+        '--force[overwrite what others have written over v3]'
+        '--to=[copy to the cluster at these URLs]:comma-separated URLs: '
+        '--to-cacert=[trust only these authorities for the destination]:PEM file:_files'
+        '--to-cert=[use this client certificate for the destination]:PEM file:_files'
+        '--to-key=[use this private key for the destination]:PEM file:_files'
+        '--to-key-password=[open the key for the destination with this password]:password: '
+        '--to-user=[authenticate as this user at the destination]:etcd user: '
+        '--to-v3-root=[put the copies below this path]:key path: '
     )
     ;;
 esac

@@ -7,7 +7,7 @@ source=$here/..
 
 # Lines of "COMMAND OPTION..." and of "OPTION required|no [LETTER]".
 commands=$(sed -nE 's/^ *\{"([^"]+)", command_.*"([^"]*)"\},$/\1\2/p' "$source/main.c" | sed -E 's/ ([a-z])/ --\1/g')
-options=$(sed -nE "s/^ *\{\"([^\"]+)\", ([a-z]+)_argument, NULL, ('(.)')?.*/--\1 \2 \4/p" "$source/options.c")
+options=$(sed -nE "/these abbreviations/q; s/^ *\{\"([^\"]+)\", ([a-z]+)_argument, NULL, ('(.)')?.*/--\1 \2 \4/p" "$source/options.c")
 help=$("$ETCDC" --help)
 
 sorted() { tr -s ' ' '\n' <<<"$1" | sort | xargs; }
@@ -18,7 +18,7 @@ cases() {
     while read -r option argument letter; do
         [[ $commands == *" $option "* ]] || global+=" $option ${letter:+-$letter}"
     done <<<"$options"
-    echo "etcdc |$(sorted "ctl $(cut -d ' ' -f 1 <<<"$commands")")"
+    echo "etcdc |$(sorted "ctl help $(cut -d ' ' -f 1 <<<"$commands")")"
     echo "etcdc -|$(sorted "$global")"
     while read -r command own; do
         echo "etcdc $command -|$(sorted "$global $own")"
@@ -28,17 +28,19 @@ cases() {
         [ "$argument" = required ] || continue
         # A value is not the command.
         echo "etcdc $option get ls --tr|--tree"
-        if [[ $help == *" $option FILE "* ]]; then
-            echo "etcdc $option my|my ca.pem"
-            echo "etcdc get /a $option=ce|$option=cert.pem"
+        command=$(grep -m 1 -e " $option " <<<"$commands" | cut -d ' ' -f 1 || true)
+        if [[ $help == *" $option FILE"* ]]; then
+            echo "etcdc $command $option my|my ca.pem"
+            echo "etcdc ${command:-get} /a $option=ce|$option=cert.pem"
+        elif [ "$option" = --protocol ]; then
+            echo "etcdc $option |auto v2 v3"
         else
-            command=$(grep -m 1 -e " $option " <<<"$commands" || true)
-            echo "etcdc ${command%% *} $option |"
+            echo "etcdc $command $option |"
         fi
     done <<<"$options"
 
     cat <<'END'
-etcdc m|members mk
+etcdc m|members migrate mk
 etcdc -vv --json wa|watch
 etcdc --endpoints http://127.0.0.1:1,http://127.0.0.1:2 wa|watch
 etcdc --endpoints=http://127.0.0.1:1 --timeout=1 watch --co|--count
@@ -53,6 +55,9 @@ etcdc ctl l|lease lock
 etcdc ctl -w json endpoint h|hashkv health
 etcdc ctl lock --sh|--shared
 etcdc ctl del a --pre|--prefix --prev-kv
+etcdc ctl hi|history
+etcdc ctl import ce|cert.pem
+etcdc ctl snapshot save ce|cert.pem
 etcdc set /a -- --t|
 etcdc set /a - < ce|cert.pem
 END

@@ -11,6 +11,19 @@ wrong() { # MESSAGE ARGUMENT...
 }
 wrong "a command is missing"
 wrong "there is no command 'frob'" frob
+[[ $err != *"Did you mean"* ]] || fail "expected no suggestion"
+wrong "Did you mean 'get'?" gte /a
+wrong "Did you mean 'health'?" HELTH
+wrong "Did you mean '--timeout'?" get /a --timout=1
+wrong "Did you mean '--json'?" get /a -json
+wrong "there is no command" "$(printf 'get%0100d' 0)"
+# These abbreviations are older than the options of migrate that begin alike.
+wrong "get has no option --recursive" get /a --f --r --re
+wrong "get has no option --dir" get /a --d
+wrong "get has no option --to" get /a --to http://127.0.0.1:1
+wrong "--protocol: is 'v4', but must be auto, v2 or v3" get /a --protocol v4
+wrong "migrate has no option --protocol" migrate --protocol v2
+wrong "belong to a --to, which is missing" migrate --to-cacert ca.pem
 wrong "that of etcdctl is 'etcdc ctl put'" put a b --prev-kv
 wrong "The options of etcdctl belong to 'etcdc ctl'" get a --prefix
 wrong "usage: etcdc get KEY" get
@@ -55,6 +68,9 @@ for verbose in "" -v; do
     etcdc --endpoints http://127.0.0.1:1 $verbose get /a; expect_code 4
     [ "$(grep -c 'Connection refused' "$SCRATCH/err")" = 1 ] || fail "expected the failure once"
 done
+! grep -E '.{81}' <<<"$help" || fail "the help is wider than 80 columns"
+etcdc help; expect_code 0; expect_out "$help"
+etcdc help ctl put; expect_code 0; expect_out_has "put KEY"
 etcdc -h; expect_code 0; expect_out "$help"
 etcdc --version; expect_code 0; expect_out "etcdc $("$(dirname "$0")/../../packaging/version")"
 
