@@ -304,7 +304,8 @@ pub unsafe extern "C" fn etcd_config_set_namespace(
 /// advances its receipt, so it is safe to send again, and the client does that until the deadline. A lost response is
 /// rebuilt from etcd's history; if that fails, the error has the outcome ETCD_APPLIED. ETCD_MAYBE_APPLIED remains for a
 /// call that is cancelled or reaches no quorum in time, for a receipt that is gone and compacted, after a restore,
-/// and for a delete in a full store, which has no receipt.
+/// and for a delete in a full store, which has no receipt. With the setting batch_transactions, it is also the outcome
+/// of a call in a batch whose lost response cannot be rebuilt, because only the history tells which comparisons held.
 ///
 /// Every such write then makes a revision, even if it changes nothing else. A delete of a range leaves out the receipts,
 /// and a write of only receipts is refused. A receipt counts as one of a transaction's operations, or two beside

@@ -18,7 +18,7 @@ const MAX_DOUBLINGS: u32 = 7;
 const MAX_UNBATCHABLE_KEYS: usize = 64;
 
 /// A key with a larger value is read alone.
-const LARGE_VALUE: usize = 32 << 10;
+pub const LARGE_VALUE: usize = 32 << 10;
 
 /// The calls of a batch wait for a third of this for a large value of one of them. Then it is cheaper to send them again.
 const TIME_OF_BATCH: Duration = Duration::from_millis(600);
@@ -27,7 +27,7 @@ pub struct BatchBackoff {
     /// The calls that go alone before the next batch.
     pause: usize,
     doublings: u32,
-    /// The calls that were refused, or had a large response, when they last went alone. Oldest first.
+    /// The calls that were refused when they last went alone, or whose last response was large. Oldest first.
     unbatchable_keys: VecDeque<(KeyCall, u64)>,
     /// For gets.
     sizer: Sizer,
@@ -86,6 +86,10 @@ impl BatchBackoff {
             Err(error) if Cause::of(error) == Cause::Refused => true,
             Err(_) => return,
         };
+        self.set_unbatchable(call, is_unbatchable);
+    }
+
+    pub fn set_unbatchable(&mut self, call: &Candidate<'_>, is_unbatchable: bool) {
         if let Some(position) = self.find_unbatchable(call) {
             self.unbatchable_keys.remove(position);
         }

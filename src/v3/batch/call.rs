@@ -30,17 +30,20 @@ pub async fn run(batches: &Arc<Batches>, api: &Api, request: &KvRequest) -> Resu
         return Ok(response);
     }
     let mut result = kv::run(&turn.api(), request).await;
-    let last_responder = turn.end_alone(match &result {
-        Ok(response) => Ok(response.buffer.len()),
-        // A comparison that does not hold would not have failed a batch.
-        Err(error) if error.status() == Status::Condition => Ok(0),
-        Err(error) => Err(error),
-    });
+    let last_responder = turn.end_alone(result.as_ref().map(|response| response.buffer.len()).or_else(response_len));
     // grpc-proxy also caches the parts of a transaction, which do not name their member.
     if let Some(response) = result.as_mut().ok().filter(|response| response.responder.cluster_id == 0) {
         response.responder = last_responder;
     }
     result
+}
+
+/// The size of the response to a write whose comparison has not held, which would not have failed a batch.
+fn response_len(error: &Error) -> Result<usize, &Error> {
+    match error.status() {
+        Status::Condition => Ok(error.key_value().map_or(0, |current| current.buffer.len())),
+        _ => Err(error),
+    }
 }
 
 /// A call among the others of its kind. It waits for a batch, or goes alone and counts towards the crowd.
@@ -101,10 +104,13 @@ impl Turn<'_> {
         let result = Box::pin(wait_seated(self.api, &self.candidate, seat, self.started)).await;
         self.resumed_at = Some(clock::now());
         match &result {
-            Ok(Some(_)) => {}
+            Ok(Some(response)) => self.ticket.record_part(&self.candidate, response.buffer.len()),
             Ok(None) => self.seat = None,
             // As for a lone call, an answer counts as a success even if a comparison has not held.
-            Err(_) if matches!(seat.ending(), Some((Ending::Answered(_), _))) => self.end_in_batch(false),
+            Err(error) if is_answered(seat) => {
+                self.ticket.record_part(&self.candidate, response_len(error).unwrap_or(0));
+                self.end_in_batch(false);
+            }
             Err(_) => self.end_in_batch(true),
         }
         result
@@ -127,6 +133,11 @@ impl Turn<'_> {
     pub fn end_alone(self, result: Result<usize, &Error>) -> Responder {
         self.ticket.finish(&self.candidate, result, self.resumed_at.unwrap_or(self.started))
     }
+}
+
+fn is_answered(seat: &Seat<'_>) -> bool {
+    let Some((Ending::Answered(answer), part)) = seat.ending() else { return false };
+    part.is_none_or(|part| !answer.lost_parts.contains_key(&part))
 }
 
 async fn wait_seated(

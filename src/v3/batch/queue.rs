@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use super::backoff::BatchBackoff;
+use super::backoff::{BatchBackoff, LARGE_VALUE};
 use super::latency::Latency;
 use super::load::Load;
 use super::seats::{Batch, Seat};
@@ -215,6 +215,13 @@ impl Line {
 }
 
 impl Ticket<'_> {
+    /// Learns from the size of the call's part of a batch.
+    pub fn record_part(&self, call: &Candidate<'_>, bytes: usize) {
+        if let Some(batches) = self.batches.filter(|_| bytes > LARGE_VALUE) {
+            batches.0.lock().backoff.set_unbatchable(call, true);
+        }
+    }
+
     /// See `Turn::end_alone`.
     pub fn finish(mut self, call: &Candidate<'_>, result: Result<usize, &Error>, sent_at: Instant) -> Responder {
         let Some(batches) = self.batches.take() else { return Responder::default() };

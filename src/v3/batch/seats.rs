@@ -26,17 +26,15 @@ use crate::rt::context::Context;
 use crate::rt::future::BoxFuture;
 use crate::rt::{clock, lane};
 use crate::types::kv::range::Namespace;
-use crate::types::kv::response::KvResponse;
 use crate::v3::Api;
-use crate::v3::kv::{Footprint, KeyCall, KvRequest};
-use crate::v3::receipts::delivery::Answer;
+use crate::v3::kv::{BatchAnswer, Footprint, KeyCall, KvRequest};
 use crate::v3::server_limits::Room;
 
 /// A thread replaces a leader that has not run for this long.
 const TAKEOVER_INTERVAL: Duration = Duration::from_millis(50);
 
 pub enum Ending {
-    Answered(Answer<Box<KvResponse>>),
+    Answered(BatchAnswer),
     /// Each call would have failed in this way, or its write may have been applied.
     Failed(Error),
     /// Nothing was applied, and each call goes alone.

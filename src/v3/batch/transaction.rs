@@ -10,9 +10,8 @@ use crate::types::kv::range::Namespace;
 use crate::types::kv::response::KvResponse;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, has_read_from_stray_member};
-use crate::v3::kv::{KeyCall, KvRequest};
+use crate::v3::kv::{BatchAnswer, KeyCall, KvRequest};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::receipts::delivery::Answer;
 use crate::v3::sizer::{Sizer, Transfer};
 use crate::v3::{Api, kv};
 
@@ -37,7 +36,7 @@ pub async fn send(
 }
 
 /// `request` is from `KvRequest::combined`.
-pub async fn send_combined(api: &Api, request: KvRequest, bound: Bound<'_>) -> Result<Answer<Box<KvResponse>>> {
+pub async fn send_combined(api: &Api, request: KvRequest, bound: Bound<'_>) -> Result<BatchAnswer> {
     if !request.effect.is_write() {
         return read(api, &request, bound).await;
     }
@@ -64,9 +63,9 @@ pub fn would_fail_alone(error: &Error) -> bool {
     }
 }
 
-async fn read(api: &Api, request: &KvRequest, bound: Bound<'_>) -> Result<Answer<Box<KvResponse>>> {
+async fn read(api: &Api, request: &KvRequest, bound: Bound<'_>) -> Result<BatchAnswer> {
     let answered = api.run_at(&api.caller.all_endpoints(), &Reads { request, bound }).await?;
-    Ok(Answer { response: answered.response.try_into()?, endpoint: answered.endpoint })
+    BatchAnswer::complete(answered)
 }
 
 struct Reads<'a> {

@@ -1,5 +1,7 @@
 //! Puts the requests of several calls together into a transaction, and takes its response apart.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 
 use super::call::mismatched_parts;
@@ -7,6 +9,7 @@ use super::decode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
 use super::encode::{FAILURE, SUCCESS};
 use super::footprint::MAX_STEPS;
 use super::request::{Expected, KvRequest};
+use crate::cluster::call::Answered;
 use crate::cluster::config::Config;
 use crate::common::error::{Effect, Result};
 use crate::common::key_value::{Entry, Span};
@@ -17,9 +20,10 @@ use crate::types::kv::options::PutOptions;
 use crate::types::kv::range::Namespace;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::kv::txn::Step;
+use crate::types::value::Value;
 use crate::v3::endpoint_attempt::decode_error;
 use crate::v3::features::Feature;
-use crate::v3::receipts::delivery::Answer;
+use crate::v3::receipts::replay::LostParts;
 use crate::v3::wire::decode::DecodeError;
 use crate::v3::wire::method;
 use crate::v3::wire::reader::{Field, Reader};
@@ -68,6 +72,19 @@ impl SingleKey {
             Action::Put(_) | Action::Delete { .. } | Action::Compare(..) => return None,
         };
         operation.range.is_single().then_some(SingleKey { kind, names_lease: lease != 0 })
+    }
+}
+
+/// The response to a request that several calls may share.
+pub struct BatchAnswer {
+    pub response: Box<KvResponse>,
+    pub endpoint: Arc<str>,
+    pub lost_parts: LostParts,
+}
+
+impl BatchAnswer {
+    pub fn complete(Answered { response, endpoint, .. }: Answered<Value>) -> Result<BatchAnswer> {
+        Ok(BatchAnswer { response: response.try_into()?, endpoint, lost_parts: LostParts::new() })
     }
 }
 
@@ -129,13 +146,11 @@ impl KvRequest {
     }
 
     /// The result that this request would have got alone. It has its own memory, because it may be kept for long.
-    pub fn result_in(
-        &self,
-        batch: &Answer<Box<KvResponse>>,
-        position: usize,
-        config: &Config,
-    ) -> Result<Box<KvResponse>> {
-        let Answer { response: whole, endpoint } = batch;
+    pub fn result_in(&self, batch: &BatchAnswer, position: usize, config: &Config) -> Result<Box<KvResponse>> {
+        let BatchAnswer { response: whole, endpoint, lost_parts } = batch;
+        if let Some(error) = lost_parts.get(&position) {
+            return Err(error.clone());
+        }
         let unusable = |why| decode_error(endpoint, method::TXN, why, self.effect, config.max_body);
         let part =
             whole.root.parts.get(position).filter(|part| part.kind != PartKind::Txn || self.outline.matches(part));

@@ -36,7 +36,8 @@ impl Footprint {
     /// would commit it to its log if it were nested.
     pub fn of(request: &KvRequest) -> Option<Footprint> {
         let is_small_write = request.kind == PartKind::Txn && request.effect.is_write() && request.steps <= MAX_STEPS;
-        if !is_small_write || !request.leases.is_empty() {
+        let endangers_others = request.receipt_write.is_some() && request.is_hard_to_rebuild;
+        if !is_small_write || endangers_others || !request.leases.is_empty() {
             return None;
         }
         let txn = TxnRequest::decode(request.message.slice_ref(request.message.get(PREFIX_LEN..)?)).ok()?;

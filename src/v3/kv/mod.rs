@@ -18,7 +18,7 @@ mod receipt;
 mod request;
 
 pub use self::call::{record_native_call, run};
-pub use self::combined::{KeyCall, SingleKey};
+pub use self::combined::{BatchAnswer, KeyCall, SingleKey};
 pub use self::footprint::Footprint;
 pub use self::leases::NewLease;
 pub use self::receipt::send_as_is;

@@ -1,5 +1,6 @@
 //! Sends a write with a receipt if the application has asked for that. `v3/receipts` has the mechanism.
 
+use super::combined::BatchAnswer;
 use super::request::KvRequest;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::log::Level;
@@ -46,13 +47,14 @@ pub async fn send(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
 }
 
 /// Like `send`, but a delete keeps its receipt, so that a full store refuses it too.
-pub async fn send_as_is(api: &Api, request: &KvRequest) -> Result<Answer<Box<KvResponse>>> {
+pub async fn send_as_is(api: &Api, request: &KvRequest) -> Result<BatchAnswer> {
     let Some(write) = &request.receipt_write else {
         let answered = api.run_at(&api.caller.all_endpoints(), request).await?;
-        return Ok(Answer { response: answered.response.try_into()?, endpoint: answered.endpoint });
+        return BatchAnswer::complete(answered);
     };
-    let Answer { response, endpoint } = deliver(api, write, request.needs, request.read_set.as_deref()).await?;
-    Ok(Answer { response: Box::new(request.result(response, api.config(), &endpoint)?), endpoint })
+    let (Answer { response, endpoint }, lost_parts) =
+        deliver(api, write, request.needs, request.read_set.as_deref()).await?;
+    Ok(BatchAnswer { response: Box::new(request.result(response, api.config(), &endpoint)?), endpoint, lost_parts })
 }
 
 /// Deletes are how a full store gets room again, so they cannot wait for a receipt.

@@ -64,6 +64,9 @@ pub struct KvRequest {
     pub single_key: Option<SingleKey>,
     /// Whether its operations are the transactions of several calls.
     pub(super) nests_calls: bool,
+    /// Whether it compares a range, other than for a fence, or reads at a given revision. To rebuild its response, any
+    /// number of keys must then be read, or a revision that may be compacted by now.
+    pub(super) is_hard_to_rebuild: bool,
 }
 
 impl KvRequest {
@@ -85,6 +88,7 @@ impl KvRequest {
             read_set: None,
             single_key: None,
             nests_calls: false,
+            is_hard_to_rebuild: false,
         }
     }
 
@@ -204,6 +208,11 @@ impl KvRequest {
             Action::Put(options) if options.ignore_value || options.ignore_lease => Some(Feature::IgnoreValueOrLease),
             _ => None,
         });
+        self.is_hard_to_rebuild |= match action {
+            Action::Compare(_, Operand::Fence(_)) | Action::Put(_) | Action::Delete { .. } => false,
+            Action::Compare(..) => !range.is_single(),
+            Action::Get(query) => query.revision != 0,
+        };
         let kind = match action {
             Action::Compare(..) => return Ok(None),
             Action::Get(_) => PartKind::Get,

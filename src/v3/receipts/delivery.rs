@@ -7,7 +7,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::pool::{LEASE_TTL, NO_BRANCH, Reading, Receipt, Receipts};
-use super::replay;
+use super::replay::{self, LostParts};
 use super::write::{Layout, Reply, SAME_LEASE, Write, found, if_unchanged, operation, put_receipt};
 use crate::cluster::call::{Answered, unless_interrupted};
 use crate::cluster::retry::Retries;
@@ -43,17 +43,18 @@ pub async fn deliver(
     write: &Write,
     needs: Option<Feature>,
     read_set: Option<&ReadSet>,
-) -> Result<Answer<Bytes>> {
+) -> Result<(Answer<Bytes>, LostParts)> {
     let (receipt, is_in_doubt, has_late_copy) = Default::default();
     let mut delivery =
         Delivery { api, write, needs, read_set, retries: Retries::for_call(), receipt, is_in_doubt, has_late_copy };
     let result = delivery.run().await;
-    let Answer { response, endpoint } = result.map_err(|error| match delivery.is_in_doubt {
+    let (Answer { response, endpoint }, lost_parts) = result.map_err(|error| match delivery.is_in_doubt {
         true => error.with_outcome(Outcome::MaybeApplied),
         false => error,
     })?;
     let outcome = if response.succeeded && !write.nests_calls { Outcome::Applied } else { Outcome::MaybeApplied };
-    Ok(Answer { response: write.encode_response(response).map_err(|error| error.with_outcome(outcome))?, endpoint })
+    let response = write.encode_response(response).map_err(|error| error.with_outcome(outcome))?;
+    Ok((Answer { response, endpoint }, lost_parts))
 }
 
 /// Sends a delete once and without a receipt, but leaves out those of other writes. Returns None if it touches none.
@@ -96,7 +97,7 @@ impl<'a> Delivery<'a> {
         &self.api.state.receipts
     }
 
-    async fn run(&mut self) -> Result<Answer<TxnResponse>> {
+    async fn run(&mut self) -> Result<(Answer<TxnResponse>, LostParts)> {
         let mut has_lost_receipt = false;
         loop {
             let receipt = match self.receipt.take().or_else(|| self.pool().take_idle()) {
@@ -105,7 +106,7 @@ impl<'a> Delivery<'a> {
             };
             let receipt = self.receipt.insert(Receipt { number: receipt.number + 1, ..receipt }).clone();
             let (found, refusal) = match self.send(&receipt).await {
-                Ok(Ok(answer)) => return Ok(answer),
+                Ok(Ok(answer)) => return Ok((answer, LostParts::new())),
                 Ok(Err(found)) => (found, None),
                 Err(error) if !self.is_in_doubt || error.status().is_interruption() => return Err(error),
                 Err(error) => match boxed_cold(|| self.settle(&receipt, &error)).await {
@@ -129,7 +130,8 @@ impl<'a> Delivery<'a> {
                     self.is_in_doubt = false;
                     let header = ResponseHeader { revision, ..header };
                     let rebuilt = Box::pin(replay::rebuild(self.api, &mut self.retries, self.write, header, &branches));
-                    return Ok(Answer { response: rebuilt.await?, endpoint });
+                    let (response, lost_parts) = rebuilt.await?;
+                    return Ok((Answer { response, endpoint }, lost_parts));
                 }
                 Reading::Blocked => {
                     reach(Branch::ReceiptShowsOtherWrite);

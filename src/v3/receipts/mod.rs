@@ -17,5 +17,5 @@
 
 pub mod delivery;
 pub mod pool;
-mod replay;
+pub mod replay;
 pub mod write;

@@ -2,11 +2,12 @@
 //! has the keys before and after it.
 
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
 use super::write::{Write, branch, contains, join, only_txn, overlap, requests};
-use crate::cluster::retry::Retries;
+use crate::cluster::retry::{Cause, Retries};
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::rt::future::{BoxFuture, join_bounded};
@@ -24,6 +25,9 @@ use crate::v3::wire::method;
 /// Leaves most streams of a connection to other calls, also behind a proxy that allows only 100.
 const CALLS_AT_ONCE: usize = 32;
 
+/// The errors of the calls of a batch whose parts could not be rebuilt, by position. Those parts are empty.
+pub type LostParts = BTreeMap<usize, Error>;
+
 /// `header` has the revision of the write, and `branches` is from its receipt.
 pub async fn rebuild(
     api: &Api,
@@ -31,31 +35,40 @@ pub async fn rebuild(
     write: &Write,
     header: ResponseHeader,
     branches: &[u8],
-) -> Result<TxnResponse> {
+) -> Result<(TxnResponse, LostParts)> {
+    let explain = |error: &Error| not_rebuilt(error, write, branches, header.revision);
+    let mut lost = LostParts::new();
     let rebuilt = match write.nests_calls {
-        true => rebuild_calls(api, write, header).await,
+        true => rebuild_calls(api, write, header, &mut lost).await,
         false => Replay::new(api, retries, write, header).txn(&write.txn, branches).await,
     };
-    match rebuilt {
-        Ok(response) => Ok(TxnResponse { header: Some(header), ..response }),
-        Err(error) => Err(not_rebuilt(&error, write, branches, header.revision)),
-    }
+    let response = rebuilt.map_err(|error| explain(&error))?;
+    lost.values_mut().for_each(|error| *error = explain(error));
+    Ok((TxnResponse { header: Some(header), ..response }, lost))
 }
 
 /// No call of a batch touches what another writes. So they are rebuilt side by side, which spares each the round trips of
 /// the others.
-async fn rebuild_calls(api: &Api, write: &Write, header: ResponseHeader) -> Result<TxnResponse> {
+async fn rebuild_calls(api: &Api, write: &Write, header: ResponseHeader, lost: &mut LostParts) -> Result<TxnResponse> {
     let mut calls = Vec::new();
     for (position, request) in requests(&write.txn.success).enumerate() {
         calls.push(async move {
-            let response = Replay::new(api, &mut Retries::for_call(), write, header).operation(request, b"").await;
-            response.map(|response| (position, response))
+            match Replay::new(api, &mut Retries::for_call(), write, header).operation(request, b"").await {
+                // A refusal can be about the keys of one call, while an outage would hold up each of them in turn.
+                Err(error) if Cause::of(&error) != Cause::Refused => Err(error),
+                result => Ok((position, result)),
+            }
         });
     }
     let mut rebuilt = join_bounded(calls.into_iter(), CALLS_AT_ONCE, Vec::new()).await?;
     rebuilt.sort_unstable_by_key(|(position, _)| *position);
-    let responses = rebuilt.into_iter().map(|(_, response)| response).collect();
-    Ok(TxnResponse { header: None, succeeded: true, responses })
+    let responses = rebuilt.into_iter().map(|(position, result)| {
+        result.unwrap_or_else(|error| {
+            lost.insert(position, error);
+            ResponseOp { response: Some(ResponseTxn(TxnResponse::default())) }
+        })
+    });
+    Ok(TxnResponse { header: None, succeeded: true, responses: responses.collect() })
 }
 
 fn not_rebuilt(error: &Error, write: &Write, branches: &[u8], revision: i64) -> Error {
@@ -123,8 +136,10 @@ impl<'a> Replay<'a> {
         for compare in comparisons {
             let get =
                 RangeRequest { key: compare.key.clone(), range_end: compare.range_end.clone(), ..Default::default() };
-            let found = self.read_before(get).await?.kvs;
             let is_about_value = matches!(compare.target_union, Some(TargetUnion::Value(_)));
+            // etcd 3.7 leaves out the leases together with the values.
+            let keys_only = !is_about_value && !matches!(compare.target_union, Some(TargetUnion::Lease(_)));
+            let found = self.read_before(RangeRequest { keys_only, ..get }).await?.kvs;
             let held = match found.is_empty() {
                 true => !is_about_value && holds(compare, &KeyValue::default()),
                 false => found.iter().all(|found| holds(compare, found)),

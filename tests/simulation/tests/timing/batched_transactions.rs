@@ -6,8 +6,8 @@ use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Future, KvDelete, KvGet, KvPut, Txn};
 use etcd_test_simulation::etcd::Treatment::*;
-use etcd_test_simulation::etcd::messages::TxnRequest;
 use etcd_test_simulation::etcd::messages::request_op::Request::{RequestPut, RequestTxn};
+use etcd_test_simulation::etcd::messages::{RangeRequest, TxnRequest};
 use etcd_test_simulation::etcd::{Refusal, Request, Version};
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{self, Condition};
@@ -238,5 +238,102 @@ fn a_lost_response_is_rebuilt_in_a_few_round_trips_unless_the_history_is_gone() 
             assert_eq!(batches_since(world, began).len(), 2, "it is sent again");
             assert!(now() - began < ms(1500), "{:?}", now() - began);
         });
+    }
+}
+
+#[test]
+fn with_receipts_a_call_that_is_hard_to_rebuild_goes_alone() {
+    let cases: [(fn() -> Txn, bool); 3] = [
+        (|| Txn::new().get("a"), true),
+        (|| Txn::new().if_range("a", "b", ETCD_KV_VERSION, ETCD_EQUAL, 0), false),
+        (|| Txn::new().get_with("a", &KvGet { revision: 1, ..KvGet::default() }), false),
+    ];
+    on_new_etcd(move |world| {
+        let client = client(world, |config| config.receipts("r/"));
+        for (position, (begin, is_shared)) in cases.into_iter().enumerate() {
+            let commit = |number| client.kv().commit_async(&begin().put(format!("k{number}"), ""));
+            let batches = batches_of(world, || succeed((0..8).map(commit).collect()));
+            assert_eq!(batches, Vec::from_iter(is_shared.then_some(8 - ALONE)), "case {position}");
+        }
+    });
+}
+
+/// The last call must write the key "last".
+fn lose_response(world: &World, start: impl FnOnce() -> Vec<Future>) -> Vec<Future> {
+    let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
+    let futures = start();
+    while !exists(world, "last") {
+        sleep(ms(1));
+    }
+    network::reset_connections(CLIENT);
+    futures
+}
+
+#[test]
+fn a_key_that_cannot_be_read_leaves_only_its_own_call_in_doubt() {
+    on_new_etcd(|world| {
+        let client = client(world, |config| config.receipts("r/"));
+        world.etcd.intercept(|request: &Request| match &*request.method {
+            "Range" if decode::<RangeRequest>(request).key == "hidden" => Refuse(Refusal::PERMISSION_DENIED),
+            _ => ServeAfter(ms(1)),
+        });
+        let mut futures = lose_response(world, || {
+            let mut futures = creates(&client, "k", 6);
+            let txns = [Txn::new().delete("hidden").put("own", ""), Txn::new().put("last", "")];
+            futures.extend(txns.iter().map(|txn| client.kv().commit_async(txn)));
+            futures
+        });
+        let failure = futures.remove(6).finish_kv().expect_err("its part is lost");
+        assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
+        assert!(failure.message.contains("permission denied"), "{failure:?}");
+        succeed(futures);
+        assert_eq!(client.metric("failed_calls_total"), 1.0);
+    });
+}
+
+#[test]
+fn a_comparison_is_rebuilt_without_the_value_unless_it_needs_that_or_the_lease() {
+    on_new_etcd(|world| {
+        let client = client(world, |config| config.receipts("r/"));
+        let txn = Txn::new()
+            .if_field("version", ETCD_KV_VERSION, ETCD_EQUAL, 0)
+            .if_field("lease", ETCD_KV_LEASE, ETCD_EQUAL, 0)
+            .if_value("warm0", ETCD_EQUAL, "v")
+            .put("last", "");
+        succeed(lose_response(world, || {
+            let mut futures = creates(&client, "k", 6);
+            futures.push(client.kv().commit_async(&txn));
+            futures
+        }));
+        let requests = world.etcd.requests();
+        let gets: Vec<_> = requests.iter().filter(|it| &*it.method == "Range").map(decode::<RangeRequest>).collect();
+        let is_keys_only = |key: &str| gets.iter().find(|get| get.key == key).expect("a get").keys_only;
+        assert_eq!(["version", "lease", "warm0"].map(is_keys_only), [true, false, false]);
+    });
+}
+
+#[test]
+fn a_call_that_has_returned_a_large_value_goes_alone_the_next_time() {
+    let calls: [fn(&Client) -> Future; 2] = [
+        |client| client.kv().put_async("large", "", &KvPut { prev_revision: Some(0), ..KvPut::default() }),
+        |client| client.kv().commit_async(&Txn::new().get("large").put("own", "")),
+    ];
+    for call in calls {
+        for (others, first_batches) in [(0, &[][..]), (ALONE + 4, &[5])] {
+            on_new_etcd(move |world| {
+                as_other_client(world, |other| other.kv().put("large", "v".repeat(40 << 10)).expect("a put"));
+                let client = client(world, |config| config);
+                let round = |prefix, count| {
+                    batches_of(world, || {
+                        let futures = creates(&client, prefix, count);
+                        drop(call(&client).finish_kv());
+                        succeed(futures);
+                    })
+                };
+                assert_eq!(round("a", others), first_batches);
+                assert_eq!(round("b", ALONE + 4), [4]);
+                assert_eq!(round("c", ALONE + 4), [4]);
+            });
+        }
     }
 }
