@@ -3,6 +3,7 @@
 #include "client.h"
 
 #include "../output.h"
+#include "../progress.h"
 #include "../typed.h"
 #include "compat.h"
 #include "errors.h"
@@ -149,6 +150,7 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
     (void)user_data;
     (void)level;
     flockfile(stderr);
+    progress_clear();
     escaped_text(stderr, message);
     fputc('\n', stderr);
     funlockfile(stderr);

@@ -3,7 +3,9 @@
 #include "command_line.h"
 
 #include "../typed.h"
+#include "commands.h"
 #include "errors.h"
+#include "mistakes.h"
 #include "text.h"
 
 #include <ctype.h>
@@ -35,11 +37,10 @@ struct command_line split_command_line(int count, struct word *words)
             continue;
         }
         enum flag flag = find_flag(word, &value);
-        /* The one name that is a switch for some commands and takes a value for another. */
-        if (flag == PREFIX && line.count > 0 && words[0].length > 1 && starts_with("make-mirror", words[0].text)) flag = MIRROR_PREFIX;
-        /* What follows the name may be a password. */
-        int name_length = word[1] == '-' ? (int)strcspn(word, "=") : 2;
-        if (flag == NO_FLAG) fail(CTL_ERROR, "unknown flag: %.*s; put -- before an argument that begins with '-'", name_length, word);
+        const struct command *command = find_command(&line);
+        if (flag == NO_FLAG) refuse_unknown_flag(command, word);
+        /* The one name that is a switch for some commands and takes a value for others. */
+        if (flag == PREFIX && command && takes_flag(command, SOURCE_PREFIX)) flag = SOURCE_PREFIX;
         if (!value && flag_descriptions[flag].value) {
             if (++next == count) fail(CTL_ERROR, "%s needs a value", word);
             value = words[next].text;

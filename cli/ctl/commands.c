@@ -1,6 +1,7 @@
 #include "commands.h"
 
 #include "errors.h"
+#include "mistakes.h"
 
 #include <limits.h>
 #include <string.h>
@@ -14,6 +15,10 @@ const struct command commands[] = {
     {"txn", "", ctl_txn, 0, 0, "", "run a transaction from stdin", {INTERACTIVE}},
     {"watch", "", ctl_watch, 0, INT_MAX, "KEY [RANGE_END] [-- PROGRAM...]", "print changes",
      {PREFIX, REV, PREV_KV, PROGRESS_NOTIFY, INTERACTIVE}},
+    {"history", "", ctl_history, 1, 1, "KEY", "print a key's versions, newest first", {LIMIT, REV}},
+    {"export", "", ctl_export, 1, 1, "PREFIX", "print keys at one revision, as lines of JSON", {REV}},
+    {"import", "", ctl_import, 0, 1, "[FILE]", "write the keys of an export; without FILE, from stdin",
+     {SOURCE_PREFIX, DEST_PREFIX, NO_DEST_PREFIX, SKIP_LEASED}},
     {"compaction", "", ctl_compaction, 1, 1, "REVISION", "discard the history before a revision", {PHYSICAL}},
     {"lease", "grant", ctl_lease_grant, 1, 1, "SECONDS", "create a lease", {NO_FLAG}},
     {"lease", "revoke", ctl_lease_revoke, 1, 1, "ID", "end a lease and delete its keys", {NO_FLAG}},
@@ -39,7 +44,7 @@ const struct command commands[] = {
     {"downgrade", "enable", ctl_downgrade_enable, 1, 1, "VERSION", "prepare the cluster for that version", {NO_FLAG}},
     {"downgrade", "cancel", ctl_downgrade_cancel, 0, 0, "", "cancel a downgrade", {NO_FLAG}},
     {"make-mirror", "", ctl_make_mirror, 1, 1, "DESTINATION", "copy keys to another cluster, and keep them current",
-     {MIRROR_PREFIX, REV, MAX_TXN_OPS, DEST_PREFIX, NO_DEST_PREFIX, DEST_CACERT, DEST_CERT, DEST_KEY, DEST_INSECURE_TRANSPORT, DEST_USER,
+     {SOURCE_PREFIX, REV, MAX_TXN_OPS, DEST_PREFIX, NO_DEST_PREFIX, DEST_CACERT, DEST_CERT, DEST_KEY, DEST_INSECURE_TRANSPORT, DEST_USER,
       DEST_PASSWORD}},
     {"auth", "enable", ctl_auth_enable, 0, 0, "", "require a login", {NO_FLAG}},
     {"auth", "disable", ctl_auth_disable, 0, 0, "", "stop requiring a login", {NO_FLAG}},
@@ -87,6 +92,13 @@ const struct command *find_command(const struct command_line *line)
     return line->count > 1 ? find_word(command->name, &line->arguments[1]) : NULL;
 }
 
+bool takes_flag(const struct command *command, enum flag flag)
+{
+    for (const enum flag *known = command->flags; *known != NO_FLAG; known++)
+        if (*known == flag) return true;
+    return flag < FIRST_COMMAND_FLAG;
+}
+
 void accept_command(const struct command *command, struct command_line *line)
 {
     int name_length = *command->subcommand ? 2 : 1;
@@ -95,12 +107,8 @@ void accept_command(const struct command *command, struct command_line *line)
     line->arguments += name_length;
     line->count -= name_length;
     if (line->literal_count > line->count) line->literal_count = line->count;
-    for (enum flag flag = FIRST_COMMAND_FLAG; flag < FLAG_COUNT; flag++) {
-        const enum flag *known = command->flags;
-        while (*known != NO_FLAG && *known != flag) known++;
-        if (line->flags[flag] && *known == NO_FLAG)
-            fail(CTL_ERROR, "%s%s%s has no flag --%s", command->name, space, command->subcommand, flag_descriptions[flag].name);
-    }
+    for (enum flag flag = FIRST_COMMAND_FLAG; flag < FLAG_COUNT; flag++)
+        if (line->flags[flag] && !takes_flag(command, flag)) refuse_foreign_flag(command, flag);
     if (line->count < command->least_arguments || line->count > command->most_arguments)
         fail(CTL_BAD_ARGUMENTS, "%s%s%s takes %s", command->name, space, command->subcommand,
              *command->arguments ? command->arguments : "no arguments");

@@ -21,10 +21,13 @@ extern const struct command commands[];
 /* Returns the command that the first arguments name, or NULL. */
 const struct command *find_command(const struct command_line *line);
 
+bool takes_flag(const struct command *command, enum flag flag);
+
 /* Removes the command's name from the arguments. Exits unless the rest of the line suits the command. */
 void accept_command(const struct command *command, struct command_line *line);
 
 command_function ctl_get, ctl_put, ctl_del, ctl_compaction, ctl_txn, ctl_watch, ctl_lock, ctl_elect, ctl_version;
+command_function ctl_history, ctl_export, ctl_import;
 command_function ctl_lease_grant, ctl_lease_revoke, ctl_lease_timetolive, ctl_lease_list, ctl_lease_keep_alive;
 command_function ctl_member_list, ctl_member_add, ctl_member_remove, ctl_member_update, ctl_member_promote, ctl_move_leader;
 command_function ctl_endpoint_health, ctl_endpoint_status, ctl_endpoint_hashkv;

@@ -5,6 +5,7 @@
 #include "compat.h"
 #include "errors.h"
 #include "format.h"
+#include "mistakes.h"
 #include "not_offered.h"
 #include "usage.h"
 
@@ -40,8 +41,8 @@ static int run_command(const struct command *command, struct command_line *line,
     choose_format(line);
     choose_compat(line, is_named_etcdctl);
     /* Refused before the command, so that nothing is changed without being reported. */
-    if (output.format == TABLE && command->run != ctl_member_list && strcmp(command->name, "endpoint") != 0)
-        fail(CTL_BAD_FEATURE, "only 'member list' and the endpoint commands have -w table");
+    if (output.format == TABLE && command->run != ctl_member_list && command->run != ctl_history && strcmp(command->name, "endpoint") != 0)
+        fail(CTL_BAD_FEATURE, "only history, 'member list' and the endpoint commands have -w table");
     if (output.format == PROTOBUF && strcmp(command->name, "endpoint") == 0)
         fail(CTL_BAD_FEATURE, "the endpoint commands have no -w protobuf");
     configure_client(line);
@@ -60,9 +61,8 @@ static int run_line(struct command_line *line, bool is_named_etcdctl)
     const char *group = line->count > 0 ? line->arguments[0].text : NULL;
 
     if (command && !wants_help && !is_on(line, HELP)) return run_command(command, line, is_named_etcdctl);
-    if (!command && group && !ctl_has_command(group)) fail(CTL_ERROR, "unknown command '%s'; 'etcdc ctl --help' lists them", group);
-    if (!command && line->count > 1)
-        fail(CTL_ERROR, "%s has no command '%s'; 'etcdc ctl %s' lists them", group, line->arguments[1].text, group);
+    if (!command && group && !ctl_has_command(group)) refuse_command(NULL, group);
+    if (!command && line->count > 1) refuse_command(group, line->arguments[1].text);
     print_usage(command, group);
     return CTL_OK;
 }

@@ -2,24 +2,17 @@
 #define _POSIX_C_SOURCE 200809L
 
 #include "../interruption.h"
+#include "../progress.h"
 #include "client.h"
 #include "commands.h"
 #include "compat.h"
 #include "errors.h"
+#include "text.h"
 #include "timing.h"
+#include "waiting.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
-
-#define CLEAR_LINE "\r\033[K"
-
-struct defragmentation {
-    const char *endpoint;
-    size_t number, count;
-    double start;
-    etcd_context *context;
-};
 
 /* Returns 0 without --command-timeout: its default is too short for these commands. */
 static int64_t given_timeout_ms(const struct command_line *line)
@@ -36,31 +29,6 @@ static void wait_for_member(etcd_client *member)
     etcd_member_status_free(status);
 }
 
-/* etcd reports nothing until it has finished, so only the time can be shown. */
-static void *show_defragmentation(void *argument)
-{
-    const struct defragmentation *work = argument;
-    do {
-        fprintf(stderr, CLEAR_LINE "Defragmenting %s (%zu of %zu): %.0f s", work->endpoint, work->number, work->count,
-                now_seconds() - work->start);
-    } while (etcd_context_wait(work->context, 1000) == ETCD_ERR_NOT_READY);
-    fputs(CLEAR_LINE, stderr);
-    return NULL;
-}
-
-static etcd_status defragment(struct defragmentation *work, etcd_client *member, etcd_error **error)
-{
-    char *url = url_of(member);
-    pthread_t thread;
-    bool is_shown = isatty(STDERR_FILENO) && pthread_create(&thread, NULL, show_defragmentation, work) == 0;
-    etcd_status status = etcd_maintenance_defragment(member, work->context, url, error);
-
-    etcd_context_cancel(work->context);
-    if (is_shown) pthread_join(thread, NULL);
-    free(url);
-    return status;
-}
-
 int ctl_defrag(const struct command_line *line)
 {
     int64_t timeout_ms = given_timeout_ms(line);
@@ -68,23 +36,30 @@ int ctl_defrag(const struct command_line *line)
     int code = CTL_OK;
 
     for (size_t i = 0; i < etcd_strings_len(endpoints); i++) {
-        etcd_client *member = client_of_endpoint(etcd_strings_get(endpoints, i));
+        const char *endpoint = etcd_strings_get(endpoints, i);
+        etcd_client *member = client_of_endpoint(endpoint);
         wait_for_member(member);
         etcd_context *context = timeout_ms > 0 ? etcd_context_with_timeout_ms(NULL, timeout_ms) : etcd_context_new(NULL);
-        struct defragmentation work = {etcd_strings_get(endpoints, i), i + 1, etcd_strings_len(endpoints), now_seconds(), context};
+        char *url = url_of(member);
+        double start = now_seconds();
+        struct waiting waiting;
         etcd_error *error = NULL;
-        etcd_status status = defragment(&work, member, &error);
-        char *took = text_elapsed(work.start);
+
+        begin_waiting(&waiting, text_printf("Defragmenting %s (%zu of %zu)", endpoint, i + 1, etcd_strings_len(endpoints)));
+        etcd_status status = etcd_maintenance_defragment(member, context, url, &error);
+        end_waiting(&waiting);
+        char *took = text_elapsed(start);
 
         if (status == ETCD_OK) {
-            printf("Finished defragmenting etcd member[%s]. took %s\n", work.endpoint, took);
+            printf("Finished defragmenting etcd member[%s]. took %s\n", endpoint, took);
         } else {
-            fprintf(stderr, "Failed to defragment etcd member[%s]. took ", work.endpoint);
+            fprintf(stderr, "Failed to defragment etcd member[%s]. took ", endpoint);
             report(took, error);
             code = CTL_ERROR;
         }
         flush_or_fail();
         free(took);
+        free(url);
         etcd_context_free(context);
         etcd_client_free(member);
     }
@@ -94,11 +69,9 @@ int ctl_defrag(const struct command_line *line)
 
 static void show_snapshot(void *user_data, uint64_t received, uint64_t remaining)
 {
-    double *shown_at = user_data, total = (double)received + (double)remaining;
-
-    if (now_seconds() - *shown_at < 0.1 && remaining > 0) return;
-    *shown_at = now_seconds();
-    fprintf(stderr, CLEAR_LINE "Saving: %.1f of %.1f MB (%.0f %%)", (double)received / 1e6, total / 1e6, 100 * (double)received / total);
+    (void)user_data;
+    progress_set_total(received + remaining);
+    progress_set(received);
 }
 
 int ctl_snapshot_save(const struct command_line *line)
@@ -111,17 +84,16 @@ int ctl_snapshot_save(const struct command_line *line)
     struct interruption interruption;
     etcd_member_status *member = NULL;
     etcd_error *error = NULL;
-    double shown_at = 0;
 
     wait_for_member(client());
     /* Unlike the snapshot, this request has a timeout, which a silent member needs. */
     check_as(CTL_INTERRUPTED, etcd_maintenance_status(client(), NULL, url, &member, &error), &error);
     /* A signal must not leave the temporary file behind. */
     catch_ending_signals(&interruption, given_timeout_ms(line));
-    etcd_status status =
-        etcd_maintenance_snapshot(client(), interruption.context, url, path, isatty(STDERR_FILENO) ? show_snapshot : NULL, &shown_at, &error);
+    progress_begin_bytes("Saving", 0);
+    etcd_status status = etcd_maintenance_snapshot(client(), interruption.context, url, path, show_snapshot, NULL, &error);
+    progress_end();
     free_interruption(&interruption);
-    if (shown_at > 0) fputs(CLEAR_LINE, stderr);
     check_as(CTL_INTERRUPTED, status, &error);
 
     printf("Snapshot saved at %s\n", path);

@@ -9,6 +9,7 @@
 #include "table.h"
 #include "text.h"
 #include "timing.h"
+#include "waiting.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -211,11 +212,16 @@ static bool ask_hash(const struct command_line *line, const char *endpoint, etcd
 {
     etcd_member_status *status = NULL;
     etcd_error *error = NULL;
-    int64_t revision = 0, compact_revision = 0;
+    int64_t wanted = flag_number(line, REV, 0), revision = 0, compact_revision = 0;
     uint32_t hash = 0;
+    struct waiting waiting;
+    /* The line would erase the unfinished one of JSON. */
+    bool shows_time = output.format != JSON;
 
-    if (etcd_maintenance_hash_kv(member, NULL, NULL, flag_number(line, REV, 0), &hash, &revision, &compact_revision, &error) != ETCD_OK ||
-        etcd_maintenance_status(member, NULL, NULL, &status, &error) != ETCD_OK)
+    if (shows_time) begin_waiting(&waiting, text_printf("Hashing %s", endpoint));
+    etcd_status hashed = etcd_maintenance_hash_kv(member, NULL, NULL, wanted, &hash, &revision, &compact_revision, &error);
+    if (shows_time) end_waiting(&waiting);
+    if (hashed != ETCD_OK || etcd_maintenance_status(member, NULL, NULL, &status, &error) != ETCD_OK)
         return report_endpoint("hash", endpoint, error);
     if (output.format == JSON) {
         json_open(NULL, '{');

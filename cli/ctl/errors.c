@@ -4,12 +4,14 @@
 
 #include "../output.h"
 #include "../password.h"
+#include "../progress.h"
 #include "compat.h"
 #include "text.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 static _Thread_local size_t line_number;
 static _Thread_local const char *line_input;
@@ -43,6 +45,7 @@ void fail(int code, const char *format, ...)
 {
     va_list arguments;
 
+    progress_end();
     fputs("Error: ", stderr);
     if (line_input) fprintf(stderr, "line %zu of %s: ", line_number, line_input);
     va_start(arguments, format);
@@ -50,6 +53,17 @@ void fail(int code, const char *format, ...)
     va_end(arguments);
     fputc('\n', stderr);
     exit(code);
+}
+
+void tell_terminal(const char *format, ...)
+{
+    va_list arguments;
+
+    if (!isatty(STDERR_FILENO)) return;
+    va_start(arguments, format);
+    vfprintf(stderr, format, arguments);
+    va_end(arguments);
+    fputc('\n', stderr);
 }
 
 /* A call that fails without an error had no memory for one. */
@@ -101,6 +115,7 @@ char *error_text(const etcd_error *error)
 static void print_line(const char *label, const char *text)
 {
     flockfile(stderr);
+    progress_clear();
     fprintf(stderr, "%s: ", label);
     escaped_text(stderr, text);
     fputc('\n', stderr);
@@ -113,14 +128,19 @@ void warn(etcd_error *error)
     etcd_error_free(error);
 }
 
+static void print_hints(const etcd_error *error)
+{
+    if (etcd_error_api_code(error) == ETCD_API_AUTH_FAILED) print_login_hint("");
+    if (had_no_connection(error)) warn_of_unused_timeout();
+}
+
 void report(const char *label, etcd_error *error)
 {
     char *text = error_text(error);
 
     print_line(label, text);
     free(text);
-    if (etcd_error_api_code(error) == ETCD_API_AUTH_FAILED) print_login_hint("");
-    if (had_no_connection(error)) warn_of_unused_timeout();
+    print_hints(error);
     if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) fputs("The change may have happened: check before repeating it.\n", stderr);
     if (etcd_error_outcome(error) == ETCD_APPLIED) fputs("The change has happened.\n", stderr);
     etcd_error_free(error);
@@ -133,9 +153,24 @@ void check_as(int code, etcd_status status, etcd_error **error)
     exit(code);
 }
 
+static int exit_code_of(const etcd_error *error)
+{
+    return etcd_error_api_code(error) == ETCD_API_AUTH_FAILED ? CTL_BAD_CONNECTION : CTL_ERROR;
+}
+
 void check(etcd_status status, etcd_error **error)
 {
-    check_as(etcd_error_api_code(*error) == ETCD_API_AUTH_FAILED ? CTL_BAD_CONNECTION : CTL_ERROR, status, error);
+    check_as(exit_code_of(*error), status, error);
+}
+
+void fail_in_batch(const char *label, const etcd_error *error, size_t count)
+{
+    char *text = error_text(error), *beginning = text_printf("; of %zu key", count), *counts = strstr(text, beginning);
+
+    if (counts) *counts = '\0';
+    print_line(label, text);
+    print_hints(error);
+    exit(exit_code_of(error));
 }
 
 bool is_outage(etcd_status status)

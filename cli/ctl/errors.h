@@ -18,6 +18,9 @@ enum {
 /* Prints an error and exits with `code`. */
 _Noreturn void fail(int code, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/* Prints a line on stderr if that is a terminal. */
+void tell_terminal(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
 /* Makes `fail` on this thread name that line of `input`, such as "stdin". NULL ends it. */
 void set_input_line(size_t number, const char *input);
 
@@ -32,6 +35,10 @@ char *error_text(const etcd_error *error);
 
 /* Prints a library error after `label`, with what is known of the write, and frees it. */
 void report(const char *label, etcd_error *error);
+
+/* Exits for the error of a list of `count` keys that is part of a larger job. The caller says how far that job got, so this leaves out
+ * the library's counts, which cover only the list. */
+_Noreturn void fail_in_batch(const char *label, const etcd_error *error, size_t count);
 
 /* Prints and frees the error of a command that goes on. */
 void warn(etcd_error *error);

@@ -31,7 +31,7 @@ const struct flag_description flag_descriptions[FLAG_COUNT] = {
     [FROM_KEY] = {"from-key", 0, NULL, "all keys from KEY on"},
     [RANGE] = {"range", 0, NULL, "delete up to RANGE_END without the warning and its pause"},
     [REV] = {"rev", 0, "N", "the revision"},
-    [LIMIT] = {"limit", 0, "N", "at most this many keys"},
+    [LIMIT] = {"limit", 0, "N", "at most this many results"},
     [SORT_BY] = {"sort-by", 0, "FIELD", "KEY, VERSION, CREATE, MODIFY or VALUE"},
     [ORDER] = {"order", 0, "ORDER", "ASCEND or DESCEND"},
     [CONSISTENCY] = {"consistency", 0, "l|s", "linearizable, or from one member alone"},
@@ -61,7 +61,7 @@ const struct flag_description flag_descriptions[FLAG_COUNT] = {
     [DETAIL] = {"detail", 0, NULL, "also print the permissions"},
     [STREAM] = {"stream", 0, NULL, "read any number of keys, page by page; only in ascending order of keys"},
     [PROGRESS_NOTIFY] = {"progress-notify", 0, NULL, "after 5 s without changes, print the revision that has been reached"},
-    [MIRROR_PREFIX] = {"prefix", 0, "PREFIX", "only the keys that begin with this"},
+    [SOURCE_PREFIX] = {"prefix", 0, "PREFIX", "only the keys that begin with this"},
     [MAX_TXN_OPS] = {"max-txn-ops", 0, "N", "the destination's limit for a transaction; default 128"},
     [DEST_PREFIX] = {"dest-prefix", 0, "PREFIX", "replace the prefix with this"},
     [NO_DEST_PREFIX] = {"no-dest-prefix", 0, NULL, "remove the prefix"},
@@ -71,6 +71,7 @@ const struct flag_description flag_descriptions[FLAG_COUNT] = {
     [DEST_INSECURE_TRANSPORT] = {"dest-insecure-transport", 0, NULL, "=false uses TLS for the destination"},
     [DEST_USER] = {"dest-user", 0, "NAME[:PASSWORD]", "--user for the destination"},
     [DEST_PASSWORD] = {"dest-password", 0, "PASSWORD", "--password for the destination"},
+    [SKIP_LEASED] = {"skip-leased", 0, NULL, "leave out the keys that had a lease"},
 };
 
 enum flag find_flag(const char *word, const char **value)

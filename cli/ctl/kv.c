@@ -1,4 +1,5 @@
 /* get, put, del and compaction. */
+#include "../progress.h"
 #include "../stdin_value.h"
 #include "client.h"
 #include "commands.h"
@@ -7,6 +8,8 @@
 #include "format.h"
 #include "kv_options.h"
 #include "kv_output.h"
+#include "text.h"
+#include "waiting.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -41,15 +44,19 @@ static int get_in_pages(const struct command_line *line, etcd_kv_get_options *op
     check(etcd_kv_scan_new(client(), key, ETCD_STRLEN, options, 0, &scan, &error), &error);
     etcd_kv_get_options_free(options);
 
+    int64_t count = etcd_kv_response_count(counted);
+    if (!isatty(STDOUT_FILENO)) progress_begin("Reading", "keys", (uint64_t)(left < count ? left : count));
     begin_get(counted);
     while (check(etcd_kv_scan_next(scan, NULL, &page, &error), &error), page != NULL) {
         for (size_t i = 0; i < etcd_kv_response_len(page) && left-- > 0; i++) {
             print_found(etcd_kv_response_get(page, i), !has_keys);
             has_keys = true;
+            progress_add(1);
         }
         etcd_kv_response_free(page);
     }
-    end_get(has_keys, left < 0, etcd_kv_response_count(counted));
+    progress_end();
+    end_get(has_keys, left < 0, count);
     etcd_kv_scan_free(scan);
     etcd_kv_response_free(counted);
     return CTL_OK;
@@ -114,8 +121,14 @@ int ctl_compaction(const struct command_line *line)
 {
     int64_t revision = parse_number(line->arguments[0].text, 10, "REVISION", CTL_ERROR);
     etcd_error *error = NULL;
+    bool is_physical = is_on(line, PHYSICAL);
+    etcd_client *cluster = client(); /* this may ask for a password */
+    struct waiting waiting;
 
-    check(etcd_kv_compact(client(), NULL, revision, is_on(line, PHYSICAL), &error), &error);
+    begin_waiting(&waiting, text_printf("Compacting"));
+    etcd_status status = etcd_kv_compact(cluster, NULL, revision, is_physical, &error);
+    end_waiting(&waiting);
+    check(status, &error);
     printf("compacted revision %" PRId64 "\n", revision);
     return CTL_OK;
 }

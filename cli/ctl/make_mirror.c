@@ -1,10 +1,15 @@
 /* make-mirror: copies the keys of a prefix to another cluster, and then each change, until a signal or an error. */
+#define _POSIX_C_SOURCE 200809L
+
+#include "../progress.h"
 #include "../typed.h"
 #include "client.h"
 #include "commands.h"
 #include "errors.h"
 #include "format.h"
 #include "login.h"
+#include "prefix_change.h"
+#include "text.h"
 #include "timing.h"
 
 #include <inttypes.h>
@@ -13,6 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { DEFAULT_MAX_OPERATIONS = 128, WRITE_TIMEOUT_MS = 60000, RETRY_PAUSE_MS = 1000, COUNT_INTERVAL_MS = 30000 };
 
@@ -21,7 +27,7 @@ enum { COPY_BYTES = 128 * 1024 };
 
 struct mirror {
     etcd_client *destination;
-    const char *prefix, *new_prefix;
+    struct prefix_change change;
     int64_t max_operations;
     /* What has not been sent yet. `revision` is that of its changes in the source, or 0 during the first copy. */
     etcd_kv_txn *txn;
@@ -94,6 +100,7 @@ static void send_changes(struct mirror *mirror)
         must_repeat(status, &error);
     }
     written += (unsigned long)mirror->operations;
+    progress_add((uint64_t)mirror->operations);
     etcd_kv_txn_free(mirror->txn);
     mirror->txn = etcd_kv_txn_new();
     mirror->operations = 0;
@@ -103,20 +110,18 @@ static void send_changes(struct mirror *mirror)
 /* A failure of the transaction's setters makes its commit fail. */
 static void add_change(struct mirror *mirror, const etcd_kv *kv, bool is_put)
 {
-    size_t old_length = 0, value_length = 0, removed = strlen(mirror->prefix), added = strlen(mirror->new_prefix);
+    size_t old_length = 0, value_length = 0;
     const char *old_key = etcd_kv_key(kv, &old_length), *value = etcd_kv_value(kv, &value_length);
-    size_t length = added + old_length - removed;
-    char *key = allocated(malloc(length + 1));
+    struct buffer key = {NULL, 0, 0};
 
-    memcpy(key, mirror->new_prefix, added + 1);
-    memcpy(key + added, old_key + removed, old_length - removed);
-    bool is_full = mirror->revision == 0 && mirror->bytes + length + value_length > COPY_BYTES;
+    change_prefix(mirror->change, old_key, old_length, &key);
+    bool is_full = mirror->revision == 0 && mirror->bytes + key.length + value_length > COPY_BYTES;
     if (is_full || mirror->operations == mirror->max_operations) send_changes(mirror);
-    if (is_put) etcd_kv_txn_put(mirror->txn, key, length, value, value_length, NULL);
-    else etcd_kv_txn_delete(mirror->txn, key, length, NULL);
+    if (is_put) etcd_kv_txn_put(mirror->txn, key.bytes, key.length, value, value_length, NULL);
+    else etcd_kv_txn_delete(mirror->txn, key.bytes, key.length, NULL);
     mirror->operations++;
-    mirror->bytes += length + value_length;
-    free(key);
+    mirror->bytes += key.length + value_length;
+    free(key.bytes);
 }
 
 static void copy_keys(struct mirror *mirror, int64_t revision)
@@ -127,15 +132,19 @@ static void copy_keys(struct mirror *mirror, int64_t revision)
 
     etcd_kv_get_options_set_prefix(options, 1);
     etcd_kv_get_options_set_revision(options, revision);
-    check(etcd_kv_scan_new(client(), mirror->prefix, ETCD_STRLEN, options, 0, &scan, &error), &error);
+    check(etcd_kv_scan_new(client(), mirror->change.from, ETCD_STRLEN, options, 0, &scan, &error), &error);
+    progress_begin("Copying", "keys", 0);
     for (;;) {
         etcd_kv_response *page = NULL;
         if (must_repeat(etcd_kv_scan_next(scan, NULL, &page, &error), &error)) continue;
         if (!page) break;
+        progress_set_total((uint64_t)etcd_kv_response_count(page));
         for (size_t i = 0; i < etcd_kv_response_len(page); i++) add_change(mirror, etcd_kv_response_get(page, i), true);
         etcd_kv_response_free(page);
     }
     send_changes(mirror);
+    progress_end();
+    tell_terminal("Copied %lu key%s", atomic_load(&written), plural(atomic_load(&written)));
     etcd_kv_scan_free(scan);
     etcd_kv_get_options_free(options);
 }
@@ -149,8 +158,9 @@ static _Noreturn void copy_changes(struct mirror *mirror, int64_t first_revision
 
     etcd_kv_watcher_options_set_prefix(options, 1);
     etcd_kv_watcher_options_set_start_revision(options, first_revision);
-    check(etcd_kv_watcher_new(client(), mirror->prefix, ETCD_STRLEN, options, &watcher, &error), &error);
+    check(etcd_kv_watcher_new(client(), mirror->change.from, ETCD_STRLEN, options, &watcher, &error), &error);
     etcd_kv_watcher_options_free(options);
+    tell_terminal("Following the changes from revision %" PRId64 "; Ctrl-C stops", first_revision);
     for (;;) {
         etcd_kv_events *events = NULL;
         if (must_repeat(etcd_kv_watcher_next(watcher, NULL, &events, &error), &error)) continue;
@@ -165,19 +175,30 @@ static _Noreturn void copy_changes(struct mirror *mirror, int64_t first_revision
     }
 }
 
+/* Scripts get the bare number that etcdctl prints. */
+static bool print_count(void)
+{
+    unsigned long count = atomic_load(&written);
+
+    if (!isatty(STDOUT_FILENO)) return printf("%lu\n", count) > 0 && fflush(stdout) == 0;
+    flockfile(stderr);
+    progress_clear();
+    int length = printf("%lu write%s so far\n", count, plural(count));
+    funlockfile(stderr);
+    return length > 0;
+}
+
 static void *print_counts(void *unused)
 {
     do {
         pause_ms(COUNT_INTERVAL_MS);
-    } while (printf("%lu\n", atomic_load(&written)) > 0 && fflush(stdout) == 0);
+    } while (print_count());
     return unused;
 }
 
 int ctl_make_mirror(const struct command_line *line)
 {
-    const char *prefix = line->flags[MIRROR_PREFIX] ? line->flags[MIRROR_PREFIX] : "", *new_prefix = line->flags[DEST_PREFIX];
-    bool has_new_prefix = new_prefix && *new_prefix, removes_prefix = is_on(line, NO_DEST_PREFIX);
-    struct mirror mirror = {.prefix = prefix, .new_prefix = has_new_prefix ? new_prefix : removes_prefix ? "" : prefix};
+    struct mirror mirror = {.change = prefix_change_of(line)};
     int64_t first_revision = flag_number(line, REV, 0);
     struct header source;
     etcd_error *error = NULL;
@@ -185,11 +206,10 @@ int ctl_make_mirror(const struct command_line *line)
 
     mirror.max_operations = flag_number(line, MAX_TXN_OPS, DEFAULT_MAX_OPERATIONS);
     if (mirror.max_operations < 1) fail(CTL_BAD_ARGUMENTS, "--max-txn-ops must be 1 or more");
-    if (has_new_prefix && removes_prefix) fail(CTL_BAD_ARGUMENTS, "--dest-prefix and --no-dest-prefix exclude each other");
     if (line->arguments[0].length == 0) fail(CTL_BAD_ARGUMENTS, "make-mirror needs the endpoint of its DESTINATION");
     mirror.destination = connect_to_destination(line);
     mirror.txn = etcd_kv_txn_new();
-    check(read_header(client(), prefix, strlen(prefix), &source, &error), &error);
+    check(read_header(client(), mirror.change.from, strlen(mirror.change.from), &source, &error), &error);
     if (pthread_create(&counter, NULL, print_counts, NULL) != 0) fail(CTL_ERROR, "cannot start a thread");
     if (first_revision <= 1) {
         copy_keys(&mirror, source.revision);

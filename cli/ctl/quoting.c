@@ -37,7 +37,7 @@ static int64_t read_digits(char **in, size_t count, int base)
     return strspn(digits, base == 8 ? "01234567" : "0123456789abcdefABCDEF") == count ? strtoll(digits, NULL, base) : -1;
 }
 
-static bool write_character(char **out, int64_t code)
+bool write_character(char **out, int64_t code)
 {
     static const int first_bytes[] = {0x00, 0xC0, 0xE0, 0xF0};
     int more = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);

@@ -11,6 +11,9 @@ char *quoted(const char *bytes, size_t length);
  * if there is no valid string. */
 bool read_quoted(char **rest, struct word *word);
 
+/* Writes a code point as up to four bytes of UTF-8, and moves `*out` past them. Returns false if it is not valid. */
+bool write_character(char **out, int64_t code);
+
 enum { MAX_WORDS = 64 };
 
 /* Splits a line in place at its spaces, into words that may be quoted. Returns their number, which is above MAX_WORDS if there

@@ -50,6 +50,11 @@ bool starts_with(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
+const char *plural(size_t count)
+{
+    return count == 1 ? "" : "s";
+}
+
 void add_string(etcd_strings *list, const char *text)
 {
     etcd_status status = etcd_strings_add(list, text);

@@ -10,6 +10,8 @@ char *text_joined(const etcd_strings *list, const char *separator);
 char *text_size(uint64_t bytes);
 
 bool starts_with(const char *text, const char *prefix);
+/* Returns the ending of a counted noun, as a constant. */
+const char *plural(size_t count);
 
 /* Splits URLs that have commas or spaces between them, and may have the quotes and brackets of JSON. Unlike the library, it keeps
  * their spelling, which commands print. */

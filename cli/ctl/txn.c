@@ -11,6 +11,7 @@
 #include "message.h"
 #include "quoting.h"
 #include "text.h"
+#include "text_input.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -26,6 +27,7 @@ enum { LOOK_AHEAD = 4096 };
 struct input {
     char *buffer, *rest;
     size_t size, line_number;
+    bool has_operations;
 };
 
 /* A response does not say which kind of operation it answers. */
@@ -82,13 +84,22 @@ static char *trimmed(char *line)
     return line;
 }
 
-/* Returns false for an empty line. Input that was cut short must not run as a smaller transaction. */
+/* A pipe also ends when its writer fails, and what has come until then must not run as a smaller transaction. */
+static void accept_end(const struct input *input, bool is_after_text)
+{
+    if (ferror(stdin) || !is_regular_file(stdin))
+        refuse_line("an empty line after each of the three lists, which only a file may leave out at its end");
+    if (!is_after_text && !input->has_operations) refuse_line("comparisons, an empty line and commands, as in 'etcdc ctl txn --help'");
+}
+
+/* Returns false at the end of a list. */
 static bool read_line(struct input *input)
 {
     ssize_t length = getline(&input->buffer, &input->size, stdin);
 
     set_input_line(++input->line_number, "the transaction");
-    if (length <= 0 || input->buffer[length - 1] != '\n') refuse_line("an empty line after each of the three lists");
+    if (length <= 0 || input->buffer[length - 1] != '\n') accept_end(input, length > 0);
+    if (length <= 0) return false;
     if (strlen(input->buffer) != (size_t)length) refuse_line("text, with \"\\x00\" for a zero byte");
     input->rest = input->buffer;
     if (input->line_number == 1) skip(input, "\xef\xbb\xbf");
@@ -121,12 +132,15 @@ static etcd_kv_field read_field(struct input *input)
     if (skip(input, "mod(") || skip(input, "m(")) return ETCD_KV_MOD_REVISION;
     if (skip(input, "value(") || skip(input, "val(")) return ETCD_KV_VALUE;
     if (skip(input, "lease(")) return ETCD_KV_LEASE;
+    if (skip(input, "get ") || skip(input, "put ") || skip(input, "del "))
+        refuse_line("an empty line before the commands, even if there is no comparison");
     refuse_line("a comparison of version, create, mod, value or lease, as in mod(\"key\") > \"0\"");
 }
 
 static etcd_compare read_operator(struct input *input)
 {
-    if (skip(input, "=")) return ETCD_EQUAL;
+    if (skip(input, "<=") || skip(input, ">=")) refuse_line("=, !=, < or >, because etcd has no <= or >=");
+    if (skip(input, "==") || skip(input, "=")) return ETCD_EQUAL;
     if (skip(input, "!=")) return ETCD_NOT_EQUAL;
     if (skip(input, "<")) return ETCD_LESS;
     if (skip(input, ">")) return ETCD_GREATER;
@@ -136,7 +150,7 @@ static etcd_compare read_operator(struct input *input)
 static struct word read_string(struct input *input)
 {
     struct word word;
-    if (!skip_space(input) || !read_quoted(&input->rest, &word)) refuse_line("a string in quotes, with valid escapes");
+    if (!skip_space(input) || !read_quoted(&input->rest, &word)) refuse_line("a string in quotes, even for a number, with valid escapes");
     return word;
 }
 
@@ -196,6 +210,7 @@ static struct branch read_branch(etcd_kv_txn *txn, struct input *input)
     while (read_line(input)) {
         branch.kinds = allocated(realloc(branch.kinds, (branch.count + 1) * sizeof *branch.kinds));
         branch.kinds[branch.count++] = add_operation(txn, input);
+        input->has_operations = true;
     }
     return branch;
 }
