@@ -65,15 +65,20 @@ impl EntryWatch {
                 while *pending.insert(self.next_change(api).await?) != Change::Certain {}
                 Ok(Loss::KeyGone)
             };
-            let place = match first(pin!(deleted), Box::pin(read_place(api, key, revision, rivals)).as_mut()).await {
+            let limit = if has_gap { DELAY } else { Duration::MAX };
+            let mut read = Box::pin(clock::timeout(limit, read_place(api, key, revision, rivals)));
+            let place = match first(pin!(deleted), read.as_mut()).await {
                 First::Left(loss) => return loss,
                 First::Right(place) => place,
             };
             match place {
-                Ok(None) => return Ok(Loss::KeyGone),
-                Ok(Some(place)) if !place.ahead.is_empty() => return Ok(Loss::Displaced),
-                // An open stream can outlast the password that a read needs.
-                Err(_) if has_gap => self.deletions.restart_after(self.seen),
+                Ok(Ok(None)) => return Ok(Loss::KeyGone),
+                Ok(Ok(Some(place))) if !place.ahead.is_empty() => return Ok(Loss::Displaced),
+                // Unlike a read, an open stream needs no quorum, no permit and no valid password.
+                Ok(Err(_)) | Err(_) if has_gap => {
+                    self.deletions.restart_after(self.seen);
+                    pending = pending.or(Some(change).filter(|change| *change == Change::Reconnected));
+                }
                 _ => {}
             }
             has_gap = false;

@@ -9,6 +9,7 @@
 use std::ops::ControlFlow;
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use super::demand::Wanted;
@@ -196,6 +197,9 @@ const GRACE: Duration = Duration::from_millis(2);
 const GRACE_PER_KEY: Duration = Duration::from_micros(10);
 const MAX_DOUBLED_GRACE: Duration = Duration::from_secs(3);
 
+/// Up to this many watches, even an empty mirror asks for a report.
+const FEW_WATCHES: usize = 100;
+
 /// A report gets twice the time of the read before it, up to this limit, since that read may have failed over.
 const MAX_REPORT_TIME: Duration = Duration::from_millis(500);
 
@@ -241,7 +245,9 @@ async fn confirm(replica: &Replica, api: &Api, before: &Snapshot, wanted: i64) -
     }
     let is_decided = |snapshot: &Snapshot| snapshot.revision >= store;
     let mut grace = GRACE + GRACE_PER_KEY * u32::try_from(before.tree.len()).unwrap_or(u32::MAX);
-    if !is_decided(&snapshots.latest()) && api.state.watches.request_progress(index(store)) {
+    // A report makes etcd and this client go through all watches of the stream, and a comparison through all keys.
+    let is_report_cheaper = api.state.watches.registered.load(Ordering::Relaxed) <= before.tree.len().max(FEW_WATCHES);
+    if is_report_cheaper && !is_decided(&snapshots.latest()) && api.state.watches.request_progress(index(store)) {
         grace += MAX_REPORT_TIME.min(2 * clock::since(asked_at.instant));
     }
     while clock::timeout(grace, snapshots.wait_for(&is_decided)).await.is_err() {

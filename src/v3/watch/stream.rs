@@ -246,6 +246,10 @@ impl Stream {
         self.rounds.is_ordered()
     }
 
+    pub fn registered_watches(&self) -> usize {
+        self.registered.len()
+    }
+
     pub fn current_report(&self) -> Option<u64> {
         self.current_report
     }

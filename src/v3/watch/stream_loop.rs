@@ -148,6 +148,7 @@ impl<'a> StreamLoop<'a> {
         let awaited_revision = changes.awaited_revision;
         self.stream.apply_changes(changes)?;
         self.api.state.watches.has_ordered_reports.store(self.stream.has_ordered_reports(), Ordering::Relaxed);
+        self.api.state.watches.registered.store(self.stream.registered_watches(), Ordering::Relaxed);
         if let Some(revision) = awaited_revision {
             self.inquiry.begin(revision, self.stream)?;
         }

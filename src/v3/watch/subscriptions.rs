@@ -2,7 +2,7 @@
 //! streams, and the permits for reads.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use tokio::sync::{Notify, Semaphore};
@@ -18,6 +18,8 @@ pub struct Subscriptions {
     pub has_stream: AtomicBool,
     /// Whether a report of progress on the latest stream proves how far its watches are.
     pub has_ordered_reports: AtomicBool,
+    /// The number of watches on that stream.
+    pub registered: AtomicUsize,
     state: Mutex<State>,
     changed: Notify,
 }

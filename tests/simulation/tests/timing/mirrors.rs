@@ -78,6 +78,16 @@ fn a_withheld_report_is_requested_again_before_a_large_mirror_is_compared() {
 }
 
 #[test]
+fn a_small_mirror_among_many_watches_is_compared() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1]);
+        let _others: Vec<_> = (0..101).map(|_| client.kv().mirror("other/").expect("a mirror")).collect();
+        time_to_confirm(world, &settled_mirror(world, &client));
+        assert_eq!((comparisons(world), times_of(world, Other).len()), (1, 0));
+    });
+}
+
+#[test]
 fn a_mirror_is_compared_if_its_server_is_old_or_never_reports() {
     for (version, progress_requests) in [(Version::V3_5_5, 0), (Version::V3_7_4, 9)] {
         simulate(Setup { version, ..Setup::default() }, move |world| {
