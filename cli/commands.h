@@ -14,6 +14,7 @@ int command_ls(const struct options *options, etcd_client *client);
 int command_watch(const struct options *options, etcd_client *client);
 int command_members(const struct options *options, etcd_client *client);
 int command_health(const struct options *options, etcd_client *client);
+int command_migrate(const struct options *options, etcd_client *client);
 int command_version(const struct options *options, etcd_client *client);
 
 #endif

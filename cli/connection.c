@@ -167,7 +167,12 @@ etcd_client *connect_to_cluster(struct options *options)
     else set("key_password", getenv("ETCD_KEY_PASSWORD"), "ETCD_KEY_PASSWORD");
     set("cert_file", options->certificate_file, "--cert");
     set("v3_root", options->v3_root, "--v3-root");
-    set("protocol", strcmp(options->command, "migrate") == 0 ? "v2" : options->protocol, "--protocol");
+    set("protocol", options->protocol, "--protocol");
+    if (strcmp(options->command, "migrate") == 0) {
+        set("protocol", "v2", "settings");
+        /* v2 lists a whole store in one response. */
+        must(etcd_config_set_max_response_bytes(config, UINT32_MAX), "settings");
+    }
     set_endpoints(options);
     if (!options->from_env) warn_of_unread_variables(options);
     if (options->user) add_user(options->user);
@@ -219,6 +224,25 @@ etcd_client *connect_to_destination(const struct options *options)
     if (options->to.user) add_destination_user(options->to.user);
     check_setup(options, etcd_client_new(config, &client, &error), &error);
     return client;
+}
+
+char *destination_root(void)
+{
+    char *lines = NULL;
+
+    must(etcd_config_describe(config, &lines, NULL), "settings");
+    const char *encoded = strstr(lines, "\nv3_root.encoded = "), *line = encoded ? encoded : strstr(lines, "\nv3_root = ");
+    const char *next = line ? strchr(line, '=') + 2 : "\n";
+    char *root = calloc(strlen(next), 1);
+
+    must(root ? ETCD_OK : ETCD_ERR_NO_MEMORY, "settings");
+    for (char *end = root; *next != '\n'; end++) {
+        bool is_escape = encoded && *next == '%';
+        *end = is_escape ? (char)strtol((char[]){next[1], next[2], '\0'}, NULL, 16) : *next;
+        next += is_escape ? 3 : 1;
+    }
+    etcd_string_free(lines);
+    return root;
 }
 
 etcd_client *connect_to_member(const etcd_strings *urls)

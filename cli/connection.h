@@ -13,6 +13,9 @@ etcd_client *connect_to_cluster(struct options *options);
  * With --to it shares only the timeout and the root. Exits if the options are unusable. */
 etcd_client *connect_to_destination(const struct options *options);
 
+/* Returns that client's root as the library has read it, such as "/team" or "". The caller frees it. */
+char *destination_root(void);
+
 /* Ends the client of connect_to_destination or connect_to_member, which may be NULL. */
 void end_client(etcd_client *client);
 

@@ -7,6 +7,7 @@
 #include "output.h"
 #include "suggestion.h"
 
+#include <limits.h>
 #include <string.h>
 
 static const struct command {
@@ -23,6 +24,8 @@ static const struct command {
     {"watch", command_watch, 1, 1, "KEY", " recursive after count print-value-only "},
     {"members", command_members, 0, 0, "", " "},
     {"health", command_health, 0, 0, "", " "},
+    {"migrate", command_migrate, 0, INT_MAX, "[PATH...]",
+     " to to-cacert to-cert to-key to-key-password to-user to-v3-root renumber dry-run follow verify force "},
     {"version", command_version, 0, 0, "", " "},
 };
 

@@ -121,7 +121,7 @@ endif
 install-etcdc:
 	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin' '$(DESTDIR)$(MAN_DIR)/man1' \
 		'$(DESTDIR)$(BASH_COMPLETIONS_DIR)' '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)' '$(DESTDIR)$(FISH_COMPLETIONS_DIR)'
-	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard cli/*.c cli/ctl/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
+	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard cli/*.c cli/ctl/*.c cli/migrate/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
 		$(if $(ETCDC_RPATH),$(RPATH_FLAGS)) -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	chmod 755 '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	install -m 644 docs/man/etcdc.1 '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'

@@ -44,7 +44,7 @@ NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long 
 NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async \
 	test-real-etcd:quick,slow:hyper test-catalogue:hyper
 NIGHTLY_versions := old-etcds test-real-etcd:long \
-	$(foreach etcd,3.5 3.6 3.7,test-real-etcd:quick,slow:$(etcd) examples:$(etcd) check-etcdc:$(etcd)) test-upgrade
+	$(foreach etcd,3.5 3.6 3.7,test-real-etcd:quick,slow:$(etcd) examples:$(etcd) check-etcdc:$(etcd)) test-upgrade test-migration
 NIGHTLY_kine := test-kine
 $(foreach job,$(RELEASED_JOBS),$(eval NIGHTLY_$(job) := check-$(job)))
 NIGHTLY_faults := faults

@@ -49,6 +49,11 @@ test-upgrade: test-tools ## test-nightly: Upgrade clusters from 3.5 over 3.6 to 
 	@$(call GET_ETCDS,3.5 3.6 3.7)
 	$(call LONG_LOADS,120) scripts/rust-tests histories::upgrade -- --nocapture
 
+.PHONY: test-migration
+test-migration: staged-debug ## test-nightly: Move a running program of Go's v2 client to v3 as the guide says, and upgrade from 3.5 to 3.7
+	@scripts/install-missing gcc
+	cli/tests/migration/run "$(DEBUG_STAGE)"
+
 .PHONY: test-kine
 test-kine: staged-debug ## test-nightly: What Go's clientv3 can do on kine works on an old and a new one, which the first run builds
 	@scripts/install-missing gcc python3-venv

@@ -3,7 +3,7 @@ depend_on_installed(include/etcd_client.h lib/pkgconfig/etcd_client.pc)
 
 # cli/Makefile writes beside the sources, so it gets a copy of them.
 function(add_etcdc folder)
-    add_built(${folder}/etcdc FROM cli/Makefile cli/*.[ch] cli/ctl/*.[ch]
+    add_built(${folder}/etcdc FROM cli/Makefile cli/*.[ch] cli/ctl/*.[ch] cli/migrate/*.[ch]
         RUN rm -rf "${BUILT}/${folder}"
         COMMAND cp -R cli "${BUILT}/${folder}"
         COMMAND env -u MAKEFLAGS "PKG_CONFIG_PATH=${STAGE}/lib/pkgconfig" make --silent --always-make -C "${BUILT}/${folder}" ${ARGN})

@@ -5,7 +5,7 @@ if(WIN32)
 endif()
 
 find_package(Threads REQUIRED)
-file(GLOB sources CONFIGURE_DEPENDS cli/*.c cli/ctl/*.c)
+file(GLOB sources CONFIGURE_DEPENDS cli/*.c cli/ctl/*.c cli/migrate/*.c)
 add_executable(etcdc ${sources})
 set_target_properties(etcdc PROPERTIES C_STANDARD 11 C_EXTENSIONS OFF UNITY_BUILD OFF)
 target_link_libraries(etcdc PRIVATE $<IF:$<BOOL:${ETCD_CLIENT_SHARED}>,EtcdClient::shared,EtcdClient::static> Threads::Threads m)

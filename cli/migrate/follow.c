@@ -1,0 +1,91 @@
+#include "follow.h"
+
+#include "../failure.h"
+#include "../progress.h"
+#include "backlog.h"
+#include "batch.h"
+#include "pass.h"
+#include "path.h"
+#include "retry.h"
+#include "source.h"
+
+#include <string.h>
+
+static void submit_removal(struct migration *migration, const struct tree *tree, const etcd_node *node, uint64_t index)
+{
+    const struct listing nothing = {0};
+    size_t length = 0;
+    const char *key = etcd_node_key(node, &length);
+
+    if (strlen(key) != length) return;
+    if (etcd_node_is_dir(node)) submit_removals(migration, is_within(key, tree->path) ? tree->path : key, &nothing, index);
+    else submit_entry(migration, (struct entry){.path = path_of(node), .as_of_index = index});
+}
+
+static void submit_change(struct migration *migration, const struct change *change)
+{
+    const etcd_node *node = etcd_response_node(change->event), *previous = etcd_response_prev_node(change->event);
+    const struct tree *tree = change->tree;
+    const char *key = etcd_node_key(node, NULL);
+    uint64_t index = etcd_node_modified_index(node);
+    etcd_action action = etcd_response_action(change->event);
+
+    if (index <= tree->listed_index) return;
+    if (index > migration->source_index) migration->source_index = index;
+    /* Events from v2's history include hidden keys. */
+    if (!is_listed_in(tree->path, key) && !is_within(key, tree->path)) return;
+    if (action == ETCD_ACTION_DELETE || action == ETCD_ACTION_COMPARE_AND_DELETE || action == ETCD_ACTION_EXPIRE) {
+        submit_removal(migration, tree, previous ? previous : node, index);
+        return;
+    }
+    if (previous && !etcd_node_is_dir(previous) && etcd_node_is_dir(node)) submit_removal(migration, tree, previous, index);
+
+    struct entry entry = entry_of(node, index, change->received_at);
+    if (check_node(migration, node, entry.path) && (!entry.is_in_order || check_queue(migration, entry.path))) submit_entry(migration, entry);
+    else free_entry(&entry);
+}
+
+/* Returns at a signal, at a gap in the events, or with the exit code of a failed watch. */
+static int apply_changes(struct migration *migration, struct backlog *backlog)
+{
+    bool has_caught_up = false;
+    uint64_t done = 0;
+
+    progress_begin("following", "changes", 0);
+    while (!is_stopping()) {
+        struct changes changes = take_changes(backlog);
+        progress_set_total(changes.count > MAX_PENDING ? done + changes.count : 0);
+        for (struct change *change = changes.first; change; change = free_change(change)) {
+            submit_change(migration, change);
+            apply_due_rereads(migration);
+            progress_set(++done);
+        }
+        apply_pending(migration);
+        apply_due_rereads(migration);
+        progress_set(done);
+        if (changes.has_gap || changes.exit_code != EXIT_OK) return changes.exit_code;
+        if (has_caught_up || changes.count > MAX_PENDING) continue;
+        has_caught_up = true;
+        report_note(&migration->report, "Following the changes. Switch your programs, then stop this with Ctrl-C.");
+    }
+    return EXIT_OK;
+}
+
+int follow_source(struct migration *migration)
+{
+    while (!is_stopping()) {
+        if (migration->has_begun) report_note(&migration->report, "Some changes were missed, so all keys are compared again.");
+        /* The watch comes first, because a large listing alone can take longer than v2's history reaches back. */
+        struct backlog *backlog = open_backlog(migration);
+        int code = run_pass(migration);
+        if (migration->has_begun) {
+            catch_stop();
+            code = apply_changes(migration, backlog);
+        }
+        close_backlog(backlog);
+        if (code != EXIT_OK) return code;
+    }
+    /* Only a listing shows the latest refreshes, and that no event is still on its way. */
+    report_note(&migration->report, "Stopping after a last comparison of all keys.");
+    return run_pass(migration);
+}

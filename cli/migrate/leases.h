@@ -1,0 +1,12 @@
+/* Gives each copy with a TTL a lease of its own, as the keys API does. */
+#ifndef ETCDC_MIGRATE_LEASES_H
+#define ETCDC_MIGRATE_LEASES_H
+
+#include "slot.h"
+
+etcd_status grant_leases(const struct migration *migration, struct batch *batch, etcd_error **error);
+
+/* Revokes the leases that hold no key: the replaced ones if the batch was written, and otherwise the new ones. */
+void revoke_unused_leases(const struct migration *migration, const struct batch *batch, bool was_written);
+
+#endif

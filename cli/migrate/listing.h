@@ -1,0 +1,28 @@
+/* A tree of the source at one index, as a sorted list. */
+#ifndef ETCDC_MIGRATE_LISTING_H
+#define ETCDC_MIGRATE_LISTING_H
+
+#include "migration.h"
+
+struct listed {
+    char *path;
+    const etcd_node *node;
+    bool is_in_order;
+};
+
+struct listing {
+    etcd_response *response; /* NULL = the tree does not exist */
+    double read_at;
+    struct listed *items;
+    size_t count;
+};
+
+/* Reports queues, and reports and leaves out what cannot be copied. */
+struct listing list_tree(struct migration *migration, struct tree *tree);
+bool listing_has(const struct listing *listing, const char *path);
+void free_listing(struct listing *listing);
+
+/* Reports the queue of an in-order key, and returns whether the key may be copied. */
+bool check_queue(struct migration *migration, const char *path);
+
+#endif

@@ -1,0 +1,59 @@
+/* The state of one run of migrate.
+ *
+ * A pass (pass.c) lists the source, and a follower (follow.c) gets its events. Both hand entries to batch.c, which reads their copies and
+ * records (record.h), decides what to do (decision.c), and writes that on the condition that nothing has changed since (transaction.c).
+ * All progress is in the destination, so any step can be repeated after a failure or a kill.
+ *
+ * It uses the v3 API, because the keys API cannot write a copy together with its record. So it has to store the tree as src/compat/keys does. */
+#ifndef ETCDC_MIGRATE_MIGRATION_H
+#define ETCDC_MIGRATE_MIGRATION_H
+
+#include "../options.h"
+#include "path_map.h"
+#include "report.h"
+
+#include <etcd_client.h>
+
+/* The state of a key or directory in the source. Times are in seconds of now_seconds. */
+struct entry {
+    char *path; /* that of a directory ends with a slash, like its marker over v3 */
+    char *value;
+    size_t value_length;
+    bool exists, is_in_order;
+    bool is_unread; /* only the path is known */
+    uint64_t modified_index;
+    uint64_t as_of_index; /* the store had this state at that index */
+    double read_at;
+    double expires_at; /* 0 = no TTL */
+};
+
+/* A path of the command line, with all below it that is not hidden. */
+struct tree {
+    char *path; /* without a slash at its end, so "" is the root */
+    uint64_t listed_index;
+};
+
+enum { MAX_PENDING = 1024 };
+
+struct migration {
+    const struct options *options;
+    etcd_client *source, *destination;
+    struct tree *trees; /* sorted, and none contains another */
+    size_t tree_count;
+    char *root;            /* the prefix of the copies */
+    char *records;         /* the prefix of their records; NULL until the source has been listed */
+    uint64_t source_index; /* the highest that was seen */
+    bool has_begun;        /* the checks before the first write have passed */
+    struct report report;
+
+    struct entry pending[MAX_PENDING];
+    size_t pending_count, pending_bytes;
+
+    struct path_map rereads; /* --follow: when each key with a TTL is read again, in milliseconds */
+    double next_reread_at;
+    struct path_map removed;    /* --dry-run: the copies that would be gone by now */
+    struct path_map expected;   /* --verify: the paths that the destination should have */
+    struct path_map last_names; /* --verify: the latest in-order name of each queue */
+};
+
+#endif

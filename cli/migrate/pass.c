@@ -1,0 +1,145 @@
+#include "pass.h"
+
+#include "../ctl/text.h"
+#include "../failure.h"
+#include "../progress.h"
+#include "batch.h"
+#include "memory.h"
+#include "path.h"
+#include "record.h"
+#include "retry.h"
+#include "scan.h"
+#include "source.h"
+
+#include <stdlib.h>
+
+void submit_removals(struct migration *migration, const char *top, const struct listing *listing, uint64_t as_of_index)
+{
+    struct path_scan scan = {.migration = migration, .prefix = migration->records, .top = top};
+    char **directories = NULL;
+    size_t count = 0;
+
+    apply_pending(migration);
+    for (const char *path = NULL; (path = next_path(&scan)) != NULL;) {
+        apply_due_rereads(migration);
+        progress_add(1);
+        if (listing_has(listing, path)) continue;
+        if (is_directory(path)) {
+            directories = with_room(directories, count, sizeof *directories);
+            directories[count++] = text_printf("%s", path);
+        } else {
+            submit_entry(migration, (struct entry){.path = text_printf("%s", path), .as_of_index = as_of_index});
+        }
+    }
+    /* Only an empty directory is deleted, so the inner ones come first. */
+    while (count > 0) submit_entry(migration, (struct entry){.path = directories[--count], .as_of_index = as_of_index});
+    free(directories);
+}
+
+static void submit_listing(struct migration *migration, const struct tree *tree, const struct listing *listing)
+{
+    for (size_t i = 0; i < listing->count; i++) {
+        struct entry entry = entry_of(listing->items[i].node, tree->listed_index, listing->read_at);
+        entry.is_in_order = listing->items[i].is_in_order;
+        submit_entry(migration, entry);
+        apply_due_rereads(migration);
+        progress_add(1);
+    }
+    apply_pending(migration);
+}
+
+static void report_unexpected(struct migration *migration, const struct tree *tree)
+{
+    struct path_scan scan = {.migration = migration, .prefix = migration->root, .top = tree->path};
+
+    for (const char *path = NULL; (path = next_path(&scan)) != NULL; progress_add(1))
+        if (!path_map_get(&migration->expected, path)) report_finding(&migration->report, FOUND_ONLY_V3, path);
+}
+
+static int refuse(const struct migration *migration, int code, const char *why)
+{
+    report_advice(&migration->report);
+    report_note(&migration->report, why);
+    return code;
+}
+
+static bool has_records(struct migration *migration)
+{
+    etcd_kv_get_options *how = must_have(etcd_kv_get_options_new());
+    char *prefix = text_printf("%s/", migration->records);
+    etcd_kv_response *response = NULL;
+    etcd_error *error = NULL;
+
+    must(etcd_kv_get_options_set_prefix(how, 1), "migrate");
+    must(etcd_kv_get_options_set_count_only(how, 1), "migrate");
+    etcd_status status = etcd_kv_get(migration->destination, NULL, prefix, ETCD_STRLEN, how, &response, &error);
+    if (status != ETCD_OK) exit(report_failure(migration->options, AT_DESTINATION, status, error));
+    bool has_any = etcd_kv_response_count(response) > 0;
+    etcd_kv_response_free(response);
+    etcd_kv_get_options_free(how);
+    free(prefix);
+    return has_any;
+}
+
+/* The checks before the first write. */
+static int begin(struct migration *migration, const struct listing *listings)
+{
+    const struct options *options = migration->options;
+    bool is_store_empty = false;
+
+    for (size_t i = 0; i < migration->tree_count && !migration->records; i++) {
+        if (!listings[i].response) continue;
+        migration->records = record_prefix(migration->root, etcd_response_cluster_id(listings[i].response));
+        is_store_empty = !*migration->trees[i].path && listings[i].count == 0;
+    }
+    if (!migration->records) return refuse(migration, EXIT_NO_SUCH_KEY, "Nothing was changed.");
+    if (migration->report.counts[FOUND_QUEUE] > 0 && !options->dry_run) return refuse(migration, EXIT_REFUSED, "Nothing was changed.");
+    /* A job that is started again after the v2 keys were deleted for the upgrade must not delete the only ones left. */
+    if (has_records(migration) && is_store_empty && !options->force && !options->verify)
+        return refuse(migration, EXIT_NO_SUCH_KEY, "The v2 store is empty, so nothing was changed. --force deletes the copies too.");
+    if (!options->verify) report_users_and_roles(migration);
+    migration->has_begun = true;
+    return EXIT_OK;
+}
+
+static int reconcile(struct migration *migration, const struct listing *listings)
+{
+    const struct options *options = migration->options;
+    const struct tree *trees = migration->trees;
+    size_t count = migration->tree_count, total = 0;
+
+    for (size_t i = 0; i < count; i++) total += listings[i].count;
+    if (!options->verify) {
+        progress_begin("checking earlier copies", "keys", total);
+        for (size_t i = count; i-- > 0;) submit_removals(migration, trees[i].path, &listings[i], trees[i].listed_index);
+    }
+    progress_begin(options->verify || options->dry_run ? "comparing" : "copying", "keys", total);
+    for (size_t i = 0; i < count; i++) submit_listing(migration, &trees[i], &listings[i]);
+    if (options->verify) {
+        progress_begin("looking for other keys", "keys", total);
+        for (size_t i = 0; i < count; i++) report_unexpected(migration, &trees[i]);
+    }
+    return report_summary(&migration->report);
+}
+
+int run_pass(struct migration *migration)
+{
+    size_t count = migration->tree_count;
+    struct listing *listings = must_have(calloc(count, sizeof *listings));
+    bool is_first = !migration->has_begun;
+
+    progress_end();
+    report_reset(&migration->report);
+    for (size_t i = 0; i < count; i++) listings[i] = list_tree(migration, &migration->trees[i]);
+    int code = is_first ? begin(migration, listings) : EXIT_OK;
+    if (code == EXIT_OK) code = reconcile(migration, listings);
+    for (size_t i = 0; i < count; i++) free_listing(&listings[i]);
+    free(listings);
+
+    if (is_first && migration->has_begun) {
+        report_note(&migration->report, "v2 lists no names that begin with '_'. Give each hidden path as an argument.");
+        if (!migration->options->verify)
+            report_note(&migration->report, "v3 keeps every old value. Run etcd with --auto-compaction-retention.");
+    }
+    return code;
+}

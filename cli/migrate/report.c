@@ -1,0 +1,155 @@
+#define _POSIX_C_SOURCE 200809L
+
+#include "report.h"
+
+#include "../failure.h"
+#include "../output.h"
+#include "../progress.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { MAX_LINES_ON_TERMINAL = 10 };
+
+static const struct {
+    const char *label;
+    int exit_code;
+    const char *advice;
+} kinds[FINDING_KINDS] = {
+    [FOUND_COPIED] = {"copy", EXIT_OK, NULL},
+    [FOUND_DELETED] = {"delete", EXIT_OK, NULL},
+    [FOUND_SAME] = {"same", EXIT_OK, NULL},
+    [FOUND_NEWER] = {"newer over v3", EXIT_OK,
+                     "The copy was changed or deleted over v3, and is left so.\n"
+                     "--force restores the state of the source."},
+    [FOUND_CONFLICT] = {"conflict", EXIT_COMPARE_FAILED,
+                        "Not copied, because somebody else has written there over v3.\n"
+                        "Make both sides equal, or overwrite the destination with --force."},
+    [FOUND_QUEUE] = {"in-order keys", EXIT_REFUSED,
+                     "Over v3 an in-order name comes from the revision, which is usually below\n"
+                     "v2's index, so later entries would sort first. --renumber gives the entries\n"
+                     "new names in the same order. Without it, no copy begins."},
+    [FOUND_RENUMBERED] = {"renumber", EXIT_OK, "The entries have other names over v3, in the same order."},
+    [FOUND_NUMBERED] = {"numbered names", EXIT_OK,
+                        "Some names look like in-order ones, but are of directories or were set by a\n"
+                        "program, so they stay. In-order keys added over v3 may sort before them."},
+    [FOUND_TOO_DEEP] = {"too deep", EXIT_REFUSED,
+                        "Not copied, with all below it. Over v3 a key has at most 42 levels, or fewer\n"
+                        "if etcd's --max-txn-ops is below 128. Move it up."},
+    [FOUND_TOO_LARGE] = {"too large", EXIT_REFUSED, "Not copied, unless you raise etcd's --max-request-bytes (1.5 MiB by default)."},
+    [FOUND_NUL] = {"NUL in a name", EXIT_REFUSED, "Not copied, because the keys API cannot address it. The name is shown up to\nthe NUL. Rename it."},
+    [FOUND_DIRECTORY_TTL] = {"directory TTL", EXIT_OK, "Over v3 a directory never expires. Give the TTL to the keys in it."},
+    [FOUND_USER] = {"user", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl user add."},
+    [FOUND_ROLE] = {"role", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl role add."},
+    [FOUND_NO_SOURCE] = {"not found", EXIT_OK, "The v2 store has no such path."},
+    [FOUND_ONLY_V2] = {"only over v2", EXIT_COMPARE_FAILED, NULL},
+    [FOUND_ONLY_V3] = {"only over v3", EXIT_COMPARE_FAILED, NULL},
+    [FOUND_OTHER_VALUE] = {"other value", EXIT_COMPARE_FAILED, NULL},
+    [FOUND_OTHER_TTL] = {"TTL on one side", EXIT_COMPARE_FAILED, NULL},
+    [FOUND_OTHER_ORDER] = {"out of order", EXIT_COMPARE_FAILED, NULL},
+};
+
+static void print_finding(const struct report *report, enum finding finding, const char *path)
+{
+    uint64_t count = report->counts[finding];
+    bool is_cut = count > MAX_LINES_ON_TERMINAL && report->options->verbosity == 0 && isatty(STDOUT_FILENO);
+
+    if (report->options->json) {
+        progress_clear();
+        printf("{\"finding\":\"%s\",", kinds[finding].label);
+        json_bytes(stdout, "name", path, strlen(path));
+        puts("}");
+    } else if (!is_cut || count == MAX_LINES_ON_TERMINAL + 1) {
+        progress_clear();
+        printf("%s%-16s%s", colour(stdout, kinds[finding].exit_code == EXIT_OK ? PLAIN : RED), kinds[finding].label, colour(stdout, PLAIN));
+        escaped_text(stdout, is_cut ? "... (-v shows all)" : path);
+        putchar('\n');
+    }
+    fflush(stdout);
+}
+
+void report_finding(struct report *report, enum finding finding, const char *path)
+{
+    bool needs_attention = finding > FOUND_SAME;
+
+    if (needs_attention) {
+        uint64_t named = path_map_get(&report->named, path), bit = UINT64_C(1) << finding;
+        if (named & bit) return;
+        path_map_set(&report->named, path, named | bit);
+    }
+    report->counts[finding]++;
+    if (needs_attention || (report->options->verbosity > 0 && (finding == FOUND_COPIED || finding == FOUND_DELETED)))
+        print_finding(report, finding, path);
+}
+
+void report_note(const struct report *report, const char *text)
+{
+    progress_clear();
+    if (report->options->json) {
+        fputs("{\"note\":", stdout);
+        json_text(stdout, text);
+        puts("}");
+    } else {
+        puts(text);
+    }
+    fflush(stdout);
+}
+
+static void print_advice(const struct report *report, int finding)
+{
+    if (report->options->json) {
+        printf("{\"about\":\"%s\",\"count\":%" PRIu64 ",\"advice\":", kinds[finding].label, report->counts[finding]);
+        json_text(stdout, kinds[finding].advice);
+        puts("}");
+        return;
+    }
+    printf("%s (%" PRIu64 "):\n  ", kinds[finding].label, report->counts[finding]);
+    for (const char *next = kinds[finding].advice; *next; next++) {
+        putchar(*next);
+        if (*next == '\n') fputs("  ", stdout);
+    }
+    putchar('\n');
+}
+
+int report_advice(const struct report *report)
+{
+    int code = EXIT_OK;
+
+    progress_end();
+    for (int i = 0; i < FINDING_KINDS; i++) {
+        if (report->counts[i] == 0) continue;
+        if (kinds[i].exit_code > code) code = kinds[i].exit_code;
+        if (!kinds[i].advice) continue;
+        if (!report->options->json) putchar('\n');
+        print_advice(report, i);
+    }
+    if (!report->options->json && report->named.count > 0) putchar('\n');
+    return report->options->verify && code != EXIT_OK ? EXIT_COMPARE_FAILED : code;
+}
+
+int report_summary(const struct report *report)
+{
+    const struct options *options = report->options;
+    uint64_t copied = report->counts[FOUND_COPIED], deleted = report->counts[FOUND_DELETED], same = report->counts[FOUND_SAME], problems = 0;
+    int code = report_advice(report);
+
+    for (int i = 0; i < FINDING_KINDS; i++)
+        if (kinds[i].exit_code != EXIT_OK) problems += report->counts[i];
+    if (options->json)
+        printf("{\"copied\":%" PRIu64 ",\"deleted\":%" PRIu64 ",\"same\":%" PRIu64 ",\"problems\":%" PRIu64 ",\"dryRun\":%s}\n", copied, deleted,
+               same, problems, options->dry_run ? "true" : "false");
+    else if (options->verify)
+        printf("Keys and directories: %" PRIu64 " the same, %" PRIu64 " different.\n", same, problems);
+    else
+        printf("Keys and directories: %" PRIu64 " %s, %" PRIu64 " %s, %" PRIu64 " the same, %" PRIu64 " refused.\n", copied,
+               options->dry_run ? "to copy" : "copied", deleted, options->dry_run ? "to delete" : "deleted", same, problems);
+    fflush(stdout);
+    return code;
+}
+
+void report_reset(struct report *report)
+{
+    memset(report->counts, 0, sizeof report->counts);
+    path_map_free(&report->named);
+}

@@ -1,0 +1,75 @@
+#define _XOPEN_SOURCE 700
+
+#include "retry.h"
+
+#include "../failure.h"
+#include "../progress.h"
+
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+/* Enough for an election. */
+enum { MAX_FAILURES = 5 };
+
+static atomic_bool has_stop_signal;
+
+static void note_stop(int number)
+{
+    (void)number;
+    has_stop_signal = true;
+}
+
+void catch_stop(void)
+{
+    struct sigaction action = {.sa_handler = note_stop, .sa_flags = (int)(SA_RESETHAND | SA_RESTART)}, before;
+
+    sigemptyset(&action.sa_mask);
+    sigaction(SIGTERM, &action, NULL);
+    /* A shell's background command ignores SIGINT, so that ^C ends only the foreground command. */
+    if (sigaction(SIGINT, NULL, &before) == 0 && before.sa_handler != SIG_IGN) sigaction(SIGINT, &action, NULL);
+}
+
+bool is_stopping(void)
+{
+    return has_stop_signal;
+}
+
+bool is_transient(const etcd_error *error)
+{
+    etcd_status status = etcd_error_status(error);
+    int code = exit_code_of(status, error);
+
+    switch (etcd_error_api_code(error)) {
+    case ETCD_API_RAFT_INTERNAL:
+    case ETCD_API_LEADER_ELECT:
+    case ETCD_API_TOO_MANY_REQUESTS:
+    case ETCD_API_LEASE_EXISTS:
+    case ETCD_API_LEASE_NOT_FOUND: return true;
+    default: return status != ETCD_ERR_API_NOT_SERVED && (code == EXIT_UNREACHABLE || code == EXIT_TIMED_OUT || code == EXIT_MAYBE_APPLIED);
+    }
+}
+
+bool must_repeat(const struct migration *migration, const char *side, etcd_status status, etcd_error **error, int *failures)
+{
+    const struct options *options = migration->options;
+
+    if (status == ETCD_OK) return false;
+    progress_clear();
+    bool has_patience = ++*failures < MAX_FAILURES || (options->follow && !is_stopping());
+    if (!migration->has_begun || !has_patience || !is_transient(*error)) {
+        int code = report_failure(options, side, status, *error);
+        if (migration->has_begun && !options->json) fputs("  It is safe to run the same command again, which finishes the job.\n", stderr);
+        exit(code);
+    }
+    if (*failures == 1) {
+        print_failure(options, side, status, *error);
+        if (!options->json) fputs("  The migration tries again by itself.\n", stderr);
+    }
+    etcd_error_free(*error);
+    *error = NULL;
+    sleep(1);
+    return true;
+}

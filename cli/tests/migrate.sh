@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# `etcdc migrate` without --follow.
+set -euo pipefail
+# shellcheck source=cli/tests/migration/sides.sh
+. "$(dirname "$0")/migration/sides.sh"
+
+# Values, empty directories and TTLs arrive. Neither the source nor, in a dry run, the destination changes.
+v2 set /a/text $'ü\n%20'; v2 mk /a/empty; v2 set /a/ttl t --ttl 500; v2 set /a/_hidden/key h; v2 mk /a/brief --ttl 500; v2 set /a-b other
+fill PUT /auth/users/ann 1 '{"user": "ann", "password": "secret"}'
+v2 get /a-b --json; source_before=$out
+migrate 0 /a --dry-run -v; expect_finding copy /a/text; expect_out_has "5 to copy"; expect lacks ''
+migrate 3 /a --verify; expect_finding "only over v2" /a/empty/; expect lacks ''
+migrate 0 a//. /a/text; expect_out_has "5 copied"; expect_finding "directory TTL" /a/brief/; expect_finding user ann
+expect_out_has --auto-compaction-retention; expect_out_has hidden; expect lacks /a/_; expect lacks /a-
+v3 get /a/text --print-value-only; expect_out $'ü\n%20'
+v3 ls /a/empty; expect_out ""
+v3 get /a/ttl --json; expect grep -qE '"ttl":(4[5-9].|500)' "$SCRATCH/out"
+migrate 0 /a /a/_hidden; expect_out_has "2 copied, 0 deleted, 5 the same"
+migrate 0 /a --json; expect_json "$SCRATCH/out"; expect has /a/_hidden/ h
+migrate 0 /a /a/_hidden --verify
+v2 get /a-b --json; expect_out "$source_before"
+v3 set /a/ttl t; v3 set /a/text x; v3 set $'/a/\e' x
+migrate 3 /a --verify; expect_finding "TTL on one side" /a/ttl; expect_finding "other value" /a/text; expect_finding "only over v3" '/a/\x1b'
+migrate 1 /missing
+migrate 2 /..
+migrate 2 --verify --follow
+
+# Its own copies follow the source, also to another kind. What others have written or deleted stays.
+fill PUT '/keys/b/{}' 7; v2 set /b/7/in 7; v2 set /b/8/in 8
+migrate 0 /b
+v2 set /b/0 new; v2 rm /b/1; v2 rm /b/6; v2 set /b/6/in 6; v2 rm /b/7 --recursive; v2 set /b/7 7; v2 rm /b/8 --recursive
+v3 set /b/2 theirs; v3 rm /b/3; v3 set /b/4 4; v2 rm /b/4; v3 set /b/8/more more
+migrate 0 /b --dry-run
+migrate 0 /b; expect_finding "newer over v3" /b/3; expect has /b/ "new theirs 4 5 6 7 more"; expect test -n "$(field /b/8/ Version)"
+v2 set /b/2 both; v2 set /b/x x; v3 set /b/x theirs; v2 set /b/y/in y; v3 set /b/y file; v2 set /b/z z; v3 set /b/z/in inner
+migrate 3 /b; for path in 2 x y/in z; do expect_finding conflict /b/$path; done
+expect has /b/ "new theirs 4 5 6 7 more theirs file inner"
+migrate 0 /b --force; expect has /b/ "new both 3 5 6 7 more x y z"
+
+# What v3 cannot hold is named, and the rest is copied.
+deep=/c$(printf '/d%.0s' {1..40})
+v2 set "$deep/fits" fits; v2 set "$deep/d/key" deep; v2 set /c/small small; fill PUT /keys/c/nul%00name 1
+for size in 1600000 2200000; do v2 set /c/$size - < <(head -c $size /dev/zero | tr '\0' x); done
+for mode in --dry-run --renumber; do
+    migrate 7 /c $mode; expect_finding "too deep" "$deep/d/key"; expect_finding "NUL in a name" /c/nul
+    expect_finding "too large" /c/1600000; expect_finding "too large" /c/2200000
+done
+expect has /c/ "fits small"
+
+# A queue is refused without new names. With them, each entry arrives once, whenever the copy is killed and with two copies at a time.
+fill PUT '/keys/d/keys/{}' 300; fill POST /keys/d/queue 300; v2 set /d/ids/00000000000000000001 id
+migrate 7 /d; expect_finding "in-order keys" /d/queue/; expect_out_has --renumber; expect lacks /d/
+mkfifo "$SCRATCH/lines"
+for lines in 1 50 100 100 1; do
+    "$ETCDC" migrate "${sides[@]}" /d --renumber -v >"$SCRATCH/lines" & pids[1]=$!
+    { grep -cm $lines '^copy' >/dev/null || true; kill_etcd 1; } <"$SCRATCH/lines"
+done
+v2 rm /d/keys/0; v2 set /d/keys/1 new; fill POST /keys/d/queue 100
+"$ETCDC" migrate "${sides[@]}" /d --renumber >/dev/null & pids[1]=$!
+migrate 0 /d --renumber; expect_finding "numbered names" /d/ids/
+expect wait "${pids[1]}"; unset 'pids[1]'
+migrate 0 /d --verify; expect has /d/queue/ "$(echo {0..299} {0..99})"; expect has /d/ids/00000000000000000001 id
+last=$("$ETCDC" ctl get --prefix /d/queue/ --keys-only | grep . | tail -n 1)
+expect test "$((10#${last##*/}))" -le "$(field /d/queue/ ModRevision)"
+
+# On the same cluster, a user who is limited to the root is enough, and the records are not in the tree.
+here() { etcdc ctl --endpoints "$endpoints" "$@"; expect_code 0; }
+here role add team; here role grant-permission team readwrite --prefix '/my team/'; here user add bob:secret; here user grant-role bob team
+here user add root:secret; here auth enable
+etcdc migrate --endpoints "$endpoints" /a-b --to-v3-root 'my team/' --to-user bob <<<secret; expect_code 0
+ETCD_PASSWORD=secret v3 --endpoints "$endpoints" --user bob --v3-root '/my team' ls --recursive; expect_out /a-b
+
+# Once the source has been emptied for the upgrade, another run keeps the copies.
+for path in a a-b b c d; do v2 rm /$path --recursive; done
+migrate 1; expect has /c/ "fits small"
+migrate 1 /c; expect has /c/ "fits small"
+migrate 0 --force; expect lacks /c/

@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# `etcdc migrate --follow`.
+set -euo pipefail
+# shellcheck source=cli/tests/migration/sides.sh
+. "$(dirname "$0")/migration/sides.sh"
+
+trap '[ $? = 0 ] || cat "$SCRATCH/follower" >&2; stop_cluster' EXIT
+has_said() { grep -q "$1" "$SCRATCH/follower"; }
+follow() {
+    : >"$SCRATCH/follower"
+    "$ETCDC" migrate "${sides[@]}" --follow --renumber / /_hidden >>"$SCRATCH/follower" 2>&1 & pids[1]=$!
+    wait_until has_said Following
+}
+refresh() { fill PUT "/keys$1" 1 "refresh=true&prevExist=true&ttl=$2"; }
+lasts_long() { "$ETCDC" --protocol v3 get "$1" --json | grep -qE '"ttl":[5-9][0-9]{2}'; }
+
+v2 set /a/old old; v2 set /a/kind file; v2 set /a/tree/in/key key; fill POST /keys/queue 3
+follow
+v2 set /a/new new; v2 rm /a/old; fill PUT /keys/a/kind 1 dir=true; v2 set /a/kind/in in; v2 rm /a/tree --recursive; v2 set /_hidden/key h
+fill PUT /keys/a/often 50
+wait_until has /a/ "in new 49"; expect lacks /a/tree; wait_until has /_hidden/ h
+
+# A refresh sends no event, and the copy still never expires.
+v2 set /beat alive --ttl 4
+wait_until has /beat alive
+created=$(field /beat CreateRevision)
+refresh /beat 900
+wait_until lasts_long /beat
+expect test "$(field /beat CreateRevision)" = "$created"
+
+# A consumer that has switched takes an entry, which does not come back, not even after a kill. Changes find the renamed entries.
+v3 ls /queue; v3 rm "${out%%$'\n'*}"
+v2 ls /queue; mapfile -t entries <<<"$out"
+v2 set "${entries[1]}" changed; v2 rm "${entries[2]}"; fill POST /keys/queue 2 'value=a{}'
+wait_until has /queue/ "changed a0 a1"
+fill POST /keys/queue 2 'value=b{}'
+kill_etcd 1
+v2 rm /a/new; fill POST /keys/queue 1 value=c
+follow
+expect has /queue/ "changed a0 a1 b0 b1 c"; expect lacks /a/new
+
+# More changes than v2 remembers, while the watch is cut.
+freeze_etcd 1
+kill_etcd 0; start_etcd 0; wait_until cluster_is_healthy
+v2 rm /a/kind --recursive; fill PUT /keys/a/often 1010
+thaw_etcd 1
+wait_until has /a/ 1009; expect has_said "were missed"
+
+# The last pass brings the latest refresh, but not a lock that its holder has released over v3.
+v2 set /late late --ttl 100; v2 set /lock holder --ttl 100
+wait_until has /l "late holder"
+refresh /late 900; refresh /lock 900; v3 rm /lock
+kill -TERM "${pids[1]}"; expect wait "${pids[1]}"; unset 'pids[1]'
+expect lasts_long /late; expect lacks /lock
+
+# A copy that has expired while nobody followed comes back.
+v2 set /lapse alive --ttl 2; migrate 0 /lapse; refresh /lapse 900
+wait_until lacks /lapse
+migrate 0 /lapse; expect lasts_long /lapse
