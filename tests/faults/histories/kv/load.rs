@@ -106,12 +106,7 @@ impl Load {
         });
         let changes = store.changes_after(before);
         updaters::assert_exact(updates, &changes, &namespace, self.shares_commits);
-        let of_the_load = |Stored { key, value, version, create_revision, mod_revision, .. }| {
-            let &[key] = key.strip_prefix(namespace.as_bytes())? else { return None };
-            Some(Entry { key, value: String::from_utf8_lossy(&value).into(), version, create_revision, mod_revision })
-        };
-        let changes = changes.into_iter().filter_map(of_the_load).collect();
-        History { calls, changes, batches_transactions: self.shares_commits }
+        History { calls, changes: entries_below(&namespace, changes), batches_transactions: self.shares_commits }
     }
 
     fn record(self, client: &Client, faults: impl FnOnce(&Client, &Progress)) -> (Vec<Call>, Vec<counters::Call>) {
@@ -142,6 +137,15 @@ impl Load {
             (calls.into_iter().flatten().collect(), updates.into_iter().flatten().collect())
         })
     }
+}
+
+/// The changes of the checker's keys, which are one byte after the prefix.
+pub(super) fn entries_below(prefix: &str, changes: Vec<Stored>) -> Vec<Entry> {
+    let entry = |Stored { key, value, version, create_revision, mod_revision, .. }| {
+        let &[key] = key.strip_prefix(prefix.as_bytes())? else { return None };
+        Some(Entry { key, value: String::from_utf8_lossy(&value).into(), version, create_revision, mod_revision })
+    };
+    changes.into_iter().filter_map(entry).collect()
 }
 
 struct Caller<'a> {

@@ -1,6 +1,7 @@
 //! `etcd_kv_*` is linearizable, with ranges and transactions, and its outcomes are true, whatever happens to the cluster.
 //! The same holds for current reads of a mirror, and for the updates of a counter.
 
+mod current_reads;
 mod load;
 
 use std::convert::identity;
