@@ -6,7 +6,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 source=$here/..
 
 # Lines of "COMMAND OPTION..." and of "OPTION required|no [LETTER]".
-commands=$(sed -nE 's/^ *\{"([^"]+)", command_.*"([^"]*)"\},$/\1\2/p' "$source/main.c" | sed -E 's/ ([a-z])/ --\1/g')
+commands=$(sed -nE '/",$/N; s/^ *\{"([^"]+)", command_.*"([^"]*)"\},$/\1\2/p' "$source/main.c" | sed -E 's/ ([a-z])/ --\1/g')
 options=$(sed -nE "/these abbreviations/q; s/^ *\{\"([^\"]+)\", ([a-z]+)_argument, NULL, ('(.)')?.*/--\1 \2 \4/p" "$source/options.c")
 help=$("$ETCDC" --help)
 
