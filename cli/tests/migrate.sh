@@ -37,6 +37,13 @@ migrate 3 /b; for path in 2 x y/in z; do expect_finding conflict /b/$path; done
 expect has /b/ "new theirs 4 5 6 7 more theirs file inner"
 migrate 0 /b --force; expect has /b/ "new both 3 5 6 7 more x y z"
 
+# A write that comes between the read of a copy and its update stays too.
+v2 set /b/0 overtaken; v2 set /b/5 beside
+python3 "$(dirname "$0")/migration/relay.py" "$ETCD_ENDPOINTS" overtaken "$ETCDC" ctl put /b/0 theirs >"$SCRATCH/relay" & pids[1]=$!
+wait_until test -s "$SCRATCH/relay"
+etcdc migrate --endpoints "$endpoints" --to "$(<"$SCRATCH/relay")" /b; expect_code 3; expect has /b/0 theirs; expect has /b/5 beside
+kill_etcd 1
+
 # What v3 cannot hold is named, and the rest is copied.
 deep=/c$(printf '/d%.0s' {1..40})
 v2 set "$deep/fits" fits; v2 set "$deep/d/key" deep; v2 set /c/small small; fill PUT /keys/c/nul%00name 1

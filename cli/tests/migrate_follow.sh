@@ -12,7 +12,10 @@ follow() {
     wait_until has_said Following
 }
 refresh() { fill PUT "/keys$1" 1 "refresh=true&prevExist=true&ttl=$2"; }
-lasts_long() { "$ETCDC" --protocol v3 get "$1" --json | grep -qE '"ttl":[5-9][0-9]{2}'; }
+lasts_long() { "$ETCDC" --protocol v3 get "$1" --json 2>&1 | grep -qE '"ttl":[5-9][0-9]{2}'; }
+
+# This copy expires during the other checks, and the last one needs it.
+v2 set /_lapse alive --ttl 6; migrate 0 /_lapse; refresh /_lapse 900
 
 v2 set /a/old old; v2 set /a/kind file; v2 set /a/tree/in/key key; fill POST /keys/queue 3
 follow
@@ -54,6 +57,5 @@ kill -TERM "${pids[1]}"; expect wait "${pids[1]}"; unset 'pids[1]'
 expect lasts_long /late; expect lacks /lock
 
 # A copy that has expired while nobody followed comes back.
-v2 set /lapse alive --ttl 2; migrate 0 /lapse; refresh /lapse 900
-wait_until lacks /lapse
-migrate 0 /lapse; expect lasts_long /lapse
+wait_until lacks /_lapse
+migrate 0 /_lapse; expect lasts_long /_lapse

@@ -1,0 +1,33 @@
+"""relay.py URL TEXT COMMAND...: prints its own URL, and relays to URL. It runs COMMAND before it passes on the first request with TEXT."""
+
+import contextlib
+import socket
+import subprocess
+import sys
+import threading
+
+
+def relay(url: str, text: str, *command: str) -> None:
+    host, port = url.split("//")[1].split(":")
+    has_run = threading.Event()
+
+    def forward(source: socket.socket, destination: socket.socket) -> None:
+        seen = b""
+        with contextlib.suppress(ConnectionError):
+            while data := source.recv(65536):
+                seen = seen[-len(text) :] + data
+                if text.encode() in seen and not has_run.is_set():
+                    has_run.set()
+                    subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+                destination.sendall(data)
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        print(f"http://127.0.0.1:{listener.getsockname()[1]}", flush=True)
+        while True:
+            client, server = listener.accept()[0], socket.create_connection((host, int(port)))
+            for ends in (client, server), (server, client):
+                threading.Thread(target=forward, args=ends).start()
+
+
+if __name__ == "__main__":
+    relay(*sys.argv[1:])
