@@ -16,6 +16,7 @@ use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
+use crate::recipes::mirror::tree::{Record, Tree};
 use crate::types::kv::response::{KvResponse, Packed, PageClaim, Part, PartKind, Responder};
 
 const WHAT: &str = "an answer";
@@ -34,7 +35,7 @@ impl Handle for etcd_kv_response {
 
 /// A response or a part of one, with handles for its key-values and its own parts.
 pub struct PartView {
-    buffer: Bytes,
+    storage: Storage,
     responder: Responder,
     revision: i64,
     count: i64,
@@ -43,6 +44,12 @@ pub struct PartView {
     entries: SmallVec<[Object<EntryView>; 1]>,
     parts: Vec<Object<Arc<PartView>>>,
     packed: OnceBox<Packed>,
+}
+
+/// Owns the keys and values to which the handles point.
+enum Storage {
+    Buffer(Bytes),
+    Mirror(Tree),
 }
 
 impl PartView {
@@ -68,7 +75,7 @@ impl PartView {
         };
         let Part { revision, count, more, succeeded, .. } = *part;
         Ok(Arc::new(PartView {
-            buffer,
+            storage: Storage::Buffer(buffer),
             responder,
             revision,
             count,
@@ -81,8 +88,23 @@ impl PartView {
     }
 
     fn packed(&self) -> Option<&Packed> {
+        self.packed.get_or_try_init(|| self.pack().map(Box::new)).ok()
+    }
+
+    fn pack(&self) -> Result<Packed> {
         let entries = self.entries.iter().map(|view| &view.value().entry);
-        self.packed.get_or_try_init(|| Packed::new(&self.buffer, entries).map(Box::new)).ok()
+        match &self.storage {
+            Storage::Buffer(buffer) => Packed::new(buffer, entries),
+            Storage::Mirror(tree) => {
+                let buffers = tree.map(Record::buffer)?;
+                Packed::with_types(buffers.iter().zip(entries).map(|(buffer, entry)| (None, *buffer, entry)))
+            }
+        }
+    }
+
+    fn from_mirror(storage: Storage, entries: SmallVec<[Object<EntryView>; 1]>, revision: i64) -> Arc<PartView> {
+        let (count, (parts, packed, responder)) = (entries.len() as i64, Default::default());
+        Arc::new(PartView { storage, responder, revision, count, more: false, succeeded: true, entries, parts, packed })
     }
 }
 
@@ -106,13 +128,20 @@ pub(crate) unsafe fn put_one(output: *mut *mut etcd_kv_response, found: Option<K
     if output.is_null() {
         return;
     }
-    let (count, entries, buffer) = match found {
-        Some(KeyValue { buffer, entry }) => (1, SmallVec::from_buf([key_value::view(&buffer, entry)]), buffer),
+    let (entries, buffer) = match found {
+        Some(KeyValue { buffer, entry }) => (SmallVec::from_buf([key_value::view(&buffer, entry)]), buffer),
         None => Default::default(),
     };
-    let (parts, packed, responder) = Default::default();
-    let view = PartView { buffer, responder, revision, count, more: false, succeeded: true, entries, parts, packed };
-    out::put(output, handle::give(Arc::new(view)));
+    out::put(output, handle::give(PartView::from_mirror(Storage::Buffer(buffer), entries, revision)));
+}
+
+/// Like `put`, for all keys of a mirror.
+pub(crate) unsafe fn put_tree(output: *mut *mut etcd_kv_response, tree: Tree, revision: i64) -> Result<()> {
+    if !output.is_null() {
+        let entries = tree.map(|record| key_value::view(record.buffer(), record.entry()))?;
+        out::put(output, handle::give(PartView::from_mirror(Storage::Mirror(tree), entries.into(), revision)));
+    }
+    Ok(())
 }
 
 /// Like `put`, for a page of a scan. Leaves `output` as it is after the last page.

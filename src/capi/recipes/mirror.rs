@@ -20,7 +20,7 @@ use crate::common::status::Status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
 use crate::recipes::mirror::Mirror;
-use crate::types::kv::response::LocalResponse;
+use crate::recipes::mirror::replica::LocalResponse;
 use crate::types::value::{ChangeClaim, Kind};
 
 /// A copy in memory of all keys below a prefix, which follows etcd. Keeps its client alive. May be used from many
@@ -155,6 +155,7 @@ pub unsafe extern "C" fn etcd_mirror_get(
         }
         match mirror.get(strings::bytes("key", key, key_len)?, builder::optional("options", options)?)? {
             LocalResponse::Key { revision, found } => response::put_one(response, found, revision),
+            LocalResponse::Whole { revision, tree } => response::put_tree(response, tree, revision)?,
             LocalResponse::Range(range) => response::put(response, range, false)?,
         }
         Ok(())

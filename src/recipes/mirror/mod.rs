@@ -11,7 +11,7 @@ mod demand;
 mod follow;
 pub mod replica;
 pub mod snapshot;
-mod tree;
+pub mod tree;
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
 
 use self::demand::Wanted;
-use self::replica::Replica;
+use self::replica::{LocalResponse, Replica};
 use self::snapshot::{Link, Snapshot};
 use crate::client::Client;
 use crate::client::call::Call;
@@ -33,7 +33,6 @@ use crate::rt::context::Context;
 use crate::rt::future::{First, first};
 use crate::rt::waiter::Waiter;
 use crate::types::kv::options::{GetOptions, non_negative};
-use crate::types::kv::response::LocalResponse;
 use crate::types::value::ChangeClaim;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::commits::Moment;

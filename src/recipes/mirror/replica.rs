@@ -18,8 +18,23 @@ use crate::rt::future::first;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::options::{GetOptions, Query, Revisions, Sort, SortField};
 use crate::types::kv::range::{KeyRange, RangeEnd, UNBOUNDED};
-use crate::types::kv::response::{KvResponse, LocalResponse, Part, PartKind};
+use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::v3::Api;
+
+/// The result of a get from a mirror.
+pub enum LocalResponse {
+    /// The common case, which needs no tables.
+    Key {
+        revision: i64,
+        found: Option<KeyValue>,
+    },
+    Range(KvResponse),
+    /// All keys in their order. The response shares them with the mirror, because a copy would take most of the time.
+    Whole {
+        revision: i64,
+        tree: Tree,
+    },
+}
 
 pub struct Replica {
     prefix: Vec<u8>,
@@ -70,7 +85,7 @@ impl Replica {
             if let Some(GetOptions { query, .. }) = options
                 && (!range.is_single() || query.keys_only || query.count_only || has_filters(query))
             {
-                return run_query(tree, revision, &range, query).map(LocalResponse::Range);
+                return run_query(tree, revision, &range, query);
             }
             let found = tree.get(key).map(|record| KeyValue { buffer: buffers.of(record), entry: record.entry() });
             Ok(LocalResponse::Key { revision, found })
@@ -107,13 +122,17 @@ fn tree_of(snapshot: &Snapshot) -> Result<&Tree> {
 
 const WHAT: &str = "an answer";
 
-fn run_query(tree: &Tree, revision: i64, range: &KeyRange<'_>, query: &Query) -> Result<KvResponse> {
+fn run_query(tree: &Tree, revision: i64, range: &KeyRange<'_>, query: &Query) -> Result<LocalResponse> {
     let ranks = ranks(tree, range);
+    let is_plain = matches!(query, Query { limit: 0, sort: None, keys_only: false, count_only: false, .. });
+    if is_plain && !has_filters(query) && ranks.len() == tree.len() {
+        return Ok(LocalResponse::Whole { revision, tree: tree.clone() });
+    }
     let count = ranks.len() as i64;
     let (records, more) = if query.count_only { (Vec::new(), false) } else { select(tree, ranks, query)? };
     let (buffer, entries) = copy(&records, query.keys_only)?;
     let root = Part { revision, count, more, entries, ..Part::empty(PartKind::Get) };
-    Ok(KvResponse { buffer: buffer.into(), root, responder: Default::default() })
+    Ok(LocalResponse::Range(KvResponse { buffer: buffer.into(), root, responder: Default::default() }))
 }
 
 fn has_filters(query: &Query) -> bool {

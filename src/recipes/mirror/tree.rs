@@ -65,6 +65,13 @@ impl Tree {
         self.0.visit(ranks, visitor);
     }
 
+    /// Converts all records, in order.
+    pub fn map<'a, T>(&'a self, convert: impl Fn(&'a Record) -> T) -> Result<Vec<T>> {
+        let mut converted = memory::vec_with_capacity(self.len(), "an answer")?;
+        self.visit(0..self.len(), &mut |records| converted.extend(records.iter().map(&convert)));
+        Ok(converted)
+    }
+
     /// The record with the highest mod revision. Reads all of them.
     pub fn newest(&self) -> Option<&Record> {
         let mut newest = None;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use crate::common::error::Result;
-use crate::common::key_value::{Entry, KeyValue};
+use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::common::mutex::Mutex;
 
@@ -26,16 +26,6 @@ pub struct Responder {
     pub cluster_id: u64,
     pub member_id: u64,
     pub raft_term: u64,
-}
-
-/// The result of a get from a mirror.
-pub enum LocalResponse {
-    /// The common case, which needs no tables.
-    Key {
-        revision: i64,
-        found: Option<KeyValue>,
-    },
-    Range(KvResponse),
 }
 
 /// What a response answers.
