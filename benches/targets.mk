@@ -20,7 +20,7 @@ test-benchmarks: ## test-nightly: Run the tiny round of each benchmark, which sh
 
 .PHONY: figures
 figures: export ETCD_WRITE_FIGURES = 1
-figures: ## release: Run every benchmark on a clean commit, and write docs/performance.md (an hour, on a quiet machine, as root)
+figures: ## release: Run every benchmark on a clean commit, and write the pages of figures (an hour, on a quiet machine, as root)
 	@$(REFUSE_TINY)
 	@scripts/install-missing python3 go
 	benches/report/page.py
@@ -75,6 +75,7 @@ measure-recovery: ## bench: How soon calls, watchers and mirrors recover from fa
 	@$(LABORATORY_TOOLS)
 	ETCD_FAULT_TABLE=1 scripts/rust-tests recovery -- --nocapture
 	scripts/rust-tests histories::kv_watch::table -- --nocapture
+	$(if $(ETCD_WRITE_FIGURES),benches/report/summary.py)
 
 measure-lock-contest: ## bench: 20 processes compete for a lock under faults, also against Go's (11 minutes, as root)
 	@$(REFUSE_TINY)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The tables that the benchmarks print, and the parts of docs/performance.md that they write in `make figures`.
+"""The tables that the benchmarks print, and the parts of benches/README.md that they write in `make figures`.
 
 Run as a program, it begins a measurement: it empties all parts, and writes the one that names the machine and the commit.
 """
@@ -18,16 +18,18 @@ sys.path.append(f"{os.path.dirname(__file__)}/../drivers")
 
 import building  # noqa: E402
 import machine  # noqa: E402
+import summary  # noqa: E402
 import tiny  # noqa: E402
 from running import FOREIGN_LIMIT  # noqa: E402
 
-PAGE = building.REPOSITORY / "docs" / "performance.md"
+PAGE = summary.FULL_PAGE
 # `make figures` sets this for all benchmarks, so that the whole page is from one commit.
 WRITES = "ETCD_WRITE_FIGURES" in os.environ and not tiny.IS_ON
 # A tiny round composes its parts of the page too, and only prints them.
 COMPOSES = WRITES or tiny.IS_ON
-DATA = PAGE.with_name("performance-data") if WRITES else building.PROGRAMS / tiny.choose("data", "tiny-data")
+DATA = summary.SHORT_PAGE.with_name("performance-data") if WRITES else building.PROGRAMS / tiny.choose("data", "tiny-data")
 END = "<!-- end of figures -->"
+TOGETHER = "Unless a table names another, the figures are from commit"
 NAMES = {
     "raw_socket": "raw socket",
     "libcurl": "libcurl + json-c",
@@ -329,19 +331,26 @@ def ratio_text(figures: tuple[float, float, float]) -> str:
     return "{:.2f} ({:.2f}-{:.2f})".format(*figures)
 
 
+def origin(measured: dict[str, Any]) -> str:
+    versions = measured["versions"]
+    return (f"{versions['commit']} (version {versions['libetcd_client']}), measured on {measured['date']}.\n"
+            f"The machine has {measured['processors']} processors ({measured['processor']}; virtualisation: {measured['virtualisation']}), "
+            f"Linux {measured['kernel']}, glibc {versions['libc']}, Rust {versions['rustc']} and Go {versions['go']}.")
+
+
 def conditions(head: dict[str, Any]) -> list[str]:
     """What the part about the machine does not say."""
     versions = head["measured"]["versions"]
     named = ", ".join(f"{name} {version}" for name, version in versions.items() if name not in machine.OF_EVERY_RUN)
     disturbed = (f" Other processes used more than {FOREIGN_LIMIT * 100:.0f} % of a processor in {head['disturbed']} of {head['runs']} runs."
                  if head.get("disturbed") else "")
-    is_apart = WRITES and f"All figures are from commit {versions['commit']} " not in PAGE.read_text(encoding="utf-8")
-    apart = f" Unlike the rest of the page, this is from commit {versions['commit']}, measured on {head['measured']['date']}." if is_apart else ""
+    is_apart = WRITES and f"{TOGETHER} {versions['commit']} " not in PAGE.read_text(encoding="utf-8")
+    apart = f"\n{summary.APART} {origin(head['measured'])}" if is_apart else ""
     return [f"{named}. {head['repeats']} rounds.{disturbed}{apart}", ""]
 
 
 def publish(name: str, lines: list[str]) -> None:
-    """Prints a part of the page. In `make figures`, also puts it between its two comments."""
+    """Prints a part of the page. In `make figures`, also puts it between its two comments, and its excerpt into the manual."""
     print("\n".join(lines), flush=True)
     if not WRITES:
         return
@@ -351,6 +360,7 @@ def publish(name: str, lines: list[str]) -> None:
     if count != 1:
         raise SystemExit(f"{PAGE} needs the comment {begin} once, and {END} after it.")
     PAGE.write_text(content, encoding="utf-8")
+    summary.write()
 
 
 def main() -> None:
@@ -362,10 +372,7 @@ def main() -> None:
         # A benchmark that fails must not leave its former figures under the new commit's name.
         shutil.rmtree(DATA, ignore_errors=True)
         PAGE.write_text(re.sub(f"(<!-- figures: .*? -->).*?{END}", f"\\1\n{END}", PAGE.read_text(encoding="utf-8"), flags=re.S), encoding="utf-8")
-    publish("machine", [
-        f"All figures are from commit {versions['commit']} (version {versions['libetcd_client']}), measured on {measured['date']}.",
-        f"The machine has {measured['processors']} processors ({measured['processor']}; virtualisation: {measured['virtualisation']}), "
-        f"Linux {measured['kernel']}, glibc {versions['libc']}, Rust {versions['rustc']} and Go {versions['go']}.", ""])
+    publish("machine", [f"{TOGETHER} {origin(measured)}", ""])
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""What benches/drivers/v3-member has measured: a table for the terminal, and the table and the chart of docs/performance.md."""
+"""What benches/drivers/v3-member has measured: a table for the terminal, and the table and the chart of benches/README.md."""
 import statistics
 import sys
 from typing import Any

@@ -1,4 +1,4 @@
-//! The table about locks under faults in docs/performance.md.
+//! The table about locks under faults in benches/README.md.
 
 use std::time::Duration;
 
