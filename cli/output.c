@@ -5,6 +5,7 @@
 #include "failure.h"
 
 #include <errno.h>
+#include <math.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,8 +33,9 @@ struct short_text size_text(uint64_t bytes)
     double amount = (double)bytes;
     size_t unit = 0;
 
-    for (; amount >= 999.5 && unit + 1 < sizeof units / sizeof *units; unit++) amount /= 1000;
-    snprintf(size.text, sizeof size.text, "%.*f %s", unit > 0 && amount < 9.95 ? 1 : 0, amount, units[unit]);
+    for (; amount >= 1000 && unit + 1 < sizeof units / sizeof *units; unit++) amount /= 1000;
+    amount = floor(amount * 10 + 0.5) / 10;
+    snprintf(size.text, sizeof size.text, "%.*f %s", unit > 0 && amount < 10 ? 1 : 0, amount, units[unit]);
     return size;
 }
 

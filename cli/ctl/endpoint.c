@@ -1,4 +1,5 @@
 /* The endpoint commands. Each asks the endpoints in turn, and goes on after a failure. */
+#include "../output.h"
 #include "alarm.h"
 #include "client.h"
 #include "commands.h"
@@ -165,11 +166,11 @@ static void add_status_row(struct table *table, const char *endpoint, const etcd
     add_cell(table, etcd_member_status_member_id(status));
     add_cell(table, etcd_member_status_version(status));
     if (!has_old_columns) add_cell(table, etcd_member_status_storage_version(status));
-    take_cell(table, text_size(size));
+    add_cell(table, size_text(size).text);
     if (!has_old_columns) {
-        take_cell(table, text_size(in_use));
+        add_cell(table, size_text(in_use).text);
         take_cell(table, text_printf("%" PRIu64 "%%", in_use < size ? 100 - in_use * 100 / size : 0));
-        take_cell(table, text_size((uint64_t)etcd_member_status_db_quota(status)));
+        add_cell(table, size_text((uint64_t)etcd_member_status_db_quota(status)).text);
     }
     add_cell(table, bool_text(strcmp(etcd_member_status_member_id(status), etcd_member_status_leader_id(status)) == 0));
     add_cell(table, bool_text(etcd_member_status_is_learner(status)));

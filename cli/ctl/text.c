@@ -5,7 +5,6 @@
 #include "../typed.h"
 #include "errors.h"
 
-#include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,17 +31,6 @@ char *text_joined(const etcd_strings *list, const char *separator)
 
     for (size_t i = 0; i < etcd_strings_len(list); i++) fprintf(stream, "%s%s", i ? separator : "", etcd_strings_get(list, i));
     return allocated(fclose(stream) == 0 ? text : NULL);
-}
-
-char *text_size(uint64_t bytes)
-{
-    static const char *const units[] = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
-    double size = (double)bytes;
-    size_t unit = 0;
-
-    for (; size >= 1000; unit++) size /= 1000;
-    size = floor(size * 10 + 0.5) / 10;
-    return text_printf("%.*f %s", unit > 0 && size < 10 ? 1 : 0, size, units[unit]);
 }
 
 bool starts_with(const char *text, const char *prefix)

@@ -6,8 +6,6 @@
 
 char *text_printf(const char *format, ...) __attribute__((format(printf, 1, 2)));
 char *text_joined(const etcd_strings *list, const char *separator);
-/* As in "20 kB" and "2.1 GB". */
-char *text_size(uint64_t bytes);
 
 bool starts_with(const char *text, const char *prefix);
 /* Returns the ending of a counted noun, as a constant. */
