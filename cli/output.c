@@ -57,6 +57,14 @@ size_t character_length(const unsigned char *bytes, size_t length)
     return size;
 }
 
+void json_command(FILE *stream, const unsigned char *bytes, size_t length)
+{
+    unsigned code = bytes[0] & 0x7FU >> length;
+
+    for (size_t i = 1; i < length; i++) code = code << 6 | (bytes[i] & 0x3FU);
+    fprintf(stream, "\\u%04x", code);
+}
+
 /* Prints a JSON string. Returns whether the bytes were valid UTF-8. */
 static bool json_string(FILE *stream, const char *bytes, size_t length)
 {
@@ -64,12 +72,13 @@ static bool json_string(FILE *stream, const char *bytes, size_t length)
 
     fputc('"', stream);
     for (size_t i = 0; i < length;) {
-        unsigned char byte = (unsigned char)bytes[i];
-        size_t size = character_length((const unsigned char *)bytes + i, length - i);
+        const unsigned char *next = (const unsigned char *)bytes + i, byte = *next;
+        size_t size = character_length(next, length - i);
         is_text = is_text && size > 0;
         if (size == 0) fputs("\\ufffd", stream);
         else if (byte == '"' || byte == '\\') fprintf(stream, "\\%c", byte);
         else if (byte < 0x20 || byte == 0x7F) fprintf(stream, "\\u%04x", byte);
+        else if (command_length(next, size) && isatty(fileno(stream))) json_command(stream, next, size);
         else fwrite(bytes + i, 1, size, stream);
         i += size ? size : 1;
     }
@@ -128,17 +137,20 @@ size_t command_length(const unsigned char *bytes, size_t length)
 
 void escaped_bytes(FILE *stream, const char *bytes, size_t length)
 {
-    for (size_t i = 0; i < length; i++) {
-        unsigned char byte = (unsigned char)bytes[i];
-        size_t command = command_length((const unsigned char *)bytes + i, length - i);
+    for (size_t i = 0; i < length;) {
+        const unsigned char *next = (const unsigned char *)bytes + i, byte = *next;
+        size_t command = command_length(next, length - i), character = character_length(next, length - i);
+        size_t size = command ? command : character ? character : 1;
+        /* Outside a character, the bytes up to 0x9F are control codes too. */
+        bool is_control = byte < 0x20 || byte == 0x7F || command || (!character && byte < 0xA0 && isatty(fileno(stream)));
+
         if (byte == '\\') fputs("\\\\", stream);
         else if (byte == '\n') fputs("\\n", stream);
         else if (byte == '\t') fputs("\\t", stream);
-        else if (byte < 0x20 || byte == 0x7F) fprintf(stream, "\\x%02x", byte);
-        else if (command) {
-            for (size_t end = i + command; i < end; i++) fprintf(stream, "\\x%02x", (unsigned char)bytes[i]);
-            i--;
-        } else fputc(byte, stream);
+        else if (!is_control) fwrite(next, 1, size, stream);
+        else
+            for (size_t k = 0; k < size; k++) fprintf(stream, "\\x%02x", next[k]);
+        i += size;
     }
 }
 

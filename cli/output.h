@@ -29,6 +29,8 @@ struct short_text size_text(uint64_t bytes);
 size_t character_length(const unsigned char *bytes, size_t length);
 /* Returns the length of the first character if it is non-ASCII and affects how a terminal shows other text; otherwise 0. */
 size_t command_length(const unsigned char *bytes, size_t length);
+/* Prints such a character, which has `length` bytes, as an escape of JSON. */
+void json_command(FILE *stream, const unsigned char *bytes, size_t length);
 
 void base64(FILE *stream, const unsigned char *bytes, size_t length);
 

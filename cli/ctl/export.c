@@ -31,8 +31,7 @@ static void print_text(const unsigned char *text, size_t length)
         const char *special = strchr(escaped, *text);
         size_t command = command_length(text, (size_t)(end - text));
         if (special) printf("\\%c", letters[special - escaped]);
-        else if (command == 2) printf("\\u%04x", (text[0] & 0x1FU) << 6 | (text[1] & 0x3FU));
-        else if (command == 3) printf("\\u%04x", (text[0] & 0x0FU) << 12 | (text[1] & 0x3FU) << 6 | (text[2] & 0x3FU));
+        else if (command) json_command(stdout, text, command);
         else putchar_unlocked(*text);
         text += command ? command : 1;
     }

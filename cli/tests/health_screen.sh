@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What a terminal of 80 columns gets from health, and the hint about the two APIs.
+# What a terminal of 80 columns gets from health, the hint about the two APIs, and no control codes.
 set -euo pipefail
 here=$(dirname "$0")
 . "$here/expect.sh"
@@ -32,6 +32,8 @@ on_terminal get greeting; expect_code 1; expect_out_has "only the tree of the ke
 etcdc ls; expect_out ""; expect_err ""
 etcdc --protocol v3 set /k v; expect_code 0
 etcdc get /k; expect_code "$(by_api 1 0)"
+etcdc --protocol v3 set /codes $'\u009b\u202e \x9b \u00db'
+on_terminal --protocol v3 ls /codes --long; expect_out_has '\xc2\x9b\xe2\x80\xae \x9b Û'
 wait_until shows "The cluster is healthy: reads and writes work."
 expect_code 0; expect_line "m0 +healthy +leader +$figures +[0-9]+ +$size.*"
 
