@@ -35,6 +35,7 @@ struct import {
 /* Returns whether the record is to be written, as `import->key`. */
 static bool choose_record(struct import *import, const struct record *record)
 {
+    if (record->has_value) allow_emptying();
     if (!change_prefix(import->change, record->key.bytes, record->key.length, &import->key)) {
         import->tally.outside_prefix++;
         return false;

@@ -20,6 +20,7 @@ enum { BATCH_KEYS = 1024, BATCH_BYTES = 1024 * 1024 };
 static struct {
     struct buffer bytes; /* the batch: each key, followed by its value */
     size_t key_lengths[BATCH_KEYS], value_lengths[BATCH_KEYS], lines[BATCH_KEYS], count;
+    bool may_empty;
     struct interruption interruption;
     pthread_t signal_thread;
 
@@ -64,6 +65,31 @@ void begin_writing(void)
         fail(CTL_ERROR, "cannot start a thread");
 }
 
+void allow_emptying(void)
+{
+    writer.may_empty = true;
+}
+
+static void refuse_emptying(const char *const *keys)
+{
+    etcd_kv_response *stored = NULL;
+    etcd_error *error = NULL;
+    etcd_status status = etcd_kv_get_many(client(), writer.interruption.context, keys, writer.key_lengths, writer.count, NULL, &stored, &error);
+
+    if (status == ETCD_ERR_CANCELED) fail(CTL_INTERRUPTED, "the import was interrupted");
+    check(status, &error);
+    for (size_t i = 0; i < writer.count; i++) {
+        size_t length = 0;
+        etcd_kv_value(etcd_kv_response_get(stored, i), &length);
+        if (length > 0)
+            fail(CTL_INVALID_INPUT,
+                 "line %zu would empty the key %s, and the input has no values, like that of a get with --keys-only; "
+                 "use the output of 'export', or delete the key first",
+                 writer.lines[i], quoted(keys[i], writer.key_lengths[i]));
+    }
+    etcd_kv_response_free(stored);
+}
+
 static void send_batch(void)
 {
     const char *keys[BATCH_KEYS] = {NULL}, *values[BATCH_KEYS] = {NULL}, *next = writer.bytes.bytes;
@@ -75,6 +101,7 @@ static void send_batch(void)
         next = values[i] + writer.value_lengths[i];
     }
     pthread_mutex_lock(&writer.mutex);
+    if (!writer.may_empty) refuse_emptying(keys);
     etcd_status status = etcd_kv_put_many(client(), writer.interruption.context, keys, writer.key_lengths, values, writer.value_lengths,
                                           writer.count, NULL, NULL, &error);
     size_t written = status == ETCD_OK ? writer.count : etcd_error_written_count(error);

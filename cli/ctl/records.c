@@ -75,6 +75,7 @@ static const char *finish_record(struct record *record, const struct object *obj
         return "the object has the form of 'get -w json', so its key and value must be in base64";
     if (!has_value) record->value.length = 0;
     if (!has[FIELD_LEASE]) record->has_lease = false;
+    record->has_value = has_value;
     record->place = object->place;
     return record->key.length == 0 ? "the key is empty, which etcd does not allow" : NULL;
 }
@@ -141,7 +142,7 @@ static void read_object(struct reader *reader, bool is_in_response)
     const char *problem = finish_record(&reader->record, &object);
     if (problem) refuse_text(input, object.place, problem);
     reader->has_keys = true;
-    reader->has_values |= object.has[FIELD_VALUE] || object.has[FIELD_VALUE_BASE64];
+    reader->has_values |= reader->record.has_value;
     reader->take(reader->user_data, &reader->record);
 }
 

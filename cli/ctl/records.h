@@ -7,6 +7,7 @@
 
 struct record {
     struct buffer key, value;
+    bool has_value; /* a get leaves out an empty value, and with --keys-only every value */
     bool has_lease;
     struct place place;
 };

@@ -48,6 +48,14 @@ etcdc ctl import < <("$ETCDC" ctl get none -w json); expect_out "Imported 0 keys
 etcdc ctl import --dest-prefix part/ < <("$ETCDC" ctl get a/ --prefix --limit 2 --keys-only -w json)
 expect_err_has --limit; expect_err_has --keys-only
 
+# A list of keys empties none of them. An empty value among others does.
+"$ETCDC" ctl get a/ --prefix --keys-only -w json >only-keys
+etcdc ctl import only-keys; expect_code 3; expect_err_has --keys-only; expect_err_has "Nothing was written."
+etcdc ctl import < <(cat only-keys); expect_code 3
+etcdc ctl put a/empty full
+etcdc ctl import --prefix a/empty < <(cat forms/get); expect_code 0
+out=$(bytes_of a/); expect_out "$original"
+
 # Prefixes, repeated keys and leases.
 etcdc ctl import forms/get --prefix a/em --dest-prefix b/; expect_out $'Imported 1 key\nSkipped 4 keys without the prefix'
 etcdc ctl export b/; expect_out '{"key":"b/pty","value":""}'
