@@ -19,7 +19,7 @@ static bool agrees_on_ttl(const struct slot *slot)
 
 static bool is_blocked(const struct migration *migration, const struct slot *slot)
 {
-    if (migration->options->force) return false;
+    if (migration->source_wins) return false;
     if (slot->parent && slot->parent->finding == FOUND_CONFLICT) return true;
     if (!slot->obstacle) return false;
 
@@ -36,7 +36,7 @@ static void decide_removal(const struct migration *migration, struct slot *slot)
 
     if (!slot->stored_record || has_contents) choose(slot, STEP_NONE, FOUND_NOTHING);
     else if (!slot->copy) choose(slot, STEP_DELETE_RECORD, FOUND_NOTHING);
-    else if (is_untouched(slot) || migration->options->force) choose(slot, STEP_DELETE, FOUND_DELETED);
+    else if (is_untouched(slot) || migration->source_wins) choose(slot, STEP_DELETE, FOUND_DELETED);
     else choose(slot, STEP_NONE, FOUND_NEWER);
 }
 
@@ -44,7 +44,7 @@ static void decide_directory(const struct migration *migration, struct slot *slo
 {
     if (is_blocked(migration, slot)) choose(slot, STEP_NONE, FOUND_CONFLICT);
     else if (slot->copy && !slot->obstacle) choose(slot, STEP_NONE, FOUND_SAME);
-    else if (slot->stored_record && !migration->options->force) choose(slot, STEP_NONE, FOUND_NEWER);
+    else if (slot->stored_record && !migration->source_wins) choose(slot, STEP_NONE, FOUND_NEWER);
     else choose(slot, STEP_PUT, FOUND_COPIED);
 }
 
@@ -53,14 +53,15 @@ static void decide_file(const struct migration *migration, struct slot *slot)
     const struct entry *entry = &slot->entry;
     bool has_new_value = !slot->stored_record || slot->record.value_hash != hash_of(entry->value, entry->value_length);
     bool was_written = has_new_value || slot->record.modified_index != entry->modified_index;
-    bool is_same = is_untouched(slot) ? !was_written && has_same_value(slot) : has_same_value(slot) && agrees_on_ttl(slot);
+    /* --force also replaces an equal key of somebody else, because only a copy follows the source's later changes. */
+    bool is_same = has_same_value(slot) && (is_untouched(slot) ? !was_written : agrees_on_ttl(slot) && !migration->source_wins);
     bool is_free = !slot->copy && !slot->stored_record;
     bool has_expired = !slot->copy && was_written && slot->record.lasts_until != 0 && (uint64_t)time(NULL) >= slot->record.lasts_until;
     /* A program may refresh its key, switch, and delete it. Unless that refresh is recorded, the delete would later look like an expiry. */
     enum step leave = slot->stored_record && was_written ? STEP_PUT_RECORD : STEP_NONE;
 
     if (is_same) choose(slot, leave, FOUND_SAME);
-    else if (is_free || is_untouched(slot) || has_expired || migration->options->force) choose(slot, STEP_PUT, FOUND_COPIED);
+    else if (is_free || is_untouched(slot) || has_expired || migration->source_wins) choose(slot, STEP_PUT, FOUND_COPIED);
     else if (has_new_value) choose(slot, STEP_NONE, FOUND_CONFLICT);
     else choose(slot, leave, FOUND_NEWER);
 

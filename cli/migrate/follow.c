@@ -66,6 +66,7 @@ static int apply_changes(struct migration *migration, struct backlog *backlog)
         if (changes.has_gap || changes.exit_code != EXIT_OK) return changes.exit_code;
         if (has_caught_up || changes.count > MAX_PENDING) continue;
         has_caught_up = true;
+        migration->source_wins = false;
         report_note(&migration->report, "Following the changes. Switch your programs, then stop this with Ctrl-C.");
     }
     return EXIT_OK;

@@ -56,7 +56,7 @@ static void free_migration(struct migration *migration)
 
 int command_migrate(const struct options *options, etcd_client *client)
 {
-    struct migration migration = {.options = options, .source = client, .report = {.options = options}};
+    struct migration migration = {.options = options, .source = client, .source_wins = options->force, .report = {.options = options}};
 
     if (options->dry_run + options->follow + options->verify > 1) refuse_usage("migrate: give only one of --dry-run, --follow and --verify");
     choose_trees(&migration);

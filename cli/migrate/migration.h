@@ -44,6 +44,7 @@ struct migration {
     char *records;         /* the prefix of their records; NULL until the source has been listed */
     uint64_t source_index; /* the highest that was seen */
     bool has_begun;        /* the checks before the first write have passed */
+    bool source_wins;      /* --force, until the programs are told to switch */
     struct report report;
 
     struct entry pending[MAX_PENDING];

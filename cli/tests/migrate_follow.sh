@@ -8,7 +8,7 @@ trap '[ $? = 0 ] || cat "$SCRATCH/follower" >&2; stop_cluster' EXIT
 has_said() { grep -q "$1" "$SCRATCH/follower"; }
 follow() {
     : >"$SCRATCH/follower"
-    "$ETCDC" migrate "${sides[@]}" --follow --renumber / /_hidden >>"$SCRATCH/follower" 2>&1 & pids[1]=$!
+    "$ETCDC" migrate "${sides[@]}" --follow --renumber / /_hidden "$@" >>"$SCRATCH/follower" 2>&1 & pids[1]=$!
     wait_until has_said Following
 }
 refresh() { fill PUT "/keys$1" 1 "refresh=true&prevExist=true&ttl=$2"; }
@@ -55,6 +55,15 @@ wait_until has /l "late holder"
 refresh /late 900; refresh /lock 900; v3 rm /lock
 kill -TERM "${pids[1]}"; expect wait "${pids[1]}"; unset 'pids[1]'
 expect lasts_long /late; expect lacks /lock
+
+# --force takes over the keys that are there at the start, but spares what programs write after their switch.
+v2 set /f/equal old; v3 set /f/equal old; v2 set /f/switched old; v3 set /f/switched theirs; v2 set /f/taken old
+follow --force
+v2 set /f/equal new
+wait_until has /f/ "new old old"
+v3 set /f/switched newer; v3 rm /f/taken
+kill -TERM "${pids[1]}"; expect wait "${pids[1]}"; unset 'pids[1]'
+expect has /f/ "new newer"
 
 # A copy that has expired while nobody followed comes back.
 wait_until lacks /_lapse
