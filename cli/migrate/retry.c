@@ -28,6 +28,8 @@ void catch_stop(void)
 
     sigemptyset(&action.sa_mask);
     sigaction(SIGTERM, &action, NULL);
+    /* ^C also ends the reader of a pipe, such as tee, and the last pass must still run. */
+    signal(SIGPIPE, SIG_IGN);
     /* A shell's background command ignores SIGINT, so that ^C ends only the foreground command. */
     if (sigaction(SIGINT, NULL, &before) == 0 && before.sa_handler != SIG_IGN) sigaction(SIGINT, &action, NULL);
 }

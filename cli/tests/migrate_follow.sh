@@ -65,6 +65,15 @@ v3 set /f/switched newer; v3 rm /f/taken
 kill -TERM "${pids[1]}"; expect wait "${pids[1]}"; unset 'pids[1]'
 expect has /f/ "new newer"
 
+# The last pass needs no reader of its output.
+mkfifo "$SCRATCH/pipe"
+v2 set /piped piped --ttl 100
+"$ETCDC" migrate "${sides[@]}" --follow /piped >"$SCRATCH/pipe" 2>/dev/null & pids[1]=$!
+expect grep -q Following "$SCRATCH/pipe"
+refresh /piped 900
+kill -TERM "${pids[1]}"; wait "${pids[1]}" || true; unset 'pids[1]'
+expect lasts_long /piped
+
 # A copy that has expired while nobody followed comes back.
 wait_until lacks /_lapse
 migrate 0 /_lapse; expect lasts_long /_lapse
