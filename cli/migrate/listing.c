@@ -31,13 +31,13 @@ static bool add_node(struct migration *migration, struct listing *listing, const
     bool could_be_in_order = name > 0 && name <= etcd_node_created_index(node);
     bool is_in_order = could_be_in_order && is_in_queue && !etcd_node_is_dir(node);
 
-    if (!check_node(migration, node, path) || (is_in_order && !check_queue(migration, path))) {
+    if (!check_node(migration, node, path)) {
         free(path);
         return false;
     }
     if (could_be_in_order && !is_in_order) report_parent(migration, FOUND_NUMBERED, path);
     listing->items = with_room(listing->items, listing->count, sizeof *listing->items);
-    listing->items[listing->count++] = (struct listed){path, node, is_in_order};
+    listing->items[listing->count++] = (struct listed){path, node, is_in_order, .is_refused = is_in_order && !check_queue(migration, path)};
     return true;
 }
 

@@ -8,6 +8,7 @@ struct listed {
     char *path;
     const etcd_node *node;
     bool is_in_order;
+    bool is_refused; /* it is listed only so that an earlier copy stays */
 };
 
 struct listing {

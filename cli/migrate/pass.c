@@ -39,6 +39,7 @@ void submit_removals(struct migration *migration, const char *top, const struct 
 static void submit_listing(struct migration *migration, const struct tree *tree, const struct listing *listing)
 {
     for (size_t i = 0; i < listing->count; i++) {
+        if (listing->items[i].is_refused) continue;
         struct entry entry = entry_of(listing->items[i].node, tree->listed_index, listing->read_at);
         entry.is_in_order = listing->items[i].is_in_order;
         submit_entry(migration, entry);

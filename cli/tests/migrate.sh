@@ -66,6 +66,7 @@ v2 rm /d/keys/0; v2 set /d/keys/1 new; fill POST /keys/d/queue 100
 "$ETCDC" migrate "${sides[@]}" /d --renumber >/dev/null & pids[1]=$!
 migrate 0 /d --renumber; expect_finding "numbered names" /d/ids/
 expect wait "${pids[1]}"; unset 'pids[1]'
+migrate 7 /d --dry-run; expect_out_has " 0 to delete"
 migrate 0 /d --verify; expect has /d/queue/ "$(echo {0..299} {0..99})"; expect has /d/ids/00000000000000000001 id
 last=$("$ETCDC" ctl get --prefix /d/queue/ --keys-only | grep . | tail -n 1)
 expect test "$((10#${last##*/}))" -le "$(field /d/queue/ ModRevision)"
