@@ -64,22 +64,14 @@ static int refuse(const struct migration *migration, int code, const char *why)
     return code;
 }
 
-static bool has_records(struct migration *migration)
+/* Whether a listing of the tree has once shown something that was copied. */
+static bool has_records(struct migration *migration, const struct tree *tree)
 {
-    etcd_kv_get_options *how = must_have(etcd_kv_get_options_new());
-    char *prefix = text_printf("%s/", migration->records);
-    etcd_kv_response *response = NULL;
-    etcd_error *error = NULL;
+    struct path_scan scan = {.migration = migration, .prefix = migration->records, .top = tree->path};
 
-    must(etcd_kv_get_options_set_prefix(how, 1), "migrate");
-    must(etcd_kv_get_options_set_count_only(how, 1), "migrate");
-    etcd_status status = etcd_kv_get(migration->destination, NULL, prefix, ETCD_STRLEN, how, &response, &error);
-    if (status != ETCD_OK) exit(report_failure(migration->options, AT_DESTINATION, status, error));
-    bool has_any = etcd_kv_response_count(response) > 0;
-    etcd_kv_response_free(response);
-    etcd_kv_get_options_free(how);
-    free(prefix);
-    return has_any;
+    if (!next_path(&scan)) return false;
+    end_scan(&scan);
+    return true;
 }
 
 /* The checks before the first write. */
@@ -96,7 +88,7 @@ static int begin(struct migration *migration, const struct listing *listings)
     if (!migration->records) return refuse(migration, EXIT_NO_SUCH_KEY, "Nothing was changed.");
     if (migration->report.counts[FOUND_QUEUE] > 0 && !options->dry_run) return refuse(migration, EXIT_REFUSED, "Nothing was changed.");
     /* A job that is started again after the v2 keys were deleted for the upgrade must not delete the only ones left. */
-    if (has_records(migration) && is_store_empty && !options->force && !options->verify)
+    if (has_records(migration, &migration->trees[0]) && is_store_empty && !options->force && !options->verify)
         return refuse(migration, EXIT_NO_SUCH_KEY, "The v2 store is empty, so nothing was changed. --force deletes the copies too.");
     if (!options->verify) report_users_and_roles(migration);
     migration->has_begun = true;

@@ -62,7 +62,13 @@ const char *next_path(struct path_scan *scan)
         const char *path = scan->key + strlen(scan->prefix);
         if (is_listed_in(scan->top, path) && is_node(path)) return path;
     }
+    end_scan(scan);
+    return NULL;
+}
+
+void end_scan(struct path_scan *scan)
+{
+    etcd_kv_response_free(scan->page);
     etcd_kv_scan_free(scan->scan);
     free(scan->key);
-    return NULL;
 }

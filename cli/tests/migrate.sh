@@ -83,3 +83,7 @@ for path in a a-b b c d; do v2 rm /$path --recursive; done
 migrate 1; expect has /c/ "fits small"
 migrate 1 /c; expect has /c/ "fits small"
 migrate 0 --force; expect lacks /c/
+
+# A store that has only hidden keys is not an emptied one.
+v2 set /_only/key old; migrate 0 / /_only --to-v3-root /hidden
+v2 set /_only/key new; migrate 0 / /_only --to-v3-root /hidden; expect has /hidden/_only/ new
