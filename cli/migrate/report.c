@@ -39,6 +39,9 @@ static const struct {
                         "if etcd's --max-txn-ops is below 128. Move it up."},
     [FOUND_TOO_LARGE] = {"too large", EXIT_REFUSED, "Not copied, unless you raise etcd's --max-request-bytes (1.5 MiB by default)."},
     [FOUND_NUL] = {"NUL in a name", EXIT_REFUSED, "Not copied, because the keys API cannot address it. The name is shown up to\nthe NUL. Rename it."},
+    [FOUND_NOT_UTF_8] = {"not UTF-8", EXIT_OK,
+                         "v2 lists U+FFFD for each byte that is not UTF-8, so the copy may have another\n"
+                         "name or be missing. Rename the key, unless that character is meant."},
     [FOUND_DIRECTORY_TTL] = {"directory TTL", EXIT_OK, "Over v3 a directory never expires. Give the TTL to the keys in it."},
     [FOUND_USER] = {"user", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl user add."},
     [FOUND_ROLE] = {"role", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl role add."},

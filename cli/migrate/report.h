@@ -18,6 +18,7 @@ enum finding {
     FOUND_TOO_DEEP,
     FOUND_TOO_LARGE,
     FOUND_NUL,
+    FOUND_NOT_UTF_8,
     FOUND_DIRECTORY_TTL,
     FOUND_USER,
     FOUND_ROLE,

@@ -13,6 +13,7 @@
 /* v2 has no pages, so a million keys are one response. */
 enum { LISTING_TIMEOUT_MS = 300000 };
 static const double max_ttl_age_seconds = 1;
+static const char replacement_character[] = "\xef\xbf\xbd";
 
 char *path_of(const etcd_node *node)
 {
@@ -53,6 +54,7 @@ bool check_node(struct migration *migration, const etcd_node *node, const char *
         report_finding(&migration->report, strlen(key) != length ? FOUND_NUL : FOUND_TOO_DEEP, path);
         return false;
     }
+    if (strstr(path + parent_length(path), replacement_character)) report_finding(&migration->report, FOUND_NOT_UTF_8, path);
     if (etcd_node_is_dir(node) && etcd_node_expiration(node, NULL, NULL)) report_finding(&migration->report, FOUND_DIRECTORY_TTL, path);
     return true;
 }

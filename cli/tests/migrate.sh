@@ -53,6 +53,9 @@ for mode in --dry-run --renumber; do
     expect_finding "too large" /c/1600000; expect_finding "too large" /c/2200000
 done
 expect has /c/ "fits small"
+fill PUT /keys/c/odd/%ff%c2%9b 1
+migrate 0 /c/odd --dry-run; expect_finding "not UTF-8" $'/c/odd/\ufffd\\xc2\\x9b'
+out=$(python3 "$(dirname "$0")/terminal.py" "$ETCDC" migrate "${sides[@]}" /c/odd --dry-run --json); expect_out_has '\u009b"}'
 
 # A queue is refused without new names. With them, each entry arrives once, whenever the copy is killed and with two copies at a time.
 fill PUT '/keys/d/keys/{}' 300; fill POST /keys/d/queue 300; v2 set /d/ids/00000000000000000001 id
