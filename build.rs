@@ -1,7 +1,12 @@
 //! Generates the C header and names the shared library.
 
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::mem::take;
 use std::path::Path;
 use std::{env, fs};
+
+use cbindgen::Bindings;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -57,13 +62,17 @@ fn write_cmake_version(root: &Path) -> Result<()> {
 
 /// Writes the header to OUT_DIR. The committed one is replaced only on request (`make generate`); a test compares the two.
 fn generate_header(root: &Path) -> Result<()> {
-    let mut config = cbindgen::Config::from_file(root.join("src/capi/cbindgen.toml"))?;
-    config.header = Some(opening(root)?);
     let out_dir = env::var("OUT_DIR")?;
     let (source, generated) = (Path::new(&out_dir).join("sections.rs"), Path::new(&out_dir).join("etcd_client.h"));
-    fs::write(&source, joined_sections(root)?)?;
+    let (joined, places) = read_sections(root)?;
+    fs::write(&source, &joined)?;
+    let config = cbindgen::Config::from_file(root.join("src/capi/cbindgen.toml"))?;
     let bindings = cbindgen::Builder::new().with_config(config).with_src(source).generate()?;
-    bindings.write_to_file(&generated);
+
+    let mut header = opening(root, &joined)?.into_bytes();
+    write_sections(&mut header, bindings, &places)?;
+    writeln!(header, "\n#endif /* ETCD_CLIENT_H */")?;
+    fs::write(&generated, header)?;
     println!("cargo:rustc-env=ETCD_GENERATED_HEADER={}", generated.display());
     if env::var_os("ETCD_CLIENT_WRITE_HEADER").is_some() {
         fs::copy(&generated, root.join("include/etcd_client.h"))?;
@@ -71,73 +80,108 @@ fn generate_header(root: &Path) -> Result<()> {
     Ok(())
 }
 
-/// One text without declarations of modules, which cbindgen would follow in another order.
-fn joined_sections(root: &Path) -> Result<String> {
-    let mut joined = String::new();
-    for section in SECTIONS {
-        let text = fs::read_to_string(root.join(format!("src/capi/{section}.rs")))?;
+/// The header's sections in order: the title, the names that the table of contents shows, and the files of src/capi.
+/// The typedef of a number or a callback must not come later than its first use.
+const SECTIONS: &[(&str, &str, &[&str])] = &[
+    ("Errors", "etcd_status_*, etcd_error_*", &["status", "border/error"]),
+    ("Deadlines and cancellation", "etcd_context_*", &["border/context"]),
+    ("Configuration", "etcd_config_*", &["client/config", "client/settings", "client/environment"]),
+    ("TLS", "etcd_config_add_ca_*, etcd_config_set_client_cert_*", &["client/tls"]),
+    ("Clients", "etcd_client_*", &["client/mod"]),
+    ("v3 API: reading and writing", "etcd_kv_get, etcd_kv_put, etcd_kv_commit", &["kv/mod", "kv/many"]),
+    ("v3 API: responses", "etcd_kv_response_*, etcd_kv_value", &["kv/response", "border/key_value"]),
+    ("v3 API: options", "etcd_kv_*_options_*", &["kv/arguments", "kv/get_options", "kv/write_options"]),
+    ("v3 API: transactions", "etcd_kv_txn_*", &["kv/txn"]),
+    ("v3 API: updates", "etcd_kv_update, etcd_kv_transact, etcd_kv_stm_*", &["recipes/stm"]),
+    ("v3 API: scans", "etcd_kv_scan_*", &["kv/scan"]),
+    ("v3 API: watchers", "etcd_kv_watcher_*, etcd_kv_events_*", &["kv/watcher", "kv/events"]),
+    ("Mirrors", "etcd_mirror_*", &["recipes/mirror"]),
+    ("Leases", "etcd_lease_*", &["kv/lease"]),
+    ("Sessions", "etcd_session_*", &["recipes/session"]),
+    ("Registrations", "etcd_registration_*", &["recipes/registration"]),
+    ("Locks and leaders", "etcd_lock_*", &["recipes/lock", "recipes/lock_fence"]),
+    ("Keys API: reading and writing", "etcd_keys_*", &["keys/mod"]),
+    ("Keys API: responses", "etcd_response_*, etcd_node_*", &["keys/response"]),
+    ("Keys API: options", "etcd_get_options_*, etcd_set_options_*", &["keys/options"]),
+    ("Keys API: watchers", "etcd_watcher_*", &["keys/watcher"]),
+    ("Futures and event loops", "etcd_future_*, etcd_queue_*", &["border/future", "border/queue"]),
+    ("Logs and hooks", "etcd_config_set_log, etcd_config_set_hook", &["client/log", "client/hook"]),
+    ("Health and metrics", "etcd_client_health, etcd_client_metrics", &["client/monitoring"]),
+    ("Discovery and dialers", "etcd_discover_srv, etcd_config_set_dialer", &["client/discovery", "client/dialer"]),
+    ("Members", "etcd_members_*", &["admin/members"]),
+    ("Users and roles", "etcd_auth_*", &["admin/auth", "admin/roles"]),
+    ("Maintenance", "etcd_maintenance_*", &["admin/maintenance", "admin/member_status"]),
+    ("Strings", "etcd_strings_*, etcd_string_free", &["border/strings"]),
+    ("The library's version", "etcd_version, etcd_build_info", &["version"]),
+    ("Statuses", "ETCD_OK, ETCD_ERR_*", &[]),
+    ("etcd's error codes", "ETCD_API_*", &["refusal_codes"]),
+];
+
+/// Names with these prefixes stand in another section than the rest of their file.
+const MOVED: &[(&[&str], &str)] = &[
+    (&["etcd_drop_fn"], "Deadlines and cancellation"),
+    (&["etcd_compare", "ETCD_EQUAL", "ETCD_NOT_EQUAL", "ETCD_GREATER", "ETCD_LESS"], "v3 API: transactions"),
+    (&["etcd_event_type", "ETCD_EVENT_"], "v3 API: watchers"),
+    (&["etcd_alarm_type", "ETCD_ALARM_"], "Maintenance"),
+    (&["ETCD_OK", "ETCD_ERR_"], "Statuses"),
+    (&["ETCD_API_"], "etcd's error codes"),
+];
+
+/// The title of the section for each name.
+type Places = BTreeMap<String, &'static str>;
+
+/// Joins the files into one text without declarations of modules, which cbindgen would follow in another order.
+fn read_sections(root: &Path) -> Result<(String, Places)> {
+    let (mut joined, mut places) = (String::new(), Places::new());
+    for (title, file) in SECTIONS.iter().flat_map(|&(title, _, files)| files.iter().map(move |file| (title, file))) {
+        let text = fs::read_to_string(root.join(format!("src/capi/{file}.rs")))?;
         joined.extend(
             text.split_inclusive('\n').filter(|line| !line.starts_with("//!") && !line.starts_with("pub mod ")),
         );
+        for name in text.lines().filter_map(defined_name) {
+            let moved = MOVED.iter().find(|(prefixes, _)| prefixes.iter().any(|prefix| name.starts_with(prefix)));
+            places.insert(name.to_owned(), moved.map_or(title, |&(_, other)| other));
+        }
     }
-    Ok(joined)
+    Ok((joined, places))
 }
 
-/// The files of src/capi in the header's order.
-const SECTIONS: &[&str] = &[
-    "status",
-    "refusal_codes",
-    "version",
-    "client/config",
-    "client/settings",
-    "client/log",
-    "client/tls",
-    "border/context",
-    "border/error",
-    "client/mod",
-    "client/environment",
-    "client/monitoring",
-    "client/hook",
-    "client/dialer",
-    "client/discovery",
-    "keys/options",
-    "keys/mod",
-    "keys/response",
-    "keys/watcher",
-    "admin/members",
-    "admin/auth",
-    "admin/roles",
-    "admin/maintenance",
-    "admin/member_status",
-    "border/strings",
-    "border/future",
-    "border/queue",
-    "kv/arguments",
-    "kv/get_options",
-    "kv/write_options",
-    "kv/txn",
-    "kv/mod",
-    "kv/many",
-    "kv/response",
-    "border/key_value",
-    "kv/scan",
-    "kv/lease",
-    "kv/watcher",
-    "kv/events",
-    "recipes/session",
-    "recipes/registration",
-    "recipes/lock",
-    "recipes/lock_fence",
-    "recipes/mirror",
-    "recipes/stm",
-];
+/// The name of the public item that begins on this line of Rust.
+fn defined_name(line: &str) -> Option<&str> {
+    let words = line.strip_prefix("pub ")?.split([' ', '(', '<', ':', ';']);
+    words.skip_while(|word| !["fn", "struct", "type", "const"].contains(word)).nth(1)
+}
 
-/// The text before the declarations: the rules, the example, the version macros.
-fn opening(root: &Path) -> Result<String> {
+/// cbindgen groups declarations by their kind, so it is given one section at a time.
+fn write_sections(header: &mut Vec<u8>, mut bindings: Bindings, places: &Places) -> Result<()> {
+    let (mut constants, mut types, mut functions) =
+        (take(&mut bindings.constants), take(&mut bindings.items), take(&mut bindings.functions));
+    let rule = "=".repeat(114);
+    for (number, (title, ..)) in (1..).zip(SECTIONS) {
+        let is_here = |name: &str| places.get(name) == Some(title);
+        (bindings.constants, constants) = constants.into_iter().partition(|item| is_here(item.path.name()));
+        (bindings.items, types) = types.into_iter().partition(|item| is_here(item.deref().name()));
+        (bindings.functions, functions) = functions.into_iter().partition(|item| is_here(item.path.name()));
+        writeln!(header, "\n/* {rule}\n * {number}. {title}\n * {rule} */\n")?;
+        bindings.write(&mut *header);
+    }
+    if constants.is_empty() && types.is_empty() && functions.is_empty() {
+        return Ok(());
+    }
+    Err(format!("no section in build.rs takes these declarations: {constants:?} {types:?} {functions:?}").into())
+}
+
+/// The text before the first section.
+fn opening(root: &Path, source: &str) -> Result<String> {
     let read = |path: &str| fs::read_to_string(root.join(path)).map_err(|error| format!("{path}: {error}"));
     let example: String = read("examples-c/quickstart.c")?.lines().map(comment_line).collect();
+    let contents = (1..).zip(SECTIONS).map(|(number, (title, names, _))| format!(" * {number:2}. {title:32}{names}"));
+    let objects = source.lines().filter(|line| line.starts_with("pub struct etcd_")).filter_map(defined_name);
+    let tags = objects.map(|name| format!("struct {name};"));
     let part = |name: &str| env::var(format!("CARGO_PKG_VERSION_{name}")).unwrap_or_default();
     let opening = read("src/capi/opening.h")?
+        .replace("@CONTENTS@", &contents.collect::<Vec<_>>().join("\n"))
+        .replace("@TAGS@", &tags.collect::<Vec<_>>().join("\n"))
         .replace("@EXAMPLE@", example.trim_end())
         .replace("@MAJOR@", &part("MAJOR"))
         .replace("@MINOR@", &part("MINOR"))

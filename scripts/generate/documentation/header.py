@@ -70,8 +70,14 @@ def declarations() -> list[Declaration]:
 
 
 def opening() -> str:
-    """The comment in front of everything: the rules, the example, memory and errors."""
+    """The comment in front of everything: the rules, the contents, the main functions, the example, memory and errors."""
     return without_stars(HEADER.read_text().removeprefix("/*\n").partition("\n */")[0])
+
+
+def rules() -> list[str]:
+    """The numbered rules of the opening."""
+    text = opening().split("\nTen rules\n\n")[1].partition("\n\n")[0]
+    return [" ".join(rule.split()) for rule in re.split(r"^ *\d+\. ", text, flags=re.MULTILINE)[1:]]
 
 
 def version() -> str:

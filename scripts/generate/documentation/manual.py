@@ -89,14 +89,9 @@ def see_also(section, members, names):
     return [f".Xr {page} 3 ," for page in sorted(pages)] + [".Xr libetcd_client 7"]
 
 
-def rules(text):
-    """The numbered rules of the header's opening."""
-    return [" ".join(rule.split()) for rule in re.findall(r"^ *\d+\. (.*?)(?=^ *\d+\. |\Z)", text, re.DOTALL | re.MULTILINE)]
-
-
 def overview(belongs, names, date, version):
     """libetcd_client(7): the header's opening, and where everything is."""
-    before, rest = re.split(r"^A complete program: .*\n", header.opening(), flags=re.MULTILINE)
+    _, rest = re.split(r"^A complete program: .*\n", header.opening(), flags=re.MULTILINE)
     command = re.search(r"^A complete program: (.*)$", header.opening(), re.MULTILINE)[1]
     example = "\n".join(line[4:] for line in rest.split("\n") if line.startswith("    ") or not line).strip("\n")
     notes = [" ".join(note.split()) for note in rest.split("\n\n") if re.match(r"\s*[A-Z]\w+\. ", note)]
@@ -105,7 +100,7 @@ def overview(belongs, names, date, version):
     lines += [".Nm libetcd_client", f".Nd {SUMMARY}", ".Sh SYNOPSIS", ".In etcd_client.h", ".Pp"]
     lines += [mdoc.escape(command)]
     lines += [".Sh DESCRIPTION", "Ten rules hold for all calls.", ".Bl -enum"]
-    for rule in rules(before.split("Ten rules", 1)[1]):
+    for rule in header.rules():
         lines += [".It", *mdoc.paragraph(rule, names)]
     lines += [".El"]
     for note in notes:

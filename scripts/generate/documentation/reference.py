@@ -3,7 +3,7 @@
 import re
 from functools import cache
 
-from . import header, manual
+from . import header
 from .examples import example_of
 from .sections import Section, by_section
 
@@ -43,10 +43,9 @@ def page_of(section: Section, members: list[header.Declaration], targets: dict[s
 
 
 def index_of(sections: list[Section], targets: dict[str, str]) -> str:
-    rules = manual.rules(header.opening().split("Ten rules", 1)[1].split("A complete program:")[0])
     lines = ["# C reference", "", "| page | subject |", "|---|---|"]
     lines += [f"| [{section.title}]({section.page}.md) | {section.does} |" for section in sections]
-    lines += ["", "## Rules for all calls", "", *(f"1. {markdown_of(rule, targets)}" for rule in rules)]
+    lines += ["", "## Rules for all calls", "", *(f"1. {markdown_of(rule, targets)}" for rule in header.rules())]
     return "\n".join(lines) + "\n"
 
 

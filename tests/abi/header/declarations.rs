@@ -75,6 +75,21 @@ fn every_name_has_the_prefix() {
 }
 
 #[test]
+fn the_opening_names_only_what_is_declared() {
+    fn names(text: &str) -> impl Iterator<Item = &str> {
+        let words = text.split(|c: char| !c.is_alphanumeric() && c != '_');
+        words.filter(|word| word.starts_with("etcd_") || word.starts_with("ETCD_"))
+    }
+    let header = header();
+    let (opening, rest) = header.split_once("A complete program:").expect("the example");
+    let known: BTreeSet<&str> = rest.lines().filter(|line| !line.starts_with(" *")).flat_map(names).collect();
+    for name in names(opening) {
+        let is_prefix = name.ends_with('_') && known.iter().any(|known| known.starts_with(name));
+        assert!(is_prefix || known.contains(name), "{name} is not declared");
+    }
+}
+
+#[test]
 fn every_function_is_documented_for_c_readers() {
     for (name, comment) in declared() {
         assert!(comment.len() > 30, "{name} has no documentation");

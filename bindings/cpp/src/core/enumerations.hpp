@@ -2,6 +2,152 @@
 // ETCD_ERR_CANCELED is status::canceled, and so on. Errors and logs of this header use language::cpp.
 // A later library may return other values, which are passed through.
 
+/// Whether a write was applied. See etcd_outcome.
+enum class outcome : etcd_outcome {
+    not_applied = ETCD_NOT_APPLIED,
+    maybe_applied = ETCD_MAYBE_APPLIED,
+    applied = ETCD_APPLIED,
+};
+
+/// The language or command whose user reads a message. See etcd_language.
+enum class language : etcd_language {
+    c = ETCD_LANGUAGE_C,
+    cpp = ETCD_LANGUAGE_CPP,
+    go = ETCD_LANGUAGE_GO,
+    python = ETCD_LANGUAGE_PYTHON,
+    ruby = ETCD_LANGUAGE_RUBY,
+    etcdc = ETCD_LANGUAGE_ETCDC,
+};
+
+/// How a client chooses its pinned endpoint, the one that calls try first. See etcd_selection_mode.
+enum class selection_mode : etcd_selection_mode {
+    random = ETCD_SELECT_RANDOM,
+    leader = ETCD_SELECT_LEADER,
+    nearest = ETCD_SELECT_NEAREST,
+    balanced = ETCD_SELECT_BALANCED,
+};
+
+/// The etcd API that a client uses. See etcd_protocol.
+enum class protocol : etcd_protocol {
+    automatic = ETCD_PROTOCOL_AUTO,
+    v2 = ETCD_PROTOCOL_V2,
+    v3 = ETCD_PROTOCOL_V3,
+};
+
+/// A field of a key-value, to sort by or to compare. See etcd_kv_field.
+enum class kv_field : etcd_kv_field {
+    key = ETCD_KV_KEY,
+    version = ETCD_KV_VERSION,
+    create_revision = ETCD_KV_CREATE_REVISION,
+    mod_revision = ETCD_KV_MOD_REVISION,
+    value = ETCD_KV_VALUE,
+    lease = ETCD_KV_LEASE,
+};
+
+/// How a field in the store must relate to the operand of a comparison. See etcd_compare.
+enum class compare : etcd_compare {
+    equal = ETCD_EQUAL,
+    greater = ETCD_GREATER,
+    less = ETCD_LESS,
+    not_equal = ETCD_NOT_EQUAL,
+};
+
+/// A kind of change to a key in etcd v3. See etcd_event_type.
+enum class event_type : etcd_event_type {
+    put = ETCD_EVENT_PUT,
+    remove = ETCD_EVENT_DELETE,
+};
+
+/// The operation that a response or event describes. See etcd_action.
+enum class action : etcd_action {
+    unknown = ETCD_ACTION_UNKNOWN,
+    get = ETCD_ACTION_GET,
+    set = ETCD_ACTION_SET,
+    create = ETCD_ACTION_CREATE,
+    update = ETCD_ACTION_UPDATE,
+    remove = ETCD_ACTION_DELETE,
+    compare_and_swap = ETCD_ACTION_COMPARE_AND_SWAP,
+    compare_and_delete = ETCD_ACTION_COMPARE_AND_DELETE,
+    expire = ETCD_ACTION_EXPIRE,
+    resync = ETCD_ACTION_RESYNC,
+};
+
+/// Whether a key must exist before it is set. See etcd_prev_exist.
+enum class prev_exist : etcd_prev_exist {
+    ignore = ETCD_PREV_IGNORE,
+    exist = ETCD_PREV_EXIST,
+    no_exist = ETCD_PREV_NO_EXIST,
+};
+
+/// A log level. See etcd_log_level.
+enum class log_level : etcd_log_level {
+    error = ETCD_LOG_ERROR,
+    warn = ETCD_LOG_WARN,
+    info = ETCD_LOG_INFO,
+    debug = ETCD_LOG_DEBUG,
+};
+
+/// The permission to grant or revoke. See etcd_permission.
+enum class permission : etcd_permission {
+    read = ETCD_READ,
+    write = ETCD_WRITE,
+    read_write = ETCD_READ_WRITE,
+};
+
+/// A kind of alarm that a member of etcd v3 can raise. See etcd_alarm_type.
+enum class alarm_type : etcd_alarm_type {
+    none = ETCD_ALARM_NONE,
+    no_space = ETCD_ALARM_NOSPACE,
+    corrupt = ETCD_ALARM_CORRUPT,
+};
+
+/// A step of a downgrade. See etcd_downgrade_action.
+enum class downgrade_action : etcd_downgrade_action {
+    validate = ETCD_DOWNGRADE_VALIDATE,
+    enable = ETCD_DOWNGRADE_ENABLE,
+    cancel = ETCD_DOWNGRADE_CANCEL,
+};
+
+/// The result of a call. See etcd_status.
+enum class status : etcd_status {
+    ok = ETCD_OK,
+    invalid_argument = ETCD_ERR_INVALID_ARGUMENT,
+    closed = ETCD_ERR_CLOSED,
+    would_deadlock = ETCD_ERR_WOULD_DEADLOCK,
+    forked = ETCD_ERR_FORKED,
+    busy = ETCD_ERR_BUSY,
+    already_taken = ETCD_ERR_ALREADY_TAKEN,
+    not_ready = ETCD_ERR_NOT_READY,
+    unsupported = ETCD_ERR_UNSUPPORTED,
+    canceled = ETCD_ERR_CANCELED,
+    deadline_exceeded = ETCD_ERR_DEADLINE_EXCEEDED,
+    cluster = ETCD_ERR_CLUSTER,
+    no_endpoints = ETCD_ERR_NO_ENDPOINTS,
+    no_leader_endpoint = ETCD_ERR_NO_LEADER_ENDPOINT,
+    api_not_served = ETCD_ERR_API_NOT_SERVED,
+    connect = ETCD_ERR_CONNECT,
+    dns = ETCD_ERR_DNS,
+    tls = ETCD_ERR_TLS,
+    io = ETCD_ERR_IO,
+    timeout = ETCD_ERR_TIMEOUT,
+    http_status = ETCD_ERR_HTTP_STATUS,
+    no_leader = ETCD_ERR_NO_LEADER,
+    too_many_redirects = ETCD_ERR_TOO_MANY_REDIRECTS,
+    bad_redirect = ETCD_ERR_BAD_REDIRECT,
+    api = ETCD_ERR_API,
+    auth = ETCD_ERR_AUTH,
+    members = ETCD_ERR_MEMBERS,
+    invalid_response = ETCD_ERR_INVALID_RESPONSE,
+    empty_body = ETCD_ERR_EMPTY_BODY,
+    too_large = ETCD_ERR_TOO_LARGE,
+    condition = ETCD_ERR_CONDITION,
+    locked = ETCD_ERR_LOCKED,
+    lease_lost = ETCD_ERR_LEASE_LOST,
+    no_memory = ETCD_ERR_NO_MEMORY,
+    panic = ETCD_ERR_PANIC,
+    internal = ETCD_ERR_INTERNAL,
+};
+
 /// etcd's own error codes: from 1000 on, those of v3. ETCD_API_KEY_NOT_FOUND is api_code::key_not_found, and so on.
 enum class api_code : std::int32_t {
     none = 0,
@@ -90,150 +236,4 @@ enum class api_code : std::int32_t {
     invalid_auth_token = ETCD_API_INVALID_AUTH_TOKEN,
     corrupt = ETCD_API_CORRUPT,
     unhealthy_cluster = ETCD_API_UNHEALTHY_CLUSTER,
-};
-
-/// The result of a call. See etcd_status.
-enum class status : etcd_status {
-    ok = ETCD_OK,
-    invalid_argument = ETCD_ERR_INVALID_ARGUMENT,
-    closed = ETCD_ERR_CLOSED,
-    would_deadlock = ETCD_ERR_WOULD_DEADLOCK,
-    forked = ETCD_ERR_FORKED,
-    busy = ETCD_ERR_BUSY,
-    already_taken = ETCD_ERR_ALREADY_TAKEN,
-    not_ready = ETCD_ERR_NOT_READY,
-    unsupported = ETCD_ERR_UNSUPPORTED,
-    canceled = ETCD_ERR_CANCELED,
-    deadline_exceeded = ETCD_ERR_DEADLINE_EXCEEDED,
-    cluster = ETCD_ERR_CLUSTER,
-    no_endpoints = ETCD_ERR_NO_ENDPOINTS,
-    no_leader_endpoint = ETCD_ERR_NO_LEADER_ENDPOINT,
-    api_not_served = ETCD_ERR_API_NOT_SERVED,
-    connect = ETCD_ERR_CONNECT,
-    dns = ETCD_ERR_DNS,
-    tls = ETCD_ERR_TLS,
-    io = ETCD_ERR_IO,
-    timeout = ETCD_ERR_TIMEOUT,
-    http_status = ETCD_ERR_HTTP_STATUS,
-    no_leader = ETCD_ERR_NO_LEADER,
-    too_many_redirects = ETCD_ERR_TOO_MANY_REDIRECTS,
-    bad_redirect = ETCD_ERR_BAD_REDIRECT,
-    api = ETCD_ERR_API,
-    auth = ETCD_ERR_AUTH,
-    members = ETCD_ERR_MEMBERS,
-    invalid_response = ETCD_ERR_INVALID_RESPONSE,
-    empty_body = ETCD_ERR_EMPTY_BODY,
-    too_large = ETCD_ERR_TOO_LARGE,
-    condition = ETCD_ERR_CONDITION,
-    locked = ETCD_ERR_LOCKED,
-    lease_lost = ETCD_ERR_LEASE_LOST,
-    no_memory = ETCD_ERR_NO_MEMORY,
-    panic = ETCD_ERR_PANIC,
-    internal = ETCD_ERR_INTERNAL,
-};
-
-/// Whether a write was applied. See etcd_outcome.
-enum class outcome : etcd_outcome {
-    not_applied = ETCD_NOT_APPLIED,
-    maybe_applied = ETCD_MAYBE_APPLIED,
-    applied = ETCD_APPLIED,
-};
-
-/// How a client chooses its pinned endpoint, the one that calls try first. See etcd_selection_mode.
-enum class selection_mode : etcd_selection_mode {
-    random = ETCD_SELECT_RANDOM,
-    leader = ETCD_SELECT_LEADER,
-    nearest = ETCD_SELECT_NEAREST,
-    balanced = ETCD_SELECT_BALANCED,
-};
-
-/// The etcd API that a client uses. See etcd_protocol.
-enum class protocol : etcd_protocol {
-    automatic = ETCD_PROTOCOL_AUTO,
-    v2 = ETCD_PROTOCOL_V2,
-    v3 = ETCD_PROTOCOL_V3,
-};
-
-/// A log level. See etcd_log_level.
-enum class log_level : etcd_log_level {
-    error = ETCD_LOG_ERROR,
-    warn = ETCD_LOG_WARN,
-    info = ETCD_LOG_INFO,
-    debug = ETCD_LOG_DEBUG,
-};
-
-/// The language or command whose user reads a message. See etcd_language.
-enum class language : etcd_language {
-    c = ETCD_LANGUAGE_C,
-    cpp = ETCD_LANGUAGE_CPP,
-    go = ETCD_LANGUAGE_GO,
-    python = ETCD_LANGUAGE_PYTHON,
-    ruby = ETCD_LANGUAGE_RUBY,
-    etcdc = ETCD_LANGUAGE_ETCDC,
-};
-
-/// Whether a key must exist before it is set. See etcd_prev_exist.
-enum class prev_exist : etcd_prev_exist {
-    ignore = ETCD_PREV_IGNORE,
-    exist = ETCD_PREV_EXIST,
-    no_exist = ETCD_PREV_NO_EXIST,
-};
-
-/// The operation that a response or event describes. See etcd_action.
-enum class action : etcd_action {
-    unknown = ETCD_ACTION_UNKNOWN,
-    get = ETCD_ACTION_GET,
-    set = ETCD_ACTION_SET,
-    create = ETCD_ACTION_CREATE,
-    update = ETCD_ACTION_UPDATE,
-    remove = ETCD_ACTION_DELETE,
-    compare_and_swap = ETCD_ACTION_COMPARE_AND_SWAP,
-    compare_and_delete = ETCD_ACTION_COMPARE_AND_DELETE,
-    expire = ETCD_ACTION_EXPIRE,
-    resync = ETCD_ACTION_RESYNC,
-};
-
-/// The permission to grant or revoke. See etcd_permission.
-enum class permission : etcd_permission {
-    read = ETCD_READ,
-    write = ETCD_WRITE,
-    read_write = ETCD_READ_WRITE,
-};
-
-/// A step of a downgrade. See etcd_downgrade_action.
-enum class downgrade_action : etcd_downgrade_action {
-    validate = ETCD_DOWNGRADE_VALIDATE,
-    enable = ETCD_DOWNGRADE_ENABLE,
-    cancel = ETCD_DOWNGRADE_CANCEL,
-};
-
-/// A field of a key-value, to sort by or to compare. See etcd_kv_field.
-enum class kv_field : etcd_kv_field {
-    key = ETCD_KV_KEY,
-    version = ETCD_KV_VERSION,
-    create_revision = ETCD_KV_CREATE_REVISION,
-    mod_revision = ETCD_KV_MOD_REVISION,
-    value = ETCD_KV_VALUE,
-    lease = ETCD_KV_LEASE,
-};
-
-/// How a field in the store must relate to the operand of a comparison. See etcd_compare.
-enum class compare : etcd_compare {
-    equal = ETCD_EQUAL,
-    greater = ETCD_GREATER,
-    less = ETCD_LESS,
-    not_equal = ETCD_NOT_EQUAL,
-};
-
-/// A kind of change to a key in etcd v3. See etcd_event_type.
-enum class event_type : etcd_event_type {
-    put = ETCD_EVENT_PUT,
-    remove = ETCD_EVENT_DELETE,
-};
-
-/// A kind of alarm that a member of etcd v3 can raise. See etcd_alarm_type.
-enum class alarm_type : etcd_alarm_type {
-    none = ETCD_ALARM_NONE,
-    no_space = ETCD_ALARM_NOSPACE,
-    corrupt = ETCD_ALARM_CORRUPT,
 };

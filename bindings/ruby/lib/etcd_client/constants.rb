@@ -9,6 +9,90 @@ module EtcdClient
   module Constants # rubocop:disable Metrics/ModuleLength
     SIZE_MAX = [-1].pack("j").unpack1("J")
 
+    # etcd_outcome
+    NOT_APPLIED = 0
+    MAYBE_APPLIED = 1
+    APPLIED = 2
+
+    # etcd_language
+    LANGUAGE_C = 0
+    LANGUAGE_CPP = 1
+    LANGUAGE_GO = 2
+    LANGUAGE_PYTHON = 3
+    LANGUAGE_RUBY = 4
+    LANGUAGE_ETCDC = 5
+
+    # etcd_selection_mode
+    SELECT_RANDOM = 0
+    SELECT_LEADER = 1
+    SELECT_NEAREST = 2
+    SELECT_BALANCED = 3
+
+    # etcd_protocol
+    PROTOCOL_AUTO = 0
+    PROTOCOL_V2 = 2
+    PROTOCOL_V3 = 3
+
+    # etcd_kv_field
+    KV_KEY = 0
+    KV_VERSION = 1
+    KV_CREATE_REVISION = 2
+    KV_MOD_REVISION = 3
+    KV_VALUE = 4
+    KV_LEASE = 5
+
+    # etcd_compare
+    EQUAL = 0
+    GREATER = 1
+    LESS = 2
+    NOT_EQUAL = 3
+
+    # etcd_event_type
+    EVENT_PUT = 0
+    EVENT_DELETE = 1
+
+    # etcd_lock_flags
+    LOCK_SHARED = 1
+    LOCK_NO_WAIT = 2
+
+    # etcd_action
+    ACTION_UNKNOWN = 0
+    ACTION_GET = 1
+    ACTION_SET = 2
+    ACTION_CREATE = 3
+    ACTION_UPDATE = 4
+    ACTION_DELETE = 5
+    ACTION_COMPARE_AND_SWAP = 6
+    ACTION_COMPARE_AND_DELETE = 7
+    ACTION_EXPIRE = 8
+    ACTION_RESYNC = 9
+
+    # etcd_prev_exist
+    PREV_IGNORE = 0
+    PREV_EXIST = 1
+    PREV_NO_EXIST = 2
+
+    # etcd_log_level
+    LOG_ERROR = 1
+    LOG_WARN = 2
+    LOG_INFO = 3
+    LOG_DEBUG = 4
+
+    # etcd_permission
+    READ = 0
+    WRITE = 1
+    READ_WRITE = 2
+
+    # etcd_alarm_type
+    ALARM_NONE = 0
+    ALARM_NOSPACE = 1
+    ALARM_CORRUPT = 2
+
+    # etcd_downgrade_action
+    DOWNGRADE_VALIDATE = 0
+    DOWNGRADE_ENABLE = 1
+    DOWNGRADE_CANCEL = 2
+
     # etcd_status
     OK = 0
     ERR_INVALID_ARGUMENT = 1
@@ -46,90 +130,6 @@ module EtcdClient
     ERR_NO_MEMORY = 900
     ERR_PANIC = 901
     ERR_INTERNAL = 902
-
-    # etcd_outcome
-    NOT_APPLIED = 0
-    MAYBE_APPLIED = 1
-    APPLIED = 2
-
-    # etcd_selection_mode
-    SELECT_RANDOM = 0
-    SELECT_LEADER = 1
-    SELECT_NEAREST = 2
-    SELECT_BALANCED = 3
-
-    # etcd_protocol
-    PROTOCOL_AUTO = 0
-    PROTOCOL_V2 = 2
-    PROTOCOL_V3 = 3
-
-    # etcd_log_level
-    LOG_ERROR = 1
-    LOG_WARN = 2
-    LOG_INFO = 3
-    LOG_DEBUG = 4
-
-    # etcd_language
-    LANGUAGE_C = 0
-    LANGUAGE_CPP = 1
-    LANGUAGE_GO = 2
-    LANGUAGE_PYTHON = 3
-    LANGUAGE_RUBY = 4
-    LANGUAGE_ETCDC = 5
-
-    # etcd_prev_exist
-    PREV_IGNORE = 0
-    PREV_EXIST = 1
-    PREV_NO_EXIST = 2
-
-    # etcd_action
-    ACTION_UNKNOWN = 0
-    ACTION_GET = 1
-    ACTION_SET = 2
-    ACTION_CREATE = 3
-    ACTION_UPDATE = 4
-    ACTION_DELETE = 5
-    ACTION_COMPARE_AND_SWAP = 6
-    ACTION_COMPARE_AND_DELETE = 7
-    ACTION_EXPIRE = 8
-    ACTION_RESYNC = 9
-
-    # etcd_permission
-    READ = 0
-    WRITE = 1
-    READ_WRITE = 2
-
-    # etcd_downgrade_action
-    DOWNGRADE_VALIDATE = 0
-    DOWNGRADE_ENABLE = 1
-    DOWNGRADE_CANCEL = 2
-
-    # etcd_kv_field
-    KV_KEY = 0
-    KV_VERSION = 1
-    KV_CREATE_REVISION = 2
-    KV_MOD_REVISION = 3
-    KV_VALUE = 4
-    KV_LEASE = 5
-
-    # etcd_compare
-    EQUAL = 0
-    GREATER = 1
-    LESS = 2
-    NOT_EQUAL = 3
-
-    # etcd_event_type
-    EVENT_PUT = 0
-    EVENT_DELETE = 1
-
-    # etcd_alarm_type
-    ALARM_NONE = 0
-    ALARM_NOSPACE = 1
-    ALARM_CORRUPT = 2
-
-    # etcd_lock_flags
-    LOCK_SHARED = 1
-    LOCK_NO_WAIT = 2
 
     # Special lengths
     STRLEN = SIZE_MAX
