@@ -67,6 +67,7 @@ quickstart: ## use: Run a first C program on a private etcd, or on ETCD_ENDPOINT
 
 .PHONY: build
 build: ## use: Build the optimised libraries into target/release
+	@cat packaging/build-notice.txt
 	$(BUILD)
 
 .PHONY: staged
@@ -118,6 +119,7 @@ include packaging/install.mk
 
 # No prerequisites: an existing build is installed as it is, so that `sudo make install` needs no cargo.
 $(SHARED):
+	@cat packaging/build-notice.txt
 	$(BUILD)
 
 include packaging/packages.mk

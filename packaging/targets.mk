@@ -14,7 +14,7 @@ binaries: ## release: Build for SYSTEMS (all five) into target/systems/SYSTEM/tr
 dll: ## use: Build the DLL for Windows, with import libraries and headers
 	@packaging/release/build x86_64-windows-gnu
 	@echo "The DLL, its import libraries and the headers are in target/systems/x86_64-windows-gnu/tree."
-	@echo "docs/targets.md has the commands for each language."
+	@echo "docs/packaging.md has the commands for each language."
 
 .PHONY: targets
 targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu, wine); type-check for macOS, FreeBSD and MSVC

@@ -90,3 +90,5 @@ add_custom_command(OUTPUT ${outputs}
     USES_TERMINAL VERBATIM)
 add_custom_target(etcd_client_cargo ALL DEPENDS ${outputs})
 message(STATUS "libetcd_client ${PROJECT_VERSION}: building with ${ETCD_CLIENT_CARGO}")
+file(STRINGS "${PROJECT_SOURCE_DIR}/packaging/build-notice.txt" notice)
+message(STATUS "${notice}")

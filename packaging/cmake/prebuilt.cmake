@@ -1,4 +1,4 @@
-# Checks the release that ETCD_CLIENT_PREBUILT names, and sets `tree` and `headers`.
+# Checks the release or installed tree that ETCD_CLIENT_PREBUILT names, and sets `tree` and `headers`.
 
 set(tree "${ETCD_CLIENT_PREBUILT}")
 if(NOT tree)
@@ -18,7 +18,7 @@ endfunction()
 function(_EtcdClient_require)
     foreach(file IN LISTS ARGN)
         if(NOT EXISTS "${tree}/${file}")
-            _EtcdClient_refuse("is not an unpacked release: it has no ${file}")
+            _EtcdClient_refuse("is not an unpacked release or an installed tree: it has no ${file}")
         endif()
         set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${tree}/${file}")
     endforeach()
@@ -31,8 +31,16 @@ if(NOT its_version STREQUAL PROJECT_VERSION)
     _EtcdClient_refuse("is version ${its_version}, but the source is version ${PROJECT_VERSION}")
 endif()
 
-_EtcdClient_require(share/etcd_client/system)
-file(STRINGS "${tree}/share/etcd_client/system" its_system)
+if(CMAKE_HOST_UNIX AND NOT EXISTS "${tree}/share/etcd_client/system")
+    execute_process(COMMAND "${PROJECT_SOURCE_DIR}/packaging/system-of" "${tree}"
+        OUTPUT_VARIABLE its_system OUTPUT_STRIP_TRAILING_WHITESPACE)
+    if(NOT its_system)
+        _EtcdClient_refuse("cannot be used, for the reason above")
+    endif()
+else()
+    _EtcdClient_require(share/etcd_client/system)
+    file(STRINGS "${tree}/share/etcd_client/system" its_system)
+endif()
 if(NOT its_system STREQUAL system)
     _EtcdClient_refuse("is for ${its_system}, but ${CMAKE_C_COMPILER} builds for another system")
 endif()

@@ -59,7 +59,7 @@ class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generi
         return tree
 
     def _platform(self, tree: Path) -> str:
-        system = (tree / "share/etcd_client/system").read_text().strip()
+        system = subprocess.check_output([Path(self.root, "packaging/system-of"), tree], text=True).strip()
         return MACOS_TAGS.get(system) or sysconfig.get_platform().replace("-", "_")
 
     def _files(self, tree: Path, platform: str) -> dict[Path, str]:
@@ -73,8 +73,11 @@ class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generi
             return {tree / "bin/etcd_client.dll": "libetcd_client/etcd_client.dll", **files}
         here = Path(self.root, "packaging/python")
         library = "libetcd_client.0.dylib" if platform.startswith("macosx") else "libetcd_client.so.0"
+        files = {tree / "lib" / library: f"libetcd_client/{library}", **files}
+        # `make install-library` leaves it out.
+        if not (tree / "bin/etcdc").exists():
+            return files
         return {
-            tree / "lib" / library: f"libetcd_client/{library}",
             tree / "bin/etcdc": "libetcd_client/etcdc",
             here / "etcdc_launcher.py": "_etcdc_launcher.py",
             **{tree / file: f"{name}.data/data/{file}" for file in ETCDC_DATA},

@@ -31,9 +31,9 @@ unpack_release() {
     echo "$work/$name"
 }
 
-# Prints the rows of the tables of commands in the README and in the page on installing: the tool, a tab, the command.
+# Prints the rows of the tables of commands in the pages on installing and packaging: the tool, a tab, the command.
 readme_rows() {
-    sed -n '/^| your tool/,/^$/p' "$repository"/{README.md,docs/guide/installing.md} |
+    sed -n '/^| your tool/,/^$/p' "$repository"/docs/{guide/installing,packaging}.md |
         awk -F ' *[|] *' 'NF && $2 != "your tool" && $2 != "---" { print $2 "\t" $3 }'
 }
 
