@@ -1,5 +1,5 @@
 // These tests run on go.etcd.io/etcd/client/v2 and on its replacement; the script run starts them.
-// Wherever an expectation depends on ours or overV2, docs/guide/from-go-v2.md lists the difference.
+// Wherever an expectation depends on ours or overV2, docs/guide/from-v2-clients.md lists the difference.
 package switching
 
 import (

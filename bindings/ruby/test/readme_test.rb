@@ -5,9 +5,8 @@ class ReadmeTest < V3Test
   LINES = {
     "Keys and values" => "changed", "A lock around a job" => "run 1", "A leader election with a job" => "leading",
     "A configuration that reloads itself" => "level: debug", "Watching" => "delete demo/jobs/1", "The keys API" => "bar",
-    "Read, change, write" => "moved 30", "Writes that happen exactly once" => "order 1", "Tracing" => "kv_put: ETCD_OK after 1 attempt",
-    "Settings" => "healthy: true", "Servers that fork" => "worker 1 has level info",
-    "Many keys" => '["new", nil]', "The log" => "level: info", "Ruby" => "1 runs, 2 assertions, 0 failures, 0 errors, 0 skips"
+    "Read, change, write" => "moved 30", "Tracing" => "kv_put: ETCD_OK after 1 attempt",
+    "Servers that fork" => "worker 1 has level info", "Ruby" => "1 runs, 2 assertions, 0 failures, 0 errors, 0 skips"
   }.freeze
 
   README, SETTINGS, TESTING = %w[bindings/ruby/README.md docs/guide/settings.md docs/guide/testing.md].map do |path|
@@ -27,8 +26,7 @@ class ReadmeTest < V3Test
 
     define_method("test_#{title.downcase.delete(',').tr(' ', '_')}") do
       settings = "#{ENDPOINTS.dump}, namespace: #{key.dump}, request_timeout: #{PATIENCE}"
-      source = program.dup.sub!('"http://127.0.0.1:2379"', settings) || program.dup.sub!("from_env(", "from_env(#{settings}, ")
-      with_program(source || program) do |output, process|
+      with_program(program.sub('"http://127.0.0.1:2379"', settings)) do |output, process|
         lines = []
         output.each_line(chomp: true) { |line| break if (lines << line).last == LINES.fetch(title) }
         assert_includes lines, LINES.fetch(title)

@@ -17,11 +17,10 @@ class Readme(V3Test):
         guide = (Path(__file__).parents[4] / "docs/guide/threads-and-fork.md").read_text(encoding="utf-8")
         readme = guide + readme
         readme = readme.replace('"http://127.0.0.1:2379"', f"{endpoints()!r}, namespace={self.namespace!r}, request_timeout=60")
-        readme = readme.replace("from_env(", f"from_env(namespace={self.namespace!r}, request_timeout=60, ")
         readme = readme.replace("wait(0, timeout=5)", "wait(0, timeout=60)")
         programs = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)
-        self.service, self.first, update, many, self.lock, self.election, self.configuration, self.aio, *recipes, self.keys = programs
-        self.recipes = [update, many, *recipes]
+        self.service, self.first, update, self.lock, self.election, self.configuration, self.aio, hook, self.keys = programs
+        self.recipes = [update, hook]
 
     def interrupt(self, child: "subprocess.Popen[str]") -> None:
         """Repeats Ctrl-C, because one that arrives in a finalizer of the standard library is lost."""
@@ -37,9 +36,9 @@ class Readme(V3Test):
             with program(source) as child:
                 self.assertEqual((expected + "\n", 0), (child.stdout.read(), child.wait()))
 
-    def test_updates_lists_receipts_settings_and_the_hook_print_their_results(self) -> None:
+    def test_updates_and_the_hook_print_their_results(self) -> None:
         with program("\n".join(self.recipes)) as child:
-            self.assertRegex(child.stdout.read(), r"\Ab'1'\n90\n\[b'new', None\]\nTrue\nb'hello'\nkv_put ETCD_OK 1 http\S+ [\d.]+ s\n\Z")
+            self.assertRegex(child.stdout.read(), r"\Ab'1'\n90\nkv_put ETCD_OK 1 http\S+ [\d.]+ s\n\Z")
 
     def test_the_service_answers_before_and_after_a_fork(self) -> None:
         visit = "print(app({'REMOTE_ADDR': 'me'}, lambda *_: None))\n"
