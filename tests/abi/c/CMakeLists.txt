@@ -12,7 +12,7 @@ if(SUITE STREQUAL "c")
 else()
     set(memcheck valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible
         --errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=packaging/valgrind.supp)
-    foreach(name ownership ownership_context ownership_kv ownership_stm async fork log kv_watcher locks)
+    foreach(name ownership ownership_context ownership_kv ownership_mirror ownership_stm async fork log kv_watcher locks)
         add_c_test(${name} slow ${memcheck})
         list(REMOVE_ITEM names ${name})
     endforeach()
