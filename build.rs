@@ -24,7 +24,7 @@ fn main() -> Result<()> {
 }
 
 /// Without a SONAME, or an install name on macOS, the path given at link time would be recorded in every program; its number is
-/// the version's first (docs/abi.md). NODELETE: a library whose threads may be running must not be unmapped by dlclose.
+/// the version's first (docs/packaging.md). NODELETE: a library whose threads may be running must not be unmapped by dlclose.
 fn name_the_shared_library() {
     let number = env::var("CARGO_PKG_VERSION_MAJOR").unwrap_or_default();
     match env::var("CARGO_CFG_TARGET_OS").as_deref() {

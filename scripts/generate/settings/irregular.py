@@ -148,7 +148,7 @@ OTHERS = [
     Other(
         MONITORING,
         "Hook",
-        "Your functions run [before and after each call](metrics.md#a-hook-around-each-call), for tracing.",
+        "Your functions run [before and after each call](operations.md#a-hook-around-each-call), for tracing.",
         {"C": "etcd_config_set_hook", "C++": "hook", "Python": "hook", "Ruby": "before_call after_call", "Go": "Hook"},
     ),
 ]
@@ -168,12 +168,12 @@ REMARKS = {
     "username": "To change the login of a running client, call its `set_credentials`.",
     "token": "To give a running client a new one, call its `set_token`.",
     "system_roots": "Go's field can only turn this on.",
-    "receipts": "See [Receipts](receipts.md).",
-    "batch_reads": "See [Batching](batching.md). In Go, `NoBatchReads` turns it off.",
-    "batch_writes": "See [Batching](batching.md).",
+    "receipts": "See [Receipts](key-value.md#receipts).",
+    "batch_reads": "See [Batching](key-value.md#batching). In Go, `NoBatchReads` turns it off.",
+    "batch_writes": "See [Batching](key-value.md#batching).",
     "max_mirror_age": "See [Mirrors](mirror.md).",
     "resend_sets": "In Go, `NoResendSets` turns it off.",
-    "operation_label": "See [Metrics](metrics.md).",
+    "operation_label": "See [Metrics](operations.md#prometheus-metrics).",
 }
 
 # These have no setting.

@@ -1,4 +1,4 @@
-//! Where v3 cannot do what v2 does, and what happens then: the lists in docs/guide/which-api.md.
+//! Where v3 cannot do what v2 does, and what happens then: the lists in docs/guide/keys-api.md.
 
 use std::ptr::{null, null_mut};
 use std::thread;
