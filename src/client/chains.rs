@@ -37,6 +37,7 @@ pub struct Offer {
     /// Of the read on which the chain has built the value.
     pub revision: i64,
     pub responder: Responder,
+    pub endpoint: Option<Arc<str>>,
     pub reply: oneshot::Sender<Proposal>,
 }
 

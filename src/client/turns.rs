@@ -14,6 +14,7 @@ use crate::common::key_value::KeyValue;
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
 use crate::types::kv::response::{KvResponse, Responder};
+use crate::v3::Api;
 use crate::v3::watch::commits::Moment;
 
 /// While one commit follows the other, no other client can read and commit in between. So then one update reads.
@@ -49,17 +50,25 @@ pub struct KnownKeys {
     pub keys: BTreeMap<Vec<u8>, Option<KeyValue>>,
     pub revision: i64,
     pub responder: Responder,
+    /// Where the commit was answered, if a hook wants to know.
+    pub endpoint: Option<Arc<str>>,
     /// When the commit was answered, and how long that took.
     pub at: Moment,
     pub commit_time: Duration,
 }
 
 impl KnownKeys {
-    pub fn new(keys: BTreeMap<Vec<u8>, Option<KeyValue>>, response: &KvResponse, commit_time: Duration) -> KnownKeys {
+    pub fn new(
+        api: &Api,
+        keys: BTreeMap<Vec<u8>, Option<KeyValue>>,
+        response: &KvResponse,
+        commit_time: Duration,
+    ) -> KnownKeys {
         KnownKeys {
             keys,
             revision: response.root.revision,
             responder: response.responder,
+            endpoint: api.caller.traced_endpoint(),
             at: Moment::now(),
             commit_time,
         }

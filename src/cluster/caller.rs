@@ -57,6 +57,10 @@ impl Caller {
         self.trace.as_ref()?.traceparent()
     }
 
+    pub fn traced_endpoint(&self) -> Option<Arc<str>> {
+        self.trace.as_ref()?.endpoint()
+    }
+
     /// The deadline of a call that began at `started`.
     pub fn deadline(&self, started: Instant) -> Option<Instant> {
         match &self.context {

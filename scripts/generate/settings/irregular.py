@@ -173,7 +173,7 @@ REMARKS = {
     "batch_writes": "See [Batching](key-value.md#batching).",
     "max_mirror_age": "See [Mirrors](mirror.md).",
     "resend_sets": "In Go, `NoResendSets` turns it off.",
-    "operation_label": "See [Metrics](operations.md#prometheus-metrics).",
+    "operation_label": "See [Prometheus metrics](operations.md#prometheus-metrics).",
 }
 
 # These have no setting.

@@ -21,6 +21,7 @@ use crate::client::turns::{KnownKeys, Queue};
 use crate::cluster::batch_progress::BatchProgress;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::caller::Caller;
+use crate::cluster::trace::Trace;
 use crate::common::error::{Outcome, Result};
 use crate::common::key_value::KeyValue;
 use crate::common::mutex::Mutex;
@@ -40,8 +41,9 @@ pub fn start(client: &Client, id: ChainId) -> Result<()> {
     let Some(waiters) = client.state.update_chains.add(id.clone()) else { return Ok(()) };
     let turns = client.state.update_turns.find_or_add(Queue::name(&id.key));
     client.spawn(|pool| {
+        let trace = Some(Arc::new(Trace::new(c"kv_stm_get")));
         // Updates that wait for their cluster do that alone.
-        let caller = Caller { is_retried: true, ..Caller::new(client.cluster.clone(), pool.unbounded(), None) };
+        let caller = Caller { is_retried: true, trace, ..Caller::new(client.cluster.clone(), pool.unbounded(), None) };
         let api = Api { state: client.state.v3.clone(), caller };
         Chain {
             api,
@@ -140,7 +142,7 @@ impl Chain {
         self.last_commit_time = Some(commit_time);
         match result {
             Some(Ok(response)) => {
-                turn.on_commit(run.lock().after_commit(&response, commit_time));
+                turn.on_commit(run.lock().after_commit(&self.api, &response, commit_time));
                 (self.pauses, self.max_group) = (Pauses::default(), self.max_group.saturating_mul(2));
                 // A lone update is faster without a chain.
                 waiters.take_if(|waiters| size == 1 && waiters.queue.is_empty());
@@ -188,7 +190,8 @@ impl Chain {
                 continue;
             }
             let (reply, replied) = oneshot::channel();
-            _ = waiter.offer.send(Offer { value: value.clone(), revision, responder, reply });
+            let endpoint = self.api.caller.traced_endpoint();
+            _ = waiter.offer.send(Offer { value: value.clone(), revision, responder, endpoint, reply });
             let Ok(Ok(proposal)) = clock::timeout(max_wait, replied).await else { continue };
             if let Some(new) = &proposal.value {
                 value.insert(new.clone()).entry.lease = lease;

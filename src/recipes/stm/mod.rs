@@ -182,6 +182,9 @@ impl Stm {
             Box::pin(requests::fetch(api, &self.run, wanted)).await?;
         }
         let mut run = self.run.lock();
+        if let Some((trace, endpoint)) = api.caller.trace.as_ref().zip(run.shared_endpoint.take()) {
+            trace.record(1, Some(&endpoint));
+        }
         let (buffer, entries) = run.read(key).map(|found| (found.buffer, vec![found.entry])).unwrap_or_default();
         Ok(run.response(buffer, Part { count: entries.len() as i64, entries, ..Part::empty(PartKind::Get) }))
     }
@@ -193,10 +196,11 @@ impl Stm {
         let Some(id) = self.chain_id(key).filter(|_| may_join && self.run.lock().is_empty()) else { return Ok(()) };
         let Some(offered) = self.client.state.update_chains.join(&id, deadline(api)) else { return Ok(()) };
         let explain = |error: Error| error.with_message(format!("{error}, behind other updates of the same key"));
-        if let Ok(Offer { value, revision, responder, reply }) = wait(api, offered).await.map_err(explain)? {
+        if let Ok(Offer { value, revision, responder, endpoint, reply }) = wait(api, offered).await.map_err(explain)? {
             self.contest.lock().reply = Some(reply);
             let mut run = self.run.lock();
             (run.is_tentative, run.known, run.revision, run.responder) = (true, None, revision, responder);
+            run.shared_endpoint = endpoint;
             run.set_stored(id.key, value);
         }
         Ok(())
@@ -275,7 +279,8 @@ impl Stm {
         match &result {
             Ok(response) if !response.root.parts.is_empty() => {
                 let turn = self.contest.lock().turn.take();
-                turn.into_iter().for_each(|turn| turn.on_commit(self.run.lock().after_commit(response, commit_time)));
+                turn.into_iter()
+                    .for_each(|turn| turn.on_commit(self.run.lock().after_commit(api, response, commit_time)));
             }
             Err(error) if is_conflict(error) && !self.move_to(chain.as_ref()) => {
                 self.after_refused_commit(api, commit_time).await?

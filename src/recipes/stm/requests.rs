@@ -100,7 +100,7 @@ async fn send_commit(
     if let Some((key, read)) = run.only_key().zip(response.root.parts.iter().find(|part| part.kind == PartKind::Get)) {
         let found = read.entries.first().map(|&entry| KeyValue { buffer: response.buffer.clone(), entry });
         let keys = [(memory::copy_bytes(key, "a key")?, found)].into();
-        run.known = Some(Arc::new(KnownKeys::new(keys, &response, clock::since(started))));
+        run.known = Some(Arc::new(KnownKeys::new(api, keys, &response, clock::since(started))));
     }
     Err(conflict())
 }

@@ -34,6 +34,8 @@ pub struct Run {
     pub revision: i64,
     pub read_at: Option<Moment>,
     pub responder: Responder,
+    /// Where the request of another call was answered, if the first read has come from that.
+    pub shared_endpoint: Option<Arc<str>>,
     keys: BTreeMap<Vec<u8>, Key>,
     /// Whether its key came from a chain, so that only a commit can confirm the value.
     pub is_tentative: bool,
@@ -117,6 +119,7 @@ impl Run {
         };
         let Some(known) = self.known.take().filter(is_usable) else { return Ok(wanted) };
         (self.revision, self.read_at, self.responder) = (known.revision, Some(known.at), known.responder);
+        self.shared_endpoint.clone_from(&known.endpoint);
         for name in wanted {
             let stored = known.keys.get(&name).cloned().flatten();
             self.set_stored(name, stored);
@@ -175,7 +178,7 @@ impl Run {
     }
 
     /// The keys that it has read, as its successful commit has left them.
-    pub fn after_commit(&mut self, response: &KvResponse, commit_time: Duration) -> KnownKeys {
+    pub fn after_commit(&mut self, api: &Api, response: &KvResponse, commit_time: Duration) -> KnownKeys {
         let revision = response.root.revision;
         let read = std::mem::take(&mut self.keys).into_iter().filter(|(_, key)| key.is_read);
         let keys = read.filter_map(|(name, key)| {
@@ -198,7 +201,7 @@ impl Run {
             };
             Some((name, after))
         });
-        KnownKeys::new(keys.collect(), response, commit_time)
+        KnownKeys::new(api, keys.collect(), response, commit_time)
     }
 
     /// Returns its key and the new value, if any. None if no chain can take this run: a delete or another lease has effects
