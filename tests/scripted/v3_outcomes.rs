@@ -56,6 +56,8 @@ fn what_a_member_did_not_take_goes_to_the_next_one() {
     {
         let (server, next) = (doing(reply.clone()), answering());
         let client = V3.client(&[server.endpoint(), next.endpoint()]);
+        // A new client would also turn to the next endpoint after 250 ms, however many tries it has had by then.
+        client.get("/k").expect("a first answer");
         client.create("/k", "v").unwrap_or_else(|failure| panic!("{reply:?}: {failure:?}"));
         assert_eq!((writes(&server), writes(&next)), (tries, 1), "{reply:?}");
         let failure = V3.client(&[server.endpoint()]).create("/k", "v").expect_err("there is no other");

@@ -6,7 +6,7 @@
 //!
 //! Main types: `Stm` (all runs of one function) and `Run` (the reads and writes of one).
 //!
-//! Start reading here. `requests.rs` sends the reads and the commit. Contended updates wait for each other in
+//! Start reading at `Stm::commit`. `requests.rs` sends the reads and the commit. Contended updates wait for each other in
 //! `client/turns.rs`, and for other clients as `pauses.rs` says. `chain.rs` lets them share a commit.
 
 mod chain;
