@@ -45,4 +45,13 @@ class TrapTest < V3Test
     assert_equal %w[a b], [trace.enable { mirror["m/a"] }, inner]
     assert_raises(EtcdClient::Closed) { mirror["m/a"] }
   end
+
+  def test_an_object_that_is_closed_in_use_is_freed_afterwards
+    handle = EtcdClient.const_get(:Handle).of(:etcd_queue_free, "queue") { EtcdClient::Native.etcd_queue_new }
+    handle.use do
+      in_trap { handle.free }
+      refute_nil handle.contents.pointer
+    end
+    assert_nil handle.contents.pointer
+  end
 end
