@@ -12,7 +12,7 @@ suppress_warnings = ["misc.highlighting_failure"]
 
 html_theme = "furo"
 html_css_files = ["site.css"]
-html_js_files = ["language.js"]
+html_js_files = ["language.js", "search.js"]
 html_static_path = html_css_files + html_js_files
 html_copy_source = html_use_index = html_show_copyright = html_show_sphinx = False
 # Excerpts are fetched with requests that a browser refuses without a server.
