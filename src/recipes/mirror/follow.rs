@@ -68,6 +68,7 @@ pub async fn run(replica: &Replica, api: &Api) {
 async fn follow(replica: &Replica, log: &Log, watch: &mut KvWatch) -> ControlFlow<()> {
     let (snapshots, mut is_replaced) = (&replica.snapshots, false);
     while !watch.has_ended() {
+        resume_after_comparison(watch, &snapshots.latest());
         match watch.next().await {
             Ok(Update::Events(events)) => {
                 while let Err(error) = apply(snapshots, &events, is_replaced, watch.state_read_at()).await {
@@ -113,6 +114,14 @@ async fn follow(replica: &Replica, log: &Log, watch: &mut KvWatch) -> ControlFlo
         }
     }
     ControlFlow::Break(())
+}
+
+/// A comparison takes the mirror past its watch. If that breaks, it has to check the next stream's history at the
+/// mirror's revision, or each reconnect would cost all keys.
+fn resume_after_comparison(watch: &mut KvWatch, latest: &Snapshot) {
+    if !matches!(latest.link, Link::Following) {
+        watch.resume_after(latest.compared, latest.tree.len());
+    }
 }
 
 fn log_following(replica: &Replica, log: &Log) {

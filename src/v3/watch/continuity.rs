@@ -102,6 +102,11 @@ impl Continuity {
         self.summary = None;
     }
 
+    /// The number of watched keys at the watch's position, if that is known.
+    pub fn key_count(&self) -> Option<i64> {
+        self.summary.as_ref()?.count
+    }
+
     pub fn is_other_cluster(&self, id: u64) -> bool {
         id != 0 && ![0, id].contains(&self.cluster_id)
     }

@@ -150,6 +150,15 @@ impl KvWatch {
         self.settings.after_revision = revision;
     }
 
+    /// Moves a watch without a subscription on to a `revision` at which the range had `count` keys, all of which it has
+    /// returned. It stays if it knows more keys, because their deletes are still to come.
+    pub fn resume_after(&mut self, revision: i64, count: usize) {
+        let is_behind = self.subscription.is_none() && (1..revision).contains(&self.position());
+        if is_behind && self.continuity.key_count() == Some(count as i64) {
+            self.settings.after_revision = revision;
+        }
+    }
+
     /// The keys API reads its states itself, because they are trees.
     fn reads_state(&self) -> bool {
         self.settings.state && self.settings.front == Front::Kv
