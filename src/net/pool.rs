@@ -165,7 +165,7 @@ impl Pool {
         self.inner.idle.lock().by_origin.clear();
     }
 
-    pub fn channels(&self) -> &Channels {
+    pub fn channels(&self) -> &Arc<Channels> {
         &self.inner.channels
     }
 

@@ -102,7 +102,7 @@ fn a_pause_closes_the_stream_of_a_scan_and_so_does_closing_the_client() {
     let client = Config::new(&[relay.endpoint()]).patient().build();
     let scan = start(&client, &KvGet::prefix(), 0);
     let next = read(&scan, 0, 10_000, 4096);
-    wait_until("only the connection for requests is left", || established_connections_to(&relay) == 1);
+    wait_until("no connection is left that could delay a shutdown", || established_connections_to(&relay) == 0);
     assert_eq!((read(&scan, next, usize::MAX, 4096), streams(&server)), (KEYS, 1));
 
     let scan = start(&client, &KvGet::prefix(), 0);
