@@ -161,9 +161,13 @@ fn partly_written(error: Error, part: &Range<usize>, total: usize) -> Error {
     };
     let Written { certainly, maybe } = written;
     let rest = total - certainly - maybe;
-    let text = format!(
-        "{error}; of {total} keys, the first {certainly} were written, the next {maybe} may have been, and {rest} were not"
-    );
+    let text = match (certainly, maybe) {
+        (0, 0) => format!("{error}; no key was written"),
+        (_, 0) => format!("{error}; of {total} keys, the first {certainly} were written"),
+        _ => format!(
+            "{error}; of {total} keys, the first {certainly} were written, the next {maybe} may have been, and {rest} were not"
+        ),
+    };
     error.with_message(text).with_written(written, total)
 }
 
