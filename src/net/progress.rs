@@ -22,6 +22,8 @@ struct AttemptState {
     /// because the response to a later copy does not show the outcome of the first.
     sent_before: bool,
     was_applied: bool,
+    /// Whether the caller asks for less if the response breaks off.
+    is_divisible: bool,
     /// A measure of what the server has confirmed of a large request, and its value at the last `take_advance`.
     uploaded: u64,
     uploaded_before: u64,
@@ -157,6 +159,15 @@ impl Progress {
         self.0.lock().sent_before
     }
 
+    pub fn is_divisible(&self) -> bool {
+        self.0.lock().is_divisible
+    }
+
+    /// Records whether the caller asks for less if the response breaks off.
+    pub fn set_divisible(&self, is_divisible: bool) {
+        self.0.lock().is_divisible = is_divisible;
+    }
+
     /// Starts another request of the same attempt.
     pub fn next_request(&self) {
         let mut state = self.0.lock();
@@ -219,6 +230,11 @@ impl Progress {
     /// Records that the request starts again on another connection.
     pub fn start_resend(&self) {
         let mut state = self.0.lock();
-        *state = AttemptState { sent_before: state.is_sent(), route: state.route.take(), ..AttemptState::default() };
+        *state = AttemptState {
+            sent_before: state.is_sent(),
+            is_divisible: state.is_divisible,
+            route: state.route.take(),
+            ..AttemptState::default()
+        };
     }
 }

@@ -72,6 +72,8 @@ pub struct Situation<'a> {
     /// Whether the call has an untried endpoint or address, which is a better choice than this one again.
     pub has_next_endpoint: bool,
     pub is_only_endpoint: bool,
+    /// Whether a response has broken off whose caller then asks for less. etcd would build the same one in vain.
+    pub has_fallback: bool,
     pub token: Token<'a>,
     /// Whether the endpoint is a proxy without members, where repeats would only multiply the load. `decide` updates it.
     pub is_outage: bool,
@@ -128,6 +130,7 @@ impl Resends {
                 self.proxy_repeats += 1;
                 Step::Repeat(Some(PROXY_PAUSE_STEP * (self.proxy_repeats - 1)))
             }
+            Ending::Broken(ConnectionError::Socket(_), None) if situation.has_fallback => Step::Stop,
             // The only endpoint may be a balancer, whose next connection leads to another member.
             Ending::Broken(ConnectionError::Socket(_), _)
                 if may_repeat && situation.is_only_endpoint && self.ended_connections == 0 =>
@@ -229,6 +232,7 @@ mod tests {
             was_sent_before: false,
             has_next_endpoint: false,
             is_only_endpoint: false,
+            has_fallback: false,
             token: Token::Of(None),
             is_outage: false,
             now: Instant::now(),
@@ -297,6 +301,8 @@ mod tests {
             [Read, IdempotentWrite].map(|effect| resends(Ending::Broken(&cut, None), &mut alone(effect))),
             [1, 0]
         );
+        let mut broken_part = Situation { has_fallback: true, ..alone(Read) };
+        assert_eq!(resends(Ending::Broken(&cut, None), &mut broken_part), 0, "a smaller part gets it instead");
     }
 
     #[test]

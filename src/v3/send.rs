@@ -117,6 +117,7 @@ fn decide(
         was_sent_before: is_broken && exchange.progress.was_sent_before(),
         has_next_endpoint: exchange.budget.has_next_endpoint,
         is_only_endpoint: is_broken && cluster.ring.current().list().len() == 1,
+        has_fallback: is_broken && exchange.has_response_begun() && exchange.progress.is_divisible(),
         token,
         is_outage: was_outage,
         now: clock::now(),

@@ -149,6 +149,10 @@ impl<'a> Exchange<'a> {
         Some(Stale { kind, may_be_processed: call.close(), has_complaint })
     }
 
+    pub fn has_response_begun(&self) -> bool {
+        self.copy.as_ref().is_some_and(|copy| copy.has_head)
+    }
+
     /// Call this before another copy follows one whose result is ignored.
     pub fn discard_copy(&mut self) {
         self.copy = None;

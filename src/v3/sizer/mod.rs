@@ -27,9 +27,11 @@ const FIRST_KEYS: u64 = 32;
 /// Most directories fit into one request.
 const FIRST_KEYS_OF_LISTING: u64 = 1024;
 
-/// By how much a part may exceed the last one.
-const GROWTH: u64 = 16;
-const GROWTH_AFTER_FAILURE: u64 = 2;
+/// The most that a part may have, in percent of the last one.
+const GROWTH: u64 = 1600;
+
+/// etcd has built a failed part in vain. At this pace, the next failure wastes a quarter of what has arrived before it.
+const GROWTH_AFTER_FAILURE: u64 = 125;
 
 /// The size of a scan's page if the caller leaves it to the library.
 pub const PAGE_KEYS: u64 = 4096;
@@ -158,7 +160,7 @@ impl Sizer {
     /// Records the size of a response.
     pub fn record(&mut self, keys: u64, bytes: usize) {
         self.bytes_per_key = bytes as u64 / keys.max(1) + size_of::<Entry>() as u64;
-        self.ceiling = self.ceiling.max(self.growth.saturating_mul(keys));
+        self.ceiling = self.ceiling.max(self.growth.saturating_mul(keys).div_ceil(100));
     }
 
     /// Records the time of a part.
@@ -193,9 +195,8 @@ impl Sizer {
     pub fn on_failed_read(&mut self, error: &Error, transfer: &Transfer, elapsed: Duration) -> bool {
         let keys = transfer.keys();
         if let Some(bytes) = transfer.abandoned_size() {
-            reach(Branch::PartShrinks);
-            (self.bytes_per_key, self.ceiling) = (bytes / keys.max(1), keys / 2);
-            return true;
+            self.bytes_per_key = bytes / keys.max(1);
+            return self.shrink(keys);
         }
         match error.status() {
             Status::DeadlineExceeded => {
@@ -256,6 +257,24 @@ mod tests {
         for (round_trip_ms, each_ms) in [0, 10, 400].into_iter().flat_map(|it| [1, 5, 20, 60, 90].map(|ms| (it, ms))) {
             let (largest, _) = parts(round_trip_ms, Duration::from_millis(each_ms));
             assert!(largest * each_ms <= 200, "{largest} puts of {each_ms} ms at {round_trip_ms} ms");
+        }
+    }
+
+    #[test]
+    fn a_link_that_breaks_in_large_parts_costs_etcd_less_than_a_third_more() {
+        for most_keys in [50, 200, 1000] {
+            let (mut sizer, mut built, mut arrived) = (Sizer::for_scan(false, usize::MAX), 0, 0);
+            while arrived < 200_000 {
+                let keys = sizer.keys();
+                built += keys;
+                if keys > most_keys {
+                    sizer.shrink(keys);
+                } else {
+                    sizer.record(keys, 1000 * keys as usize);
+                    arrived += keys;
+                }
+            }
+            assert!(built * 3 < arrived * 4, "{built} keys for {arrived}, where a part can have {most_keys}");
         }
     }
 

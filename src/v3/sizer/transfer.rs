@@ -29,6 +29,7 @@ struct Arrival<'a>(&'a Progress, &'a AtomicU64);
 
 impl Drop for Arrival<'_> {
     fn drop(&mut self) {
+        self.0.set_divisible(false);
         self.1.fetch_max(self.0.received(), Ordering::Relaxed);
     }
 }
@@ -43,6 +44,7 @@ impl Transfer {
         reading: impl Future<Output = Result<T, E>>,
     ) -> Result<T, E> {
         self.keys.store(keys, Ordering::Relaxed);
+        progress.set_divisible(keys > 1);
         let _arrival = Arrival(progress, &self.arrived);
         let deadline = budget.deadline.filter(|_| keys > 1 && sizer.time.is_some());
         match first(pin!(reading), pin!(until_too_slow(progress, sizer.oversize(), deadline))).await {
