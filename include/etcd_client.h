@@ -1463,16 +1463,18 @@ struct etcd_future *etcd_kv_get_async(struct etcd_client *client,
                                       const struct etcd_kv_get_options *options);
 
 /**
- * Sets the value of a key. Both may contain any byte. Without _set_lease, _set_ttl_ms or _set_ignore_lease the key
- * becomes permanent, whatever lease it had. The revision of the response is the key's new mod revision. Context,
- * options, response and threads are as for etcd_kv_get.
+ * Sets the value of a key. Both may contain any byte. Without etcd_kv_put_options_set_lease,
+ * etcd_kv_put_options_set_ttl_ms or etcd_kv_put_options_set_ignore_lease the key becomes permanent, whatever lease it
+ * had. The revision of the response is the key's new mod revision. Context, options, response and threads are as for
+ * etcd_kv_get.
  *
  * A write that may have reached etcd is never sent again, unless etcd_config_set_receipts has made that safe. After a
  * failure, etcd_error_outcome says whether it was applied.
  *
  * Statuses as for etcd_kv_get, and:
- * ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
- * ETCD_ERR_LEASE_LOST: the lock of _set_lock is no longer held. Nothing was changed.
+ * ETCD_ERR_CONDITION: etcd_kv_put_options_set_prev_revision found another state, which etcd_error_kv returns. Nothing
+ * was changed.
+ * ETCD_ERR_LEASE_LOST: the lock of etcd_kv_put_options_set_lock is no longer held. Nothing was changed.
  * ETCD_ERR_API: for example ETCD_API_REQUEST_TOO_LARGE, ETCD_API_LEASE_NOT_FOUND or ETCD_API_NO_SPACE.
  * ETCD_ERR_UNSUPPORTED: the server is older than etcd 3.3 and lacks something that the call needs. The message names
  * both versions. Nothing was changed.
@@ -1593,9 +1595,10 @@ etcd_status etcd_future_take_kv_response(struct etcd_future *future,
  * `count`, etcd_kv_response_count the number of keys found, and etcd_kv_response_revision the revision that they show,
  * or 0 for an empty list.
  *
- * Of the options it takes _set_revision, _set_serializable and _set_keys_only. Without _set_revision it begins again if
- * its revision is compacted, up to nine times. If the context is NULL or has no deadline, each request gets the client's
- * request timeout. etcd_config_set_max_response_bytes also holds for each request.
+ * Of the options it takes etcd_kv_get_options_set_revision, etcd_kv_get_options_set_serializable and
+ * etcd_kv_get_options_set_keys_only. Without etcd_kv_get_options_set_revision it begins again if its revision is
+ * compacted, up to nine times. If the context is NULL or has no deadline, each request gets the client's request
+ * timeout. etcd_config_set_max_response_bytes also holds for each request.
  *
  * Statuses as for etcd_kv_get, and:
  * ETCD_ERR_INVALID_ARGUMENT: keys is NULL, a key is NULL or empty, or another option is set. Nothing was sent.
@@ -1627,8 +1630,8 @@ struct etcd_future *etcd_kv_get_many_async(struct etcd_client *client,
  * the response has that of the last, or 0 for an empty list. If a key occurs twice, its later value stays. `value_lens` is
  * like `key_lens`. Lengths, context, response and threads are as for etcd_kv_get_many.
  *
- * Of the options it takes _set_lease and _set_lock. A lock fences each request, so after its loss no further key is
- * written, and the call returns ETCD_ERR_LEASE_LOST.
+ * Of the options it takes etcd_kv_put_options_set_lease and etcd_kv_put_options_set_lock. A lock fences each request,
+ * so after its loss no further key is written, and the call returns ETCD_ERR_LEASE_LOST.
  *
  * It is not atomic, and stops at the first failure. Then the first etcd_error_written_count keys were written, the next
  * etcd_error_maybe_written_count may have been, and the others were not. The outcome is ETCD_NOT_APPLIED only if both
@@ -1717,8 +1720,8 @@ ETCD_API uint64_t etcd_kv_response_raft_term(const struct etcd_kv_response *resp
 ETCD_API bool etcd_kv_response_succeeded(const struct etcd_kv_response *response);
 
 /**
- * Returns the number of key-values: those that a get found, or with _set_prev_kv those that a put replaced or a delete
- * removed. A transaction has its key-values in its parts.
+ * Returns the number of key-values: those that a get found, or with the option prev_kv those that a put replaced or a
+ * delete removed. A transaction has its key-values in its parts.
  */
 ETCD_API size_t etcd_kv_response_len(const struct etcd_kv_response *response);
 
@@ -1892,7 +1895,8 @@ ETCD_API void etcd_kv_get_options_free(struct etcd_kv_get_options *options);
 
 /**
  * If `on` is nonzero, reads all keys that begin with the key. An empty key then means all keys. A call refuses options
- * in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+ * in which etcd_kv_get_options_set_prefix, etcd_kv_get_options_set_from_key and etcd_kv_get_options_set_range_end
+ * contradict each other.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
@@ -1907,7 +1911,8 @@ ETCD_API etcd_status etcd_kv_get_options_set_from_key(struct etcd_kv_get_options
 
 /**
  * Reads the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
- * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ * only the key. NULL with length ETCD_PREFIX is like etcd_kv_get_options_set_prefix. One zero byte with length 1 is
+ * like etcd_kv_get_options_set_from_key.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
@@ -1918,9 +1923,9 @@ etcd_status etcd_kv_get_options_set_range_end(struct etcd_kv_get_options *option
                                               size_t range_end_len);
 
 /**
- * Reads only the keys of the range that are greater than `key` in byte order, whatever _set_sort says. Pass the last
- * key of a response to continue it. The count then covers only these keys. An empty key, the default, excludes
- * nothing. A call without a range refuses this option.
+ * Reads only the keys of the range that are greater than `key` in byte order, whatever etcd_kv_get_options_set_sort
+ * says. Pass the last key of a response to continue it. The count then covers only these keys. An empty key, the
+ * default, excludes nothing. A call without a range refuses this option.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or key is NULL with a nonzero length.
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
@@ -2022,7 +2027,8 @@ ETCD_API etcd_status etcd_kv_put_options_set_lease(struct etcd_kv_put_options *o
  * Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
  * put or commit first takes a new lease for this key alone. It revokes the lease if the put certainly did not happen;
  * if etcd cannot be reached for that, the empty lease expires. A call whose context has ended waits at most 20 ms for
- * the revocation. A call refuses this option together with _set_lease or _set_ignore_lease.
+ * the revocation. A call refuses this option together with etcd_kv_put_options_set_lease or
+ * etcd_kv_put_options_set_ignore_lease.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
  */
@@ -2073,8 +2079,8 @@ ETCD_API void etcd_kv_delete_options_free(struct etcd_kv_delete_options *options
 
 /**
  * If `on` is nonzero, deletes all keys that begin with the key. An empty key is refused, because one unset variable
- * would empty the store. A call refuses options in which _set_prefix, _set_from_key and _set_range_end contradict each
- * other.
+ * would empty the store. A call refuses options in which etcd_kv_delete_options_set_prefix,
+ * etcd_kv_delete_options_set_from_key and etcd_kv_delete_options_set_range_end contradict each other.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
@@ -2089,7 +2095,8 @@ ETCD_API etcd_status etcd_kv_delete_options_set_from_key(struct etcd_kv_delete_o
 
 /**
  * Deletes the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
- * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ * only the key. NULL with length ETCD_PREFIX is like etcd_kv_delete_options_set_prefix. One zero byte with length 1 is
+ * like etcd_kv_delete_options_set_from_key.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
@@ -2256,11 +2263,11 @@ etcd_status etcd_kv_txn_get(struct etcd_kv_txn *txn,
                             const struct etcd_kv_get_options *options);
 
 /**
- * Adds a put to the current branch. `options` may be NULL. With _set_ttl_ms, each commit takes a new lease, and
- * revokes it if this branch did not run.
+ * Adds a put to the current branch. `options` may be NULL. With etcd_kv_put_options_set_ttl_ms, each commit takes a
+ * new lease, and revokes it if this branch did not run.
  *
- * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
- * etcd_kv_put would refuse the arguments.
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have etcd_kv_put_options_set_prev_revision or
+ * etcd_kv_put_options_set_lock, or etcd_kv_put would refuse the arguments.
  * ETCD_ERR_NO_MEMORY: the transaction could not grow.
  */
 ETCD_API
@@ -2274,8 +2281,8 @@ etcd_status etcd_kv_txn_put(struct etcd_kv_txn *txn,
 /**
  * Adds a delete to the current branch. `options` may be NULL.
  *
- * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
- * etcd_kv_delete would refuse the arguments.
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have etcd_kv_delete_options_set_prev_revision or
+ * etcd_kv_delete_options_set_lock, or etcd_kv_delete would refuse the arguments.
  * ETCD_ERR_NO_MEMORY: the transaction could not grow.
  */
 ETCD_API
@@ -2460,12 +2467,13 @@ struct etcd_future *etcd_kv_stm_get_async(struct etcd_kv_stm *stm,
 
 /**
  * Sets the value of a key at the commit. Both are copied. Sends nothing. The key keeps its lease, unless `options` has
- * _set_lease or _set_ttl_ms, or the key was deleted before in this run. To keep it, the commit reads the key if the
- * function has not. `options` may be NULL.
+ * etcd_kv_put_options_set_lease or etcd_kv_put_options_set_ttl_ms, or the key was deleted before in this run. To keep
+ * it, the commit reads the key if the function has not. `options` may be NULL.
  *
- * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or its commit has begun, etcd_kv_put would refuse the arguments, or the options
- * have _set_prev_kv, _set_ignore_value, _set_prev_revision or _set_lock.
- * ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
+ * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or its commit has begun, etcd_kv_put would refuse the arguments, or the
+ * options have etcd_kv_put_options_set_prev_kv, etcd_kv_put_options_set_ignore_value,
+ * etcd_kv_put_options_set_prev_revision or etcd_kv_put_options_set_lock. ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED,
+ * ETCD_ERR_PANIC, and the status of an earlier failure.
  */
 ETCD_API
 etcd_status etcd_kv_stm_put(struct etcd_kv_stm *stm,
@@ -2538,18 +2546,20 @@ extern "C" {
  * Creates a scan of the keys that etcd_kv_get would return for `key` and `options`, which are copied. Sends nothing.
  * The caller frees the scan with etcd_kv_scan_free. May be called from any thread and inside callbacks.
  *
- * Without _set_prefix, _set_from_key or _set_range_end in `options`, the scan covers only `key` itself.
+ * Without etcd_kv_get_options_set_prefix, etcd_kv_get_options_set_from_key or etcd_kv_get_options_set_range_end in
+ * `options`, the scan covers only `key` itself.
  *
  * `page_len` is the most keys of a page; 0 lets the library choose. Any page may be shorter: the first is, and so are
  * those of large values or on a slow link, so that each arrives in time and stays within
  * etcd_config_set_max_response_bytes.
  *
- * _set_limit limits the whole scan. All pages show the revision of _set_revision, or else the store's revision at the
- * first response. The library itself applies _set_mod_revisions and _set_create_revisions, so the keys that they
- * exclude still cross the network.
+ * etcd_kv_get_options_set_limit limits the whole scan. All pages show the revision of
+ * etcd_kv_get_options_set_revision, or else the store's revision at the first response. The library itself applies
+ * etcd_kv_get_options_set_mod_revisions and etcd_kv_get_options_set_create_revisions, so the keys that they exclude
+ * still cross the network.
  *
- * ETCD_ERR_INVALID_ARGUMENT: client or scan is NULL, page_len is negative, the options have _set_sort or
- * _set_count_only, or etcd_kv_get would refuse the arguments.
+ * ETCD_ERR_INVALID_ARGUMENT: client or scan is NULL, page_len is negative, the options have
+ * etcd_kv_get_options_set_sort or etcd_kv_get_options_set_count_only, or etcd_kv_get would refuse the arguments.
  * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
  */
 ETCD_API
@@ -2571,8 +2581,9 @@ etcd_status etcd_kv_scan_new(struct etcd_client *client,
  *
  * ETCD_ERR_INVALID_ARGUMENT: scan is NULL.
  * ETCD_ERR_API: etcd refused the request. After ETCD_API_COMPACTED the scan's revision is gone: start a new scan, with
- * _set_after_key if the remaining keys may show a newer revision. After ETCD_API_FUTURE_REVISION start from the beginning:
- * the cluster was restored or replaced, or the server has sent fewer keys than it has counted.
+ * etcd_kv_get_options_set_after_key if the remaining keys may show a newer revision. After ETCD_API_FUTURE_REVISION
+ * start from the beginning: the cluster was restored or replaced, or the server has sent fewer keys than it has
+ * counted.
  * ETCD_ERR_TOO_LARGE: a single key-value is larger than etcd_config_set_max_response_bytes allows.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
  * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
@@ -2672,8 +2683,9 @@ etcd_status etcd_kv_watcher_new(struct etcd_client *client,
 
 /**
  * Starts the watch, and waits until etcd has accepted it. After ETCD_OK no later change is missed, so call it before
- * asking somebody for a change. With _set_state it also reads the state. It takes no batch, and may be called again,
- * beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's request timeout.
+ * asking somebody for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no batch, and
+ * may be called again, beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's
+ * request timeout.
  *
  * Returns the statuses of etcd_kv_watcher_next, except ETCD_ERR_BUSY. etcd reports a compacted history only after it
  * has accepted the watch, so ETCD_API_COMPACTED can follow ETCD_OK.
@@ -2698,18 +2710,20 @@ struct etcd_future *etcd_kv_watcher_ready_async(struct etcd_kv_watcher *watcher,
  * All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
  * Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
  *
- * Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
- * which it compacts: a watch that resumes exactly there has lost its history, but continues if that revision also put
- * a watched key. And a new cluster looks like the old one if it has the same id and has passed the watcher's revision.
- * With _set_state, the first is still possible in the revision that follows that of _set_after_revision.
+ * Two losses can go unnoticed without etcd_kv_watcher_options_set_state. Before 3.4.36 and 3.5.18, etcd erases the
+ * deletes of the revision at which it compacts: a watch that resumes exactly there has lost its history, but continues
+ * if that revision also put a watched key. And a new cluster looks like the old one if it has the same id and has
+ * passed the watcher's revision. With etcd_kv_watcher_options_set_state, the first is still possible in the revision
+ * that follows that of etcd_kv_watcher_options_set_after_revision.
  *
  * ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
  * later call returns the same error. After any other error, call again. The watcher continues at the same position,
  * after a pause of up to 3 seconds.
  *
- * ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
- * ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
- * ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
+ * ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no
+ * etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost,
+ * after which a new watch can start. ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's
+ * revision, or is another cluster.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
  * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
  * ETCD_ERR_BUSY: another call waits for events, or etcd_kv_watcher_start has registered a callback.
@@ -2775,12 +2789,13 @@ etcd_status etcd_kv_watcher_start(struct etcd_kv_watcher *watcher,
 ETCD_API etcd_status etcd_kv_watcher_stop(struct etcd_kv_watcher *watcher, int64_t timeout_ms);
 
 /**
- * Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
- * the watched keys do not change, it follows the store's revision within a few seconds, unless etcd is busy with the
- * history of this client's watches. Before 3.4.25 and 3.5.8, a watch that has resumed in the past or had a burst of
- * events may follow only after its next event or etcd's periodic notification. Up to 3.4.30 and 3.5.12, so may all
- * watches of the client after one has resumed in the past. It falls only with the state of a replaced cluster.
- * The batch of a running callback counts inside that callback, and for other threads after it.
+ * Returns the revision up to which all changes were delivered. Save it to resume later with
+ * etcd_kv_watcher_options_set_after_revision. While the watched keys do not change, it follows the store's revision
+ * within a few seconds, unless etcd is busy with the history of this client's watches. Before 3.4.25 and 3.5.8, a
+ * watch that has resumed in the past or had a burst of events may follow only after its next event or etcd's periodic
+ * notification. Up to 3.4.30 and 3.5.12, so may all watches of the client after one has resumed in the past. It falls
+ * only with the state of a replaced cluster. The batch of a running callback counts inside that callback, and for
+ * other threads after it.
  *
  * Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
  * from any thread, also after the watcher has ended.
@@ -2806,14 +2821,13 @@ ETCD_API struct etcd_kv_watcher_options *etcd_kv_watcher_options_new(void);
 ETCD_API void etcd_kv_watcher_options_free(struct etcd_kv_watcher_options *options);
 
 /**
- * If `on` is nonzero, watches all keys that begin with the key. An empty key then means all keys. A call refuses options
- * in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+ * If `on` is nonzero, watches all keys that begin with the key. An empty key then means all keys. A call refuses
+ * options in which etcd_kv_watcher_options_set_prefix, etcd_kv_watcher_options_set_from_key and
+ * etcd_kv_watcher_options_set_range_end contradict each other.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
-ETCD_API
-etcd_status etcd_kv_watcher_options_set_prefix(struct etcd_kv_watcher_options *options,
-                                               int on);
+ETCD_API etcd_status etcd_kv_watcher_options_set_prefix(struct etcd_kv_watcher_options *options, int on);
 
 /**
  * If `on` is nonzero, watches the key and all greater keys, in byte order. An empty key then means all keys.
@@ -2824,7 +2838,8 @@ ETCD_API etcd_status etcd_kv_watcher_options_set_from_key(struct etcd_kv_watcher
 
 /**
  * Watches the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
- * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ * only the key. NULL with length ETCD_PREFIX is like etcd_kv_watcher_options_set_prefix. One zero byte with length 1
+ * is like etcd_kv_watcher_options_set_from_key.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
@@ -2847,7 +2862,8 @@ etcd_status etcd_kv_watcher_options_set_after_revision(struct etcd_kv_watcher_op
 /**
  * Starts with the changes of `revision` itself, as etcdctl's --rev does. 1 means the whole history. If the cluster has
  * not reached the revision, the watch waits for it, and etcd_kv_watcher_revision is the one before it meanwhile. That
- * does not hold up the client's other watchers. A call refuses this option together with _set_after_revision.
+ * does not hold up the client's other watchers. A call refuses this option together with
+ * etcd_kv_watcher_options_set_after_revision.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 or negative.
  */
@@ -2858,8 +2874,8 @@ etcd_status etcd_kv_watcher_options_set_start_revision(struct etcd_kv_watcher_op
 /**
  * If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
  * gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
- * revision is too large. With _set_after_revision or _set_start_revision it comes only then. It is read page by page,
- * so only memory limits its size. Default: 0.
+ * revision is too large. With etcd_kv_watcher_options_set_after_revision or etcd_kv_watcher_options_set_start_revision
+ * it comes only then. It is read page by page, so only memory limits its size. Default: 0.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
@@ -3043,11 +3059,11 @@ struct etcd_future *etcd_mirror_wait_async(struct etcd_mirror *mirror,
  * it may outlive the mirror. Does not block. May be called from many threads at once and inside callbacks.
  *
  * While etcd is unreachable, gets succeed with the last known state: see etcd_mirror_age_ms. Keys that are equal in
- * the field of _set_sort come in ascending order.
+ * the field of etcd_kv_get_options_set_sort come in ascending order.
  *
  * ETCD_ERR_NOT_READY: the first state has not arrived; see etcd_mirror_wait.
  * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, the key or range is not completely below the prefix, the options have
- * _set_revision, or etcd_kv_get would refuse the arguments.
+ * etcd_kv_get_options_set_revision, or etcd_kv_get would refuse the arguments.
  * ETCD_ERR_TOO_LARGE: the response would have 4 GiB or more.
  * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
  */

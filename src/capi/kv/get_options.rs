@@ -42,7 +42,8 @@ pub unsafe extern "C" fn etcd_kv_get_options_free(options: *mut etcd_kv_get_opti
 }
 
 /// If `on` is nonzero, reads all keys that begin with the key. An empty key then means all keys. A call refuses options
-/// in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+/// in which etcd_kv_get_options_set_prefix, etcd_kv_get_options_set_from_key and etcd_kv_get_options_set_range_end
+/// contradict each other.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
@@ -59,7 +60,8 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_from_key(options: *mut etcd_kv_
 }
 
 /// Reads the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
-/// only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+/// only the key. NULL with length ETCD_PREFIX is like etcd_kv_get_options_set_prefix. One zero byte with length 1 is
+/// like etcd_kv_get_options_set_from_key.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
 /// ETCD_ERR_NO_MEMORY: out of memory for the copy.
@@ -74,9 +76,9 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_range_end(
     })
 }
 
-/// Reads only the keys of the range that are greater than `key` in byte order, whatever _set_sort says. Pass the last
-/// key of a response to continue it. The count then covers only these keys. An empty key, the default, excludes
-/// nothing. A call without a range refuses this option.
+/// Reads only the keys of the range that are greater than `key` in byte order, whatever etcd_kv_get_options_set_sort
+/// says. Pass the last key of a response to continue it. The count then covers only these keys. An empty key, the
+/// default, excludes nothing. A call without a range refuses this option.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or key is NULL with a nonzero length.
 /// ETCD_ERR_NO_MEMORY: out of memory for the copy.

@@ -69,9 +69,10 @@ unsafe fn puts(
 /// `count`, etcd_kv_response_count the number of keys found, and etcd_kv_response_revision the revision that they show,
 /// or 0 for an empty list.
 ///
-/// Of the options it takes _set_revision, _set_serializable and _set_keys_only. Without _set_revision it begins again if
-/// its revision is compacted, up to nine times. If the context is NULL or has no deadline, each request gets the client's
-/// request timeout. etcd_config_set_max_response_bytes also holds for each request.
+/// Of the options it takes etcd_kv_get_options_set_revision, etcd_kv_get_options_set_serializable and
+/// etcd_kv_get_options_set_keys_only. Without etcd_kv_get_options_set_revision it begins again if its revision is
+/// compacted, up to nine times. If the context is NULL or has no deadline, each request gets the client's request
+/// timeout. etcd_config_set_max_response_bytes also holds for each request.
 ///
 /// Statuses as for etcd_kv_get, and:
 /// ETCD_ERR_INVALID_ARGUMENT: keys is NULL, a key is NULL or empty, or another option is set. Nothing was sent.
@@ -109,8 +110,8 @@ pub unsafe extern "C" fn etcd_kv_get_many_async(
 /// the response has that of the last, or 0 for an empty list. If a key occurs twice, its later value stays. `value_lens` is
 /// like `key_lens`. Lengths, context, response and threads are as for etcd_kv_get_many.
 ///
-/// Of the options it takes _set_lease and _set_lock. A lock fences each request, so after its loss no further key is
-/// written, and the call returns ETCD_ERR_LEASE_LOST.
+/// Of the options it takes etcd_kv_put_options_set_lease and etcd_kv_put_options_set_lock. A lock fences each request,
+/// so after its loss no further key is written, and the call returns ETCD_ERR_LEASE_LOST.
 ///
 /// It is not atomic, and stops at the first failure. Then the first etcd_error_written_count keys were written, the next
 /// etcd_error_maybe_written_count may have been, and the others were not. The outcome is ETCD_NOT_APPLIED only if both

@@ -109,16 +109,18 @@ pub unsafe extern "C" fn etcd_kv_get_async(
     start(c"kv_get", client, context, || arguments::get(key, key_len, options).map(KvCall::Single))
 }
 
-/// Sets the value of a key. Both may contain any byte. Without _set_lease, _set_ttl_ms or _set_ignore_lease the key
-/// becomes permanent, whatever lease it had. The revision of the response is the key's new mod revision. Context,
-/// options, response and threads are as for etcd_kv_get.
+/// Sets the value of a key. Both may contain any byte. Without etcd_kv_put_options_set_lease,
+/// etcd_kv_put_options_set_ttl_ms or etcd_kv_put_options_set_ignore_lease the key becomes permanent, whatever lease it
+/// had. The revision of the response is the key's new mod revision. Context, options, response and threads are as for
+/// etcd_kv_get.
 ///
 /// A write that may have reached etcd is never sent again, unless etcd_config_set_receipts has made that safe. After a
 /// failure, etcd_error_outcome says whether it was applied.
 ///
 /// Statuses as for etcd_kv_get, and:
-/// ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
-/// ETCD_ERR_LEASE_LOST: the lock of _set_lock is no longer held. Nothing was changed.
+/// ETCD_ERR_CONDITION: etcd_kv_put_options_set_prev_revision found another state, which etcd_error_kv returns. Nothing
+/// was changed.
+/// ETCD_ERR_LEASE_LOST: the lock of etcd_kv_put_options_set_lock is no longer held. Nothing was changed.
 /// ETCD_ERR_API: for example ETCD_API_REQUEST_TOO_LARGE, ETCD_API_LEASE_NOT_FOUND or ETCD_API_NO_SPACE.
 /// ETCD_ERR_UNSUPPORTED: the server is older than etcd 3.3 and lacks something that the call needs. The message names
 /// both versions. Nothing was changed.

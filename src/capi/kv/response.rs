@@ -190,8 +190,8 @@ pub unsafe extern "C" fn etcd_kv_response_succeeded(response: *const etcd_kv_res
     handle::borrow(response).is_some_and(|view| view.succeeded)
 }
 
-/// Returns the number of key-values: those that a get found, or with _set_prev_kv those that a put replaced or a delete
-/// removed. A transaction has its key-values in its parts.
+/// Returns the number of key-values: those that a get found, or with the option prev_kv those that a put replaced or a
+/// delete removed. A transaction has its key-values in its parts.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_response_len(response: *const etcd_kv_response) -> usize {
     handle::borrow(response).map_or(0, |view| view.entries.len())

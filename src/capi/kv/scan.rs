@@ -53,18 +53,20 @@ impl Subject for etcd_kv_scan {
 /// Creates a scan of the keys that etcd_kv_get would return for `key` and `options`, which are copied. Sends nothing.
 /// The caller frees the scan with etcd_kv_scan_free. May be called from any thread and inside callbacks.
 ///
-/// Without _set_prefix, _set_from_key or _set_range_end in `options`, the scan covers only `key` itself.
+/// Without etcd_kv_get_options_set_prefix, etcd_kv_get_options_set_from_key or etcd_kv_get_options_set_range_end in
+/// `options`, the scan covers only `key` itself.
 ///
 /// `page_len` is the most keys of a page; 0 lets the library choose. Any page may be shorter: the first is, and so are
 /// those of large values or on a slow link, so that each arrives in time and stays within
 /// etcd_config_set_max_response_bytes.
 ///
-/// _set_limit limits the whole scan. All pages show the revision of _set_revision, or else the store's revision at the
-/// first response. The library itself applies _set_mod_revisions and _set_create_revisions, so the keys that they
-/// exclude still cross the network.
+/// etcd_kv_get_options_set_limit limits the whole scan. All pages show the revision of
+/// etcd_kv_get_options_set_revision, or else the store's revision at the first response. The library itself applies
+/// etcd_kv_get_options_set_mod_revisions and etcd_kv_get_options_set_create_revisions, so the keys that they exclude
+/// still cross the network.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client or scan is NULL, page_len is negative, the options have _set_sort or
-/// _set_count_only, or etcd_kv_get would refuse the arguments.
+/// ETCD_ERR_INVALID_ARGUMENT: client or scan is NULL, page_len is negative, the options have
+/// etcd_kv_get_options_set_sort or etcd_kv_get_options_set_count_only, or etcd_kv_get would refuse the arguments.
 /// ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_scan_new(
@@ -94,8 +96,9 @@ pub unsafe extern "C" fn etcd_kv_scan_new(
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: scan is NULL.
 /// ETCD_ERR_API: etcd refused the request. After ETCD_API_COMPACTED the scan's revision is gone: start a new scan, with
-/// _set_after_key if the remaining keys may show a newer revision. After ETCD_API_FUTURE_REVISION start from the beginning:
-/// the cluster was restored or replaced, or the server has sent fewer keys than it has counted.
+/// etcd_kv_get_options_set_after_key if the remaining keys may show a newer revision. After ETCD_API_FUTURE_REVISION
+/// start from the beginning: the cluster was restored or replaced, or the server has sent fewer keys than it has
+/// counted.
 /// ETCD_ERR_TOO_LARGE: a single key-value is larger than etcd_config_set_max_response_bytes allows.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
 /// ETCD_ERR_CLUSTER: no endpoint returned a usable response.

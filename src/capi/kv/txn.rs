@@ -153,11 +153,11 @@ pub unsafe extern "C" fn etcd_kv_txn_get(
     builder::change(txn, "«etcd_kv_txn_get»", |txn| txn.add(&arguments::get(key, key_len, options)?))
 }
 
-/// Adds a put to the current branch. `options` may be NULL. With _set_ttl_ms, each commit takes a new lease, and
-/// revokes it if this branch did not run.
+/// Adds a put to the current branch. `options` may be NULL. With etcd_kv_put_options_set_ttl_ms, each commit takes a
+/// new lease, and revokes it if this branch did not run.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
-/// etcd_kv_put would refuse the arguments.
+/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have etcd_kv_put_options_set_prev_revision or
+/// etcd_kv_put_options_set_lock, or etcd_kv_put would refuse the arguments.
 /// ETCD_ERR_NO_MEMORY: the transaction could not grow.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_put(
@@ -175,8 +175,8 @@ pub unsafe extern "C" fn etcd_kv_txn_put(
 
 /// Adds a delete to the current branch. `options` may be NULL.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
-/// etcd_kv_delete would refuse the arguments.
+/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have etcd_kv_delete_options_set_prev_revision or
+/// etcd_kv_delete_options_set_lock, or etcd_kv_delete would refuse the arguments.
 /// ETCD_ERR_NO_MEMORY: the transaction could not grow.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_delete(

@@ -91,8 +91,9 @@ pub unsafe extern "C" fn etcd_kv_watcher_new(
 }
 
 /// Starts the watch, and waits until etcd has accepted it. After ETCD_OK no later change is missed, so call it before
-/// asking somebody for a change. With _set_state it also reads the state. It takes no batch, and may be called again,
-/// beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's request timeout.
+/// asking somebody for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no batch, and
+/// may be called again, beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's
+/// request timeout.
 ///
 /// Returns the statuses of etcd_kv_watcher_next, except ETCD_ERR_BUSY. etcd reports a compacted history only after it
 /// has accepted the watch, so ETCD_API_COMPACTED can follow ETCD_OK.
@@ -121,18 +122,20 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready_async(
 /// All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
 /// Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
 ///
-/// Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
-/// which it compacts: a watch that resumes exactly there has lost its history, but continues if that revision also put
-/// a watched key. And a new cluster looks like the old one if it has the same id and has passed the watcher's revision.
-/// With _set_state, the first is still possible in the revision that follows that of _set_after_revision.
+/// Two losses can go unnoticed without etcd_kv_watcher_options_set_state. Before 3.4.36 and 3.5.18, etcd erases the
+/// deletes of the revision at which it compacts: a watch that resumes exactly there has lost its history, but continues
+/// if that revision also put a watched key. And a new cluster looks like the old one if it has the same id and has
+/// passed the watcher's revision. With etcd_kv_watcher_options_set_state, the first is still possible in the revision
+/// that follows that of etcd_kv_watcher_options_set_after_revision.
 ///
 /// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
 /// later call returns the same error. After any other error, call again. The watcher continues at the same position,
 /// after a pause of up to 3 seconds.
 ///
-/// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
-/// ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
-/// ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
+/// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no
+/// etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost,
+/// after which a new watch can start. ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's
+/// revision, or is another cluster.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
 /// ETCD_ERR_BUSY: another call waits for events, or etcd_kv_watcher_start has registered a callback.
@@ -241,12 +244,13 @@ pub unsafe extern "C" fn etcd_kv_watcher_stop(watcher: *mut etcd_kv_watcher, tim
     })
 }
 
-/// Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
-/// the watched keys do not change, it follows the store's revision within a few seconds, unless etcd is busy with the
-/// history of this client's watches. Before 3.4.25 and 3.5.8, a watch that has resumed in the past or had a burst of
-/// events may follow only after its next event or etcd's periodic notification. Up to 3.4.30 and 3.5.12, so may all
-/// watches of the client after one has resumed in the past. It falls only with the state of a replaced cluster.
-/// The batch of a running callback counts inside that callback, and for other threads after it.
+/// Returns the revision up to which all changes were delivered. Save it to resume later with
+/// etcd_kv_watcher_options_set_after_revision. While the watched keys do not change, it follows the store's revision
+/// within a few seconds, unless etcd is busy with the history of this client's watches. Before 3.4.25 and 3.5.8, a
+/// watch that has resumed in the past or had a burst of events may follow only after its next event or etcd's periodic
+/// notification. Up to 3.4.30 and 3.5.12, so may all watches of the client after one has resumed in the past. It falls
+/// only with the state of a replaced cluster. The batch of a running callback counts inside that callback, and for
+/// other threads after it.
 ///
 /// Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
 /// from any thread, also after the watcher has ended.
@@ -292,8 +296,9 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_free(options: *mut etcd_kv_watc
     guard::free(options)
 }
 
-/// If `on` is nonzero, watches all keys that begin with the key. An empty key then means all keys. A call refuses options
-/// in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+/// If `on` is nonzero, watches all keys that begin with the key. An empty key then means all keys. A call refuses
+/// options in which etcd_kv_watcher_options_set_prefix, etcd_kv_watcher_options_set_from_key and
+/// etcd_kv_watcher_options_set_range_end contradict each other.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
@@ -316,7 +321,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_from_key(
 }
 
 /// Watches the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
-/// only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+/// only the key. NULL with length ETCD_PREFIX is like etcd_kv_watcher_options_set_prefix. One zero byte with length 1
+/// is like etcd_kv_watcher_options_set_from_key.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
 /// ETCD_ERR_NO_MEMORY: out of memory for the copy.
@@ -347,7 +353,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_after_revision(
 
 /// Starts with the changes of `revision` itself, as etcdctl's --rev does. 1 means the whole history. If the cluster has
 /// not reached the revision, the watch waits for it, and etcd_kv_watcher_revision is the one before it meanwhile. That
-/// does not hold up the client's other watchers. A call refuses this option together with _set_after_revision.
+/// does not hold up the client's other watchers. A call refuses this option together with
+/// etcd_kv_watcher_options_set_after_revision.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 or negative.
 #[unsafe(no_mangle)]
@@ -362,8 +369,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_start_revision(
 
 /// If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
 /// gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
-/// revision is too large. With _set_after_revision or _set_start_revision it comes only then. It is read page by page,
-/// so only memory limits its size. Default: 0.
+/// revision is too large. With etcd_kv_watcher_options_set_after_revision or etcd_kv_watcher_options_set_start_revision
+/// it comes only then. It is read page by page, so only memory limits its size. Default: 0.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]

@@ -51,7 +51,8 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put
 /// Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
 /// put or commit first takes a new lease for this key alone. It revokes the lease if the put certainly did not happen;
 /// if etcd cannot be reached for that, the empty lease expires. A call whose context has ended waits at most 20 ms for
-/// the revocation. A call refuses this option together with _set_lease or _set_ignore_lease.
+/// the revocation. A call refuses this option together with etcd_kv_put_options_set_lease or
+/// etcd_kv_put_options_set_ignore_lease.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
 #[unsafe(no_mangle)]
@@ -136,8 +137,8 @@ pub unsafe extern "C" fn etcd_kv_delete_options_free(options: *mut etcd_kv_delet
 }
 
 /// If `on` is nonzero, deletes all keys that begin with the key. An empty key is refused, because one unset variable
-/// would empty the store. A call refuses options in which _set_prefix, _set_from_key and _set_range_end contradict each
-/// other.
+/// would empty the store. A call refuses options in which etcd_kv_delete_options_set_prefix,
+/// etcd_kv_delete_options_set_from_key and etcd_kv_delete_options_set_range_end contradict each other.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
@@ -160,7 +161,8 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_from_key(
 }
 
 /// Deletes the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
-/// only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+/// only the key. NULL with length ETCD_PREFIX is like etcd_kv_delete_options_set_prefix. One zero byte with length 1 is
+/// like etcd_kv_delete_options_set_from_key.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
 /// ETCD_ERR_NO_MEMORY: out of memory for the copy.

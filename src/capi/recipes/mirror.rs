@@ -130,11 +130,11 @@ pub unsafe extern "C" fn etcd_mirror_wait_async(
 /// it may outlive the mirror. Does not block. May be called from many threads at once and inside callbacks.
 ///
 /// While etcd is unreachable, gets succeed with the last known state: see etcd_mirror_age_ms. Keys that are equal in
-/// the field of _set_sort come in ascending order.
+/// the field of etcd_kv_get_options_set_sort come in ascending order.
 ///
 /// ETCD_ERR_NOT_READY: the first state has not arrived; see etcd_mirror_wait.
 /// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, the key or range is not completely below the prefix, the options have
-/// _set_revision, or etcd_kv_get would refuse the arguments.
+/// etcd_kv_get_options_set_revision, or etcd_kv_get would refuse the arguments.
 /// ETCD_ERR_TOO_LARGE: the response would have 4 GiB or more.
 /// ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]

@@ -313,12 +313,13 @@ unsafe fn change(stm: *mut etcd_kv_stm, body: impl FnOnce(&Stm) -> Result<()>) -
 }
 
 /// Sets the value of a key at the commit. Both are copied. Sends nothing. The key keeps its lease, unless `options` has
-/// _set_lease or _set_ttl_ms, or the key was deleted before in this run. To keep it, the commit reads the key if the
-/// function has not. `options` may be NULL.
+/// etcd_kv_put_options_set_lease or etcd_kv_put_options_set_ttl_ms, or the key was deleted before in this run. To keep
+/// it, the commit reads the key if the function has not. `options` may be NULL.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or its commit has begun, etcd_kv_put would refuse the arguments, or the options
-/// have _set_prev_kv, _set_ignore_value, _set_prev_revision or _set_lock.
-/// ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
+/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or its commit has begun, etcd_kv_put would refuse the arguments, or the
+/// options have etcd_kv_put_options_set_prev_kv, etcd_kv_put_options_set_ignore_value,
+/// etcd_kv_put_options_set_prev_revision or etcd_kv_put_options_set_lock. ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED,
+/// ETCD_ERR_PANIC, and the status of an earlier failure.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_stm_put(
     stm: *mut etcd_kv_stm,
