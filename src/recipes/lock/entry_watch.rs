@@ -60,22 +60,23 @@ impl EntryWatch {
             if change == Change::Certain {
                 return Ok(Loss::KeyGone);
             }
+            let mut missed = Box::pin(find_missed_deletion(api, key, has_gap.then_some(self.seen)));
             // The read can take long, and an event must not wait for it.
             let deleted = async {
                 while *pending.insert(self.next_change(api).await?) != Change::Certain {}
                 Ok(Loss::KeyGone)
             };
-            let limit = if has_gap { DELAY } else { Duration::MAX };
-            let mut read = Box::pin(clock::timeout(limit, read_place(api, key, revision, rivals)));
-            let place = match first(pin!(deleted), read.as_mut()).await {
+            let mut read = Box::pin(read_place(api, key, revision, rivals));
+            let place = match first(pin!(deleted), pin!(first(read.as_mut(), missed.as_mut()))).await {
                 First::Left(loss) => return loss,
-                First::Right(place) => place,
+                First::Right(First::Left(place)) => place,
+                First::Right(First::Right(())) => return Ok(Loss::KeyGone),
             };
             match place {
-                Ok(Ok(None)) => return Ok(Loss::KeyGone),
-                Ok(Ok(Some(place))) if !place.ahead.is_empty() => return Ok(Loss::Displaced),
+                Ok(None) => return Ok(Loss::KeyGone),
+                Ok(Some(place)) if !place.ahead.is_empty() => return Ok(Loss::Displaced),
                 // Unlike a read, an open stream needs no quorum, no permit and no valid password.
-                Ok(Err(_)) | Err(_) if has_gap => {
+                Err(_) if has_gap => {
                     self.deletions.restart_after(self.seen);
                     pending = pending.or(Some(change).filter(|change| *change == Change::Reconnected));
                 }
@@ -90,4 +91,20 @@ impl EntryWatch {
         wait(api, Box::pin(async { change = self.deletions.after(self.seen).await })).await?;
         Ok(change)
     }
+}
+
+/// Ends only if etcd's history has a deletion after revision `gap_after`. That covers the gap while the read hangs.
+async fn find_missed_deletion(api: &Api, key: &EntryKey, gap_after: Option<i64>) {
+    if let Some(seen) = gap_after
+        && let Ok(mut history) = Changes::deletions(api, key.bytes(), seen)
+    {
+        loop {
+            match history.after(seen).await {
+                Change::Certain => return,
+                Change::Possible => break,
+                Change::Reconnected => {}
+            }
+        }
+    }
+    std::future::pending().await
 }

@@ -13,13 +13,11 @@ use crate::common::key_value::{Entry, KeyValue};
 use crate::rt::context::within;
 use crate::types::kv::KvCall;
 use crate::types::kv::response::KvResponse;
-use crate::types::kv::txn::Txn;
 use crate::v3::Api;
-use crate::v3::endpoint_attempt::EndpointAttempt;
-use crate::v3::kv::KvRequest;
+use crate::v3::batch::transaction::{self, Bound};
+use crate::v3::kv::{KeyCall, KvRequest};
 use crate::v3::lock_queue::{Access, EntryKey, LockQueue, MAX_WRITERS_READ, Section, WRITERS};
 use crate::v3::lock_turns::PlaceRead;
-use crate::v3::procedure::{Procedure, ProcedureFuture};
 
 /// Where an entry stands in its queue.
 pub struct Place {
@@ -115,22 +113,12 @@ async fn read_for_group(api: Api, queue: LockQueue) {
 
 /// The response has a part for each section of `WRITERS`, and then one for each reader.
 async fn read_together(api: &Api, queue: &LockQueue, group: &[PlaceRead]) -> Result<Arc<KvResponse>> {
-    let (mut txn, newest) = (Txn::default(), group.iter().map(|read| read.revision).fold(0, i64::max));
-    WRITERS.iter().try_for_each(|section| txn.add(&queue.get_last(*section, newest, 0)?))?;
-    group.iter().try_for_each(|read| txn.add(&read.key.get_key()?))?;
-    let gets = Gets(KvRequest::new(&KvCall::Commit(&txn), &api.config().namespace)?);
+    let (namespace, newest) = (&api.config().namespace, group.iter().map(|read| read.revision).fold(0, i64::max));
+    let writers = WRITERS.iter().map(|section| queue.get_last(*section, newest, 0));
+    let gets = writers
+        .chain(group.iter().map(|read| read.key.get_key()))
+        .map(|get| Ok(KvRequest::new(&KvCall::Single(get?), namespace)?.message))
+        .collect::<Result<Vec<_>>>()?;
     let api = api.with_context(within(None, api.config().request_timeout.or(Some(TRY_TIMEOUT))));
-    Ok(Box::<KvResponse>::try_from(api.run(&gets).await?)?.into())
-}
-
-/// A transaction of gets, which is not sent to a server that it could crash.
-struct Gets(KvRequest);
-
-impl Procedure for Gets {
-    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
-        Box::pin(async move {
-            attempt.require_safe_cancellation().await?;
-            self.0.run(attempt).await
-        })
-    }
+    transaction::send(&api, KeyCall::Get, &gets, namespace, Bound::Bytes(usize::MAX)).await.map(Arc::new)
 }

@@ -18,7 +18,7 @@ mod load;
 pub mod many;
 mod queue;
 mod seats;
-mod transaction;
+pub mod transaction;
 
 pub use self::call::{Turn, enter, run};
 pub use self::queue::Batches;

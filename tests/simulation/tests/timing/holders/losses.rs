@@ -55,7 +55,7 @@ fn a_holder_learns_of_an_early_deletion_after_50_ms_and_of_a_later_one_at_once()
 #[test]
 fn a_holder_learns_of_a_deletion_although_its_read_is_refused_or_hangs() {
     for (treatment, deleted_at, known_at) in
-        [(Refuse(Refusal::PERMISSION_DENIED), 0, 151), (Ignore, 60, 61), (Ignore, 0, 201)]
+        [(Refuse(Refusal::PERMISSION_DENIED), 0, 151), (Ignore, 60, 61), (Ignore, 0, 151)]
     {
         on_cluster(move |world| {
             let lock = client_of(world, &[0]).lock(None, "job", "", HOUR_MS).expect("the lock");
