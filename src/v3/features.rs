@@ -2,6 +2,7 @@
 //! does something else than it was asked, or crashes. Only a request that needs a feature asks for the version.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::refusal_code::RefusalCode;
@@ -12,7 +13,11 @@ use crate::common::error::Error;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::url::Origin;
+use crate::rt::clock;
 use crate::types::maintenance::Release;
+
+/// How long calls do without a feature that one server has lacked. By then it may have been upgraded or removed.
+const RECHECK_AFTER: Duration = Duration::from_secs(60);
 
 /// What came after etcd 3.1, in the order of its arrival.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -60,9 +65,18 @@ impl Feature {
     }
 }
 
-/// The release that each server has reported last. None if it does not tell.
+/// The release that each server has reported last.
 #[derive(Debug, Default)]
-pub struct Releases(Mutex<Vec<(Arc<Origin>, Option<Release>)>>);
+pub struct Releases(Mutex<Vec<Report>>);
+
+#[derive(Debug)]
+struct Report {
+    server: Arc<Origin>,
+    /// None if it does not tell.
+    release: Option<Release>,
+    /// An uptime.
+    received_at: Duration,
+}
 
 impl Releases {
     /// Whether the server is known to have the feature.
@@ -70,21 +84,23 @@ impl Releases {
         self.get(origin).is_some_and(|release| feature.is_in(release))
     }
 
+    /// Whether a server has lately been found to lack the feature.
     pub fn is_missing_somewhere(&self, feature: Feature) -> bool {
-        self.0.lock().iter().any(|(_, release)| !feature.is_in(*release))
+        let is_recent = |report: &Report| clock::uptime() < report.received_at + RECHECK_AFTER;
+        self.0.lock().iter().any(|report| !feature.is_in(report.release) && is_recent(report))
     }
 
     fn get(&self, origin: &Arc<Origin>) -> Option<Option<Release>> {
-        self.0.lock().iter().find(|(server, _)| server == origin).map(|(_, release)| *release)
+        self.0.lock().iter().find(|report| report.server == *origin).map(|report| report.release)
     }
 
     fn record(&self, origin: &Arc<Origin>, release: Option<Release>) {
         /// Only a client whose endpoints keep changing gets this far.
         const MAX_SERVERS: usize = 64;
         let mut list = self.0.lock();
-        list.retain(|(server, _)| server != origin);
+        list.retain(|report| report.server != *origin);
         list.truncate(MAX_SERVERS - 1);
-        list.insert(0, (origin.clone(), release));
+        list.insert(0, Report { server: origin.clone(), release, received_at: clock::uptime() });
     }
 }
 

@@ -192,6 +192,22 @@ fn nothing_is_nested_unless_the_server_is_known_to_check_the_permissions() {
 }
 
 #[test]
+fn batches_resume_a_minute_after_a_server_was_last_found_unfit() {
+    on_new_etcd(|world| {
+        world.etcd.intercept(|request: &Request| match &*request.method {
+            "Status" if request.at < ms(90_000) => Refuse(Refusal::PERMISSION_DENIED),
+            _ => ServeAfter(ms(1)),
+        });
+        let client = client_with(world, &[1], batching);
+        for (second, is_batched) in [(0, false), (61, false), (100, false), (122, true)] {
+            sleep_until(Duration::from_secs(second));
+            let load = || (0..20).for_each(|round| succeed(creates(&client, &format!("{second}/{round}/"), 8)));
+            assert_eq!(!batches_of(world, load).is_empty(), is_batched, "after {second} s");
+        }
+    });
+}
+
+#[test]
 fn a_cancelled_call_is_in_doubt_only_if_its_batch_has_left() {
     for (pause, outcome) in [(Duration::from_micros(100), ETCD_NOT_APPLIED), (ms(50), ETCD_MAYBE_APPLIED)] {
         on_new_etcd(move |world| {
