@@ -47,7 +47,8 @@ func (kv KV) Update(ctx context.Context, key string, change func(value []byte) (
 // to set variables. If it returns an error or panics, nothing is written, and the caller gets that error or panic.
 //
 // With Config.CombineUpdates, apply may read the uncommitted result of another update, whose revisions and version are 0. Then its
-// error or panic, too, waits for that commit. If that fails, apply runs again or the caller gets the commit's error.
+// error or panic, too, waits for that commit. After a conflict apply runs again. Any other failure of the commit takes the place of
+// its error, but not of its panic.
 //
 // The only option is WithFence. The response has the revision of the writes; without writes nothing is sent, no lock is checked,
 // and the revision is that of the reads. A commit with the outcome MaybeApplied is reported and never repeated: see Config.Receipts.
@@ -91,7 +92,7 @@ func (kv KV) Transact(ctx context.Context, apply func(stm *STM) error, options .
 	}
 }
 
-// Passes on an error or a panic of run only if confirm succeeds. Otherwise err is that of confirm.
+// Passes on an error of run only if confirm succeeds. Otherwise err is that of confirm. A panic is dropped only for another run.
 func confirmRefusal(run, confirm func() error) (refusal, err error) {
 	hasSucceeded := false
 	defer func() {
@@ -100,7 +101,9 @@ func confirmRefusal(run, confirm func() error) (refusal, err error) {
 		}
 		if err = confirm(); err != nil {
 			refusal = nil
-			_ = recover() // only here, so that a confirmed panic keeps its stack
+		}
+		if errors.Is(err, ErrCondition) {
+			_ = recover() // only here, so that any other panic keeps its stack
 		}
 	}()
 	refusal = run()

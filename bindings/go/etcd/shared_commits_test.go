@@ -1,6 +1,7 @@
 package etcd_test
 
 import (
+	"context"
 	"errors"
 	"strconv"
 	"sync/atomic"
@@ -72,6 +73,28 @@ func TestV3OnlyAConfirmedRefusalReachesTheCaller(t *testing.T) {
 	wantError(t, refuseUncommitted(func(reason error) error { return reason }), confirmed)
 	defer func() { wantEqual[any](t, recover(), confirmed) }()
 	t.Error(refuseUncommitted(func(reason error) error { panic(reason) }))
+}
+
+func TestV3APanicOutlastsAFailedConfirmation(t *testing.T) {
+	kv := combiningClient(t).KV()
+	ctx, cancel := context.WithCancel(testContext(t))
+	defer cancel()
+	try(kv.Put(ctx, "count", "0")).ok(t)
+	var isOver atomic.Bool
+	defer countWhile(t, kv, func() bool { return !isOver.Load() })()
+	defer isOver.Store(true)
+
+	defer func() { wantEqual[any](t, recover(), "in the function") }()
+	for {
+		try(kv.Transact(ctx, func(stm *etcd.STM) error {
+			if try(stm.Get("count")).ok(t).ModRevision == 0 {
+				cancel()
+				panic("in the function")
+			}
+			stm.Put("count", "0")
+			return nil
+		})).ok(t)
+	}
 }
 
 func TestV3BatchedSwapsKeepTheirOwnResults(t *testing.T) {

@@ -17,7 +17,7 @@ from ._packed import decoded
 from ._request import take_nothing
 from ._warnings import OMITTED, guard
 from .context import Context
-from .errors import ConditionFailed, InvalidArgument
+from .errors import ConditionFailed, Error, InvalidArgument
 from .key_values import KeyValue
 from .locks import LockBase
 
@@ -42,6 +42,11 @@ class _Loop(Owned):
         """Keeps the function's exception, if a commit has to confirm what the run has read."""
         self.refusal = refusal if lib.etcd_kv_stm_discard(self._own) else None
         return self.refusal is not None
+
+    def attach_refusal(self, failure: Error) -> None:
+        """Shows the function's exception in the traceback of a commit that could not confirm it."""
+        if self.refusal is not None:
+            failure.__context__ = self.refusal
 
     def close(self) -> None:
         """Other updates may be waiting for this STM, so no traceback must keep it. A thread that still uses it frees it."""
@@ -143,7 +148,8 @@ def transact(
     `timeout` is for all runs together. Raises LeaseLost if there are writes and `lock` is no longer held.
 
     With `combine_updates` the function may read the uncommitted result of another update. Then its Exception, too, waits for that
-    commit. If that fails, the function runs again or the commit's error is raised. Any other BaseException passes at once.
+    commit. If that fails, the function runs again or the commit's error is raised, with that Exception as its `__context__`.
+    Any other BaseException passes at once.
     """
     with closing(_Loop(self, lock, context, timeout)) as loop:
         while True:
@@ -154,6 +160,9 @@ def transact(
                 loop.commit().result()
             except ConditionFailed:
                 continue
+            except Error as failure:
+                loop.attach_refusal(failure)
+                raise
             if loop.refusal is not None:
                 raise loop.refusal
             return result
@@ -181,6 +190,9 @@ async def transact_async(
                 await self._core.wait_async(loop.commit())
             except ConditionFailed:
                 continue
+            except Error as failure:
+                loop.attach_refusal(failure)
+                raise
             if loop.refusal is not None:
                 raise loop.refusal
             return result

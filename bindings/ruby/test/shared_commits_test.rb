@@ -41,6 +41,16 @@ class SharedCommitsTest < V3Test
     assert_equal "confirmed", catch(:out) { refuse_uncommitted { |reason| throw :out, reason } }
   end
 
+  def test_a_failed_confirmation_shows_the_refusal
+    failure = assert_raises(EtcdClient::Canceled) do
+      refuse_uncommitted do
+        @limit.cancel
+        raise KeyError
+      end
+    end
+    assert_kind_of KeyError, failure.cause
+  end
+
   def test_a_timeout_that_the_block_has_rescued_is_no_interrupt
     reported = refuse_uncommitted do |reason|
       Timeout.timeout(0.001) { sleep }

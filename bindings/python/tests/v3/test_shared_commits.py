@@ -10,7 +10,7 @@ import weakref
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from libetcd_client import STM, AsyncClient, AsyncSTM, Client, ConditionFailed, Context, KeyValue, KVResponse
+from libetcd_client import STM, AsyncClient, AsyncSTM, Canceled, Client, ConditionFailed, Context, KeyValue, KVResponse
 
 from tests.cluster import Call, SilentServer, endpoints
 from tests.v3.support import WAIT, V3Test
@@ -80,6 +80,18 @@ class Blocking(SharedCommits):
 
     def test_only_a_confirmed_refusal_reaches_the_caller(self) -> None:
         self.assert_reported(LookupError, "confirmed")
+
+    def test_a_failed_confirmation_shows_the_refusal(self) -> None:
+        def refuse(stm: STM) -> None:
+            if (found := stm.get_kv("n")) and not found.mod_revision:
+                self.limit.cancel()
+                raise LookupError
+            stm.put("n", "0")
+
+        with self.contended() as client, self.assertRaises(Canceled) as caught:
+            while True:
+                client.kv.transact(refuse, context=self.limit)
+        self.assertIsInstance(caught.exception.__context__, LookupError)
 
     def test_a_confirmed_condition_failed_is_no_conflict(self) -> None:
         self.assert_reported(ConditionFailed, "confirmed")
