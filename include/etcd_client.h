@@ -2364,6 +2364,7 @@ extern "C" {
  * With the setting combine_updates, `fn` may get the result of another update of this client, and both share a commit and
  * its revision. The revisions and the version of such a value are 0. The call returns only when the commit has confirmed the
  * value, even if `fn` changes nothing or gives up. If `fn` takes more than 100 ms, the others go on, and it runs again alone.
+ * They go on sooner if one before it has less than 400 ms left: after a quarter of that time.
  *
  * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
  * ETCD_ERR_INVALID_ARGUMENT: fn is NULL, lock is not a lock, or fn has returned a number that is no status.

@@ -23,6 +23,9 @@ pub struct Chains(Mutex<HashMap<ChainId, mpsc::UnboundedSender<Waiter>>>);
 pub struct ChainId {
     pub key: Vec<u8>,
     pub fence: Option<Arc<Fence>>,
+    /// The logarithm of the timeout, with receipts. A commit then fails over in time for the latest deadline of its
+    /// updates, which would be too late for a much earlier one.
+    pub deadline_bucket: Option<u32>,
 }
 
 /// An update that waits for a value. Dropping this lets it read from etcd.

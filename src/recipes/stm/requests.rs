@@ -24,6 +24,9 @@ use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::commits::Moment;
 use crate::v3::{Api, kv};
 
+/// The response to a successful commit of one key holds no key or value, and is far smaller than this.
+const MAX_SUCCESS_LEN: usize = 4 << 10;
+
 /// Reads keys at the run's revision. The first read is linearizable, and gives that revision.
 pub async fn fetch(api: &Api, run: &Mutex<Run>, keys: Vec<Vec<u8>>) -> Result<()> {
     for keys in keys.chunks(MAX_OPERATIONS) {
@@ -83,7 +86,9 @@ async fn send_commit(
         return Ok(run.lock().response(Bytes::new(), Part { succeeded: true, ..Part::empty(PartKind::Txn) }));
     };
     txn.fence = fence.map(Fence::try_clone).transpose()?;
-    if let Some(key) = run.lock().only_key().filter(|_| fence.is_none()) {
+    let reads_if_refused =
+        run.lock().only_key().is_some() && fence.is_none() && api.config().max_body >= MAX_SUCCESS_LEN;
+    if let Some(key) = run.lock().only_key().filter(|_| reads_if_refused) {
         // This is also the only form in which kine takes a comparison.
         txn.start_else()?;
         txn.add(&operation(key, Action::Get(Query::default()), b"")?)?;
@@ -91,7 +96,14 @@ async fn send_commit(
     let request = KvRequest::new(&KvCall::Commit(&txn), &api.config().namespace)?;
     let mut request = request.with_receipt(api.cluster().receipt_range.as_ref())?;
     request.read_set = run.lock().read_set(api)?;
-    let (started, response) = (clock::read(), kv::run(api, &request).await?);
+    let started = clock::read();
+    let response = kv::run(api, &request).await.map_err(|error| match (error.status(), error.outcome()) {
+        // Only a refused commit returns a value. With receipts, the doubt can be about an earlier copy of the request.
+        (Status::TooLarge, Outcome::MaybeApplied) if reads_if_refused && api.cluster().receipt_range.is_none() => {
+            conflict()
+        }
+        _ => error,
+    })?;
     if response.root.succeeded {
         return Ok(response);
     }

@@ -58,10 +58,20 @@ impl Crowd {
 
 /// `test` returns what it has added itself. The sum must be exact, and no update of the crowd may fail.
 fn beside_a_crowd(combines: bool, test: impl FnOnce(&World, &Client, &Crowd) -> u32 + 'static) {
+    beside_a_crowd_of(
+        move |world| client_with(world, &[1], |it| it.set("combine_updates", &combines.to_string())),
+        test,
+    );
+}
+
+fn beside_a_crowd_of(
+    connect: impl FnOnce(&World) -> Client + 'static,
+    test: impl FnOnce(&World, &Client, &Crowd) -> u32 + 'static,
+) {
     on_cluster(move |world| {
         let _delays =
             [CLIENT, Host::Client(1)].map(|host| Condition::Delay { host, each_way: ROUND_TRIP / 2 }.impose());
-        let client = Rc::new(client_with(world, &[1], |config| config.set("combine_updates", &combines.to_string())));
+        let client = Rc::new(connect(world));
         let crowd = Rc::new(Crowd::default());
         let threads = [(); 16].map(|()| {
             let (crowd, client) = (crowd.clone(), client.clone());
@@ -101,6 +111,20 @@ fn another_client_is_not_starved() {
             });
             other.join();
             3
+        });
+    }
+}
+
+#[test]
+fn a_commit_that_loses_to_an_oversized_value_is_not_in_doubt() {
+    for (limit, receipts) in [(2 << 10, "none"), (8 << 10, "none"), (8 << 10, "r/")] {
+        on_cluster(move |world| {
+            let client = client_with(world, &[1], |config| config.max_response_bytes(limit).set("receipts", receipts));
+            let result = client.kv().update("n", None, |value| {
+                client.kv().put("n", "v".repeat(16 << 10)).expect("a put");
+                plus(1, value)
+            });
+            assert_eq!(verdict(result), (ETCD_ERR_TOO_LARGE, ETCD_NOT_APPLIED), "{limit} bytes, receipts {receipts}");
         });
     }
 }
@@ -167,6 +191,22 @@ fn a_slow_function_does_not_use_up_the_time_of_another() {
         hurried.put("n", read.finish_kv().expect("a value").value());
         hurried.commit_async().finish_kv().expect("a commit");
         0
+    });
+}
+
+#[test]
+fn with_receipts_an_update_fails_over_in_time_for_its_own_deadline() {
+    let connect = |world: &World| {
+        client_with(world, &[1, 2], |it| it.set("combine_updates", "true").receipts("r/").request_timeout_ms(60_000))
+    };
+    beside_a_crowd_of(connect, |world, client, _| {
+        let (_, in_use) = asked_for(world, Write).pop().expect("a commit");
+        let lose_commits = |value| {
+            treat(world, move |member, asked| if (member, asked) == (in_use, Write) { Ignore } else { Serve });
+            plus(1000, value)
+        };
+        client.kv_with(Some(&Context::with_timeout_ms(1500))).update("n", None, lose_commits).expect("an update");
+        1000
     });
 }
 
