@@ -33,6 +33,9 @@ const GROWTH: u64 = 1600;
 /// etcd has built a failed part in vain. At this pace, the next failure wastes a quarter of what has arrived before it.
 const GROWTH_AFTER_FAILURE: u64 = 125;
 
+/// Parts that share one deadline have no time for so many round trips.
+const GROWTH_AFTER_FAILURE_IN_HASTE: u64 = 200;
+
 /// The size of a scan's page if the caller leaves it to the library.
 pub const PAGE_KEYS: u64 = 4096;
 const PAGE_BYTES: usize = 4 << 20;
@@ -220,7 +223,8 @@ impl Sizer {
     fn shrink(&mut self, keys: u64) -> bool {
         if keys > 0 {
             reach(Branch::PartShrinks);
-            (self.ceiling, self.growth) = ((keys / 8).clamp(1, FIRST_KEYS), GROWTH_AFTER_FAILURE);
+            self.ceiling = (keys / 8).clamp(1, FIRST_KEYS);
+            self.growth = if self.time.is_some() { GROWTH_AFTER_FAILURE } else { GROWTH_AFTER_FAILURE_IN_HASTE };
         }
         keys > 1
     }
@@ -264,6 +268,7 @@ mod tests {
     fn a_link_that_breaks_in_large_parts_costs_etcd_less_than_a_third_more() {
         for most_keys in [50, 200, 1000] {
             let (mut sizer, mut built, mut arrived) = (Sizer::for_scan(false, usize::MAX), 0, 0);
+            sizer.plan(Some(Duration::from_secs(60)));
             while arrived < 200_000 {
                 let keys = sizer.keys();
                 built += keys;
@@ -276,6 +281,18 @@ mod tests {
             }
             assert!(built * 3 < arrived * 4, "{built} keys for {arrived}, where a part can have {most_keys}");
         }
+    }
+
+    #[test]
+    fn a_listing_needs_few_round_trips_after_a_failure() {
+        let mut sizer = Sizer::for_listing(usize::MAX);
+        sizer.shrink(sizer.keys());
+        let part = |_| {
+            let keys = sizer.keys();
+            sizer.record(keys, 10 * keys as usize);
+            keys
+        };
+        assert!((0..12).map(part).sum::<u64>() >= 100_000);
     }
 
     #[test]
