@@ -142,7 +142,7 @@ impl Stm {
         self.run.lock().queued_reads += 1;
         let call = Call::read(move |dispatcher| async move {
             let api = self.api(dispatcher, has_context);
-            let _entered = self.remember(wait(&api, self.in_call.lock()).await)?;
+            let _entered = self.enter(&api).await?;
             self.run.lock().begin_read();
             self.remember(self.read(&api, key).await.map_err(|error| self.explain_deadline(error)))
         });
@@ -177,7 +177,7 @@ impl Stm {
     pub fn commit(self: Arc<Stm>, has_context: bool) -> Call<Box<KvResponse>> {
         let call = Call::write(move |dispatcher| async move {
             let api = self.api(dispatcher, has_context);
-            let _entered = self.remember(wait(&api, self.in_call.lock()).await)?;
+            let _entered = self.enter(&api).await?;
             let result = self.commit_or_start_again(&api).await.map_err(|error| self.explain_deadline(error));
             if !result.as_ref().is_err_and(is_conflict) {
                 let ended = || Error::invalid_argument("stm", "has been committed; make a new one");
@@ -187,6 +187,11 @@ impl Stm {
             result
         });
         call.admitted_later()
+    }
+
+    /// Waits for the other calls of this STM. The deadline may have passed since the last of them.
+    async fn enter(&self, api: &Api) -> Result<tokio::sync::MutexGuard<'_, ()>> {
+        self.remember(wait(api, self.in_call.lock()).await.map_err(|error| self.explain_deadline(error)))
     }
 
     fn api(&self, dispatcher: Dispatcher, has_context: bool) -> Api {
