@@ -51,11 +51,13 @@ static void draw(double elapsed)
     double rate = (double)progress.done / elapsed;
     bool has_total = progress.total > 0 && progress.total >= progress.done;
     struct short_text done = amount_text(progress.done), total = amount_text(progress.total), speed = amount_text((uint64_t)rate);
-    struct short_text left = {""};
+    struct short_text left = {""}, share = {""};
 
+    if (has_total && !progress.unit) snprintf(share.text, sizeof share.text, " (%.0f %%)", 100 * (double)progress.done / (double)progress.total);
     if (has_total && progress.done > 0) left = time_left_text((double)(progress.total - progress.done) / rate);
-    int length = snprintf(line, sizeof line, "%s: %s%s%s%s%s, %s/s%s", progress.action, done.text, has_total ? " of " : "",
-                          has_total ? total.text : "", progress.unit ? " " : "", progress.unit ? progress.unit : "", speed.text, left.text);
+    int length = snprintf(line, sizeof line, "%s: %s%s%s%s%s%s, %s/s%s", progress.action, done.text, has_total ? " of " : "",
+                          has_total ? total.text : "", progress.unit ? " " : "", progress.unit ? progress.unit : "", share.text,
+                          speed.text, left.text);
     /* Spaces cover a longer line before it, and a line that wrapped could not be erased. */
     int room = (int)terminal_columns(stderr) - 1;
     if (length > progress.columns_drawn) progress.columns_drawn = length;
@@ -105,6 +107,14 @@ void progress_add(uint64_t amount)
 {
     flockfile(stderr);
     progress_set(progress.done + amount);
+    funlockfile(stderr);
+}
+
+void progress_draw(void)
+{
+    flockfile(stderr);
+    progress.next_draw_at = 0;
+    progress_set(progress.done);
     funlockfile(stderr);
 }
 

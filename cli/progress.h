@@ -16,6 +16,9 @@ void progress_set_total(uint64_t total);
 void progress_add(uint64_t amount);
 void progress_set(uint64_t done);
 
+/* Draws the line at once, also within the first half second. */
+void progress_draw(void);
+
 /* Erases the line, to make room for whole lines of other output. A later update draws it again. */
 void progress_clear(void);
 

@@ -72,6 +72,8 @@ static void show_snapshot(void *user_data, uint64_t received, uint64_t remaining
     (void)user_data;
     progress_set_total(received + remaining);
     progress_set(received);
+    /* A script that drives a terminal may wait for "(100 %)". */
+    if (remaining == 0) progress_draw();
 }
 
 int ctl_snapshot_save(const struct command_line *line)

@@ -15,7 +15,7 @@ SCREENS = {
     "import keys --dest-prefix b/": rf"Importing: \d+ of 300 keys{RATE}",
     "get a/ --prefix --stream": rf"Reading: \d+ of 300 keys{RATE}",
     "history k": rf"Reading: \d of 3 versions{RATE}",
-    "snapshot save backup": rf"Saving: [\d.]+ [kM]B of [\d.]+ [kM]B{RATE}",
+    "snapshot save backup": rf"Saving: [\d.]+ [kM]B of [\d.]+ [kM]B \(\d\d? %\){RATE}",
     "endpoint hashkv": r"Hashing .*: 0 s",
     "compaction 1 --physical": r"Compacting: 0 s",
     f"make-mirror {ETCD.netloc} --prefix a/ --dest-prefix c/": rf"Copying: \d+ of 300 keys{RATE}.*\rCopied 300 keys",
