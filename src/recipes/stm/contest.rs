@@ -43,6 +43,11 @@ impl Contest {
     pub fn avoid_chains(&mut self) {
         self.goes_alone = true;
     }
+
+    /// For an update whose deadline has passed. A run that has spent its time waiting for its turn is lost too.
+    fn lost_runs(&self) -> u32 {
+        self.conflicts.max(self.turn.as_ref().is_some_and(|turn| turn.has_waited).into())
+    }
 }
 
 impl Stm {
@@ -223,7 +228,7 @@ impl Stm {
 
     /// The error of the last request alone would blame etcd.
     pub(super) fn explain_deadline(&self, error: Error) -> Error {
-        let (conflicts, ms) = (self.contest.lock().conflicts, clock::since(self.started).as_millis());
+        let (conflicts, ms) = (self.contest.lock().lost_runs(), clock::since(self.started).as_millis());
         if error.status() != Status::DeadlineExceeded || conflicts == 0 {
             return error;
         }
