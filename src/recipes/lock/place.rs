@@ -11,6 +11,7 @@ use crate::cluster::retry::TRY_TIMEOUT;
 use crate::common::error::Result;
 use crate::common::key_value::{Entry, KeyValue};
 use crate::rt::context::within;
+use crate::rt::future::join_bounded;
 use crate::types::kv::KvCall;
 use crate::types::kv::response::KvResponse;
 use crate::v3::Api;
@@ -80,11 +81,13 @@ pub async fn read_alone(
     rivals: &[Section],
     at: i64,
 ) -> Result<Option<Place>> {
-    let (mut place, mut exists) = (Place::at(i64::MAX), false);
+    let mut responses = Box::pin(read_sections(api, &key.queue, revision, rivals, at)).await?;
     // The own entry is read last, so that it has outlasted the rivals that were not found.
-    let own = (rivals != [Section::Whole]).then(|| key.get_key());
-    for get in rivals.iter().map(|section| key.queue.get_last(*section, revision, at)).chain(own) {
-        let response = read_until_answered(api, &KvCall::Single(get?)).await?;
+    if rivals != [Section::Whole] {
+        responses.push(*read_until_answered(api, &KvCall::Single(key.get_key()?)).await?);
+    }
+    let (mut place, mut exists) = (Place::at(i64::MAX), false);
+    for response in responses {
         place.seen = place.seen.min(response.root.revision);
         for &entry in &response.root.entries {
             match entry.key.of(&response.buffer) == key.bytes() {
@@ -94,6 +97,22 @@ pub async fn read_alone(
         }
     }
     Ok(exists.then_some(place))
+}
+
+/// No older entry can appear any more, so the sections can be read side by side.
+async fn read_sections(
+    api: &Api,
+    queue: &LockQueue,
+    revision: i64,
+    sections: &[Section],
+    at: i64,
+) -> Result<Vec<KvResponse>> {
+    let mut reads = Vec::new();
+    for &section in sections {
+        let get = KvCall::Single(queue.get_last(section, revision, at)?);
+        reads.push(async move { read_until_answered(api, &get).await.map(|response| *response) });
+    }
+    join_bounded(reads.into_iter(), WRITERS.len(), Vec::new()).await
 }
 
 /// This is a task of its own, so that a reader that gives up does not take the answer from the others.

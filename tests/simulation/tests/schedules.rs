@@ -131,6 +131,7 @@ schedules! {
     a_compared_mirror_reads_all_keys_at_each_reconnect,
     the_deadline_of_an_update_passes_between_its_steps,
     an_update_gets_its_turn_just_before_its_deadline,
+    a_reader_takes_its_entry_over_on_a_long_link,
     a_combined_update_returns_before_its_commit: "combined updates",
     a_mirror_trusts_an_answer_from_before_the_call: "current reads of mirrors",
     transactions_that_share_a_request_lose_its_response: "transactions that shared a revision",
