@@ -90,7 +90,7 @@ impl Api {
     /// Whether a put that keeps its key's lease should say so, and not name the lease. For a lease that is named, etcd checks
     /// the user's permission for every key on it.
     pub fn prefers_ignore_lease(&self) -> bool {
-        self.has_user() && !self.state.releases.is_missing_somewhere(Feature::IgnoreValueOrLease)
+        self.has_user() && !self.is_missing_somewhere(Feature::IgnoreValueOrLease)
     }
 
     /// Whether etcd may know the client as a user, by a password, a token or a certificate.

@@ -4,19 +4,24 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::Api;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::refusal_code::RefusalCode;
 use super::wire::messages::{StatusRequest, StatusResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::member_check::ALIVE_TIMEOUT;
 use crate::common::error::Error;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
+use crate::net::deadline::Budget;
+use crate::net::progress::Progress;
 use crate::net::url::Origin;
-use crate::rt::clock;
+use crate::rt::{self, clock};
 use crate::types::maintenance::Release;
 
-/// How long calls do without a feature that one server has lacked. By then it may have been upgraded or removed.
+/// After this time, a server that has lacked a feature may have been upgraded or removed.
 const RECHECK_AFTER: Duration = Duration::from_secs(60);
 
 /// What came after etcd 3.1, in the order of its arrival.
@@ -74,20 +79,14 @@ struct Report {
     server: Arc<Origin>,
     /// None if it does not tell.
     release: Option<Release>,
-    /// An uptime.
-    received_at: Duration,
+    /// When it was last asked, as an uptime.
+    asked_at: Duration,
 }
 
 impl Releases {
     /// Whether the server is known to have the feature.
     pub fn has(&self, origin: &Arc<Origin>, feature: Feature) -> bool {
         self.get(origin).is_some_and(|release| feature.is_in(release))
-    }
-
-    /// Whether a server has lately been found to lack the feature.
-    pub fn is_missing_somewhere(&self, feature: Feature) -> bool {
-        let is_recent = |report: &Report| clock::uptime() < report.received_at + RECHECK_AFTER;
-        self.0.lock().iter().any(|report| !feature.is_in(report.release) && is_recent(report))
     }
 
     fn get(&self, origin: &Arc<Origin>) -> Option<Option<Release>> {
@@ -100,7 +99,37 @@ impl Releases {
         let mut list = self.0.lock();
         list.retain(|report| report.server != *origin);
         list.truncate(MAX_SERVERS - 1);
-        list.insert(0, Report { server: origin.clone(), release, received_at: clock::uptime() });
+        list.insert(0, Report { server: origin.clone(), release, asked_at: clock::uptime() });
+    }
+}
+
+impl Api {
+    /// Whether a server has lacked the feature when it last answered. Every member applies a write, so one that no call
+    /// goes to still counts. It is asked again from time to time, and forgotten if it is no longer an endpoint.
+    pub fn is_missing_somewhere(&self, feature: Feature) -> bool {
+        let mut reports = self.state.releases.0.lock();
+        reports.retain_mut(|report| {
+            if feature.is_in(report.release) || clock::uptime() < report.asked_at + RECHECK_AFTER {
+                return true;
+            }
+            report.asked_at = clock::uptime();
+            let endpoints = self.cluster().ring.current();
+            let endpoint = endpoints.list().iter().find(|endpoint| *endpoint.origin() == report.server);
+            endpoint.inspect(|&endpoint| self.start_asking_for_release(endpoint.clone())).is_some()
+        });
+        reports.iter().any(|report| !feature.is_in(report.release))
+    }
+
+    /// No call waits for the answer, because the server may be down.
+    #[cold]
+    fn start_asking_for_release(&self, endpoint: Arc<Endpoint>) {
+        let api = self.with_caller(self.caller.unbounded());
+        rt::spawn(self.cluster().poison.guard(async move {
+            let (endpoint, credentials) = (&*endpoint, api.cluster().credentials_at(&endpoint));
+            let (budget, progress) = (&Budget::for_one_member(ALIVE_TIMEOUT), &Progress::default());
+            let attempt = EndpointAttempt { api: &api, endpoint, credentials: credentials.as_ref(), budget, progress };
+            drop(clock::timeout(ALIVE_TIMEOUT, attempt.ask_for_release()).await);
+        }));
     }
 }
 

@@ -91,7 +91,7 @@ fn classify(api: &Api, request: &KvRequest) -> Option<(KeyCall, Option<Arc<Footp
         // Older servers check the permissions for the other keys of a lease only outside transactions.
         return (is_wanted && !(names_lease && api.has_user())).then_some((kind, None));
     }
-    if !config.batches_transactions || api.state.releases.is_missing_somewhere(Feature::NestedPermissions) {
+    if !config.batches_transactions || api.is_missing_somewhere(Feature::NestedPermissions) {
         return None;
     }
     Footprint::of(request).map(|footprint| (footprint.kind(), Some(Arc::new(footprint))))

@@ -208,6 +208,32 @@ fn batches_resume_a_minute_after_a_server_was_last_found_unfit() {
 }
 
 #[test]
+fn an_unfit_member_keeps_batches_off_after_the_client_has_left_it() {
+    for is_removed in [false, true] {
+        on_new_etcd(move |world| {
+            world.etcd.intercept(move |request: &Request| match (&*request.method, request.member) {
+                ("Status", 1) if is_removed || request.at < ms(90_000) => Refuse(Refusal::PERMISSION_DENIED),
+                ("Status", 1) if request.at < ms(150_000) => Ignore,
+                ("Txn", 1) if request.at > ms(30_000) => Refuse(Refusal::NO_LEADER),
+                _ => ServeAfter(ms(1)),
+            });
+            let client = client_with(world, &[1, 2], batching);
+            for second in [0, 40, 61, 122, 140, 190] {
+                sleep_until(Duration::from_secs(second));
+                if is_removed && second == 190 {
+                    client.set_endpoints(&world.endpoints[2..]).expect("one endpoint");
+                }
+                let load = || (0..20).for_each(|round| succeed(creates(&client, &format!("{second}/{round}/"), 8)));
+                assert_eq!(batches_of(world, load).is_empty(), second < 190, "after {second} s");
+            }
+            let requests = world.etcd.requests();
+            let questions = requests.iter().filter(|request| (&*request.method, request.member) == ("Status", 1));
+            assert_eq!(questions.count(), if is_removed { 3 } else { 4 });
+        });
+    }
+}
+
+#[test]
 fn a_cancelled_call_is_in_doubt_only_if_its_batch_has_left() {
     for (pause, outcome) in [(Duration::from_micros(100), ETCD_NOT_APPLIED), (ms(50), ETCD_MAYBE_APPLIED)] {
         on_new_etcd(move |world| {
