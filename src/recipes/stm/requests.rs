@@ -24,8 +24,8 @@ use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::commits::Moment;
 use crate::v3::{Api, kv};
 
-/// The response to a successful commit of one key holds no key or value, and is far smaller than this.
-const MAX_SUCCESS_LEN: usize = 4 << 10;
+/// The response to a successful commit of one key holds no key or value, and is smaller than this.
+const MAX_SUCCESS_LEN: usize = 256;
 
 /// Reads keys at the run's revision. The first read is linearizable, and gives that revision.
 pub async fn fetch(api: &Api, run: &Mutex<Run>, keys: Vec<Vec<u8>>) -> Result<()> {
@@ -86,9 +86,9 @@ async fn send_commit(
         return Ok(run.lock().response(Bytes::new(), Part { succeeded: true, ..Part::empty(PartKind::Txn) }));
     };
     txn.fence = fence.map(Fence::try_clone).transpose()?;
-    let reads_if_refused =
-        run.lock().only_key().is_some() && fence.is_none() && api.config().max_body >= MAX_SUCCESS_LEN;
-    if let Some(key) = run.lock().only_key().filter(|_| reads_if_refused) {
+    let key_to_read = run.lock().only_key().filter(|_| fence.is_none()).map(|key| memory::copy_bytes(key, "a key"));
+    let key_to_read = key_to_read.transpose()?;
+    if let Some(key) = &key_to_read {
         // This is also the only form in which kine takes a comparison.
         txn.start_else()?;
         txn.add(&operation(key, Action::Get(Query::default()), b"")?)?;
@@ -97,24 +97,38 @@ async fn send_commit(
     let mut request = request.with_receipt(api.cluster().receipt_range.as_ref())?;
     request.read_set = run.lock().read_set(api)?;
     let started = clock::read();
-    let response = kv::run(api, &request).await.map_err(|error| match (error.status(), error.outcome()) {
-        // Only a refused commit returns a value. With receipts, the doubt can be about an earlier copy of the request.
-        (Status::TooLarge, Outcome::MaybeApplied) if reads_if_refused && api.cluster().receipt_range.is_none() => {
-            conflict()
-        }
-        _ => error,
-    })?;
+    let response = match (kv::run(api, &request).await, &key_to_read) {
+        (Err(error), Some(key)) => return Err(Box::pin(resolve_oversized(api, key, error)).await),
+        (result, _) => result?,
+    };
     if response.root.succeeded {
         return Ok(response);
     }
     reach(Branch::UpdateMeetsConflict);
     let mut run = run.lock();
-    if let Some((key, read)) = run.only_key().zip(response.root.parts.iter().find(|part| part.kind == PartKind::Get)) {
+    if let Some((key, read)) = key_to_read.zip(response.root.parts.iter().find(|part| part.kind == PartKind::Get)) {
         let found = read.entries.first().map(|&entry| KeyValue { buffer: response.buffer.clone(), entry });
-        let keys = [(memory::copy_bytes(key, "a key")?, found)].into();
+        let keys = [(key, found)].into();
         run.known = Some(Arc::new(KnownKeys::new(api, keys, &response, clock::since(started))));
     }
     Err(conflict())
+}
+
+/// Only a refused commit returns the key's value. So if that value is too large, an oversized response means a refusal.
+/// Any other cause, such as a broken proxy, leaves the commit in doubt.
+async fn resolve_oversized(api: &Api, key: &[u8], error: Error) -> Error {
+    // With receipts, the doubt can be about an earlier copy of the request.
+    if (error.status(), error.outcome()) != (Status::TooLarge, Outcome::MaybeApplied)
+        || api.cluster().receipt_range.is_some()
+        || api.config().max_body < MAX_SUCCESS_LEN
+    {
+        return error;
+    }
+    let reading = async {
+        let get = KvCall::Single(operation(key, Action::Get(Query::default()), b"")?);
+        kv::run(api, &KvRequest::new(&get, &api.config().namespace)?).await
+    };
+    reading.await.err().filter(|failure| failure.status() == Status::TooLarge).unwrap_or(error)
 }
 
 pub fn conflict() -> Error {

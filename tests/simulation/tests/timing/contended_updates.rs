@@ -7,9 +7,11 @@ use std::time::Duration;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, Failure, KvPut, KvResult, Stm};
 use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::etcd::messages::{RangeRequest, RequestOp, TxnRequest, request_op};
 use etcd_test_simulation::machine::{Process, now};
 use etcd_test_simulation::network::{Condition, Host};
 use etcd_test_simulation::world::{World, sleep};
+use prost::Message;
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -117,7 +119,7 @@ fn another_client_is_not_starved() {
 
 #[test]
 fn a_commit_that_loses_to_an_oversized_value_is_not_in_doubt() {
-    for (limit, receipts) in [(2 << 10, "none"), (8 << 10, "none"), (8 << 10, "r/")] {
+    for (limit, receipts) in [(2 << 10, "none"), (2 << 10, "r/"), (8 << 10, "none"), (8 << 10, "r/")] {
         on_cluster(move |world| {
             let client = client_with(world, &[1], |config| config.max_response_bytes(limit).set("receipts", receipts));
             let result = client.kv().update("n", None, |value| {
@@ -127,6 +129,29 @@ fn a_commit_that_loses_to_an_oversized_value_is_not_in_doubt() {
             assert_eq!(verdict(result), (ETCD_ERR_TOO_LARGE, ETCD_NOT_APPLIED), "{limit} bytes, receipts {receipts}");
         });
     }
+}
+
+#[test]
+fn an_oversized_response_to_an_applied_commit_does_not_repeat_the_update() {
+    on_cluster(|world| {
+        let client = client_with(world, &[1], |config| config.max_response_bytes(8 << 10));
+        client.kv().put("large", "v".repeat(16 << 10)).expect("a put");
+        world.etcd.intercept(|request| {
+            if &*request.method != "Txn" {
+                return Serve;
+            }
+            let mut commit: TxnRequest = decode(request);
+            let get = RangeRequest { key: "large".into(), ..RangeRequest::default() };
+            commit.success.push(RequestOp { request: Some(request_op::Request::RequestRange(get)) });
+            ServeInstead(commit.encode_to_vec().into())
+        });
+        let mut runs = 0;
+        let result = client.kv().update("n", None, |value| {
+            runs += 1;
+            plus(1, value)
+        });
+        assert_eq!((runs, verdict(result)), (1, (ETCD_ERR_TOO_LARGE, ETCD_MAYBE_APPLIED)));
+    });
 }
 
 #[test]
