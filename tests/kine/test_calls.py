@@ -183,9 +183,10 @@ def test_update_runs_again_after_a_conflict(client, prefix):
     assert (client.kv.update(key, disturbed), seen) == ("11", ["1", "10"])
 
 
-def test_contending_updates_lose_nothing(kine, client, prefix):
+@pytest.mark.parametrize("settings", [{}, {"max_response_bytes": 2048}])
+def test_contending_updates_lose_nothing(kine, client, prefix, settings):
     def count(_):
-        with kine.client() as own:
+        with kine.client(**settings) as own:
             return [int(own.kv.update(prefix + "a", increment, timeout=60)) for _ in range(20)]
 
     with ThreadPoolExecutor(6) as pool:

@@ -21,11 +21,9 @@ use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::kv::txn::{Fence, MAX_OPERATIONS, Txn};
 use crate::v3::kv::KvRequest;
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::server_limits::RESPONSE_PER_VALUE;
 use crate::v3::watch::commits::Moment;
 use crate::v3::{Api, kv};
-
-/// The response to a successful commit of one key holds no key or value, and is smaller than this.
-const MAX_SUCCESS_LEN: usize = 256;
 
 /// Reads keys at the run's revision. The first read is linearizable, and gives that revision.
 pub async fn fetch(api: &Api, run: &Mutex<Run>, keys: Vec<Vec<u8>>) -> Result<()> {
@@ -86,49 +84,30 @@ async fn send_commit(
         return Ok(run.lock().response(Bytes::new(), Part { succeeded: true, ..Part::empty(PartKind::Txn) }));
     };
     txn.fence = fence.map(Fence::try_clone).transpose()?;
-    let key_to_read = run.lock().only_key().filter(|_| fence.is_none()).map(|key| memory::copy_bytes(key, "a key"));
-    let key_to_read = key_to_read.transpose()?;
-    if let Some(key) = &key_to_read {
+    // A response that exceeds the limit would leave a refused commit in doubt.
+    let count_only = api.config().max_body < 2 * RESPONSE_PER_VALUE;
+    if let Some(key) = run.lock().only_key().filter(|_| fence.is_none()) {
         // This is also the only form in which kine takes a comparison.
         txn.start_else()?;
-        txn.add(&operation(key, Action::Get(Query::default()), b"")?)?;
+        txn.add(&operation(key, Action::Get(Query { count_only, ..Query::default() }), b"")?)?;
     }
     let request = KvRequest::new(&KvCall::Commit(&txn), &api.config().namespace)?;
     let mut request = request.with_receipt(api.cluster().receipt_range.as_ref())?;
     request.read_set = run.lock().read_set(api)?;
     let started = clock::read();
-    let response = match (kv::run(api, &request).await, &key_to_read) {
-        (Err(error), Some(key)) => return Err(Box::pin(resolve_oversized(api, key, error)).await),
-        (result, _) => result?,
-    };
+    let response = kv::run(api, &request).await?;
     if response.root.succeeded {
         return Ok(response);
     }
     reach(Branch::UpdateMeetsConflict);
     let mut run = run.lock();
-    if let Some((key, read)) = key_to_read.zip(response.root.parts.iter().find(|part| part.kind == PartKind::Get)) {
+    let read = response.root.parts.iter().find(|part| part.kind == PartKind::Get && !count_only);
+    if let Some((key, read)) = run.only_key().zip(read) {
         let found = read.entries.first().map(|&entry| KeyValue { buffer: response.buffer.clone(), entry });
-        let keys = [(key, found)].into();
+        let keys = [(memory::copy_bytes(key, "a key")?, found)].into();
         run.known = Some(Arc::new(KnownKeys::new(api, keys, &response, clock::since(started))));
     }
     Err(conflict())
-}
-
-/// Only a refused commit returns the key's value. So if that value is too large, an oversized response means a refusal.
-/// Any other cause, such as a broken proxy, leaves the commit in doubt.
-async fn resolve_oversized(api: &Api, key: &[u8], error: Error) -> Error {
-    // With receipts, the doubt can be about an earlier copy of the request.
-    if (error.status(), error.outcome()) != (Status::TooLarge, Outcome::MaybeApplied)
-        || api.cluster().receipt_range.is_some()
-        || api.config().max_body < MAX_SUCCESS_LEN
-    {
-        return error;
-    }
-    let reading = async {
-        let get = KvCall::Single(operation(key, Action::Get(Query::default()), b"")?);
-        kv::run(api, &KvRequest::new(&get, &api.config().namespace)?).await
-    };
-    reading.await.err().filter(|failure| failure.status() == Status::TooLarge).unwrap_or(error)
 }
 
 pub fn conflict() -> Error {
