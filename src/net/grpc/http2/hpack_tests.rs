@@ -82,13 +82,13 @@ fn invalid_blocks_are_refused() {
 #[test]
 fn every_byte_has_the_same_code_as_in_hpack() {
     let text: Vec<u8> = (0..=u8::MAX).collect();
-    assert_eq!(hpack::huffman::HuffmanDecoder::new().decode(&compress(&text)).as_ref(), Ok(&text));
+    assert_eq!(loona_hpack::huffman::HuffmanDecoder::new().decode(&compress(&text)).as_ref(), Ok(&text));
     assert_eq!(decode_huffman(&compress(&text), text.len()), Some(text));
 }
 
 #[test]
 fn blocks_from_hpack_are_decoded() {
-    let (mut encoder, mut decoder) = (hpack::Encoder::new(), HeaderDecoder::default());
+    let (mut encoder, mut decoder) = (loona_hpack::Encoder::new(), HeaderDecoder::default());
     let mut random = fastrand::Rng::with_seed(1);
     for _ in 0..300 {
         let field = |_| {
@@ -108,7 +108,7 @@ fn blocks_from_hpack_are_decoded() {
 fn hpack_decodes_our_blocks_while_the_table_fills_and_shrinks() {
     let mut random = fastrand::Rng::with_seed(1);
     for (longest, limit) in [(1, 4096), (1, 0), (300, 100), (20_000, 4095)] {
-        let (mut encoder, mut decoder) = (HeaderEncoder::default(), hpack::Decoder::new());
+        let (mut encoder, mut decoder) = (HeaderEncoder::default(), loona_hpack::Decoder::new());
         for round in 0..300 {
             if round == 250 {
                 encoder.limit_table(limit);

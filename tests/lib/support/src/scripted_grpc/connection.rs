@@ -89,7 +89,7 @@ impl Connection {
             self.record.change(|book| book.strangers += 1);
             return Err(Over);
         }
-        let (mut heads, mut block) = (hpack::Decoder::new(), Vec::new());
+        let (mut heads, mut block) = (loona_hpack::Decoder::new(), Vec::new());
         let mut calls: BTreeMap<u32, GrpcCall> = BTreeMap::new();
         loop {
             let frame = Frame::read(incoming).map_err(|_| Over)?;
