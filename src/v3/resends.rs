@@ -93,6 +93,7 @@ pub struct Resends {
     proxy_repeats: u32,
     connections: u32,
     ended_connections: u32,
+    broken_new_connections: u32,
     refusing_connections: u32,
     complaints: u32,
     pauses: Backoff,
@@ -110,6 +111,7 @@ impl Resends {
             proxy_repeats: 0,
             connections: 0,
             ended_connections: 0,
+            broken_new_connections: 0,
             refusing_connections: 0,
             complaints: 0,
             pauses: pauses::WAITER,
@@ -131,11 +133,15 @@ impl Resends {
                 Step::Repeat(Some(PROXY_PAUSE_STEP * (self.proxy_repeats - 1)))
             }
             Ending::Broken(ConnectionError::Socket(_), None) if situation.has_fallback => Step::Stop,
-            // The only endpoint may be a balancer, whose next connection leads to another member.
-            Ending::Broken(ConnectionError::Socket(_), _)
-                if may_repeat && situation.is_only_endpoint && self.ended_connections == 0 =>
+            // The only endpoint may be a balancer, whose next connection leads to another member. A dying member can end
+            // a used connection and still accept a new one, so each of the two gets a repeat.
+            Ending::Broken(ConnectionError::Socket(_), stale)
+                if may_repeat
+                    && situation.is_only_endpoint
+                    && (self.ended_connections == 0 || (stale.is_none() && self.broken_new_connections == 0)) =>
             {
                 self.ended_connections += 1;
+                self.broken_new_connections += u32::from(stale.is_none());
                 Step::Repeat(None)
             }
             Ending::Broken(cause, Some(stale)) => self.after_stale_connection(cause, stale, situation),
@@ -303,6 +309,15 @@ mod tests {
         );
         let mut broken_part = Situation { has_fallback: true, ..alone(Read) };
         assert_eq!(resends(Ending::Broken(&cut, None), &mut broken_part), 0, "a smaller part gets it instead");
+    }
+
+    #[test]
+    fn a_read_outlasts_a_dying_member_that_still_accepts_its_second_connection() {
+        let (cut, mut alone) = (socket_error(), Situation { is_only_endpoint: true, ..situation(Read) });
+        let mut resends = Resends::new(alone.now);
+        let steps = [stale(StaleKind::Ended, true), None, None]
+            .map(|stale| resends.decide(Ending::Broken(&cut, stale), &mut alone));
+        assert_eq!(steps, [Step::Repeat(None), Step::Repeat(None), Step::Stop]);
     }
 
     #[test]

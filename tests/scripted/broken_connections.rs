@@ -137,10 +137,12 @@ impl Case {
             };
         assert!(is_honest || untouched, "{self}: {result:?}, {at_broken} requests came whole, {at_other} to the other");
         let is_right = match self.breaks {
+            // The only endpoint may be a balancer, so a read over v3 gets a second new connection.
+            _ if effect == Read && !self.has_other && self.protocol == Protocol::V3 => {
+                at_broken <= 2 + usize::from(self.is_reused)
+            }
             // What may be sent again may have gone out once more where a kept connection had ended without a word.
             _ if effect != OneShot && self.is_reused => at_broken <= 2,
-            // The only endpoint may be a balancer, so a read over v3 gets a second connection.
-            _ if effect == Read && !self.has_other && self.protocol == Protocol::V3 => at_broken <= 2,
             Where::Answer(_) => at_broken == 1,
             Where::Request(count) if count + self.protocol.unsteady_bytes() < self.whole => at_broken == 0,
             Where::Request(_) => at_broken <= 1,
