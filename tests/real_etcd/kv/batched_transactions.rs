@@ -102,7 +102,9 @@ fn each_call_gets_the_result_that_it_gets_alone() {
 
 #[test]
 fn threads_that_swap_shared_keys_lose_no_increment() {
-    const THREADS: usize = 24;
+    // A swap that meets its rival in a batch goes alone, and usually wins. So only some keys have two threads.
+    const THREADS: usize = 40;
+    const KEYS: usize = 32;
     const INCREMENTS: usize = 5;
     let store = Store::empty();
     for config in [batching(&store.server), batching(&store.server).receipts("r/")] {
@@ -119,13 +121,14 @@ fn threads_that_swap_shared_keys_lose_no_increment() {
         };
         until_shared(&client, || {
             store.kv().delete_with("/own/", &KvDelete::prefix()).expect("a delete");
-            let work = &|number: usize| [(); INCREMENTS].map(|()| increment(&key(number / 2)));
+            let work = &|number: usize| [(); INCREMENTS].map(|()| increment(&key(number % KEYS)));
             let written = thread::scope(|scope| {
                 let threads: Vec<_> = (0..THREADS).map(|number| scope.spawn(move || work(number))).collect();
                 threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()
             });
-            for number in 0..THREADS / 2 {
-                assert_eq!(store.kv().get(key(number)).expect("a get").value().len(), 2 * INCREMENTS);
+            for number in 0..KEYS {
+                let writers = (number..THREADS).step_by(KEYS).count();
+                assert_eq!(store.kv().get(key(number)).expect("a get").value().len(), writers * INCREMENTS);
             }
             written
         });
