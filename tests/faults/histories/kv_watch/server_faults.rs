@@ -142,7 +142,12 @@ mod long {
         put_thousands(&writer, "b", 15);
         let missed = put();
         follower.continue_process();
-        assert_eq!(vec![missed, put()], revisions(&watcher, 2));
+        let (expected, mut found) = (vec![missed, put()], Vec::new());
+        while found.len() < expected.len() {
+            let batch = watcher.result().unwrap_or_else(|failure| panic!("{failure:?}\n{}", follower.log()));
+            found.extend(batch.events.iter().map(|event| event.kv.mod_revision));
+        }
+        assert_eq!(expected, found);
         assert!(follower.log().contains("applying snapshot"), "the member needed no snapshot");
     }
 
