@@ -47,6 +47,8 @@ pub enum Ending<'a> {
     Response,
     Refusal(&'a Refusal),
     Broken(&'a ConnectionError, Option<Stale>),
+    /// Its new connection has broken in the handshake or the check of the cluster, so it was not sent.
+    BrokenWhileOpening,
     /// etcd has blocked it for the token of a former cluster, and it is safe to repeat.
     Blocked,
 }
@@ -125,6 +127,7 @@ impl Resends {
 
     pub fn decide(&mut self, ending: Ending<'_>, situation: &mut Situation<'_>) -> Step {
         let may_repeat = situation.effect == Effect::Read && !situation.has_next_endpoint;
+        let may_reconnect = may_repeat && situation.is_only_endpoint;
         let proxy_repeats = self.proxy_repeats_allowed(ending, &mut situation.is_outage);
         match ending {
             _ if may_repeat && self.proxy_repeats < proxy_repeats => {
@@ -135,20 +138,22 @@ impl Resends {
             Ending::Broken(ConnectionError::Socket(_), None) if situation.has_fallback => Step::Stop,
             // The only endpoint may be a balancer, whose next connection leads to another member. A dying member can end
             // a used connection and still accept a new one, so each of the two gets a repeat.
-            Ending::Broken(ConnectionError::Socket(_), stale)
-                if may_repeat
-                    && situation.is_only_endpoint
-                    && (self.ended_connections == 0 || (stale.is_none() && self.broken_new_connections == 0)) =>
+            Ending::Broken(ConnectionError::Socket(_), Some(_)) if may_reconnect && self.ended_connections == 0 => {
+                self.ended_connections += 1;
+                Step::Repeat(None)
+            }
+            Ending::Broken(ConnectionError::Socket(_), None) | Ending::BrokenWhileOpening
+                if may_reconnect && self.broken_new_connections == 0 =>
             {
                 self.ended_connections += 1;
-                self.broken_new_connections += u32::from(stale.is_none());
+                self.broken_new_connections += 1;
                 Step::Repeat(None)
             }
             Ending::Broken(cause, Some(stale)) => self.after_stale_connection(cause, stale, situation),
             Ending::Refusal(refusal) if self.elections.allow_resend(refusal) => Step::Resend,
             Ending::Refusal(refusal) => self.after_refusal(refusal, situation),
             Ending::Blocked => self.renew_token(situation.now),
-            Ending::Response | Ending::Broken(_, None) => Step::Stop,
+            Ending::Response | Ending::Broken(_, None) | Ending::BrokenWhileOpening => Step::Stop,
         }
     }
 
@@ -158,7 +163,7 @@ impl Resends {
             Ending::Response => (false, true),
             Ending::Refusal(refusal) => (refusal.is_unavailable_at_proxy(), !refusal.is_unavailable_at_proxy()),
             Ending::Broken(cause, _) => (cause.is_unavailable_at_proxy(), false),
-            Ending::Blocked => (false, false),
+            Ending::BrokenWhileOpening | Ending::Blocked => (false, false),
         };
         let was_outage = *is_outage;
         if is_answered || (is_unavailable && self.proxy_repeats == MAX_PROXY_REPEATS) {
@@ -314,10 +319,11 @@ mod tests {
     #[test]
     fn a_read_outlasts_a_dying_member_that_still_accepts_its_second_connection() {
         let (cut, mut alone) = (socket_error(), Situation { is_only_endpoint: true, ..situation(Read) });
-        let mut resends = Resends::new(alone.now);
-        let steps = [stale(StaleKind::Ended, true), None, None]
-            .map(|stale| resends.decide(Ending::Broken(&cut, stale), &mut alone));
-        assert_eq!(steps, [Step::Repeat(None), Step::Repeat(None), Step::Stop]);
+        for new in [Ending::Broken(&cut, None), Ending::BrokenWhileOpening] {
+            let (mut resends, used) = (Resends::new(alone.now), Ending::Broken(&cut, stale(StaleKind::Ended, true)));
+            let steps = [used, new, new].map(|ending| resends.decide(ending, &mut alone));
+            assert_eq!(steps, [Step::Repeat(None), Step::Repeat(None), Step::Stop]);
+        }
     }
 
     #[test]

@@ -49,7 +49,8 @@ pub async fn send(
         let token = user.as_ref().map_or(Token::Given, |user| Token::Of(user.login.as_deref()));
         let (step, reply) = match ended {
             First::Left(Ok(result)) => {
-                match decide(&mut resends, (cluster, endpoint), &mut exchange, Some(&result), token) {
+                let ending = ending_of(&result, &mut exchange);
+                match decide(&mut resends, (cluster, endpoint), &exchange, ending, token) {
                     step @ (Step::Repeat(next_pause) | Step::RepeatInDoubt(next_pause)) => {
                         if matches!(step, Step::RepeatInDoubt(_)) {
                             exchange.progress.start_resend();
@@ -61,11 +62,17 @@ pub async fn send(
                     step => (step, exchange.finish(result)),
                 }
             }
+            First::Left(Err(reply)) if has_broken_while_opening(&reply) => {
+                match decide(&mut resends, (cluster, endpoint), &exchange, Ending::BrokenWhileOpening, token) {
+                    Step::Repeat(_) => continue,
+                    _ => (Step::Stop, reply),
+                }
+            }
             First::Left(Err(reply)) => (Step::Stop, reply),
             First::Right(attempt) => {
                 exchange.restart();
                 let refusal = attempt.give_up_blocked(&exchange.request).map_err(AttemptError::Failed)?;
-                (decide(&mut resends, (cluster, endpoint), &mut exchange, None, token), Ok(Err(refusal)))
+                (decide(&mut resends, (cluster, endpoint), &exchange, Ending::Blocked, token), Ok(Err(refusal)))
             }
         };
         let is_token_served = is_token_served(&reply);
@@ -95,22 +102,28 @@ async fn send_copy(exchange: &mut Exchange<'_>, pause: Option<Duration>) -> std:
     exchange.send_copy().await
 }
 
-/// `result` is None for a copy that was blocked.
+fn ending_of<'a>(result: &'a CallResult, exchange: &mut Exchange<'_>) -> Ending<'a> {
+    match result {
+        Ok(Ok(_)) => Ending::Response,
+        Ok(Err(refusal)) => Ending::Refusal(refusal),
+        Err(cause) => Ending::Broken(cause, exchange.examine_break(cause)),
+    }
+}
+
+/// Takes an error of `Exchange::send_copy`.
+fn has_broken_while_opening(reply: &Reply) -> bool {
+    matches!(reply, Err(Failure::NotSent(error) | Failure::Unknown(error)) if error.status() == Status::Io || error.is_hangup())
+}
+
 fn decide(
     resends: &mut Resends,
     (cluster, endpoint): (&Cluster, &Endpoint),
-    exchange: &mut Exchange<'_>,
-    result: Option<&CallResult>,
+    exchange: &Exchange<'_>,
+    ending: Ending<'_>,
     token: Token<'_>,
 ) -> Step {
-    let ending = match result {
-        Some(Ok(Ok(_))) => Ending::Response,
-        Some(Ok(Err(refusal))) => Ending::Refusal(refusal),
-        Some(Err(cause)) => Ending::Broken(cause, exchange.examine_break(cause)),
-        None => Ending::Blocked,
-    };
     // Only a break needs these two, and each takes a lock.
-    let is_broken = matches!(ending, Ending::Broken(..));
+    let is_broken = matches!(ending, Ending::Broken(..) | Ending::BrokenWhileOpening);
     let was_outage = endpoint.health().is_proxy_without_members();
     let mut situation = Situation {
         effect: exchange.request.effect,

@@ -1,4 +1,4 @@
-//! Watches with something between the client and etcd: a proxy that holds answers back, and one address for several members.
+//! Calls with something between the client and etcd: a proxy that holds answers back, and one address for several members.
 
 use std::process::{Child, Stdio};
 
@@ -92,4 +92,15 @@ fn behind_one_address_for_all_members_a_watch_goes_on_when_its_own_freezes() {
     };
     cluster[frozen].continue_process();
     assert_eq!(event.value(), "after");
+}
+
+#[test]
+fn a_read_outlasts_a_dying_member_that_still_accepts_a_connection() {
+    let server = EtcdServer::builder().start();
+    let dying = Relay::to(server.endpoint());
+    let balancer = Relay::round_robin(vec![dying.endpoint(), dying.endpoint(), server.endpoint()]);
+    let client = Client::of(&balancer.endpoint());
+    client.kv().put("k", "v").expect("a put");
+    dying.block();
+    assert_eq!(client.kv().get("k").expect("a get").value(), "v");
 }

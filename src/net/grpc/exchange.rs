@@ -73,7 +73,7 @@ impl<'a> Exchange<'a> {
         Exchange { sender, request, target, budget, progress, copy, started, permit, overtakings, unchecked }
     }
 
-    /// Sends a copy and reads its single response message. Err is a reply that no further copy would change.
+    /// Sends a copy and reads its single response message. Err is the reply if the copy got no connection, or no response in time.
     pub async fn send_copy(&mut self) -> Result<CallResult, Reply> {
         let (sender, target, budget, progress) = (&self.sender, self.target, self.budget, self.progress);
         let failed = |error| Err(failure(error, progress));
