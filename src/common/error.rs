@@ -75,6 +75,7 @@ struct Parts {
     http_status: u16,
     grpc_code: u32,
     is_hangup: bool,
+    response_head: Box<[u8]>,
     /// Shared between clones, because a server's message can be large.
     server: Option<Arc<ServerError>>,
     outcome: Outcome,
@@ -97,6 +98,7 @@ impl Error {
             http_status: 0,
             grpc_code: 0,
             is_hangup: false,
+            response_head: Box::default(),
             server: None,
             outcome: Outcome::NotApplied,
             list: Vec::new(),
@@ -158,6 +160,11 @@ impl Error {
 
     pub fn with_hangup(mut self, is_hangup: bool) -> Error {
         self.0.is_hangup = is_hangup;
+        self
+    }
+
+    pub fn with_response_head(mut self, head: Box<[u8]>) -> Error {
+        self.0.response_head = head;
         self
     }
 
@@ -228,6 +235,11 @@ impl Error {
 
     pub fn grpc_code(&self) -> u32 {
         self.0.grpc_code
+    }
+
+    /// The first bytes of a gRPC response that was too large, as far as they have arrived. Empty for any other error.
+    pub fn response_head(&self) -> &[u8] {
+        &self.0.response_head
     }
 
     /// Whether a TLS handshake broke off without a reason, as it does at a balancer that has no member.

@@ -41,7 +41,7 @@ pub mod request;
 mod resends;
 pub mod scan;
 mod send;
-pub mod server_limits;
+mod server_limits;
 pub mod sizer;
 pub mod snapshot;
 pub mod stream;

@@ -4,7 +4,7 @@ import itertools
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from libetcd_client import ClusterError, ConditionFailed, Context, DeadlineExceeded, Error, InvalidResponse, Txn
+from libetcd_client import ClusterError, ConditionFailed, Context, DeadlineExceeded, Error, InvalidResponse, Outcome, Txn
 
 # How kine words its refusals.
 REFUSED = "not implemented by kine|not supported|unsupported operations"
@@ -181,6 +181,16 @@ def test_update_runs_again_after_a_conflict(client, prefix):
         return increment(value)
 
     assert (client.kv.update(key, disturbed), seen) == ("11", ["1", "10"])
+
+
+def test_an_update_that_loses_to_an_oversized_value_is_not_in_doubt(kine, client, prefix):
+    def disturbed(value):
+        client.kv.put(prefix + "a", "v" * 16384, prev_revision=0)
+        return increment(value)
+
+    with kine.client(max_response_bytes=8192) as own, pytest.raises(Error, match="8192") as raised:
+        own.kv.update(prefix + "a", disturbed)
+    assert raised.value.outcome == Outcome.NOT_APPLIED
 
 
 @pytest.mark.parametrize("settings", [{}, {"max_response_bytes": 2048}])

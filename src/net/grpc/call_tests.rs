@@ -140,7 +140,7 @@ fn nonsense_is_told_from_silence() {
     }
     assert!(matches!(call_with_reply(GrpcReply::http_status(503)).0, Err(ConnectionError::HttpStatus(503))));
     assert!(matches!(call_with_reply(GrpcReply::http_status(404)).0, Err(ConnectionError::HttpOnly { .. })));
-    assert!(matches!(call_with_reply(GrpcReply::message(&[0; MAX_SIZE + 1])).0, Err(ConnectionError::TooLarge)));
+    assert!(matches!(call_with_reply(GrpcReply::message(&[0; MAX_SIZE + 1])).0, Err(ConnectionError::TooLarge(_))));
 }
 
 #[test]

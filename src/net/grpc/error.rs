@@ -21,14 +21,13 @@ pub enum ConnectionError {
     Reset(String),
     /// The server speaks HTTP but not gRPC, so it did not understand the request.
     /// It has the status 404 if it came over HTTP/2.
-    HttpOnly {
-        is_not_found: bool,
-    },
+    HttpOnly { is_not_found: bool },
     /// The response is not valid HTTP/2 or gRPC.
     Malformed(String),
     /// The response came from an intermediary, or from a server that is not etcd.
     HttpStatus(u16),
-    TooLarge,
+    /// It has the first bytes of a unary call's response, as far as they have arrived.
+    TooLarge(Box<[u8]>),
     /// Something else, such as a lack of memory.
     Failed(Error),
 }
@@ -48,7 +47,7 @@ impl ConnectionError {
 impl From<Malformed> for ConnectionError {
     fn from(malformed: Malformed) -> ConnectionError {
         let what = match malformed {
-            Malformed::TooLarge => return ConnectionError::TooLarge,
+            Malformed::TooLarge => return ConnectionError::TooLarge(Box::default()),
             Malformed::Compressed => "a compressed message, which nobody asked for",
             Malformed::Unfinished => "an answer without a whole message",
             Malformed::MoreThanOne => "more than one message",

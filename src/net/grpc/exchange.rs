@@ -255,10 +255,11 @@ impl Sender<'_> {
                     if means_later_or_elsewhere(http_status) { Status::HttpStatus } else { Status::InvalidResponse };
                 error(status, text).with_http_status(http_status)
             }
-            ConnectionError::TooLarge => error(
+            ConnectionError::TooLarge(head) => error(
                 Status::TooLarge,
                 format!("the answer of {} is {}", target.url(), over_limit_message(self.max_body)),
-            ),
+            )
+            .with_response_head(head),
             ConnectionError::Failed(failed) => failed.at(&origin),
         }
     }

@@ -172,7 +172,12 @@ impl Stream {
     /// Checks the only message of a response against its prefix, and allocates once for all of it.
     fn reserve_message(&mut self, more: &[u8]) -> Result<(), ConnectionError> {
         let start = if self.body.is_empty() { more } else { &self.body };
-        let Some(total) = message::framed_length(start, self.max_response)? else { return Ok(()) };
+        let length = message::framed_length(start, self.max_response);
+        if length == Err(Malformed::TooLarge) {
+            let head = self.body.iter().chain(more).skip(PREFIX_LEN).take(message::HEAD_LEN);
+            return Err(ConnectionError::TooLarge(head.copied().collect()));
+        }
+        let Some(total) = length? else { return Ok(()) };
         if self.body.len() + more.len() > total {
             return Err(Malformed::MoreThanOne.into());
         }

@@ -20,8 +20,8 @@ use crate::types::kv::options::Query;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::kv::txn::{Fence, MAX_OPERATIONS, Txn};
 use crate::v3::kv::KvRequest;
+use crate::v3::kv::decode::begins_refusal_with_get;
 use crate::v3::refusal_code::RefusalCode;
-use crate::v3::server_limits::RESPONSE_PER_VALUE;
 use crate::v3::watch::commits::Moment;
 use crate::v3::{Api, kv};
 
@@ -84,25 +84,26 @@ async fn send_commit(
         return Ok(run.lock().response(Bytes::new(), Part { succeeded: true, ..Part::empty(PartKind::Txn) }));
     };
     txn.fence = fence.map(Fence::try_clone).transpose()?;
-    // A response that exceeds the limit would leave a refused commit in doubt.
-    let count_only = api.config().max_body < 2 * RESPONSE_PER_VALUE;
     if let Some(key) = run.lock().only_key().filter(|_| fence.is_none()) {
         // This is also the only form in which kine takes a comparison.
         txn.start_else()?;
-        txn.add(&operation(key, Action::Get(Query { count_only, ..Query::default() }), b"")?)?;
+        txn.add(&operation(key, Action::Get(Query::default()), b"")?)?;
     }
     let request = KvRequest::new(&KvCall::Commit(&txn), &api.config().namespace)?;
     let mut request = request.with_receipt(api.cluster().receipt_range.as_ref())?;
     request.read_set = run.lock().read_set(api)?;
     let started = clock::read();
-    let response = kv::run(api, &request).await?;
+    let response = kv::run(api, &request).await.map_err(|error| {
+        // With receipts, an earlier copy of the request may have been applied although this one was refused.
+        let is_refused = api.cluster().receipt_range.is_none() && begins_refusal_with_get(error.response_head());
+        if is_refused { conflict() } else { error }
+    })?;
     if response.root.succeeded {
         return Ok(response);
     }
     reach(Branch::UpdateMeetsConflict);
     let mut run = run.lock();
-    let read = response.root.parts.iter().find(|part| part.kind == PartKind::Get && !count_only);
-    if let Some((key, read)) = run.only_key().zip(read) {
+    if let Some((key, read)) = run.only_key().zip(response.root.parts.iter().find(|part| part.kind == PartKind::Get)) {
         let found = read.entries.first().map(|&entry| KeyValue { buffer: response.buffer.clone(), entry });
         let keys = [(memory::copy_bytes(key, "a key")?, found)].into();
         run.known = Some(Arc::new(KnownKeys::new(api, keys, &response, clock::since(started))));

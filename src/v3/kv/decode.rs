@@ -22,6 +22,16 @@ const WHAT: &str = "an answer";
 
 type Result<T> = std::result::Result<T, DecodeError>;
 
+/// Whether the first bytes of a transaction's response show that it has taken an else branch that begins with a get.
+pub fn begins_refusal_with_get(head: &[u8]) -> bool {
+    // `succeeded` would stand between the header and the results.
+    Reader::new(head).is_some_and(|mut reader| {
+        matches!(reader.field(), Some((1, Delimited(_))))
+            && reader.enter() == Some(3)
+            && reader.enter() == Some(OP_RANGE)
+    })
+}
+
 pub struct Decoder<'a> {
     /// Every key must begin with it, and is returned without it.
     namespace: &'a [u8],

@@ -177,3 +177,15 @@ fn a_response_nests_no_deeper_than_its_request() {
     let thread = std::thread::Builder::new().stack_size(128 << 10).spawn(move || decode(MAX_NESTING));
     thread.unwrap().join().unwrap().unwrap();
 }
+
+#[test]
+fn only_a_head_that_shows_the_get_of_an_else_branch_counts_as_a_refusal() {
+    let (header, succeeded) = (&[0x0a, 2, 0x18, 7][..], &[0x10, 1][..]);
+    let (get, put) = (&[0x1a, 100, 0x0a, 98][..], &[0x1a, 100, 0x12, 98][..]);
+    let refusal = [header, get].concat();
+    assert!(begins_refusal_with_get(&refusal));
+    assert!(!(0..refusal.len()).any(|len| begins_refusal_with_get(&refusal[..len])));
+    for other in [[header, succeeded, get], [succeeded, header, get], [header, put, get]] {
+        assert!(!begins_refusal_with_get(&other.concat()), "{other:?}");
+    }
+}

@@ -374,7 +374,7 @@ impl Stream {
                 self.fail(id, error)?;
             }
             let error = match next {
-                Err(ConnectionError::TooLarge) => self.too_large(limit),
+                Err(ConnectionError::TooLarge(_)) => self.too_large(limit),
                 Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => error,
                 next => return next,
             };

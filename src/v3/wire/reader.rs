@@ -61,6 +61,12 @@ impl<'a> Reader<'a> {
         (tag >> 3 != 0).then_some((tag >> 3, content))
     }
 
+    /// Steps into the next field, whose content may be cut off, and returns its number. None unless it is delimited.
+    pub fn enter(&mut self) -> Option<u64> {
+        let (tag, _length) = (self.varint()?, self.varint()?);
+        (tag & 7 == DELIMITED).then_some(tag >> 3)
+    }
+
     fn take(&mut self, length: u64) -> Option<Reader<'a>> {
         let end = self.position.checked_add(usize::try_from(length).ok()?)?;
         let taken = Reader { buffer: self.buffer.get(..end)?, position: self.position };

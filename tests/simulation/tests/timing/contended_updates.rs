@@ -118,6 +118,22 @@ fn another_client_is_not_starved() {
 }
 
 #[test]
+fn a_low_response_limit_does_not_starve_another_client() {
+    beside_a_crowd(false, |world, _, _| {
+        let config = world.config().max_response_bytes(1 << 20).request_timeout_ms(1000);
+        let other = World::start_process(1).spawn_thread(move || {
+            let client = config.build();
+            for round_trips in 40..60 {
+                client.kv().update("n", None, |value| plus(1, value)).expect("an update");
+                sleep(round_trips * ROUND_TRIP);
+            }
+        });
+        other.join();
+        20
+    });
+}
+
+#[test]
 fn a_commit_that_loses_to_an_oversized_value_is_not_in_doubt() {
     for (limit, receipts) in [(2 << 10, "none"), (2 << 10, "r/"), (8 << 10, "none"), (8 << 10, "r/")] {
         on_cluster(move |world| {
