@@ -27,15 +27,19 @@ class Excerpt(NamedTuple):
 
 # Choose rows so that those in which another client wins stay on the page.
 EXCERPTS = {
-    "cluster": Excerpt(columns="1 |64 |256 ", rows="get|put|ours, default|ours, batch_writes$"),
-    "contention": Excerpt(columns="(?!proposals)"),
-    "languages": Excerpt("ratio", "get$|key of 1000|event, single", "Python /|Go /|Ruby, ffi"),
-    "recovery of watchers": Excerpt(rows="the member is (killed|stopped$|isolated|cut off)|rolling restart"),
-    "kv-watches": Excerpt(columns="client|ready|last event|peak", rows="10,000|a mirror"),
-    "handover": Excerpt(),
-    "options": Excerpt(rows="put with receipts, (1|64) "),
-    "keys API": Excerpt("call$", "per second|.*closest peer|over v3", "(get|put) of 100 bytes"),
-    "size": Excerpt(rows="the shared library"),
+    "cluster": [Excerpt(columns="1 |64 |256 ", rows="get|put|ours, default|ours, batch_writes$")],
+    "contention": [Excerpt(columns="(?!proposals)")],
+    "languages": [Excerpt("ratio", "get$|key of 1000|event, single", "Python /|Go /|Ruby, ffi")],
+    "recovery of watchers": [Excerpt(rows="the member is (killed|stopped$|isolated|cut off)|rolling restart")],
+    "kv-watches": [Excerpt(columns="client|ready|last event|peak", rows="10,000|a mirror")],
+    "handover": [Excerpt()],
+    "options": [Excerpt(rows="put with receipts, (1|64) ")],
+    "keys API": [
+        Excerpt("ratio of calls", rows="geometric mean"),
+        Excerpt("call$", "per second|.*closest peer|over v3", "(get|put) of 100 bytes"),
+        Excerpt("calls or events"),
+    ],
+    "size": [Excerpt(rows="the shared library")],
 }
 
 
@@ -52,14 +56,17 @@ def cut(table: str, excerpt: Excerpt) -> str | None:
 
 
 def shorten(name: str, part: str) -> str:
-    """Keeps a part's headline, the excerpt of its table, and its commit. A part without a table stays whole."""
+    """Keeps a part's headline, the excerpts of its tables, and its commit. A part without a table stays whole."""
     blocks = part.strip().split("\n\n")
     tables = [block for block in blocks if block.startswith("|")]
     if not tables:
         return part
-    excerpts = [excerpt for table in tables if (excerpt := cut(table, EXCERPTS[name]))]
-    if not excerpts:
-        raise SystemExit(f"No table of '{name}' in {FULL_PAGE} fits its excerpt. Change EXCERPTS in {__file__}.")
+    excerpts: list[str] = []
+    for wanted in EXCERPTS[name]:
+        found = [excerpt for table in tables if (excerpt := cut(table, wanted))]
+        if not found:
+            raise SystemExit(f"No table of '{name}' in {FULL_PAGE} fits {wanted}. Change EXCERPTS in {__file__}.")
+        excerpts += found
     headlines = [block for block in blocks if "**" in block and block not in tables]
     origin = [block for block in blocks if APART in block][:1]
     return "\n\n".join(["", *headlines, *excerpts, *origin, ""])
