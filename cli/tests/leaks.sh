@@ -13,7 +13,7 @@ check() { # CODE ARGUMENT...
         "$ETCDC" "$1" "${timeouts[@]}" "${@:2}" >/dev/null 2>"$SCRATCH/valgrind" </dev/null || code=$?
     [ $code = "$wanted" ] || { echo "leaks.sh: etcdc $*: exit code $code, not $wanted" >&2; cat "$SCRATCH/valgrind" >&2; exit 1; }
 }
-check 0 -v set /v/a 1 --ttl 100
+check 0 -v set /v/a 1 --ttl 1000
 check 0 get /v/a
 check 0 set /v/b - --json
 check 1 get /v/none --json
