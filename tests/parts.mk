@@ -111,7 +111,14 @@ test-python: ## test-more: The Python package and its examples
 test-ruby: ## test-more: The Ruby package and its examples
 test-go test-python test-ruby: staged-debug newest-etcd
 	@$(if $(filter test-python,$@),scripts/install-missing python3-venv)
-	@$(WITH_ETCD) env TIER=$(or $(TIER),slow) scripts/check-bindings "$(DEBUG_STAGE)" $(@:test-%=%)
+	@$(WITH_ETCD) env TIER=$(or $(TIER),slow) scripts/check-bindings "$(PACKAGE_STAGE)" $(@:test-%=%)
+
+PACKAGE_STAGE = $(DEBUG_STAGE)
+ifeq ($(TIER),long)
+# With the leases of 20,000 locks, the debug library spends most of its time in the keeper's passes.
+test-go: staged
+test-go: PACKAGE_STAGE = $(STAGE)
+endif
 
 .PHONY: test-hosts
 test-hosts: $(TIER_STAGED) ## test-more: The Python and Ruby packages in servers that fork, with greenlets and fibers, and their fixtures
