@@ -26,6 +26,7 @@ static etcd_client *client_as(const char *user, const char *password)
     etcd_client *client = NULL;
     if (etcd_config_add_endpoint(config, getenv("ETCD_ENDPOINTS")) != ETCD_OK) bail_out("ETCD_ENDPOINTS is refused");
     if (etcd_config_set_credentials(config, user, password) != ETCD_OK) bail_out("credentials are refused");
+    if (etcd_config_set_request_timeout_ms(config, PATIENCE_MS) != ETCD_OK) bail_out("a request timeout is refused");
     if (etcd_client_new(config, &client, NULL) != ETCD_OK) bail_out("no client");
     etcd_config_free(config);
     return client;

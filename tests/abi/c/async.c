@@ -122,7 +122,7 @@ static void frees_in_any_order(void)
         etcd_future *future;
         test_server server;
         server_hang(&server);
-        self.client = client_of(server.url, 60000);
+        self.client = client_of(server.url);
         self.queue = etcd_queue_new();
         future = etcd_keys_get_async(self.client, NULL, "/a", NULL);
         if (etcd_future_on_ready(future, self.queue, get_is_ready, &self, count_drop) != ETCD_OK) bail_out("no callback");

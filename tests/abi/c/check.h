@@ -81,6 +81,9 @@ static inline void bail_out(const char *why)
     exit(2);
 }
 
+/* The timeout of calls that are not meant to time out. Under valgrind, the first call alone needs seconds of processor time. */
+enum { PATIENCE_MS = 60000 };
+
 /* A client of the cluster in ETCD_ENDPOINTS. */
 static inline etcd_client *test_client(void)
 {
@@ -90,15 +93,14 @@ static inline etcd_client *test_client(void)
     etcd_error *error = NULL;
     if (endpoints == NULL) bail_out("ETCD_ENDPOINTS is not set");
     if (etcd_config_add_endpoint(config, endpoints) != ETCD_OK) bail_out("ETCD_ENDPOINTS is refused");
-    /* Under valgrind on a busy machine, a hundred concurrent calls take longer than the default timeout. */
-    if (etcd_config_set_request_timeout_ms(config, 60000) != ETCD_OK) bail_out("a request timeout is refused");
+    if (etcd_config_set_request_timeout_ms(config, PATIENCE_MS) != ETCD_OK) bail_out("a request timeout is refused");
     if (etcd_client_new(config, &client, &error) != ETCD_OK) bail_out(etcd_error_message(error));
     etcd_config_free(config);
     return client;
 }
 
 /* A client of one URL, whose calls with a NULL context take no longer than request_timeout_ms. */
-static inline etcd_client *client_of(const char *url, int64_t request_timeout_ms)
+static inline etcd_client *client_with_timeout(const char *url, int64_t request_timeout_ms)
 {
     etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
@@ -107,6 +109,11 @@ static inline etcd_client *client_of(const char *url, int64_t request_timeout_ms
     if (etcd_client_new(config, &client, NULL) != ETCD_OK) bail_out("no client");
     etcd_config_free(config);
     return client;
+}
+
+static inline etcd_client *client_of(const char *url)
+{
+    return client_with_timeout(url, PATIENCE_MS);
 }
 
 /* "/c-test-<process>-<time>/name", so that runs beside and after each other do not meet. Valid until the eighth call after it. */

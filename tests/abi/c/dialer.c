@@ -8,7 +8,7 @@
 #include <pthread.h>
 #include <sys/socket.h>
 
-enum { PER_ENDPOINT = 16, PER_CLIENT = 64, CALLS = 20, PATIENCE_MS = 60000 };
+enum { PER_ENDPOINT = 16, PER_CLIENT = 64, CALLS = 20 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct {

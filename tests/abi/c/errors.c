@@ -25,7 +25,7 @@ static void test_nobody_answers(void)
 
     server_bind(&first);
     server_bind(&second);
-    client = client_of(first.url, 5000);
+    client = client_of(first.url);
     (void)etcd_strings_add(endpoints, first.url);
     (void)etcd_strings_add(endpoints, second.url);
     CHECK_STATUS(ETCD_OK, etcd_client_set_endpoints(client, endpoints, &error), &error, "two endpoints where nobody listens");
@@ -64,7 +64,7 @@ static void test_deadline(void)
     etcd_context *context = etcd_context_with_timeout_ms(NULL, 200);
 
     server_hang(&hung);
-    client = client_of(hung.url, 300);
+    client = client_with_timeout(hung.url, 300);
     CHECK_STATUS(ETCD_ERR_DEADLINE_EXCEEDED, etcd_keys_get(client, context, "/a", NULL, NULL, &error), NULL, "get with a deadline of 200 ms");
     CHECK(now_ms() - started >= 150 && now_ms() - started < 5000, "it comes back by its deadline (%d ms)", (int)(now_ms() - started));
     CHECK(etcd_error_is_deadline(error) && !etcd_error_is_canceled(error) && !etcd_error_is_cluster(error), "it is a deadline error");
@@ -114,7 +114,7 @@ static void test_cancelled(void)
     etcd_context *child = etcd_context_with_timeout_ms(parent, 60000);
 
     server_hang(&hung);
-    client = client_of(hung.url, 5000);
+    client = client_of(hung.url);
     CHECK(etcd_context_status(child) == ETCD_OK, "a context at work");
     etcd_context_cancel(parent);
     etcd_context_cancel(parent);
@@ -170,7 +170,7 @@ static void test_server_error(void)
     const etcd_error *entry;
 
     server_answer(&server, answer);
-    client = client_of(server.url, 5000);
+    client = client_of(server.url);
     CHECK(etcd_keys_create(client, NULL, "/a", "1", ETCD_STRLEN, NULL, &error) != ETCD_OK, "create answered with 500");
     check_outcome(ETCD_MAYBE_APPLIED, "it may be committed later");
     entry = etcd_error_list_len(error) > 0 ? etcd_error_list_get(error, 0) : error;
@@ -190,13 +190,13 @@ static void test_not_etcd(void)
     etcd_client *client;
 
     server_answer(&server, "HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nConnection: close\r\n\r\n<html>It works!</html>");
-    client = client_of(server.url, 5000);
+    client = client_of(server.url);
     CHECK_STATUS(ETCD_ERR_INVALID_RESPONSE, etcd_keys_get(client, NULL, "/a", NULL, NULL, &error), &error, "an answer that is not etcd's");
     etcd_client_free(client);
     server_stop(&server);
 
     server_answer(&server, "HTTP/1.1 404 Not Found\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n404 page not found\n");
-    client = client_of(server.url, 5000);
+    client = client_of(server.url);
     CHECK_STATUS(ETCD_ERR_API_NOT_SERVED, etcd_keys_get(client, NULL, "/a", NULL, NULL, &error), NULL, "an etcd without its v2 API");
     CHECK(strstr(etcd_error_message(error), "--enable-v2") != NULL, "the message names the flag");
     drop_error();

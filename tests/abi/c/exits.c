@@ -87,7 +87,7 @@ static void be_busy(void)
     int i, next = 0;
     server_hang(&hung);
     client = test_client();
-    of_hung = client_of(hung.url, 60000);
+    of_hung = client_of(hung.url);
     for (i = 0; i < BLOCKED; i++) pthread_create(&in_flight[next++], NULL, blocked_get, NULL);
     for (i = 0; i < BUSY; i++) pthread_create(&in_flight[next++], NULL, busy_get, NULL);
     for (i = 0; i < 3; i++) {

@@ -139,7 +139,7 @@ static int use_everything(void)
 {
     etcd_client *plain = test_client();
     /* It has no timeout, because the alarm finds a hang, and 21 processes that set up TLS at once can take seconds. */
-    etcd_client *tls = client_of("https://127.0.0.1:1", 0);
+    etcd_client *tls = client_with_timeout("https://127.0.0.1:1", 0);
     int ok = etcd_keys_set(plain, NULL, first_key, "v", 1, NULL, NULL, NULL) == ETCD_OK &&
              etcd_kv_get(plain, NULL, first_key, ETCD_STRLEN, NULL, NULL, NULL) == ETCD_OK &&
              etcd_keys_get(tls, NULL, "/a", NULL, NULL, NULL) == ETCD_ERR_CLUSTER;

@@ -110,7 +110,7 @@ static void test_silence(void)
     fflush(stdout);
     dup2(pipe_ends[1], 1);
     dup2(pipe_ends[1], 2);
-    client = client_of(refused.url, 1000);
+    client = client_of(refused.url);
     (void)etcd_keys_get(client, NULL, "/a", NULL, NULL, NULL);
     (void)etcd_keys_get(client, NULL, "../a", NULL, NULL, NULL);
     etcd_client_free(client);

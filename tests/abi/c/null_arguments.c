@@ -154,7 +154,7 @@ static void test_response_and_node(etcd_client *client)
 /* Calls that a NULL error object lets fail quietly: the client's endpoint has no listener, so nothing changes. */
 static void test_members(etcd_client *client)
 {
-    etcd_client *nobody = client_of("http://127.0.0.1:1", 5000);
+    etcd_client *nobody = client_of("http://127.0.0.1:1");
     etcd_members *members = NULL;
     etcd_strings *urls = etcd_strings_new();
     const etcd_member *member;
@@ -179,7 +179,7 @@ static void test_members(etcd_client *client)
 
 static void test_auth(etcd_client *client)
 {
-    etcd_client *nobody = client_of("http://127.0.0.1:1", 5000);
+    etcd_client *nobody = client_of("http://127.0.0.1:1");
     etcd_strings *list = NULL;
     etcd_strings *names = etcd_strings_new();
     bool enabled = true;

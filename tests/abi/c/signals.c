@@ -111,7 +111,7 @@ static void test_dispositions_and_masks(void)
     struct sigaction action;
     sigset_t mask;
     signal_state before;
-    etcd_client *client, *by_name = client_of("http://localhost:1", 5000);
+    etcd_client *client, *by_name = client_of("http://localhost:1");
 
     /* Something to lose: a handler with flags and a mask, and a blocked signal. */
     memset(&action, 0, sizeof action);
@@ -170,7 +170,7 @@ static void test_sigpipe(void)
     signal(SIGPIPE, SIG_DFL);
     /* The server says that the connection stays open, and closes it: the next request meets a dead one. */
     server_answer(&server, answer);
-    client = client_of(server.url, 5000);
+    client = client_of(server.url);
     for (round = 0; round < 20; round++) (void)etcd_keys_set(client, NULL, "/a", "1", ETCD_STRLEN, NULL, NULL, NULL);
     CHECK(1, "a connection that is dead before the write ends no program");
     etcd_client_free(client);
@@ -178,7 +178,7 @@ static void test_sigpipe(void)
 
     server_hang(&server);
     if (pthread_create(&thread, NULL, hang_up, &server) != 0) bail_out("no thread");
-    client = client_of(server.url, 60000);
+    client = client_of(server.url);
     for (round = 0; round < sent_away; round++) {
         etcd_status status = etcd_keys_create(client, NULL, "/a", large, length, NULL, &error);
         if (status != ETCD_ERR_IO) printf("# %s\n", etcd_error_message(error));
@@ -286,7 +286,7 @@ static void check_context_wait(void)
 
 static void test_interruptions(void)
 {
-    etcd_client *client = test_client(), *refused = client_of("http://localhost:1", 5000);
+    etcd_client *client = test_client(), *refused = client_of("http://localhost:1");
     etcd_watcher_options *options = etcd_watcher_options_new();
     etcd_watcher *watcher = NULL;
     etcd_response *first = NULL;

@@ -109,7 +109,7 @@ static void test_cancel_wakes(void)
     int64_t woken_at;
 
     server_hang(&hung);
-    client = client_of(hung.url, 60000);
+    client = client_of(hung.url);
     start(workers, BLOCKED, blocked_get, client, context);
     server_wait_for_connection(&hung);
     woken_at = now_ms();
@@ -130,7 +130,7 @@ static void test_freed_context_does_not_cancel(void)
     int64_t started = now_ms();
 
     server_hang(&hung);
-    client = client_of(hung.url, 60000);
+    client = client_of(hung.url);
     start(blocked, 1, blocked_get, client, context);
     server_wait_for_connection(&hung);
     etcd_context_free(context);
@@ -149,7 +149,7 @@ static void test_free_does_not_disturb(void)
     etcd_context *context = etcd_context_new(NULL);
 
     server_hang(&hung);
-    client = client_of(hung.url, 60000);
+    client = client_of(hung.url);
     start(blocked, 1, blocked_get, client, context);
     server_wait_for_connection(&hung);
     etcd_client_free(client);
@@ -168,7 +168,7 @@ static void test_close_wakes(void)
     int64_t woken_at;
 
     server_hang(&hung);
-    client = client_of(hung.url, 60000);
+    client = client_of(hung.url);
     start(workers, BLOCKED, blocked_get, client, NULL);
     server_wait_for_connection(&hung);
     woken_at = now_ms();

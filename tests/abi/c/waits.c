@@ -183,7 +183,7 @@ struct stuck {
 
 static struct stuck begin_waits(const test_server *server, int64_t request_timeout_ms, const etcd_context *context)
 {
-    struct stuck stuck = {client_of(server->url, request_timeout_ms), NULL, NULL, NULL, NULL, {NULL}};
+    struct stuck stuck = {client_with_timeout(server->url, request_timeout_ms), NULL, NULL, NULL, NULL, {NULL}};
     FINE(etcd_kv_watcher_new(stuck.client, "a", 1, NULL, &stuck.kv_watcher, &error));
     FINE(etcd_watcher_new(stuck.client, "/a", NULL, &stuck.watcher, &error));
     FINE(etcd_mirror_new(stuck.client, "a", 1, &stuck.mirror, &error));

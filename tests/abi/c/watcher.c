@@ -91,7 +91,7 @@ static void end_from_another_thread(enum ending ending, etcd_status expected, co
     int64_t started;
 
     server_hang(&server);
-    client = client_of(server.url, 0);
+    client = client_with_timeout(server.url, 0);
     self.watcher = watcher_of(client, "/k", 0);
     self.context = etcd_context_new(NULL);
     self.status = ETCD_OK;
