@@ -149,7 +149,8 @@ pub fn read_entry(reader: Reader<'_>, namespace: &[u8]) -> Result<Entry> {
 /// Reads the previous `KeyValue` of an event. kine 0.13 gives it only a mod revision and a value.
 pub fn read_previous(reader: Reader<'_>, namespace: &[u8], current: &Entry) -> Result<Entry> {
     let mut previous = read_fields(reader, namespace)?;
-    if previous.key.len == 0 && previous.create_revision == 0 {
+    // A key outside the namespace also reads as empty, and only a reading without the namespace tells the two apart.
+    if previous.key.len == 0 && previous.create_revision == 0 && read_fields(reader, b"")?.key.len == 0 {
         (previous.key, previous.create_revision) = (current.key, current.create_revision);
     }
     require_key(previous)

@@ -189,3 +189,15 @@ fn only_a_head_that_shows_the_get_of_an_else_branch_counts_as_a_refusal() {
         assert!(!begins_refusal_with_get(&other.concat()), "{other:?}");
     }
 }
+
+#[test]
+fn a_previous_entry_takes_the_key_of_its_event_only_if_it_has_none() {
+    let current = Entry { key: Span { start: 40, len: 1 }, create_revision: 2, ..Entry::default() };
+    let read = |key: &'static str| {
+        let message = KeyValue { key: key.into(), mod_revision: 9, ..KeyValue::default() }.encode_to_vec();
+        read_previous(Reader::new(&message).unwrap(), b"/", &current).ok()
+    };
+    assert!(read("") == Some(Entry { mod_revision: 9, ..current }));
+    assert!(read("outside").is_none());
+    assert!(read("/").is_none());
+}

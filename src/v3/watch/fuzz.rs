@@ -14,9 +14,11 @@ fn seeds() -> Vec<Vec<u8>> {
     let put =
         KeyValue { key: "/a".into(), value: "b".into(), create_revision: 2, mod_revision: 9, version: 4, lease: 0 };
     let delete = KeyValue { key: "/a".into(), mod_revision: 300, ..KeyValue::default() };
+    let of_kine = KeyValue { value: "b".into(), mod_revision: 9, ..KeyValue::default() };
     let events = vec![
         Event { r#type: 0, kv: Some(put.clone()), prev_kv: None },
-        Event { r#type: 1, kv: Some(delete), prev_kv: Some(put) },
+        Event { r#type: 1, kv: Some(delete.clone()), prev_kv: Some(put) },
+        Event { r#type: 1, kv: Some(delete), prev_kv: Some(of_kine) },
     ];
     vec![WatchResponse { watch_id: 7, fragment: true, events, ..WatchResponse::default() }.encode_to_vec()]
 }
@@ -29,9 +31,20 @@ fn check(input: &[u8]) -> bool {
         assert_eq!((envelope.watch_id, envelope.is_fragment), (expected.watch_id, expected.fragment));
         let header = expected.header.unwrap_or_default();
         assert_eq!((envelope.cluster_id, envelope.revision), (header.cluster_id, header.revision));
-        assert_eq!(events, expected.events);
+        assert_eq!(events, expected.events.into_iter().map(complete_previous).collect::<Vec<_>>());
     }
     decode(input).is_some()
+}
+
+/// kine 0.13 leaves out the previous key and its create revision, which are then those of the event.
+fn complete_previous(mut event: Event) -> Event {
+    if let (Some(current), Some(previous)) = (&event.kv, &mut event.prev_kv)
+        && previous.key.is_empty()
+        && previous.create_revision == 0
+    {
+        (previous.key, previous.create_revision) = (current.key.clone(), current.create_revision);
+    }
+    event
 }
 
 /// Decodes a response as the stream does, with previous key-values.
