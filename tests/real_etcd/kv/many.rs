@@ -26,9 +26,8 @@ fn assert_round_trip(client: &Client, count: usize, value_len: usize) {
 #[test]
 fn each_key_has_its_entry_in_order_and_a_later_value_wins() {
     let store = Store::empty();
-    let (client, lease) = (store.in_namespace("n/"), store.oracle.grant());
-    let last =
-        client.kv().put_many(&["b", "a\0", "b"], &["1", "", "3"], &with_lease(lease)).expect("all puts").revision;
+    let client = store.in_namespace("n/");
+    let last = client.kv().put_many(&["b", "a\0", "b"], &["1", "", "3"], &KvPut::default()).expect("all puts").revision;
     assert_eq!((store.content().as_str(), last), ("n/a\\x00= n/b=3", store.base + 2));
     let value = |text: &str| Some(text.as_bytes().to_vec());
     let asked = ["b", "none", "a\0", "b"];
@@ -38,10 +37,17 @@ fn each_key_has_its_entry_in_order_and_a_later_value_wins() {
         values_of(&client, &asked, &KvGet { keys_only: true, serializable: true, ..KvGet::default() })[0],
         value("")
     );
-    store.oracle.revoke(lease);
-    assert_eq!(values_of(&client, &asked[..1], &KvGet::default()), [None]);
     client.kv().compact(last, false).expect("a compaction");
     refused(client.kv().get_many(&asked, &at_revision(last - 1)), ETCD_API_COMPACTED);
+}
+
+/// It counts no revisions, because the time that a user's puts on a lease take decides how many share a request.
+#[test]
+fn every_key_gets_the_lease() {
+    let store = Store::empty();
+    let lease = store.oracle.grant();
+    store.kv().put_many(&["a", "b", "c"], &["1", "2", "3"], &with_lease(lease)).expect("all puts");
+    assert_eq!(store.oracle.all().iter().map(|kv| kv.lease).collect::<Vec<_>>(), [lease; 3]);
 }
 
 #[test]
