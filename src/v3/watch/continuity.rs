@@ -198,7 +198,8 @@ impl Continuity {
             };
             self.summary = summary.map(Box::new);
         }
-        self.find_erased_deletes(history, settings).await
+        // The watch itself reports a later compaction, unless etcd has already sent what `check_deletes` then sees.
+        self.find_erased_deletes(history, settings, false).await
     }
 
     /// Whether a watch from now on misses nothing. For a mirror the keys must be the same. For a watcher there must
@@ -223,12 +224,19 @@ impl Continuity {
     }
 
     pub async fn check_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Option<Lost>> {
-        unless_refused(self.find_erased_deletes(history, settings).await)
+        unless_refused(self.find_erased_deletes(history, settings, true).await)
     }
 
-    async fn find_erased_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Option<Lost>> {
+    /// `if_hidden` is what to assume when a later compaction hides whether deletes were erased.
+    async fn find_erased_deletes(
+        &self,
+        history: &History,
+        settings: &WatchSettings,
+        if_hidden: bool,
+    ) -> Result<Option<Lost>> {
         let revision = settings.after_revision.saturating_add(1);
-        let is_erased = self.may_miss_deletes && history.may_have_erased_deletes(revision, self.trusts_puts()).await?;
+        let is_erased = self.may_miss_deletes
+            && history.may_have_erased_deletes(revision, self.trusts_puts()).await?.unwrap_or(if_hidden);
         Ok(is_erased.then_some(Lost::ErasedDeletes { revision }))
     }
 
@@ -242,7 +250,7 @@ impl Continuity {
 /// What a watch has lost whose history begins at `first`. A new watch must be able to start where the error says.
 pub async fn loss_by_compaction(history: &History, settings: &WatchSettings, first: i64) -> Lost {
     let needs_deletes = !settings.skip_deletes && !rereads(settings);
-    match needs_deletes && matches!(history.may_have_erased_deletes(first, true).await, Ok(true)) {
+    match needs_deletes && matches!(history.may_have_erased_deletes(first, true).await, Ok(Some(true))) {
         true => Lost::ErasedDeletes { revision: first },
         false => Lost::Compacted { first },
     }

@@ -139,23 +139,22 @@ impl History {
 
     /// Whether a watch from `revision` may miss deletes without an error. Older servers erase the deletes of the very
     /// revision at which they compact. With `trusts_puts`, a revision that put a watched key is taken to have no
-    /// deletes.
-    pub async fn may_have_erased_deletes(&self, revision: i64, trusts_puts: bool) -> Result<bool> {
+    /// deletes. Returns None if such a server has since compacted a later revision, which hides the answer.
+    pub async fn may_have_erased_deletes(&self, revision: i64, trusts_puts: bool) -> Result<Option<bool>> {
         let before = Query { revision: revision - 1, count_only: true, ..Query::default() };
         if self.get_key(&self.range.key, before).await?.is_some() {
-            return Ok(false);
+            return Ok(Some(false));
         }
         let version = Box::pin(with_timeout(&self.api).run(&probes::Version)).await.map_err(timeout_as_outage)?;
         if !erases_deletes(&ServerVersion::try_from(version)?.server) {
-            return Ok(false);
+            return Ok(Some(false));
         }
         reach(Branch::WatchFindsErasedDeletes);
         let mod_revisions = Revisions { min: revision, max: revision };
         let puts = Query { revision, mod_revisions, limit: 1, keys_only: true, ..Query::default() };
         let end: &[u8] = if trusts_puts { &self.range.end } else { b"" };
-        // The watch itself reports a later compaction.
         let puts = unless_compacted(self.get(&self.range.key, end, puts).await)?;
-        Ok(puts.is_some_and(|puts| !trusts_puts || puts.root.entries.is_empty()))
+        Ok(puts.map(|puts| !trusts_puts || puts.root.entries.is_empty()))
     }
 
     fn get<'a>(&'a self, key: &'a [u8], end: &'a [u8], query: Query) -> BoxFuture<'a, Result<Box<KvResponse>>> {
