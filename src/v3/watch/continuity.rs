@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::commits::MIN_RESTORE_TIME;
 use super::commits::{Commits, Moment};
-use super::reads::{History, newer_than};
+use super::reads::{Deletes, History, newer_than};
 use crate::common::error::{Error, Result, ServerError};
 use crate::common::key_value::Entry;
 use crate::common::memory;
@@ -198,8 +198,9 @@ impl Continuity {
             };
             self.summary = summary.map(Box::new);
         }
-        // The watch itself reports a later compaction, unless etcd has already sent what `check_deletes` then sees.
-        self.find_erased_deletes(history, settings, false).await
+        // If the answer is unknown, etcd either refuses the watch, or sends something that `check_deletes` precedes.
+        let is_erased = self.check_deletes(history, settings).await? == Deletes::Erased;
+        Ok(is_erased.then_some(Lost::ErasedDeletes { revision: position.saturating_add(1) }))
     }
 
     /// Whether a watch from now on misses nothing. For a mirror the keys must be the same. For a watcher there must
@@ -223,21 +224,12 @@ impl Continuity {
         self.may_miss_deletes && !has_next_revision
     }
 
-    pub async fn check_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Option<Lost>> {
-        unless_refused(self.find_erased_deletes(history, settings, true).await)
-    }
-
-    /// `if_hidden` is what to assume when a later compaction hides whether deletes were erased.
-    async fn find_erased_deletes(
-        &self,
-        history: &History,
-        settings: &WatchSettings,
-        if_hidden: bool,
-    ) -> Result<Option<Lost>> {
-        let revision = settings.after_revision.saturating_add(1);
-        let is_erased = self.may_miss_deletes
-            && history.may_have_erased_deletes(revision, self.trusts_puts()).await?.unwrap_or(if_hidden);
-        Ok(is_erased.then_some(Lost::ErasedDeletes { revision }))
+    /// Looks at the revision after the watch's position.
+    pub async fn check_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Deletes> {
+        if !self.may_miss_deletes {
+            return Ok(Deletes::Kept);
+        }
+        unless_refused(history.deletes_at(settings.after_revision.saturating_add(1), self.trusts_puts()).await)
     }
 
     /// Whether a revision that put a watched key is assumed to have no erased deletes, so that a program can start at
@@ -250,7 +242,7 @@ impl Continuity {
 /// What a watch has lost whose history begins at `first`. A new watch must be able to start where the error says.
 pub async fn loss_by_compaction(history: &History, settings: &WatchSettings, first: i64) -> Lost {
     let needs_deletes = !settings.skip_deletes && !rereads(settings);
-    match needs_deletes && matches!(history.may_have_erased_deletes(first, true).await, Ok(Some(true))) {
+    match needs_deletes && matches!(history.deletes_at(first, true).await, Ok(Deletes::Erased)) {
         true => Lost::ErasedDeletes { revision: first },
         false => Lost::Compacted { first },
     }
@@ -262,8 +254,8 @@ fn rereads(settings: &WatchSettings) -> bool {
 }
 
 /// A server that refuses these reads can still serve the watch.
-fn unless_refused(found: Result<Option<Lost>>) -> Result<Option<Lost>> {
-    found.or_else(|error| if error.status() == Status::Cluster { Err(error) } else { Ok(None) })
+fn unless_refused<T: Default>(found: Result<T>) -> Result<T> {
+    found.or_else(|error| if error.status() == Status::Cluster { Err(error) } else { Ok(T::default()) })
 }
 
 /// How a watch has lost the history after its position.

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use super::commits::{Commits, Moment};
 use super::continuity::{Continuity, Creation, Lost, loss_by_compaction};
 use super::keeper::register;
-use super::reads::History;
+use super::reads::{Deletes, History};
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
 use crate::cluster::endpoint::Endpoint;
@@ -325,10 +325,15 @@ impl KvWatch {
             let lost = loss_by_compaction(&self.history, &self.settings, first.cast_signed()).await;
             return Ok(self.on_lost(lost));
         }
-        if let Some(lost) = self.continuity.check_deletes(&self.history, &self.settings).await? {
-            return Ok(self.on_lost(lost));
+        match self.continuity.check_deletes(&self.history, &self.settings).await? {
+            Deletes::Kept => self.unchecked.take().map_or(Ok(None), |update| self.on_update(update)),
+            Deletes::Erased => Ok(self.on_lost(Lost::ErasedDeletes { revision: self.position().saturating_add(1) })),
+            // Only the refusal of a new watch tells where the history begins now.
+            Deletes::Unknown => {
+                self.pause(true);
+                Ok(None)
+            }
         }
-        self.unchecked.take().map_or(Ok(None), |update| self.on_update(update))
     }
 
     async fn on_created(&mut self, creation: Creation) -> Result<Option<Update>> {

@@ -54,6 +54,17 @@ fn with_timeout(api: &Api) -> Api {
     api.with_context(within(None, Some(read_timeout(api))))
 }
 
+/// What has become of any deletes in a revision. Older servers erase those of the very revision at which they compact,
+/// and a watch from there misses them without an error.
+#[derive(Default, PartialEq, Eq)]
+pub enum Deletes {
+    #[default]
+    Kept,
+    Erased,
+    /// Such a server has compacted a later revision. It refuses a watch from this one, unless it has sent the history already.
+    Unknown,
+}
+
 /// Reads only watched keys, because the user may have rights on no others.
 pub struct History {
     pub api: Api,
@@ -137,24 +148,26 @@ impl History {
         }))
     }
 
-    /// Whether a watch from `revision` may miss deletes without an error. Older servers erase the deletes of the very
-    /// revision at which they compact. With `trusts_puts`, a revision that put a watched key is taken to have no
-    /// deletes. Returns None if such a server has since compacted a later revision, which hides the answer.
-    pub async fn may_have_erased_deletes(&self, revision: i64, trusts_puts: bool) -> Result<Option<bool>> {
+    /// Finds out whether a watch from `revision` gets the deletes of that revision. With `trusts_puts`, a revision that
+    /// put a watched key is taken to have none.
+    pub async fn deletes_at(&self, revision: i64, trusts_puts: bool) -> Result<Deletes> {
         let before = Query { revision: revision - 1, count_only: true, ..Query::default() };
         if self.get_key(&self.range.key, before).await?.is_some() {
-            return Ok(Some(false));
+            return Ok(Deletes::Kept);
         }
         let version = Box::pin(with_timeout(&self.api).run(&probes::Version)).await.map_err(timeout_as_outage)?;
         if !erases_deletes(&ServerVersion::try_from(version)?.server) {
-            return Ok(Some(false));
+            return Ok(Deletes::Kept);
         }
         reach(Branch::WatchFindsErasedDeletes);
         let mod_revisions = Revisions { min: revision, max: revision };
         let puts = Query { revision, mod_revisions, limit: 1, keys_only: true, ..Query::default() };
         let end: &[u8] = if trusts_puts { &self.range.end } else { b"" };
-        let puts = unless_compacted(self.get(&self.range.key, end, puts).await)?;
-        Ok(puts.map(|puts| !trusts_puts || puts.root.entries.is_empty()))
+        Ok(match unless_compacted(self.get(&self.range.key, end, puts).await)? {
+            Some(puts) if trusts_puts && !puts.root.entries.is_empty() => Deletes::Kept,
+            Some(_) => Deletes::Erased,
+            None => Deletes::Unknown,
+        })
     }
 
     fn get<'a>(&'a self, key: &'a [u8], end: &'a [u8], query: Query) -> BoxFuture<'a, Result<Box<KvResponse>>> {

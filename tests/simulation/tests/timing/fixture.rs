@@ -209,6 +209,25 @@ pub fn times_of(world: &World, kind: Asked) -> Vec<Duration> {
     asked_for(world, kind).into_iter().map(|(at, _)| at).collect()
 }
 
+/// Another client compacts the history.
+pub fn compact(world: &World, revision: i64) {
+    as_other_client(world, move |client| client.kv().compact(revision, true).expect("a compaction"));
+}
+
+/// Waits for the client's next watch from revision `start`. Compacts once its member has sent the history, which takes
+/// up to 100 ms, and before the reads that check the watch are answered.
+pub fn compact_between_history_and_check(world: &World, start: i64, revision: i64) {
+    world.etcd.forget_requests();
+    treat_at(world, &[0, 1, 2], Asked::Read, Treatment::ServeAfter(ms(200)));
+    let began = now();
+    while times_of(world, Asked::WatchFrom(start.unsigned_abs())).is_empty() {
+        assert!(now() - began < ms(20_000), "no watch from revision {start}: {:?}", asked(world));
+        sleep_until(now() + ms(1));
+    }
+    sleep_until(now() + ms(150));
+    compact(world, revision);
+}
+
 /// The result of a call, and how long it has taken.
 pub fn timed<T>(call: impl FnOnce() -> T) -> (T, Duration) {
     let start = now();

@@ -91,6 +91,23 @@ fn a_delete_that_an_old_server_has_erased_is_reported_as_a_gap() {
 }
 
 #[test]
+fn an_erased_delete_is_reported_as_a_gap_although_a_second_compaction_hides_it() {
+    simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
+        change(world, &["/d/a"]);
+        let client = client_of(world, &[1]);
+        let watcher = client.watch("/d", &recursive(false)).expect("a watcher");
+        assert_eq!(drain(&watcher), ["create /d/a"]);
+        let away = Condition::Partition(vec![CLIENT]).impose();
+        network::reset_connections(CLIENT);
+        change(world, &["-/d/a", "/d/b"]);
+        compact(world, 3);
+        away.lift();
+        compact_between_history_and_check(world, 3, 4);
+        assert_eq!(watcher.next_within(20_000).expect_err("a gap").api_code, ETCD_API_EVENT_INDEX_CLEARED);
+    });
+}
+
+#[test]
 fn a_new_value_on_the_same_lease_is_no_refresh() {
     on_cluster(|world| {
         let (client, with_ttl) = (client_of(world, &[0]), Set { ttl_ms: Some(60_000), ..Set::default() });

@@ -3,6 +3,7 @@
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::{Client, KvWatch, KvWatcher, Txn};
 use etcd_test_simulation::etcd::Version;
+use etcd_test_simulation::machine::Process;
 use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
@@ -129,6 +130,23 @@ fn a_delete_that_an_old_server_erases_is_reported_whenever_the_compaction_comes(
             assert_eq!(ready(&client, KvWatch::default().after(erased)).batch().revision, next);
         });
     }
+}
+
+#[test]
+fn after_a_second_compaction_has_hidden_an_erased_delete_a_watch_can_start_where_the_error_says() {
+    simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
+        let saved = put(world, "k");
+        let erased = as_other_client(world, |client| client.kv().delete("k").expect("a delete").revision);
+        let [_, last] = [(); 2].map(|()| put(world, "k"));
+        compact(world, erased);
+        let client = client_of(world, &[1]);
+        let watcher = client.kv().watch("k", &KvWatch::default().after(saved)).expect("a watcher");
+        let reader = Process::current().spawn_thread(move || watcher.result());
+        compact_between_history_and_check(world, erased, last);
+        let failure = reader.join().expect_err("a lost history");
+        assert_eq!((failure.api_code, failure.api_index.cast_signed()), (ETCD_API_COMPACTED, last - 1));
+        assert_eq!(ready(&client, KvWatch::default().after(last - 1)).batch().revision, last);
+    });
 }
 
 #[test]
