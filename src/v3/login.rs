@@ -10,8 +10,10 @@ use http::HeaderValue;
 use super::refusal_code::RefusalCode;
 use crate::common::silence::Silence;
 use crate::net::cluster_id::ClusterId;
-use crate::net::deadline::MIN_RETRY_TIME;
 use crate::net::grpc::status::Refusal;
+
+/// A response within this time shows that etcd is not busy. It allows for a round trip between continents.
+pub(super) const QUICK_RESPONSE: Duration = Duration::from_millis(500);
 
 /// The result of a login.
 #[derive(Debug, Default)]
@@ -40,7 +42,7 @@ impl Login {
         self.token.as_ref()
     }
 
-    /// Records that a request with the token was answered after this time.
+    /// Records that a request or a stream with the token was answered after this time.
     pub fn on_response(&self, took: Duration) {
         self.silence.end();
         self.end_trust_if_quick(took);
@@ -48,7 +50,7 @@ impl Login {
 
     pub fn end_trust_if_quick(&self, took: Duration) {
         // Read first, so that the threads of a client do not all write to one cache line.
-        if took < MIN_RETRY_TIME && !self.has_had_quick_response.load(Ordering::Relaxed) {
+        if took < QUICK_RESPONSE && !self.has_had_quick_response.load(Ordering::Relaxed) {
             self.has_had_quick_response.store(true, Ordering::Relaxed);
         }
     }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use http::HeaderValue;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
-use super::login::Login;
+use super::login::{Login, QUICK_RESPONSE};
 use super::refusal_code::RefusalCode;
 use super::wire::messages::{AuthenticateRequest, AuthenticateResponse};
 use super::wire::method;
@@ -21,7 +21,7 @@ use crate::common::secrets::Credentials;
 use crate::common::silence::Silence;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::net::deadline::{Budget, MAX_WAIT, MIN_RETRY_TIME};
+use crate::net::deadline::{Budget, MAX_WAIT};
 use crate::net::grpc::status::Refusal;
 use crate::net::progress::Progress;
 use crate::rt;
@@ -125,7 +125,7 @@ impl Exchange {
             _ = clock::timeout(OVERTIME, replaced).await;
         } else {
             // A quick response still shows that etcd is not busy.
-            clock::sleep(MIN_RETRY_TIME).await;
+            clock::sleep(QUICK_RESPONSE).await;
         }
     }
 

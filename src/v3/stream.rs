@@ -250,12 +250,14 @@ impl Stream {
 
     async fn receive(&mut self) -> std::result::Result<Next, ConnectionError> {
         let Some(call) = &mut self.call else { return std::future::pending().await };
+        let started_at = call.started_at();
         let next = pin!(call.next(&mut self.incoming, self.purpose.max_response));
         let Some(blocked) = &mut self.blocked else { return next.await };
         let ended = first(next, Pin::new(blocked)).await;
         self.blocked = None;
+        let took = clock::now().saturating_duration_since(started_at);
         match ended {
-            First::Left(next) => next.inspect(|_| self.login.iter().for_each(|login| login.silence.end())),
+            First::Left(next) => next.inspect(|_| self.login.iter().for_each(|login| login.on_response(took))),
             First::Right(()) => Ok(Next::End(Err(stale_token_refusal()))),
         }
     }

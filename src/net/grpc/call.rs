@@ -52,6 +52,10 @@ impl Call {
         &self.channel
     }
 
+    pub fn started_at(&self) -> Instant {
+        self.started_at
+    }
+
     /// Waits until the stream has ended or `is_ready`. A unary call is woken only by its end.
     pub fn poll_until(&mut self, context: &mut Context<'_>, is_ready: &mut dyn FnMut(&Stream) -> bool) -> Poll<()> {
         let Some(takeover_at) = &mut self.takeover_at else {

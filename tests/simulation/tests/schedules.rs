@@ -33,6 +33,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    no_response_on_a_long_link_ends_the_trust_in_a_slow_login,
     the_network_holds_up_the_token_of_a_cluster_that_is_rebuilt,
     a_new_watch_joins_a_busy_stream_that_loses_its_requests,
     a_new_watch_waits_for_a_member_that_hears_nothing,

@@ -9,7 +9,7 @@ use etcd_test_harness::{Client, Context, KvWatch};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::{Command, PASSWORD, Treatment, USER, UserCommand};
 use etcd_test_simulation::machine::{self, now};
-use etcd_test_simulation::network::{self, Direction};
+use etcd_test_simulation::network::{self, Condition, Direction};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::Asked::*;
@@ -180,6 +180,32 @@ fn a_stream_with_the_token_of_a_former_cluster_is_opened_again() {
         let watcher = client.kv().watch("k", &KvWatch::prefix()).expect("a watcher");
         assert_eq!(timed(|| watcher.ready()), (Ok(()), ms(2000 + PASSWORD_CHECK_MS)));
     });
+}
+
+#[test]
+fn on_a_long_link_too_a_response_shows_that_the_cluster_of_a_slow_login_is_not_busy() {
+    for is_watch in [false, true] {
+        with_users(move |world| {
+            as_other_client(world, |client| (0..100).for_each(|_| _ = client.kv().put("k", "v").expect("a put")));
+            let _delay = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
+            treat_at(world, &[0], Login, ServeAfter(ms(9000)));
+            let client = client_with(world, &[0], |config| config.request_timeout_ms(60_000));
+            if is_watch {
+                let watcher = client.kv().watch("k", &KvWatch::default()).expect("a watcher");
+                watcher.ready().expect_err("the login is overdue");
+                watcher.ready().expect("a watch");
+            } else {
+                client.kv().get("k").expect("a get");
+            }
+
+            treat(world, |_, _| Serve);
+            world.etcd.kill(0);
+            world.etcd.rebuild(true, std::iter::empty());
+            world.etcd.start_again(0);
+            sleep(ms(3000));
+            client.kv_with(Some(&Context::with_timeout_ms(5000))).get("k").expect("a get at the rebuilt cluster");
+        });
+    }
 }
 
 #[test]
