@@ -127,17 +127,24 @@ impl Chain {
         run.lock().put(self.id.key.clone(), value, None);
 
         let (mut waiters, size, started) = (Some(waiters), group.len(), clock::read());
+        if size > 1 {
+            reach(Branch::UpdatesAreCombined);
+            self.api.cluster().metrics.record_batch(size);
+        }
+        let mut readers = Vec::from_iter(group.extract_if(.., |proposal| proposal.value.is_none()));
         let result = {
             let mut committing = pin!(self.commit(&run, &mut group, progress));
             match clock::timeout(patience(earliest_deadline).max(MAX_WAIT), committing.as_mut()).await {
                 Ok(result) => result,
-                // The commit may hang at a frozen member, which the waiters can go around.
+                // The commit may hang at a frozen member, which all but its writers can go around.
                 Err(_) => {
                     waiters = None;
+                    announce(std::mem::take(&mut readers), &Verdict::RunAlone);
                     committing.await
                 }
             }
         };
+        group.append(&mut readers);
         let commit_time = clock::since(started);
         self.last_commit_time = Some(commit_time);
         match result {
@@ -208,19 +215,15 @@ impl Chain {
     async fn commit(
         &self,
         run: &Mutex<Run>,
-        group: &mut [Proposal],
+        writers: &mut [Proposal],
         progress: Arc<BatchProgress>,
     ) -> Option<Result<Box<KvResponse>>> {
-        if group.len() > 1 {
-            reach(Branch::UpdatesAreCombined);
-            self.api.cluster().metrics.record_batch(group.len());
-        }
-        let context = Some(Context::since(clock::read(), latest_deadline(group)));
+        let context = Some(Context::since(clock::read(), latest_deadline(writers)));
         let api =
             self.api.with_caller(Caller { context, batch_progress: Some(progress.clone()), ..self.api.caller.clone() });
         let given_up = poll_fn(|waker| {
             let (mut any_left, mut all_left) = (false, true);
-            for writer in group.iter_mut().filter(|proposal| proposal.value.is_some()) {
+            for writer in writers.iter_mut() {
                 // Only the first writer that is still there has to wake this task.
                 all_left = all_left && writer.verdict.poll_closed(waker).is_ready();
                 any_left |= writer.verdict.is_closed();

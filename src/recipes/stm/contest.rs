@@ -1,12 +1,13 @@
 //! Handles the conflicts of an STM: whether it waits for its turn, joins a chain or pauses, and what its next run begins with.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tokio::sync::oneshot;
 
-use super::pauses::{MAX_PAUSE, Pauses, is_too_late, patience};
+use super::pauses::{Pauses, is_too_late, is_too_late_to_commit, patience};
 use super::requests::{self, conflict, is_conflict};
 use super::{Stm, chain, wait};
 use crate::client::chains::{ChainId, Offer, Proposal, Verdict};
@@ -28,6 +29,10 @@ pub struct Contest {
     reply: Option<oneshot::Sender<Proposal>>,
     /// Whether a chain could not take one of its runs.
     goes_alone: bool,
+    /// Whether it has waited for a chain, perhaps in vain.
+    has_met_chain: bool,
+    /// Its quickest read. The others may have included connecting, or a failover.
+    read_time: Option<Duration>,
 }
 
 impl Contest {
@@ -44,7 +49,17 @@ impl Contest {
         self.goes_alone = true;
     }
 
-    /// For an update whose deadline has passed. A run that has spent its time waiting for its turn is lost too.
+    pub fn on_read(&mut self, took: Duration) {
+        self.read_time = Some(took.min(self.read_time.unwrap_or(took)));
+    }
+
+    /// An update that has met no other gets its one commit, however little time its caller has allowed.
+    fn is_too_late_to_commit(&self, deadline: Option<Instant>) -> bool {
+        (self.has_met_chain || self.lost_runs() > 0)
+            && self.read_time.is_some_and(|read_time| is_too_late_to_commit(deadline, read_time))
+    }
+
+    /// A run that has spent its time waiting for its turn is lost too.
     fn lost_runs(&self) -> u32 {
         self.conflicts.max(self.turn.as_ref().is_some_and(|turn| turn.has_waited).into())
     }
@@ -59,6 +74,7 @@ impl Stm {
             return Ok(());
         };
         let Some(offered) = self.client.state.update_chains.join(&id, deadline(api)) else { return Ok(()) };
+        self.contest.lock().has_met_chain = true;
         let explain = |error: Error| error.with_message(format!("{error}, behind other updates of the same key"));
         if let Ok(Offer { value, revision, responder, endpoint, reply }) = wait(api, offered).await.map_err(explain)? {
             self.contest.lock().reply = Some(reply);
@@ -123,6 +139,10 @@ impl Stm {
         }
 
         let admitted = self.client.admit(api.caller.context.as_ref()).await?;
+        if self.run.lock().has_writes() && self.contest.lock().is_too_late_to_commit(deadline(api)) {
+            drop(admitted);
+            return Err(self.wait_for_deadline(api).await);
+        }
         let started = clock::read();
         let result = Box::pin(requests::commit(api, &self.run, self.fence.as_deref())).await;
         let commit_time = clock::since(started);
@@ -176,18 +196,26 @@ impl Stm {
     async fn pause(
         &self,
         api: &Api,
-        mut pause: Option<Duration>,
+        pause: Option<Duration>,
         commit_time: Duration,
         known: Option<Arc<KnownKeys>>,
     ) -> Result<()> {
         if is_too_late(deadline(api), pause.unwrap_or_default(), commit_time) {
-            (self.contest.lock().turn, pause) = (None, Some(3 * MAX_PAUSE));
+            return Err(self.wait_for_deadline(api).await);
         }
         if let Some(pause) = pause {
             wait(api, clock::sleep(pause)).await.inspect_err(|_| self.count_conflict())?;
         }
         self.start_again(known.filter(|_| pause.is_none()));
         Ok(())
+    }
+
+    /// Gives the run up with nothing in doubt. No call may report a deadline that has not passed.
+    async fn wait_for_deadline(&self, api: &Api) -> Error {
+        self.contest.lock().pass_turn();
+        self.count_conflict();
+        let Err(error) = wait(api, std::future::pending::<Infallible>()).await;
+        error
     }
 
     fn start_again(&self, known: Option<Arc<KnownKeys>>) {

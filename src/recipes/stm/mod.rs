@@ -162,8 +162,10 @@ impl Stm {
                 ));
             }
             let _admitted = self.client.admit(api.caller.context.as_ref()).await?;
+            let started = clock::read();
             // Boxed, so that calls are small while they wait.
             Box::pin(requests::fetch(api, &self.run, wanted)).await?;
+            self.contest.lock().on_read(clock::since(started));
         }
         let mut run = self.run.lock();
         if let Some((trace, endpoint)) = api.caller.trace.as_ref().zip(run.shared_endpoint.take()) {

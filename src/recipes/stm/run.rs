@@ -104,6 +104,10 @@ impl Run {
         self.keys.is_empty()
     }
 
+    pub fn has_writes(&self) -> bool {
+        self.keys.values().any(|key| key.change.is_some())
+    }
+
     /// The keys to ask etcd for, before `read` can return this one.
     pub fn keys_to_fetch(&mut self, name: &[u8]) -> Result<Vec<Vec<u8>>> {
         if self.keys.get(name).is_some_and(|key| key.stored.is_some() || key.change.is_some()) {

@@ -33,6 +33,8 @@ macro_rules! schedules {
 }
 
 schedules! {
+    an_update_that_only_reads_waits_for_the_commit_of_others: "combined updates",
+    an_update_that_is_too_late_for_its_chain_commits_alone: "combined updates",
     no_response_on_a_long_link_ends_the_trust_in_a_slow_login,
     the_network_holds_up_the_token_of_a_cluster_that_is_rebuilt,
     a_new_watch_joins_a_busy_stream_that_loses_its_requests,

@@ -303,6 +303,45 @@ fn an_update_that_leaves_during_the_commit_is_in_doubt_alone() {
 }
 
 #[test]
+fn an_update_that_only_reads_goes_around_a_commit_that_hangs() {
+    beside_a_crowd(true, |world, client, _| {
+        let mut hanging = Some(ServeAfter(ms(4000)));
+        let only_read = |stm: &Stm| {
+            stm.get("n")?;
+            if let Some(hanging) = hanging.take() {
+                let mut next = Some(hanging);
+                treat(world, move |_, asked| next.take_if(|_| asked == Write).unwrap_or(Serve));
+            }
+            Ok(())
+        };
+        let (result, took) = timed(|| client.kv().transact(None, only_read));
+        assert!(result.is_ok() && (ms(1000)..ms(2100)).contains(&took), "{result:?} after {took:?}");
+        0
+    });
+}
+
+#[test]
+fn after_a_conflict_no_commit_is_sent_that_the_deadline_would_leave_in_doubt() {
+    let too_late = (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED);
+    for (left, expected, value) in [(ROUND_TRIP / 2, too_late, "1"), (3 * ROUND_TRIP, (ETCD_OK, ETCD_APPLIED), "2")] {
+        on_cluster(move |world| {
+            let _delay = Condition::Delay { host: CLIENT, each_way: ROUND_TRIP / 2 }.impose();
+            let client = client_of(world, &[1]);
+            client.kv().put("n", "0").expect("a put");
+            let (context, deadline) = (Context::with_timeout_ms(100), now() + ms(100));
+            let result = client.kv_with(Some(&context)).update("n", None, |value| {
+                match value.as_deref() {
+                    Some("0") => drop(client.kv().put("n", "1").expect("a put")),
+                    _ => sleep_until(deadline - left),
+                }
+                plus(1, value)
+            });
+            assert_eq!((verdict(result), client.kv().get("n").expect("a get").value()), (expected, value));
+        });
+    }
+}
+
+#[test]
 fn what_a_chain_cannot_take_gets_its_own_result() {
     beside_a_crowd(true, |_, client, _| {
         let add_and = |then: &dyn Fn(&Stm)| {
