@@ -31,8 +31,8 @@ pub struct Contest {
     goes_alone: bool,
     /// Whether it has waited for a chain, perhaps in vain.
     has_met_chain: bool,
-    /// Its quickest read. The others may have included connecting, or a failover.
-    read_time: Option<Duration>,
+    /// The quickest request that it knows of. The others may have included connecting, or a failover.
+    round_trip: Option<Duration>,
 }
 
 impl Contest {
@@ -49,14 +49,14 @@ impl Contest {
         self.goes_alone = true;
     }
 
-    pub fn on_read(&mut self, took: Duration) {
-        self.read_time = Some(took.min(self.read_time.unwrap_or(took)));
+    pub fn on_request(&mut self, took: Duration) {
+        self.round_trip = Some(took.min(self.round_trip.unwrap_or(took)));
     }
 
     /// An update that has met no other gets its one commit, however little time its caller has allowed.
     fn is_too_late_to_commit(&self, deadline: Option<Instant>) -> bool {
         (self.has_met_chain || self.lost_runs() > 0)
-            && self.read_time.is_some_and(|read_time| is_too_late_to_commit(deadline, read_time))
+            && self.round_trip.is_some_and(|round_trip| is_too_late_to_commit(deadline, round_trip))
     }
 
     /// A run that has spent its time waiting for its turn is lost too.
@@ -146,6 +146,7 @@ impl Stm {
         let started = clock::read();
         let result = Box::pin(requests::commit(api, &self.run, self.fence.as_deref())).await;
         let commit_time = clock::since(started);
+        self.contest.lock().on_request(commit_time);
         drop(admitted);
         match &result {
             Ok(response) if !response.root.parts.is_empty() => {
@@ -185,7 +186,8 @@ impl Stm {
         let name = self.run.lock().key_to_queue_for().map(Queue::name);
         let Some(queue) = name.filter(|_| self.contest.lock().turn.is_none()).and_then(find) else { return Ok(None) };
         let turn = wait(api, queue.wait(patience(deadline(api)))).await.inspect_err(|_| self.count_conflict())?;
-        Ok(self.contest.lock().turn.insert(turn).last_commit())
+        let mut contest = self.contest.lock();
+        Ok(contest.turn.insert(turn).last_commit().inspect(|last| contest.on_request(last.commit_time)))
     }
 
     fn handed_over(&self, last_commit: Arc<KnownKeys>) -> Option<Arc<KnownKeys>> {

@@ -165,7 +165,7 @@ impl Stm {
             let started = clock::read();
             // Boxed, so that calls are small while they wait.
             Box::pin(requests::fetch(api, &self.run, wanted)).await?;
-            self.contest.lock().on_read(clock::since(started));
+            self.contest.lock().on_request(clock::since(started));
         }
         let mut run = self.run.lock();
         if let Some((trace, endpoint)) = api.caller.trace.as_ref().zip(run.shared_endpoint.take()) {

@@ -14,8 +14,8 @@ pub const MAX_PAUSE: Duration = Duration::from_secs(1);
 /// No run begins this many commits before the deadline, which would probably leave its own commit in doubt.
 const MIN_COMMITS_LEFT: u32 = 3;
 
-/// For the same reason, no commit is sent when less than the time of this many reads is left.
-const MIN_READS_LEFT: u32 = 2;
+/// For the same reason, no commit is sent when fewer than this many round trips are left.
+const MIN_ROUND_TRIPS_LEFT: u32 = 2;
 
 #[derive(Default)]
 pub struct Pauses {
@@ -62,6 +62,7 @@ pub fn is_too_late(deadline: Option<Instant>, pause: Duration, commit_time: Dura
 }
 
 /// Whether a commit that is sent now would be too near to the deadline. A run can use up its time after it has begun.
-pub fn is_too_late_to_commit(deadline: Option<Instant>, read_time: Duration) -> bool {
-    deadline.is_some_and(|deadline| deadline < clock::read() + read_time.saturating_mul(MIN_READS_LEFT).min(MAX_PAUSE))
+pub fn is_too_late_to_commit(deadline: Option<Instant>, round_trip: Duration) -> bool {
+    let needed = round_trip.saturating_mul(MIN_ROUND_TRIPS_LEFT).min(MAX_PAUSE);
+    deadline.is_some_and(|deadline| deadline < clock::read() + needed)
 }

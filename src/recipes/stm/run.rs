@@ -69,6 +69,12 @@ impl Key {
     fn stored_entry(&self) -> Entry {
         self.stored.as_ref().and_then(|found| Some(found.as_ref()?.entry)).unwrap_or_default()
     }
+
+    /// Its change, unless that deletes a key which was read as missing.
+    fn write(&self) -> Option<&Change> {
+        let is_missing = self.is_read && self.stored_entry().mod_revision == 0;
+        self.change.as_ref().filter(|change| !(is_missing && matches!(change, Change::Delete)))
+    }
 }
 
 impl Run {
@@ -105,7 +111,7 @@ impl Run {
     }
 
     pub fn has_writes(&self) -> bool {
-        self.keys.values().any(|key| key.change.is_some())
+        self.keys.values().any(|key| key.write().is_some())
     }
 
     /// The keys to ask etcd for, before `read` can return this one.
@@ -265,15 +271,14 @@ impl Run {
 
     /// None if the run changes nothing. For `ignores_leases`, see `Api::prefers_ignore_lease`.
     pub fn transaction(&self, ignores_leases: bool) -> Result<Option<Txn>> {
-        let (mut txn, mut has_writes) = (Txn::default(), false);
+        let mut txn = Txn::default();
         for (name, key) in self.keys.iter().filter(|(_, key)| key.is_read) {
             let is_unchanged = Action::Compare(Relation::Equal, Operand::ModRevision(key.stored_entry().mod_revision));
             txn.add(&operation(name, is_unchanged, b"")?)?;
         }
         for (name, key) in &self.keys {
-            let (action, value) = match &key.change {
+            let (action, value) = match key.write() {
                 None => continue,
-                Some(Change::Delete) if key.is_read && key.stored_entry().mod_revision == 0 => continue,
                 Some(Change::Delete) => (Action::Delete { prev_kv: false, prev_revision: None }, &b""[..]),
                 Some(Change::Put { key_value: KeyValue { buffer, entry }, options }) => {
                     let keeping_lease = match key.stored_entry().lease {
@@ -286,9 +291,8 @@ impl Run {
                 }
             };
             txn.add(&operation(name, action, value)?)?;
-            has_writes = true;
         }
-        Ok(has_writes.then_some(txn))
+        Ok(self.has_writes().then_some(txn))
     }
 
     pub fn response(&self, buffer: Bytes, root: Part) -> Box<KvResponse> {

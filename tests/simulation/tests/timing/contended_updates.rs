@@ -342,6 +342,21 @@ fn after_a_conflict_no_commit_is_sent_that_the_deadline_would_leave_in_doubt() {
 }
 
 #[test]
+fn a_slow_first_read_does_not_make_it_too_late_for_a_commit() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1]);
+        treat_at(world, &[1], Read, ServeAfter(ms(400)));
+        let conflict_once = |value: Option<String>| {
+            if value.is_none() {
+                client.kv().put("n", "1").expect("a put");
+            }
+            plus(1, value)
+        };
+        client.kv_with(Some(&Context::with_timeout_ms(1000))).update("n", None, conflict_once).expect("an update");
+    });
+}
+
+#[test]
 fn what_a_chain_cannot_take_gets_its_own_result() {
     beside_a_crowd(true, |_, client, _| {
         let add_and = |then: &dyn Fn(&Stm)| {
