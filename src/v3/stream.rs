@@ -257,7 +257,12 @@ impl Stream {
         self.blocked = None;
         let took = clock::now().saturating_duration_since(started_at);
         match ended {
-            First::Left(next) => next.inspect(|_| self.login.iter().for_each(|login| login.on_response(took))),
+            First::Left(next) => next.inspect(|next| match (&self.login, next) {
+                (Some(login), Next::Message(_)) => login.on_response(took),
+                // A proxy or a member without a leader refuses quickly, however busy the cluster is.
+                (Some(login), Next::End(_)) => login.silence.end(),
+                (None, _) => {}
+            }),
             First::Right(()) => Ok(Next::End(Err(stale_token_refusal()))),
         }
     }
