@@ -53,10 +53,19 @@ pub struct Continuity {
     pub store_revision: i64,
     pub was_interrupted: bool,
     summary: Option<Box<Summary>>,
-    /// Set until the watch has left its position: a compaction can erase deletes while etcd gets to its history.
-    may_miss_deletes: bool,
+    /// Set until the watch has left its position.
+    doubt: Option<Doubt>,
     /// Whether events or progress have taken the watch past the position that it was given.
     has_progressed: bool,
+}
+
+/// Why a watch may miss the deletes of the revision after its position.
+#[derive(Clone, Copy)]
+enum Doubt {
+    /// A compaction can erase them while etcd gets to the watch's history.
+    CompactionMayFollow,
+    /// What had become of them was already unknown when the watch was created.
+    HistoryIsGone,
 }
 
 impl Continuity {
@@ -70,7 +79,7 @@ impl Continuity {
             store_revision: 0,
             was_interrupted: false,
             summary: None,
-            may_miss_deletes: false,
+            doubt: None,
             has_progressed: false,
         }
     }
@@ -93,7 +102,7 @@ impl Continuity {
     }
 
     pub fn on_progress(&mut self) {
-        self.may_miss_deletes = false;
+        self.doubt = None;
         self.has_progressed = true;
     }
 
@@ -161,7 +170,7 @@ impl Continuity {
         if rereads(settings) || revision < position {
             return Ok(None);
         }
-        self.may_miss_deletes = revision > position && !settings.skip_deletes;
+        self.doubt = (revision > position && !settings.skip_deletes).then_some(Doubt::CompactionMayFollow);
         unless_refused(self.check_keys(history, settings, creation).await)
     }
 
@@ -198,9 +207,13 @@ impl Continuity {
             };
             self.summary = summary.map(Box::new);
         }
-        // If the answer is unknown, etcd either refuses the watch, or sends something that `check_deletes` precedes.
-        let is_erased = self.check_deletes(history, settings).await? == Deletes::Erased;
-        Ok(is_erased.then_some(Lost::ErasedDeletes { revision: position.saturating_add(1) }))
+        match self.read_deletes(history, settings).await? {
+            Deletes::Kept => {}
+            Deletes::Erased => return Ok(Some(Lost::ErasedDeletes { revision: position.saturating_add(1) })),
+            // etcd's refusal usually follows, and tells where the history begins.
+            Deletes::Unknown => self.doubt = Some(Doubt::HistoryIsGone),
+        }
+        Ok(None)
     }
 
     /// Whether a watch from now on misses nothing. For a mirror the keys must be the same. For a watcher there must
@@ -221,15 +234,27 @@ impl Continuity {
         let has_next_revision = first.is_some_and(|first| {
             first.entry.mod_revision - 1 == settings.after_revision && (first.is_delete || self.trusts_puts())
         });
-        self.may_miss_deletes && !has_next_revision
+        self.doubt.is_some() && !has_next_revision
     }
 
     /// Looks at the revision after the watch's position.
     pub async fn check_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Deletes> {
-        if !self.may_miss_deletes {
-            return Ok(Deletes::Kept);
+        if matches!(self.doubt, Some(Doubt::HistoryIsGone)) {
+            return Ok(Deletes::Unknown);
         }
-        unless_refused(history.deletes_at(settings.after_revision.saturating_add(1), self.trusts_puts()).await)
+        Ok(match unless_refused(self.read_deletes(history, settings).await)? {
+            // A quiet watch can keep its position for minutes, and a routine compaction must not end it. One with a
+            // state can afford to be certain, by reading that again.
+            Deletes::Unknown if !settings.state => Deletes::Kept,
+            found => found,
+        })
+    }
+
+    async fn read_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Deletes> {
+        match self.doubt {
+            Some(_) => history.deletes_at(settings.after_revision.saturating_add(1), self.trusts_puts()).await,
+            None => Ok(Deletes::Kept),
+        }
     }
 
     /// Whether a revision that put a watched key is assumed to have no erased deletes, so that a program can start at

@@ -327,11 +327,13 @@ impl KvWatch {
         }
         match self.continuity.check_deletes(&self.history, &self.settings).await? {
             Deletes::Kept => self.unchecked.take().map_or(Ok(None), |update| self.on_update(update)),
-            Deletes::Erased => Ok(self.on_lost(Lost::ErasedDeletes { revision: self.position().saturating_add(1) })),
-            // Only the refusal of a new watch tells where the history begins now.
-            Deletes::Unknown => {
+            // An error must say where the history begins now, and only the refusal of a new watch tells that.
+            Deletes::Unknown if !self.reads_state() => {
                 self.pause(true);
                 Ok(None)
+            }
+            Deletes::Unknown | Deletes::Erased => {
+                Ok(self.on_lost(Lost::ErasedDeletes { revision: self.position().saturating_add(1) }))
             }
         }
     }

@@ -56,12 +56,12 @@ fn with_timeout(api: &Api) -> Api {
 
 /// What has become of any deletes in a revision. Older servers erase those of the very revision at which they compact,
 /// and a watch from there misses them without an error.
-#[derive(Default, PartialEq, Eq)]
+#[derive(Default)]
 pub enum Deletes {
     #[default]
     Kept,
     Erased,
-    /// Such a server has compacted a later revision. It refuses a watch from this one, unless it has sent the history already.
+    /// Such a server has compacted a later revision, which hides the answer.
     Unknown,
 }
 

@@ -108,6 +108,22 @@ fn an_erased_delete_is_reported_as_a_gap_although_a_second_compaction_hides_it()
 }
 
 #[test]
+fn a_quiet_watcher_that_has_resumed_on_an_old_server_outlasts_a_later_compaction() {
+    simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
+        change(world, &["/d/a"]);
+        let client = client_of(world, &[1]);
+        let watcher = client.watch("/d", &recursive(false)).expect("a watcher");
+        assert_eq!(drain(&watcher), ["create /d/a"]);
+        change(world, &["/x", "/y", "/z"]);
+        network::reset_connections(CLIENT);
+        assert_eq!(drain(&watcher), [""; 0]);
+        compact(world, 5);
+        change(world, &["/d/b"]);
+        assert_eq!(drain(&watcher), ["create /d/b"]);
+    });
+}
+
+#[test]
 fn a_new_value_on_the_same_lease_is_no_refresh() {
     on_cluster(|world| {
         let (client, with_ttl) = (client_of(world, &[0]), Set { ttl_ms: Some(60_000), ..Set::default() });

@@ -150,6 +150,20 @@ fn after_a_second_compaction_has_hidden_an_erased_delete_a_watch_can_start_where
 }
 
 #[test]
+fn a_quiet_watcher_that_has_resumed_far_back_on_an_old_server_outlasts_a_later_compaction() {
+    simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
+        let saved = put(world, "k");
+        let last = (0..200).map(|_| put(world, "other")).max().expect("a revision");
+        let client = client_of(world, &[1]);
+        let watcher = ready(&client, KvWatch::default().after(saved));
+        sleep(ms(1000));
+        compact(world, last);
+        let next = put(world, "k");
+        assert_eq!(watcher.batch().revision, next);
+    });
+}
+
+#[test]
 fn a_watcher_with_a_state_that_has_moved_by_progress_alone_loses_no_delete_beside_a_put() {
     simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
         let saved = put(world, "k/gone");
