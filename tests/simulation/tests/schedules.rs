@@ -33,6 +33,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    one_call_meets_ten_idle_connections_that_were_reset,
     an_update_that_only_reads_waits_for_the_commit_of_others: "combined updates",
     an_update_that_is_too_late_for_its_chain_commits_alone: "combined updates",
     no_response_on_a_long_link_ends_the_trust_in_a_slow_login,

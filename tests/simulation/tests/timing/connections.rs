@@ -1,10 +1,14 @@
 //! When a connection is given up, and how many a client opens.
 
+use std::rc::Rc;
+
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, KvGet};
+use etcd_test_simulation::etcd::Rules;
 use etcd_test_simulation::etcd::Treatment::*;
-use etcd_test_simulation::machine::now;
-use etcd_test_simulation::network::{self, Condition, Direction};
+use etcd_test_simulation::machine::{Process, now};
+use etcd_test_simulation::network::{self, Condition, Direction, Host};
+use etcd_test_simulation::world::{Setup, simulate, sleep};
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -27,6 +31,25 @@ fn a_silent_connection_is_given_up_although_a_new_one_answers() {
             assert!(read.is_ok() && (ms(10_000)..=ms(12_500)).contains(&took), "{read:?} after {took:?}");
         });
     }
+}
+
+#[test]
+fn a_write_outlasts_any_number_of_idle_connections_that_the_server_has_closed() {
+    let rules = Rules { max_streams: Some(1), ..Rules::default() };
+    simulate(Setup { rules, ..Setup::default() }, |world| {
+        let client = Rc::new(client_of(world, &[0]));
+        treat_at(world, &[0], Write, ServeAfter(ms(200)));
+        let threads = [(); 60].map(|()| {
+            let client = client.clone();
+            Process::current().spawn_thread(move || client.kv().put("k", "v"))
+        });
+        threads.into_iter().for_each(|thread| drop(thread.join().expect("a put")));
+        assert_eq!(open_connections(), 60);
+
+        network::reset_connections(Host::Member(0));
+        sleep(ms(1000));
+        client.kv().put("k", "v").expect("a put on a new connection");
+    });
 }
 
 #[test]
