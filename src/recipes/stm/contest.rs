@@ -53,13 +53,13 @@ impl Contest {
         self.round_trip = Some(took.min(self.round_trip.unwrap_or(took)));
     }
 
-    /// An update that has met no other gets its one commit, however little time its caller has allowed.
+    /// An update that has lost to no other gets its one commit, however little time its caller has allowed.
     fn is_too_late_to_commit(&self, deadline: Option<Instant>) -> bool {
-        (self.has_met_chain || self.lost_runs() > 0)
+        (self.has_met_chain || self.conflicts > 0)
             && self.round_trip.is_some_and(|round_trip| is_too_late_to_commit(deadline, round_trip))
     }
 
-    /// A run that has spent its time waiting for its turn is lost too.
+    /// For an update whose deadline has passed. A run that has spent its time waiting for its turn is lost too.
     fn lost_runs(&self) -> u32 {
         self.conflicts.max(self.turn.as_ref().is_some_and(|turn| turn.has_waited).into())
     }

@@ -357,6 +357,28 @@ fn a_slow_first_read_does_not_make_it_too_late_for_a_commit() {
 }
 
 #[test]
+fn a_slow_read_and_a_wait_for_the_turn_do_not_make_it_too_late_for_a_commit() {
+    on_cluster(|world| {
+        let client = Rc::new(client_of(world, &[1]));
+        let holder = client.kv().stm();
+        holder.get("n").expect("a read");
+        holder.put("n", "lost");
+        client.kv().put("n", "1").expect("a put");
+        assert_eq!(verdict(holder.commit_async().finish_kv()), (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED));
+
+        treat_at(world, &[1], Read, ServeAfter(ms(400)));
+        let waiting = client.clone();
+        let waiter = Process::current().spawn_thread(move || {
+            timed(|| waiting.kv_with(Some(&Context::with_timeout_ms(1000))).update("n", None, |value| plus(1, value)))
+        });
+        sleep(ms(450));
+        drop(holder);
+        let (result, took) = waiter.join();
+        assert_eq!((verdict(result), took), ((ETCD_OK, ETCD_APPLIED), ms(450)));
+    });
+}
+
+#[test]
 fn what_a_chain_cannot_take_gets_its_own_result() {
     beside_a_crowd(true, |_, client, _| {
         let add_and = |then: &dyn Fn(&Stm)| {
