@@ -64,7 +64,7 @@ pub struct Continuity {
 enum Doubt {
     /// A compaction can erase them while etcd gets to the watch's history.
     CompactionMayFollow,
-    /// What had become of them was already unknown when the watch was created.
+    /// What had become of them was already unknown to the check of the new watch.
     HistoryIsGone,
 }
 
