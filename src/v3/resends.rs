@@ -24,7 +24,7 @@ const PROXY_PAUSE_STEP: Duration = Duration::from_millis(2);
 /// How many connections a request tries in all. Other calls may take a connection's last stream first, which is no
 /// fault of the server, so this limit is generous.
 const MAX_CONNECTIONS: u32 = 100;
-/// A server that ends this many new connections under one request has failed, even if each looked merely stale.
+/// A server that ends this many connections under one request has failed, even if each looked merely stale.
 const MAX_ENDED_CONNECTIONS: u32 = 10;
 /// How many connections it may end with an error. Such a server is not helped by more of them.
 const MAX_COMPLAINTS: u32 = 2;
@@ -285,7 +285,7 @@ mod tests {
             ("a stale token", Ending::Blocked, [2, 2, 2]),
             ("a new connection that breaks", Ending::Broken(&cut, None), [0, 0, 0]),
             ("a full connection", Ending::Broken(&untaken, stale(StaleKind::Contended, false)), [99, 99, 99]),
-            ("an old connection", Ending::Broken(&untaken, stale(StaleKind::Pooled, false)), [99, 99, 99]),
+            ("an old connection", Ending::Broken(&cut, stale(StaleKind::Pooled, false)), [99, 99, 99]),
             ("a closed connection", Ending::Broken(&untaken, stale(StaleKind::Ended, false)), [9, 9, 9]),
             ("a complaint", Ending::Broken(&untaken, complaint), [2, 2, 2]),
         ] {

@@ -55,9 +55,9 @@ pub struct Stale {
 pub enum StaleKind {
     /// The connection works, or did for other calls that were quicker.
     Contended,
-    /// It is older than the request, and has ended. A restart of the server leaves a whole pool of these.
+    /// It is older than the request, and was closed. A restart of the server leaves a whole pool of these.
     Pooled,
-    /// It was opened meanwhile, and has ended after other calls.
+    /// It has ended in any other way after earlier calls.
     Ended,
     /// It was new, and has ended without taking a call.
     Refusing,
@@ -142,10 +142,11 @@ impl<'a> Exchange<'a> {
             // The server has just passed that check.
             self.unchecked = Some(Box::new(self.target.for_any_cluster()));
         }
-        let is_pooled = self.started.is_some_and(|started| call.channel().opened_at < started);
+        let is_pooled = matches!(cause, ConnectionError::Socket(_))
+            && self.started.is_some_and(|started| call.channel().opened_at < started);
         let kind = match call.channel().availability(is_large, clock::now()) {
             Availability::Retired if !was_overtaken && call.is_first() => StaleKind::Refusing,
-            Availability::Retired if !was_overtaken && is_pooled => StaleKind::Pooled,
+            Availability::Retired if is_pooled => StaleKind::Pooled,
             Availability::Retired if !was_overtaken => StaleKind::Ended,
             _ => StaleKind::Contended,
         };
