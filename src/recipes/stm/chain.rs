@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
 
-use super::pauses::{MAX_PAUSE, Pauses, is_too_late, patience};
+use super::pauses::{MAX_PAUSE, Pauses, is_too_late_to_run, patience};
 use super::requests::{self, is_conflict};
 use super::run::Run;
 use crate::client::Client;
@@ -193,7 +193,7 @@ impl Chain {
             && clock::since(started) < max_wait
             && let Some(waiter) = oldest.take().or_else(|| waiters.queue.try_recv().ok())
         {
-            if is_too_late(waiter.deadline, Duration::ZERO, commit_time) {
+            if is_too_late_to_run(waiter.deadline, Duration::ZERO, commit_time) {
                 continue;
             }
             let (reply, replied) = oneshot::channel();

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tokio::sync::oneshot;
 
-use super::pauses::{Pauses, is_too_late, is_too_late_to_commit, patience};
+use super::pauses::{Pauses, is_too_late_to_commit, is_too_late_to_run, patience};
 use super::requests::{self, conflict, is_conflict};
 use super::{Stm, chain, wait};
 use crate::client::chains::{ChainId, Offer, Proposal, Verdict};
@@ -51,12 +51,6 @@ impl Contest {
 
     pub fn on_request(&mut self, took: Duration) {
         self.round_trip = Some(took.min(self.round_trip.unwrap_or(took)));
-    }
-
-    /// An update that has lost to no other gets its one commit, however little time its caller has allowed.
-    fn is_too_late_to_commit(&self, deadline: Option<Instant>) -> bool {
-        (self.has_met_chain || self.conflicts > 0)
-            && self.round_trip.is_some_and(|round_trip| is_too_late_to_commit(deadline, round_trip))
     }
 
     /// For an update whose deadline has passed. A run that has spent its time waiting for its turn is lost too.
@@ -139,7 +133,7 @@ impl Stm {
         }
 
         let admitted = self.client.admit(api.caller.context.as_ref()).await?;
-        if self.run.lock().has_writes() && self.contest.lock().is_too_late_to_commit(deadline(api)) {
+        if self.holds_back_commit(api)? {
             drop(admitted);
             return Err(self.wait_for_deadline(api).await);
         }
@@ -160,6 +154,17 @@ impl Stm {
             _ => {}
         }
         result
+    }
+
+    /// An update that has neither lost to another nor waited for a chain gets its one commit, however little time its
+    /// caller has allowed.
+    fn holds_back_commit(&self, api: &Api) -> Result<bool> {
+        let Contest { conflicts, has_met_chain, round_trip: Some(round_trip), .. } = *self.contest.lock() else {
+            return Ok(false);
+        };
+        Ok((has_met_chain || conflicts > 0)
+            && self.run.lock().has_writes()
+            && is_too_late_to_commit(deadline(api), round_trip, requests::count_for_commit(api, &self.run)?))
     }
 
     async fn after_refused_commit(&self, api: &Api, commit_time: Duration) -> Result<()> {
@@ -202,7 +207,7 @@ impl Stm {
         commit_time: Duration,
         known: Option<Arc<KnownKeys>>,
     ) -> Result<()> {
-        if is_too_late(deadline(api), pause.unwrap_or_default(), commit_time) {
+        if is_too_late_to_run(deadline(api), pause.unwrap_or_default(), commit_time) {
             return Err(self.wait_for_deadline(api).await);
         }
         if let Some(pause) = pause {

@@ -14,9 +14,6 @@ pub const MAX_PAUSE: Duration = Duration::from_secs(1);
 /// No run begins this many commits before the deadline, which would probably leave its own commit in doubt.
 const MIN_COMMITS_LEFT: u32 = 3;
 
-/// For the same reason, no commit is sent when fewer than this many round trips are left.
-const MIN_ROUND_TRIPS_LEFT: u32 = 2;
-
 #[derive(Default)]
 pub struct Pauses {
     conflicts: u32,
@@ -51,18 +48,20 @@ impl Pauses {
 
 /// How long an update puts up with getting nowhere, before it tries another way.
 pub fn patience(deadline: Option<Instant>) -> Duration {
-    let left = deadline.map_or(Duration::MAX, |end| end.saturating_duration_since(clock::read()));
-    (left / 4).clamp(MIN_COMMIT_TIME, MAX_PAUSE)
+    (time_left(deadline) / 4).clamp(MIN_COMMIT_TIME, MAX_PAUSE)
 }
 
 /// Whether a run that begins after `pause` would commit too near to the deadline.
-pub fn is_too_late(deadline: Option<Instant>, pause: Duration, commit_time: Duration) -> bool {
-    let needed = pause + commit_time.saturating_mul(MIN_COMMITS_LEFT).min(MAX_PAUSE);
-    deadline.is_some_and(|deadline| deadline < clock::read() + needed)
+pub fn is_too_late_to_run(deadline: Option<Instant>, pause: Duration, commit_time: Duration) -> bool {
+    time_left(deadline) <= pause + commit_time.saturating_mul(MIN_COMMITS_LEFT).min(MAX_PAUSE)
 }
 
-/// Whether a commit that is sent now would be too near to the deadline. A run can use up its time after it has begun.
-pub fn is_too_late_to_commit(deadline: Option<Instant>, round_trip: Duration) -> bool {
-    let needed = round_trip.saturating_mul(MIN_ROUND_TRIPS_LEFT).min(MAX_PAUSE);
-    deadline.is_some_and(|deadline| deadline < clock::read() + needed)
+/// Whether a commit that begins now, and takes this many requests, would end after the deadline. A run can use up its
+/// time after it has begun. The margin is for the time that etcd takes to write.
+pub fn is_too_late_to_commit(deadline: Option<Instant>, round_trip: Duration, requests: u32) -> bool {
+    time_left(deadline) < round_trip.saturating_mul(requests).saturating_add(round_trip / 4).min(MAX_PAUSE)
+}
+
+fn time_left(deadline: Option<Instant>) -> Duration {
+    deadline.map_or(Duration::MAX, |end| end.saturating_duration_since(clock::read()))
 }

@@ -52,6 +52,13 @@ pub async fn fetch(api: &Api, run: &Mutex<Run>, keys: Vec<Vec<u8>>) -> Result<()
     Ok(())
 }
 
+/// How many requests `commit` would make now, one after the other.
+pub fn count_for_commit(api: &Api, run: &Mutex<Run>) -> Result<u32> {
+    let needs_fetch = !run.lock().keys_of_unknown_leases()?.is_empty();
+    let for_receipt = api.cluster().receipt_range.as_ref().map_or(0, |_| api.state.receipts.requests_before_write());
+    Ok(u32::from(needs_fetch) + for_receipt + 1)
+}
+
 /// After a conflict, `Run::known` has what the commit has read, if anything.
 pub async fn commit(api: &Api, run: &Mutex<Run>, fence: Option<&Fence>) -> Result<Box<KvResponse>> {
     run.lock().check()?;

@@ -131,6 +131,13 @@ impl Receipts {
         std::iter::from_fn(|| idle.pop()).find(|receipt| is_usable(receipt, leases))
     }
 
+    /// How many requests a write would have to make before its own, for a lease and for a receipt.
+    pub fn requests_before_write(&self) -> u32 {
+        let needs_lease = self.current_lease().is_none();
+        let State { leases, idle } = &*self.state.lock();
+        u32::from(needs_lease) + u32::from(!idle.iter().any(|receipt| is_usable(receipt, leases)))
+    }
+
     /// Also takes a receipt whose write may still arrive: the next write either blocks that one or notices it.
     pub(super) fn put_back(&self, receipt: Receipt) {
         self.state.lock().idle.push(receipt);

@@ -323,7 +323,8 @@ fn an_update_that_only_reads_goes_around_a_commit_that_hangs() {
 #[test]
 fn after_a_conflict_no_commit_is_sent_that_the_deadline_would_leave_in_doubt() {
     let too_late = (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED);
-    for (left, expected, value) in [(ROUND_TRIP / 2, too_late, "1"), (3 * ROUND_TRIP, (ETCD_OK, ETCD_APPLIED), "2")] {
+    let in_time = (ETCD_OK, ETCD_APPLIED);
+    for (left, expected, value) in [(ROUND_TRIP / 2, too_late, "1"), (ROUND_TRIP * 3 / 2, in_time, "2")] {
         on_cluster(move |world| {
             let _delay = Condition::Delay { host: CLIENT, each_way: ROUND_TRIP / 2 }.impose();
             let client = client_of(world, &[1]);
@@ -339,6 +340,58 @@ fn after_a_conflict_no_commit_is_sent_that_the_deadline_would_leave_in_doubt() {
             assert_eq!((verdict(result), client.kv().get("n").expect("a get").value()), (expected, value));
         });
     }
+}
+
+#[test]
+fn a_commit_that_needs_another_request_first_is_too_late_a_round_trip_earlier() {
+    let (too_late, in_time) = ((ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED), (ETCD_OK, ETCD_APPLIED));
+    for needs_receipt in [false, true] {
+        for (left, expected) in [(ROUND_TRIP * 3 / 2, too_late), (ROUND_TRIP * 5 / 2, in_time)] {
+            on_cluster(move |world| {
+                let _delay = Condition::Delay { host: CLIENT, each_way: ROUND_TRIP / 2 }.impose();
+                let client = client_with(world, &[1], |config| config.receipts("r/"));
+                client.kv().put("n", "0").expect("a put");
+                let (context, deadline) = (Context::with_timeout_ms(200), now() + ms(200));
+                let mut holder_of_receipt = None;
+                let result = client.kv_with(Some(&context)).transact(None, |stm| {
+                    if stm.get("n")?.as_deref() == Some("0") {
+                        client.kv().put("n", "1")?;
+                    } else {
+                        sleep_until(deadline - left - ms(1));
+                        match needs_receipt {
+                            true => holder_of_receipt = Some(client.kv().put_async("other", "", &KvPut::default())),
+                            false => stm.put("unread", ""),
+                        }
+                        sleep(ms(1));
+                    }
+                    stm.put("n", "2");
+                    // A run of one key would begin with what the refused commit has read, and could fetch no other.
+                    stm.delete("second");
+                    Ok(())
+                });
+                assert_eq!(verdict(result), expected, "needs a receipt: {needs_receipt}");
+            });
+        }
+    }
+}
+
+#[test]
+fn it_is_never_too_late_for_a_commit_that_only_deletes_a_missing_key() {
+    on_cluster(|world| {
+        let _delay = Condition::Delay { host: CLIENT, each_way: ROUND_TRIP / 2 }.impose();
+        let client = client_of(world, &[1]);
+        client.kv().put("n", "0").expect("a put");
+        let (context, deadline) = (Context::with_timeout_ms(100), now() + ms(100));
+        let result = client.kv_with(Some(&context)).transact(None, |stm| {
+            match stm.get("n")? {
+                Some(_) => drop(client.kv().delete("n")?),
+                None => sleep_until(deadline - ROUND_TRIP * 11 / 10),
+            }
+            stm.delete("n");
+            Ok(())
+        });
+        assert_eq!(verdict(result), (ETCD_OK, ETCD_APPLIED));
+    });
 }
 
 #[test]
