@@ -222,10 +222,10 @@ impl Continuity {
         if !self.is_same_stream(creation) || creation.revision < settings.after_revision {
             return false;
         }
-        match self.summary.as_ref().filter(|_| settings.reports == Reports::Freshness) {
-            Some(summary) => matches!(summary.compare(history, creation.revision).await, Ok(Comparison::Same)),
-            None => matches!(history.is_unchanged(settings.after_revision, creation.revision).await, Ok(true)),
+        if self.summary.is_some() && settings.reports == Reports::Freshness {
+            return self.has_same_keys_at(history, Some(creation.revision)).await;
         }
+        matches!(history.is_unchanged(settings.after_revision, creation.revision).await, Ok(true))
     }
 
     /// Whether `check_deletes` must run before the position moves, by this batch if there is one.
@@ -237,17 +237,32 @@ impl Continuity {
         self.doubt.is_some() && !has_next_revision
     }
 
-    /// Looks at the revision after the watch's position.
-    pub async fn check_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Deletes> {
-        if matches!(self.doubt, Some(Doubt::HistoryIsGone)) {
-            return Ok(Deletes::Unknown);
-        }
-        Ok(match unless_refused(self.read_deletes(history, settings).await)? {
-            // A quiet watch can keep its position for minutes, and a routine compaction must not end it. One with a
-            // state can afford to be certain, by reading that again.
-            Deletes::Unknown if !settings.state => Deletes::Kept,
+    /// Looks at the revision after the watch's position. etcd has reported no event from there up to `quiet_through`.
+    pub async fn check_deletes(
+        &self,
+        history: &History,
+        settings: &WatchSettings,
+        quiet_through: Option<i64>,
+    ) -> Result<Deletes> {
+        let found = match self.doubt {
+            Some(Doubt::HistoryIsGone) => Deletes::Unknown,
+            _ => match unless_refused(self.read_deletes(history, settings).await)? {
+                // A quiet watch can keep its position for minutes, and a routine compaction must not end it. Only one
+                // with a state can find out for certain.
+                Deletes::Unknown if !settings.state => Deletes::Kept,
+                found => found,
+            },
+        };
+        Ok(match found {
+            Deletes::Unknown if self.has_same_keys_at(history, quiet_through).await => Deletes::Kept,
             found => found,
         })
+    }
+
+    /// Returns true only if the keys at `revision` are known to be those at the watch's position.
+    async fn has_same_keys_at(&self, history: &History, revision: Option<i64>) -> bool {
+        let Some((summary, revision)) = self.summary.as_ref().zip(revision) else { return false };
+        matches!(summary.compare(history, revision).await, Ok(Comparison::Same))
     }
 
     async fn read_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Deletes> {

@@ -325,7 +325,8 @@ impl KvWatch {
             let lost = loss_by_compaction(&self.history, &self.settings, first.cast_signed()).await;
             return Ok(self.on_lost(lost));
         }
-        match self.continuity.check_deletes(&self.history, &self.settings).await? {
+        let quiet_through = self.unchecked.as_ref().and_then(SubscriptionUpdate::quiet_through);
+        match self.continuity.check_deletes(&self.history, &self.settings, quiet_through).await? {
             Deletes::Kept => self.unchecked.take().map_or(Ok(None), |update| self.on_update(update)),
             // An error must say where the history begins now, and only the refusal of a new watch tells that.
             Deletes::Unknown if !self.reads_state() => {

@@ -91,6 +91,19 @@ pub enum SubscriptionUpdate {
     Ended(SubscriptionEnd),
 }
 
+impl SubscriptionUpdate {
+    /// The revision up to which it shows that there has been no event since the previous update.
+    pub fn quiet_through(&self) -> Option<i64> {
+        match self {
+            SubscriptionUpdate::Batch { events, .. } => {
+                events.iter().next().map(|first| first.entry.mod_revision.saturating_sub(1))
+            }
+            SubscriptionUpdate::Progress(revision) => Some(*revision),
+            _ => None,
+        }
+    }
+}
+
 #[derive(Clone)]
 pub enum SubscriptionEnd {
     /// The stream broke or lost its member.

@@ -151,15 +151,36 @@ fn after_a_second_compaction_has_hidden_an_erased_delete_a_watch_can_start_where
 
 #[test]
 fn a_quiet_watcher_that_has_resumed_far_back_on_an_old_server_outlasts_a_later_compaction() {
+    for options in [KvWatch::default, || KvWatch::default().with_state()] {
+        simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, move |world| {
+            let saved = put(world, "k");
+            let last = (0..200).map(|_| put(world, "other")).max().expect("a revision");
+            let client = client_of(world, &[1]);
+            let watcher = ready(&client, options().after(saved));
+            sleep(ms(1000));
+            compact(world, last);
+            let next = put(world, "k");
+            let batch = watcher.batch();
+            assert_eq!((batch.revision, batch.is_state), (next, false));
+        });
+    }
+}
+
+#[test]
+fn a_watcher_reads_its_state_again_when_a_second_compaction_has_hidden_an_erased_delete() {
     simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
-        let saved = put(world, "k");
+        let saved = put(world, "k/gone");
+        let erased = as_other_client(world, |client| client.kv().delete("k/gone").expect("a delete").revision);
         let last = (0..200).map(|_| put(world, "other")).max().expect("a revision");
         let client = client_of(world, &[1]);
-        let watcher = ready(&client, KvWatch::default().after(saved));
+        let watcher = ready(&client, KvWatch::prefix().with_state().after(saved));
+        // The member reads the history up to 100 ms after it has accepted the watch.
+        compact(world, erased);
         sleep(ms(1000));
         compact(world, last);
-        let next = put(world, "k");
-        assert_eq!(watcher.batch().revision, next);
+        put(world, "k/new");
+        let batch = watcher.batch();
+        assert_eq!((batch.is_state, batch.events.len()), (true, 1));
     });
 }
 
