@@ -7,7 +7,7 @@ use etcd_test_harness::capi::refusal_codes::{ETCD_API_AUTH_FAILED, ETCD_API_INVA
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, KvWatch};
 use etcd_test_simulation::etcd::Treatment::*;
-use etcd_test_simulation::etcd::{Command, PASSWORD, Treatment, USER, UserCommand};
+use etcd_test_simulation::etcd::{Command, PASSWORD, Refusal, Treatment, USER, UserCommand};
 use etcd_test_simulation::machine::{self, now};
 use etcd_test_simulation::network::{self, Condition, Direction};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
@@ -206,6 +206,23 @@ fn on_a_long_link_too_a_response_shows_that_the_cluster_of_a_slow_login_is_not_b
             client.kv_with(Some(&Context::with_timeout_ms(5000))).get("k").expect("a get at the rebuilt cluster");
         });
     }
+}
+
+#[test]
+fn a_stream_that_is_refused_at_once_does_not_show_that_the_cluster_of_a_slow_login_is_not_busy() {
+    with_users(|world| {
+        treat(world, |_, asked| match asked {
+            Login => ServeAfter(ms(9000)),
+            WatchProbe | WatchFrom(_) => Refuse(Refusal::NO_LEADER),
+            _ => ServeAfter(ms(3000)),
+        });
+        let client = client_with(world, &[0], |config| config.request_timeout_ms(60_000));
+        client.kv().get("k").expect("a get");
+        let logged_in_at = now();
+        client.kv().watch("k", &KvWatch::default()).expect("a watcher").ready().expect_err("no leader");
+        client.kv().get("k").expect("a get");
+        assert_eq!(logins_since(world, logged_in_at).len(), 0);
+    });
 }
 
 #[test]
