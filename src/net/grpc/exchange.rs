@@ -129,7 +129,12 @@ impl<'a> Exchange<'a> {
     /// Call this once for a copy that has broken. Returns None if the server is at fault.
     pub fn examine_break(&mut self, cause: &ConnectionError) -> Option<Stale> {
         let is_large = self.is_large();
-        let call = &mut self.copy.as_mut().filter(|copy| !copy.has_head && copy.call.may_be_stale(cause))?.call;
+        let call = &mut self.copy.as_mut().filter(|copy| !copy.has_head)?.call;
+        let is_pooled = matches!(cause, ConnectionError::Socket(_))
+            && self.started.is_some_and(|started| call.channel().opened_at < started);
+        if !is_pooled && !call.may_be_stale(cause) {
+            return None;
+        }
         // A server may close each connection after a few requests.
         let was_overtaken = call.was_overtaken(cause);
         self.overtakings += u32::from(was_overtaken);
@@ -142,11 +147,9 @@ impl<'a> Exchange<'a> {
             // The server has just passed that check.
             self.unchecked = Some(Box::new(self.target.for_any_cluster()));
         }
-        let is_pooled = matches!(cause, ConnectionError::Socket(_))
-            && self.started.is_some_and(|started| call.channel().opened_at < started);
         let kind = match call.channel().availability(is_large, clock::now()) {
-            Availability::Retired if !was_overtaken && call.is_first() => StaleKind::Refusing,
             Availability::Retired if is_pooled => StaleKind::Pooled,
+            Availability::Retired if !was_overtaken && call.is_first() => StaleKind::Refusing,
             Availability::Retired if !was_overtaken => StaleKind::Ended,
             _ => StaleKind::Contended,
         };

@@ -59,13 +59,14 @@ impl Sender<'_> {
                 channel.retire();
                 continue;
             }
-            let was_used = channel.with_connection(|connection| connection.has_answered());
+            let may_be_stale =
+                channel.opened_at < started || channel.with_connection(|connection| connection.has_answered());
             let is_retired = || channel.with_connection(|connection| connection.is_retired());
             match self.check_cluster_id_by_grpc(&channel, target, budget, started).await {
                 Ok(()) => return Ok(channel),
                 Err(error) if tries >= MAX_TRIES => return Err(error),
                 // It was closed while idle, which says nothing about the server.
-                Err(_) if was_used && is_retired() => {}
+                Err(_) if may_be_stale && is_retired() => {}
                 // The connection had no stream for the query. A failure after sending would have retired it.
                 Err(error) if error.status() == Status::Io && !is_retired() => {}
                 Err(error) => {

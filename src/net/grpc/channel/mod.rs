@@ -230,7 +230,7 @@ impl Channel {
         let mut state = self.lock();
         let is_first = state.connection.stream_count() == 0;
         let was_idle = now.saturating_duration_since(state.used_at) > MAX_UNCHECKED_IDLE;
-        if state.connection.has_answered() && (was_idle || (is_first && !stream.request.effect.may_resend())) {
+        if was_idle || (is_first && !stream.request.effect.may_resend() && state.connection.has_answered()) {
             state.checks_left = IDLE_CHECKS;
         }
         state.silent_since.get_or_insert(now);

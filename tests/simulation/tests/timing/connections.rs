@@ -53,6 +53,27 @@ fn a_write_outlasts_any_number_of_idle_connections_that_the_server_has_closed() 
 }
 
 #[test]
+fn a_write_outlasts_a_closed_connection_whose_only_call_was_cancelled() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let restart = || {
+            world.etcd.kill(0);
+            world.etcd.start_again(0);
+        };
+        client.kv().get("k").expect("a get");
+        restart();
+        sleep(ms(5000));
+        treat_at(world, &[0], Read, Ignore);
+        client.kv_with(Some(&Context::with_timeout_ms(10))).get("k").expect_err("no response");
+        assert_eq!(open_connections(), 1);
+
+        restart();
+        sleep(ms(100));
+        client.kv().put("k", "v").expect("a put on a new connection");
+    });
+}
+
+#[test]
 fn a_slow_upload_is_no_silence() {
     on_cluster(|world| {
         let _slow = Condition::Rate { host: CLIENT, bytes_per_second: 30 << 10 }.impose();
