@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use prost::Message;
 
-use super::pool::{LEASE_TTL, NO_BRANCH, Reading, Receipt, Receipts};
+use super::pool::{LEASE_TTL, NO_BRANCH, Reading, Receipt, Receipts, SharedLease};
 use super::replay::{self, LostParts};
 use super::write::{Layout, Reply, SAME_LEASE, Write, found, if_unchanged, operation, put_receipt};
 use crate::cluster::call::{Answered, unless_interrupted};
@@ -303,11 +303,11 @@ impl<'a> Delivery<'a> {
 
     async fn grant_lease(&mut self) -> Result<i64> {
         let (pool, caller) = (self.pool(), &self.api.caller);
-        let _granting =
-            unless_interrupted(caller.context.as_ref(), &caller.cluster.closed, pool.granting.lock()).await?;
-        if let Some(lease) = pool.current_lease() {
-            return Ok(lease);
-        }
+        let shared = unless_interrupted(caller.context.as_ref(), &caller.cluster.closed, pool.shared_lease()).await?;
+        let _granting = match shared {
+            SharedLease::Granted(lease) => return Ok(lease),
+            SharedLease::ToGrant(guard) => guard,
+        };
         // A second copy of this request leaves a lease without keys, which expires.
         let (request, asked_at) =
             (LeaseGrantRequest { id: 0, ttl: LEASE_TTL.as_secs().cast_signed() }, clock::uptime());

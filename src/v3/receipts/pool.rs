@@ -3,12 +3,15 @@
 //! No lease is renewed, so receipts need no thread. A busy client takes a new lease at intervals, and each write moves
 //! its receipt there. The receipts that a burst has left idle expire with their old lease.
 
-use std::time::Duration;
+use std::pin::pin;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use tokio::sync::Notify;
 
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
+use crate::rt::future::first;
 use crate::v3::wire::messages::KeyValue;
 
 pub const LEASE_TTL: Duration = Duration::from_secs(60);
@@ -19,14 +22,17 @@ const LEASE_USE: Duration = Duration::from_secs(10);
 /// A receipt on an older lease is not used again. So each write has at least 40 s to learn its outcome.
 const MAX_LEASE_AGE: Duration = Duration::from_secs(20);
 
+/// How long writes wait for the grant of another, which may have no deadline and hang at a silent member. Then one of
+/// them asks too.
+const MAX_GRANT_WAIT: Duration = Duration::from_secs(1);
+
 /// In place of the branches: the write with this number has not run, and no longer can.
 pub const NO_BRANCH: &str = "-";
 
 #[derive(Default)]
 pub struct Receipts {
     state: Mutex<State>,
-    /// Held during a grant, so that concurrent writes share one lease.
-    pub(super) granting: tokio::sync::Mutex<()>,
+    grant_ended: Notify,
 }
 
 #[derive(Default)]
@@ -35,6 +41,27 @@ struct State {
     leases: Vec<Lease>,
     /// A stack, so that surplus ones stay unused.
     idle: Vec<Receipt>,
+    /// Of the newest grant, while that is in progress.
+    grant_overdue_at: Option<Instant>,
+}
+
+/// Lets concurrent writes share one lease.
+pub(super) enum SharedLease<'a> {
+    Granted(i64),
+    /// The caller asks for it, and the others wait until this is dropped.
+    ToGrant(GrantGuard<'a>),
+}
+
+pub(super) struct GrantGuard<'a> {
+    pool: &'a Receipts,
+    overdue_at: Instant,
+}
+
+impl Drop for GrantGuard<'_> {
+    fn drop(&mut self) {
+        self.pool.state.lock().grant_overdue_at.take_if(|newest| *newest == self.overdue_at);
+        self.pool.grant_ended.notify_waiters();
+    }
 }
 
 struct Lease {
@@ -99,16 +126,43 @@ fn parse(value: &[u8]) -> Option<(u64, &str)> {
     Some((number.parse().ok()?, branches))
 }
 
+impl State {
+    fn current_lease(&self) -> Option<i64> {
+        self.leases.last().filter(|lease| lease.is_younger_than(LEASE_USE)).map(|lease| lease.id)
+    }
+}
+
 impl Receipts {
     /// The lease for the next write, unless a new one is due.
     pub(super) fn current_lease(&self) -> Option<i64> {
-        self.state.lock().leases.last().filter(|lease| lease.is_younger_than(LEASE_USE)).map(|lease| lease.id)
+        self.state.lock().current_lease()
+    }
+
+    /// Waits while another write asks for the lease that is due.
+    pub(super) async fn shared_lease(&self) -> SharedLease<'_> {
+        loop {
+            let grant_ended = pin!(self.grant_ended.notified());
+            let overdue_at = {
+                let (mut state, now) = (self.state.lock(), clock::read());
+                match (state.current_lease(), state.grant_overdue_at) {
+                    (Some(lease), _) => return SharedLease::Granted(lease),
+                    (None, Some(overdue_at)) if now < overdue_at => overdue_at,
+                    (None, _) => {
+                        let overdue_at = *state.grant_overdue_at.insert(now + MAX_GRANT_WAIT);
+                        return SharedLease::ToGrant(GrantGuard { pool: self, overdue_at });
+                    }
+                }
+            };
+            first(grant_ended, pin!(clock::sleep_until(overdue_at))).await;
+        }
     }
 
     pub(super) fn add_lease(&self, id: i64, asked_at: Duration) {
-        let State { leases, idle } = &mut *self.state.lock();
+        let State { leases, idle, .. } = &mut *self.state.lock();
         leases.retain(|lease| lease.is_younger_than(LEASE_TTL));
-        leases.push(Lease { id, asked_at });
+        // A grant that was overdue can end after a later one.
+        let place = leases.iter().rposition(|lease| lease.asked_at <= asked_at).map_or(0, |earlier| earlier + 1);
+        leases.insert(place, Lease { id, asked_at });
         idle.retain(|receipt| is_usable(receipt, leases));
         idle.shrink_to_fit();
     }
@@ -127,15 +181,15 @@ impl Receipts {
     }
 
     pub(super) fn take_idle(&self) -> Option<Receipt> {
-        let State { leases, idle } = &mut *self.state.lock();
+        let State { leases, idle, .. } = &mut *self.state.lock();
         std::iter::from_fn(|| idle.pop()).find(|receipt| is_usable(receipt, leases))
     }
 
     /// How many requests a write would have to make before its own, for a lease and for a receipt.
     pub fn requests_before_write(&self) -> u32 {
-        let needs_lease = self.current_lease().is_none();
-        let State { leases, idle } = &*self.state.lock();
-        u32::from(needs_lease) + u32::from(!idle.iter().any(|receipt| is_usable(receipt, leases)))
+        let state = self.state.lock();
+        let has_receipt = state.idle.iter().any(|receipt| is_usable(receipt, &state.leases));
+        u32::from(state.current_lease().is_none()) + u32::from(!has_receipt)
     }
 
     /// Also takes a receipt whose write may still arrive: the next write either blocks that one or notices it.

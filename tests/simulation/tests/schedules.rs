@@ -46,6 +46,7 @@ schedules! {
     the_first_renewal_of_a_short_session_needs_five_long_round_trips,
     a_refused_password_is_read_after_a_pause,
     a_second_compaction_hides_an_erased_delete: "events",
+    writes_wait_for_a_grant_that_hangs_at_a_former_endpoint,
     racing_renewals_keep_ending_the_connections_of_calls,
     a_status_names_a_stray_member_after_a_sync,
     a_get_joins_a_request_that_has_left,
