@@ -47,6 +47,7 @@ schedules! {
     a_refused_password_is_read_after_a_pause,
     a_second_compaction_hides_an_erased_delete: "events",
     writes_wait_for_a_grant_that_hangs_at_a_former_endpoint,
+    reads_in_an_outage_outlast_connections_that_have_aged,
     racing_renewals_keep_ending_the_connections_of_calls,
     a_status_names_a_stray_member_after_a_sync,
     a_get_joins_a_request_that_has_left,

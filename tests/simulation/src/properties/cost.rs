@@ -47,9 +47,12 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
         }
         _ => 1,
     });
-    // While no member answers, each gets two copies of a read, on at most 64 connections.
+    // While no member answers, each gets two copies of a read, on at most 64 connections. The first copies can be on
+    // another 64, which the server has closed to new calls because of their age.
+    let per_member = if schedule.setup.rules.max_age_ms.is_some() { 2 * 64 } else { 64 };
     let (copies, members) = (2 * at_once.sum::<u64>(), schedule.setup.members.max(2) as u64);
-    let crowded = schedule.setup.rules.max_streams.map_or(0, |max| members * copies.div_ceil(max.into()).min(64));
+    let crowded =
+        schedule.setup.rules.max_streams.map_or(0, |max| members * copies.div_ceil(max.into()).min(per_member));
     // Calls, watches and renewals each replace a connection that has aged.
     let aged = schedule.setup.rules.max_age_ms.map_or(0, |ms| 3 * clients * seconds * 1000 / ms);
     // A balanced client checks up to two better members, each on a connection of its own, in a hurry four times a second.
