@@ -1,6 +1,7 @@
 //! Takes one write to a certain end. It is sent until etcd answers. If the answer is a refusal while another copy may
 //! still be on its way, the receipt is advanced without the write, which blocks that copy.
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -16,7 +17,7 @@ use crate::common::random;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::future::boxed_cold;
+use crate::rt::future::{First, boxed_cold, first};
 use crate::v3::Api;
 use crate::v3::endpoint_attempt::decode_error;
 use crate::v3::features::Feature;
@@ -308,10 +309,14 @@ impl<'a> Delivery<'a> {
             SharedLease::Granted(lease) => return Ok(lease),
             SharedLease::ToGrant(guard) => guard,
         };
-        // A second copy of this request leaves a lease without keys, which expires.
+        // A second copy of this request, or one that is given up, leaves a lease without keys, which expires.
         let (request, asked_at) =
             (LeaseGrantRequest { id: 0, ttl: LEASE_TTL.as_secs().cast_signed() }, clock::uptime());
-        let granted = self.ask::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await?;
+        let asking = self.ask::<LeaseGrantResponse>(method::LEASE_GRANT, &request);
+        let granted = match first(pin!(asking), pin!(pool.lease_of_another())).await {
+            First::Left(granted) => granted?,
+            First::Right(lease) => return Ok(lease),
+        };
         if granted.response.id == 0 {
             return Err(self.unexpected(&granted.endpoint));
         }

@@ -157,6 +157,17 @@ impl Receipts {
         }
     }
 
+    /// Waits until another write has got the lease that is due.
+    pub(super) async fn lease_of_another(&self) -> i64 {
+        loop {
+            let grant_ended = self.grant_ended.notified();
+            if let Some(lease) = self.current_lease() {
+                return lease;
+            }
+            grant_ended.await;
+        }
+    }
+
     pub(super) fn add_lease(&self, id: i64, asked_at: Duration) {
         let State { leases, idle, .. } = &mut *self.state.lock();
         leases.retain(|lease| lease.is_younger_than(LEASE_TTL));

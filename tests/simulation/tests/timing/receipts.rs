@@ -75,12 +75,12 @@ fn one_write_takes_over_from_a_grant_that_hangs_and_the_others_share_its_lease()
     on_cluster(|world| {
         let (client, unlimited) = (client_with(world, &[1], |config| config.receipts("r/")), Context::new());
         treat_at(world, &[1], Grant, Ignore);
-        let _stuck = client.kv_with(Some(&unlimited)).put_async("stuck", "v", &KvPut::default());
+        let stuck = client.kv_with(Some(&unlimited)).put_async("stuck", "v", &KvPut::default());
         world::sleep(ms(100));
         client.set_endpoints(&world.endpoints[2..]).expect("another endpoint");
         let puts = [(); 10].map(|()| client.kv().put_async("k", "v", &KvPut::default()));
-        puts.iter().for_each(|put| drop(put.finish_kv().expect("a put")));
-        assert_eq!(asked_for(world, Grant), [(ms(0), 1), (ms(1000), 2)]);
+        puts.iter().chain([&stuck]).for_each(|put| drop(put.finish_kv().expect("a put")));
+        assert_eq!((asked_for(world, Grant), now()), (vec![(ms(0), 1), (ms(1000), 2)], ms(1000)));
     });
 }
 
