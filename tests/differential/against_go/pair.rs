@@ -1,7 +1,6 @@
 //! The two clients with a server each, both of one history.
 
 use etcd_test_harness::{Client, Config};
-use etcd_test_support::waiting::wait_until;
 use etcd_test_support::{EtcdServer, Oracle, Relay};
 use serde_json::Value;
 
@@ -29,17 +28,9 @@ pub(crate) struct Pair {
 }
 
 impl Side {
-    /// A fresh server that writes nothing by itself any more: the cluster's version is the last that it does.
     fn start(flags: &[&str]) -> Side {
         let etcd = EtcdServer::builder().extra_args(flags.iter().copied()).start();
         let oracle = Oracle::new(etcd.endpoint());
-        wait_until("etcd knows the version of its cluster", || {
-            let version = oracle.get("/version").json();
-            let minor = |name: &str| {
-                version[name].as_str().and_then(|text| text.rsplit_once('.')).map(|(minor, _)| minor.to_owned())
-            };
-            minor("etcdserver").is_some() && minor("etcdserver") == minor("etcdcluster")
-        });
         let member = oracle.get("/v2/members").json()["members"][0].clone();
         let text = |value: &Value| value.as_str().expect("a member's text").to_owned();
         let own = [

@@ -2,7 +2,7 @@
 
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::{Client, Config};
-use etcd_test_support::{EtcdServer, wait_until};
+use etcd_test_support::EtcdServer;
 
 use crate::answer::{Answer, Node, Response};
 use crate::operation::Operation;
@@ -24,8 +24,6 @@ impl Stores {
     pub(crate) fn start() -> Stores {
         let server = EtcdServer::builder().plain().without_auth().start();
         let (v2, v3) = (client(&server.endpoint(), ETCD_PROTOCOL_V2), client(&server.endpoint(), ETCD_PROTOCOL_V3));
-        // etcd writes that version to its v2 store, which takes an index that no call accounts for.
-        wait_until("the cluster has a version", || v2.version().expect("the versions").1 != "not_decided");
         let index = |client: &Client| client.get("/").expect("the root").index;
         let translation = Translation::beginning(index(&v2), index(&v3));
         Stores { v2, v3, translation, _server: server }

@@ -144,6 +144,7 @@ impl EtcdServerBuilder {
             let server = EtcdServer::launch(&builder, client_port, peer_port, &cluster);
             match server.try_wait_healthy() {
                 Ok(()) => {
+                    server.wait_for_cluster_version();
                     server.switch_auth_on();
                     return server;
                 }

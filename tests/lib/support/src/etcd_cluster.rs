@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::etcd_builder::{EtcdServerBuilder, START_ATTEMPTS};
 use crate::etcd_server::{EtcdServer, StartFailure};
 use crate::laboratory::Host;
-use crate::waiting::{wait_for, wait_until};
+use crate::waiting::wait_for;
 
 /// Short timers, so that an election takes about a second.
 const TIMERS: [&str; 2] = ["--heartbeat-interval=50", "--election-timeout=500"];
@@ -41,6 +41,7 @@ impl EtcdCluster {
             let cluster = Self::launch(hosts, builder);
             match cluster.members.iter().try_for_each(EtcdServer::try_wait_healthy) {
                 Ok(()) => {
+                    cluster.members.iter().for_each(EtcdServer::wait_for_cluster_version);
                     cluster.members[0].switch_auth_on();
                     return cluster;
                 }
@@ -120,10 +121,6 @@ impl EtcdCluster {
 
     /// Takes one more member in: `admit` makes the cluster expect it at its peer URL, then it starts.
     pub fn grow(&mut self, admit: impl FnOnce(&str)) {
-        // A cluster is healthy a moment before it has a version, and until then a new member ends as incompatible.
-        wait_until("the cluster has decided on its version", || {
-            self.running().any(|member| member.oracle().get("/version").json()["etcdcluster"] != "not_decided")
-        });
         let (client, peer) = (self.builder.reserve_port(), self.builder.reserve_port());
         let name = format!("{}-{}", self.builder.base_name(), self.next_number);
         self.next_number += 1;

@@ -103,6 +103,18 @@ impl EtcdServer {
         }
     }
 
+    /// Waits for the last write that a new cluster makes by itself: its version.
+    ///
+    /// That write can come four seconds after the server is healthy, and takes an index of the v2 store. Until then, a member that
+    /// joins ends as incompatible.
+    pub(crate) fn wait_for_cluster_version(&self) {
+        wait_until("the cluster has the version of its members", || {
+            let Some(versions) = self.ask("/version") else { return false };
+            let release = |name: &str| Some(versions[name].as_str()?.split('.').take(2).collect::<Vec<_>>());
+            release("etcdserver").is_some() && release("etcdserver") == release("etcdcluster")
+        });
+    }
+
     /// Makes the root user that the builder was told of, and switches auth on.
     pub(crate) fn switch_auth_on(&self) {
         let Some((user, password)) = self.credentials else { return };
@@ -232,6 +244,7 @@ impl EtcdServer {
     pub fn start_anew(&self) {
         self.forget_data();
         self.restart();
+        self.wait_for_cluster_version();
     }
 
     /// Kills the process if it lives, and throws its data away.
