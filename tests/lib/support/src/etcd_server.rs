@@ -108,8 +108,13 @@ impl EtcdServer {
     /// That write can come four seconds after the server is healthy, and takes an index of the v2 store. Until then, a member that
     /// joins ends as incompatible.
     pub(crate) fn wait_for_cluster_version(&self) {
+        // Some tests give the client port a certificate that no client accepts.
+        let ask = || match self.tls.is_some() && self.peer_url.starts_with("http://") {
+            true => self.inside(|| Oracle::new(&self.peer_url).try_get("/version")).map(|answer| answer.json()),
+            false => self.ask("/version"),
+        };
         wait_until("the cluster has the version of its members", || {
-            let Some(versions) = self.ask("/version") else { return false };
+            let Some(versions) = ask() else { return false };
             let release = |name: &str| Some(versions[name].as_str()?.split('.').take(2).collect::<Vec<_>>());
             release("etcdserver").is_some() && release("etcdserver") == release("etcdcluster")
         });
