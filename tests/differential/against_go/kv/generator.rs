@@ -1,5 +1,7 @@
 //! Random calls. Keys are few, so that they collide, and numbers come from earlier answers, so that comparisons go both ways.
 
+use std::collections::BTreeSet;
+
 use etcd_test_harness::capi::kv::arguments::*;
 use fastrand::Rng;
 
@@ -24,17 +26,32 @@ pub(super) struct Generator {
     /// A call has either deletes of ranges or puts that need their key. etcd misses their overlap if the range has no end,
     /// and it panics if an operation fails after a write.
     deletes_ranges: bool,
+    /// Whether the last call can put a key that it has deleted, because of that missed overlap.
+    may_put_deleted_key: bool,
+    /// The revisions of such calls. A compaction at one of them loses the put, and etcd exits at the next read of the key.
+    unsafe_to_compact: BTreeSet<i64>,
 }
 
 impl Generator {
     pub(super) fn new(seed: u64) -> Generator {
         let known = Entry { key: "a".into(), ..Entry::default() };
-        Generator { rng: Rng::with_seed(seed), namespace: Bytes::default(), revision: 1, known, deletes_ranges: false }
+        Generator {
+            rng: Rng::with_seed(seed),
+            namespace: Bytes::default(),
+            revision: 1,
+            known,
+            deletes_ranges: false,
+            may_put_deleted_key: false,
+            unsafe_to_compact: BTreeSet::new(),
+        }
     }
 
     pub(super) fn learn(&mut self, answer: &Answer) {
         if let Answer::Response(response) = answer {
             self.revision = response.revision;
+            if self.may_put_deleted_key {
+                self.unsafe_to_compact.insert(response.revision);
+            }
             if let Some(entry) = self.rng.choice(&response.entries) {
                 self.known = entry.clone();
             }
@@ -56,9 +73,10 @@ impl Generator {
             53..57 => Operation::Delete(self.delete()),
             57..65 => self.compare_and_swap(),
             65..96 => Operation::Txn(self.txn(0)),
-            96..98 => Operation::Compact { revision: self.revision(), physical: self.rng.bool() },
+            96..98 => Operation::Compact { revision: self.revision_to_compact(), physical: self.rng.bool() },
             _ => self.near_a_limit(),
         };
+        self.may_put_deleted_key = self.deletes_ranges && matches!(operation, Operation::Txn(_));
         Call { namespace: self.namespace.clone(), operation, as_future: self.one_in(4) }
     }
 
@@ -197,6 +215,10 @@ impl Generator {
     /// Mostly a recent one, sometimes a compacted or a future one.
     fn revision(&mut self) -> i64 {
         (self.revision - self.pick([-1, 0, 1, 2, 3, 5, 10, 20, 40, 200])).max(0)
+    }
+
+    fn revision_to_compact(&mut self) -> i64 {
+        (0..=self.revision()).rev().find(|revision| !self.unsafe_to_compact.contains(revision)).unwrap_or(0)
     }
 
     fn revision_or_0(&mut self) -> i64 {
