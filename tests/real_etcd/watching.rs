@@ -18,6 +18,8 @@ fn next(watcher: &Watcher) -> Response {
 }
 
 /// Waits for the first event in a second thread, and goes on when the watch is registered at the server.
+///
+/// The server must have had no other watcher, because it counts one that has gone for a while.
 fn after_registration<T>(server: &EtcdServer, watcher: &Watcher, body: impl FnOnce() -> T) -> (Response, T) {
     let before = watchers_of(server);
     thread::scope(|scope| {
@@ -128,9 +130,9 @@ fn hidden_keys_stay_hidden_from_a_watch_of_the_tree_also_in_history() {
 
 #[test]
 fn the_removal_of_the_watched_key_or_directory_itself_is_one_event() {
-    let server = EtcdServer::start();
-    let client = Client::of(&server.endpoint());
     for (key, recursive) in [("/key", false), ("/key", true), ("/dir", true)] {
+        let server = EtcdServer::start();
+        let client = Client::of(&server.endpoint());
         let watcher = client.watch(key, &Watch { recursive, ..Watch::default() }).expect("a watcher");
         let child = if key == "/dir" { "/dir/child" } else { key };
         let (first, index) = after_registration(&server, &watcher, || {
@@ -280,7 +282,6 @@ mod slow {
     fn a_stream_that_the_server_has_dropped_without_a_word_is_noticed_on_a_store_that_is_quiet_again() {
         const COUNT: usize = 450;
         for idle_timeout_ms in [10_000, 0] {
-            // Of its own, since a server counts the watchers of a client that has gone for a while.
             let server = EtcdServer::start();
             let client = Client::of(&server.endpoint());
             let key = format!("/dropped-{idle_timeout_ms}");
