@@ -5,7 +5,7 @@ supp=$(dirname "$0")/../../packaging/valgrind.supp
 check() { # CODE ARGUMENT...
     local wanted=$1 code=0
     shift
-    # valgrind can use up the default timeouts, and the default TTL of a lock, before a command has connected.
+    # valgrind can use up the default timeouts before a command has connected.
     local timeouts=(--timeout 60)
     [ "$1" != ctl ] || timeouts=(--command-timeout 60s --dial-timeout 60s)
     timeout 120 valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible --error-exitcode=99 \
@@ -25,5 +25,6 @@ check 0 health
 check 4 health --endpoints http://127.0.0.1:1,http://127.0.0.1:2 -v
 check 0 ctl put a b --prev-kv -w json
 check 0 ctl get a -w protobuf
+# On a busy machine, valgrind can let the default TTL pass before the first renewal.
 check 0 ctl lock --ttl 60 a true
 check 0 ctl endpoint status --cluster -w table
