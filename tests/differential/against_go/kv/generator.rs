@@ -28,7 +28,7 @@ pub(super) struct Generator {
     deletes_ranges: bool,
     /// Whether the last call can put a key that it has deleted, because of that missed overlap.
     may_put_deleted_key: bool,
-    /// The revisions of such calls. A compaction at one of them loses the put, and etcd exits at the next read of the key.
+    /// The revisions that such calls wrote. A compaction at one of them can lose a put, and etcd then exits at a read of the key.
     unsafe_to_compact: BTreeSet<i64>,
 }
 
@@ -48,10 +48,10 @@ impl Generator {
 
     pub(super) fn learn(&mut self, answer: &Answer) {
         if let Answer::Response(response) = answer {
-            self.revision = response.revision;
-            if self.may_put_deleted_key {
+            if self.may_put_deleted_key && response.revision > self.revision {
                 self.unsafe_to_compact.insert(response.revision);
             }
+            self.revision = response.revision;
             if let Some(entry) = self.rng.choice(&response.entries) {
                 self.known = entry.clone();
             }
