@@ -19,7 +19,7 @@ fn next(watcher: &Watcher) -> Response {
 
 /// Waits for the first event in a second thread, and goes on when the watch is registered at the server.
 ///
-/// The server must have had no other watcher, because it counts one that has gone for a while.
+/// The server must have had no other watcher, because etcd keeps counting a watcher for a while after it has gone.
 fn after_registration<T>(server: &EtcdServer, watcher: &Watcher, body: impl FnOnce() -> T) -> (Response, T) {
     let before = watchers_of(server);
     thread::scope(|scope| {

@@ -99,7 +99,7 @@ impl<'a> Server<'a> {
     pub(crate) fn note(&self, question: impl Debug, answer: impl Debug) {
         let answer = format!("{answer:?}");
         if let Kind::Real(etcd, _) = self.kind {
-            assert!(!etcd.has_ended(), "etcd has ended by {question:?}; its log:\n{}", etcd.log());
+            assert!(!etcd.has_ended(), "etcd exited at or before {question:?}; its log:\n{}", etcd.log());
             return self.notes.borrow_mut().push(answer);
         }
         let (notes, step) = (self.notes.borrow(), self.compared.replace(self.compared.get() + 1));
