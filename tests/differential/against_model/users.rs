@@ -8,6 +8,9 @@ use crate::wire::Wire;
 use crate::{operations, pick, seed};
 
 const PASSWORDS: [&str; 2] = ["one", "two"];
+/// etcd sorts a role's permissions by key with Go's `sort.Sort`, which shuffles equal keys in long lists. Their order decides
+/// whether a grant replaces a permission, so no model can predict a long list.
+const MAX_PERMISSIONS: usize = 6;
 
 #[test]
 fn random_calls() {
@@ -46,12 +49,12 @@ fn random_call(wire: &Wire, random: &mut Rng) -> bool {
         9 => wire.compare::<AuthDoneResponse>("Auth/UserRevokeRole", &AuthUserRevokeRoleRequest { name: user, role }),
         10 | 11 => wire.compare::<AuthDoneResponse>("Auth/RoleAdd", &AuthNameRequest { name: role }),
         12 => wire.compare::<AuthDoneResponse>("Auth/RoleDelete", &AuthRoleRequest { role }),
-        13..16 => {
+        13..16 if has_room_for_a_permission(wire, &role) => {
             let perm = Some(Permission { perm_type: random.i32(0..3), key, range_end });
             let request = AuthRoleGrantPermissionRequest { name: role, perm };
             wire.compare::<AuthDoneResponse>("Auth/RoleGrantPermission", &request);
         }
-        16 => {
+        13..=16 => {
             let request = AuthRoleRevokePermissionRequest { role, key, range_end };
             wire.compare::<AuthDoneResponse>("Auth/RoleRevokePermission", &request);
         }
@@ -62,4 +65,9 @@ fn random_call(wire: &Wire, random: &mut Rng) -> bool {
         _ => wire.server.note(("log in", &user, &password), wire.log_in(&user, &password).map(drop)),
     }
     false
+}
+
+fn has_room_for_a_permission(wire: &Wire, role: &str) -> bool {
+    let answer = wire.call::<AuthRoleGetResponse>("Auth/RoleGet", &AuthRoleRequest { role: role.to_owned() });
+    answer.map_or(true, |role| role.perm.len() < MAX_PERMISSIONS)
 }
