@@ -87,7 +87,8 @@ class EtcdServer:
         self._folder = Path(tempfile.mkdtemp(prefix="etcd-test-"))
         try:
             janitor = [sys.executable, "-I", "-S", "-c", _JANITOR, str(self._folder)]
-            self._janitor = subprocess.Popen(janitor, bufsize=0, stdin=subprocess.PIPE, start_new_session=True)
+            # Without a copy of the environment, the start fails with EFAULT if another thread deletes a variable meanwhile.
+            self._janitor = subprocess.Popen(janitor, bufsize=0, env=_environment(), stdin=subprocess.PIPE, start_new_session=True)
             self._start_on_free_ports()
         except BaseException:
             self.close()

@@ -155,3 +155,14 @@ def test_starts_while_another_thread_deletes_a_variable(monkeypatch: pytest.Monk
         patch.setattr(type(os.environ), "__iter__", lambda _: iter(names))
         with EtcdServer() as server, Client(server.url) as client:
             assert list(client.kv.get("k")) == []
+
+
+def test_no_child_reads_the_environment_that_other_threads_change(traces: Traces) -> None:
+    # putenv bypasses os.environ, so only a child that was given no copy has this variable.
+    os.putenv("NOT_IN_A_COPY", "1")
+    try:
+        with EtcdServer():
+            inherited = [b"NOT_IN_A_COPY=" in Path(f"/proc/{pid}/environ").read_bytes() for pid in traces.processes()]
+    finally:
+        os.unsetenv("NOT_IN_A_COPY")
+    assert inherited == [False, False]
