@@ -54,6 +54,7 @@ fn random_call(wire: &Wire, random: &mut Rng) -> bool {
             let request = AuthRoleGrantPermissionRequest { name: role, perm };
             wire.compare::<AuthDoneResponse>("Auth/RoleGrantPermission", &request);
         }
+        // A full role gets a revocation in place of the grant.
         13..=16 => {
             let request = AuthRoleRevokePermissionRequest { role, key, range_end };
             wire.compare::<AuthDoneResponse>("Auth/RoleRevokePermission", &request);
