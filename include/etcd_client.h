@@ -1538,6 +1538,9 @@ struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
  * A transaction without a put or delete in any branch is a read, and may be retried. Any other is a write, as for
  * etcd_kv_put.
  *
+ * Do not delete and put the same key in one branch. If the deleted range has no end, etcd does not refuse that, and
+ * can later lose the key and crash.
+ *
  * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
  * ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
  * ETCD_ERR_API: ETCD_API_TOO_MANY_OPS (etcd's default limit is 128), or ETCD_API_DUPLICATE_KEY if a branch writes a
@@ -4116,10 +4119,10 @@ etcd_status etcd_keys_get(struct etcd_client *client,
  * etcd_future_take_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
  * client may be freed while the call runs. May be called from any thread and inside library callbacks.
  *
- * Any number of calls may be in flight. They share the background thread and at most 64 connections per endpoint;
- * further calls are queued. Time in the queue counts against the deadline, and a call that expires there has sent
- * nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a burst
- * that may take longer.
+ * Any number of calls may be in flight. They share the background thread and up to about 64 connections per
+ * endpoint; further calls are queued. Time in the queue counts against the deadline, and a call that expires there has
+ * sent nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a
+ * burst that may take longer.
  *
  * Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
  * the future.

@@ -79,10 +79,10 @@ pub unsafe extern "C" fn etcd_keys_get(
 /// etcd_future_take_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
 /// client may be freed while the call runs. May be called from any thread and inside library callbacks.
 ///
-/// Any number of calls may be in flight. They share the background thread and at most 64 connections per endpoint;
-/// further calls are queued. Time in the queue counts against the deadline, and a call that expires there has sent
-/// nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a burst
-/// that may take longer.
+/// Any number of calls may be in flight. They share the background thread and up to about 64 connections per
+/// endpoint; further calls are queued. Time in the queue counts against the deadline, and a call that expires there has
+/// sent nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a
+/// burst that may take longer.
 ///
 /// Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
 /// the future.
