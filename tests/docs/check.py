@@ -8,6 +8,7 @@ from pathlib import Path
 import documents
 import examples
 import figures
+import first_program
 import languages
 import links
 import names
@@ -21,6 +22,8 @@ def main():
     checks += [(languages.check, (block, directory)) for file in files for block in documents.blocks_of(file)]
     checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented, examples.check_links)]
     checks += [(documents.check_index, ()), (examples.check_complete, ())]
+    if "README.md" in files:
+        checks += [(first_program.check, (directory,))]
     if not sys.argv[2:]:
         checks += [(figures.check, ())]
 
