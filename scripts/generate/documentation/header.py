@@ -20,8 +20,13 @@ class Declaration:
     comment: str
 
     @property
+    def blocks(self) -> list[str]:
+        """The paragraphs with their line breaks. A status that begins a sentence or a list on a new line also begins a paragraph."""
+        return re.split(r"\n\n|(?:(?<=\.)|(?<= and:)|(?<= or:))\n(?=ETCD_(?:ERR|OK))", self.comment)
+
+    @property
     def paragraphs(self) -> list[str]:
-        return [" ".join(part.split()) for part in self.comment.split("\n\n")]
+        return [" ".join(block.split()) for block in self.blocks]
 
     @property
     def value(self) -> str:

@@ -21,10 +21,9 @@ def markdown_of(text: str, targets: dict[str, str]) -> str:
     return TOKEN.sub(replace, text)
 
 
-def description_of(comment: str, targets: dict[str, str]) -> str:
-    """Each status that begins a sentence on a new line gets its own paragraph. Indented paragraphs are code."""
-    parts = re.sub(r"(?<=\.)\n(?=ETCD_(ERR|OK))", "\n\n", comment).split("\n\n")
-    return "\n\n".join(part if part.startswith("    ") else markdown_of(" ".join(part.split()), targets) for part in parts)
+def description_of(blocks: list[str], targets: dict[str, str]) -> str:
+    """Indented blocks are code."""
+    return "\n\n".join(part if part.startswith("    ") else markdown_of(" ".join(part.split()), targets) for part in blocks)
 
 
 def signature_of(member: header.Declaration) -> str:
@@ -38,7 +37,7 @@ def page_of(section: Section, members: list[header.Declaration], targets: dict[s
     purpose, code = example_of(section)
     parts = [f"# {section.title}", f"{section.does[0].upper()}{section.does[1:]}.", "## Example", purpose, f"```c\n{code}\n```"]
     for member in sorted(members, key=lambda member: (member.name != section.page, member.kind == "constant")):
-        parts += [f"## {member.name}", f"```c\n{signature_of(member)}\n```", description_of(member.comment, targets)]
+        parts += [f"## {member.name}", f"```c\n{signature_of(member)}\n```", description_of(member.blocks, targets)]
     return "\n\n".join(parts) + "\n"
 
 
