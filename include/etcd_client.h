@@ -587,7 +587,8 @@ ETCD_API void etcd_context_free(struct etcd_context *context);
 typedef struct etcd_config etcd_config;
 
 /**
- * How a client chooses its pinned endpoint, the one that calls try first.
+ * How a client chooses its pinned endpoint, the one that calls try first: ETCD_SELECT_RANDOM, ETCD_SELECT_LEADER,
+ * ETCD_SELECT_NEAREST or ETCD_SELECT_BALANCED.
  */
 typedef int32_t etcd_selection_mode;
 
@@ -1538,8 +1539,8 @@ struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
  * A transaction without a put or delete in any branch is a read, and may be retried. Any other is a write, as for
  * etcd_kv_put.
  *
- * Do not delete and put the same key in one branch. If the deleted range has no end, etcd does not refuse that, and
- * can later lose the key and crash.
+ * Do not delete and put the same key in one branch. If the delete covers all keys from some key on, as with
+ * etcd_kv_delete_options_set_from_key, etcd does not refuse that, and can later lose the key and crash.
  *
  * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
  * ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
@@ -1847,7 +1848,8 @@ typedef struct etcd_kv_get_options etcd_kv_get_options;
 typedef struct etcd_kv_put_options etcd_kv_put_options;
 
 /**
- * A field of a key-value, to sort by or to compare.
+ * A field of a key-value, to sort by or to compare: ETCD_KV_KEY, ETCD_KV_VERSION, ETCD_KV_CREATE_REVISION,
+ * ETCD_KV_MOD_REVISION, ETCD_KV_VALUE or ETCD_KV_LEASE.
  */
 typedef int32_t etcd_kv_field;
 
@@ -2144,7 +2146,8 @@ ETCD_API etcd_status etcd_kv_delete_options_set_prev_revision(struct etcd_kv_del
 typedef struct etcd_kv_txn etcd_kv_txn;
 
 /**
- * How a field in the store must relate to the operand of a comparison.
+ * How a field in the store must relate to the operand of a comparison: ETCD_EQUAL, ETCD_GREATER, ETCD_LESS or
+ * ETCD_NOT_EQUAL.
  */
 typedef int32_t etcd_compare;
 
@@ -2650,7 +2653,7 @@ typedef struct etcd_kv_watcher_options etcd_kv_watcher_options;
 typedef void (*etcd_kv_watch_fn)(void *user_data, const struct etcd_kv_events *events, const struct etcd_error *error);
 
 /**
- * A kind of change to a key in etcd v3.
+ * A kind of change to a key in etcd v3: ETCD_EVENT_PUT or ETCD_EVENT_DELETE.
  */
 typedef int32_t etcd_event_type;
 
@@ -6472,7 +6475,7 @@ typedef struct etcd_alarms etcd_alarms;
 typedef struct etcd_member_status etcd_member_status;
 
 /**
- * A step of a downgrade.
+ * A step of a downgrade: ETCD_DOWNGRADE_VALIDATE, ETCD_DOWNGRADE_ENABLE or ETCD_DOWNGRADE_CANCEL.
  */
 typedef int32_t etcd_downgrade_action;
 
@@ -6484,7 +6487,7 @@ typedef int32_t etcd_downgrade_action;
 typedef void (*etcd_snapshot_fn)(void *user_data, uint64_t received, uint64_t remaining);
 
 /**
- * A kind of alarm that a member of etcd v3 can raise.
+ * A kind of alarm that a member of etcd v3 can raise: ETCD_ALARM_NONE, ETCD_ALARM_NOSPACE or ETCD_ALARM_CORRUPT.
  */
 typedef int32_t etcd_alarm_type;
 

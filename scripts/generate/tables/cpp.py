@@ -43,5 +43,5 @@ def comment(name: str) -> str:
     if name == "api_code":
         return API_CODE_COMMENT
     (c_type,) = (number for number in api.declared("number") if number.name == f"etcd_{name}")
-    summary = re.split(r"[.:](?: |$)|,[^,.]*ETCD_", c_type.paragraphs[0])[0]
+    summary = re.split(r"[.:](?: |$)|,[^,.:]*ETCD_", c_type.paragraphs[0])[0]
     return f"{summary}. See {c_type.name}."

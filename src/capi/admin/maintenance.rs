@@ -136,7 +136,7 @@ pub unsafe extern "C" fn etcd_maintenance_move_leader(
     call::run(c"maintenance_move_leader", client, context, error, prepare, call::no_value)
 }
 
-/// A step of a downgrade.
+/// A step of a downgrade: ETCD_DOWNGRADE_VALIDATE, ETCD_DOWNGRADE_ENABLE or ETCD_DOWNGRADE_CANCEL.
 pub type etcd_downgrade_action = i32;
 
 /// Only checks that the cluster can be downgraded to the version.

@@ -24,7 +24,8 @@ impl Handle for etcd_config {
     const TAG: u64 = 0x6563_6f6e_6669_6731;
 }
 
-/// How a client chooses its pinned endpoint, the one that calls try first.
+/// How a client chooses its pinned endpoint, the one that calls try first: ETCD_SELECT_RANDOM, ETCD_SELECT_LEADER,
+/// ETCD_SELECT_NEAREST or ETCD_SELECT_BALANCED.
 pub type etcd_selection_mode = i32;
 
 /// The endpoints are shuffled, and the first one is pinned.

@@ -13,7 +13,8 @@ use crate::types::kv::options::SortField;
 use crate::types::kv::range::RangeEnd;
 use crate::types::kv::txn::Fence;
 
-/// A field of a key-value, to sort by or to compare.
+/// A field of a key-value, to sort by or to compare: ETCD_KV_KEY, ETCD_KV_VERSION, ETCD_KV_CREATE_REVISION,
+/// ETCD_KV_MOD_REVISION, ETCD_KV_VALUE or ETCD_KV_LEASE.
 pub type etcd_kv_field = i32;
 
 /// The key. Only for sorting.
@@ -29,7 +30,8 @@ pub const ETCD_KV_VALUE: etcd_kv_field = 4;
 /// The id of the key's lease, or 0. Only for comparing.
 pub const ETCD_KV_LEASE: etcd_kv_field = 5;
 
-/// How a field in the store must relate to the operand of a comparison.
+/// How a field in the store must relate to the operand of a comparison: ETCD_EQUAL, ETCD_GREATER, ETCD_LESS or
+/// ETCD_NOT_EQUAL.
 pub type etcd_compare = i32;
 
 /// The field equals the operand.
@@ -41,7 +43,7 @@ pub const ETCD_LESS: etcd_compare = 2;
 /// The field differs from the operand.
 pub const ETCD_NOT_EQUAL: etcd_compare = 3;
 
-/// A kind of change to a key in etcd v3.
+/// A kind of change to a key in etcd v3: ETCD_EVENT_PUT or ETCD_EVENT_DELETE.
 pub type etcd_event_type = i32;
 
 /// The key was created or changed.
@@ -49,7 +51,7 @@ pub const ETCD_EVENT_PUT: etcd_event_type = 0;
 /// The key was deleted, or its lease ended.
 pub const ETCD_EVENT_DELETE: etcd_event_type = 1;
 
-/// A kind of alarm that a member of etcd v3 can raise.
+/// A kind of alarm that a member of etcd v3 can raise: ETCD_ALARM_NONE, ETCD_ALARM_NOSPACE or ETCD_ALARM_CORRUPT.
 pub type etcd_alarm_type = i32;
 
 /// No alarm.

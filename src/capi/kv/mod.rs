@@ -192,8 +192,8 @@ pub unsafe extern "C" fn etcd_kv_delete_async(
 /// A transaction without a put or delete in any branch is a read, and may be retried. Any other is a write, as for
 /// etcd_kv_put.
 ///
-/// Do not delete and put the same key in one branch. If the deleted range has no end, etcd does not refuse that, and
-/// can later lose the key and crash.
+/// Do not delete and put the same key in one branch. If the delete covers all keys from some key on, as with
+/// etcd_kv_delete_options_set_from_key, etcd does not refuse that, and can later lose the key and crash.
 ///
 /// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
 /// ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
