@@ -145,7 +145,7 @@ def comparisons(data: Data, label_of: Callable[[str, int], str], **wanted: str) 
     # statistics.geometric_mean refuses the 0 of a run that has ended no call.
     means = [math.prod(middle for middle, _, _ in column) ** (1 / len(column)) for column in zip(*ratios.values())]
     rows = [[label, *map(ratio_text, row)] for label, row in ratios.items()]
-    return table(["ratio of calls per second", *pairs], [*rows, ["geometric mean", *(f"{mean:.2f}" for mean in means)]])
+    return table(["ratio of calls per second", *pairs], [*rows, ["geometric mean", *(f"**{mean:.2f}**" for mean in means)]])
 
 
 def calls_per_second(data):
