@@ -1,10 +1,11 @@
 # The benchmarks, and the counts of a call: docs/contributing/performance.md. `make bench NAME=scan` runs the target measure-scan.
 
-# Each of these has a driver of its name in benches/drivers, and a tiny round.
+# Each of these has a tiny round, and a driver of its name in benches/drivers. v3-member uses that of v3.
 DRIVEN_BENCHMARKS := v3 v3-member batching contention keys watch scan locks options languages
 # These are Rust tests in the fault laboratory.
 FAULT_BENCHMARKS := recovery lock-contest
 MEASURE_ALL := $(addprefix measure-,$(DRIVEN_BENCHMARKS) $(FAULT_BENCHMARKS))
+MEASURE_FOR_PAGES := $(filter-out measure-v3-member,$(MEASURE_ALL))
 # Only the command line counts, because some systems have NAME in the environment.
 CHOSEN_BENCHMARK := $(or $(if $(filter command line,$(origin NAME)),$(NAME)),keys)
 REFUSE_TINY = $(if $(TINY),$(error $(@:measure-%=%) has no tiny round))
@@ -20,11 +21,11 @@ test-benchmarks: ## test-nightly: Run the tiny round of each benchmark, which sh
 
 .PHONY: figures
 figures: export ETCD_WRITE_FIGURES = 1
-figures: ## release: Run every benchmark on a clean commit, and write the pages of figures (an hour, on a quiet machine, as root)
+figures: ## release: Run the benchmarks on a clean commit, and write the pages of figures (an hour, on a quiet machine, as root)
 	@$(REFUSE_TINY)
 	@scripts/install-missing python3 go
 	benches/report/page.py
-	@$(MAKE) --no-print-directory --jobs=1 --keep-going $(MEASURE_ALL)
+	@$(MAKE) --no-print-directory --jobs=1 --keep-going $(MEASURE_FOR_PAGES)
 
 .PHONY: $(MEASURE_ALL)
 measure-keys: ## bench: The keys API, a raw socket, libcurl and Go (10 minutes)
@@ -36,9 +37,9 @@ measure-v3: ## bench: etcd_kv_* and Go's clientv3 on three members with TLS and 
 	@scripts/install-missing gcc python3 go openssl
 	benches/drivers/v3
 
-measure-v3-member: ## bench: The same on one member in memory, and beside gRPC C++ (15 minutes)
-	@scripts/install-missing gcc g++ pkg-config python3 go grpc++
-	benches/drivers/v3-member
+measure-v3-member: ## bench: The same on one member in memory, without TLS; no page has its figures
+	@scripts/install-missing gcc python3 go
+	benches/drivers/v3 --one-member
 
 measure-batching: ## bench: batch_reads, batch_writes, get_many and put_many (3 minutes)
 	@scripts/install-missing gcc python3 go openssl

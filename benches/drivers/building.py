@@ -23,11 +23,11 @@ def output_of(*command, **settings):
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, **settings).stdout.strip()
 
 
-def compile_program(name: str, *flags: str, folder: Path = PROGRAMS, sources: Path = SOURCES / "c") -> str:
+def compile_program(name: str, *flags: str, folder: Path = PROGRAMS) -> str:
     """Compiles a C file of benches/programs into the folder."""
     folder.mkdir(parents=True, exist_ok=True)
     command = [os.environ.get("CC", "gcc"), "-std=gnu11", "-O2", "-Wall", "-Wextra", "-Werror", "-pthread"]
-    command += [f"-I{REPOSITORY / 'include'}", str(sources / f"{name}.c"), "-o", str(folder / name), *flags]
+    command += [f"-I{REPOSITORY / 'include'}", str(SOURCES / "c" / f"{name}.c"), "-o", str(folder / name), *flags]
     subprocess.run(command, check=True)
     return str(folder / name)
 
@@ -64,25 +64,6 @@ def build_programs(library: Path) -> dict[str, str]:
     ours = link_flags(library, PROGRAMS / "library")
     built = {name: compile_program(name) for name in ("null_server", "null_server_v3", "raw_socket")}
     return built | {name: compile_program(name, *ours) for name in ("etcd_client", "etcd_client_async", "everyday", "kv", "kv_async", "watches")}
-
-
-def build_grpc() -> dict[str, str]:
-    plugin = shutil.which("grpc_cpp_plugin")
-    if not (plugin and shutil.which("protoc") and has_package("grpc++") and has_package("protobuf")):
-        say("SKIPPED: gRPC C++, because it is not installed (scripts/install-missing g++ grpc++).")
-        return {}
-    sources, folder = SOURCES / "cpp/grpc", PROGRAMS / "grpc"
-    folder.mkdir(parents=True, exist_ok=True)
-    calls = folder / "calls.o"
-    # The C++ part is slow to compile, so it is kept.
-    if not calls.exists() or any(source.stat().st_mtime > calls.stat().st_mtime for source in sources.iterdir()):
-        generate = ["protoc", f"--cpp_out={folder}", f"--grpc_out={folder}", f"--plugin=protoc-gen-grpc={plugin}", "kv.proto"]
-        subprocess.run(generate, check=True, cwd=sources)
-        command = [os.environ.get("CXX", "g++"), "-std=c++17", "-O2", "-DNDEBUG", "-I.", "-r", "-o", str(calls)]
-        command += shlex.split(output_of("pkg-config", "--cflags", "grpc++", "protobuf"))
-        subprocess.run([*command, str(sources / "calls.cc"), "kv.pb.cc", "kv.grpc.pb.cc"], check=True, cwd=folder)
-    libraries = shlex.split(output_of("pkg-config", "--libs", "grpc++", "protobuf"))
-    return {"grpc": compile_program("main", str(calls), *libraries, "-lstdc++", folder=folder, sources=sources)}
 
 
 def build_libcurl():

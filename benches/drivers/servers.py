@@ -131,6 +131,10 @@ class Etcd(Server):
         super().__init__(process, url, authority or None)
         self.pid = int(pid)
 
+    def arguments(self) -> list[str]:
+        """What a program of the benchmarks needs to connect."""
+        return [self.url, *([f"ca={self.authority}"] if self.authority else [])]
+
     def stop(self) -> None:
         self.process.communicate()
 
@@ -211,8 +215,8 @@ def post_v3(connection: http.client.HTTPConnection, call: str, request: dict[str
     return json.loads(content)
 
 
-def undo_puts(server: Server, start: str = "/bench/put", end: str = "/bench/puu") -> None:
-    """Removes a range of keys, by default those of the workload put, and their history. Returns when etcd has finished."""
+def undo_puts(server: Server, start: str, end: str) -> None:
+    """Removes a range of keys and their history. Returns when etcd has finished."""
     connection = server.connection()
     deleted = post_v3(connection, "deleterange", {"key": encoded(start), "range_end": encoded(end)})
     post_v3(connection, "compaction", {"revision": deleted["header"]["revision"], "physical": True})

@@ -1,5 +1,6 @@
 """What benches/drivers/v3 has measured: a table for the terminal, and the tables and the chart of benches/README.md."""
 import sys
+from typing import Any
 
 sys.dont_write_bytecode = True
 
@@ -7,10 +8,16 @@ import page  # noqa: E402
 import plots  # noqa: E402
 import tiny  # noqa: E402
 from page import BASE, Data, median, short, table  # noqa: E402
-from page_v3 import WORKLOADS, Cell, threads  # noqa: E402
 
 SUBJECT = "cluster"
 CALLERS = tiny.choose([1, 16, 64, 256], [4])
+WORKLOADS = {"get": "get of 100 bytes", "large": "get of 10 KB", "put": "put of 100 bytes", "range": "range of 1000 keys"}
+
+Cell = dict[str, Any]
+
+
+def threads(count: int) -> str:
+    return f"{count} thread{'s' * (count > 1)}"
 
 
 def of_go(data: Data, cell: Cell) -> Cell:

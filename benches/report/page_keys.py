@@ -4,7 +4,7 @@ from typing import Any
 import page
 import plots
 from page import NAMES, Data, median, table
-from page_v3 import WORKLOADS, threads
+from page_cluster import WORKLOADS, threads
 
 OURS, HYPER = "etcd_client", "etcd_client_hyper"
 CALLS = WORKLOADS | {"directory": "directory of 1000 keys"}
