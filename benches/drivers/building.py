@@ -74,17 +74,6 @@ def build_libcurl():
     return {"libcurl": compile_program("libcurl", *flags)}
 
 
-def build_cetcd():
-    """CETCD is the directory of its headers and its library, where it was built by hand and is not installed."""
-    place = os.environ.get("CETCD")
-    flags = [f"-I{place}", f"-L{place}", f"-Wl,-rpath,{place}"] if place else []
-    look = [os.environ.get("CC", "gcc"), *flags, "-E", "-include", "cetcd.h", "-x", "c", "/dev/null"]
-    if subprocess.run(look, check=False, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).returncode != 0:
-        say("SKIPPED: cetcd, because there is no cetcd.h here; CETCD names the directory in which it was built.")
-        return {}
-    return {"cetcd": compile_program("cetcd", *flags, "-lcetcd", "-lcurl")}
-
-
 def go_command():
     """As tests/lib/support/src/go_program.rs looks for it: GO names another one."""
     for candidate in [os.environ["GO"]] if "GO" in os.environ else ["go", "/usr/local/go/bin/go"]:
@@ -129,4 +118,4 @@ def build_all(library: Path) -> dict[str, str]:
     built = build_programs(library)
     built |= {name: compile_program(name) for name in ("burst_writer", "first_answer")}
     built |= {"start": compile_program("start", "-ldl")}
-    return built | build_libcurl() | build_cetcd() | build_go()
+    return built | build_libcurl() | build_go()

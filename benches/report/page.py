@@ -33,7 +33,6 @@ TOGETHER = "Unless a table names another, the figures are from commit"
 NAMES = {
     "raw_socket": "raw socket",
     "libcurl": "libcurl + json-c",
-    "cetcd": "cetcd",
     "go": "Go",
     "go_wide": "Go, tuned",
     "etcd_client": "libetcd_client",

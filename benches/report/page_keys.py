@@ -8,7 +8,7 @@ from page_cluster import WORKLOADS, threads
 
 OURS, HYPER = "etcd_client", "etcd_client_hyper"
 CALLS = WORKLOADS | {"directory": "directory of 1000 keys"}
-PEERS = ["go_wide", "libcurl", "cetcd", "go"]
+PEERS = ["go_wide", "libcurl", "go"]
 
 Cell = dict[str, Any]
 
