@@ -73,7 +73,8 @@ GO_ORDER = """
     Endpoints Username Password ConnectTimeout HeaderTimeout MaxMirrorAge KeysPrefix V3Root QuorumReads SelectLeader Proxy CAFile
     CertFile KeyFile ServerName CAPEM CertPEM KeyPEM SystemRoots InsecureSkipVerify Namespace Protocol MaxResponseBytes MaxRedirects
     RefuseIsolated NoResendSets NewKeysAsSet CloseTimeout Log LogLevel Receipts WaitForReady SelectNearest OperationLabel Hook Token
-    ClusterID Dialer Settings RequestTimeout Headers KeyPassword
+    ClusterID Dialer Settings RequestTimeout Headers KeyPassword SelectBalanced NoBatchReads BatchWrites BatchTransactions CombineUpdates
+    V2Transport
 """
 
 GO_OTHER_FIELDS = [
