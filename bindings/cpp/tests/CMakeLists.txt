@@ -17,7 +17,7 @@ set(compiling PROCESSORS 2)
 
 add_tiered_test(coverage quick RUN bash ${here}/coverage.sh "${STAGE}/include")
 
-# Each .cpp file here is a program that runs twice: without exceptions and RTTI, and under the sanitizers.
+# Each .cpp file here is a program that runs three times: without exceptions and RTTI, as C++23, and under the sanitizers.
 function(add_program name tier source compiler)
     add_built(${name} FROM ${here}/${source}.cpp ${here}/*.hpp ${here}/*/*.hpp
         RUN ${compiler} ${ARGN} ${strict} -g -pthread ${here}/${source}.cpp ${cflags} ${libs} -o "${BUILT}/${name}")
@@ -30,9 +30,10 @@ find_names(names ${here}/*.cpp)
 list(REMOVE_ITEM names must_not_compile throwing)
 foreach(name IN LISTS names)
     add_program(${name} quick ${name} ${second} -std=c++20 -fno-exceptions -fno-rtti)
+    add_program(${name}_current slow ${name} ${CURRENT_CXX} -std=c++23)
     add_program(${name}_sanitized long ${name} ${sanitized})
 endforeach()
-# The subject of this one is what is thrown, so it has only the second form.
+# The subject of this one is what is thrown, so it has only the last form.
 add_program(throwing slow throwing ${sanitized})
 
 # The header compiles alone, and every test does, without a warning.
@@ -68,6 +69,9 @@ foreach(compiler g++ clang++)
         add_warnings_test(tests ${compiler} ${standard})
     endforeach()
     add_warnings_test(twice ${compiler} 2b -fno-exceptions)
+endforeach()
+foreach(standard 17 20)
+    add_warnings_test(twice ${CURRENT_CXX} ${standard})
 endforeach()
 
 # The header works in several files of one program.

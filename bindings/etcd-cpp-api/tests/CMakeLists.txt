@@ -36,6 +36,8 @@ add_compiling_test(symbols NEEDS library.so RUN bash ${here}/compiling/symbols.s
 add_compiling_test(beside_native
     RUN ${second} -std=c++20 -fno-exceptions -fno-rtti ${flags} -fsyntax-only ${here}/compiling/beside_native.cpp)
 
+add_compiling_test(current_compiler TOOL ${CURRENT_CXX} RUN ${CURRENT_CXX} -std=c++23 ${flags} -fsyntax-only ${here}/main.cpp)
+
 # The program's own etcd_client.h comes first on the path.
 set(own_names -std=c++11 -I${here}/compiling/own ${flags} -fsyntax-only ${here}/compiling/own_names.cpp)
 add_compiling_test(own_names_gxx GROUP own_names RUN g++ ${own_names})

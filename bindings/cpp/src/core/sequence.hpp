@@ -29,6 +29,9 @@ public:
 
     bool operator==(sequence_end) const noexcept { return has_ended_; }
     bool operator!=(sequence_end) const noexcept { return !has_ended_; }
+    // A range of C++20 needs both orders, and a compiler does not reverse an == that has a matching !=.
+    friend bool operator==(sequence_end, const sequence_iterator& iterator) noexcept { return iterator.has_ended_; }
+    friend bool operator!=(sequence_end, const sequence_iterator& iterator) noexcept { return !iterator.has_ended_; }
 
 private:
     typename Source::parent* source_;
