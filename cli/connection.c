@@ -56,6 +56,22 @@ static void set_log(const struct options *options)
     must(etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC), "log");
 }
 
+static void warn_of_unset_ca(const struct options *options, const char *ca_path, const char *warning)
+{
+    /* From that level on, the library's own warning is printed. */
+    if (log_level(options) >= ETCD_LOG_WARN) return;
+    if (trusts_system_instead(config, ca_path)) print_log((void *)(uintptr_t)options, ETCD_LOG_WARN, warning);
+}
+
+static void warn_of_unset_ca_variable(const struct options *options)
+{
+    char *path = NULL;
+
+    must(etcd_env_variable("ETCDCTL_CACERT", &path, NULL), "ETCDCTL_CACERT");
+    warn_of_unset_ca(options, path, "ETCDCTL_CACERT" NAMES_NO_CA);
+    etcd_string_free(path);
+}
+
 /* Does not show the values, which may be secrets. */
 static void warn_of_unread_variables(const struct options *options)
 {
@@ -180,6 +196,8 @@ etcd_client *connect_to_cluster(struct options *options)
 
     options->has_several_endpoints = setting_contains(config, "endpoints", ",");
     set_log(options);
+    if (options->ca_file) warn_of_unset_ca(options, options->ca_file, "--cacert" NAMES_NO_CA);
+    else if (options->from_env) warn_of_unset_ca_variable(options);
     check_setup(options, etcd_client_new(config, &client, &error), &error);
     options->timeout_ms = etcd_client_request_timeout_ms(client);
     return client;
@@ -211,6 +229,7 @@ static void configure_other_cluster(const struct options *options)
     set("v3_root", options->v3_root, "--v3-root");
     set("endpoints", options->to.endpoints, "--to");
     set_log(options);
+    warn_of_unset_ca(options, options->to.ca_file, "--to-cacert" NAMES_NO_CA);
 }
 
 etcd_client *connect_to_destination(const struct options *options)

@@ -89,6 +89,9 @@ impl Source<'_> {
             let added = tls.add_ca_file(&authority.value).and_then(|()| tls.check_authorities());
             added.map_err(|error| authority.blame(&error))?;
         }
+        if self.flags.contains(&"--cacert=") {
+            config.tls.unset_ca = Some("--cacert".to_owned());
+        }
         self.apply_certificate(config)?;
         let skips_verify = match self.keeps_settings && config.given.has("insecure_skip_verify") {
             true => None,
@@ -201,9 +204,15 @@ impl Source<'_> {
 
     /// Like `get_unless`, for a path.
     fn file_unless(&self, is_set: bool, flag: &str, config: &mut Config) -> Result<Option<Given>> {
-        let mut given = self.get_unless(is_set, flag)?;
-        given.take_if(|given| meaning::names_no_file(&given.value)).inspect(|given| config.tls.leave_out(&given.name));
-        Ok(given)
+        let Some(given) = self.get_unless(is_set, flag)? else { return Ok(None) };
+        if !meaning::names_no_file(&given.value) {
+            return Ok(Some(given));
+        }
+        config.tls.leave_out(&given.name);
+        if flag == "cacert" {
+            config.tls.unset_ca = Some(given.name);
+        }
+        Ok(None)
     }
 
     /// An empty flag hides its variable.

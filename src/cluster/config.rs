@@ -11,7 +11,7 @@ use super::given::Given;
 use super::trace::Hook;
 use crate::common::error::{Error, Result};
 use crate::common::language::Language;
-use crate::common::log::Log;
+use crate::common::log::{Level, Log};
 use crate::common::secrets::Credentials;
 use crate::net::cluster_id::ClusterId;
 use crate::net::dialer::Dial;
@@ -278,10 +278,26 @@ impl Config {
                        before each endpoint";
             return Err(Error::invalid_argument(name, why));
         }
-        match endpoint.api_path_error(&self.keys.prefix) {
-            Some(why) => Err(Error::invalid_argument(argument, why)),
-            None if self.tls.is_configured() => Ok(endpoint.default_to_https()),
-            None => Ok(endpoint),
+        if let Some(why) = endpoint.api_path_error(&self.keys.prefix) {
+            return Err(Error::invalid_argument(argument, why));
+        }
+        let endpoint = if self.tls.is_configured() { endpoint.default_to_https() } else { endpoint };
+        if endpoint.origin().scheme.is_encrypted() {
+            self.tls.refuse_empty_ca()?;
+        }
+        Ok(endpoint)
+    }
+
+    /// Logs what is odd about the values that the program has given, and forgets them. Call it after `complete`.
+    pub fn log_given(&mut self) {
+        let given = std::mem::take(&mut self.given);
+        given.warn_of_suspicions(&self.log);
+        if given.empty.contains("cluster_id") && self.cluster_id.is_none() {
+            self.log
+                .write(Level::Info, "the setting cluster_id is empty, so the client accepts the cluster that it finds");
+        }
+        if given.empty.contains("receipts") && self.receipts.is_none() {
+            self.log.write(Level::Info, "the setting receipts is empty, so writes have no receipts");
         }
     }
 

@@ -1,11 +1,15 @@
 //! What a program has set by name. Some settings come in pairs, whose halves may be given in any order.
 
+use std::collections::BTreeSet;
+
 use crate::common::log::{Level, Log};
 
 #[derive(Clone, Default)]
 pub struct Given {
     /// Each with what is suspicious about its value.
     names: Vec<(&'static str, Option<&'static str>)>,
+    /// The settings that were given an empty value.
+    pub empty: BTreeSet<&'static str>,
     pub username: Option<String>,
     pub password: Option<String>,
     pub cert_file: Option<String>,

@@ -119,7 +119,7 @@ impl Cluster {
             .for_each(|user| secrets.add_credentials(user));
         config.headers.secret().for_each(|(_, value)| secrets.add(value));
         config.log = with_clock_update(config.log.translated(config.log_language).redacted(&secrets));
-        std::mem::take(&mut config.given).warn_of_suspicions(&config.log);
+        config.log_given();
         let order = if config.selection_mode == SelectionMode::Balanced { Order::lasting() } else { Order::Shuffled };
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect(), order)?;
         let tls = Tls::new(config.tls.clone(), config.log.clone())?;

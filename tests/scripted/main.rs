@@ -54,6 +54,7 @@ mod snapshots;
 mod stats;
 mod sync;
 mod tls_connections;
+mod tls_empty_ca;
 mod tls_files;
 mod tls_peers;
 mod tls_proxies;

@@ -18,7 +18,7 @@ fn redirecting(times: usize) -> ScriptedServer {
 }
 
 /// A server that sends everything elsewhere.
-fn sending_to(location: &str) -> ScriptedServer {
+pub(crate) fn sending_to(location: &str) -> ScriptedServer {
     ScriptedServer::always(redirect(307, location))
 }
 

@@ -23,6 +23,10 @@ use crate::ffi::{out, strings};
 /// endpoint. A word for false, or "none", is like an empty value for the files and PEM texts of TLS, and for cluster_id,
 /// headers, proxy, receipts and token. A password, name or prefix is never read as such a word.
 ///
+/// An empty ca_pem counts as a secret that has failed to load. The client then refuses endpoints with TLS, unless it has
+/// another CA, system_roots=true or insecure_skip_verify=true. After an empty ca_file, or a word for false in either
+/// setting, a client without another CA trusts the system's authorities, and logs a warning.
+///
 /// After "NAME.encoded", the value is percent-encoded, and means nothing but its bytes.
 ///
 /// A setting that is set again is replaced, except that ca_file, ca_pem and headers add to their earlier values. The name
@@ -75,7 +79,8 @@ pub unsafe extern "C" fn etcd_config_names(names: *mut *mut etcd_strings, error:
 /// cert_file, key_file, cert_pem and key_pem; all headers. Any setting of TLS also stands for endpoints.
 ///
 /// `pairs` receives a name, its value, the next name, and so on, for etcd_config_set. Names, flags, numbers, durations,
-/// choices and endpoints are spelled as by etcd_config_describe. The caller frees the list with etcd_strings_free.
+/// choices and endpoints are spelled as by etcd_config_describe. An empty ca_pem becomes "(empty)", which only makes the
+/// client refuse TLS without another CA. The caller frees the list with etcd_strings_free.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: pairs is NULL; own has an unknown name; text is not UTF-8; a pair is invalid; a password
 /// lacks its username, or a key its certificate; there is both a token and a username; an endpoint has a login; or a pair

@@ -12,6 +12,10 @@ use crate::common::text;
 /// The settings that turn something on by having a value. Their rows take an empty text for off.
 const SWITCHES: [&str; 5] = ["cluster_id", "headers", "proxy", "receipts", "token"];
 
+/// What a replacement for another client gets for an empty ca_pem in its variable. An empty text would also demand a scheme
+/// on each endpoint, which a program that cannot be edited may lack.
+pub const EMPTY_CA_OVERRIDE: &str = "(empty)";
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Meaning {
     /// The row reads it.
@@ -20,6 +24,8 @@ pub enum Meaning {
     Off,
     /// A setting of TLS that is left out. An endpoint without a scheme may then be meant with TLS or without.
     NoTls,
+    /// See `EMPTY_CA_OVERRIDE`.
+    EmptyCaOverride,
 }
 
 pub fn of(row: &Row, value: &Value<'_>) -> Result<Meaning> {
@@ -28,6 +34,7 @@ pub fn of(row: &Row, value: &Value<'_>) -> Result<Meaning> {
     let is_empty = word.is_empty();
     Ok(match row.kind {
         Kind::Secret | Kind::Pem if text == REDACTED => return Err(hidden(row.name)),
+        Kind::Pem if row.name == "ca_pem" && text == EMPTY_CA_OVERRIDE => Meaning::EmptyCaOverride,
         Kind::Flag if is_empty && row.subject == "TLS" => Meaning::NoTls,
         Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice if is_empty => Meaning::Default,
         Kind::Path | Kind::Pem if names_no_file(text) => Meaning::NoTls,

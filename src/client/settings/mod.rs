@@ -62,23 +62,36 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
             if bytes.is_empty() {
                 config.given.forget(row.name);
             }
+            if bytes.trim_ascii().is_empty() {
+                config.given.empty.insert(row.name);
+            }
         }
         Ok(Meaning::Off) => apply(config, row, &|config| (row.set)(config, &Value { bytes: b"", ..value }))?,
         Ok(Meaning::Default) => {
             (row.set)(config, &Value { bytes: row.default.as_bytes(), ..value })?;
             config.given.forget(row.name);
         }
-        Ok(Meaning::NoTls) => {
-            config.tls.leave_out(row.name);
-            // Unlike an empty text, a word for false is a choice, which wins over the setting's variable.
-            match meaning::switch(value.text()?) {
-                Some(_) => config.given.record(row.name, None),
-                None => config.given.forget(row.name),
-            }
-        }
+        Ok(Meaning::NoTls) => leave_out_tls(config, row, value.text()?),
+        Ok(Meaning::EmptyCaOverride) => config.tls.has_empty_ca_pem = true,
         Err(error) => apply(config, row, &|_| Err(error.clone()))?,
     }
     Ok(())
+}
+
+fn leave_out_tls(config: &mut Config, row: &Row, text: &str) {
+    config.tls.leave_out(row.name);
+    // Unlike an empty text, a word for false is a choice, which wins over the setting's variable.
+    let is_choice = meaning::switch(text).is_some();
+    if is_choice {
+        config.given.record(row.name, None);
+    } else {
+        config.given.forget(row.name);
+    }
+    match row.name {
+        "ca_pem" if !is_choice => config.tls.has_empty_ca_pem = true,
+        "ca_pem" | "ca_file" => config.tls.unset_ca = Some(row.name.to_owned()),
+        _ => {}
+    }
 }
 
 fn apply(config: &mut Config, row: &Row, change: &dyn Fn(&mut Config) -> Result<()>) -> Result<()> {

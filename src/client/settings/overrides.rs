@@ -92,6 +92,11 @@ fn checked(text: &str) -> Result<Vec<Override>> {
     if has("token") && has("username") {
         return Err(refusal("token", "replaces the login; remove it or username"));
     }
+    // Only the client can judge an empty CA, because the program has endpoints and CAs of its own.
+    if std::mem::take(&mut trial.tls.has_empty_ca_pem) && !has("ca_pem") {
+        let row = find("ca_pem")?;
+        all.push(Override { row, name: row.name.to_owned(), value: meaning::EMPTY_CA_OVERRIDE.to_owned() });
+    }
     // It would replace the program's own login.
     if trial.endpoints.iter().any(|url| url.own_credentials().is_some()) {
         return Err(refusal("endpoints", "has a login; give that as username and password"));

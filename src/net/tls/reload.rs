@@ -177,6 +177,8 @@ impl Loaded {
     }
 
     fn config(&mut self, settings: &TlsSettings) -> Outcome {
+        // A sync or a redirect can lead a client from http to https.
+        settings.refuse_empty_ca().map_err(|error| error.message().to_owned())?;
         if !settings.wants_system_roots() {
             let why = "no authority is trusted: the system's are switched off, and no CA was given";
             return self.material.config(settings, &[]).ok_or_else(|| why.to_owned());
