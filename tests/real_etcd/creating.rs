@@ -8,6 +8,7 @@ use etcd_test_harness::capi::keys::response::{ETCD_ACTION_CREATE, ETCD_ACTION_UP
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Get, Set};
 
+use crate::server_faults::cannot_update_a_directory;
 use crate::space::{Space, refusal};
 use crate::without_v2::{LIFETIMES_OF_DIRECTORIES, is_named_by_its_index, is_same_end};
 
@@ -109,10 +110,17 @@ fn an_update_gives_a_directory_a_ttl_and_no_value() {
     let space = Space::new();
     space.oracle.set(&space.key("d/x"), "");
     let ttl = Set { prev_exist: ETCD_PREV_EXIST, dir: true, ttl_ms: Some(60_000), ..Set::default() };
-    let updated = space.client.set_with(None, &space.key("d"), "", &ttl).expect("updated");
-    assert_eq!(updated.action, "update");
+    let updated = space.client.set_with(None, &space.key("d"), "", &ttl);
     let stored = space.stored(&space.key("d"));
-    assert!(stored.is_dir && stored.ttl > 0, "{stored:?}");
+    if cannot_update_a_directory(&space.client) {
+        let failure = updated.expect_err("this etcd fails");
+        assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{failure:?}");
+        assert!(failure.message.contains("Raft Internal Error"), "{failure:?}");
+        assert_eq!(stored.ttl, 0);
+    } else {
+        assert_eq!(updated.expect("updated").action, "update");
+        assert!(stored.is_dir && stored.ttl > 0, "{stored:?}");
+    }
     refusal(space.client.update(&space.key("d"), "one"), ETCD_API_NOT_FILE);
     assert!(space.stored(&space.key("d")).is_dir);
 }

@@ -14,6 +14,7 @@ mod locks;
 mod members;
 mod names;
 mod reading;
+mod server_faults;
 mod setting;
 mod space;
 mod watching;

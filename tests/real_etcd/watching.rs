@@ -9,6 +9,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Response, Set, Watch, Watcher};
 use etcd_test_support::{EtcdServer, Oracle, wait_until};
 
+use crate::server_faults::cannot_update_a_directory;
 use crate::without_v2::{STATISTICS, removed_with, told_as};
 
 const PATIENCE_MS: i64 = 20_000;
@@ -109,10 +110,16 @@ fn a_watch_of_a_key_is_not_woken_by_its_neighbours_and_children() {
     for key in ["/dir/child", "/dirt", "/other"] {
         client.set(key, "x").expect("set");
     }
-    client.set_with(None, "/dir", "", &Set { dir: true, prev_exist: 1, ..Set::default() }).expect("update");
+    let action = if cannot_update_a_directory(&client) {
+        client.delete_with(None, "/dir", &Delete { recursive: true, ..Delete::default() }).expect("delete");
+        "delete"
+    } else {
+        client.set_with(None, "/dir", "", &Set { dir: true, prev_exist: 1, ..Set::default() }).expect("update");
+        told_as("update", true)
+    };
     let watcher = client.watch("/dir", &Watch { after_index: start, ..Watch::default() }).expect("a watcher");
     let event = next(&watcher);
-    assert_eq!((event.action.as_str(), event.node.expect("a node").key.as_str()), (told_as("update", true), "/dir"));
+    assert_eq!((event.action.as_str(), event.node.expect("a node").key.as_str()), (action, "/dir"));
 }
 
 #[test]

@@ -8,6 +8,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_support::TlsFiles;
 
 use super::{builder, config, refused};
+use crate::server_faults::looks_up_the_user_of_an_invalid_watch;
 
 #[test]
 fn ranges_are_whole_keys_whatever_the_namespace() {
@@ -61,9 +62,8 @@ fn a_client_with_a_password_and_a_certificate_of_no_user_leaves_no_error_in_the_
     let config = Config::new(&[]).endpoints(&endpoints).ca_file(&files.ca_path()).patient().credentials("root", "toor");
     let client = config.client_cert_pem(&identity.certificate, &identity.key).protocol(ETCD_PROTOCOL_V3).build();
     client.kv().put("k", "v").expect("a put");
-    // Older servers look at the user before they refuse that question.
-    let is_old = client.version().expect("a version").0.starts_with("3.4.");
-    assert!(is_old || !server.log().contains("cannot find a user"), "{}", server.log());
+    let has_error = server.log().contains("cannot find a user");
+    assert!(!has_error || looks_up_the_user_of_an_invalid_watch(&client), "{}", server.log());
 }
 
 #[test]
