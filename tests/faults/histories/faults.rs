@@ -4,10 +4,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
-use etcd_test_harness::Client;
+use etcd_test_harness::Config;
 use etcd_test_support::{Fault as Broken, Laboratory, Skipped, wait_until};
 
-use crate::schedule::{Fault, Lasts, Step, Victim};
+use crate::laboratory::laboratory;
+use crate::load_client::LoadClient;
+use crate::schedule::{Fault, Kind, Lasts, Step, Victim};
 use crate::settings::{elapsed, length};
 
 /// What does the faults of a schedule.
@@ -94,19 +96,19 @@ impl Drop for StopWhenDropped<'_> {
 /// What is done between two faults, so that each meets a running load.
 const BETWEEN: Lasts = Lasts::Writes(150);
 
-/// The same fault, with the number of the member that the client asks first.
-fn resolved(fault: Fault, cluster: &Laboratory, client: &Client) -> Fault {
+/// The same fault, with the number of the member that the client uses.
+fn resolved(fault: Fault, cluster: &Laboratory, client: &LoadClient) -> Fault {
     if fault.victim != Victim::Pinned {
         return fault;
     }
-    let pinned = client.endpoints().into_iter().next().expect("an endpoint");
+    let pinned = client.endpoint_in_use();
     let number =
         cluster.endpoints().iter().position(|endpoint| *endpoint == pinned).expect("an endpoint of the cluster");
     Fault { victim: Victim::Member(number), ..fault }
 }
 
 /// Does one fault after another to a cluster under a running load, for as long as the settings say.
-pub(crate) fn drive(cluster: &Laboratory, client: &Client, steps: impl Iterator<Item = Step>, progress: &Progress) {
+pub(crate) fn drive(cluster: &Laboratory, client: &LoadClient, steps: impl Iterator<Item = Step>, progress: &Progress) {
     drive_all(cluster, client, in_time(steps, 1), progress);
 }
 
@@ -120,7 +122,12 @@ pub(crate) fn in_time<T>(items: impl Iterator<Item = T>, least: usize) -> impl I
 }
 
 /// Like [`drive`], however long the steps take.
-pub(crate) fn drive_all(cluster: &Laboratory, client: &Client, steps: impl Iterator<Item = Step>, progress: &Progress) {
+pub(crate) fn drive_all(
+    cluster: &Laboratory,
+    client: &LoadClient,
+    steps: impl Iterator<Item = Step>,
+    progress: &Progress,
+) {
     let _telling = TellTheDead(cluster);
     progress.wait(BETWEEN, "before the faults");
     for step in steps {
@@ -133,4 +140,25 @@ pub(crate) fn drive_all(cluster: &Laboratory, client: &Client, steps: impl Itera
             progress.wait(BETWEEN, &format!("after {step:?}"));
         }
     }
+}
+
+#[test]
+fn two_kills_of_the_pinned_member_strike_different_members() {
+    let cluster: &Laboratory = &laboratory();
+    cluster.in_client_namespace(|| {
+        let client = LoadClient::new(Config::new(&cluster.endpoints()));
+        let write = || wait_until("a write succeeds", || client.set("/pinned", "").is_ok());
+        let kill_pinned = || {
+            let fault = resolved(Fault { kind: Kind::Kill, victim: Victim::Pinned }, cluster, &client);
+            let killed = cluster.inject(fault).expect("a kill needs no rights");
+            write();
+            drop(killed);
+            cluster.heal();
+            fault.victim
+        };
+        write();
+        let first = kill_pinned();
+        let second = kill_pinned();
+        assert_ne!(first, second);
+    });
 }

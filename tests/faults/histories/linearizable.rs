@@ -14,6 +14,7 @@ use etcd_test_support::Laboratory;
 use crate::client_log::logging;
 use crate::faults::{Progress, StopWhenDropped, drive, drive_all};
 use crate::laboratory::laboratory;
+use crate::load_client::LoadClient;
 use crate::queue::{create, entries};
 use crate::schedule::{ALL, Fault, Kind, Lasts, Step, Victim, schedule};
 use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
@@ -23,9 +24,9 @@ const CREATORS: usize = 2;
 /// About every third fault is noticed: a plain set was in hand when it began, and others wrote and read in between.
 const TRIES: usize = 60;
 
-pub(crate) fn client(endpoints: &[String], sets: PlainSets) -> Client {
+pub(crate) fn client(endpoints: &[String], sets: PlainSets) -> LoadClient {
     let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS);
-    logging(config).resend_sets(sets == PlainSets::SentAgain).build()
+    LoadClient::new(logging(config).resend_sets(sets == PlainSets::SentAgain))
 }
 
 /// What one run under faults has left.
@@ -74,7 +75,7 @@ pub(crate) fn check_at(cluster: &Laboratory, endpoints: &[String], steps: impl I
     let workload = Workload::new("/keys", Seed::choose("keys"), PlainSets::SentOnce);
     let run = cluster.in_client_namespace(|| {
         let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).protocol(ETCD_PROTOCOL_V3);
-        let client = logging(config).resend_sets(false).build();
+        let client = LoadClient::new(logging(config).resend_sets(false));
         during(&client, &workload, "/keys", |progress| drive_all(cluster, &client, steps, progress))
     });
     assert_linearizable(&run.history);

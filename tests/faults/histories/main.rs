@@ -13,6 +13,7 @@ mod kv;
 mod kv_watch;
 mod laboratory;
 mod linearizable;
+mod load_client;
 mod locks;
 mod narrow_user;
 mod proxies;

@@ -8,6 +8,7 @@ use etcd_test_support::{EtcdServer, EtcdServerBuilder, Laboratory, wait_until};
 use crate::faults::drive;
 use crate::laboratory::laboratory;
 use crate::linearizable::{self, assert_in_order, assert_linearizable};
+use crate::load_client::LoadClient;
 use crate::schedule::{ALL, Kind, Lasts, Step, Victim, schedule};
 use crate::settings::Seed;
 use crate::watch_check;
@@ -45,7 +46,7 @@ fn check(servers: EtcdServerBuilder, add_user: fn(&EtcdServer)) {
             assert_eq!(client.get("/other").expect_err("no right").api_code, ETCD_API_UNAUTHORIZED);
         }
         let (seed, dir) = (Seed::choose("calls of a narrow user"), "/app/calls");
-        let client = config(&cluster.endpoints()).resend_sets(false).build();
+        let client = LoadClient::new(config(&cluster.endpoints()).resend_sets(false));
         let workload = Workload::new(dir, seed, PlainSets::SentOnce);
         let run = linearizable::during(&client, &workload, dir, |progress| {
             drive(cluster, &client, with_logins_in_mind(schedule(seed, ALL)), progress);

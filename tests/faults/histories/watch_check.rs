@@ -10,6 +10,7 @@ use etcd_test_support::Laboratory;
 use crate::client_log::logging;
 use crate::faults::{Progress, StopWhenDropped, drive};
 use crate::laboratory::laboratory;
+use crate::load_client::LoadClient;
 use crate::schedule::{ALL, Lasts, NETWORK, Step, Victim, schedule};
 use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
 use crate::watchers::{NEAR, Plan, Position, Target, busy_key, quiet_key, write};
@@ -51,9 +52,9 @@ pub(crate) fn during<'a>(
     endpoints: &[String],
     dir: &str,
     targets: &'a [Target],
-    faults: impl FnOnce(&Client, &Progress),
+    faults: impl FnOnce(&LoadClient, &Progress),
 ) -> Seeing<'a> {
-    let client = config(endpoints).build();
+    let client = LoadClient::new(config(endpoints));
     let start = start_of_watches(dir, &client);
     let plans: Vec<_> = targets.iter().flat_map(|target| Plan::of_all_kinds(target, start)).collect();
     let everything: Vec<&Position> =
@@ -98,7 +99,7 @@ pub(crate) fn under_all_faults(cluster: &Laboratory, config: fn(&[String]) -> Co
     // A short run sees some of these, which are what a watch is the last to notice.
     let steps = schedule(seed, NETWORK).take(NETWORK.len()).map(until_it_is_noticed).chain(schedule(seed, ALL));
     let seeing = cluster.in_client_namespace(|| {
-        let faults = |client: &Client, progress: &Progress| drive(cluster, client, steps, progress);
+        let faults = |client: &LoadClient, progress: &Progress| drive(cluster, client, steps, progress);
         during(config, &cluster.endpoints(), dir, &targets, faults)
     });
     assert!(seeing.writes.len() > 200, "a running load: {}", seeing.writes.len());

@@ -16,6 +16,7 @@ use etcd_test_support::oracle::Stored;
 
 use crate::client_log::logging;
 use crate::faults::{Ended, Progress, StopWhenDropped};
+use crate::load_client::LoadClient;
 use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
 use crate::updaters::{self, Updater};
 
@@ -79,7 +80,7 @@ impl Load {
         self,
         laboratory: &Laboratory,
         configure: impl FnOnce(Config) -> Config + Send,
-        faults: impl FnOnce(&Client, &Progress) + Send,
+        faults: impl FnOnce(&LoadClient, &Progress) + Send,
     ) -> History {
         self.run_at(laboratory, &laboratory.endpoints(), configure, faults)
     }
@@ -90,7 +91,7 @@ impl Load {
         laboratory: &Laboratory,
         endpoints: &[String],
         configure: impl FnOnce(Config) -> Config + Send,
-        faults: impl FnOnce(&Client, &Progress) + Send,
+        faults: impl FnOnce(&LoadClient, &Progress) + Send,
     ) -> History {
         let store = laboratory.member(0).oracle().v3();
         let before = store.revision();
@@ -99,7 +100,7 @@ impl Load {
             let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).set("batch_writes", "true");
             let shares = self.shares_commits.to_string();
             let config = config.set("batch_transactions", &shares).set("combine_updates", &shares);
-            let client = configure(logging(config)).namespace(&namespace).build();
+            let client = LoadClient::new(configure(logging(config)).namespace(&namespace));
             let calls = self.record(&client, faults);
             assert!(client.metric("batches_total") > 0.0, "no calls have shared a request");
             calls
@@ -109,7 +110,11 @@ impl Load {
         History { calls, changes: entries_below(&namespace, changes), batches_transactions: self.shares_commits }
     }
 
-    fn record(self, client: &Client, faults: impl FnOnce(&Client, &Progress)) -> (Vec<Call>, Vec<counters::Call>) {
+    fn record(
+        self,
+        client: &LoadClient,
+        faults: impl FnOnce(&LoadClient, &Progress),
+    ) -> (Vec<Call>, Vec<counters::Call>) {
         let roles = &ROLES.map(|(role, threads)| vec![role; threads]).concat();
         let (stop, progress, clock) = (&AtomicBool::new(false), &Progress::of(roles.len()), Clock::start());
         let mirror = &client.kv().mirror(CALLS.0).expect("a mirror");
