@@ -33,6 +33,7 @@ endfunction()
 add_script(leaks long TOOL valgrind)
 add_script(installed long NO_ETCD)
 
+add_script(data_format slow TOOL curl)
 add_script(tls slow NO_ETCD TOOL openssl)
 add_script(with_etcd slow NO_ETCD TOOL openssl)
 foreach(name completion ctl ctl_against_etcdctl ctl_login ctl_scripts ctl_stream dead_member usage watching)
