@@ -54,18 +54,23 @@ pub fn include_dir() -> PathBuf {
 /// The profile's directory (`target/debug`, `target/release`) in which the running test was built.
 pub fn profile_dir() -> PathBuf {
     let test = std::env::current_exe().expect("the path of the running test");
-    let deps = test.ancestors().find(|directory| directory.ends_with("deps"));
-    deps.and_then(Path::parent).unwrap_or_else(|| panic!("{} is not below a deps directory", test.display())).into()
+    // Older versions of cargo put a test into `deps`, and newer ones into `build/PACKAGE/HASH/out`.
+    let builds = test.ancestors().find(|directory| directory.ends_with("deps") || directory.ends_with("build"));
+    builds.and_then(Path::parent).unwrap_or_else(|| panic!("cargo has not built {}", test.display())).into()
 }
 
-/// The shared library that was built together with the running test.
+/// The shared library that cargo has built last.
 ///
-/// The one in `deps` comes first: a build of the tests always renews it, and the copy next to it only sometimes.
+/// It is not the copy in the profile's directory, which a build of the tests renews only sometimes.
 pub fn library_path() -> PathBuf {
     let profile = profile_dir();
-    let places = [profile.join("deps").join(LIBRARY), profile.join(LIBRARY)];
-    let found = places.iter().find(|path| path.is_file());
-    found.unwrap_or_else(|| panic!("no {LIBRARY} in {}: `cargo build` makes it", profile.display())).clone()
+    let mut places = vec![profile.join("deps").join(LIBRARY)];
+    if let Ok(builds) = profile.join("build/libetcd_client").read_dir() {
+        places.extend(builds.flatten().map(|build| build.path().join("out").join(LIBRARY)));
+    }
+    places.retain(|path| path.is_file());
+    let newest = places.into_iter().max_by_key(|path| path.metadata().and_then(|file| file.modified()).ok());
+    newest.unwrap_or_else(|| panic!("no {LIBRARY} below {}: `cargo build` makes it", profile.display()))
 }
 
 /// Compiles a C program against the header and the library of this build: see [`Stage::compile_c`].
