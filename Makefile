@@ -37,7 +37,8 @@ CLUSTER_VARIABLES := $(filter ETCDCTL_% ETCD_ENDPOINTS ETCD_USER ETCD_PASSWORD,$
 $(foreach name,$(CLUSTER_VARIABLES),$(eval quickstart: override export $(name) := $$(value $(name))))
 unexport ETCD_ENDPOINTS $(CLUSTER_VARIABLES)
 MAKEOVERRIDES := $(filter-out $(addsuffix =%,$(CLUSTER_VARIABLES)),$(MAKEOVERRIDES))
-WITH_ETCD = scripts/install-missing etcd; ETCD_ENDPOINTS=$${ETCD_TEST_ENDPOINTS:-} scripts/with-etcd
+WITH_ETCD = scripts/install-missing $(if $(filter without-v2,$(ETCD_TEST_SERVER)),any-etcd,etcd); \
+	ETCD_ENDPOINTS=$${ETCD_TEST_ENDPOINTS:-} scripts/with-etcd
 # Downloads may need the user's proxy, but the tests' made-up names and the fault laboratory's network must not reach it.
 export NO_PROXY := $(or $(NO_PROXY),$(no_proxy),localhost),.invalid,10.203.0.0/16
 # scripts/etcd-version puts an etcd with both APIs there. The one in PATH may be too new to have v2.

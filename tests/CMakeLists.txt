@@ -67,7 +67,8 @@ function(add_built file)
 endfunction()
 
 # add_tiered_test(NAME TIER [GROUP NAME] [NEEDS BUILT_FILE] [TOOL PROGRAM] RUN WORD... [PROPERTIES NAME VALUE...])
-# The test is skipped if its TOOL is missing. Its name is one of its labels, so that one filter selects tests, groups and tiers.
+# The test is skipped if its TOOL is missing, or if its suite lists it in NEED_V2 and the etcd lacks that API.
+# Its name is one of its labels, so that one filter selects tests, groups and tiers.
 function(add_tiered_test name tier)
     cmake_parse_arguments(PARSE_ARGV 2 arg "" "GROUP;NEEDS;TOOL" "RUN;PROPERTIES")
     if(NOT tier MATCHES "^(quick|slow|long)$")
@@ -77,7 +78,12 @@ function(add_tiered_test name tier)
         find_program(tool_path ${arg_TOOL} NO_CACHE)
     endif()
     if(arg_TOOL AND NOT tool_path)
-        set(arg_RUN echo "SKIPPED: ${SUITE}: ${name}: ${arg_TOOL} is missing")
+        set(missing "${arg_TOOL}")
+    elseif(name IN_LIST NEED_V2 AND NOT "$ENV{ETCD_TEST_SERVER}" MATCHES "^(any|3[.]4)?$")
+        set(missing "an etcd with the v2 API")
+    endif()
+    if(missing)
+        set(arg_RUN echo "SKIPPED: ${SUITE}: ${name}: ${missing} is missing")
         set(arg_PROPERTIES SKIP_REGULAR_EXPRESSION SKIPPED)
     elseif(arg_NEEDS AND name IN_LIST CHOSEN)
         string(MAKE_C_IDENTIFIER "build_${arg_NEEDS}" target)

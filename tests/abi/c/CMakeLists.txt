@@ -1,6 +1,7 @@
 # The suites c and memcheck. Each .c file here is a test of both.
 include(c_test.cmake)
 find_names(names tests/abi/c/*.c)
+set(NEED_V2 administration keys null_arguments_async)
 
 if(SUITE STREQUAL "c")
     foreach(name IN LISTS names)

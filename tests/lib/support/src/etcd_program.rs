@@ -94,8 +94,11 @@ pub fn etcd_with_v2() -> PathBuf {
 
 /// A command for a tool of etcd, such as etcdctl: the one that came with the tests' etcd, or else the one in PATH.
 pub fn etcd_tool(name: &str) -> Command {
-    let beside = etcd_with_v2().with_file_name(name);
-    command_without_settings(if beside.exists() { beside } else { name.into() })
+    let beside = path_of("with-v2").ok().map(|etcd| etcd.with_file_name(name));
+    match beside {
+        Some(tool) if tool.exists() => command_without_settings(tool),
+        _ => command_without_settings(name),
+    }
 }
 
 /// Reports which of these versions are not built yet, and whether there are any. Build them to run their tests.
