@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Sourced by .ci/run and .ci/nightly, at the top of the tree. It provides what the tests would otherwise skip, and makes a skip fail.
+# Sourced by .ci/run, .ci/nightly and the checks of a release, at the top of the tree.
+# It provides what the tests would otherwise skip, and makes a skip fail.
 
 while read -r release commit; do
     if [ "$(git rev-parse --is-shallow-repository)" != false ] || ! git cat-file -e "$commit^{commit}"; then
@@ -29,3 +30,14 @@ export ETCD_TEST_ALLOWED_SKIPS=.ci/allowed-skips
 unset SHORT TIER ETCD_TEST_SERVER ETCD_TEST_ENDPOINTS ETCD_FAULT_ONLY
 # Nothing is built twice here, so what would speed that up is only written and never read.
 export CARGO_INCREMENTAL=0
+
+# With cgo in the package net, Go would compile net/http and gRPC again for each set of C flags. No debugger reads these programs.
+# The long jobs build with Go's defaults, as users do.
+use_quick_go_builds() {
+    export GOFLAGS="${GOFLAGS:-} -tags=netgo,osusergo -gcflags=all=-dwarf=false -ldflags=-w" CGO_CFLAGS=-O0
+}
+
+# Where this fails, only the part for Miri does.
+install_miri() {
+    rustup toolchain install nightly --no-self-update --profile minimal --component miri,rust-src || true
+}

@@ -17,9 +17,13 @@ dll: ## use: Build the DLL for Windows, with import libraries and headers
 	@echo "docs/packaging.md has the commands for each language."
 
 .PHONY: targets
-targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu, wine); type-check for macOS, FreeBSD and MSVC
+targets: check-types binaries ## release: Build for SYSTEMS, and run the C tests there (qemu, wine); type-check for macOS, FreeBSD and MSVC
 	@scripts/install-missing cmake
 	@for system in $(SYSTEMS); do $(WITH_ETCD) tests/install/targets/run target/systems/$$system/tree; done
+
+.PHONY: check-types
+check-types: ## release: Type-check the library for Windows, macOS and FreeBSD; nothing is built or run
+	@scripts/install-missing cargo gcc
 	@tests/install/targets/types
 
 .PHONY: macos

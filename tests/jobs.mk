@@ -1,5 +1,5 @@
-# What runs when: `make test`, the jobs of CI, and the jobs of the night. tests/parts.mk and tests/long.mk have the parts, and
-# scripts/run-parts explains the words behind a part's name.
+# What runs when: `make test`, the jobs of CI, the check of a release, and the long jobs. tests/parts.mk and tests/long.mk have the
+# parts, and scripts/run-parts explains the words behind a part's name.
 #
 # Each list has its steps in their order. The parts of one step run two at a time, so the longest comes first. Many tests measure time:
 # only idle checks run beside them, and the strictest have a step of their own.
@@ -8,76 +8,128 @@ EMPTY :=
 TOGETHER = $(subst $(EMPTY) ,+,$(strip $1))
 
 QUICK := build-for-test staged-debug $(call TOGETHER,test-real-etcd:quick test-unit:quick test-c test-cpp scenarios) test-scripted:quick
+# For a machine that has only etcd 3.6 or newer.
+ON_ETCD := test-real-etcd:quick test-c test-cpp scenarios
+QUICK_WITHOUT_V2 := build-for-test staged-debug $(call TOGETHER,$(addsuffix :without-v2,$(ON_ETCD)) test-unit:quick) test-scripted:quick
 
-# Each job of CI also runs alone, on a new machine. None needs the optimised library, which the night's job `optimised` checks.
-CI_JOBS := core clusters packages release
-CI_core := build-for-more staged-debug $(call TOGETHER,test-simulation test-commands) \
-	$(call TOGETHER,test-other-suites:slow valgrind:slow check-tiers) test-scripted:slow test-scripted:quick,slow:hyper check-oldest-rust
-CI_clusters := $(call TOGETHER,build-for-more newest-etcd) \
-	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-catalogue:slow test-store:newest) \
+# Each job of CI also runs alone, on a new machine. None needs the optimised library.
+CI_TEST_JOBS := core clusters packages release
+CI_JOBS := lint $(CI_TEST_JOBS) debian-13
+CI_BUILDS := $(call TOGETHER,build-for-more more-tools newest-etcd)
+CI_lint := check-texts $(call TOGETHER,lint-rust more-tools lint-scripts) staged-debug check-docs:slow
+CI_core := more-tools build-for-more staged-debug check-oldest-rust:idle $(call TOGETHER,test-simulation test-commands) \
+	$(call TOGETHER,test-other-suites:slow valgrind:slow check-tiers) test-scripted:slow test-scripted:quick,slow:hyper
+CI_clusters := $(CI_BUILDS) newest-v2-etcd \
+	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-newest-v2 test-catalogue:slow test-store:newest) \
 	$(call TOGETHER,faults:slow differential:slow) test-proxies:slow:newest
-CI_packages := $(call TOGETHER,staged-debug newest-etcd) \
+CI_packages := $(call TOGETHER,staged-debug more-tools newest-etcd) \
 	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-python-switching:slow check-cpp:slow \
 		test-hosts:slow test-cpp-switching:slow check-etcdc:slow test-go-switching:slow)
-CI_release := $(call TOGETHER,build-for-more newest-etcd) staged-debug \
-	$(call TOGETHER,check-docs:slow test-examples:slow test-generated deny) test-deployments:slow:newest \
-	$(call TOGETHER,lint-rust lint-scripts)
-CI_BUILDS := $(call TOGETHER,build-for-more more-tools newest-etcd)
-# On one machine, two checks that measure no time get the processor time that the tests leave.
-CI_ALL := $(CI_BUILDS) lint-scripts:idle check-oldest-rust:idle $(filter-out check-oldest-rust,$(foreach job,$(CI_JOBS),$(CI_$(job))))
+CI_release := $(CI_BUILDS) staged-debug $(call TOGETHER,test-examples:slow test-generated deny) test-deployments:slow:newest
+CI_debian-13 := test-debian-13
+# One machine leaves out debian-13, which builds everything again. It builds etcd 3.5 with the processor time that the tests leave.
+CI_tests := $(CI_BUILDS) newest-v2-etcd:idle $(foreach job,$(CI_TEST_JOBS),$(CI_$(job)))
+CI_ALL := $(CI_lint) $(CI_BUILDS) $(QUICK) $(CI_tests)
 
-# Each job of the night can be repeated alone. Split one that grows past an hour.
+# The first list decides a release, within two hours on two processors. A part that breaks that limit moves to the second list.
+OPTIMISED := check-binary test-scarce-memory scenarios-optimised check-installed
+RELEASE_CHECK := $(CI_ALL) $(call TOGETHER,staged check-types) $(OPTIMISED) $(call TOGETHER,test-packages:slow check-counts) \
+	simulate-new-seeds test-deployments:newest faults:20s lock-contest:60s sanitize-address test-go-race \
+	$(call TOGETHER,test-real-etcd:quick:3.6:tls test-real-etcd:quick:3.5 test-real-etcd:quick:3.7:async) test-upgrade released-c
+
+# The second list: a job runs if a file of its subject has changed. Subjects are paths as git takes them.
+SUBJECT_JOBS := cpp go python ruby-ffi ruby-fiddle etcdc miri stress decoders watches proxies counter systems
+SUBJECT_cpp := bindings/cpp bindings/etcd-cpp-api
+LONG_cpp := check-cpp test-cpp-switching released-cpp
+SUBJECT_go := bindings/go
+LONG_go := test-go:long released-go
+SUBJECT_python := bindings/python
+LONG_python := test-python:long released-python
+SUBJECT_ruby-ffi := bindings/ruby
+LONG_ruby-ffi := test-ruby-ffi released-ruby
+SUBJECT_ruby-fiddle := bindings/ruby
+LONG_ruby-fiddle := test-ruby-fiddle
+SUBJECT_etcdc := cli src/compat/keys
+LONG_etcdc := check-etcdc test-migration released-etcdc
+SUBJECT_miri := src/ffi src/rt
+LONG_miri := miri
+SUBJECT_stress := src/ffi src/rt
+LONG_stress := stress sanitize-thread
+SUBJECT_decoders := src/net src/v2 src/v3 src/compat
+LONG_decoders := fuzz-changed
+SUBJECT_watches := src/cluster src/net/grpc src/*watch* src/recipes/mirror $(addprefix src/v3/,endpoint_attempt.rs resends.rs stream.rs)
+LONG_watches := test-watches:3.4 test-watches:3.7
+SUBJECT_proxies := $(SUBJECT_watches)
+LONG_proxies := test-proxies:newest
+SUBJECT_counter := src/*receipt* src/recipes/stm
+LONG_counter := test-counter:newest
+SUBJECT_systems := packaging tests/install Cargo.toml Cargo.lock build.rs CMakeLists.txt pyproject.toml libetcd_client.gemspec
+LONG_systems := release test-packages targets check-cinstall reproduce
+
+# The third list: one job runs each night, in turn. Split one that grows past an hour.
 RELEASED_JOBS := $(addprefix released-,$(shell cut -d ' ' -f 1 packaging/releases))
-NIGHTLY_JOBS := optimised sanitizers miri fuzz stress go python ruby-ffi ruby-fiddle suites transports versions kine $(RELEASED_JOBS) \
-	faults recovery watches watches-old proxies proxies-old counter deployments differential packaging benchmarks seeds advisories
-NIGHTLY_optimised := staged check-binary test-scarce-memory scenarios-optimised check-installed check-docs
-NIGHTLY_sanitizers := sanitize valgrind check-cpp test-go-race
-NIGHTLY_miri := miri
-NIGHTLY_fuzz := fuzz
-NIGHTLY_stress := stress
-NIGHTLY_go := test-go:long
-NIGHTLY_python := test-python:long
-NIGHTLY_ruby-ffi := test-ruby-ffi
-NIGHTLY_ruby-fiddle := test-ruby-fiddle
-NIGHTLY_suites := test-scripted:long test-catalogue:long test-other-suites:long check-etcdc \
+TURN_JOBS := optimised sanitizers fuzz suites transports versions kine $(RELEASED_JOBS) faults recovery watches-old proxies-old \
+	deployments differential packaging benchmarks machines seeds advisories
+LONG_optimised := staged $(OPTIMISED) check-docs
+LONG_sanitizers := sanitize-address sanitize-thread valgrind check-cpp test-go-race
+LONG_fuzz := fuzz
+LONG_suites := test-scripted:long test-catalogue:long test-other-suites:long check-etcdc \
 	test-hosts test-cpp-switching test-python-switching test-go-switching:long test-go-switching:long:2.3
-NIGHTLY_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async \
+LONG_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async \
 	test-real-etcd:quick,slow:hyper test-catalogue:hyper
-NIGHTLY_versions := old-etcds test-real-etcd:long \
+LONG_versions := old-etcds test-real-etcd:long \
 	$(foreach etcd,3.5 3.6 3.7,test-real-etcd:quick,slow:$(etcd) examples:$(etcd) check-etcdc:$(etcd)) test-upgrade test-migration
-NIGHTLY_kine := test-kine
-$(foreach job,$(RELEASED_JOBS),$(eval NIGHTLY_$(job) := check-$(job)))
-NIGHTLY_faults := faults
-NIGHTLY_recovery := bench-recovery lock-contest
-NIGHTLY_watches := $(addprefix test-watches:,3.5 3.6 3.7)
-NIGHTLY_watches-old := $(addprefix test-watches:,3.4 3.5.5)
-NIGHTLY_proxies := test-proxies:newest
-NIGHTLY_proxies-old := test-proxies:3.4
-NIGHTLY_counter := test-counter:newest
-NIGHTLY_deployments := test-deployments:newest
-NIGHTLY_differential := differential
-NIGHTLY_packaging := staged test-packages:slow check-cinstall site rustdoc
-NIGHTLY_benchmarks := staged check-counts test-benchmarks
-# These two can fail without any change of the code.
-NIGHTLY_seeds := simulate
-NIGHTLY_advisories := advisories
+LONG_kine := test-kine
+$(foreach job,$(RELEASED_JOBS),$(eval LONG_$(job) := check-$(job)))
+LONG_faults := faults
+LONG_recovery := bench-recovery lock-contest
+LONG_watches-old := $(addprefix test-watches:,3.5.5 3.5 3.6)
+LONG_proxies-old := test-proxies:3.4
+LONG_deployments := test-deployments:newest
+LONG_differential := differential
+LONG_packaging := staged test-packages:slow check-cinstall site rustdoc
+LONG_benchmarks := staged check-counts test-benchmarks
+# These three can fail without any change of the code.
+LONG_machines := check-types test-newest-rust test-debian-12
+LONG_seeds := simulate
+LONG_advisories := advisories
+
+NIGHTLY_JOBS := $(SUBJECT_JOBS) $(TURN_JOBS)
+DAY = $(shell echo $$(($$(date +%s) / 86400)))
+TONIGHT_JOBS = $(word $(shell echo $$(($(DAY) % $(words $(TURN_JOBS)) + 1))),$(TURN_JOBS))
+LONG_tonight = $(LONG_$(TONIGHT_JOBS))
+
+SINCE_COMMIT = $(or $(shell git rev-parse --quiet --verify '$(SINCE)^{commit}'),$(error SINCE is '$(SINCE)', which is no commit of this clone))
+# The files below the paths $1 that differ from that commit or are new. Documents do not count.
+CHANGED_FILES = $(shell set -f; git diff --name-only $(SINCE_COMMIT) -- $1 ':!*.md'; git ls-files --others --exclude-standard -- $1 ':!*.md')
+CHANGED_JOBS = $(strip $(foreach job,$(SUBJECT_JOBS),$(if $(call CHANGED_FILES,$(SUBJECT_$(job))),$(job))))
 
 RUN_PARTS = scripts/run-parts $(if $(findstring k,$(firstword -$(MAKEFLAGS))),--keep-going)
-# The steps of JOB, which must be one of the jobs of $1.
-STEPS_OF_JOB = $(if $(filter $(JOB),$($1_JOBS)),more-tools $($1_$(JOB)),$(error There is no job '$(JOB)', only: $($1_JOBS)))
+# JOB, which must be one of $1.
+CHOSEN_JOB = $(or $(filter $(JOB),$1),$(error There is no job '$(JOB)', only: $1))
+STEPS_OF_LONG_JOBS = more-tools $(foreach job,$1,$(LONG_$(job)))
 
 .PHONY: test test-more test-all test-nightly
 test: test-tools ## use: Run each API on a real etcd, from every language
-	@$(RUN_PARTS) $(QUICK)
+	@$(RUN_PARTS) $(if $(shell scripts/etcd-version with-v2 --if-built 2>/dev/null),$(QUICK),$(QUICK_WITHOUT_V2))
 
 test-more: test-tools ## use: Run the other tests of CI, or one JOB of them
-	@$(RUN_PARTS) $(if $(JOB),$(call STEPS_OF_JOB,CI),$(CI_ALL))
+	@$(RUN_PARTS) $(if $(JOB),$(CI_$(call CHOSEN_JOB,$(CI_JOBS) tests)),$(CI_lint) $(CI_tests))
 
 test-all: test-tools ## develop: Run test and test-more
-	@$(RUN_PARTS) $(QUICK) $(CI_ALL)
+	@$(RUN_PARTS) $(CI_ALL)
 
-test-nightly: test-tools ## develop: Run the long tests (hours, as root), or one JOB of them
-	@$(RUN_PARTS) $(if $(JOB),$(call STEPS_OF_JOB,NIGHTLY),more-tools $(foreach job,$(NIGHTLY_JOBS),$(NIGHTLY_$(job))))
+test-nightly: test-tools ## develop: Run all long jobs (days, as root), or one JOB; JOB=tonight is the one whose turn it is
+	@$(RUN_PARTS) $(call STEPS_OF_LONG_JOBS,$(if $(JOB),$(call CHOSEN_JOB,$(NIGHTLY_JOBS) tonight),$(NIGHTLY_JOBS)))
+
+.PHONY: check-release check-changed
+check-release: test-tools ## release: Decide whether this commit can be released (two hours, as root); it continues an interrupted run
+	@. .ci/prepare.sh; use_quick_go_builds; $(RUN_PARTS) --record=$@ $(RELEASE_CHECK)
+
+check-changed: test-tools ## release: Run the long jobs whose subject has changed SINCE a commit (the last release); it continues too
+	@echo "Jobs whose subject has changed since $(SINCE): $(or $(CHANGED_JOBS),none)"
+	@. .ci/prepare.sh; $(if $(filter miri,$(CHANGED_JOBS)),install_miri;) \
+		$(RUN_PARTS) --record=$@-since-$(SINCE_COMMIT) $(call STEPS_OF_LONG_JOBS,$(CHANGED_JOBS))
 
 .PHONY: build-for-all
 build-for-all: test-tools ## prepare: Build for test and test-more at once, which keeps the processors busier than one after the other
@@ -87,7 +139,6 @@ build-for-all: test-tools ## prepare: Build for test and test-more at once, whic
 lint: test-tools ## develop: Run all linters: lint-rust and lint-scripts
 	@$(RUN_PARTS) lint-rust lint-scripts
 
-# For the hosted workflow. KIND is CI or NIGHTLY.
 .PHONY: list-jobs
-list-jobs:
+list-jobs: ## develop: Name the jobs of a KIND: CI, NIGHTLY, TONIGHT or CHANGED
 	@echo $($(KIND)_JOBS)

@@ -1,4 +1,8 @@
-# The parts that can run for long. CI runs the slow tier of some, and the night runs them whole: tests/jobs.mk.
+# The parts that can run for long. CI runs the slow tier of some, and the long jobs run them whole: tests/jobs.mk.
+
+LAST_RELEASE = $(firstword $(shell tail -n 1 packaging/releases))
+# The commit with which `make check-changed` compares.
+SINCE = $(lastword $(shell tail -n 1 packaging/releases))
 
 # For a recipe that needs the etcd versions $1. One that cannot be had is reported as skipped.
 GET_ETCDS = for version in $1; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ]; done
@@ -38,7 +42,7 @@ valgrind: staged-debug ## test-more: The C tests under valgrind: any leak or err
 	@scripts/install-missing valgrind
 	@$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" memcheck
 
-# These run only at night.
+# CI runs none of these.
 
 .PHONY: old-etcds
 old-etcds: test-tools ## prepare: Get etcd 2.3, 3.1 to 3.3 and 3.5.5, for the long tier of test-real-etcd
@@ -77,10 +81,19 @@ simulate: ## test-nightly: Search for faults in simulated time: SEEDS=FIRST..LAS
 	@scripts/install-missing gcc
 	cargo run --profile simulation --package etcd-test-simulation -- "$(or $(SCHEDULE),$(SEED),$(SEEDS),10m)"
 
-.PHONY: sanitize
-sanitize: ## test-nightly: Run the C tests under the address sanitizer, and under the thread sanitizer, which installs a second Rust and clang 22
+.PHONY: simulate-new-seeds
+simulate-new-seeds: ## test-nightly: Search 3,000 seeds that no earlier run has had
+	@first=$$(date +%s)0000; $(MAKE) --no-print-directory simulate SEED= SCHEDULE= SEEDS=$$first..$$((first + 2999))
+
+.PHONY: sanitize sanitize-address sanitize-thread
+sanitize: sanitize-address sanitize-thread ## test-nightly: Run the C tests under both sanitizers
+
+sanitize-address: ## test-nightly: Run the C tests under the address sanitizer
 	@scripts/install-missing gcc cmake python3
 	@$(WITH_ETCD) scripts/sanitize address
+
+sanitize-thread: ## test-nightly: Run the C tests under the thread sanitizer, which installs a second Rust and clang 22
+	@scripts/install-missing gcc cmake python3
 	@if scripts/install-missing clang-22 rust-web; then $(WITH_ETCD) scripts/sanitize thread; \
 	else echo "SKIPPED: the thread sanitizer: Debian 12's clang-22 and rustc-web cannot be had here." >&2; fi
 
@@ -92,6 +105,11 @@ miri: ## test-nightly: Run the unit tests of unsafe code in Miri (needs a nightl
 fuzz: ## test-nightly: Run the decoders of what servers send under libFuzzer, each for ETCD_FUZZ_SECONDS (60)
 	@scripts/install-missing gcc g++
 	@scripts/fuzz
+
+.PHONY: fuzz-changed
+fuzz-changed: ## test-nightly: Fuzz only the decoders that have changed SINCE a commit (the last release)
+	@scripts/install-missing gcc g++ git
+	@scripts/fuzz --since '$(SINCE)'
 
 .PHONY: stress
 stress: staged-debug ## test-nightly: Run the C stress tests (forks, exits, signals, many threads), each for ETCD_STRESS_SECONDS (60)
@@ -108,6 +126,23 @@ test-ruby-ffi: ## test-nightly: The long tier of test-ruby with the ffi gem
 test-ruby-fiddle: ## test-nightly: The long tier of test-ruby with Fiddle
 test-ruby-ffi test-ruby-fiddle: staged-debug
 	@$(WITH_ETCD) env TIER=long scripts/check-bindings "$(DEBUG_STAGE)" ruby $(@:test-ruby-%=%)
+
+# Each is a pattern for the names of the checks in scripts/check-released.
+.PHONY: released-c released-cpp released-go released-python released-ruby released-etcdc
+released-c: ## test-nightly: The C tests of every release, with this build
+released-cpp: ## test-nightly: The last release's tests and examples in C++
+released-go: ## test-nightly: The last release's tests in Go
+released-python: ## test-nightly: The last release's tests in Python
+released-ruby: ## test-nightly: The last release's tests in Ruby
+released-etcdc: ## test-nightly: The last release's tests of etcdc
+released-c: CHECKS = *:own:c-tests
+released-cpp: CHECKS = $(LAST_RELEASE):*@(cpp|c++)
+released-go: CHECKS = $(LAST_RELEASE):*-go
+released-python: CHECKS = $(LAST_RELEASE):*-python
+released-ruby: CHECKS = $(LAST_RELEASE):*-@(ruby|fiddle)
+released-etcdc: CHECKS = $(LAST_RELEASE):*:etcdc-*
+released-c released-cpp released-go released-python released-ruby released-etcdc: staged more-tools
+	ETCD_TEST_ONLY=$${ETCD_TEST_ONLY:-'$(CHECKS)'} scripts/check-released "$(STAGE)"
 
 .PHONY: test-scarce-memory
 test-scarce-memory: staged test-tools ## test-nightly: Calls and mirrors under a limit on memory, and their stack, with the optimised library

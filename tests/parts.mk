@@ -31,12 +31,12 @@ SIMULATED_SUITES := timing seeds schedules command
 # Before the first part, so that what is missing is named before any build. A language that cannot be installed is skipped.
 .PHONY: test-tools
 test-tools:
-	@scripts/install-missing cargo etcd gcc pkg-config cmake python3 openssl --optional g++ clang go ruby curl ip
+	@scripts/install-missing cargo any-etcd gcc pkg-config cmake python3 openssl --optional etcd g++ clang go ruby curl ip
 
 .PHONY: more-tools
 more-tools: test-tools ## prepare: Install the tools of the other parts
-	@scripts/install-missing git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish file puma ruby-async rspec mingw nginx haproxy \
-		--optional abidw mandoc libuv libevent glib meson
+	@scripts/install-missing etcd git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish file puma ruby-async rspec mingw nginx haproxy \
+		--optional abidw mandoc libuv libevent glib meson clang++-22
 	@$(LABORATORY_TOOLS)
 	@command -v etcdctl >/dev/null || { echo "etcdctl is missing: an etcd that Go has built comes without it. Put one into PATH." >&2; exit 1; }
 
@@ -56,6 +56,10 @@ staged-debug: test-tools ## prepare: Install the debug library for the tests in 
 newest-etcd: test-tools ## prepare: Build the newest etcd
 	@scripts/newest-etcd >/dev/null
 
+.PHONY: newest-v2-etcd
+newest-v2-etcd: test-tools ## prepare: Build etcd 3.5, the last one with the v2 API
+	@$(call GET_ETCDS,3.5)
+
 # The parts of `make test`.
 
 .PHONY: test-unit
@@ -72,7 +76,7 @@ test-real-etcd: test-tools $(if $(filter-out quick,$(or $(TIER),all)),newest-etc
 	$(RUST_TESTS) real_etcd
 
 .PHONY: test-c
-test-c: staged-debug ## test: The C tests, on an etcd with both APIs
+test-c: staged-debug ## test: The C tests
 	@$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" c
 
 .PHONY: test-cpp
@@ -90,6 +94,10 @@ test-other-suites: test-tools ## test-more: The Rust suites that no other part n
 	@scripts/install-missing valgrind
 	$(RUST_TESTS) all --except lib scripted real_etcd catalogue $(SIMULATED_SUITES) histories recovery \
 		against_go against_model against_v2 deployments availability
+
+.PHONY: test-newest-v2
+test-newest-v2: newest-v2-etcd ## test-more: The quick tier of test-real-etcd on etcd 3.5 with v2, which newer distributions have
+	if etcd=$$(scripts/etcd-version 3.5 --if-built); then ETCD_BINARY=$$etcd RUST_TEST_THREADS=4 TIER=quick scripts/rust-tests real_etcd; fi
 
 .PHONY: test-simulation
 test-simulation: ## test-more: The client in simulated time: exact timing, the saved schedules and the first seeds
@@ -130,6 +138,7 @@ test-switching: test-cpp-switching test-python-switching
 
 .PHONY: test-cpp-switching
 test-cpp-switching: $(TIER_STAGED) test-tools ## test-more: The layer for etcd-cpp-apiv3
+	@scripts/install-missing --optional clang++-22
 	scripts/with-etcd scripts/ctest "$(TIER_STAGE)" etcd-cpp-api
 
 .PHONY: test-python-switching
@@ -143,6 +152,7 @@ test-go-switching: staged-debug ## test-more: The replacement for Go's v2 client
 
 .PHONY: check-cpp
 check-cpp: $(TIER_STAGED) test-tools ## test-more: The C++ header with every compiler, its misuse and its examples (and its tests under sanitizers)
+	@scripts/install-missing --optional clang++-22
 	@$(WITH_ETCD) scripts/ctest "$(TIER_STAGE)" cpp
 
 .PHONY: check-etcdc
@@ -180,6 +190,11 @@ test-generated: test-tools ## test-more: The generated files are current, and th
 	@scripts/install-missing git --optional abidw
 	scripts/generate/run --check
 
+.PHONY: check-texts
+check-texts: ## test-more: The links, names and figures of the documentation, which need no build
+	@scripts/install-missing python3
+	python3 -B tests/docs/check.py --texts
+
 .PHONY: check-docs
 check-docs: $(TIER_STAGED) ## test-more: The code blocks of the documentation run, and its links and names exist
 	@scripts/install-missing gcc g++ python3 --optional libuv libevent glib go ruby
@@ -188,3 +203,15 @@ check-docs: $(TIER_STAGED) ## test-more: The code blocks of the documentation ru
 .PHONY: test-examples
 test-examples: examples ## test-more: The C examples, and the quickstart on the newest etcd
 	@ETCD_TEST_SERVER=$$(scripts/newest-etcd) scripts/with-etcd scripts/quickstart "$(TIER_STAGE)"
+
+.PHONY: test-debian-12 test-debian-13
+test-debian-12: ## test-nightly: `make quickstart` and `make test` in a fresh Debian 12, as root and as an ordinary user (needs root)
+test-debian-13: ## test-more: `make quickstart` and `make test` in a fresh Debian 13, as root and as an ordinary user (needs root)
+test-debian-12 test-debian-13:
+	@scripts/install-missing cargo git mmdebstrap
+	tests/install/first-commands $(@:test-debian-%=%)
+
+.PHONY: test-newest-rust
+test-newest-rust: ## test-nightly: A plain `cargo build` and `cargo test` with only the newest stable Rust and a C compiler (needs root)
+	@scripts/install-missing cargo git mmdebstrap
+	tests/install/plain-cargo

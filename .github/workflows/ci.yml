@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v4
       - id: list
         env:
-          KIND: ${{ github.event_name == 'schedule' && 'NIGHTLY' || 'CI' }}
+          KIND: ${{ github.event_name == 'schedule' && 'TONIGHT' || 'CI' }}
         run: echo "names=$(make --silent list-jobs KIND="$KIND" | jq --raw-input --compact-output 'split(" ")')" >>"$GITHUB_OUTPUT"
 
   debian:

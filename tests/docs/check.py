@@ -1,4 +1,7 @@
-"""Checks what the documentation shows: scripts/check-docs calls it with a directory for what is compiled, and the documents."""
+"""Checks what the documentation shows: scripts/check-docs calls it with a directory for what is compiled, and the documents.
+
+With --texts, it checks only what needs neither the library nor an etcd.
+"""
 
 import os
 import sys
@@ -14,16 +17,20 @@ import links
 import names
 
 
-def main():
-    directory = Path(sys.argv[1])
-    files = sys.argv[2:] or documents.all_of_them()
+def checks_of_code(files, directory):
     # The longest job comes first, so that the others run beside it.
     checks = [(examples.check_programs, (examples.shown_by(files), directory))]
     checks += [(languages.check, (block, directory)) for file in files for block in documents.blocks_of(file)]
-    checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented, examples.check_links)]
-    checks += [(documents.check_index, ()), (examples.check_complete, ())]
     if "README.md" in files:
         checks += [(first_program.check, (directory,))]
+    return checks
+
+
+def main():
+    files = sys.argv[2:] or documents.all_of_them()
+    checks = [] if sys.argv[1] == "--texts" else checks_of_code(files, Path(sys.argv[1]))
+    checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented, examples.check_links)]
+    checks += [(documents.check_index, ()), (examples.check_complete, ())]
     if not sys.argv[2:]:
         checks += [(figures.check, ())]
 
@@ -37,7 +44,7 @@ def main():
     for complaint in complaints:
         print(complaint)
     counts = ", ".join(f"{count} {tag}" for tag, count in sorted(languages.counted.items()))
-    print(f"{len(files)} documents, blocks: {counts}; {len(complaints)} complaints")
+    print(f"{len(files)} documents, blocks: {counts or 'none'}; {len(complaints)} complaints")
     sys.exit(bool(complaints))
 
 
