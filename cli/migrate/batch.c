@@ -14,12 +14,22 @@
 enum { MAX_PENDING_BYTES = 4 * 1024 * 1024, GRPC_RESOURCE_EXHAUSTED = 8 };
 static const double reread_lead_seconds = 3, reread_interval_seconds = 1;
 
+static void report_kept(struct migration *migration, const struct entry *entry)
+{
+    char *top = copy_of(entry->path, entry->guard.top_length);
+
+    report_finding(&migration->report, FOUND_KEPT, top);
+    free(top);
+}
+
 static void finish_slot(struct migration *migration, const struct slot *slot)
 {
     const struct entry *entry = &slot->entry;
 
+    if (migration->options->follow) path_map_set(&migration->kept, entry->path, slot->finding == FOUND_KEPT);
     if (slot->is_implied) return;
-    report_finding(&migration->report, slot->finding, entry->path);
+    if (slot->finding == FOUND_KEPT) report_kept(migration, entry);
+    else report_finding(&migration->report, slot->finding, entry->path);
     if (migration->options->dry_run && slot->step == STEP_DELETE) path_map_set(&migration->removed, entry->path, 1);
     /* A queue's entry without a copy gets its place from the next pass, which knows the order. */
     if (!migration->options->follow || slot->is_outdated || (needs_name(slot) && slot->step != STEP_PUT)) return;

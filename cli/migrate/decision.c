@@ -29,12 +29,18 @@ static bool is_blocked(const struct migration *migration, const struct slot *slo
     return !would_be_gone;
 }
 
+static bool is_guarded(const struct slot *slot)
+{
+    return slot->copy && slot->stored_record && slot->record.modified_index < slot->entry.guard.before_index;
+}
+
 static void decide_removal(const struct migration *migration, struct slot *slot)
 {
     /* Watchers would take the delete of a marker for that of all keys in the directory. A dry run has not emptied it. */
     bool has_contents = is_directory(slot->entry.path) && slot->obstacle && !migration->options->dry_run;
 
-    if (!slot->stored_record || has_contents) choose(slot, STEP_NONE, FOUND_NOTHING);
+    if (is_guarded(slot) && !migration->source_wins) choose(slot, STEP_NONE, FOUND_KEPT);
+    else if (!slot->stored_record || has_contents) choose(slot, STEP_NONE, FOUND_NOTHING);
     else if (!slot->copy) choose(slot, STEP_DELETE_RECORD, FOUND_NOTHING);
     else if (is_untouched(slot) || migration->source_wins) choose(slot, STEP_DELETE, FOUND_DELETED);
     else choose(slot, STEP_NONE, FOUND_NEWER);
@@ -117,7 +123,10 @@ static enum finding difference(struct migration *migration, const struct slot *s
 void verify_batch(struct migration *migration, struct batch *batch)
 {
     for (struct slot *slot = batch->slots; slot < batch->slots + batch->count; slot++) {
-        /* An entry that does not exist has expired since the listing, and its copy may last a moment longer. */
+        if (is_guarded(slot)) slot->finding = FOUND_KEPT;
+        /* The listing lacks such a path, so its copy is not expected. */
+        if (slot->entry.guard.top_length > 0) continue;
+        /* Any other entry that does not exist has expired since the listing, and its copy may last a moment longer. */
         if (slot->entry.exists) slot->finding = difference(migration, slot);
         if (!slot->copy) continue;
 

@@ -6,21 +6,9 @@
 #include "batch.h"
 #include "pass.h"
 #include "path.h"
+#include "removals.h"
 #include "retry.h"
 #include "source.h"
-
-#include <string.h>
-
-static void submit_removal(struct migration *migration, const struct tree *tree, const etcd_node *node, uint64_t index)
-{
-    const struct listing nothing = {0};
-    size_t length = 0;
-    const char *key = etcd_node_key(node, &length);
-
-    if (strlen(key) != length) return;
-    if (etcd_node_is_dir(node)) submit_removals(migration, is_within(key, tree->path) ? tree->path : key, &nothing, index);
-    else submit_entry(migration, (struct entry){.path = path_of(node), .as_of_index = index});
-}
 
 static void submit_change(struct migration *migration, const struct change *change)
 {
@@ -30,15 +18,15 @@ static void submit_change(struct migration *migration, const struct change *chan
     uint64_t index = etcd_node_modified_index(node);
     etcd_action action = etcd_response_action(change->event);
 
-    if (index <= tree->listed_index) return;
     if (index > migration->source_index) migration->source_index = index;
     /* Events from v2's history include hidden keys. */
     if (!is_listed_in(tree->path, key) && !is_within(key, tree->path)) return;
     if (action == ETCD_ACTION_DELETE || action == ETCD_ACTION_COMPARE_AND_DELETE || action == ETCD_ACTION_EXPIRE) {
-        submit_removal(migration, tree, previous ? previous : node, index);
+        submit_deleted(migration, tree, previous ? previous : node, index);
         return;
     }
-    if (previous && !etcd_node_is_dir(previous) && etcd_node_is_dir(node)) submit_removal(migration, tree, previous, index);
+    if (index <= tree->listed_index) return;
+    if (previous && !etcd_node_is_dir(previous) && etcd_node_is_dir(node)) submit_deleted(migration, tree, previous, index);
 
     struct entry entry = entry_of(node, index, change->received_at);
     if (check_node(migration, node, entry.path) && (!entry.is_in_order || check_queue(migration, entry.path))) submit_entry(migration, entry);
@@ -52,7 +40,9 @@ static int apply_changes(struct migration *migration, struct backlog *backlog)
     uint64_t done = 0;
 
     progress_begin("following", "changes", 0);
-    while (!is_stopping()) {
+    for (bool is_last = false; !is_last;) {
+        /* What has arrived before a signal is still applied, because the last pass would not delete a directory. */
+        is_last = is_stopping();
         struct changes changes = take_changes(backlog);
         progress_set_total(changes.count > MAX_PENDING ? done + changes.count : 0);
         for (struct change *change = changes.first; change; change = free_change(change)) {
@@ -64,7 +54,7 @@ static int apply_changes(struct migration *migration, struct backlog *backlog)
         apply_due_rereads(migration);
         progress_set(done);
         if (changes.has_gap || changes.exit_code != EXIT_OK) return changes.exit_code;
-        if (has_caught_up || changes.count > MAX_PENDING) continue;
+        if (is_last || has_caught_up || changes.count > MAX_PENDING) continue;
         has_caught_up = true;
         migration->source_wins = false;
         report_note(&migration->report, "Following the changes. Switch your programs, then stop this with Ctrl-C.");

@@ -75,9 +75,12 @@ struct listing list_tree(struct migration *migration, struct tree *tree)
     return listing;
 }
 
-bool listing_has(const struct listing *listing, const char *path)
+const etcd_node *listed_node(const struct listing *listing, const char *path)
 {
-    return listing->count > 0 && bsearch(path, listing->items, listing->count, sizeof *listing->items, compare_with_item);
+    if (listing->count == 0) return NULL;
+
+    const struct listed *item = bsearch(path, listing->items, listing->count, sizeof *listing->items, compare_with_item);
+    return item ? item->node : NULL;
 }
 
 void free_listing(struct listing *listing)

@@ -20,7 +20,8 @@ struct listing {
 
 /* Reports queues, and reports and leaves out what cannot be copied. */
 struct listing list_tree(struct migration *migration, struct tree *tree);
-bool listing_has(const struct listing *listing, const char *path);
+/* Returns NULL if the listing lacks the path. */
+const etcd_node *listed_node(const struct listing *listing, const char *path);
 void free_listing(struct listing *listing);
 
 /* Reports the queue of an in-order key, and returns whether the key may be copied. */

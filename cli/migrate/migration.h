@@ -14,6 +14,12 @@
 
 #include <etcd_client.h>
 
+/* What keeps the copy of a path that a listing lacks: see removals.h. Zeros keep nothing. */
+struct guard {
+    size_t top_length;     /* this much of the path names what has vanished as a whole */
+    uint64_t before_index; /* the copy stays if its source was last written before this index */
+};
+
 /* The state of a key or directory in the source. Times are in seconds of now_seconds. */
 struct entry {
     char *path; /* that of a directory ends with a slash, like its marker over v3 */
@@ -25,6 +31,7 @@ struct entry {
     uint64_t as_of_index; /* the store had this state at that index */
     double read_at;
     double expires_at; /* 0 = no TTL */
+    struct guard guard;
 };
 
 /* A path of the command line, with all below it that is not hidden. */
@@ -52,6 +59,8 @@ struct migration {
 
     struct path_map rereads; /* --follow: when each key with a TTL is read again, in milliseconds */
     double next_reread_at;
+    struct path_map arguments;  /* the paths of the command line, also those inside another */
+    struct path_map kept;       /* --follow: the copies that a guard has kept */
     struct path_map removed;    /* --dry-run: the copies that would be gone by now */
     struct path_map expected;   /* --verify: the paths that the destination should have */
     struct path_map last_names; /* --verify: the latest in-order name of each queue */

@@ -1,40 +1,15 @@
 #include "pass.h"
 
-#include "../ctl/text.h"
 #include "../failure.h"
 #include "../progress.h"
 #include "batch.h"
-#include "memory.h"
-#include "path.h"
 #include "record.h"
+#include "removals.h"
 #include "retry.h"
 #include "scan.h"
 #include "source.h"
 
 #include <stdlib.h>
-
-void submit_removals(struct migration *migration, const char *top, const struct listing *listing, uint64_t as_of_index)
-{
-    struct path_scan scan = {.migration = migration, .prefix = migration->records, .top = top};
-    char **directories = NULL;
-    size_t count = 0;
-
-    apply_pending(migration);
-    for (const char *path = NULL; (path = next_path(&scan)) != NULL;) {
-        apply_due_rereads(migration);
-        progress_add(1);
-        if (listing_has(listing, path)) continue;
-        if (is_directory(path)) {
-            directories = with_room(directories, count, sizeof *directories);
-            directories[count++] = text_printf("%s", path);
-        } else {
-            submit_entry(migration, (struct entry){.path = text_printf("%s", path), .as_of_index = as_of_index});
-        }
-    }
-    /* Only an empty directory is deleted, so the inner ones come first. */
-    while (count > 0) submit_entry(migration, (struct entry){.path = directories[--count], .as_of_index = as_of_index});
-    free(directories);
-}
 
 static void submit_listing(struct migration *migration, const struct tree *tree, const struct listing *listing)
 {
@@ -102,10 +77,8 @@ static int reconcile(struct migration *migration, const struct listing *listings
     size_t count = migration->tree_count, total = 0;
 
     for (size_t i = 0; i < count; i++) total += listings[i].count;
-    if (!options->verify) {
-        progress_begin("checking earlier copies", "keys", total);
-        for (size_t i = count; i-- > 0;) submit_removals(migration, trees[i].path, &listings[i], trees[i].listed_index);
-    }
+    progress_begin("checking earlier copies", "keys", total);
+    for (size_t i = count; i-- > 0;) submit_unlisted(migration, &trees[i], &listings[i]);
     progress_begin(options->verify || options->dry_run ? "comparing" : "copying", "keys", total);
     for (size_t i = 0; i < count; i++) submit_listing(migration, &trees[i], &listings[i]);
     if (options->verify) {

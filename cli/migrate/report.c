@@ -20,6 +20,10 @@ static const struct {
     [FOUND_COPIED] = {"copy", EXIT_OK, NULL},
     [FOUND_DELETED] = {"delete", EXIT_OK, NULL},
     [FOUND_SAME] = {"same", EXIT_OK, NULL},
+    [FOUND_KEPT] = {"kept", EXIT_OK,
+                    "The path was deleted over v2 as a whole. Its copies stay, because programs\n"
+                    "may have switched to them. If none has, delete them over v3, or with --force.\n"
+                    "--verify counts them as differences, so give it only the other paths."},
     [FOUND_NEWER] = {"newer over v3", EXIT_OK,
                      "The copy was changed or deleted over v3, and is left so.\n"
                      "--force restores the state of the source."},

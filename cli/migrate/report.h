@@ -10,6 +10,7 @@ enum finding {
     FOUND_COPIED,
     FOUND_DELETED,
     FOUND_SAME,
+    FOUND_KEPT,
     FOUND_NEWER,
     FOUND_CONFLICT,
     FOUND_QUEUE,

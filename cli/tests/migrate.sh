@@ -31,10 +31,10 @@ migrate 0 /b
 v2 set /b/0 new; v2 rm /b/1; v2 rm /b/6; v2 set /b/6/in 6; v2 rm /b/7 --recursive; v2 set /b/7 7; v2 rm /b/8 --recursive
 v3 set /b/2 theirs; v3 rm /b/3; v3 set /b/4 4; v2 rm /b/4; v3 set /b/8/more more
 migrate 0 /b --dry-run
-migrate 0 /b; expect_finding "newer over v3" /b/3; expect has /b/ "new theirs 4 5 6 7 more"; expect test -n "$(field /b/8/ Version)"
+migrate 0 /b; expect_finding "newer over v3" /b/3; expect has /b/ "new theirs 4 5 6 7 8 more"; expect test -n "$(field /b/8/ Version)"
 v2 set /b/2 both; v2 set /b/x x; v3 set /b/x theirs; v2 set /b/y/in y; v3 set /b/y file; v2 set /b/z z; v3 set /b/z/in inner
 migrate 3 /b; for path in 2 x y/in z; do expect_finding conflict /b/$path; done
-expect has /b/ "new theirs 4 5 6 7 more theirs file inner"
+expect has /b/ "new theirs 4 5 6 7 8 more theirs file inner"
 migrate 0 /b --force; expect has /b/ "new both 3 5 6 7 more x y z"
 
 # A write that comes between the read of a copy and its update stays too.

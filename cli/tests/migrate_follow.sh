@@ -47,7 +47,7 @@ freeze_etcd 1
 kill_etcd 0; start_etcd 0; wait_until cluster_is_healthy
 v2 rm /a/kind --recursive; fill PUT /keys/a/often 1010
 thaw_etcd 1
-wait_until has /a/ 1009; expect has_said "were missed"
+wait_until has /a/ "in 1009"; expect has_said "were missed"
 
 # The last pass brings the latest refresh, but not a lock that its holder has released over v3.
 v2 set /late late --ttl 100; v2 set /lock holder --ttl 100

@@ -1,0 +1,16 @@
+/* Finds the copies whose source is gone.
+ *
+ * Whoever moves a store in stages deletes a directory over v2 once its programs have switched, and its copies are then the only data left.
+ * So a listing carries over only the deletes of single keys. That of a directory or of a named path takes an event, or --force. */
+#ifndef ETCDC_MIGRATE_REMOVALS_H
+#define ETCDC_MIGRATE_REMOVALS_H
+
+#include "listing.h"
+
+/* Submits a removal for each record of the tree whose path the listing lacks. Each has the guard that may keep its copy. */
+void submit_unlisted(struct migration *migration, const struct tree *tree, const struct listing *listing);
+
+/* Submits the removals for an event that has deleted the node at that index. */
+void submit_deleted(struct migration *migration, const struct tree *tree, const etcd_node *node, uint64_t index);
+
+#endif
