@@ -135,7 +135,9 @@ fn whoever_is_missing_is_not_found() {
 fn a_missing_user_is_not_made_by_a_password_change() {
     let server = start();
     let client = anybody(&server);
-    client.auth().user_change_password("bob", "x").expect_err("missing");
+    // With Go's client, the server makes the user.
+    let failure = client.auth().user_change_password("bob", "x").expect_err("missing");
+    assert!(failure.is_user_not_found, "{failure:?}");
     assert_eq!(client.auth().user_list().expect("users"), [""; 0]);
 }
 

@@ -94,6 +94,7 @@ fn a_truncated_answer_is_no_answer(protocol: Protocol) {
             let status = if operation.may_resend() { ETCD_ERR_CLUSTER } else { ETCD_ERR_IO };
             let expected = (status, operation.outcome_when_unknown());
             assert_eq!((failure.status, failure.outcome), expected, "{}, {place:?}", operation.name);
+            assert_eq!(failure.statuses(), [ETCD_ERR_IO], "{}, {place:?}", operation.name);
         }
     }
 }

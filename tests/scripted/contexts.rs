@@ -49,6 +49,7 @@ fn a_deadline_ends_a_call_wherever_the_server_stalls(protocol: Protocol) {
         let client = protocol.client_of([&member]);
         let failure = client.get_with(Some(&context), "/k", &Get::default()).expect_err("stalled");
         assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{place:?}");
+        assert_eq!(context.status(), ETCD_ERR_DEADLINE_EXCEEDED, "{place:?}");
         let took = started.elapsed();
         assert!(took >= Duration::from_millis(480) && took < Duration::from_secs(3), "{place:?}: {took:?}");
         assert_eq!(failure.endpoint, Some(member.endpoint()), "the error names the endpoint that it waited for");
@@ -73,11 +74,34 @@ fn cancelling_wakes_a_blocked_call_within_milliseconds(protocol: Protocol) {
             context.cancel();
             let (failure, returned) = call.join().expect("the call returns");
             assert_eq!(failure.status, ETCD_ERR_CANCELED, "{place:?}");
+            // Go returns the bare error of the context. Ours also says where the call was.
+            assert_eq!(failure.statuses(), [ETCD_ERR_CANCELED], "{place:?}");
+            assert_eq!(failure.endpoint, Some(member.endpoint()), "{place:?}");
             let took = returned.saturating_duration_since(cancelled);
             assert!(took < Duration::from_millis(500), "{place:?}: {took:?}");
         });
         member.wait_for_abandoned(1);
+        client.close(10_000).expect("nothing is left to wait for");
     }
+}
+
+// TestSimpleHTTPClientDoCancelContextResponseBodyClosed; TestHTTPClusterClientDo
+#[on_both_protocols]
+fn a_cancelled_call_keeps_the_pin_and_its_late_answer_is_discarded(protocol: Protocol) {
+    let gate = Gate::new();
+    let pinned = protocol.member_in_turn([WaitsAt(Place::Start, gate.clone()), Answers]);
+    let other = protocol.member(Answers);
+    let client = protocol.client_of([&pinned, &other]);
+    let context = Context::new();
+    thread::scope(|scope| {
+        let call = scope.spawn(|| client.get_with(Some(&context), "/late", &Get::default()));
+        pinned.wait_for_calls(1);
+        context.cancel();
+        assert_eq!(call.join().expect("it returns").expect_err("cancelled").status, ETCD_ERR_CANCELED);
+    });
+    gate.open();
+    assert_eq!(client.get("/next").expect("its own answer").value(), "/next");
+    assert_eq!([pinned.calls(), other.calls()], [2, 0]);
 }
 
 #[on_both_protocols]

@@ -7,7 +7,9 @@ use std::time::{Duration, Instant};
 
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Failure, discover};
-use etcd_test_support::{DnsReply, DnsServer, PrivateDir, holds_unless_stalled};
+use etcd_test_support::{DnsReply, DnsServer, PrivateDir, ScriptedServer, holds_unless_stalled};
+
+use crate::wire::accepted;
 
 const ENCRYPTED: &str = "_etcd-client-ssl._tcp.example.com";
 const PLAIN: &str = "_etcd-client._tcp.example.com";
@@ -40,6 +42,9 @@ fn https_comes_first_and_either_alone_is_enough() {
     assert_eq!(ask(&[&encrypted]).expect("https"), ["https://a.example.com:2379"]);
     let plain = server(DnsReply::Records(Vec::new()), one("a.example.com"));
     assert_eq!(ask(&[&plain]).expect("http"), ["http://a.example.com:2379"]);
+    let empty = server(DnsReply::Records(Vec::new()), DnsReply::Records(Vec::new()));
+    // Go returns an empty list.
+    assert_eq!(ask(&[&empty]).expect_err("no records").status, ETCD_ERR_DNS);
     let none = server(DnsReply::NoSuchName, DnsReply::NoSuchName);
     let failure = ask(&[&none]).expect_err("neither");
     assert_eq!(failure.status, ETCD_ERR_DNS);
@@ -61,6 +66,7 @@ fn a_service_name_is_a_suffix_of_the_service() {
     });
     let found = |service| discover(None, Some(&[server.address()]), "example.com", service);
     assert_eq!(found(Some("prod")).expect("prod"), ["https://tls:2379", "http://plain:2379"]);
+    assert_eq!(server.questions().len(), 2, "each name is asked for once");
     assert_eq!(found(Some("")).expect_err("none").status, ETCD_ERR_DNS);
     let mut asked = server.questions();
     asked.sort();
@@ -186,9 +192,13 @@ fn it_works_inside_a_foreign_runtime() {
 
 #[test]
 fn what_is_found_makes_a_client() {
-    let server = server(DnsReply::NoSuchName, one("a.example.com."));
-    let client = Client::of_all(&ask(&[&server]).expect("an answer"));
-    assert_eq!(client.endpoints(), ["http://a.example.com:2379"]);
+    let etcd = ScriptedServer::always(accepted());
+    let port = etcd.address().port();
+    let server = server(DnsReply::NoSuchName, DnsReply::Records(vec![(0, 0, port, "localhost.")]));
+    let found = ask(&[&server]).expect("an answer");
+    // Go keeps the dot at the end of a target.
+    assert_eq!(found, [format!("http://localhost:{port}")]);
+    Client::of_all(&found).get("/k").expect("an answer");
 }
 
 /// Set inside the namespace.

@@ -107,6 +107,8 @@ fn redirect_following_http_client_stops_at_too_many() {
 
 #[test]
 fn default_check_redirect_allows_ten_and_refuses_the_eleventh() {
+    let server = redirecting(10);
+    Client::of(&server.endpoint()).get("/foo").expect("followed");
     let server = redirecting(100);
     let failure = Client::of(&server.endpoint()).get("/foo").expect_err("too many");
     only(&failure, ETCD_ERR_TOO_MANY_REDIRECTS, 307);
@@ -139,7 +141,10 @@ fn redirect_following_http_client_refuses_an_invalid_location() {
     for location in [":", "", "http://", "http://h:port/", "ftp://127.0.0.1/x", "unix:///tmp/etcd.sock", "mailto:x@y"] {
         let server = sending_to(location);
         let failure = Client::of(&server.endpoint()).set("/foo", "bar").expect_err(location);
-        only(&failure, ETCD_ERR_BAD_REDIRECT, 307);
+        let entry = only(&failure, ETCD_ERR_BAD_REDIRECT, 307);
+        if location == ":" {
+            assert!(entry.message.contains("':'"), "{}", entry.message);
+        }
         assert_eq!(server.requests().len(), 1, "{location}");
     }
 }

@@ -144,18 +144,20 @@ fn an_excerpt_of_a_body_is_one_line_too() {
 
 #[test]
 fn http_keys_api_get_set_delete_error_for_a_broken_connection() {
-    let server = ScriptedServer::always(Reply::hang_up());
-    let client = Client::of(&server.endpoint());
-    for (failure, outcome) in [
-        (client.get("/foo").expect_err("broken"), ETCD_NOT_APPLIED),
-        (client.set("/foo", "x").expect_err("broken"), ETCD_MAYBE_APPLIED),
-    ] {
-        assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_IO]));
-        assert_eq!((failure.outcome, failure.http_status), (outcome, 0));
+    for broken in [Reply::hang_up(), Reply::reset()] {
+        let server = ScriptedServer::always(broken);
+        let client = Client::of(&server.endpoint());
+        for (failure, outcome) in [
+            (client.get("/foo").expect_err("broken"), ETCD_NOT_APPLIED),
+            (client.set("/foo", "x").expect_err("broken"), ETCD_MAYBE_APPLIED),
+        ] {
+            assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_IO]));
+            assert_eq!((failure.outcome, failure.http_status), (outcome, 0));
+        }
+        let failure = client.delete("/foo").expect_err("broken");
+        assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_IO, vec![ETCD_ERR_IO]));
+        assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
     }
-    let failure = client.delete("/foo").expect_err("broken");
-    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_IO, vec![ETCD_ERR_IO]));
-    assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
 }
 
 #[test]
@@ -165,6 +167,10 @@ fn http_keys_api_get_set_delete_error_for_a_teapot() {
     for failure in failures {
         assert_eq!((failure.status, failure.http_status), (ETCD_ERR_INVALID_RESPONSE, 418));
         assert_eq!((failure.api_code, failure.api_message), (0, None));
+    }
+    for failure in all_refused(&Reply::new(418).body("no coffee")) {
+        assert!(failure.message.contains("HTTP 418"), "{}", failure.message);
+        assert!(failure.message.contains("'no coffee'"), "{}", failure.message);
     }
 }
 

@@ -6,6 +6,8 @@ use etcd_test_harness::{Client, Failure, Node, Response};
 use etcd_test_support::{Reply, ScriptedServer};
 use serde_json::{Value, json};
 
+use crate::operations::OPERATIONS;
+
 /// What a get makes of an answer.
 fn get(reply: Reply) -> Result<Response, Failure> {
     let server = ScriptedServer::always(reply);
@@ -153,6 +155,12 @@ fn success_is_200_or_201_and_nothing_else() {
         assert_refused(reply, ETCD_ERR_INVALID_RESPONSE, ETCD_MAYBE_APPLIED, "no success");
         assert_eq!(get(reply()).expect_err("no success").http_status, i32::from(http_status));
     }
+    let server = ScriptedServer::always(Reply::new(204));
+    for operation in OPERATIONS {
+        let failure = operation.run(&Client::of(&server.endpoint())).expect_err(operation.name);
+        assert_eq!((failure.status, failure.http_status), (ETCD_ERR_INVALID_RESPONSE, 204), "{}", operation.name);
+        assert_eq!(failure.outcome, operation.outcome_when_unknown(), "{}", operation.name);
+    }
 }
 
 #[test]
@@ -184,10 +192,12 @@ fn what_is_not_etcds_json_is_an_invalid_response() {
         "{}",
         r#"{"action":"create"}{"action":"create"}"#,
         r#"{"action":"create"} x"#,
+        r#"{"action":"create"}]"#,
         r#"[{"action":"create"}]"#,
         r#"{"Action":"create"}"#,
         r#"{"action":"create","node":{"key":"/foo""#,
         r#"{"action":"create","node":{"createdIndex":"1"}}"#,
+        r#"{"action":"create","node":{"modifiedIndex":18446744073709551616}}"#,
         r#"{"action":"create","node":[]}"#,
         "<!DOCTYPE html><html><body>Please log in</body></html>",
         "ok",

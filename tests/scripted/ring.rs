@@ -8,7 +8,7 @@ use std::io::Read;
 
 use crate::member::Does::{self, *};
 use crate::member::{Member, Protocol};
-use crate::operations::{Effect, OPERATIONS};
+use crate::operations::{Effect, OPERATIONS, success};
 
 fn counts(members: [&Member; 2]) -> [usize; 2] {
     members.map(Member::calls)
@@ -50,6 +50,19 @@ fn a_refusal_pins_the_endpoint_that_refused(protocol: Protocol) {
     assert_eq!(counts([&refusing, &other]), [2 * each, 0]);
 }
 
+// TestHTTPClusterClientDo: any status below 500 is an answer, even one that etcd never gives.
+#[test]
+fn an_unknown_http_status_ends_the_call_and_pins_its_endpoint() {
+    for failing in [Reply::hang_up(), Reply::new(502)] {
+        let servers = [failing, Reply::new(418), success()].map(ScriptedServer::always);
+        let client = Protocol::V2.client(&servers.each_ref().map(ScriptedServer::endpoint));
+        for expected in [[1, 1, 0], [1, 2, 0]] {
+            assert_eq!(client.get("/k").expect_err("a teapot").http_status, 418);
+            assert_eq!(servers.each_ref().map(|server| server.requests().len()), expected);
+        }
+    }
+}
+
 // TestHTTPClusterClientDo: all fail, and the error lists both.
 #[on_both_protocols]
 fn when_nobody_answers_the_error_lists_what_happened_at_each(protocol: Protocol) {
@@ -65,13 +78,15 @@ fn when_nobody_answers_the_error_lists_what_happened_at_each(protocol: Protocol)
     let are_numbered = lines.len() == 2 && lines[0].starts_with("error #0: ") && lines[1].starts_with("error #1: ");
     assert!(are_numbered, "{failure:?}");
     assert!(endpoints.iter().all(|endpoint| failure.message.contains(endpoint)), "{failure:?}");
+    assert!(failure.message.contains("etcd cluster is unavailable or misconfigured"), "{failure:?}");
 }
 
 #[test]
 fn the_words_of_a_failing_gateway_are_told() {
     let server = ScriptedServer::always(Reply::new(502).body("bad gateway"));
     let failure = Client::of(&server.endpoint()).get("/k").expect_err("502");
-    assert!(failure.list[0].message.contains("[HTTP 502 Bad Gateway]: 'bad gateway'"), "{failure:?}");
+    let words = "returns server error [HTTP 502 Bad Gateway]: 'bad gateway'";
+    assert!(failure.list[0].message.contains(words), "{failure:?}");
 }
 
 fn listed(failure: &Failure) -> Vec<String> {
@@ -240,13 +255,21 @@ fn endpoints_are_replaced_all_or_none(protocol: Protocol) {
 #[test]
 fn the_first_endpoint_is_chosen_evenly() {
     let endpoints = ["http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3"].map(String::from);
-    let mut first = [0_i32; 3];
-    for _ in 0..3000 {
-        let chosen = Client::of_all(&endpoints).endpoints()[0].clone();
-        first[endpoints.iter().position(|endpoint| *endpoint == chosen).expect("one of them")] += 1;
-    }
-    // 1000 expected, standard deviation 26: 7 sigma.
-    assert!(first.iter().all(|count| (count - 1000).abs() < 185), "{first:?}");
+    let assert_even = |draw: &dyn Fn() -> Vec<String>| {
+        let mut first = [0_i32; 3];
+        for _ in 0..3000 {
+            let chosen = draw().remove(0);
+            first[endpoints.iter().position(|endpoint| *endpoint == chosen).expect("one of them")] += 1;
+        }
+        // 1000 expected, standard deviation 26: 7 sigma.
+        assert!(first.iter().all(|count| (count - 1000).abs() < 185), "{first:?}");
+    };
+    assert_even(&|| Client::of_all(&endpoints).endpoints());
+    let client = Client::of_all(&endpoints);
+    assert_even(&|| {
+        client.set_endpoints(&endpoints).expect("replaced");
+        client.endpoints()
+    });
 }
 
 // A caller looks the endpoint of an error up in its own list.

@@ -18,6 +18,7 @@ fn the_json_comes_as_the_server_gave_it() {
     }
     let targets: Vec<String> = server.requests().into_iter().map(|request| request.target).collect();
     assert_eq!(targets, ["/v2/stats/self", "/v2/stats/store", "/v2/stats/leader"]);
+    assert!(server.requests().iter().all(|request| request.method == "GET"));
 }
 
 #[test]

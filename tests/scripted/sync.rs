@@ -74,6 +74,11 @@ fn a_failed_sync_keeps_the_endpoints(protocol: Protocol) {
         assert_eq!(failure.status, status, "{failure:?}");
         assert_eq!(client.endpoints(), [member.endpoint()]);
     }
+    let refused = refused_endpoint();
+    let client = protocol.client(&[refused.endpoint()]);
+    let failure = client.sync().expect_err("nobody answers");
+    assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_CONNECT]));
+    assert_eq!(client.endpoints(), [refused.endpoint()]);
 }
 
 #[test]
@@ -149,6 +154,19 @@ fn a_sync_that_finds_other_endpoints_shuffles_anew(protocol: Protocol) {
         first.insert(client.endpoints()[0].clone());
     }
     assert!(first.len() >= 3, "forty draws began with {first:?}");
+}
+
+// TestHTTPClusterClientSyncUnpinEndpoint. Go forgets such an endpoint.
+#[on_both_protocols]
+fn a_configured_member_that_has_left_loses_the_pin_and_stays_as_the_last_resort(protocol: Protocol) {
+    let staying = protocol.member(Answers);
+    let leaving = advertising(protocol, &[staying.endpoint()]);
+    let client = protocol.client_of([&leaving, &staying]);
+    client.get("/k").expect("an answer");
+    client.sync().expect("a sync");
+    client.get("/k").expect("an answer");
+    assert_eq!([leaving.calls(), staying.calls()], [1, 1]);
+    assert_eq!(client.endpoints(), [staying.endpoint(), leaving.endpoint()]);
 }
 
 // TestHTTPClusterClientSyncPinLeaderEndpoint: two syncs, two leaders.

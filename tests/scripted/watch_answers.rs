@@ -98,6 +98,7 @@ fn what_is_no_event_is_told_and_the_position_stays() {
         "<html></html>\n",
         "{\"action\":\"set\"}\n",
         "{\"action\":\"set\",\"node\":null}\n",
+        "{\"action\":\"set\",\"node\":{}}\n",
         "{\"action\":\"set\",\"node\":{\"key\":\"/k\"}}\n",
         "{\"node\":{\"key\":\"/k\",\"modifiedIndex\":21}}\n",
         "{\"action\":\"set\",\"node\":{\"key\":\"/k\",\"modifiedIndex\":\"21\"}}\n",

@@ -233,6 +233,17 @@ fn neither_header_timeout_nor_request_timeout_ends_a_watch(protocol: Protocol) {
     assert_eq!(member.watched_from(), [0], "asked once");
 }
 
+#[test]
+fn a_watch_without_a_stream_waits_for_its_head_beyond_both_timeouts() {
+    let gate = Gate::new();
+    let server = ScriptedServer::always(one(31).wait_at(Place::Start, &gate));
+    let client = Config::new(&[server.endpoint()]).header_timeout_ms(50).request_timeout_ms(100).build();
+    let watcher = watch(&client, &Watch { stream: false, ..after(30) });
+    assert_eq!(watcher.next_within(300).expect_err("nothing yet").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    gate.open();
+    assert_eq!(indexes(&watcher, 1), [31]);
+}
+
 mod slow {
     use super::*;
 

@@ -104,6 +104,7 @@ fn a_value_that_cannot_be_is_refused_by_name_and_nothing_is_written() {
         (NOT_UTF8.as_ptr(), 3, "byte 0xff at offset 2"),
         (bytes(b"a\0b\x80"), 4, "byte 0x80 at offset 3"),
         (bytes(b"\xc3"), 1, "offset 0"),
+        (bytes(b"\xed\xa0\x80"), 3, "offset 0"),
         (bytes(b"\xf0\x9f\xa6"), 3, "offset 0"),
         (long_bad.as_ptr().cast(), long_bad.len(), "offset 100000"),
     ];
