@@ -39,14 +39,3 @@ pub(crate) fn sent(call: impl FnOnce(&Client) -> Answer) -> Request {
 pub(crate) fn parts(request: &Request) -> (&str, &str, Option<&str>, &str) {
     (&request.method, &request.target, request.header("content-type"), request.text())
 }
-
-/// A client of two servers that asks the first one first.
-pub(crate) fn client_of(first: &str, second: &str) -> Client {
-    let endpoints = [first.to_owned(), second.to_owned()];
-    Client::starting_at_first(|| Config::new(&endpoints), first)
-}
-
-/// How many requests each of two servers got.
-pub(crate) fn counts(servers: &[ScriptedServer; 2]) -> [usize; 2] {
-    servers.each_ref().map(|server| server.requests().len())
-}

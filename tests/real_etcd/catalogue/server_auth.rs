@@ -1,11 +1,12 @@
 //! `etcdserver/api/v2http/client_auth_test.go`: users, roles, and what they open.
 
-use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
+use etcd_test_harness::capi::admin::roles::{ETCD_READ, ETCD_READ_WRITE};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get};
 use etcd_test_support::{EtcdServer, Reply, ScriptedServer};
 
 use crate::scripted::of_answer;
+use crate::space::refusal;
 
 const NOBODY: &str = r#"{"message":"auth: User alice does not exist."}"#;
 const ALICE: &str = r#"{"user":"alice","roles":["alicerole","guest"]}"#;
@@ -197,4 +198,28 @@ fn user_from_basic_auth() {
             assert_eq!((failure.api_code, failure.http_status), (ETCD_API_UNAUTHORIZED, 401), "{name}");
         }
     }
+}
+
+// From `tests/e2e/v2_curl_test.go`: the slash at the end of a key decides whether a grant covers it.
+#[test]
+fn v2_curl_issue5182() {
+    let etcd = EtcdServer::start();
+    let anybody = Config::new(&[etcd.endpoint()]).patient().build();
+    anybody.set("/foo", "bar").expect("set");
+    let auth = anybody.auth();
+    auth.user_add("foo", "pass").expect("added");
+    auth.role_add("foo").expect("added");
+    auth.role_grant("foo", &["/foo/*"], ETCD_READ).expect("granted");
+    assert_eq!(auth.role_get("foo").expect("a role"), (vec!["/foo/*".to_owned()], vec![]));
+    auth.user_grant("foo", &["foo"]).expect("granted");
+    assert_eq!(auth.user_get("foo").expect("a user"), ["foo"]);
+    auth.user_add("root", "a").expect("added");
+    auth.enable().expect("enabled");
+    let get = |user: &str, password: &str| {
+        Config::new(&[etcd.endpoint()]).credentials(user, password).patient().build().get("/foo/")
+    };
+    assert_eq!(get("root", "a").expect("root may").value(), "bar");
+    assert_eq!(get("foo", "pass").expect("the user may").value(), "bar");
+    let failure = refusal(get("foo", ""), ETCD_API_UNAUTHORIZED);
+    assert_eq!(failure.api_message.as_deref(), Some("The request requires user authentication"));
 }

@@ -4,14 +4,13 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Files whose tests have no namesake in Go.
-const OURS: [&str; 2] = ["table.rs", "untested_in_go.rs"];
-
 /// A row: a test of Go's, and the test here that carries its name, if there can be one.
 struct Row {
     section: String,
     go: String,
     ours: Option<(String, String)>,
+    /// The row names a test as suite, module and function, which `tests/docs/names.py` looks for.
+    is_in_another_suite: bool,
     remark: String,
 }
 
@@ -51,8 +50,15 @@ fn rows() -> Vec<Row> {
         let cells: Vec<&str> = line.trim_matches('|').split('|').map(str::trim).collect();
         let [go, _cases, ours, remark] = cells[..] else { continue };
         let Some(go) = go.strip_prefix('`').and_then(|go| go.strip_suffix('`')) else { continue };
+        let is_in_another_suite = ours.matches("::").count() == 2;
         let ours = ours.trim_matches('`').split_once("::").map(|(file, name)| (file.to_owned(), name.to_owned()));
-        rows.push(Row { section: section.clone(), go: go.to_owned(), ours, remark: remark.to_owned() });
+        rows.push(Row {
+            section: section.clone(),
+            go: go.to_owned(),
+            ours,
+            is_in_another_suite,
+            remark: remark.to_owned(),
+        });
     }
     rows
 }
@@ -83,16 +89,10 @@ fn tests_in(directory: &Path) -> BTreeSet<(String, String)> {
 #[test]
 fn every_case_of_the_catalogue_has_a_test() {
     let tests = tests();
-    for row in rows() {
+    for row in rows().into_iter().filter(|row| !row.is_in_another_suite) {
         match &row.ours {
             Some(ours) => {
-                let has_a_name_in_go = !OURS.contains(&ours.0.as_str());
-                assert!(
-                    !has_a_name_in_go || ours.1 == snake_case(&row.go),
-                    "{} does not carry the name of {}",
-                    ours.1,
-                    row.go
-                );
+                assert_eq!(ours.1, snake_case(&row.go), "the test carries the name of {}", row.go);
                 assert!(tests.contains(ours), "{} names {}::{}, which does not exist", row.go, ours.0, ours.1);
             }
             None => assert!(row.remark.len() > 10, "{} has neither a test nor the reason why not", row.go),
@@ -103,7 +103,7 @@ fn every_case_of_the_catalogue_has_a_test() {
 #[test]
 fn every_test_of_a_go_case_is_in_the_table() {
     let named: BTreeSet<_> = rows().into_iter().filter_map(|row| row.ours).collect();
-    for test in tests().into_iter().filter(|(file, _)| !OURS.contains(&file.as_str())) {
+    for test in tests().into_iter().filter(|(file, _)| file != "table.rs") {
         assert!(named.contains(&test), "{}::{} is not in the table", test.0, test.1);
     }
 }
