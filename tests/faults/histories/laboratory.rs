@@ -13,7 +13,6 @@ const LATER: Duration = Duration::from_millis(200);
 const LOSS_PERCENT: u8 = 20;
 const SLOW_SYNC: Duration = Duration::from_millis(100);
 const KILOBITS: u32 = 256;
-const HOUR: i64 = 3600;
 
 /// Held by one test at a time.
 pub(crate) struct Shared(MutexGuard<'static, Option<Laboratory>>);
@@ -96,8 +95,6 @@ fn inject_at(laboratory: &Laboratory, kind: Kind, number: usize) -> Result<Broke
         Kind::Unplug => laboratory.unplug(number),
         Kind::SlowDisk => laboratory.slow_disk(number, SLOW_SYNC),
         Kind::FullDisk => laboratory.fill_disk(number),
-        Kind::ClockAhead => laboratory.jump_clock(number, HOUR),
-        Kind::ClockBack => laboratory.jump_clock(number, -HOUR),
         Kind::Replace => Ok(laboratory.remove_member(number)),
         Kind::Throttle => laboratory.limit_rate(number, KILOBITS),
         Kind::CutLink => laboratory.cut_between(member, Node::Member((number + 1) % 3)),

@@ -39,8 +39,6 @@ pub(crate) enum Kind {
     Unplug,
     SlowDisk,
     FullDisk,
-    ClockAhead,
-    ClockBack,
     /// Removed from the cluster, which gets another member at the end.
     Replace,
     /// All members, one after another.
@@ -92,8 +90,6 @@ pub(crate) const ALL: &[Kind] = &[
     Kind::Freeze,
     Kind::SlowDisk,
     Kind::FullDisk,
-    Kind::ClockAhead,
-    Kind::ClockBack,
     Kind::Replace,
     Kind::RollingRestart,
     Kind::HandOver,

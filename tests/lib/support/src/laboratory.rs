@@ -1,4 +1,4 @@
-//! A fault laboratory: real etcd members on machines of their own, whose cables, disks, clocks and processes break.
+//! A fault laboratory: real etcd members on machines of their own, whose cables, disks and processes break.
 //!
 //! Each member has a network namespace and a disk, the client has a network namespace, and a bridge in one more
 //! namespace joins them. None of these has a name: they are held by descriptors of this process alone, so the kernel
@@ -11,11 +11,9 @@
 //! A library that is used inside [`Laboratory::in_client_namespace`] is on the client's machine: its sockets belong to
 //! the threads that call it, and to those that these start.
 //!
-//! A member has one fault of a kind at a time; only cuts and losses may overlap. The clock that a fault moves is the
-//! wall clock of a member: a monotonic clock that jumps is no fault of real machines.
+//! A member has one fault of a kind at a time; only cuts and losses may overlap.
 
 mod certificate;
-mod clock;
 mod delay_line;
 mod disk;
 mod fault;
@@ -27,7 +25,6 @@ mod processes;
 mod slow_disk;
 mod slow_link;
 mod traffic;
-mod vdso;
 mod wire;
 
 use std::process::Command;

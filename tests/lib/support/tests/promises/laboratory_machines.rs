@@ -1,4 +1,4 @@
-//! The machines of the laboratory: their processes, disks, clocks and certificates, and members that come and go.
+//! The machines of the laboratory: their processes, disks and certificates, and members that come and go.
 
 use std::io::ErrorKind;
 use std::time::{Duration, Instant};
@@ -68,26 +68,6 @@ fn a_member_with_a_full_disk_dies_of_its_next_snapshot_and_the_others_go_on() {
     laboratory.member(full).restart();
     let value = laboratory.oracle(full).value_by_quorum("/full");
     assert_eq!(value.as_deref(), Some("49"));
-}
-
-#[test]
-fn a_clock_that_jumps_ahead_ends_the_time_to_live_of_keys() {
-    let laboratory = laboratory();
-    let leader = laboratory.cluster().leader();
-    let oracle = laboratory.oracle(leader);
-    oracle.request("PUT", "/v2/keys/mortal", &[("value", "one"), ("ttl", "1800")]);
-    oracle.request("PUT", "/v2/keys/longer", &[("value", "one"), ("ttl", "7200")]);
-    let Ok(jump) = laboratory.jump_clock(leader, 3600) else { return };
-    wait_until("the key is gone an hour early", || oracle.value("/mortal").is_none());
-    assert!(oracle.value("/longer").is_some());
-    let ttl = || oracle.get("/v2/keys/longer").json()["node"]["ttl"].as_i64().expect("a time to live");
-    assert!((3000..=3600).contains(&ttl()), "{}", ttl());
-    jump.end();
-    assert!((6600..=7200).contains(&ttl()), "{}", ttl());
-    let Ok(back) = laboratory.jump_clock(leader, -3600) else { return };
-    assert!((10200..=10800).contains(&ttl()), "{}", ttl());
-    back.end();
-    laboratory.cluster().wait_healthy();
 }
 
 #[test]
