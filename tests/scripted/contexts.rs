@@ -7,7 +7,7 @@ use etcd_client::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Context, Get};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Gate, HangingListener, Place, ScriptedServer, Welcome, wait_until};
+use etcd_test_support::{Gate, HangingListener, Place, ScriptedServer, wait_until};
 
 use crate::member::Does::*;
 use crate::member::Protocol::V2;
@@ -160,7 +160,7 @@ fn without_a_context_the_request_timeout_counts(protocol: Protocol) {
 #[test]
 fn a_hung_endpoint_costs_its_fair_share_of_the_deadline() {
     let hanging = HangingListener::new();
-    let never_reading = ScriptedServer::greeting(Welcome::NeverRead);
+    let never_reading = ScriptedServer::never_reading();
     let stalled_body = V2.member(StallsAt(Place::MidBody));
     thread::scope(|scope| {
         // A request that has not been sent moves on sooner.

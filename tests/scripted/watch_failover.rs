@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Watch, Watcher};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Gate, HangingListener, Place, Reply, ScriptedServer, Welcome, refused_endpoint, wait_until};
+use etcd_test_support::{Gate, HangingListener, Place, Reply, ScriptedServer, refused_endpoint, wait_until};
 
 use crate::member::Does::*;
 use crate::member::Protocol::V2;
@@ -39,7 +39,7 @@ fn the_next_endpoint_is_asked_for_the_same_index(protocol: Protocol) {
 
 #[test]
 fn a_member_that_cannot_be_reached_or_does_not_answer_costs_the_idle_timeout() {
-    let (hanging, deaf) = (HangingListener::new(), ScriptedServer::greeting(Welcome::NeverRead));
+    let (hanging, deaf) = (HangingListener::new(), ScriptedServer::never_reading());
     let cut_off = V2.member_by(|asked| if asked == Asked::Check { IsUndecided } else { Brings(19, vec![]) });
     let members = [V2.member(IsSilent), V2.member(StallsAt(Place::MidHead)), falls_silent(19, &[]), cut_off];
     let firsts = members.iter().map(Member::endpoint).chain([hanging.endpoint(), deaf.endpoint()]);

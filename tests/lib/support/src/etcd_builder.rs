@@ -27,8 +27,6 @@ pub struct EtcdServerBuilder {
     /// None for what is usual for that etcd.
     enable_v2: Option<bool>,
     extra_args: Vec<String>,
-    /// How the members speak TLS with each other, as flags.
-    peer_tls: Vec<String>,
     pub(crate) tls: Option<TlsSetup>,
     also_listening: Vec<String>,
     pub(crate) credentials: Option<(&'static str, &'static str)>,
@@ -53,7 +51,6 @@ impl EtcdServerBuilder {
             tls: None,
             credentials: None,
             also_listening: Vec::new(),
-            peer_tls: Vec::new(),
             host: None,
         }
     }
@@ -113,22 +110,6 @@ impl EtcdServerBuilder {
         self
     }
 
-    /// The members speak TLS with each other, with certificates that they make themselves.
-    ///
-    /// These are on P-521, whose handshakes are slow: a cluster on a busy machine needs [`Self::peer_tls`].
-    pub fn peer_auto_tls(mut self) -> Self {
-        self.peer_tls = vec!["--peer-auto-tls".into()];
-        self
-    }
-
-    /// The members speak TLS with each other, with these certificates.
-    pub fn peer_tls(mut self, files: &TlsFiles) -> Self {
-        let (certificate, key) = files.server_paths();
-        let flags = [("cert", certificate), ("key", key), ("trusted-ca", files.ca_path())];
-        self.peer_tls = flags.map(|(flag, path)| format!("--peer-{flag}-file={path}")).into();
-        self
-    }
-
     /// More command-line arguments, after all others.
     pub fn extra_args<I: IntoIterator<Item: Into<String>>>(mut self, arguments: I) -> Self {
         self.extra_args.extend(arguments.into_iter().map(Into::into));
@@ -140,7 +121,7 @@ impl EtcdServerBuilder {
         let builder = self.first_args(TIMERS_ALONE);
         for _ in 0..START_ATTEMPTS {
             let (client_port, peer_port) = (builder.reserve_port(), builder.reserve_port());
-            let cluster = format!("{}={}", builder.name, builder.peer_url(&peer_port));
+            let cluster = format!("{}={}", builder.name, peer_port.endpoint());
             let server = EtcdServer::launch(&builder, client_port, peer_port, &cluster);
             match server.try_wait_healthy() {
                 Ok(()) => {
@@ -212,7 +193,7 @@ impl EtcdServerBuilder {
         cluster: &str,
     ) -> Vec<String> {
         let data = self.data_directory(dir).display().to_string();
-        let (client, peer) = (self.endpoint_on(client), self.peer_url(peer));
+        let (client, peer) = (self.endpoint_on(client), peer.endpoint());
         let listen = [std::slice::from_ref(&client), &self.also_listening].concat().join(",");
         let flags = [
             ("name", self.name.as_str()),
@@ -237,7 +218,6 @@ impl EtcdServerBuilder {
             // Otherwise each login takes a tenth of a second.
             arguments.push("--bcrypt-cost=4".into());
         }
-        arguments.extend(self.peer_tls.iter().cloned());
         if let Some(TlsSetup { files, client_cert_auth }) = &self.tls {
             let (certificate, key) = files.server_paths();
             arguments.push(format!("--cert-file={certificate}"));
@@ -252,12 +232,6 @@ impl EtcdServerBuilder {
         }
         arguments.extend(self.extra_args.iter().cloned());
         arguments
-    }
-
-    /// The URL at which the other members find the one on that port.
-    pub(crate) fn peer_url(&self, peer: &ReservedPort) -> String {
-        let plain = peer.endpoint();
-        if self.peer_tls.is_empty() { plain } else { plain.replace("http://", "https://") }
     }
 
     /// The client URL on that port.

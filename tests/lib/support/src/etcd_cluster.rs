@@ -21,7 +21,6 @@ pub struct EtcdCluster {
     members: Vec<EtcdServer>,
     /// What members that come later are started with.
     builder: EtcdServerBuilder,
-    next_number: usize,
 }
 
 impl EtcdCluster {
@@ -122,20 +121,14 @@ impl EtcdCluster {
     /// Takes one more member in: `admit` makes the cluster expect it at its peer URL, then it starts.
     pub fn grow(&mut self, admit: impl FnOnce(&str)) {
         let (client, peer) = (self.builder.reserve_port(), self.builder.reserve_port());
-        let name = format!("{}-{}", self.builder.base_name(), self.next_number);
-        self.next_number += 1;
-        admit(&self.builder.peer_url(&peer));
+        let name = format!("{}-{}", self.builder.base_name(), self.members.len());
+        admit(&peer.endpoint());
         let known = self.members.iter().map(|member| format!("{}={}", member.name(), member.peer_url()));
-        let cluster: Vec<_> = known.chain([format!("{name}={}", self.builder.peer_url(&peer))]).collect();
+        let cluster: Vec<_> = known.chain([format!("{name}={}", peer.endpoint())]).collect();
         let builder = self.builder.clone().name(name).first_args(["--initial-cluster-state=existing"]);
         let member = EtcdServer::launch(&builder, client, peer, &cluster.join(","));
         member.wait_healthy();
         self.members.push(member);
-    }
-
-    /// Lets a member go, which the cluster has been told to forget.
-    pub fn shrink(&mut self, number: usize) -> EtcdServer {
-        self.members.remove(number)
     }
 
     fn running(&self) -> impl Iterator<Item = &EtcdServer> {
@@ -156,13 +149,13 @@ impl EtcdCluster {
                 (builder, client, peer)
             })
             .collect();
-        let peers = plan.iter().map(|(own, _, peer)| format!("{}={}", own.base_name(), own.peer_url(peer)));
+        let peers = plan.iter().map(|(own, _, peer)| format!("{}={}", own.base_name(), peer.endpoint()));
         let initial_cluster = peers.collect::<Vec<_>>().join(",");
         let members = plan
             .into_iter()
             .map(|(own, client, peer)| EtcdServer::launch(&own, client, peer, &initial_cluster))
             .collect();
-        Self { members, builder, next_number: hosts.len() }
+        Self { members, builder }
     }
 }
 

@@ -362,7 +362,7 @@ impl EtcdServer {
                 child: None,
                 frozen: false,
             }),
-            peer_url: builder.peer_url(&peer_port),
+            peer_url: peer_port.endpoint(),
             _peer_port: peer_port,
         };
         server.start_again();

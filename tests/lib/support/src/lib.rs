@@ -53,7 +53,7 @@ pub use private_dir::PrivateDir;
 pub use relay::Relay;
 pub use reverse_proxy::{ProxyKind, ReverseProxy};
 pub use scripted_grpc::{GrpcCall, GrpcReply, ScriptedGrpc};
-pub use scripted_server::{Cut, Place, Reply, Request, ScriptedServer, Welcome};
+pub use scripted_server::{Cut, Place, Reply, Request, ScriptedServer};
 pub use skips::{report_skip, skips_without_program};
 pub use stalls::holds_unless_stalled;
 pub use tls_front::TlsFront;

@@ -27,19 +27,6 @@ use socket2::SockRef;
 use crate::gate::wait_for_any;
 use crate::in_turn::InTurn;
 
-/// What happens to a connection before any byte of it was read.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Welcome {
-    /// Its requests are read and answered by the script.
-    Serve,
-    /// It is closed at once: the client finds a clean end, however early it has sent its request.
-    Close,
-    /// It is reset at once.
-    Reset,
-    /// It is kept, but nothing is ever read from it, so that a long request fills up the kernel's buffers.
-    NeverRead,
-}
-
 /// How a connection breaks in the middle of a request, whatever the client has sent after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cut {
@@ -54,7 +41,7 @@ type Answerer = dyn FnMut(&Request) -> Reply + Send;
 
 /// The script: what is to be done with each accepted connection and with each request.
 pub(crate) struct Script {
-    welcome: Box<dyn Fn(usize) -> Welcome + Send + Sync>,
+    reads_requests: bool,
     cut: Box<dyn Fn(usize) -> Option<Cut> + Send + Sync>,
     answer: InTurn<Box<Answerer>>,
 }
@@ -90,22 +77,13 @@ impl ScriptedServer {
 
     /// Asks a function for the reply to each request, one request at a time.
     pub fn by(answer: impl FnMut(&Request) -> Reply + Send + 'static) -> Self {
-        Self::welcoming(|_| Welcome::Serve, answer)
+        Self::cutting(|_| None, answer)
     }
 
-    /// Does the same to each connection, without ever answering on it.
-    pub fn greeting(welcome: Welcome) -> Self {
-        Self::welcoming(move |_| welcome, |request| panic!("no script for {request:?}"))
-    }
-
-    /// Asks the first function what to do with each accepted connection, by its number from 0, and the second one for
-    /// the replies on the connections that are served.
-    pub fn welcoming(
-        welcome: impl Fn(usize) -> Welcome + Send + Sync + 'static,
-        answer: impl FnMut(&Request) -> Reply + Send + 'static,
-    ) -> Self {
-        let cut = Box::new(|_| None);
-        Self::start(Script { welcome: Box::new(welcome), cut, answer: InTurn::new(Box::new(answer)) })
+    /// Accepts connections and never reads from them, so that a long request fills up the kernel's buffers.
+    pub fn never_reading() -> Self {
+        let answer: Box<Answerer> = Box::new(|request| panic!("no script for {request:?}"));
+        Self::start(Script { reads_requests: false, cut: Box::new(|_| None), answer: InTurn::new(answer) })
     }
 
     /// Asks the first function, before each request, whether the connection breaks in its middle, by the number of
@@ -114,8 +92,7 @@ impl ScriptedServer {
         cut: impl Fn(usize) -> Option<Cut> + Send + Sync + 'static,
         answer: impl FnMut(&Request) -> Reply + Send + 'static,
     ) -> Self {
-        let welcome = Box::new(|_| Welcome::Serve);
-        Self::start(Script { welcome, cut: Box::new(cut), answer: InTurn::new(Box::new(answer)) })
+        Self::start(Script { reads_requests: true, cut: Box::new(cut), answer: InTurn::new(Box::new(answer)) })
     }
 
     fn start(script: Script) -> Self {
@@ -152,20 +129,9 @@ impl ScriptedServer {
         self.record.wait(&what, |book| (book.requests.len() >= count).then(|| book.requests.clone()))
     }
 
-    /// What came on ended connections that never became a whole request.
-    pub fn unfinished(&self) -> Vec<Vec<u8>> {
-        self.record.with(|book| book.unfinished.clone())
-    }
-
     /// How many connections were accepted so far.
     pub fn connections(&self) -> usize {
         self.record.with(|book| book.accepted)
-    }
-
-    /// Blocks until at least `count` connections were accepted; panics after 30 seconds.
-    pub fn wait_for_connections(&self, count: usize) {
-        let what = format!("{count} connections");
-        self.record.wait(&what, |book| (book.accepted >= count).then_some(()));
     }
 
     /// How many connections are open on this side; the client may have closed one that is not known yet.

@@ -10,7 +10,7 @@ use super::endings::send_reset;
 use super::record::{Phase, Record};
 use super::reply::{Fault, Plan};
 use super::request::{Parsed, Request};
-use super::{Cut, Script, Welcome};
+use super::{Cut, Script};
 use crate::gate::{Gate, wait_for_any};
 
 /// A connection; dropping it closes it and says so in the record.
@@ -33,12 +33,11 @@ impl Connection {
 
     /// Runs the script on the connection until it ends.
     pub(super) fn run(mut self, script: &Script) {
-        match (script.welcome)(self.number) {
-            Welcome::Serve => while self.serve_one(script).is_ok() {},
-            Welcome::Close => self.end_and_discard(),
-            Welcome::Reset => send_reset(self.stream()),
+        if script.reads_requests {
+            while self.serve_one(script).is_ok() {}
+        } else {
             // It ends with the server or with the client, so how it ends says nothing.
-            Welcome::NeverRead => drop(self.hold(&[])),
+            let _ = self.hold(&[]);
         }
     }
 
@@ -164,9 +163,6 @@ impl Connection {
 
 impl Drop for Connection {
     fn drop(&mut self) {
-        if !self.received.is_empty() {
-            self.record.add_unfinished(std::mem::take(&mut self.received));
-        }
         if let Some(stream) = self.stream.take() {
             self.record.end_connection(self.number, stream);
         }

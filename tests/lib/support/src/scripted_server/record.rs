@@ -23,7 +23,6 @@ pub(crate) struct Record {
 #[derive(Debug, Default)]
 pub(crate) struct Book {
     pub(crate) requests: Vec<Request>,
-    pub(crate) unfinished: Vec<Vec<u8>>,
     /// Connections accepted, and connections closed again on this side.
     pub(crate) accepted: usize,
     pub(crate) ended: usize,
@@ -65,10 +64,6 @@ impl Record {
 
     pub(crate) fn add_request(&self, request: Request) {
         self.change(|book| book.requests.push(request));
-    }
-
-    pub(crate) fn add_unfinished(&self, bytes: Vec<u8>) {
-        self.change(|book| book.unfinished.push(bytes));
     }
 
     /// Notes an accepted connection and gives it its number.

@@ -1,12 +1,15 @@
-//! Answers that go wrong at a chosen place.
+//! Answers that go wrong at a chosen place, and connections that do.
 
+use std::io::{ErrorKind, Write};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::{Duration, Instant};
 
-use etcd_test_support::{Gate, Place, Reply, ScriptedServer};
+use etcd_test_support::{Gate, Place, Reply, ScriptedServer, wait_until};
 
 use super::wire::{End, GET, Wire};
 
 const HEAD: &str = "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n";
+const WHOLE: &str = "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nabcdef";
 
 fn answer() -> Reply {
     Reply::new(200).body("abcdef")
@@ -168,4 +171,44 @@ fn dropping_the_server_ends_a_drip_and_an_answer_that_nobody_reads() {
     let start = Instant::now();
     drop((drip, unread));
     assert!(start.elapsed() < Duration::from_secs(10), "{:?}", start.elapsed());
+}
+
+#[test]
+fn a_connection_that_is_never_read_fills_up() {
+    let server = ScriptedServer::never_reading();
+    let mut wire = Wire::to(&server);
+    wire.stream.set_write_timeout(Some(Duration::from_millis(200))).unwrap();
+    let error = wire.stream.write_all(&vec![b'x'; 64 << 20]).expect_err("nobody reads");
+    assert_eq!(error.kind(), ErrorKind::WouldBlock);
+}
+
+#[test]
+fn an_idle_connection_is_closed_silently_once_told_to() {
+    let server = ScriptedServer::always(answer());
+    let mut wire = Wire::to(&server);
+    wire.expect(WHOLE).expect(WHOLE);
+    assert_eq!(server.close_idle_connections(), 1);
+    wire.stream.set_nonblocking(true).unwrap();
+    assert_eq!(wire.stream.peek(&mut [0]).unwrap(), 0, "the FIN is there when the call returns");
+    Wire::to(&server).expect(WHOLE);
+}
+
+#[test]
+fn a_request_on_a_connection_that_was_closed_silently_is_answered_by_a_reset() {
+    let server = ScriptedServer::always(answer());
+    let mut wire = Wire::to(&server);
+    wire.expect(WHOLE);
+    server.close_idle_connections();
+    wire.send(GET);
+    wait_until("the reset ends the connection for writing", || wire.stream.write_all(GET).is_err());
+    assert_eq!(server.requests().len(), 1);
+}
+
+#[test]
+fn a_panic_in_the_script_fails_the_test() {
+    let server = ScriptedServer::by(|request| panic!("unexpected {}", request.target));
+    let (answer, _) = Wire::to(&server).send(GET).read_to_end();
+    assert_eq!(answer, "");
+    let cause = catch_unwind(AssertUnwindSafe(|| drop(server))).expect_err("the panic comes up again");
+    assert_eq!(cause.downcast_ref::<String>().unwrap(), "unexpected /v2/keys/foo");
 }
