@@ -174,7 +174,8 @@ fn only_reads_and_the_plain_set_go_on_when_the_outcome_is_unknown(protocol: Prot
             let result = operation.run(&protocol.client_of([&failing, &good]));
             assert_eq!(good.calls(), usize::from(operation.may_resend()), "{} and {fails:?}", operation.name);
             // Over v3 a set with a TTL has asked for a lease before: a kept connection that breaks is tried afresh.
-            assert!(failing.calls() == 1 || operation.may_resend(), "{} and {fails:?}", operation.name);
+            let asked = failing.asked();
+            assert!(failing.calls() == 1 || operation.may_resend(), "{} and {fails:?}: {asked:?}", operation.name);
             assert_eq!(result.is_ok(), operation.may_resend(), "{} and {fails:?}", operation.name);
             if let Err(failure) = result {
                 assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{} and {fails:?}", operation.name);
