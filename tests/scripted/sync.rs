@@ -169,6 +169,20 @@ fn a_configured_member_that_has_left_loses_the_pin_and_stays_as_the_last_resort(
     assert_eq!(client.endpoints(), [staying.endpoint(), leaving.endpoint()]);
 }
 
+#[on_both_protocols]
+fn the_member_that_gave_the_list_is_pinned_without_a_second_question(protocol: Protocol) {
+    let list = Arc::<Mutex<Vec<Vec<String>>>>::default();
+    let told = list.clone();
+    let staying = listing(protocol, move || Lists(told.lock().expect("the list").clone(), 0));
+    list.lock().expect("the list").push(vec![staying.endpoint()]);
+    let leaving = protocol.member(Answers);
+    let client = protocol.client_of([&staying, &leaving]);
+    client.sync().expect("a sync");
+    assert_eq!(staying.lists(), 1);
+    client.get("/k").expect("an answer");
+    assert_eq!([staying.calls(), leaving.calls()], [1, 0]);
+}
+
 // TestHTTPClusterClientSyncPinLeaderEndpoint: two syncs, two leaders.
 #[on_both_protocols]
 fn leader_mode_starts_at_the_leader_over_a_change_of_it(protocol: Protocol) {

@@ -120,6 +120,19 @@ fn what_is_no_event_is_told_and_the_position_stays() {
 }
 
 #[test]
+fn an_answer_that_ends_in_the_middle_of_an_event_is_told_and_the_watch_goes_on() {
+    for body in ["null", r#"{"action":"set""#] {
+        let server = ScriptedServer::sequence(vec![Reply::etcd(200, 19, body), one(20)]);
+        let client = Client::of(&server.endpoint());
+        let watcher = watch(&client, &Watch { stream: false, ..after(19) });
+        let failure = fails(&watcher);
+        assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{body}: {failure:?}");
+        assert!(failure.message.contains("ends in the middle of an event"), "{body}: {failure:?}");
+        assert_eq!(indexes(&watcher, 1), [20], "{body}");
+    }
+}
+
+#[test]
 fn bad_heads_are_told_and_the_watch_goes_on() {
     let cases: Vec<(Reply, i32, i32)> = vec![
         (stream(30, &[event(20)]).header("Content-Encoding", "gzip"), ETCD_ERR_INVALID_RESPONSE, 200),
