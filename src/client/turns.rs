@@ -161,6 +161,7 @@ impl Turn {
 
 impl Drop for Turn {
     /// A turn that others have overtaken takes an extra permit back.
+    #[allow(deprecated, reason = "the oldest supported Rust lacks try_update, the new name of fetch_update")]
     fn drop(&mut self) {
         let Queue { turns_taken, extra_permits, .. } = &*self.queue;
         if turns_taken.load(Ordering::Relaxed) != self.number
