@@ -170,7 +170,9 @@ fn a_host_name_that_does_not_exist_is_not_the_end(protocol: Protocol) {
 fn only_reads_and_the_plain_set_go_on_when_the_outcome_is_unknown(protocol: Protocol) {
     for fails in [HangsUp, Resets, HangsUpAt(Place::AfterHead), HangsUpAt(Place::MidBody), IsBehindABrokenGateway] {
         for operation in OPERATIONS {
-            let (failing, good) = (protocol.member(fails.clone()), protocol.member(Answers));
+            // After a stall the client checks the member. A hang-up at that check would come before the call.
+            let failing = protocol.member_in_turn([fails.clone()]);
+            let good = protocol.member(Answers);
             let result = operation.run(&protocol.client_of([&failing, &good]));
             assert_eq!(good.calls(), usize::from(operation.may_resend()), "{} and {fails:?}", operation.name);
             // Over v3 a set with a TTL has asked for a lease before: a kept connection that breaks is tried afresh.
