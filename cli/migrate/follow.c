@@ -18,6 +18,7 @@ static void submit_change(struct migration *migration, const struct change *chan
     uint64_t index = etcd_node_modified_index(node);
     etcd_action action = etcd_response_action(change->event);
 
+    if (index <= tree->listed_index) return;
     if (index > migration->source_index) migration->source_index = index;
     /* Events from v2's history include hidden keys. */
     if (!is_listed_in(tree->path, key) && !is_within(key, tree->path)) return;
@@ -25,7 +26,6 @@ static void submit_change(struct migration *migration, const struct change *chan
         submit_deleted(migration, tree, previous ? previous : node, index);
         return;
     }
-    if (index <= tree->listed_index) return;
     if (previous && !etcd_node_is_dir(previous) && etcd_node_is_dir(node)) submit_deleted(migration, tree, previous, index);
 
     struct entry entry = entry_of(node, index, change->received_at);

@@ -52,11 +52,10 @@ static struct guard guard_of(const struct migration *migration, const struct tre
         if (path[end] != '/') continue;
         parent = find_part(listing, path, end, "/");
         if (parent) continue;
-        /* A path that has changed its kind is still in use over v2, and its new copy needs the place. */
-        if (find_part(listing, path, end, "")) return none;
+        /* A key has taken the directory's place. Its markers may make room, since only those of empty directories are deleted. */
+        if (is_directory(path) && find_part(listing, path, end, "")) return none;
         return (struct guard){.top_length = end + 1, .before_index = UINT64_MAX};
     }
-    if (find_part(listing, path, length, "/")) return none;
     if (path_map_get(&migration->arguments, path)) return (struct guard){.top_length = length, .before_index = UINT64_MAX};
     if (!parent) return none;
     /* Any write over v2 makes a deleted directory again, but then it is younger than the keys that went with it. */
@@ -90,15 +89,13 @@ static void submit_deleted_directory(struct migration *migration, const struct t
 {
     struct path_scan scan = {.migration = migration, .prefix = migration->records, .top = is_within(key, tree->path) ? tree->path : key};
     struct directories directories = {0};
-    bool is_before_listing = index <= tree->listed_index;
 
-    if (is_before_listing && migration->kept.count == 0) return;
     apply_pending(migration);
     for (const char *path = NULL; (path = next_path(&scan)) != NULL;) {
         apply_due_rereads(migration);
         progress_add(1);
-        /* Of a delete before the listing, only the kept copies are left. A later delete is not about them, since their keys were gone. */
-        if (is_kept(migration, path) != is_before_listing) continue;
+        /* The delete is not about a kept copy, whose key was already gone. */
+        if (is_kept(migration, path)) continue;
         add_removal(migration, &directories, (struct entry){.path = text_printf("%s", path), .as_of_index = index});
     }
     submit_directories(migration, &directories);
@@ -112,6 +109,6 @@ void submit_deleted(struct migration *migration, const struct tree *tree, const 
     if (strlen(key) != length) return;
     if (etcd_node_is_dir(node))
         submit_deleted_directory(migration, tree, key, index);
-    else if (index > tree->listed_index || is_kept(migration, key))
+    else
         submit_entry(migration, (struct entry){.path = text_printf("%s", key), .as_of_index = index});
 }

@@ -26,7 +26,7 @@ migrate 2 /..
 migrate 2 --verify --follow
 
 # Its own copies follow the source, also to another kind. What others have written or deleted stays.
-fill PUT '/keys/b/{}' 7; v2 set /b/7/in 7; v2 set /b/8/in 8
+fill PUT '/keys/b/{}' 7; v2 mk /b/7; v2 set /b/8/in 8
 migrate 0 /b
 v2 set /b/0 new; v2 rm /b/1; v2 rm /b/6; v2 set /b/6/in 6; v2 rm /b/7 --recursive; v2 set /b/7 7; v2 rm /b/8 --recursive
 v3 set /b/2 theirs; v3 rm /b/3; v3 set /b/4 4; v2 rm /b/4; v3 set /b/8/more more

@@ -109,13 +109,29 @@ follow "${sides[@]}" /f --force
 expect has /f/ 1009
 stop_following
 
-# A delete between the start of the watch and the listing is one that the follower sees. The first path's listing sets it off.
+# A delete between the start of the watch and the listing counts as missed. Here it is that of a directory which a late write has made again.
 write /g/1 /h/early/2
-migrate 0 /g /h
+move /h/early
+write /h/early/late
 python3 "$(dirname "$0")/migration/relay.py" "$endpoints" "/g?quorum=false&recursive=true" \
     "$ETCDC" --endpoints "$endpoints" --protocol v2 rm --recursive /h/early >"$SCRATCH/relay" &
 pids[2]=$!
 wait_until test -s "$SCRATCH/relay"
 follow --endpoints "$(<"$SCRATCH/relay")" --to "$ETCD_ENDPOINTS" /g /h
-wait_until lacks /h/early
+write /h/next
+wait_until has /h/next next
 stop_following
+expect has /h/early/ 2
+
+# A key takes the place of a vanished directory only if that has no copies, or with --force.
+write /k/full/1
+v2 mk /k/empty
+move /k/full
+move /k/empty
+write /k/full /k/empty
+migrate 3 /k
+expect_finding conflict /k/full
+expect_kept /k/full/
+expect has /k/ "empty 1"
+migrate 0 /k --force
+expect has /k/ "empty full"
