@@ -2,7 +2,7 @@
 
 LAST_RELEASE = $(firstword $(shell tail -n 1 packaging/releases))
 # The commit with which `make check-changed` compares.
-SINCE = $(lastword $(shell tail -n 1 packaging/releases))
+SINCE ?= $(lastword $(shell tail -n 1 packaging/releases))
 
 # For a recipe that needs the etcd versions $1. One that cannot be had is reported as skipped.
 GET_ETCDS = for version in $1; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ]; done
