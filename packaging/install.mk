@@ -20,6 +20,13 @@ PC_FOR_SYSTEM := -e 's|^Libs: .*|& -Wl,-rpath,$${libdir}|' -e 's|^Libs.private: 
 else
 ORIGIN := $$ORIGIN
 endif
+# Hiding Rust's symbols is slow for the large debug build, which the quickstart and each part of the tests install anew.
+IS_BUILT_FOR_TESTS = $(filter %/debug/deps,$(BUILT))
+ifeq ($(KERNEL)$(IS_BUILT_FOR_TESTS),Linux)
+INSTALL_STATIC = OBJCOPY='$(OBJCOPY)' packaging/static-library
+else
+INSTALL_STATIC = install -m 644
+endif
 # Where etcdc finds its library: in a tree that may be moved, or beside itself in a wheel. Empty: only where the loader looks.
 # The bar marks the start of LIBDIR, because make's patterns would split it at a space.
 ETCDC_RPATH = $(subst |,,$(subst |$(PREFIX)/,$(ORIGIN)/../,|$(LIBDIR))):$(ORIGIN)
@@ -71,7 +78,7 @@ else
 endif
 	ln -sf $(VERSIONED) '$(DESTDIR)$(LIBDIR)/$(SONAME)'
 	ln -sf $(VERSIONED) '$(DESTDIR)$(LIBDIR)/$(call SHARED_NAME,)'
-	install -m 644 '$(STATIC)' '$(DESTDIR)$(LIBDIR)/libetcd_client.a'
+	$(INSTALL_STATIC) '$(STATIC)' '$(DESTDIR)$(LIBDIR)/libetcd_client.a'
 	install -m 644 include/*.h* '$(DESTDIR)$(INCLUDEDIR)/'
 	$(MKDIR) '$(DESTDIR)$(PREFIX)/share/etcd_client'
 	install -m 644 packaging/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/valgrind.supp'
@@ -147,6 +154,12 @@ check-installed: staged ## test-nightly: Programs build and run from an installe
 	@scripts/install-missing gcc g++ pkg-config --optional cmake meson
 	scripts/check-static-link
 	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC) $(if $(IS_LONG),,short)
+	$(WITH_ETCD) tests/install/static-library/run $(BUILT)
+
+.PHONY: check-static-library
+check-static-library: ## test-more: The static library shows only etcd_*, and runs beside another Rust library
+	@scripts/install-missing cargo gcc g++
+	built=$$(scripts/build-for-tests); $(WITH_ETCD) tests/install/static-library/run "$$built" short
 
 .PHONY: check-cinstall
 check-cinstall: $(SHARED) ## release: Compare the tree of `cargo cinstall` with that of `make install`

@@ -79,11 +79,15 @@ else()
         COMMAND "${CMAKE_COMMAND}" -E create_symlink ${shared_file} "${tree}/lib/${soname}"
         COMMAND "${CMAKE_COMMAND}" -E create_symlink ${shared_file} "${tree}/lib/${_EtcdClient_shared_name}")
 endif()
+set(copy_static "${CMAKE_COMMAND}" -E copy)
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND CMAKE_HOST_UNIX)
+    set(copy_static "${CMAKE_COMMAND}" -E env "OBJCOPY=${CMAKE_OBJCOPY}" sh "${PROJECT_SOURCE_DIR}/packaging/static-library")
+endif()
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/*.rs)
 add_custom_command(OUTPUT ${outputs}
     COMMAND "${CMAKE_COMMAND}" -P "${PROJECT_BINARY_DIR}/run-cargo.cmake"
     COMMAND "${CMAKE_COMMAND}" -E copy "${built}/${_EtcdClient_shared_name}" "${tree}/lib/${shared_file}"
-    COMMAND "${CMAKE_COMMAND}" -E copy "${built}/${static_file}" "${tree}/lib/${static_file}"
+    COMMAND ${copy_static} "${built}/${static_file}" "${tree}/lib/${static_file}"
     ${finish}
     DEPENDS ${sources} build.rs Cargo.toml Cargo.lock "${PROJECT_BINARY_DIR}/run-cargo.cmake"
     COMMENT "Building libetcd_client with cargo"
