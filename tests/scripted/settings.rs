@@ -3,7 +3,7 @@
 use etcd_test_harness::Config;
 use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
 use etcd_test_harness::capi::status::ETCD_ERR_INVALID_ARGUMENT;
-use etcd_test_support::{GrpcReply, Reply, ScriptedGrpc, ScriptedServer};
+use etcd_test_support::{Authority, GrpcReply, Reply, ScriptedGrpc, ScriptedServer};
 
 use crate::log::Journal;
 use crate::wire::accepted;
@@ -79,7 +79,9 @@ fn the_header_host_names_the_server_and_a_404_advises_it() {
 fn the_error_of_an_endpoint_without_a_scheme_names_the_setting_that_chose_tls() {
     let server = ScriptedServer::always(accepted());
     let message = |endpoint: String| {
-        Config::new(&[endpoint]).set("insecure_skip_verify", "false").build().get("/a").expect_err("TLS").message
+        let config = Config::new(&[endpoint]).set("insecure_skip_verify", "false");
+        // The machine may have no certificate authorities.
+        config.ca_pem(Authority::new("tests").pem()).build().get("/a").expect_err("TLS").message
     };
     assert!(message(server.endpoint().replace("http://", "")).contains("uses TLS when insecure_skip_verify is given"));
     assert!(!message(server.endpoint().replace("http://", "https://")).contains("insecure_skip_verify"));

@@ -67,7 +67,8 @@ fn v2_keys_url_helper_joins_endpoint_prefix_and_key() {
 fn v2_keys_url_helper_carries_the_scheme_through_and_never_makes_https_plain() {
     let proxy = ScriptedServer::always(Reply::new(403));
     let config = Config::new(&["https://example.com".into()]).proxy(Some(&proxy.endpoint()));
-    config.build().get("/secret").expect_err("the proxy refuses");
+    // The machine may have no certificate authorities.
+    config.insecure_skip_verify().build().get("/secret").expect_err("the proxy refuses");
     let asked = proxy.requests().remove(0);
     assert_eq!((asked.method.as_str(), asked.target.as_str()), ("CONNECT", "example.com:443"));
 }

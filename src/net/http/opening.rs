@@ -183,7 +183,7 @@ mod tests {
     use tokio::net::TcpListener;
 
     use super::*;
-    use crate::net::tls::Tls;
+    use crate::net::tls::{Tls, TlsSettings};
     use crate::rt::clock;
 
     #[test]
@@ -192,7 +192,10 @@ mod tests {
         runtime.block_on(async {
             let listen = async || TcpListener::bind("127.0.0.1:0").await.expect("a listener");
             let (hanging, closing) = (listen().await, listen().await);
-            let tls = Tls::new(Default::default(), Default::default()).expect("the defaults");
+            // The machine may have no certificate authorities.
+            let mut settings = TlsSettings::default();
+            settings.set_insecure_skip_verify(true);
+            let tls = Tls::new(settings, Default::default()).expect("valid settings");
             let connector = Connector::new(Default::default(), None, Default::default(), tls, Default::default());
             let addresses = [&hanging, &closing].map(|listener| listener.local_addr().expect("an address"));
             connector.resolver.pretend("etcd.invalid", 443, addresses.to_vec());
