@@ -20,9 +20,7 @@ PC_FOR_SYSTEM := -e 's|^Libs: .*|& -Wl,-rpath,$${libdir}|' -e 's|^Libs.private: 
 else
 ORIGIN := $$ORIGIN
 endif
-# Hiding Rust's symbols is slow for the large debug build, which the quickstart and each part of the tests install anew.
-IS_BUILT_FOR_TESTS = $(filter %/debug/deps,$(BUILT))
-ifeq ($(KERNEL)$(IS_BUILT_FOR_TESTS),Linux)
+ifeq ($(KERNEL),Linux)
 INSTALL_STATIC = OBJCOPY='$(OBJCOPY)' packaging/static-library
 else
 INSTALL_STATIC = install -m 644
@@ -151,7 +149,7 @@ uninstall: ## use: Remove what `make install` installed, given the same settings
 
 .PHONY: check-installed
 check-installed: staged ## test-nightly: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
-	@scripts/install-missing gcc g++ pkg-config --optional cmake meson
+	@scripts/install-missing gcc g++ pkg-config --optional cmake meson llvm-objcopy
 	scripts/check-static-link
 	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC) $(if $(IS_LONG),,short)
 	$(WITH_ETCD) tests/install/static-library/run $(BUILT)

@@ -25,7 +25,7 @@ CI_clusters := $(CI_BUILDS) newest-v2-etcd \
 CI_packages := $(call TOGETHER,staged-debug more-tools newest-etcd) \
 	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-python-switching:slow check-cpp:slow \
 		test-hosts:slow test-cpp-switching:slow check-etcdc:slow test-go-switching:slow)
-CI_release := $(CI_BUILDS) staged-debug $(call TOGETHER,test-examples:slow test-generated deny) test-deployments:slow:newest
+CI_release := $(CI_BUILDS) staged-debug $(call TOGETHER,test-examples:slow check-static-library test-generated deny) test-deployments:slow:newest
 CI_debian-13 := test-debian-13
 # One machine leaves out debian-13, which builds everything again. It builds etcd 3.5 with the processor time that the tests leave.
 CI_tests := $(CI_BUILDS) newest-v2-etcd:idle $(foreach job,$(CI_TEST_JOBS),$(CI_$(job)))
@@ -73,7 +73,7 @@ TURN_JOBS := optimised sanitizers fuzz suites transports versions kine $(RELEASE
 LONG_optimised := staged $(OPTIMISED) check-docs
 LONG_sanitizers := sanitize-address sanitize-thread valgrind check-cpp test-go-race
 LONG_fuzz := fuzz
-LONG_suites := test-scripted:long test-catalogue:long test-other-suites:long check-etcdc \
+LONG_suites := test-scripted:long test-other-suites:long check-etcdc \
 	test-hosts test-cpp-switching test-python-switching test-go-switching:long test-go-switching:long:2.3
 LONG_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async \
 	test-real-etcd:quick,slow:hyper test-catalogue:hyper
@@ -90,7 +90,7 @@ LONG_differential := differential
 LONG_packaging := staged test-packages:slow check-cinstall site rustdoc
 LONG_benchmarks := staged check-counts test-benchmarks
 # These three can fail without any change of the code.
-LONG_machines := check-types test-newest-rust test-debian-12
+LONG_machines := check-types test-newest-rust test-debian-12 test-debian-13
 LONG_seeds := simulate
 LONG_advisories := advisories
 

@@ -50,7 +50,8 @@ build-for-more: test-tools ## prepare: Compile the other Rust suites
 
 .PHONY: staged-debug
 staged-debug: test-tools ## prepare: Install the debug library for the tests in other languages
-	@$(call INSTALL_DEBUG,$(DEBUG_STAGE))
+	@# Hiding Rust's symbols would delay every part, and only check-static-library needs it.
+	@$(call INSTALL_DEBUG,$(DEBUG_STAGE)) INSTALL_STATIC=cp
 
 .PHONY: newest-etcd
 newest-etcd: test-tools ## prepare: Build the newest etcd
