@@ -28,16 +28,18 @@ static void choose_trees(struct migration *migration)
     const struct options *options = migration->options;
     size_t count = options->argument_count > 0 ? (size_t)options->argument_count : 1;
     struct tree *trees = must_have(calloc(count, sizeof *trees));
+    size_t chosen = 0;
 
     for (size_t i = 0; i < count; i++) trees[i].path = path_argument(options->argument_count > 0 ? options->arguments[i] : "/");
     qsort(trees, count, sizeof *trees, compare_trees);
     for (size_t i = 0; i < count; i++) {
         bool is_included = false;
         path_map_set(&migration->arguments, trees[i].path, 1);
-        for (size_t k = 0; k < migration->tree_count; k++) is_included = is_included || is_listed_in(trees[k].path, trees[i].path);
+        for (size_t k = 0; k < chosen; k++) is_included = is_included || is_listed_in(trees[k].path, trees[i].path);
         if (is_included) free(trees[i].path);
-        else trees[migration->tree_count++] = trees[i];
+        else trees[chosen++] = trees[i];
     }
+    migration->tree_count = chosen;
     migration->trees = trees;
 }
 
