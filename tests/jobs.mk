@@ -14,22 +14,22 @@ QUICK_WITHOUT_V2 := build-for-test staged-debug $(call TOGETHER,$(addsuffix :wit
 
 # Each job of CI also runs alone, on a new machine. None needs the optimised library.
 CI_TEST_JOBS := core clusters packages release
-CI_JOBS := lint $(CI_TEST_JOBS) debian-13
+CI_JOBS := lint $(CI_TEST_JOBS) cross-checks debian-13
 CI_BUILDS := $(call TOGETHER,build-for-more more-tools newest-etcd)
-CI_lint := check-texts $(call TOGETHER,lint-rust more-tools lint-scripts) staged-debug check-docs:slow
-CI_core := more-tools build-for-more staged-debug check-oldest-rust:idle $(call TOGETHER,test-simulation test-commands) \
-	$(call TOGETHER,test-other-suites:slow valgrind:slow check-tiers) test-scripted:slow test-scripted:quick,slow:hyper
-CI_clusters := $(CI_BUILDS) newest-v2-etcd \
-	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-newest-v2 test-catalogue:slow test-store:newest) \
-	$(call TOGETHER,faults:slow differential:slow) test-proxies:slow:newest
+CI_lint := check-texts $(call TOGETHER,lint-rust more-tools lint-scripts:slow staged-debug) check-docs:slow
+CI_core := more-tools build-for-more staged-debug $(call TOGETHER,test-simulation test-commands) test-other-suites:slow test-scripted:slow
+CI_clusters := $(CI_BUILDS) newest-v2-etcd:idle $(call TOGETHER,faults:slow differential:slow) test-proxies:slow:newest newest-v2-etcd \
+	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-newest-v2 test-catalogue:slow test-store:newest)
 CI_packages := $(call TOGETHER,staged-debug more-tools newest-etcd) \
 	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-python-switching:slow check-cpp:slow \
 		test-hosts:slow test-cpp-switching:slow check-etcdc:slow test-go-switching:slow)
-CI_release := $(CI_BUILDS) staged-debug $(call TOGETHER,test-examples:slow check-static-library test-generated deny) test-deployments:slow:newest
+CI_release := $(CI_BUILDS) staged-debug $(call TOGETHER,test-examples:slow check-static-library test-generated deny)
+CI_cross-checks := $(CI_BUILDS) staged-debug $(call TOGETHER,check-oldest-rust valgrind:slow check-tiers) \
+	test-scripted:quick,slow:hyper test-deployments:slow:newest
 CI_debian-13 := test-debian-13
-# One machine leaves out debian-13, which builds everything again. It builds etcd 3.5 with the processor time that the tests leave.
+# To end within 45 minutes on one new machine, .ci/run leaves out the last two jobs. Idle processor time builds etcd 3.5.
 CI_tests := $(CI_BUILDS) newest-v2-etcd:idle $(foreach job,$(CI_TEST_JOBS),$(CI_$(job)))
-CI_ALL := $(CI_lint) $(CI_BUILDS) $(QUICK) $(CI_tests)
+CI_ALL := $(CI_lint) $(CI_BUILDS) $(QUICK) $(CI_tests) $(CI_cross-checks)
 
 # The first list decides a release, within two hours on two processors. A part that breaks that limit moves to the second list.
 OPTIMISED := check-binary test-scarce-memory scenarios-optimised check-installed
@@ -73,7 +73,7 @@ TURN_JOBS := optimised sanitizers fuzz suites transports versions kine $(RELEASE
 LONG_optimised := staged $(OPTIMISED) check-docs
 LONG_sanitizers := sanitize-address sanitize-thread valgrind check-cpp test-go-race
 LONG_fuzz := fuzz
-LONG_suites := test-scripted:long test-other-suites:long check-etcdc \
+LONG_suites := lint-scripts test-scripted:long test-other-suites:long check-etcdc \
 	test-hosts test-cpp-switching test-python-switching test-go-switching:long test-go-switching:long:2.3
 LONG_transports := test-real-etcd:quick,slow:tls test-real-etcd:quick,slow:async test-scripted:quick,slow:async test-catalogue:async \
 	test-real-etcd:quick,slow:hyper test-catalogue:hyper
@@ -114,7 +114,7 @@ test: test-tools ## use: Run each API on a real etcd, from every language
 	@$(RUN_PARTS) $(if $(shell scripts/etcd-version with-v2 --if-built 2>/dev/null),$(QUICK),$(QUICK_WITHOUT_V2))
 
 test-more: test-tools ## use: Run the other tests of CI, or one JOB of them
-	@$(RUN_PARTS) $(if $(JOB),$(CI_$(call CHOSEN_JOB,$(CI_JOBS) tests)),$(CI_lint) $(CI_tests))
+	@$(RUN_PARTS) $(if $(JOB),$(CI_$(call CHOSEN_JOB,$(CI_JOBS) tests)),$(CI_lint) $(CI_tests) $(CI_cross-checks))
 
 test-all: test-tools ## develop: Run test and test-more
 	@$(RUN_PARTS) $(CI_ALL)

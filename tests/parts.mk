@@ -182,7 +182,7 @@ lint-rust: ## test-more: rustfmt and clippy
 	cargo clippy --workspace --all-targets -- -D warnings
 
 .PHONY: lint-scripts
-lint-scripts: ## test-more: The linters of the other languages, and mypy
+lint-scripts: ## test-more: The linters of the other languages, and mypy (clang-tidy also on unchanged files)
 	@scripts/install-missing python3 git
 	scripts/lint
 
