@@ -34,8 +34,9 @@ CI_ALL := $(CI_lint) $(CI_BUILDS) $(QUICK) $(CI_tests) $(CI_cross-checks)
 # The first list decides a release, within two hours on two processors. A part that breaks that limit moves to the second list.
 OPTIMISED := check-binary test-scarce-memory scenarios-optimised check-installed
 RELEASE_CHECK := $(CI_ALL) $(call TOGETHER,staged check-types) $(OPTIMISED) $(call TOGETHER,test-packages:slow check-counts) \
-	simulate-new-seeds test-deployments:newest faults:20s lock-contest:60s sanitize-address test-go-race \
-	$(call TOGETHER,test-real-etcd:quick:3.6:tls test-real-etcd:quick:3.5 test-real-etcd:quick:3.7:async) test-upgrade released-c
+	$(call TOGETHER,simulate-new-seeds sanitize-address) test-deployments:newest faults:20s lock-contest:60s \
+	$(call TOGETHER,test-real-etcd:quick:3.6:tls test-real-etcd:quick:3.5 test-real-etcd:quick:3.7:async) test-upgrade \
+	$(call TOGETHER,released-c test-go-race)
 
 # The second list: a job runs if a file of its subject has changed. Subjects are paths as git takes them.
 SUBJECT_JOBS := cpp go python ruby-ffi ruby-fiddle etcdc miri stress decoders watches proxies counter systems
