@@ -4540,6 +4540,13 @@ ETCD_API uint64_t etcd_node_modified_index(const struct etcd_node *node);
 ETCD_API int64_t etcd_node_ttl(const struct etcd_node *node);
 
 /**
+ * Returns whether the node's TTL and expiration are a guess: the last that the client knew, or else 1 s. That happens
+ * only over v3, if the leader could not be asked in time, or the node's lease is gone. Do not write such a TTL back,
+ * or plan a renewal by it, but read the key again. Returns false if the node has no TTL.
+ */
+ETCD_API bool etcd_node_ttl_is_guessed(const struct etcd_node *node);
+
+/**
  * Gets the node's expiration time by the server's clock, as seconds since 1970 and nanoseconds. Either output may be
  * NULL. Returns false and sets both to 0 if the node has no TTL.
  */

@@ -84,12 +84,19 @@ pub struct Node {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Lifetime(u32);
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct TimeLeft {
+    ttl: i64,
+    expiration: Option<Expiration>,
+    is_guessed: bool,
+}
+
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Response {
     text: Vec<u8>,
     /// The children of all directories.
     nodes: Vec<Node>,
-    lifetimes: Vec<(i64, Option<Expiration>)>,
+    lifetimes: Vec<TimeLeft>,
     node: Option<Node>,
     prev_node: Option<Node>,
     action: Span,
@@ -154,14 +161,18 @@ impl Response {
     }
 
     pub fn ttl(&self, node: &Node) -> i64 {
-        self.lifetime(node).map_or(0, |(ttl, _)| *ttl)
+        self.lifetime(node).map_or(0, |left| left.ttl)
+    }
+
+    pub fn is_ttl_guessed(&self, node: &Node) -> bool {
+        self.lifetime(node).is_some_and(|left| left.is_guessed)
     }
 
     pub fn expiration(&self, node: &Node) -> Option<Expiration> {
-        self.lifetime(node).and_then(|(_, expiration)| *expiration)
+        self.lifetime(node).and_then(|left| left.expiration)
     }
 
-    fn lifetime(&self, node: &Node) -> Option<&(i64, Option<Expiration>)> {
+    fn lifetime(&self, node: &Node) -> Option<&TimeLeft> {
         self.lifetimes.get((node.lifetime.0 as usize).checked_sub(1)?)
     }
 
@@ -198,7 +209,7 @@ impl Response {
     /// The approximate memory use in bytes.
     pub fn weight(&self) -> usize {
         let nodes = self.nodes.len().saturating_mul(size_of::<Node>());
-        let lifetimes = self.lifetimes.len().saturating_mul(size_of::<(i64, Option<Expiration>)>());
+        let lifetimes = self.lifetimes.len().saturating_mul(size_of::<TimeLeft>());
         size_of::<Response>().saturating_add(self.text.len()).saturating_add(nodes).saturating_add(lifetimes)
     }
 
@@ -301,8 +312,16 @@ impl Builder {
     }
 
     pub fn add_lifetime(&mut self, ttl: i64, expiration: Option<Expiration>) -> Result<Lifetime> {
+        self.add_time_left(TimeLeft { ttl, expiration, is_guessed: false })
+    }
+
+    pub fn add_guessed_lifetime(&mut self, ttl: i64, expiration: Option<Expiration>) -> Result<Lifetime> {
+        self.add_time_left(TimeLeft { ttl, expiration, is_guessed: true })
+    }
+
+    fn add_time_left(&mut self, left: TimeLeft) -> Result<Lifetime> {
         memory::reserve(&mut self.response.lifetimes, 1, NODES)?;
-        self.response.lifetimes.push((ttl, expiration));
+        self.response.lifetimes.push(left);
         checked_u32(self.response.lifetimes.len()).map(Lifetime)
     }
 

@@ -297,6 +297,14 @@ pub unsafe extern "C" fn etcd_node_ttl(node: *const etcd_node) -> i64 {
     read_node(node, 0, |object, node| object.response.ttl(node))
 }
 
+/// Returns whether the node's TTL and expiration are a guess: the last that the client knew, or else 1 s. That happens
+/// only over v3, if the leader could not be asked in time, or the node's lease is gone. Do not write such a TTL back,
+/// or plan a renewal by it, but read the key again. Returns false if the node has no TTL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_node_ttl_is_guessed(node: *const etcd_node) -> bool {
+    read_node(node, false, |object, node| object.response.is_ttl_guessed(node))
+}
+
 /// Gets the node's expiration time by the server's clock, as seconds since 1970 and nanoseconds. Either output may be
 /// NULL. Returns false and sets both to 0 if the node has no TTL.
 #[unsafe(no_mangle)]

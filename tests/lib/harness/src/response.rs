@@ -24,6 +24,7 @@ pub struct Node {
     pub created_index: u64,
     pub modified_index: u64,
     pub ttl: i64,
+    pub ttl_is_guessed: bool,
     pub expiration: Option<(i64, i32)>,
     pub children: Vec<Node>,
 }
@@ -77,6 +78,7 @@ impl Node {
                 created_index: etcd_node_created_index(node),
                 modified_index: etcd_node_modified_index(node),
                 ttl: etcd_node_ttl(node),
+                ttl_is_guessed: etcd_node_ttl_is_guessed(node),
                 expiration: etcd_node_expiration(node, &mut seconds, &mut nanoseconds)
                     .then_some((seconds, nanoseconds)),
                 children: (0..etcd_node_child_count(node))
