@@ -39,7 +39,7 @@ RELEASE_CHECK := $(CI_ALL) $(call TOGETHER,staged check-types) $(OPTIMISED) $(ca
 	$(call TOGETHER,released-c test-go-race)
 
 # The second list: a job runs if a file of its subject has changed. Subjects are paths as git takes them.
-SUBJECT_JOBS := cpp go python ruby-ffi ruby-fiddle etcdc miri stress decoders watches proxies counter systems
+SUBJECT_JOBS := cpp go python ruby-ffi ruby-fiddle etcdc mixed-releases miri stress decoders watches proxies counter systems
 SUBJECT_cpp := bindings/cpp bindings/etcd-cpp-api
 LONG_cpp := check-cpp test-cpp-switching released-cpp
 SUBJECT_go := bindings/go
@@ -52,6 +52,8 @@ SUBJECT_ruby-fiddle := bindings/ruby
 LONG_ruby-fiddle := test-ruby-fiddle
 SUBJECT_etcdc := cli src/compat/keys
 LONG_etcdc := check-etcdc test-migration released-etcdc
+SUBJECT_mixed-releases := src/compat
+LONG_mixed-releases := test-mixed-releases test-mixed-releases:newest
 SUBJECT_miri := src/ffi src/rt
 LONG_miri := miri
 SUBJECT_stress := src/ffi src/rt

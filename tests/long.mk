@@ -64,6 +64,11 @@ test-kine: staged-debug ## test-nightly: What Go's clientv3 can do on kine works
 	@$(call GET_ETCDS,kine-0.13 kine-0.17)
 	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; bindings/python/tests/run ../../tests/kine
 
+.PHONY: test-mixed-releases
+test-mixed-releases: staged-debug ## test-nightly: The library of 0.5.0, which the first run builds, shares keys, queues and watchers with this one
+	@scripts/install-missing gcc git python3-venv
+	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; $(WITH_ETCD) bindings/python/tests/run ../../tests/mixed_releases
+
 .PHONY: test-watches
 test-watches: test-tools ## test-nightly: Check watchers and mirrors under every fault (as root)
 	@$(LABORATORY_TOOLS)
