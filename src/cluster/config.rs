@@ -25,7 +25,7 @@ use crate::types::keys::KeysSettings;
 use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
 /// Keeps a broken server from exhausting memory. etcd's own responses are far smaller.
-const DEFAULT_MAX_BODY: usize = 256 << 20;
+pub const DEFAULT_MAX_BODY: usize = 256 << 20;
 
 pub const MIRROR_AGES: RangeInclusive<Duration> = Duration::from_secs(5)..=Duration::from_secs(3600);
 

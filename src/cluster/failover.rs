@@ -193,6 +193,7 @@ impl<'a> Failover<'a> {
             needs_leader: false,
             expects_large_response: false,
             opened_by: None,
+            caller_resends: false,
         }
     }
 

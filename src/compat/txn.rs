@@ -25,6 +25,10 @@ pub fn exists(key: Bytes) -> Compare {
     compare(key, CompareResult::Greater, CompareTarget::Version, TargetUnion::Version(0))
 }
 
+pub fn never(key: Bytes) -> Compare {
+    compare(key, CompareResult::Less, CompareTarget::Version, TargetUnion::Version(0))
+}
+
 /// The server scans the whole range, so use this only for ranges that are nearly always empty.
 pub fn is_empty(from: Bytes, end: Bytes) -> Compare {
     let union = TargetUnion::CreateRevision(0);
@@ -33,6 +37,11 @@ pub fn is_empty(from: Bytes, end: Bytes) -> Compare {
 
 pub fn has_value(key: Bytes, value: Bytes) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Value, TargetUnion::Value(value))
+}
+
+/// Also holds for a missing key.
+pub fn has_no_lease(key: Bytes) -> Compare {
+    compare(key, CompareResult::Equal, CompareTarget::Lease, TargetUnion::Lease(0))
 }
 
 /// A missing key has revision 0.
@@ -86,6 +95,30 @@ pub fn nested(request: TxnRequest) -> RequestOp {
     RequestOp { request: Some(Request::RequestTxn(request)) }
 }
 
+/// Adds a comparison that always holds for each read that has none, so that all members of a cluster judge the transaction
+/// alike. In etcd 3.4 and 3.5, those that do not answer the client drop the reads before they check permissions.
+pub fn with_compared_reads(mut request: TxnRequest) -> TxnRequest {
+    for operation in request.success.iter().chain(&request.failure) {
+        let Some(Request::RequestRange(read)) = &operation.request else { continue };
+        if !request.compare.iter().any(|other| other.key == read.key && other.range_end == read.range_end) {
+            let always =
+                compare(read.key.clone(), CompareResult::Greater, CompareTarget::Version, TargetUnion::Version(-1));
+            // It comes last, because etcd reads nothing after a comparison that fails.
+            request.compare.push(Compare { range_end: read.range_end.clone(), ..always });
+        }
+    }
+    request
+}
+
+/// Wraps nested operations on keys in a range, so that all members of a cluster judge them alike. Those before 3.4.42,
+/// 3.5.28 and 3.6.9 check permissions only at the top level. Without a comparison the second branch never runs, but every
+/// member wants the rights for it: to read and write the whole range.
+pub fn envelope(operations: Vec<RequestOp>, from: Bytes, end: Bytes) -> TxnRequest {
+    let never_run = DeleteRangeRequest { key: from, range_end: end, prev_kv: true };
+    let failure = vec![RequestOp { request: Some(Request::RequestDeleteRange(never_run)) }];
+    TxnRequest { compare: Vec::new(), success: operations, failure }
+}
+
 /// The responses to the operations of a transaction, in order.
 pub struct Responses(std::vec::IntoIter<ResponseOp>);
 
@@ -94,11 +127,9 @@ impl Responses {
         Responses(response.responses.into_iter())
     }
 
-    /// A nested transaction stands for the read that it has chosen.
     pub fn read(&mut self) -> Result<RangeResponse> {
         match self.next() {
             Some(Response::ResponseRange(response)) => Ok(response),
-            Some(Response::ResponseTxn(response)) => Responses::new(response).read(),
             other => Err(unexpected("a range", other)),
         }
     }
@@ -121,10 +152,19 @@ impl Responses {
         }
     }
 
-    pub fn nested(&mut self) -> Result<TxnResponse> {
-        match self.next() {
-            Some(Response::ResponseTxn(response)) => Ok(response),
-            other => Err(unexpected("a transaction", other)),
+    pub fn last_delete(self) -> Result<DeleteRangeResponse> {
+        Responses(Vec::from_iter(self.0.last()).into_iter()).delete()
+    }
+
+    /// Follows nested transactions down to the one whose chosen branch nests no further.
+    pub fn innermost(&mut self) -> Result<TxnResponse> {
+        let response = match self.next() {
+            Some(Response::ResponseTxn(response)) => response,
+            other => return Err(unexpected("a transaction", other)),
+        };
+        match response.responses.first() {
+            Some(ResponseOp { response: Some(Response::ResponseTxn(_)) }) => Responses::new(response).innermost(),
+            _ => Ok(response),
         }
     }
 

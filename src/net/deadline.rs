@@ -38,6 +38,9 @@ pub struct Budget {
     pub expects_large_response: bool,
     /// A connection that was opened later does not get the request: see `new_connection_refusal`.
     pub opened_by: Option<Instant>,
+    /// Whether a gRPC request that may have been applied fails where it would be resent, because its caller has to build
+    /// it anew. `Progress::was_sent_before` then tells it to.
+    pub caller_resends: bool,
 }
 
 impl Budget {

@@ -112,7 +112,12 @@ fn push_fields(json: &mut Json, response: &Response, node: &Node) -> io::Result<
         push_name(json, "expiration")?;
         push_text(json, expiration.as_bytes())?;
     }
-    push_number(json, "ttl", response.ttl(node))
+    push_number(json, "ttl", response.ttl(node))?;
+    if response.is_ttl_guessed(node) {
+        push_name(json, "ttlIsGuessed")?;
+        write!(json, "true")?;
+    }
+    Ok(())
 }
 
 /// Omits the field if the number is zero.

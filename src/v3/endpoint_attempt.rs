@@ -108,7 +108,18 @@ pub struct EndpointAttempt<'a> {
 impl EndpointAttempt<'_> {
     /// Sends the call's main request. If it fails midway, `effect` decides whether another endpoint is tried.
     pub async fn send<A: Decode>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
-        let response = self.send_encoded(method, encode(request)?, effect).await?;
+        self.send_up_to(method, request, effect, self.api.config().max_body).await
+    }
+
+    /// Like `send`, with another limit for the size of the response than the client's.
+    pub async fn send_up_to<A: Decode>(
+        &self,
+        method: &'static str,
+        request: &impl Message,
+        effect: Effect,
+        max_response: usize,
+    ) -> Result<A> {
+        let response = self.send_logged_in(method, encode(request)?, effect, max_response).await?;
         self.decode(method, response, effect)
     }
 

@@ -9,6 +9,7 @@ use super::login::Login;
 use super::refusal;
 use super::resends::{Ending, Resends, Situation, Step, Token};
 use crate::cluster::Cluster;
+use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Evidence;
 use crate::common::error::Error;
@@ -44,7 +45,11 @@ pub async fn send(
     let mut sent_at = clock::now();
     let mut resends = Resends::new(user.as_ref().map_or(sent_at, |user| user.wanted_at));
     let (mut pause, mut blocked) = (None, pin!(until_blocked(user.clone())));
+    let mut is_in_doubt = false;
     loop {
+        if is_in_doubt && exchange.budget.caller_resends {
+            return Err(left_to_caller(endpoint));
+        }
         let ended = first(pin!(send_copy(&mut exchange, pause.take())), blocked.as_mut()).await;
         let token = user.as_ref().map_or(Token::Given, |user| Token::Of(user.login.as_deref()));
         let (step, reply) = match ended {
@@ -54,6 +59,7 @@ pub async fn send(
                     step @ (Step::Repeat(next_pause) | Step::RepeatInDoubt(next_pause)) => {
                         if matches!(step, Step::RepeatInDoubt(_)) {
                             exchange.progress.start_resend();
+                            is_in_doubt = true;
                         }
                         exchange.discard_copy();
                         pause = next_pause;
@@ -72,6 +78,7 @@ pub async fn send(
             First::Right(attempt) => {
                 exchange.restart();
                 let refusal = attempt.give_up_blocked(&exchange.request).map_err(AttemptError::Failed)?;
+                is_in_doubt = true;
                 (decide(&mut resends, (cluster, endpoint), &exchange, Ending::Blocked, token), Ok(Err(refusal)))
             }
         };
@@ -93,6 +100,12 @@ pub async fn send(
             blocked.set(until_blocked(user.clone()));
         }
     }
+}
+
+#[cold]
+fn left_to_caller(endpoint: &Endpoint) -> AttemptError {
+    let url = endpoint.url();
+    AttemptError::Failed(Failed::Unknown(Error::new(Status::Io, format!("{url}: the request got no answer")).at(url)))
 }
 
 async fn send_copy(exchange: &mut Exchange<'_>, pause: Option<Duration>) -> std::result::Result<CallResult, Reply> {

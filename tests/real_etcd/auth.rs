@@ -186,6 +186,8 @@ fn auth_is_enabled_by_root_and_disabled_by_nobody_else() {
     let root = user(&server, "root", "toor");
     assert_refused(root.auth().enable(), 409, "auth: already enabled");
     assert_refused(root.auth().user_remove("root"), 403, "auth: Cannot delete root user while auth is enabled.");
+    // Over TLS the certificate names this user. If it is unknown, etcd answers as if the user of the call were.
+    root.auth().user_add("test client", "secret").expect("added");
     for other in [client, user(&server, "bob", "secret"), user(&server, "root", "wrong"), user(&server, "eve", "x")] {
         let auth = other.auth();
         let refused = [
@@ -220,7 +222,7 @@ fn auth_is_enabled_by_root_and_disabled_by_nobody_else() {
     }
     root.auth().disable().expect("disabled");
     assert!(!root.auth().status().expect("off"));
-    assert_eq!(root.auth().user_list().expect("users stay"), ["bob", "root"]);
+    assert_eq!(root.auth().user_list().expect("users stay"), ["bob", "root", "test client"]);
 }
 
 /// Adds the users root and bob, who may do this with these keys once auth is enabled.

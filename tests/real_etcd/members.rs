@@ -114,6 +114,8 @@ fn a_change_that_would_cost_the_quorum_is_not_made() {
 fn without_a_quorum_there_is_no_leader_and_the_error_says_so() {
     let cluster = EtcdCluster::start(3);
     let client = Client::of(&cluster[0].endpoint());
+    // A login needs the quorum.
+    client.members_leader(None).expect("a leader");
     cluster[1].kill();
     cluster[2].kill();
     let failure = wait_for("the leader is lost", || client.members_leader(None).err());

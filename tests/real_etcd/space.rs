@@ -90,6 +90,7 @@ pub(crate) fn node_of(json: &Value) -> Node {
         created_index: index("createdIndex"),
         modified_index: index("modifiedIndex"),
         ttl: json["ttl"].as_i64().unwrap_or_default(),
+        ttl_is_guessed: false,
         expiration: json["expiration"].as_str().map(instant_of),
         children: json["nodes"].as_array().into_iter().flatten().map(node_of).collect(),
     }

@@ -5,7 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use etcd_client::testing::messages::response_op::Response as Answer;
 use etcd_client::testing::messages::{
-    KeyValue, LeaseGrantRequest, LeaseKeepAliveResponse, LeaseRevokeRequest, RangeResponse, ResponseOp, TxnResponse,
+    KeyValue, LeaseGrantRequest, LeaseKeepAliveResponse, LeaseRevokeRequest, PutResponse, ResponseHeader, ResponseOp,
+    TxnResponse,
 };
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Failure, Response, Set};
@@ -92,33 +93,37 @@ fn a_write_whose_answer_makes_no_sense_keeps_its_lease() {
     }
 }
 
-/// The lease of a key that was set by this library.
-const OURS: i64 = 0x0076_326b << 40 | 7;
-
-/// What there is at `/k`: a file with that lease, and no directory.
-fn file_with_a_lease() -> GrpcReply {
-    let file = KeyValue { key: "/k".into(), lease: OURS, mod_revision: 7, version: 1, ..KeyValue::default() };
-    let found =
-        |kvs| ResponseOp { response: Some(Answer::ResponseRange(RangeResponse { kvs, ..RangeResponse::default() })) };
-    let responses = vec![found(vec![file]), found(Vec::new())];
-    GrpcReply::message(&TxnResponse { responses, succeeded: true, ..TxnResponse::default() }.encode_to_vec())
+/// The response to a put over a file that has this lease.
+fn overwritten(lease: i64) -> GrpcReply {
+    let prev_kv = Some(KeyValue { key: "/k".into(), lease, mod_revision: 7, version: 1, ..KeyValue::default() });
+    let responses = vec![ResponseOp { response: Some(Answer::ResponsePut(PutResponse { header: None, prev_kv })) }];
+    let header = Some(ResponseHeader { revision: 30, ..ResponseHeader::default() });
+    GrpcReply::message(&TxnResponse { header, responses, succeeded: true }.encode_to_vec())
 }
 
 /// etcd's `grpc-proxy` gives a keep-alive up when the client has ended its side, and keeps the lease alive until then.
 #[test]
 fn a_refresh_ends_its_side_when_the_answer_is_there_and_not_before() {
-    let server = ScriptedGrpc::by(|call| match call.method.as_str() {
+    let mut first_lease = None;
+    let server = ScriptedGrpc::by(move |call| match call.method.as_str() {
         "/etcdserverpb.Lease/LeaseKeepAlive" if call.is_whole => GrpcReply::default().status(1, "context canceled"),
         "/etcdserverpb.Lease/LeaseKeepAlive" => {
-            let kept = LeaseKeepAliveResponse { id: OURS, ttl: 60, ..LeaseKeepAliveResponse::default() };
+            let kept = LeaseKeepAliveResponse { ttl: 60, ..LeaseKeepAliveResponse::default() };
             GrpcReply::head().data(&kept.encode_to_vec())
         }
-        "/etcdserverpb.KV/Txn" if !is_write(call) => file_with_a_lease(),
+        "/etcdserverpb.Lease/LeaseGrant" => {
+            first_lease.get_or_insert(LeaseGrantRequest::decode(call.message()).expect("a lease").id);
+            answer(call)
+        }
+        "/etcdserverpb.KV/Txn" => overwritten(first_lease.expect("a grant")),
         _ => answer(call),
     });
     let client = V3.client(&[server.endpoint()]);
-    client.set_with(None, "/k", "", &Set { refresh: true, ..with_ttl() }).expect("refreshed");
-    assert!(granted(&server).is_empty(), "it keeps its lease");
+    // The third one renews the lease of the first.
+    for _ in 0..3 {
+        client.set_with(None, "/k", "", &Set { refresh: true, ..with_ttl() }).expect("refreshed");
+    }
+    assert_eq!(granted(&server).len(), 2);
     let has_ended = || server.calls().iter().any(|call| call.method.ends_with("/LeaseKeepAlive") && call.is_whole);
     wait_until("the keep-alive ends", has_ended);
 }

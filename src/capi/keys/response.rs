@@ -224,7 +224,7 @@ pub unsafe extern "C" fn etcd_response_prev_node(response: *const etcd_response)
 /// Returns the whole response as JSON, for languages in which one call per field is expensive. It has etcd's fields
 /// (action, node, prevNode), plus index, clusterID and, if etcd_response_more_follow is true, moreFollow. If a key or
 /// value is not UTF-8, "key" or "value" has U+FFFD in place of the invalid bytes, and an additional "keyBase64" or
-/// "valueBase64" has the exact bytes.
+/// "valueBase64" has the exact bytes. A node has ttlIsGuessed if etcd_node_ttl_is_guessed is true.
 ///
 /// If `len` is not NULL, it receives the length in bytes. The string is built by the first call and borrowed from the
 /// response. Returns NULL if response is NULL or when out of memory.

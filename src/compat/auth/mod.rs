@@ -97,6 +97,8 @@ impl Procedure for IsEnabled {
             match status.await {
                 Ok(response) => Ok(Value::Flag(response.enabled)),
                 Err(AttemptError::Refused(refusal)) if refusal::is_auth_failure(&refusal) => Ok(Value::Flag(true)),
+                // The client's certificate names somebody who is no user.
+                Err(AttemptError::Refused(refusal)) if RefusalCode::UserNotFound.is(&refusal) => Ok(Value::Flag(true)),
                 // The method does not exist before etcd 3.5.
                 Err(AttemptError::Failed(Failed::NotSent(error))) if error.status() == Status::ApiNotServed => {
                     refuses_logins(attempt).await.map(Value::Flag)
@@ -147,7 +149,8 @@ impl Subject<'_> {
                 format!("auth: User {user} already exists."),
                 "its password was kept: change it with «etcd_auth_user_change_password»",
             ),
-            RefusalCode::UserNotFound => {
+            // In a call that names no user, it is about that of the client's certificate.
+            RefusalCode::UserNotFound if !user.is_empty() => {
                 v2_error(404, format!("auth: User {user} does not exist."), "«etcd_auth_user_list» shows the users")
             }
             RefusalCode::RoleExists => v2_error(409, format!("auth: Role {role} already exists."), ""),

@@ -1,59 +1,158 @@
 //! The steps that all keys calls share at an endpoint: sending the transaction and building the response.
 
-use super::known_leases::Known;
-use super::lease;
-use super::lease::Lease;
-use super::lifetimes::{Lifetimes, half_of_time_left};
+use std::sync::atomic::{AtomicBool, AtomicU32};
+use std::time::{Duration, Instant};
+
+use super::lease::{Lease, Reason};
 use super::nodes;
 use super::nodes::Nodes;
 use super::refused::StoreError;
 use super::state::State;
 use super::tree_key::TreeKey;
+use crate::cluster::attempt::Failed;
+use crate::cluster::config::DEFAULT_MAX_BODY;
 use crate::common::error;
-use crate::common::error::{Effect, Error, Outcome};
+use crate::common::error::{Effect, Outcome};
 use crate::common::faults;
-use crate::common::status::Status;
-use crate::net::deadline::MAX_SHARE;
+use crate::net::deadline::Budget;
 use crate::rt::clock;
-use crate::types::keys::Ttl;
+use crate::types::keys::{OwnedOperation, Ttl};
 use crate::types::response::Builder;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::features::Feature;
-use crate::v3::watch::commits::Moment;
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::index;
+use crate::v3::wire::messages::compare::CompareTarget;
 use crate::v3::wire::messages::request_op::Request;
 use crate::v3::wire::messages::{
-    KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, TxnResponse,
+    KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest, TxnResponse,
 };
 use crate::v3::wire::method;
+
+/// How often a write takes another lease because its own has ended, as a short one can during an election.
+const MAX_LOST_LEASES: u32 = 2;
 
 #[derive(Clone, Copy)]
 pub struct KeysCall<'a> {
     pub attempt: EndpointAttempt<'a>,
     pub state: &'a State,
+    pub notes: &'a Notes,
+    pub operation: &'a OwnedOperation,
     pub tree_key: &'a TreeKey,
     pub root: &'a str,
     pub effect: Effect,
+    /// The lease that the write attaches, or 0.
+    pub lease: i64,
+}
+
+/// What outlasts the attempts of a call.
+pub struct Notes {
+    pub started: Instant,
+    /// How often other clients have taken the names that an in-order create has offered.
+    pub conflicts: AtomicU32,
+    /// Whether a get has read a key whose lease was gone a moment later.
+    pub has_outdated_key: AtomicBool,
 }
 
 /// The result of a write.
 pub struct Change {
     pub action: &'static str,
-    /// The node, with the revision of the change. None if the caller wants no nodes.
-    pub node: Option<KeyValue>,
+    pub header: ResponseHeader,
+    /// The node, with the revision of the change.
+    pub node: KeyValue,
     pub was_removed: bool,
     /// The node before the write.
     pub previous: Option<KeyValue>,
 }
 
-impl KeysCall<'_> {
-    /// Sends the call's main transaction.
-    pub async fn send_txn(&self, request: &TxnRequest) -> Result<(ResponseHeader, TxnResponse)> {
-        if request.success.iter().chain(&request.failure).any(is_too_new_for_old_servers) {
-            Box::pin(self.attempt.require(Feature::KeysOverV3)).await?;
+impl Change {
+    pub fn created(action: &'static str, header: ResponseHeader, put: PutRequest) -> Change {
+        let PutRequest { key, value, lease, .. } = put;
+        let revision = header.revision;
+        let node = KeyValue { key, value, lease, create_revision: revision, mod_revision: revision, version: 1 };
+        Change { action, header, node, was_removed: false, previous: None }
+    }
+}
+
+impl<'a> KeysCall<'a> {
+    pub fn has_final_slash(&self) -> bool {
+        self.operation.key().ends_with('/')
+    }
+
+    pub fn wants_nodes(&self) -> bool {
+        !matches!(self.operation, OwnedOperation::Set { options, .. } if options.no_value_on_success)
+    }
+
+    pub fn time_left(&self) -> Option<Duration> {
+        Some(self.attempt.budget.deadline?.saturating_duration_since(clock::read()))
+    }
+
+    /// How long a write that has been applied may wait for something more.
+    pub fn patience(&self, limit: Duration) -> Duration {
+        let patience = self.time_left().map_or(limit, |left| limit.min(left / 2));
+        // Until then, the failover has no reason to send the write elsewhere.
+        self.attempt.progress.set_due_at(clock::read() + patience);
+        patience
+    }
+
+    /// Runs `apply`, with an empty lease if there is a TTL, and builds the response.
+    pub async fn write<F: Future<Output = Result<Change>>>(
+        self,
+        ttl: Option<Ttl>,
+        reason: Reason,
+        apply: impl Fn(KeysCall<'a>) -> F,
+    ) -> Result<Value> {
+        let Some(ttl) = ttl else {
+            let change = apply(self).await?;
+            return self.report(change, None).await;
+        };
+        let progress = self.attempt.progress;
+        let mut lost_leases = 0;
+        loop {
+            let lease = Box::pin(self.state.lease_pool.take(self, ttl, reason)).await?;
+            let was_in_doubt = progress.was_sent_before();
+            let is_to_be_resent = || progress.was_sent_before() && !was_in_doubt;
+            match apply(KeysCall { lease: lease.id, ..self }).await {
+                Ok(change) => return self.report(change, Some(lease)).await,
+                // If its first copy was applied, another client may be revoking that lease.
+                Err(AttemptError::Failed(Failed::Unknown(_))) if is_to_be_resent() => {}
+                Err(AttemptError::Refused(refusal))
+                    if RefusalCode::LeaseNotFound.is(&refusal) && lost_leases < MAX_LOST_LEASES =>
+                {
+                    lost_leases += 1;
+                }
+                Err(attempt_error) => {
+                    if attempt_error.is_not_applied() {
+                        self.state.lease_pool.give_back(self.attempt, lease);
+                    }
+                    return Err(attempt_error);
+                }
+            }
         }
-        let mut response: TxnResponse = self.attempt.send(method::TXN, request, self.effect).await?;
+    }
+
+    pub async fn require_current_server(&self) -> Result<()> {
+        Box::pin(self.attempt.require(Feature::KeysOverV3)).await
+    }
+
+    /// Sends a transaction that may apply the call.
+    pub async fn send_txn(&self, request: &TxnRequest) -> Result<(ResponseHeader, TxnResponse)> {
+        if is_too_new_for_old_servers(request) {
+            self.require_current_server().await?;
+        }
+        let mut max_response = self.attempt.api.config().max_body;
+        if !self.wants_nodes() {
+            // A previous value that the caller has not asked for must not fail the write.
+            max_response = max_response.max(DEFAULT_MAX_BODY);
+        }
+        let budget = &Budget { caller_resends: self.lease != 0, ..*self.attempt.budget };
+        let attempt = EndpointAttempt { budget, ..self.attempt };
+        let mut response: TxnResponse = attempt.send_up_to(method::TXN, request, self.effect, max_response).await?;
+        if !response.succeeded {
+            // The next try gets a share of its own.
+            attempt.progress.mark_prepared(clock::now());
+        }
         Ok((response.header.take().unwrap_or_default(), response))
     }
 
@@ -70,37 +169,30 @@ impl KeysCall<'_> {
         }
     }
 
-    /// Builds the response to an applied write. `new` is the lease of the new node.
-    pub async fn report(&self, header: &ResponseHeader, change: Change, new: Option<Lease>) -> Result<Value> {
-        self.state.last_in_order.lock().iter_mut().for_each(|(last, _)| last.advance(header.revision));
+    /// Builds the response to an applied write. `lease` is that of the new node.
+    pub async fn report(&self, change: Change, lease: Option<Lease>) -> Result<Value> {
+        self.attempt.progress.mark_applied();
+        if let Some((last, _)) = &mut *self.state.last_in_order.lock() {
+            last.advance(change.header.revision);
+        }
         // The write is in the store even if the response cannot be built.
-        self.build_response(header, change, new).await.map_err(|attempt_error| match attempt_error {
+        self.build_response(change, lease).await.map_err(|attempt_error| match attempt_error {
             AttemptError::Answered(error) => AttemptError::Answered(error.with_outcome(Outcome::Applied)),
             other => other,
         })
     }
 
-    async fn build_response(&self, header: &ResponseHeader, change: Change, new: Option<Lease>) -> Result<Value> {
-        let previous = change.previous.as_ref().filter(|kv| ![0, new.map_or(0, |new| new.id)].contains(&kv.lease));
-        let mut lifetimes = new.map(Lifetimes::from_granted).unwrap_or_default();
-        if let Some(new) = new {
-            self.on_attached(new, header, change.previous.as_ref()).await?;
-        }
-        if let Some(previous) = previous {
-            self.attempt.progress.mark_applied();
-            lifetimes = lifetimes.merge(match new.and_then(|new| self.keep_for_reuse(previous, new, header)) {
-                Some(known) => Lifetimes::from_known(previous.lease, &known),
-                None => Lifetimes::fetch_and_release(*self, previous.lease, change.was_removed).await,
-            });
+    async fn build_response(&self, mut change: Change, lease: Option<Lease>) -> Result<Value> {
+        let lifetimes = self.state.lease_pool.on_written(*self, &mut change, lease).await?;
+        if !self.wants_nodes() {
+            return Ok(finish(self.tree_key, Builder::with_text_capacity(0)?, change.action, &change.header)?);
         }
         let nodes = Nodes { root: self.root, lifetimes: &lifetimes };
         let text_length = |kv: &KeyValue| kv.key.len().saturating_add(kv.value.len());
-        let capacity = change.node.iter().chain(&change.previous).map(text_length).sum();
+        let capacity = text_length(&change.node).saturating_add(change.previous.as_ref().map_or(0, text_length));
         let mut builder = Builder::with_text_capacity(capacity)?;
-        if let Some(kv) = &change.node
-            && let Some(node) = nodes.add(&mut builder, kv)?
-        {
-            let revision = kv.mod_revision;
+        if let Some(node) = nodes.add(&mut builder, &change.node)? {
+            let revision = change.node.mod_revision;
             builder.set_node(if change.was_removed {
                 nodes::removed(node, revision)
             } else {
@@ -112,39 +204,7 @@ impl KeysCall<'_> {
         {
             builder.set_prev_node(node);
         }
-        Ok(finish(self.tree_key, builder, change.action, header)?)
-    }
-
-    async fn on_attached(&self, new: Lease, header: &ResponseHeader, previous: Option<&KeyValue>) -> Result<()> {
-        if !new.is_proven_by(header) {
-            Box::pin(self.renew_again(new)).await?;
-        }
-        let mut known = Known::new(new.ttl, new.began_at.unwrap_or_else(Moment::now), header);
-        let is_refresh = lease::is_refreshed(new.id, previous.map(|previous| previous.lease));
-        // An earlier copy of the request may still attach the lease, whichever key has it by then.
-        known.is_reusable = !self.attempt.progress.was_sent_before() && !is_refresh;
-        self.state.known_leases.remember(new.id, known);
-        Ok(())
-    }
-
-    /// For a used lease whose renewal has gone to a former leader. A key must not live shorter than its TTL unnoticed.
-    async fn renew_again(&self, lease: Lease) -> error::Result<()> {
-        self.attempt.progress.mark_applied();
-        let renewing = lease::renew(self.attempt, lease.id, Ttl::from_ms(lease.ttl.saturating_mul(1000))?);
-        if let Ok(Ok(Some(_))) = clock::timeout(half_of_time_left(self.attempt).min(MAX_SHARE), renewing).await {
-            return Ok(());
-        }
-        let url = self.attempt.endpoint.url();
-        let text = format!("the key was written at {url}, but the new leader has not confirmed its TTL; refresh it");
-        Err(Error::new(Status::Timeout, text).at(url))
-    }
-
-    /// Returns None if the lease of the overwritten value has to be released.
-    fn keep_for_reuse(&self, previous: &KeyValue, new: Lease, header: &ResponseHeader) -> Option<Known> {
-        let known = self.state.known_leases.current(previous, header)?;
-        let lease = Lease { id: previous.lease, ..new };
-        let is_wanted = known.is_reusable && known.ttl == new.ttl && !self.state.spare_leases.was_taken(lease.id);
-        (is_wanted && self.state.replaced_leases.keep(lease, known.remainder())).then_some(known)
+        Ok(finish(self.tree_key, builder, change.action, &change.header)?)
     }
 }
 
@@ -156,12 +216,9 @@ pub fn finish(tree_key: &TreeKey, mut builder: Builder, action: &str, header: &R
     Ok(Value::Response(Box::new(response)))
 }
 
-/// An old server also ignores the range of a comparison. It then still finds the marker of a directory, which is enough
-/// for a key at the top.
-fn is_too_new_for_old_servers(operation: &RequestOp) -> bool {
-    match &operation.request {
-        Some(Request::RequestTxn(_)) => true,
-        Some(Request::RequestPut(put)) => put.ignore_value || put.ignore_lease,
-        _ => false,
-    }
+/// An old server also ignores the range of a comparison. It then still finds the marker of a directory, which is enough.
+fn is_too_new_for_old_servers(request: &TxnRequest) -> bool {
+    let compares_lease = request.compare.iter().any(|compare| compare.target == CompareTarget::Lease as i32);
+    let keeps_value = |request: &Request| matches!(request, Request::RequestPut(put) if put.ignore_value);
+    compares_lease || request.success.iter().any(|operation| operation.request.as_ref().is_some_and(keeps_value))
 }

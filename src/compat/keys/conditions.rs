@@ -44,10 +44,6 @@ impl SetKind {
     }
 }
 
-pub fn no_files_above(tree_key: &TreeKey) -> Vec<Compare> {
-    tree_key.ancestors().map(|above| is_missing(above.file())).collect()
-}
-
 /// The marker is compared first, so that the server need not scan a directory that has one.
 pub fn no_directory(tree_key: &TreeKey) -> [Compare; 2] {
     [is_missing(tree_key.directory()), is_empty(tree_key.directory(), tree_key.end())]
@@ -65,22 +61,21 @@ pub fn comparisons(tree_key: &TreeKey, value: Option<Bytes>, index: u64) -> Vec<
     value.into_iter().chain(revision.map(|revision| was_changed_at(tree_key.file(), revision))).collect()
 }
 
-/// The v2 error for a failed comparison, or None if the file matches.
-pub fn mismatch(file: &KeyValue, value: Option<&[u8]>, index: u64) -> Result<Option<StoreError>> {
+/// The v2 error for a failed comparison.
+pub fn mismatch(file: &KeyValue, value: Option<&[u8]>, index: u64) -> Result<StoreError> {
     const CAUSE: &str = "the two values that differ";
     let modified = decode::index(file.mod_revision);
     let wrong_value = value.filter(|value| *value != file.value);
     let wrong_index = (index != 0 && index != modified).then(|| format!("[{index} != {modified}]"));
     let cause = match (wrong_value, wrong_index) {
-        (None, None) => return Ok(None),
-        (None, Some(wrong_index)) => wrong_index,
+        (None, wrong_index) => wrong_index.unwrap_or_default(),
         (Some(value), wrong_index) => {
             let (wanted, found) = (memory::lossy(value, CAUSE)?, memory::lossy(&file.value, CAUSE)?);
             let separator = if wrong_index.is_some() { " " } else { "" };
             memory::concat(&["[", &wanted, " != ", &found, "]", separator, &wrong_index.unwrap_or_default()], CAUSE)?
         }
     };
-    Ok(Some(StoreError::compare_failed(cause)))
+    Ok(StoreError::compare_failed(cause))
 }
 
 pub fn directory_ttl_error(tree_key: &TreeKey) -> AttemptError {

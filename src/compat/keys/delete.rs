@@ -1,108 +1,109 @@
-//! Delete and compare-and-delete: one transaction each.
+//! Delete and compare-and-delete.
+
+use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
 use super::conditions::{comparisons, expected_value, mismatch};
-use super::lookup;
-use super::lookup::Found;
+use super::reach::{Found, Goal, Reach, Subject, as_marker};
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
-use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, nested};
+use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, never, read_first, with_compared_reads};
 use crate::types::keys::DeleteOptions;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::Result;
-use crate::v3::wire::messages::{KeyValue, RequestOp, ResponseHeader, TxnRequest};
+use crate::v3::wire::messages::{KeyValue, ResponseHeader, TxnRequest};
 
 pub async fn run(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Value> {
-    let tree_key = call.tree_key;
-    let compares = options.prev_value.is_some() || options.prev_index != 0;
-    if tree_key.is_root() {
-        let store_error = if compares { StoreError::root_is_not_a_file() } else { StoreError::root_is_read_only() };
+    if call.tree_key.is_root() {
+        let store_error =
+            if compares(options) { StoreError::root_is_not_a_file() } else { StoreError::root_is_read_only() };
         return Err(call.refuse_root(store_error).await);
     }
-    if compares { compare_and_delete(call, options).await } else { delete_unconditionally(call, options).await }
+    call.refuse_too_deep().await?;
+    let change = apply(call, options).await?;
+    call.report(change, None).await
 }
 
-async fn compare_and_delete(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Value> {
-    let tree_key = call.tree_key;
-    let mut compare = vec![exists(tree_key.file())];
-    compare.extend(comparisons(tree_key, expected_value(options.prev_value.as_deref())?, options.prev_index));
-    let failure = lookup::for_write(call).await?;
-    let request = TxnRequest { compare, success: vec![delete(tree_key.file())], failure };
-    let (header, response) = call.send_txn(&request).await?;
-    let succeeded = response.succeeded;
-    let mut responses = Responses::new(response);
-    if succeeded {
-        return report_deleted(call, "compareAndDelete", &header, responses.delete()?.prev_kvs.into_iter().next())
-            .await;
-    }
-    let store_error = match lookup::found(call, &mut responses)? {
-        Found::Nothing(store_error) => store_error,
-        Found::File(file) => mismatch(&file, options.prev_value.as_deref(), options.prev_index)?
-            .unwrap_or_else(|| StoreError::compare_failed(String::new())),
-        Found::Directory(_) => StoreError::not_a_file(tree_key),
-    };
-    Err(call.refuse(store_error, &header))
+fn compares(options: &DeleteOptions) -> bool {
+    options.prev_value.is_some() || options.prev_index != 0
 }
 
-async fn delete_unconditionally(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Value> {
-    let tree_key = call.tree_key;
-    // Runs if the key is not a file.
-    let mut otherwise = lookup::for_write(call).await?;
-    if options.recursive {
-        otherwise.push(delete_all(tree_key.directory(), tree_key.end()));
-    } else if options.dir {
-        otherwise = vec![delete_empty_directory(tree_key, otherwise)];
-    }
-    let compare = vec![exists(tree_key.file())];
-    let request = TxnRequest { compare, success: vec![delete(tree_key.file())], failure: otherwise };
-    let (header, response) = call.send_txn(&request).await?;
-    let succeeded = response.succeeded;
-    let mut responses = Responses::new(response);
-    if succeeded {
-        return report_deleted(call, "delete", &header, responses.delete()?.prev_kvs.into_iter().next()).await;
-    }
-    if options.dir && !options.recursive {
-        let response = responses.nested()?;
-        let was_empty = response.succeeded;
-        responses = Responses::new(response);
-        if was_empty {
-            return report_deleted(call, "delete", &header, responses.delete()?.prev_kvs.into_iter().next()).await;
+async fn apply(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Change> {
+    let key = call.tree_key;
+    let takes_directory = (options.dir || options.recursive) && !compares(options);
+    let mut reach = Reach::new(Goal::Change, Subject::of(call, takes_directory));
+    loop {
+        let request = txn(key, options, &reach)?;
+        let Some((header, response)) = reach.send(call, request).await? else { continue };
+        let was_file = response.succeeded;
+        let mut responses = Responses::new(response);
+        if was_file {
+            let action = if compares(options) { "compareAndDelete" } else { "delete" };
+            return Ok(removal(action, header, responses.delete()?.prev_kvs.pop()));
         }
+        let Some(found) = reach.examine(key, &mut responses)? else { continue };
+        let store_error = match found {
+            Found::Nothing(store_error) => store_error,
+            Found::File(file) => mismatch(&file, options.prev_value.as_deref(), options.prev_index)?,
+            Found::Directory(_) if !takes_directory => StoreError::not_a_file(key),
+            // The branch that has found the tree has also deleted it.
+            Found::Directory(first) if options.recursive => {
+                call.attempt.progress.mark_applied();
+                let was_empty = first.key == key.directory() && responses.last_delete()?.deleted == 1;
+                if !was_empty {
+                    Box::pin(call.state.lease_pool.on_tree_deleted(call, &header)).await;
+                }
+                return Ok(removal("delete", header, Some(as_marker(key, first))));
+            }
+            Found::Directory(_) => match Box::pin(delete_empty_directory(call)).await? {
+                Some(change) => return Ok(change),
+                None => continue,
+            },
+        };
+        return Err(call.refuse(store_error, &header));
     }
-    let store_error = match lookup::found(call, &mut responses)? {
-        Found::Nothing(store_error) => store_error,
-        Found::Directory(inside) if options.recursive => {
-            let first = inside.kvs.into_iter().next().unwrap_or_default();
-            return report_deleted(call, "delete", &header, Some(KeyValue { key: tree_key.directory(), ..first }))
-                .await;
-        }
-        Found::Directory(_) if options.dir => StoreError::not_empty(tree_key),
-        Found::Directory(_) | Found::File(_) => StoreError::not_a_file(tree_key),
+}
+
+fn txn(key: &TreeKey, options: &DeleteOptions, reach: &Reach) -> Result<TxnRequest> {
+    let mut otherwise = reach.lookup(key);
+    if options.recursive && !compares(options) && reach.has_directory() {
+        otherwise.push(delete_all(key.directory(), key.end()));
+    }
+    if !reach.has_file() {
+        return Ok(TxnRequest { compare: vec![never(key.directory())], success: Vec::new(), failure: otherwise });
+    }
+    let mut compare = reach.conditions(key);
+    compare.extend(comparisons(key, expected_value(options.prev_value.as_deref())?, options.prev_index));
+    Ok(TxnRequest { compare, success: vec![delete(key.file())], failure: otherwise })
+}
+
+/// Returns None if the directory has gone since it was found.
+async fn delete_empty_directory(call: KeysCall<'_>) -> Result<Option<Change>> {
+    let key = call.tree_key;
+    // An older server would ignore the range of the comparison.
+    call.require_current_server().await?;
+    let after_marker = [&key.directory()[..], b"\0"].concat();
+    let request = TxnRequest {
+        compare: vec![exists(key.directory()), is_empty(after_marker.into(), key.end())],
+        success: vec![delete(key.directory())],
+        failure: vec![read_first(key.directory(), key.end())],
     };
-    Err(call.refuse(store_error, &header))
+    let (header, response) = call.send_txn(&with_compared_reads(request)).await?;
+    if response.succeeded {
+        return Ok(Some(removal("delete", header, Responses::new(response).delete()?.prev_kvs.pop())));
+    }
+    match Responses::new(response).read_one()? {
+        Some(_) => Err(call.refuse(StoreError::not_empty(key), &header)),
+        None => Ok(None),
+    }
 }
 
-fn delete_empty_directory(tree_key: &TreeKey, otherwise: Vec<RequestOp>) -> RequestOp {
-    let after_marker = [&tree_key.directory()[..], b"\0"].concat();
-    nested(TxnRequest {
-        compare: vec![exists(tree_key.directory()), is_empty(after_marker.into(), tree_key.end())],
-        success: vec![delete(tree_key.directory())],
-        failure: otherwise,
-    })
-}
-
-async fn report_deleted(
-    call: KeysCall<'_>,
-    action: &'static str,
-    header: &ResponseHeader,
-    previous: Option<KeyValue>,
-) -> Result<Value> {
-    let node = previous.as_ref().map(|previous| KeyValue {
+fn removal(action: &'static str, header: ResponseHeader, previous: Option<KeyValue>) -> Change {
+    let node = KeyValue {
         mod_revision: header.revision,
         lease: 0,
-        value: Default::default(),
-        ..previous.clone()
-    });
-    // The lease is left to expire or be reused, because watches use it to distinguish a delete from an expiry.
-    call.report(header, Change { action, node, was_removed: true, previous }, None).await
+        value: Bytes::new(),
+        ..previous.clone().unwrap_or_default()
+    };
+    Change { action, header, node, was_removed: true, previous }
 }

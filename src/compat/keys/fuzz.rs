@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::lease::{Lease, is_ours, is_refreshed};
+use super::known_leases::Known;
+use super::lease::{is_ours, is_refreshed};
 use super::lifetimes::Lifetimes;
 use super::listing::Listing;
 use super::nodes::Nodes;
@@ -10,6 +11,7 @@ use super::tree_key::TreeKey;
 use crate::common::fuzz::{FuzzTarget, texts};
 use crate::types::keys::KeysSettings;
 use crate::types::response::{Builder, Response};
+use crate::v3::watch::commits::Moment;
 use crate::v3::wire::messages::KeyValue;
 
 pub const TARGETS: &[FuzzTarget] = &[
@@ -63,7 +65,7 @@ fn check_lease(input: &[u8]) -> bool {
     let (id, ttl, has_tag) = (i64::from_be_bytes(*id), i64::from_be_bytes(*ttl), input.starts_with(b"v2k"));
     assert_eq!((is_ours(id), is_refreshed(id, Some(id))), (has_tag, has_tag));
     assert_eq!(is_refreshed(id, None), has_tag && input[3] >= 0x80);
-    let lifetimes = Lifetimes::from_granted(Lease { id, ttl, ..Lease::default() });
+    let lifetimes = Lifetimes::from_known(id, &Known::new(ttl, Moment::now()));
     assert!(lifetimes.contains(id) && !lifetimes.contains(!id));
     lifetimes.add(&mut Builder::with_text_capacity(0).expect("memory"), id).is_ok()
 }

@@ -1,5 +1,8 @@
 //! Get: reads a file with one request, and finds out what else a key is with one more. `listing.rs` reads on in a directory.
 //!
+//! That *lookup* reads the key and its ancestors at one revision, and so determines v2's error code. etcd counts all keys of
+//! a range, even for a limit of 1. So it assumes that the ancestors have markers, and is repeated if one is missing.
+//!
 //! A missing key gets a hint if it exists outside the tree, without a leading slash. `etcdctl put foo bar` creates such
 //! a key, but a get of `foo` reads `/foo`.
 
@@ -9,15 +12,13 @@ use bytes::Bytes;
 
 use super::call::{KeysCall, finish};
 use super::lifetimes::Lifetimes;
-use super::listing::{Listing, Paging, Unfinished};
-use super::lookup::{Found, Lookup};
+use super::listing::{self, Listing, Paging, Unfinished};
 use super::nodes::Nodes;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
-use super::{listing, lookup};
 use crate::cluster::attempt::Failed;
 use crate::common::error::Error;
-use crate::compat::txn::{Responses, read, read_first, read_key};
+use crate::compat::txn::{Responses, read, read_first, read_key, read_one};
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::response::Builder;
 use crate::types::value::Value;
@@ -107,7 +108,7 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions<'_>) -> Resul
     let (listing, mut marked) = (Listing::new(call.tree_key, options.recursive), call.tree_key.depth());
     let Paging { sizer, transfer, .. } = options.paging;
     let (header, lookup, mut responses) = loop {
-        let requests = lookup::for_read(call.tree_key, marked, read(listing.first_page(sizer.keys())));
+        let requests = Lookup::requests(call.tree_key, marked, read(listing.first_page(sizer.keys())));
         let sending = Box::pin(send_lookup(call, options, requests));
         let (header, mut responses) =
             transfer.follow((call.attempt.budget, call.attempt.progress), (sizer, sizer.keys()), sending).await?;
@@ -118,12 +119,65 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions<'_>) -> Resul
         marked = lookup.existing;
     };
     call.state.no_file_hint.record(lookup.file.is_none());
-    // Like a plain read, this finds a file whatever is above it.
-    let found = lookup.file.clone().filter(|_| !options.is_directory).map(Found::File);
-    match found.unwrap_or_else(|| lookup.found(call.tree_key)) {
-        Found::Nothing(store_error) => Err(refuse_with_outside_hint(call, store_error, &header, &mut responses)),
-        Found::File(file) => file_response(call, &header, &file).await,
-        Found::Directory(first_page) => directory_response(call, options, &header, listing, first_page).await,
+    let tree_key = call.tree_key;
+    let store_error = match (lookup.file, lookup.file_above) {
+        // Like a plain read, this finds a file whatever is above it.
+        (Some(file), above) if above.is_none() || !options.is_directory => {
+            return file_response(call, &header, &file).await;
+        }
+        (_, Some(above)) => StoreError::not_a_directory(&above),
+        // The root always exists.
+        _ if !lookup.inside.kvs.is_empty() || tree_key.is_root() => {
+            return directory_response(call, options, &header, listing, lookup.inside).await;
+        }
+        _ => StoreError::not_found(tree_key.ancestors().nth(lookup.existing).as_ref().unwrap_or(tree_key)),
+    };
+    Err(refuse_with_outside_hint(call, store_error, &header, &mut responses))
+}
+
+struct Lookup {
+    file: Option<KeyValue>,
+    inside: RangeResponse,
+    /// The topmost ancestor that is a file.
+    file_above: Option<TreeKey>,
+    /// How many ancestors, from the top, are known to exist.
+    existing: usize,
+}
+
+impl Lookup {
+    /// Assumes that the upper `marked` ancestors have markers. `inside` reads the key as a directory.
+    fn requests(tree_key: &TreeKey, marked: usize, inside: RequestOp) -> Vec<RequestOp> {
+        let mut requests = Vec::new();
+        for (level, above) in tree_key.ancestors().enumerate() {
+            let marker = above.directory();
+            requests.push(read_key(above.file()));
+            requests.push(if level < marked { read_key(marker) } else { read_first(marker, above.end()) });
+        }
+        if !tree_key.is_root() {
+            requests.push(read_one(tree_key.file()));
+        }
+        requests.push(inside);
+        requests
+    }
+
+    fn read(tree_key: &TreeKey, responses: &mut Responses) -> Result<Lookup> {
+        let mut file_above = None;
+        let mut existing = 0;
+        for (count, above) in (1..).zip(tree_key.ancestors()) {
+            if responses.read_one()?.is_some() {
+                file_above.get_or_insert(above);
+            }
+            if responses.read_one()?.is_some() {
+                existing = count;
+            }
+        }
+        let file = if tree_key.is_root() { None } else { responses.read_one()? };
+        let inside = responses.read()?;
+        // Any key proves the directories above it, and below a file they make no difference.
+        if file.is_some() || !inside.kvs.is_empty() || file_above.is_some() {
+            existing = tree_key.depth();
+        }
+        Ok(Lookup { file, inside, file_above, existing })
     }
 }
 
@@ -160,13 +214,25 @@ async fn list_without_lookup(
     let listing = Listing::new(call.tree_key, options.recursive);
     let Paging { sizer, transfer, .. } = options.paging;
     let request = RangeRequest { serializable: options.serializable, ..listing.first_page(sizer.keys()) };
-    let sending = Box::pin(call.attempt.send(method::RANGE, &request, call.effect));
-    let mut page: RangeResponse =
+    // grpc-proxy would answer a plain range from its cache, which the nested put of an in-order create does not clear.
+    let mut request = TxnRequest { success: vec![read(request)], ..Default::default() };
+    // The file was missing a moment ago, but the error has to hold at its own index.
+    let reads_file = !can_be_a_file && !options.is_directory && !call.tree_key.is_root();
+    if reads_file {
+        let file = RangeRequest { key: call.tree_key.file(), serializable: options.serializable, ..Default::default() };
+        request.success.push(read(file));
+    }
+    let sending = Box::pin(call.send_txn(&request));
+    let (header, response) =
         match transfer.follow((call.attempt.budget, call.attempt.progress), (sizer, sizer.keys()), sending).await {
             Err(AttemptError::Refused(_)) => return Err(AttemptError::Refused(refusal)),
             response => response?,
         };
-    let header = page.header.take().unwrap_or_default();
+    let mut responses = Responses::new(response);
+    let page = responses.read()?;
+    if reads_file && let Some(file) = responses.read_one()? {
+        return file_response(call, &header, &file).await;
+    }
     if page.kvs.is_empty() {
         return Err(if can_be_a_file {
             AttemptError::Refused(refusal)

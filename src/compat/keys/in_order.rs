@@ -3,39 +3,47 @@
 //! Every create changes the directory's marker, and no name is above the revision of its create. So the number after a
 //! revision that the store has reached is a valid name, unless the marker has changed since. For a moment after a create,
 //! the revision of the client's last write serves, and saves a read.
+//!
+//! In a busy queue the marker never stays unchanged for the round trip of a distant client. So after a conflict a create
+//! offers a name for each revision that the marker is likely to have by then, and etcd chooses among them.
 
+use std::ops::Range;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
-use super::conditions::{no_directory, no_files_above};
-use super::lease::{Lease, Reason};
-use super::lookup::Found;
-use super::refused::StoreError;
-use super::set::{make_directories, marker};
+use super::lease::Reason;
+use super::reach::{Found, Reach, marker};
 use super::tree_key::TreeKey;
-use super::{lease, lookup};
-use crate::common::random;
-use crate::compat::txn::{Responses, exists, is_missing, put, was_changed_after, was_changed_at, was_changed_before};
+use crate::compat::txn::{
+    Responses, envelope, exists, is_empty, is_missing, nested, put, read_key, was_changed_after, was_changed_at,
+    was_changed_before,
+};
 use crate::net::grpc::status::Code;
 use crate::rt::clock;
 use crate::types::keys::CreateInOrderOptions;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::wire::messages::{
-    KeyValue, PutRequest, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest,
+    Compare, KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest,
 };
 use crate::v3::wire::method;
 
 pub const NAME_DIGITS: usize = 20;
 
-/// How many conflicts with other clients are retried without a pause.
-const QUICK_TRIES: u32 = 3;
-const MAX_PAUSE_MS: u64 = 20;
-
 /// An older revision is not used, so that a name stays close to the store's index, as in v2.
 const MAX_SNAPSHOT_AGE: Duration = Duration::from_secs(1);
+
+/// If a set has taken the next name, only the store's next write brings another.
+const PAUSE_FOR_TAKEN_NAME: Duration = Duration::from_millis(20);
+
+/// Each offer repeats the value, and every member writes all of them to its log.
+const MAX_OFFERS: usize = 64;
+const MAX_OFFERED_BYTES: usize = 256 << 10;
+/// How often an offer and its place in the tree name the directory.
+const KEYS_PER_OFFER: usize = 7;
 
 /// What a create assumes, and its transaction checks.
 #[derive(Clone)]
@@ -54,105 +62,246 @@ impl Snapshot {
 }
 
 pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
-    let lease = match options.ttl {
-        Some(ttl) => Some(lease::grant(call, ttl, Reason::Value).await?),
-        None => None,
-    };
-    let created = create_with_lease(call, value, lease).await;
-    if let (Err(attempt_error), Some(lease)) = (&created, lease)
-        && attempt_error.is_not_applied()
-    {
-        lease::release_unused(call.attempt, &call.state.spare_leases, lease);
-    }
-    let (header, node) = created?;
-    let change = Change { action: "create", node: Some(node), was_removed: false, previous: None };
-    call.report(&header, change, lease).await
+    call.refuse_too_deep_to_create().await?;
+    call.write(options.ttl, Reason::Value, |call| Append { call, value }.run()).await
 }
 
-async fn create_with_lease(
-    call: KeysCall<'_>,
-    value: &Bytes,
-    lease: Option<Lease>,
-) -> Result<(ResponseHeader, KeyValue)> {
-    let last = call.state.last_in_order.lock().clone();
-    let mut snapshot = match last {
-        Some((last, taken_at)) if clock::since(taken_at) < MAX_SNAPSHOT_AGE => last,
-        _ => fetch_snapshot(call).await?,
-    };
-    for tries in 1_u32.. {
-        let child = call.tree_key.child(&format!("{:0NAME_DIGITS$}", snapshot.revision.saturating_add(1)));
-        let node = PutRequest {
-            key: child.file(),
-            value: value.clone(),
-            lease: lease.map_or(0, |lease| lease.id),
-            ..Default::default()
+struct Append<'a> {
+    call: KeysCall<'a>,
+    value: &'a Bytes,
+}
+
+enum Try {
+    /// The entry's name is the number after this revision.
+    Created {
+        header: ResponseHeader,
+        after: i64,
+    },
+    Missed {
+        header: ResponseHeader,
+        marker: Option<KeyValue>,
+    },
+}
+
+impl Append<'_> {
+    async fn run(self) -> Result<Change> {
+        let call = self.call;
+        // This can take a round trip, which would make the snapshot older.
+        call.require_current_server().await?;
+        let last = call.state.last_in_order.lock().clone();
+        let mut snapshot = match last {
+            Some((last, taken_at)) if clock::since(taken_at) < MAX_SNAPSHOT_AGE => last,
+            _ => self.fetch_snapshot().await?,
         };
-        let otherwise = lookup::for_write(call).await?;
-        let request = create_txn(call.tree_key, &child, node.clone(), &snapshot, otherwise);
-        let (header, response) = match call.send_txn(&request).await {
-            // The user may have lost the right to read the other directory.
-            Err(AttemptError::Refused(refusal))
-                if refusal.code == Code::PERMISSION_DENIED && snapshot.witness.is_some() =>
-            {
-                snapshot = fetch_snapshot(call).await?;
-                continue;
+        let mut forecast = Forecast::new(self.value.len() + KEYS_PER_OFFER * self.child(0).file().len());
+        loop {
+            let likely = forecast.likely_revisions(snapshot.revision);
+            let result = if !snapshot.has_marker {
+                Box::pin(self.create_with_directory(snapshot.revision)).await
+            } else if likely.is_empty() {
+                self.offer_one(&snapshot).await
+            } else {
+                Box::pin(self.offer_many(&snapshot, likely.clone())).await
+            };
+            match result {
+                Ok(Try::Created { header, after }) => return Ok(self.on_created(header, after)),
+                Ok(Try::Missed { header, marker }) => {
+                    let changed_at = marker.as_ref().map_or(0, |marker| marker.mod_revision);
+                    if changed_at > snapshot.revision {
+                        call.notes.conflicts.fetch_add(1, Ordering::Relaxed);
+                        forecast.on_conflict(changed_at.saturating_sub(snapshot.revision));
+                    } else if header.revision == snapshot.revision && snapshot.witness.is_none() {
+                        call.notes.conflicts.fetch_add(1, Ordering::Relaxed);
+                        clock::sleep(PAUSE_FOR_TAKEN_NAME).await;
+                    }
+                    snapshot = Snapshot { revision: header.revision, has_marker: marker.is_some(), witness: None };
+                }
+                // The user may have lost the right to read the other directory.
+                Err(AttemptError::Refused(refusal))
+                    if refusal.code == Code::PERMISSION_DENIED && snapshot.witness.is_some() =>
+                {
+                    snapshot = self.fetch_snapshot().await?;
+                }
+                // An etcd with a low --max-request-bytes or --max-txn-ops still takes fewer offers, but not a lease that is gone.
+                Err(AttemptError::Refused(refusal)) if !likely.is_empty() && refusal.code != Code::NOT_FOUND => {
+                    forecast.max_revisions = (likely.end - likely.start) / 2;
+                }
+                Err(attempt_error) => return Err(attempt_error),
             }
-            result => result?,
-        };
+        }
+    }
+
+    async fn fetch_snapshot(&self) -> Result<Snapshot> {
+        let request = RangeRequest { key: self.marker_key(), keys_only: true, ..Default::default() };
+        let response: RangeResponse = self.call.attempt.send_auxiliary(method::RANGE, &request).await?;
+        let revision = response.header.unwrap_or_default().revision;
+        Ok(Snapshot { revision, has_marker: !response.kvs.is_empty(), witness: None })
+    }
+
+    fn on_created(&self, header: ResponseHeader, after: i64) -> Change {
+        let witness = Some((self.marker_key(), header.revision));
+        let snapshot = Snapshot { revision: header.revision, has_marker: true, witness };
+        *self.call.state.last_in_order.lock() = Some((snapshot, clock::now()));
+        Change::created("create", header, self.entry(after))
+    }
+
+    async fn create_with_directory(&self, mut after: i64) -> Result<Try> {
+        let call = self.call;
+        let mut reach = Reach::above_parent();
+        loop {
+            let child = self.child(after);
+            let mut request = TxnRequest {
+                compare: vec![is_missing(self.marker_key()), is_missing(child.file())],
+                success: vec![put(self.entry(after))],
+                failure: vec![read_key(self.marker_key())],
+            };
+            request.compare.extend(reach.conditions(&child));
+            request.failure.extend(reach.lookup(&child));
+            let mut markers = reach.markers(&child);
+            // A queue needs its marker even where other keys do without, as in the root.
+            if markers.is_empty() {
+                markers.push(put(marker(call.tree_key)));
+            }
+            request.success.extend(markers);
+
+            let Some((header, response)) = reach.send(call, request).await? else { continue };
+            if response.succeeded {
+                return Ok(Try::Created { header, after });
+            }
+            let mut responses = Responses::new(response);
+            let marker = responses.read_one()?;
+            if marker.is_some() {
+                return Ok(Try::Missed { header, marker });
+            }
+            match reach.examine(&child, &mut responses)? {
+                Some(Found::Nothing(store_error)) => return Err(call.refuse(store_error, &header)),
+                Some(Found::File(_) | Found::Directory(_)) => return Ok(Try::Missed { header, marker }),
+                None => after = header.revision,
+            }
+        }
+    }
+
+    async fn offer_one(&self, snapshot: &Snapshot) -> Result<Try> {
+        let request = TxnRequest { failure: vec![read_key(self.marker_key())], ..self.offer_if_unchanged(snapshot) };
+        let (header, response) = self.call.send_txn(&request).await?;
         if response.succeeded {
-            let witness = Some((call.tree_key.directory(), header.revision));
-            *call.state.last_in_order.lock() =
-                Some((Snapshot { revision: header.revision, has_marker: true, witness }, clock::now()));
-            let PutRequest { key, value, lease, .. } = node;
-            let (create_revision, mod_revision) = (header.revision, header.revision);
-            return Ok((header, KeyValue { key, value, lease, create_revision, mod_revision, version: 1 }));
+            return Ok(Try::Created { header, after: snapshot.revision });
         }
-        let has_marker = match lookup::found(call, &mut Responses::new(response))? {
-            Found::Directory(inside) => begins_with_marker(call.tree_key, &inside),
-            Found::File(_) => return Err(call.refuse(StoreError::not_a_directory(call.tree_key), &header)),
-            Found::Nothing(store_error) if store_error.is_not_found() => false,
-            Found::Nothing(store_error) => return Err(call.refuse(store_error, &header)),
-        };
-        snapshot = Snapshot { revision: header.revision, has_marker, witness: None };
-        if tries > QUICK_TRIES {
-            clock::sleep(Duration::from_millis(random::generator().u64(..MAX_PAUSE_MS))).await;
+        Ok(Try::Missed { header, marker: Responses::new(response).read_one()? })
+    }
+
+    async fn offer_many(&self, snapshot: &Snapshot, likely: Range<i64>) -> Result<Try> {
+        let offers = TxnRequest { failure: vec![nested(self.offer_tree(likely))], ..self.offer_if_unchanged(snapshot) };
+        let operations = vec![read_key(self.marker_key()), nested(offers)];
+        let request = envelope(operations, self.marker_key(), self.call.tree_key.end());
+        let (header, response) = self.call.send_txn(&request).await?;
+        let mut responses = Responses::new(response);
+        match (responses.read_one()?, responses.innermost()?.succeeded) {
+            (marker, true) => {
+                let changed_at = marker.map_or(0, |marker| marker.mod_revision);
+                Ok(Try::Created { header, after: changed_at.max(snapshot.revision) })
+            }
+            (marker, false) => Ok(Try::Missed { header, marker }),
         }
     }
-    Err(call.refuse(StoreError::exists(call.tree_key), &ResponseHeader::default()))
-}
 
-async fn fetch_snapshot(call: KeysCall<'_>) -> Result<Snapshot> {
-    let request = RangeRequest { key: call.tree_key.directory(), keys_only: true, ..Default::default() };
-    let response: RangeResponse = call.attempt.send_auxiliary(method::RANGE, &request).await?;
-    let has_marker = begins_with_marker(call.tree_key, &response);
-    Ok(Snapshot { revision: response.header.unwrap_or_default().revision, has_marker, witness: None })
-}
-
-fn begins_with_marker(tree_key: &TreeKey, inside: &RangeResponse) -> bool {
-    inside.kvs.first().is_some_and(|first| first.key == tree_key.directory())
-}
-
-fn create_txn(
-    directory: &TreeKey,
-    child: &TreeKey,
-    node: PutRequest,
-    snapshot: &Snapshot,
-    failure: Vec<RequestOp>,
-) -> TxnRequest {
-    let mut compare = no_files_above(child);
-    // This is the usual case, and etcd reads the marker again for each comparison.
-    if snapshot.witness == Some((directory.directory(), snapshot.revision)) {
-        compare.push(was_changed_at(directory.directory(), snapshot.revision));
-    } else {
-        compare.push(if snapshot.has_marker { exists } else { is_missing }(directory.directory()));
-        compare.push(was_changed_before(directory.directory(), snapshot.revision.saturating_add(1)));
-        compare
-            .extend(snapshot.witness.clone().map(|(key, revision)| was_changed_after(key, revision.saturating_sub(1))));
+    /// A binary search for the marker's revision, with an offer in each leaf.
+    fn offer_tree(&self, Range { start, end }: Range<i64>) -> TxnRequest {
+        if end - start <= 1 {
+            return self.offer(start, vec![was_changed_at(self.marker_key(), start)]);
+        }
+        let middle = start + (end - start) / 2;
+        TxnRequest {
+            compare: vec![was_changed_before(self.marker_key(), middle)],
+            success: vec![nested(self.offer_tree(start..middle))],
+            failure: vec![nested(self.offer_tree(middle..end))],
+        }
     }
-    compare.push(is_missing(child.file()));
-    compare.extend(no_directory(child));
-    let ignore_lease = snapshot.has_marker;
-    let mut success = vec![put(node), put(PutRequest { ignore_lease, ..marker(directory) })];
-    success.extend(make_directories(directory.ancestors().collect()));
-    TxnRequest { compare, success, failure }
+
+    fn offer_if_unchanged(&self, snapshot: &Snapshot) -> TxnRequest {
+        let revision = snapshot.revision;
+        // This is the usual case, and etcd reads the marker again for each comparison.
+        if snapshot.witness == Some((self.marker_key(), revision)) {
+            return self.offer(revision, vec![was_changed_at(self.marker_key(), revision)]);
+        }
+        let mut compare =
+            vec![was_changed_before(self.marker_key(), revision.saturating_add(1)), exists(self.marker_key())];
+        if let Some((key, changed_at)) = snapshot.witness.clone() {
+            compare.push(was_changed_after(key, changed_at.saturating_sub(1)));
+        }
+        self.offer(revision, compare)
+    }
+
+    /// Creates the entry if the comparisons hold and its name is free.
+    fn offer(&self, after: i64, mut compare: Vec<Compare>) -> TxnRequest {
+        let child = self.child(after);
+        compare.push(is_missing(child.file()));
+        compare.push(is_empty(child.directory(), child.end()));
+        let marker = PutRequest { ignore_lease: true, ..marker(self.call.tree_key) };
+        TxnRequest { compare, success: vec![put(self.entry(after)), put(marker)], failure: Vec::new() }
+    }
+
+    fn entry(&self, after: i64) -> PutRequest {
+        let key = self.child(after).file();
+        PutRequest { key, value: self.value.clone(), lease: self.call.lease, ..Default::default() }
+    }
+
+    fn child(&self, after: i64) -> TreeKey {
+        self.call.tree_key.child(&format!("{:0NAME_DIGITS$}", after.saturating_add(1)))
+    }
+
+    fn marker_key(&self) -> Bytes {
+        self.call.tree_key.directory()
+    }
+}
+
+/// Where the marker will be when the next try arrives.
+struct Forecast {
+    /// How far the marker was beyond the revision of the last try that met a conflict.
+    lead: i64,
+    /// How many times the lead the offers cover. Each conflict doubles it, also the first.
+    spread: i64,
+    max_revisions: i64,
+}
+
+impl Forecast {
+    fn new(offer_bytes: usize) -> Forecast {
+        let offers = (MAX_OFFERED_BYTES / offer_bytes.max(1)).clamp(2, MAX_OFFERS);
+        // One offer is for a marker that has not changed.
+        let max_revisions = i64::try_from(offers.saturating_sub(1)).unwrap_or(0);
+        Forecast { lead: 0, spread: 2, max_revisions }
+    }
+
+    fn on_conflict(&mut self, lead: i64) {
+        self.lead = lead;
+        self.spread = self.spread.saturating_mul(2);
+    }
+
+    /// These are all above `newest`. Before the first conflict there are none.
+    fn likely_revisions(&self, newest: i64) -> Range<i64> {
+        let count = self.lead.saturating_mul(self.spread).min(self.max_revisions);
+        let start = newest.saturating_add((self.lead - count / 2).max(1));
+        start..start.saturating_add(count)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_offers_surround_the_expected_revision_and_widen_up_to_their_limits() {
+        let mut forecast = Forecast::new(200);
+        assert!(forecast.likely_revisions(1000).is_empty());
+        for (lead, expected) in [(2, 1001..1009), (2, 1001..1017), (100, 1069..1132)] {
+            forecast.on_conflict(lead);
+            assert_eq!(forecast.likely_revisions(1000), expected);
+        }
+        assert!(forecast.likely_revisions(i64::MAX).is_empty());
+        for (bytes, expected) in [(10_000, 25), (100_000, 1), (1_000_000, 1)] {
+            let mut forecast = Forecast::new(bytes);
+            forecast.on_conflict(100);
+            assert_eq!(forecast.likely_revisions(1000).count(), expected);
+        }
+    }
 }

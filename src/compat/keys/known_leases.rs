@@ -7,13 +7,13 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use super::lease::is_ours;
+use super::lease::{Grant, is_ours};
 use crate::common::mutex::Mutex;
 use crate::common::random;
 use crate::v3::watch::commits::Moment;
-use crate::v3::wire::messages::{KeyValue, ResponseHeader};
+use crate::v3::wire::messages::{KeyValue, LeaseTimeToLiveResponse, ResponseHeader};
 
-/// About 10 MB.
+/// About 14 MB.
 const MAX_KNOWN: usize = 112_000;
 
 #[derive(Default)]
@@ -43,22 +43,36 @@ impl Table {
     }
 }
 
-#[derive(Clone, Copy)]
+#[derive(Debug, Clone, Copy)]
 pub struct Known {
     /// The seconds that were left at `heard_at`.
-    pub ttl: i64,
+    ttl: i64,
     heard_at: Moment,
+    /// Whether the answer took at most a second. A later one may have been that old when it arrived.
+    was_prompt: bool,
     /// What the store had reached by then.
     revision: i64,
     /// 0 if a watcher has asked.
     term: u64,
-    /// Whether this client has attached it, and may use it again for another value.
-    pub is_reusable: bool,
+    /// Whether etcd has said that it has ended. The seconds are then only what the client knew before.
+    pub is_gone: bool,
+    /// Set if this client has granted it.
+    grant: Option<Grant>,
 }
 
 impl Known {
-    pub fn new(ttl: i64, heard_at: Moment, header: &ResponseHeader) -> Known {
-        Known { ttl, heard_at, revision: header.revision, term: header.raft_term, is_reusable: false }
+    /// For an answer that has just arrived. It holds for no key until it has a header.
+    pub fn new(ttl: i64, asked_at: Moment) -> Known {
+        let was_prompt = asked_at.age() <= Duration::from_secs(1);
+        Known { ttl, heard_at: Moment::now(), was_prompt, revision: 0, term: 0, is_gone: false, grant: None }
+    }
+
+    pub fn as_of(self, header: &ResponseHeader) -> Known {
+        Known { revision: header.revision, term: header.raft_term, ..self }
+    }
+
+    pub fn with_grant(self, grant: Grant) -> Known {
+        Known { grant: Some(grant), ..self }
     }
 
     fn is_fresh(&self) -> bool {
@@ -71,12 +85,26 @@ impl Known {
 }
 
 impl KnownLeases {
-    pub fn remember(&self, lease: i64, known: Known) {
+    /// What an answer of etcd means.
+    pub fn interpret(&self, lease: i64, answer: &LeaseTimeToLiveResponse, asked_at: Moment) -> Known {
+        if answer.ttl >= 0 {
+            // etcd rounds the TTL down, and v2 rounds it up.
+            return Known::new(answer.ttl.saturating_add(1).min(answer.granted_ttl), asked_at);
+        }
+        let seconds = self.last(lease).map_or(0, |last| last.remainder().as_millis().div_ceil(1000));
+        Known { is_gone: true, ..Known::new(i64::try_from(seconds).unwrap_or(0), asked_at) }
+    }
+
+    pub fn remember(&self, lease: i64, mut known: Known) {
         let mut table = self.table.lock();
-        // A watcher can ask about this client's own write before that has returned, and learns less.
-        let is_better = |old: &Known| old.is_reusable && old.revision >= known.revision && old.is_fresh();
-        if known.term == 0 && table.leases.get(&lease).is_some_and(is_better) {
-            return;
+        if known.grant.is_none()
+            && let Some(old) = table.leases.get(&lease)
+        {
+            // A watcher can ask about this client's own write before that has returned, and learns less.
+            if known.term == 0 && old.grant.is_some() && old.revision >= known.revision && old.is_fresh() {
+                return;
+            }
+            known.grant = old.grant;
         }
         if table.leases.len() >= (2 * table.survivors).clamp(1024, MAX_KNOWN) {
             table.prune();
@@ -90,16 +118,21 @@ impl KnownLeases {
         self.table.lock().leases.get(&lease).copied()
     }
 
+    pub fn grant(&self, lease: i64) -> Option<Grant> {
+        self.last(lease)?.grant
+    }
+
     /// What is known of a key's lease, unless that may have changed. `header` came with the key.
     pub fn current(&self, key: &KeyValue, header: &ResponseHeader) -> Option<Known> {
         let known = is_ours(key.lease).then(|| self.last(key.lease))??;
         let is_unchanged = key.mod_revision <= known.revision && header.raft_term == known.term;
-        (is_unchanged && !known.remainder().is_zero()).then_some(known)
+        (is_unchanged && known.was_prompt && !known.is_gone && !known.remainder().is_zero()).then_some(known)
     }
 
-    /// Whether the estimate for an event of this revision is as good as an answer, which counts whole seconds.
-    pub fn is_fresh(&self, lease: i64, revision: i64) -> bool {
-        self.last(lease).is_some_and(|known| known.is_fresh() && (revision <= known.revision || !is_ours(lease)))
+    /// What is known for an event of this revision, if it is as good as an answer, which counts whole seconds.
+    pub fn fresh(&self, lease: i64, revision: i64) -> Option<Known> {
+        let known = self.last(lease)?;
+        (known.is_fresh() && (revision <= known.revision || !is_ours(lease))).then_some(known)
     }
 
     /// Lets the watchers that have got the same event ask one after the other, so that one answer serves them all.
@@ -115,7 +148,7 @@ mod tests {
     #[test]
     fn the_leases_of_a_large_listing_are_known_and_their_number_is_bounded() {
         let leases = KnownLeases::default();
-        let known = Known::new(3600, Moment::now(), &ResponseHeader::default());
+        let known = Known::new(3600, Moment::now());
         for (count, expected) in [(100_000, 100_000..=100_000), (150_000, 100_000..=MAX_KNOWN)] {
             (0..count).for_each(|lease| leases.remember(lease, known));
             assert!(expected.contains(&(0..count).filter_map(|lease| leases.last(lease)).count()));

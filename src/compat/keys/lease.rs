@@ -1,23 +1,21 @@
-//! The leases of keys with a TTL. Each such key has its own.
+//! The leases of keys with a TTL: their ids, and the requests about them. Each such key has its own. `lease_pool.rs`
+//! decides when these requests are made.
 
 use std::time::Duration;
 
-use super::call::KeysCall;
-use super::state::SpareLeases;
-use crate::cluster::endpoint::Endpoint;
+use super::known_leases::Known;
 use crate::common::random;
-use crate::net::deadline::Budget;
+use crate::net::deadline::{Budget, MAX_WAIT};
 use crate::net::progress::Progress;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::types::keys::Ttl;
-use crate::v3::Api;
-use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
-use crate::v3::lease::{auxiliary, is_proven};
+use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
+use crate::v3::lease::auxiliary;
 use crate::v3::watch::commits::Moment;
 use crate::v3::wire::messages::{
-    LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseTimeToLiveResponse, ResponseHeader,
+    LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader,
 };
 use crate::v3::wire::method;
 
@@ -38,23 +36,37 @@ pub enum Reason {
     Refresh,
 }
 
-#[derive(Debug, Clone, Copy, Default)]
-pub struct Lease {
-    pub id: i64,
-    /// In seconds. It may exceed the requested TTL, because etcd grants no less than an election takes.
-    pub ttl: i64,
-    /// Whether it belonged to a deleted key, whose event a watch may not have processed yet.
-    pub is_spare: bool,
-    /// The header of its renewal. None for a new lease.
-    pub renewal: Option<ResponseHeader>,
-    /// When it was granted or renewed for this call.
-    pub began_at: Option<Moment>,
+impl Reason {
+    pub fn of(id: i64) -> Reason {
+        if id & REFRESH_BIT == 0 { Reason::Value } else { Reason::Refresh }
+    }
 }
 
-impl Lease {
-    /// A leader that was deposed still answers renewals. `current` is from a quorum, and not older than the call.
-    pub fn is_proven_by(&self, current: &ResponseHeader) -> bool {
-        self.renewal.is_none_or(|renewal| is_proven(&renewal, current))
+/// An empty lease that a write has taken.
+#[derive(Debug, Clone, Copy)]
+pub struct Lease {
+    pub id: i64,
+    /// It may exceed the requested TTL, because etcd grants no less than an election takes.
+    pub time_left: Known,
+    /// Of its grant or renewal for this write.
+    pub header: ResponseHeader,
+    pub grant: Grant,
+    pub is_reused: bool,
+}
+
+/// What a client remembers of a lease that it has granted.
+#[derive(Debug, Clone, Copy)]
+pub struct Grant {
+    /// As it was requested.
+    pub ttl: Ttl,
+    pub term: u64,
+    /// Whether one of its keys was deleted, which a watcher may not have seen yet.
+    pub shows_delete: bool,
+}
+
+impl Grant {
+    pub fn after_delete(self) -> Grant {
+        Grant { shows_delete: true, ..self }
     }
 }
 
@@ -62,9 +74,9 @@ pub fn is_ours(id: i64) -> bool {
     id >> TAG_SHIFT == TAG
 }
 
-/// Whether a put that changed a key's lease from `before` to `id` was a refresh.
+/// Whether a put that changed a key's lease from `before` to `id` was a refresh. Clients up to 0.5.0 keep the lease.
 pub fn is_refreshed(id: i64, before: Option<i64>) -> bool {
-    is_ours(id) && (id & REFRESH_BIT != 0 || before == Some(id))
+    is_ours(id) && (Reason::of(id) == Reason::Refresh || before == Some(id))
 }
 
 fn new_id(reason: Reason) -> i64 {
@@ -72,98 +84,75 @@ fn new_id(reason: Reason) -> i64 {
     TAG << TAG_SHIFT | random | if reason == Reason::Refresh { REFRESH_BIT } else { 0 }
 }
 
-#[inline(never)]
-pub fn grant(KeysCall { attempt, state, .. }: KeysCall<'_>, ttl: Ttl, reason: Reason) -> BoxFuture<'_, Result<Lease>> {
-    Box::pin(async move {
-        if reason == Reason::Value
-            && let Some(spare) = state.spare_leases.take(ttl)
-        {
-            match renew(attempt, spare.id, ttl).await {
-                Ok(Some(lease)) => return Ok(Lease { is_spare: true, ..lease }),
-                Ok(None) | Err(AttemptError::Refused(_)) => {}
-                Err(attempt_error) => return Err(attempt_error),
-            }
-        }
-        if reason == Reason::Value
-            && let Some(lease) = Box::pin(state.replaced_leases.reuse(attempt, ttl)).await
-        {
-            return Ok(lease);
-        }
-        let ttl = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
-        loop {
-            // Two random ids collide about once in 10^12.
-            if let Some(granted) = auxiliary::grant(attempt, new_id(reason), ttl).await? {
-                return Ok(Lease {
-                    id: granted.id,
-                    ttl: granted.ttl,
-                    began_at: Some(Moment::now()),
-                    ..Lease::default()
-                });
-            }
-        }
-    })
-}
-
-/// Restarts a lease. Returns None if it has expired or has a different TTL.
-pub async fn renew(attempt: EndpointAttempt<'_>, id: i64, ttl: Ttl) -> Result<Option<Lease>> {
-    let renewed: LeaseKeepAliveResponse =
-        attempt.send_auxiliary(method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
-    // The response has the granted TTL, which counts from now, or 0 if the lease has expired.
-    let has_same_ttl = u64::try_from(renewed.ttl).ok() == Some(ttl.seconds());
-    Ok(has_same_ttl.then_some(Lease {
-        id,
-        ttl: renewed.ttl,
-        is_spare: false,
-        renewal: renewed.header,
-        began_at: Some(Moment::now()),
-    }))
-}
-
-/// Revokes a lease that a key no longer uses, or keeps it as a spare. It is left alone if `info` shows that other
-/// programs have attached keys to it.
-pub fn release(attempt: EndpointAttempt<'_>, spares: &SpareLeases, info: &LeaseTimeToLiveResponse, was_deleted: bool) {
-    let Ok(left @ 1..) = u64::try_from(info.ttl) else { return };
-    if !is_ours(info.id) || !info.keys.is_empty() {
-        return;
-    }
-    match was_deleted || spares.was_taken(info.id) {
-        false => spawn_revoke(attempt, info.id),
-        true if info.id & REFRESH_BIT != 0 => {}
-        true => {
-            let lease = Lease { id: info.id, ttl: info.granted_ttl, is_spare: true, ..Lease::default() };
-            spares.keep(lease, Duration::from_secs(left));
+pub async fn grant(attempt: EndpointAttempt<'_>, ttl: Ttl, reason: Reason) -> Result<Lease> {
+    let seconds = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
+    loop {
+        let asked_at = Moment::now();
+        // Two random ids collide about once in 10^12.
+        if let Some(granted) = auxiliary::grant(attempt, new_id(reason), seconds).await? {
+            let header = granted.header.unwrap_or_default();
+            let grant = Grant { ttl, term: header.raft_term, shows_delete: false };
+            let time_left = Known::new(granted.ttl, asked_at);
+            return Ok(Lease { id: granted.id, time_left, header, grant, is_reused: false });
         }
     }
 }
 
-/// Revokes an empty lease of the library. The call does not wait for the result.
-fn spawn_revoke(attempt: EndpointAttempt<'_>, id: i64) {
+/// The response has the granted TTL, which counts from now, or 0 if the lease has ended.
+pub async fn renew(attempt: EndpointAttempt<'_>, id: i64) -> Result<LeaseKeepAliveResponse> {
+    attempt.send_auxiliary(method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await
+}
+
+/// Asks what a lease has left, and for one of the library's also which keys it has.
+pub async fn describe(attempt: EndpointAttempt<'_>, id: i64) -> Result<LeaseTimeToLiveResponse> {
+    attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &LeaseTimeToLiveRequest { id, keys: is_ours(id) }).await
+}
+
+/// Whether it is a living lease of the library, to which no other program has attached a key.
+pub fn is_unused(description: &LeaseTimeToLiveResponse) -> bool {
+    is_ours(description.id) && description.ttl > 0 && description.keys.is_empty()
+}
+
+async fn revoke(attempt: EndpointAttempt<'_>, id: i64) {
     if is_ours(id) {
-        let revoking = revoke(attempt.api.with_context(None), attempt.endpoint.clone(), id);
-        rt::spawn(attempt.api.cluster().poison.guard(revoking));
+        drop(clock::timeout(REVOKE_TIMEOUT, auxiliary::revoke(attempt, id)).await);
     }
 }
 
-/// Releases the lease of a refused write, unless an earlier copy of the request got no response and may have attached
-/// it.
-pub fn release_unused(attempt: EndpointAttempt<'_>, spares: &SpareLeases, lease: Lease) {
-    match attempt.progress.was_sent_before() {
-        true => {}
-        false if lease.is_spare => {
-            spares.keep(lease, Duration::from_secs(u64::try_from(lease.ttl).unwrap_or(0)));
-        }
-        false => spawn_revoke(attempt, lease.id),
+pub async fn revoke_if_unused(attempt: EndpointAttempt<'_>, id: i64) -> Result<()> {
+    // A blocking client may read the answer only during its next call.
+    if let Ok(description) = clock::timeout(MAX_WAIT, describe(attempt, id)).await
+        && is_unused(&description?)
+    {
+        revoke(attempt, id).await;
     }
+    Ok(())
 }
 
-async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
-    let budget = Budget::default();
-    let progress = Progress::default();
-    let credentials = api.cluster().credentials_at(&endpoint);
-    let (api, endpoint, credentials) = (&api, &endpoint, credentials.as_ref());
-    let attempt = EndpointAttempt { api, endpoint, credentials, budget: &budget, progress: &progress };
-    // If this fails, the lease expires on its own.
-    drop(clock::timeout(REVOKE_TIMEOUT, auxiliary::revoke(attempt, id)).await);
+/// For a lease that is known to be empty.
+pub fn spawn_revoke(attempt: EndpointAttempt<'_>, id: i64) {
+    spawn(attempt, id, |attempt, id| Box::pin(revoke(attempt, id)));
+}
+
+pub fn spawn_revoke_if_unused(attempt: EndpointAttempt<'_>, id: i64) {
+    spawn(attempt, id, |attempt, id| Box::pin(async move { drop(revoke_if_unused(attempt, id).await) }));
+}
+
+/// Starts work at the endpoint of a call, which does not wait for it.
+fn spawn(attempt: EndpointAttempt<'_>, id: i64, work: fn(EndpointAttempt<'_>, i64) -> BoxFuture<'_, ()>) {
+    let api = attempt.api.with_context(None);
+    let endpoint = attempt.endpoint.clone();
+    rt::spawn(attempt.api.cluster().poison.guard(async move {
+        let credentials = api.cluster().credentials_at(&endpoint);
+        let attempt = EndpointAttempt {
+            api: &api,
+            endpoint: &endpoint,
+            credentials: credentials.as_ref(),
+            budget: &Budget::default(),
+            progress: &Progress::default(),
+        };
+        work(attempt, id).await;
+    }));
 }
 
 #[cfg(test)]

@@ -1,56 +1,355 @@
-//! Leases without keys that wait for the next key with their TTL.
+//! The life of a key's lease: where a write gets it, and what becomes of it when its key is overwritten or deleted.
+//!
+//! Every write with a TTL takes an empty lease. Once it is on a key it is nobody's, and the client whose write detaches it
+//! is the only one that may revoke or reuse it. A detached lease waits in a list, until it is reused or is past both
+//! `KEPT_COUNT` and `KEPT_TIME`. Later writes then revoke it. It is revoked at once unless one of these holds:
+//!
+//! - Its key was deleted. A watcher tells that from an expiry by the lease being alive.
+//! - Its key was refreshed. Whoever has just read the key asks this lease for the TTL, and clients up to 0.5.0 take one
+//!   that is gone for 1 s.
+//! - This client will probably want one like it. A heartbeat then costs etcd one proposal and not three.
+//!
+//! A lease is reused only in the term of its grant. A former leader that wakes up revokes the leases that it knows and
+//! takes for expired, however often its successor has renewed them.
 
+use std::collections::VecDeque;
+use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use super::lease::Lease;
+use super::call::{Change, KeysCall};
+use super::known_leases::Known;
+use super::lease::{self, Grant, Lease, Reason, is_ours};
+use super::lifetimes::Lifetimes;
+use crate::common::error::{Effect, Error};
 use crate::common::mutex::Mutex;
+use crate::common::status::Status;
+use crate::compat::txn::{Responses, put, read_key, was_changed_at};
+use crate::net::deadline::MAX_SHARE;
 use crate::rt::clock;
+use crate::rt::future::{First, first, join_bounded};
 use crate::types::keys::Ttl;
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use crate::v3::lease::is_proven;
+use crate::v3::watch::commits::Moment;
+use crate::v3::wire::messages::{KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest};
+use crate::v3::wire::method;
 
-pub const MAX_POOLED: usize = 1024;
+/// A watcher that is behind by more than both of these takes a delete for an expiry.
+const KEPT_COUNT: usize = 1024;
+const KEPT_TIME: Duration = Duration::from_secs(60);
 
-/// Each lease with the time at which it expires.
-#[derive(Debug, Default)]
-pub struct LeasePool(Mutex<Vec<(Lease, Instant)>>);
+/// Each write revokes more surplus leases than it can add. Of concurrent writes, one also works off a backlog.
+const REVOKES_PER_WRITE: usize = 2;
+const REVOKES_AT_ONCE: usize = 32;
 
-impl LeasePool {
-    /// Keeps a lease that expires after `remaining`. Returns false if there is no room for it.
-    pub fn keep(&self, lease: Lease, remaining: Duration) -> bool {
-        let (now, mut leases) = (clock::read(), self.0.lock());
-        if leases.len() >= MAX_POOLED {
-            leases.retain(|(_, expires_at)| *expires_at > now);
-        }
-        let expires_at = now.checked_add(remaining).filter(|_| leases.len() < MAX_POOLED);
-        leases.extend(expires_at.map(|expires_at| (lease, expires_at)));
-        expires_at.is_some()
-    }
+/// A grpc-proxy passes renewals on only twice a second, or not at all. If one of the two requests for a used lease takes
+/// this much longer than the other, new leases are granted for `PAUSE`.
+const MAX_LAG: Duration = Duration::from_millis(100);
+const PAUSE: Duration = Duration::from_secs(60);
 
-    /// Takes the newest lease with this TTL, so that those of a past burst expire.
-    pub fn take(&self, ttl: Ttl) -> Option<Lease> {
-        let (now, mut leases) = (clock::read(), self.0.lock());
-        let fits =
-            |(lease, expires_at): &(Lease, Instant)| u64::try_from(lease.ttl) == Ok(ttl.seconds()) && *expires_at > now;
-        let position = leases.iter().rposition(fits)?;
-        Some(leases.remove(position).0)
-    }
+/// How long a write that has been applied waits to hear about the lease that it has detached.
+const PATIENCE_AFTER_WRITE: Duration = Duration::from_millis(500);
 
-    pub fn clear(&self) {
-        self.0.lock().clear();
+/// The pages in which a deleted tree is read. The first is short, because the size of its values is unknown.
+const FIRST_PAGE_KEYS: i64 = 16;
+const PAGE_KEYS: usize = 1024;
+const PAGE_BYTES: usize = 1 << 20;
+
+#[derive(Default)]
+pub struct LeasePool(Mutex<List>);
+
+#[derive(Default)]
+struct List {
+    /// Oldest first.
+    detached: VecDeque<Detached>,
+    reuse_paused_until: Option<Instant>,
+    backlog_swept_at: Option<Instant>,
+}
+
+struct Detached {
+    id: i64,
+    /// None if it must not be reused.
+    grant: Option<Grant>,
+    since: Instant,
+    /// What it had left at that time, or `Duration::MAX` if that is unknown.
+    remainder: Duration,
+}
+
+impl Detached {
+    fn is_alive(&self, now: Instant) -> bool {
+        now.saturating_duration_since(self.since) < self.remainder
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_lease_is_taken_once_for_the_same_ttl_and_never_after_its_end() {
-        let (pool, minute) = (LeasePool::default(), Ttl::from_ms(60_000).expect("a TTL"));
-        let keep =
-            |id, ttl, remaining| pool.keep(Lease { id, ttl, ..Lease::default() }, Duration::from_secs(remaining));
-        assert!(keep(1, 60, 30) && keep(2, 90, 30) && keep(3, 60, 0));
-        assert_eq!(pool.take(minute).map(|lease| lease.id), Some(1));
-        assert!(pool.take(minute).is_none());
-        assert_eq!((0..5000).filter(|id| keep(*id, 60, 60)).count(), MAX_POOLED - 1);
+impl List {
+    fn add(&mut self, id: i64, grant: Option<Grant>, remainder: Duration) {
+        // Without memory, the lease is left to expire.
+        if is_ours(id) && self.detached.try_reserve(1).is_ok() {
+            self.detached.push_back(Detached { id, grant, since: clock::read(), remainder });
+        }
     }
+
+    fn is_reuse_paused(&self) -> bool {
+        self.reuse_paused_until.is_some_and(|until| clock::now() < until)
+    }
+
+    /// Takes the newest that fits, so that those of a past burst become surplus.
+    fn take_reusable(&mut self, ttl: Ttl, reason: Reason) -> Option<(i64, Grant)> {
+        if self.is_reuse_paused() {
+            return None;
+        }
+        let now = clock::read();
+        let fits = |lease: &Detached| {
+            lease.grant.is_some_and(|grant| grant.ttl == ttl) && Reason::of(lease.id) == reason && lease.is_alive(now)
+        };
+        let newer = self.detached.iter().rev().take(KEPT_COUNT).position(fits)?;
+        let lease = self.detached.remove(self.detached.len() - 1 - newer)?;
+        Some((lease.id, lease.grant?))
+    }
+
+    fn take_surplus(&mut self) -> Option<i64> {
+        let now = clock::now();
+        while self.detached.len() > KEPT_COUNT && self.detached.front()?.since + KEPT_TIME <= now {
+            let oldest = self.detached.pop_front()?;
+            if oldest.is_alive(now) {
+                return Some(oldest.id);
+            }
+        }
+        None
+    }
+
+    fn end_term(&mut self, term: u64) {
+        for lease in &mut self.detached {
+            lease.grant.take_if(|grant| grant.term == term);
+        }
+    }
+}
+
+impl LeasePool {
+    /// Returns a lease without keys whose TTL has just begun.
+    pub async fn take(&self, call: KeysCall<'_>, ttl: Ttl, reason: Reason) -> Result<Lease> {
+        let lease = match self.reuse(call.attempt, ttl, reason).await {
+            Some(lease) => lease,
+            None => lease::grant(call.attempt, ttl, reason).await?,
+        };
+        // Another thread can detach it before this write has its response.
+        call.state.known_leases.remember(lease.id, lease.time_left.with_grant(lease.grant));
+        Ok(lease)
+    }
+
+    async fn reuse(&self, attempt: EndpointAttempt<'_>, ttl: Ttl, reason: Reason) -> Option<Lease> {
+        let (id, grant) = self.0.lock().take_reusable(ttl, reason)?;
+        let asked_at = Moment::now();
+        // Another program may have attached keys to it.
+        let mut asking = pin!(lease::describe(attempt, id));
+        let mut renewing = pin!(lease::renew(attempt, id));
+        let (renewed, answer) = match first(renewing.as_mut(), asking.as_mut()).await {
+            First::Left(renewed) => (Ok(renewed), clock::timeout(MAX_LAG, asking).await),
+            First::Right(answer) => (clock::timeout(MAX_LAG, renewing).await, Ok(answer)),
+        };
+        let mut list = self.0.lock();
+        if is_unserved(renewed.as_ref().ok()) || is_unserved(answer.as_ref().ok()) {
+            list.reuse_paused_until = Some(clock::read() + PAUSE);
+        }
+        let (Ok(Ok(renewed)), Ok(Ok(answer))) = (renewed, answer) else {
+            list.add(id, None, Duration::MAX);
+            return None;
+        };
+        let header = renewed.header.unwrap_or_default();
+        if header.raft_term != grant.term {
+            list.end_term(grant.term);
+            list.add(id, None, Duration::MAX);
+            return None;
+        }
+        let is_usable = renewed.ttl > 0 && answer.keys.is_empty();
+        is_usable.then(|| Lease { id, time_left: Known::new(renewed.ttl, asked_at), header, grant, is_reused: true })
+    }
+
+    /// Takes back a lease that is certainly on no key, and that no request under way can attach.
+    pub fn give_back(&self, attempt: EndpointAttempt<'_>, lease: Lease) {
+        if lease.is_reused {
+            self.0.lock().add(lease.id, Some(lease.grant), lease.time_left.remainder());
+        } else {
+            lease::spawn_revoke(attempt, lease.id);
+        }
+    }
+
+    /// Settles the leases of a write that was applied, and returns their lifetimes. `attached` is that of the new node.
+    pub async fn on_written(
+        &self,
+        call: KeysCall<'_>,
+        change: &mut Change,
+        attached: Option<Lease>,
+    ) -> Result<Lifetimes> {
+        let mut lifetimes = Lifetimes::default();
+        if let Some(mut lease) = attached {
+            if !is_proven(&lease.header, &change.header) {
+                lease = Box::pin(self.on_leader_changed(call, change, lease)).await?;
+            }
+            call.state.known_leases.remember(lease.id, lease.time_left.as_of(&change.header));
+            lifetimes = Lifetimes::from_known(lease.id, &lease.time_left);
+        }
+        if let Some(previous) = &change.previous
+            && previous.lease != 0
+            && previous.lease != change.node.lease
+            && (is_ours(previous.lease) || call.wants_nodes())
+        {
+            let next_ttl = attached.map(|lease| lease.grant.ttl);
+            lifetimes = lifetimes.merge(Box::pin(self.on_detached(call, change, previous, next_ttl)).await);
+        }
+        self.revoke_surplus(call);
+        Ok(lifetimes)
+    }
+
+    /// For a key that was written in a later term than its lease began in. Returns the lease that it has in the end.
+    async fn on_leader_changed(&self, call: KeysCall<'_>, change: &mut Change, lease: Lease) -> Result<Lease> {
+        self.0.lock().end_term(lease.grant.term);
+        match clock::timeout(call.patience(MAX_SHARE), self.move_to_new_lease(call, change, lease)).await {
+            Ok(Ok(Some(lease))) => Ok(lease),
+            // No leader counts the TTL of a new lease from before its grant.
+            _ if !lease.is_reused => Ok(lease),
+            _ => {
+                let url = call.attempt.endpoint.url();
+                let text =
+                    format!("the key was written at {url}, but the new leader has not confirmed its TTL; refresh it");
+                Err(Error::new(Status::Timeout, text).at(url).into())
+            }
+        }
+    }
+
+    /// Refreshes the key, unless it has changed. Returns None if it may have expired too early.
+    async fn move_to_new_lease(&self, call: KeysCall<'_>, change: &mut Change, old: Lease) -> Result<Option<Lease>> {
+        let new = lease::grant(call.attempt, old.grant.ttl, Reason::Refresh).await?;
+        let key = change.node.key.clone();
+        let request = TxnRequest {
+            compare: vec![was_changed_at(key.clone(), change.node.mod_revision)],
+            success: vec![put(PutRequest {
+                key: key.clone(),
+                lease: new.id,
+                ignore_value: true,
+                ..Default::default()
+            })],
+            failure: vec![read_key(key)],
+        };
+        let (header, response) = KeysCall { effect: Effect::OneShotWrite, ..call }.send_txn(&request).await?;
+        if !response.succeeded {
+            self.give_back(call.attempt, new);
+            let now = Responses::new(response).read_one()?;
+            if now.is_some_and(|now| now.create_revision == change.node.create_revision) {
+                return Ok(Some(old));
+            }
+            let was_deleted = lease::describe(call.attempt, old.id).await?.ttl >= 0;
+            return Ok(was_deleted.then_some(old));
+        }
+        self.0.lock().add(old.id, None, Duration::MAX);
+        change.header = header;
+        change.node.mod_revision = header.revision;
+        change.node.lease = new.id;
+        Ok(Some(new))
+    }
+
+    /// Keeps or revokes the lease of the previous node, and returns what it had left.
+    async fn on_detached(
+        &self,
+        call: KeysCall<'_>,
+        change: &Change,
+        previous: &KeyValue,
+        next_ttl: Option<Ttl>,
+    ) -> Lifetimes {
+        let id = previous.lease;
+        let known_leases = &call.state.known_leases;
+        let mut grant = known_leases.grant(id);
+        if change.was_removed {
+            grant = grant.map(Grant::after_delete);
+        }
+        let shows_delete = change.was_removed || grant.is_some_and(|grant| grant.shows_delete);
+        let is_wanted = grant.is_some_and(|grant| Some(grant.ttl) == next_ttl) && !self.0.lock().is_reuse_paused();
+        let was_refreshed = lease::is_refreshed(change.node.lease, Some(id));
+        let is_kept = shows_delete || was_refreshed || is_wanted;
+        if is_kept && let Some(known) = known_leases.current(previous, &change.header) {
+            self.0.lock().add(id, grant, known.remainder());
+            return Lifetimes::from_known(id, &known);
+        }
+        let asked_at = Moment::now();
+        let asking = lease::describe(call.attempt, id);
+        let Ok(Ok(answer)) = clock::timeout(call.patience(PATIENCE_AFTER_WRITE), asking).await else {
+            self.0.lock().add(id, grant, Duration::MAX);
+            return Lifetimes::guessed(known_leases, id);
+        };
+        let known = known_leases.interpret(id, &answer, asked_at);
+        if lease::is_unused(&answer) {
+            if is_kept {
+                self.0.lock().add(id, grant, known.remainder());
+            } else {
+                lease::spawn_revoke(call.attempt, id);
+            }
+        }
+        Lifetimes::from_known(id, &known)
+    }
+
+    /// Collects the leases of a deleted tree, and revokes as many surplus ones. The call waits for that, because a
+    /// blocking client works only during its calls, and would fall behind. What it does not get to is left to expire.
+    pub async fn on_tree_deleted(&self, call: KeysCall<'_>, header: &ResponseHeader) {
+        let collecting = async {
+            let count = self.collect_tree(call, header.revision.saturating_sub(1)).await?;
+            let surplus = std::iter::from_fn(|| self.0.lock().take_surplus()).take(count);
+            let revokes = surplus.map(|id| lease::revoke_if_unused(call.attempt, id));
+            join_bounded(revokes, REVOKES_AT_ONCE, Vec::new()).await
+        };
+        drop(clock::timeout(call.patience(MAX_SHARE), collecting).await);
+    }
+
+    /// Reads the tree as it was, up to the first full page without one of the library's leases. Returns their number.
+    async fn collect_tree(&self, call: KeysCall<'_>, revision: i64) -> Result<usize> {
+        let tree = call.tree_key;
+        // The values come along, because etcd 3.7 would leave out the leases with them.
+        let mut request = RangeRequest {
+            key: tree.directory(),
+            range_end: tree.end(),
+            revision,
+            limit: FIRST_PAGE_KEYS,
+            ..Default::default()
+        };
+        let mut count = 0;
+        loop {
+            let page: RangeResponse = call.attempt.send_auxiliary(method::RANGE, &request).await?;
+            let count_before = count;
+            for kv in &page.kvs {
+                if is_ours(kv.lease) {
+                    let grant = call.state.known_leases.grant(kv.lease).map(Grant::after_delete);
+                    let known = call.state.known_leases.current(kv, &page.header.unwrap_or_default());
+                    self.0.lock().add(kv.lease, grant, known.map_or(Duration::MAX, |known| known.remainder()));
+                    count += 1;
+                }
+            }
+            let Some(last) = page.kvs.last() else { return Ok(count) };
+            let bytes: usize = page.kvs.iter().map(|kv| kv.key.len() + kv.value.len()).sum();
+            let is_full = page.kvs.len() >= PAGE_KEYS || bytes >= PAGE_BYTES / 2;
+            if !page.more || (is_full && count == count_before) {
+                return Ok(count);
+            }
+            let fitting = PAGE_BYTES / (bytes / page.kvs.len()).max(1);
+            request.limit = i64::try_from(fitting.clamp(1, PAGE_KEYS)).unwrap_or(1);
+            request.key = [&last.key[..], b"\0"].concat().into();
+        }
+    }
+
+    fn revoke_surplus(&self, call: KeysCall<'_>) {
+        let mut list = self.0.lock();
+        let mut count = REVOKES_PER_WRITE;
+        if list.backlog_swept_at.is_none_or(|swept_at| swept_at <= call.notes.started) {
+            list.backlog_swept_at = Some(clock::now());
+            count = REVOKES_AT_ONCE;
+        }
+        let surplus: Vec<i64> = std::iter::from_fn(|| list.take_surplus()).take(count).collect();
+        drop(list);
+        for id in surplus {
+            lease::spawn_revoke_if_unused(call.attempt, id);
+        }
+    }
+}
+
+/// Whether the endpoint holds such requests back or bars them, which lasts longer than an outage. None stands for a lag.
+fn is_unserved<T>(response: Option<&Result<T>>) -> bool {
+    response.is_none_or(|result| result.as_ref().is_err_and(AttemptError::is_method_barred))
 }

@@ -3,6 +3,7 @@
 //! v3 has no directories, so a listing that is not recursive also receives deeper keys. When a page ends inside a
 //! subdirectory, the next one skips the remainder of it.
 
+use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use bytes::Bytes;
@@ -32,6 +33,9 @@ use crate::v3::{Api, scan};
 /// How often a listing is tried if a later page is refused, as it is when its revision has been compacted.
 const MAX_TRIES: u32 = 5;
 
+/// How often a get is repeated because a key has lost its lease meanwhile. Busy neighbours could cause that for ever.
+const MAX_REREADS: u32 = 2;
+
 /// What the attempts of a get share with the rest of its listing.
 pub struct Paging {
     pub sizer: Sizer,
@@ -59,6 +63,38 @@ impl Paging {
 /// Runs a get, with all pages if it finds a directory.
 pub(super) async fn run(api: &Api, procedure: &mut KeysProcedure<'_>) -> Result<Value> {
     let started = clock::now();
+    let value = read_pages(api, procedure, started).await?;
+    if procedure.notes.has_outdated_key.load(Ordering::Relaxed) {
+        return Box::pin(read_again(&with_one_deadline(api, started), procedure, value)).await;
+    }
+    Ok(value)
+}
+
+/// Nobody can tell the TTL of a value whose lease is gone. But its key has changed, and the new state serves as well.
+async fn read_again(api: &Api, procedure: &mut KeysProcedure<'_>, mut value: Value) -> Result<Value> {
+    procedure.batched = None;
+    // A member that lags, or the cache of a grpc-proxy, would give the same key again.
+    procedure.is_quorum_read = true;
+    for _ in 0..MAX_REREADS {
+        if !procedure.notes.has_outdated_key.swap(false, Ordering::Relaxed) {
+            break;
+        }
+        procedure.paging.transfer = Transfer::default();
+        match read_pages(api, procedure, clock::now()).await {
+            Ok(newer) => value = newer,
+            Err(error) if error.is_key_not_found() => return Err(error),
+            Err(_) => break,
+        }
+    }
+    Ok(value)
+}
+
+fn with_one_deadline(api: &Api, started: Instant) -> Api {
+    let context = api.caller.context.clone().unwrap_or_else(|| Context::since(started, api.caller.deadline(started)));
+    api.with_context(Some(context))
+}
+
+async fn read_pages(api: &Api, procedure: &mut KeysProcedure<'_>, started: Instant) -> Result<Value> {
     match api.run(procedure).await {
         result @ (Ok(Value::Nothing) | Err(_)) if procedure.paging.transfer.keys() > 0 => {
             Box::pin(go_on(api, procedure, result, started)).await
@@ -73,8 +109,8 @@ async fn go_on(
     mut result: Result<Value>,
     started: Instant,
 ) -> Result<Value> {
-    let context = api.caller.context.clone().unwrap_or_else(|| Context::since(started, api.caller.deadline(started)));
-    let (api, mut tries) = (&api.with_context(Some(context)), 1);
+    let api = &with_one_deadline(api, started);
+    let mut tries = 1;
     loop {
         let Paging { sizer, transfer, unfinished } = &mut procedure.paging;
         let unfinished = unfinished.lock().take();
@@ -139,6 +175,8 @@ impl Procedure for WithLifetimes<'_> {
         Box::pin(async move {
             let call = self.procedure.at(attempt);
             let lifetimes = &Lifetimes::fetch(call, &self.header, self.tree.keys()).await?;
+            // So many keys would hardly be unchanged for a second read either.
+            call.notes.has_outdated_key.store(false, Ordering::Relaxed);
             Ok(build(attempt.api, call.tree_key, Nodes { root: call.root, lifetimes }, &self.header, &self.tree)?)
         })
     }

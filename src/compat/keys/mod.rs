@@ -5,9 +5,9 @@
 //! v2 key and its flat keys).
 //!
 //! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `listing.rs`, `set.rs`,
-//! `refresh.rs`, `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `lookup.rs` finds out why one
-//! failed, and `refused.rs` has the error codes and advice. `lease.rs` gives keys their TTLs, and `lifetimes.rs` reads them.
-//! `batched_get.rs`, `known_leases.rs` and `replaced_leases.rs` only save requests.
+//! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `reach.rs` decides which keys a write names, and
+//! `refused.rs` has the error codes and advice. `lease_pool.rs` owns the leases that give keys their TTLs, `lease_query.rs`
+//! asks what they have left, and `lifetimes.rs` shows it. `batched_get.rs` and `known_leases.rs` only save requests.
 
 mod batched_get;
 mod call;
@@ -20,28 +20,29 @@ pub mod in_order;
 mod known_leases;
 pub mod lease;
 mod lease_pool;
+pub mod lease_query;
 pub mod lifetimes;
 mod listing;
-mod lookup;
 pub mod nodes;
-mod refresh;
+mod reach;
 pub mod refused;
-mod replaced_leases;
 mod set;
 pub mod state;
 pub mod tree_key;
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
-use self::call::KeysCall;
+use self::call::{KeysCall, Notes};
 use self::listing::Paging;
 use self::tree_key::TreeKey;
 use super::State;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::config::Config;
 use crate::cluster::policy::{Policy, Source};
-use crate::common::error::{Effect, Outcome, Quoted, Result};
+use crate::common::error::{Effect, Error, Outcome, Quoted, Result};
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::types::keys::{Operation, OwnedOperation};
 use crate::types::value::Value;
 use crate::v3::Api;
@@ -62,12 +63,36 @@ pub async fn run(
     if let Some(batches) = batches.filter(|_| batched_get::applies(&api, &procedure)) {
         return batched_get::run(batches, &api, procedure).await;
     }
-    let Some(directory) = procedure.directory_to_lock() else { return listing::run(&api, &mut procedure).await };
+    match *procedure.operation {
+        OwnedOperation::Get { .. } => listing::run(&api, &mut procedure).await,
+        OwnedOperation::CreateInOrder { .. } => create_in_turn(api, &procedure).await,
+        OwnedOperation::Set { .. } | OwnedOperation::Delete { .. } => api.run(&procedure).await,
+    }
+}
+
+async fn create_in_turn(api: Api, procedure: &KeysProcedure<'_>) -> Result<Value> {
     // The wait for the lock counts against the call's deadline.
     let api = api.with_shared_deadline();
-    let locking = state.directory_locks.lock(directory);
-    let _lock = unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, locking).await?;
-    api.run(&procedure).await
+    let locking = procedure.state.directory_locks.lock(&procedure.tree_key);
+    let locked = unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, locking).await;
+    let _lock =
+        locked.map_err(|error| explain_deadline(error, "this client's in-order creates in a directory take turns"))?;
+    api.run(procedure).await.map_err(|error| match procedure.notes.conflicts.load(Ordering::Relaxed) {
+        0 => error,
+        count => {
+            let cause = format!(
+                "conflicts with other producers of this queue have cost {count} of its tries; allow more time, or append smaller values"
+            );
+            explain_deadline(error, &cause)
+        }
+    })
+}
+
+fn explain_deadline(error: Error, cause: &str) -> Error {
+    if error.status() != Status::DeadlineExceeded {
+        return error;
+    }
+    error.with_message(format!("{}; {cause}", error.message()))
 }
 
 struct KeysProcedure<'s> {
@@ -82,6 +107,7 @@ struct KeysProcedure<'s> {
     /// What a batch has read for a get.
     batched: Option<RangeResponse>,
     paging: Paging,
+    notes: Notes,
 }
 
 impl<'s> KeysProcedure<'s> {
@@ -100,27 +126,32 @@ impl<'s> KeysProcedure<'s> {
             is_quorum_read,
             batched: None,
             paging: Paging::new(Sizer::for_listing(config.max_body)),
+            notes: Notes { started: clock::now(), conflicts: 0.into(), has_outdated_key: false.into() },
             operation,
         })
     }
 
-    /// The directory of an in-order create.
-    fn directory_to_lock(&self) -> Option<&TreeKey> {
-        matches!(*self.operation, OwnedOperation::CreateInOrder { .. }).then_some(&self.tree_key)
-    }
-
     fn at<'a>(&'a self, attempt: EndpointAttempt<'a>) -> KeysCall<'a> {
-        KeysCall { attempt, state: self.state, tree_key: &self.tree_key, root: &self.root, effect: self.effect }
+        KeysCall {
+            attempt,
+            state: self.state,
+            notes: &self.notes,
+            operation: &self.operation,
+            tree_key: &self.tree_key,
+            root: &self.root,
+            effect: self.effect,
+            lease: 0,
+        }
     }
 
     async fn run_operation(&self, call: KeysCall<'_>) -> SessionResult<Value> {
         match self.operation.borrowed() {
-            Operation::Get { key, options } => {
+            Operation::Get { options, .. } => {
                 let read_options = get::ReadOptions {
                     recursive: options.recursive,
                     // A quorum read also ensures that an isolated member does not respond.
                     serializable: !self.is_quorum_read && !call.attempt.api.config().refuse_isolated,
-                    is_directory: key.ends_with('/'),
+                    is_directory: call.has_final_slash(),
                     paging: &self.paging,
                 };
                 get::get(call, &read_options, self.batched.as_ref()).await

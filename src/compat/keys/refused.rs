@@ -1,5 +1,5 @@
 //! The errors of keys calls: v2's store errors with their codes and causes, and advice on v3's limits and permissions.
-//! The depth of a key is limited too: a transaction checks every ancestor directory by its full name, and etcd limits
+//! The depth of a key is limited too: a transaction may check every ancestor directory by its full name, and etcd limits
 //! the number of its operations.
 
 use std::borrow::Cow;
@@ -112,21 +112,20 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
     error.with_message(format!("{}; {advice}", error.message()))
 }
 
-/// Adds v3's more specific reason, and advice: a call needs wider permissions than on v2, because it reads the key's
-/// ancestors, and the directory of the same name.
+/// Adds v3's more specific reason, and the least that the role needs: a call looks at its key as a file and as a directory.
 pub fn with_permission_hint(error: Error, refusal: &Refusal, tree_key: &TreeKey, effect: Effect) -> Error {
     let mut hint = "check user name, password and the role's permissions; where they end at a prefix, name it by \
                     «etcd_config_set_v3_root», and the keys as seen from there"
         .to_owned();
     if refusal.code == Code::PERMISSION_DENIED && !tree_key.is_root() {
-        let top = tree_key.ancestors().next().filter(|_| effect.is_write());
-        let widest = top.as_ref().unwrap_or(tree_key);
-        let (key, prefix) = (widest.file(), widest.directory());
-        hint +=
-            &format!("; over v3, the role needs to read the key {} and the prefix {}", Quoted(&key), Quoted(&prefix));
-        if effect.is_write() {
-            hint += if top.is_some() { ", and to write below that prefix" } else { ", and to write what it changes" };
-        }
+        let access = if effect.is_write() { "read and write" } else { "read" };
+        let key = tree_key.file();
+        let prefix = tree_key.directory();
+        hint += &format!(
+            "; over v3, the role needs to {access} the key {} and the prefix {}",
+            Quoted(&key),
+            Quoted(&prefix)
+        );
     }
     let text = refusal::auth_failure_message(refusal, error.endpoint().unwrap_or_default(), &hint);
     error.with_message(text).with_grpc_code(refusal.code.0)
@@ -144,16 +143,28 @@ pub fn watch_error(refusal: &Refusal, error: &Error, tree_key: &TreeKey) -> Erro
         .with_list(error.list().to_vec())
 }
 
+/// etcd's default for `--max-txn-ops`.
+const USUAL_MAX_OPERATIONS: usize = 128;
+
 impl KeysCall<'_> {
-    /// Refuses a key that is too deep before building its request, which would contain the names of all ancestors. The
-    /// test is a transaction with as many empty operations. If the server accepts their number, it refuses them for
-    /// being empty.
+    /// Refuses a key before building a lookup that etcd would refuse. That has two operations for each level.
     pub async fn refuse_too_deep(&self) -> Result<()> {
-        if ancestor_names_length(self.tree_key) <= memory::LARGE {
-            return Ok(());
-        }
-        // A lookup has two operations per directory.
-        let compare = memory::collect((0..2 * self.tree_key.depth()).map(|_| Compare::default()), "a request")?;
+        self.require_operations(2 * (self.tree_key.depth() + 1)).await
+    }
+
+    /// A tree could grow level by level until no lookup fits. Clients up to 0.5.0 need three operations for each level
+    /// to write in it.
+    pub async fn refuse_too_deep_to_create(&self) -> Result<()> {
+        self.require_operations(3 * (self.tree_key.depth() + 1)).await
+    }
+
+    async fn require_operations(&self, count: usize) -> Result<()> {
+        if count <= USUAL_MAX_OPERATIONS { Ok(()) } else { Box::pin(self.try_operations(count)).await }
+    }
+
+    /// Sends as many empty comparisons. If the server accepts their number, it refuses them for being empty.
+    async fn try_operations(&self, count: usize) -> Result<()> {
+        let compare = memory::collect((0..count).map(|_| Compare::default()), "a request")?;
         match self
             .attempt
             .send_auxiliary::<TxnResponse>(method::TXN, &TxnRequest { compare, ..Default::default() })
@@ -163,9 +174,4 @@ impl KeysCall<'_> {
             response => response.map(drop),
         }
     }
-}
-
-/// The total length of the names of the key's ancestors.
-fn ancestor_names_length(tree_key: &TreeKey) -> usize {
-    tree_key.key().match_indices('/').map(|(slash, _)| slash).sum()
 }

@@ -1,14 +1,9 @@
 //! The state that a client keeps between keys calls on v3.
 //!
 //! In-order creates take turns in each directory, because concurrent ones conflict and all but one would have to retry.
-//! Recent plain sets predict whether the next one overwrites a key, and recent gets whether the next one finds no file.
-//!
-//! A lease whose last key was deleted is not revoked, because watches use it to distinguish a delete from an expiry.
-//! Until it expires, the next key with the same TTL can reuse it, so a lock that is taken and released all day needs
-//! only one lease. It is not revoked when that next key is overwritten either, because a watch may not have got to the
-//! delete yet.
+//! Recent gets predict whether the next one finds no file.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::HashMap;
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
@@ -18,25 +13,20 @@ use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
 
 use super::in_order::Snapshot;
 use super::known_leases::KnownLeases;
-use super::lease::Lease;
-use super::lease_pool::{LeasePool, MAX_POOLED};
-use super::replaced_leases::ReplacedLeases;
+use super::lease_pool::LeasePool;
+use super::lease_query::Queries;
 use super::tree_key::TreeKey;
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
-use crate::types::keys::Ttl;
 
 #[derive(Default)]
 pub struct State {
     pub directory_locks: DirectoryLocks,
     pub last_in_order: Mutex<Option<(Snapshot, Instant)>>,
-    pub overwrite_hint: Hint,
     pub no_file_hint: Hint,
-    pub spare_leases: SpareLeases,
-    pub replaced_leases: ReplacedLeases,
+    pub lease_pool: LeasePool,
     pub known_leases: KnownLeases,
-    /// Set once etcd has run the lookup of a write.
-    pub has_write_looked_up: AtomicBool,
+    pub lease_queries: Queries,
     /// Set once etcd has refused to show this user keys without a leading slash.
     pub is_outside_forbidden: AtomicBool,
 }
@@ -108,35 +98,6 @@ impl Hint {
     }
 }
 
-#[derive(Debug, Default)]
-pub struct SpareLeases {
-    unused: LeasePool,
-    /// The ids of those that were taken last, oldest first. A watch is least likely to lag behind the oldest.
-    taken: Mutex<VecDeque<i64>>,
-}
-
-impl SpareLeases {
-    /// Keeps an unused lease that expires after `remaining`, or else leaves it to expire.
-    pub fn keep(&self, lease: Lease, remaining: Duration) {
-        self.unused.keep(lease, remaining);
-    }
-
-    pub fn take(&self, ttl: Ttl) -> Option<Lease> {
-        let (lease, mut taken) = (self.unused.take(ttl)?, self.taken.lock());
-        taken.retain(|id| *id != lease.id);
-        if taken.len() >= MAX_POOLED {
-            taken.pop_front();
-        }
-        taken.push_back(lease.id);
-        Some(lease)
-    }
-
-    /// Whether the lease was a spare before its present key got it.
-    pub fn was_taken(&self, id: i64) -> bool {
-        self.taken.lock().contains(&id)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -170,15 +131,5 @@ mod tests {
         assert!(hint.is_likely());
         hint.record(false);
         assert!(!hint.is_likely());
-    }
-
-    #[test]
-    fn the_latest_leases_that_were_taken_are_remembered_and_leave_room_for_others() {
-        let (spares, minute) = (SpareLeases::default(), Ttl::from_ms(60_000).expect("a TTL"));
-        for id in (1..=2000).chain([7; 2000]) {
-            spares.keep(Lease { id, ttl: 60, ..Lease::default() }, Duration::from_secs(60));
-            assert_eq!(spares.take(minute).map(|lease| lease.id), Some(id));
-        }
-        assert_eq!([1, 7, 1000, 2001].map(|id| spares.was_taken(id)), [false, true, true, false]);
     }
 }

@@ -12,7 +12,8 @@ use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::compat::State;
 use crate::compat::keys::in_order::NAME_DIGITS;
-use crate::compat::keys::lifetimes::{LeaseQuery, Lifetimes};
+use crate::compat::keys::lease_query::{LEASES, LeaseQuery};
+use crate::compat::keys::lifetimes::Lifetimes;
 use crate::rt::clock;
 
 use crate::compat::keys::lease::is_refreshed;
@@ -22,10 +23,7 @@ use crate::compat::keys::tree_key::{NodeKey, TreeKey, node_key};
 use crate::rt::context::within;
 use crate::types::kv::events::Event;
 use crate::types::response::{Builder, Node, Response};
-use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_attempt::EndpointAttempt;
-use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::wire::decode::index;
 use crate::v3::wire::messages::{KeyValue, ResponseHeader};
 
@@ -152,9 +150,12 @@ impl<'a> Change<'a> {
         if let Some(previous) = self.previous
             && let Some(mut node) = nodes.add(&mut builder, &previous.to_message())?
         {
-            if name == "expire" {
-                node.lifetime = Lifetimes::add_expired(&mut builder, previous.entry.lease)?;
-            }
+            node.lifetime = if name == "expire" {
+                Lifetimes::add_expired(&mut builder, previous.entry.lease)?
+            } else {
+                // The writer may have renewed the lease for another key since.
+                nodes.lifetimes.add_as_guess(&mut builder, previous.entry.lease)?
+            };
             builder.set_prev_node(node);
         }
         builder.finish(index(self.kv.entry.mod_revision), format!("{:x}", cluster_id).as_bytes())
@@ -178,18 +179,18 @@ impl Stored<'_> {
     }
 }
 
-/// After this time the events are delivered with estimates, and an expiry as a delete.
+/// After this time the events are delivered with guesses, and an expiry as a delete.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Fetches the lifetimes of the keys that a watch of `tree_key` sees. Those of overwritten values are estimated, because
-/// their leases are revoked.
+/// Fetches the lifetimes of the keys that a watch of `tree_key` sees. For an overwritten value, what the client last
+/// knew will do.
 pub async fn fetch_lifetimes(
     api: &Api,
     state: &State,
     events: &[Event<'_>],
     tree_key: &TreeKey,
     recursive: bool,
-) -> Lifetimes {
+) -> Result<Lifetimes> {
     let is_leased =
         |event: &&Event<'_>| event.entry.lease != 0 || event.previous.is_some_and(|previous| previous.lease != 0);
     let changes = || {
@@ -201,33 +202,28 @@ pub async fn fetch_lifetimes(
     };
     let (known, lease_of) = (&state.known_leases, |stored: Stored<'_>| stored.entry.lease);
     let put = || changes().map(|change| change.kv.entry).filter(|entry| entry.lease != 0);
-    let unknown = || put().filter(|entry| !known.is_fresh(entry.lease, entry.mod_revision)).map(|entry| entry.lease);
+    let unknown =
+        || put().filter(|entry| known.fresh(entry.lease, entry.mod_revision).is_none()).map(|entry| entry.lease);
     let (turn, is_late) = match unknown().next() {
         Some(lease) => {
             clock::timeout(TIMEOUT, Box::pin(known.turn(lease))).await.map_or((None, true), |turn| (turn, false))
         }
         None => (None, false),
     };
+    let fresh = put().filter_map(|entry| Some((entry.lease, Some(known.fresh(entry.lease, entry.mod_revision)?))));
+    let fresh = memory::collect(fresh, LEASES)?;
+    // A refresh gives its key another lease without an event.
+    let never_seen = previous(false).map(lease_of).filter(|lease| known.last(*lease).is_none());
     // Removals come first, because their action depends on the answer.
-    let asked = previous(true).map(lease_of).chain(unknown().filter(|_| !is_late));
-    let Ok(query) = LeaseQuery::new(asked) else { return Lifetimes::default() };
-    if !query.is_complete() {
+    let asked = previous(true).map(lease_of).chain(unknown().chain(never_seen).filter(|_| !is_late));
+    let revision = events.last().map_or(0, |event| event.entry.mod_revision);
+    let query = LeaseQuery::new(asked, known, ResponseHeader { revision, ..ResponseHeader::default() })?;
+    if query.open_count() > 0 {
         drop(Box::pin(api.with_context(within(None, Some(TIMEOUT))).run(&query)).await);
     }
-    let revision = events.last().map_or(0, |event| event.entry.mod_revision);
-    let lifetimes = query.finish(known, &ResponseHeader { revision, ..ResponseHeader::default() });
     drop(turn);
-    lifetimes.with_estimates(known, put().map(|entry| entry.lease).chain(previous(false).map(lease_of)))
-}
-
-impl Procedure for LeaseQuery {
-    fn has_v2_codes(&self) -> bool {
-        true
-    }
-
-    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
-        Box::pin(async move { self.ask(attempt).await.map(|()| Value::Nothing) })
-    }
+    let others = put().map(|entry| entry.lease).chain(previous(false).map(lease_of)).map(|lease| (lease, None));
+    Lifetimes::collect(known, query.into_answers())?.or(known, fresh.into_iter())?.or(known, others)
 }
 
 #[cfg(test)]

@@ -124,7 +124,7 @@ impl CompatWatch {
         // One list, because a revision may span several chunks.
         let events = memory::collect(batch.iter().filter(|event| event.entry.mod_revision > *delivered), EVENTS)?;
         let lifetimes =
-            changes::fetch_lifetimes(&self.api, &self.state, &events, &self.tree_key, self.options.recursive).await;
+            changes::fetch_lifetimes(&self.api, &self.state, &events, &self.tree_key, self.options.recursive).await?;
         let nodes = Nodes { root: &self.api.config().keys.root, lifetimes: &lifetimes };
         for events in events.chunk_by(|left, right| left.entry.mod_revision == right.entry.mod_revision) {
             self.deliver(events, &nodes).await.map_err(|error| match &self.watch.details.created {

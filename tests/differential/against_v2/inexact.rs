@@ -53,7 +53,7 @@ fn a_ttl_may_become_longer_and_never_shorter_and_the_key_is_gone_after_it() {
 }
 
 #[test]
-fn a_refresh_raises_the_index_and_one_with_the_same_ttl_keeps_the_lease() {
+fn a_refresh_raises_the_index_and_leaves_the_old_lease_to_those_who_have_just_read_the_key() {
     let (server, v3) = start();
     let set = node(v3.set_with(None, "/a", "1", &with_ttl(1_000_000)).expect("set"));
     let refresh = |ms| {
@@ -62,13 +62,10 @@ fn a_refresh_raises_the_index_and_one_with_the_same_ttl_keeps_the_lease() {
         assert_eq!((response.action.as_str(), response.value()), ("update", "1"));
         node(response)
     };
-    let leases = native::leases(&server.endpoint());
-    let same = refresh(1_000_000);
-    assert!(same.modified_index > set.modified_index && native::leases(&server.endpoint()) == leases);
     let longer = refresh(2_000_000);
-    assert!(longer.modified_index > same.modified_index && longer.ttl == 2000);
-    // The lease that was replaced is given back beside the calls.
-    wait_until("one lease is left", || v3.get("/a").is_ok() && native::leases(&server.endpoint()).len() == 1);
+    assert!(longer.modified_index > set.modified_index && longer.ttl == 2000);
+    assert!(refresh(2_000_000).modified_index > longer.modified_index);
+    assert_eq!(native::leases(&server.endpoint()).len(), 3);
 }
 
 #[test]

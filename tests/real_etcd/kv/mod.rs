@@ -8,6 +8,7 @@ mod comparisons;
 mod gets;
 mod invalid;
 mod keys_api;
+mod keys_rights;
 mod lease_calls;
 mod leases;
 mod limits;

@@ -43,10 +43,9 @@ fn enqueue(client: &Client, directory: &str) -> u64 {
     name
 }
 
-/// Whether a transaction can read the range of a directory that has a marker.
+/// Whether a transaction can read the range of a directory.
 fn may_count(txn: &TxnRequest, marker: &str) -> bool {
-    let is_guarded = matches!(&txn.compare[..], [only] if only.key == marker);
-    txn.success.iter().chain(txn.failure.iter().filter(|_| !is_guarded)).any(|operation| match &operation.request {
+    txn.success.iter().chain(&txn.failure).any(|operation| match &operation.request {
         Some(Request::RequestRange(range)) => range.key == marker && !range.range_end.is_empty(),
         Some(Request::RequestTxn(nested)) => may_count(nested, marker),
         _ => false,
@@ -59,12 +58,14 @@ fn no_call_on_one_key_makes_etcd_count_a_directory_that_has_a_marker() {
         let (client, refresh) = (client_of(world, &[0]), Set { refresh: true, ..for_a_minute() });
         announce(&client, "/d/e/a");
         world.etcd.forget_requests();
-        for key in ["/d/e/a", "/d/e/b", "/d/f/g/a", "/d/e"] {
-            drop((key != "/d/e").then(|| client.get(key)));
+        for key in ["/d/e/a", "/d/e/b", "/d/f/g/a"] {
+            drop(client.get(key));
             drop(client.set_with(None, key, "", &refresh));
             drop(client.set_with(None, key, "v", &Set { prev_index: 1, ..Set::default() }));
             drop((client.create(key, "v"), client.delete(key), client.create_in_order(key, "v", None)));
         }
+        client.set_with(None, "/d/e", "", &Set { dir: true, ..Set::default() }).expect_err("it exists");
+        client.create_in_order("/d/e", "v", None).expect("an append");
         let requests = world.etcd.requests();
         let txns: Vec<TxnRequest> = requests.iter().filter(|it| &*it.method == "Txn").map(decode).collect();
         assert!(txns.len() > 16);
@@ -73,13 +74,30 @@ fn no_call_on_one_key_makes_etcd_count_a_directory_that_has_a_marker() {
 }
 
 #[test]
-fn a_client_that_only_deletes_lets_etcd_count_once() {
+fn a_write_takes_one_transaction_and_one_more_for_each_missing_directory() {
     on_cluster(|world| {
         as_other_client(world, |other| announce(other, "/d/a"));
         let client = client_of(world, &[0]);
-        assert_eq!(methods(world, || [(); 3].map(|()| client.delete("/d/b"))), ["Status", "Txn", "Txn", "Txn"]);
-        let requests = world.etcd.requests();
-        assert_eq!(requests.iter().filter(|it| &*it.method == "Txn" && may_count(&decode(it), "/d/")).count(), 1);
+        client.get("/k").expect("a first call");
+        assert_eq!(methods(world, || client.delete("/d/b").expect_err("missing")), ["Txn"]);
+        assert_eq!(methods(world, || client.set("/d/b", "v").expect("a set")), ["Txn"]);
+        assert_eq!(methods(world, || client.set("/d/e/f/a", "v").expect("a set")), ["Status", "Txn", "Txn", "Txn"]);
+    });
+}
+
+#[test]
+fn a_refresh_takes_two_round_trips_and_one_proposal() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        announce(&client, "/d/a");
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
+        let refresh = |ttl_ms| {
+            let options = Set { refresh: true, ttl_ms: Some(ttl_ms), ..Set::default() };
+            timed(|| client.set_with(None, "/d/a", "", &options).expect("a refresh")).1
+        };
+        assert_eq!([60_000; 3].map(refresh), [ms(20); 3]);
+        assert_eq!(methods(world, || refresh(60_000)), ["LeaseKeepAlive", "LeaseTimeToLive", "Txn"]);
+        assert_eq!(refresh(90_000), ms(20));
     });
 }
 
@@ -178,19 +196,16 @@ fn a_set_does_not_wait_for_the_keys_of_a_used_lease_where_a_grant_would_do() {
 }
 
 #[test]
-fn a_used_lease_is_renewed_again_if_the_leader_changes_before_the_write() {
+fn a_key_moves_to_a_new_lease_if_the_leader_changes_before_the_write() {
     for is_confirmed in [true, false] {
         on_cluster(move |world| {
             let client = client_of(world, &[1]);
-            (0..2).for_each(|_| _ = announce(&client, "/d/a"));
-            let mut renewals = 0;
-            treat(world, move |_, asked| {
-                renewals += u32::from(asked == Asked::Renew);
-                match asked {
-                    Asked::Write => ServeAfter(ms(3000)),
-                    Asked::Renew if renewals > 1 && !is_confirmed => Ignore,
-                    _ => Serve,
-                }
+            let former = [(); 2].map(|()| announce(&client, "/d/a"));
+            let mut delay = ms(3000);
+            treat(world, move |_, asked| match asked {
+                Asked::Write => ServeAfter(std::mem::take(&mut delay)),
+                Asked::Grant if !is_confirmed => Ignore,
+                _ => Serve,
             });
             world.etcd.forget_requests();
             let context = Context::with_timeout_ms(30_000);
@@ -199,10 +214,16 @@ fn a_used_lease_is_renewed_again_if_the_leader_changes_before_the_write() {
                 machine::sleep(ms(10)).await;
                 etcd.kill(0);
             });
-            let failure = client.set_with(Some(&context), "/d/a", "new", &for_a_minute()).err();
-            let failure = failure.map(|failure| (failure.status, failure.outcome));
-            assert_eq!(failure, (!is_confirmed).then_some((ETCD_ERR_TIMEOUT, ETCD_APPLIED)));
-            assert_eq!(times_of(world, Asked::Renew).len(), 2);
+            let result = client.set_with(Some(&context), "/d/a", "new", &for_a_minute());
+            let stored = client.kv().get("/d/a").expect("a get");
+            assert_eq!(stored.value(), "new");
+            if is_confirmed {
+                assert!(!former.contains(&stored.kv().lease));
+                assert_eq!(index(result), stored.kv().mod_revision.unsigned_abs());
+            } else {
+                let failure = result.expect_err("the key may expire early");
+                assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_APPLIED));
+            }
         });
     }
 }
