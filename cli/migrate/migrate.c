@@ -34,7 +34,7 @@ static void choose_trees(struct migration *migration)
     qsort(trees, count, sizeof *trees, compare_trees);
     for (size_t i = 0; i < count; i++) {
         bool is_included = false;
-        path_map_set(&migration->arguments, trees[i].path, 1);
+        path_map_set(&migration->named, trees[i].path, 1);
         for (size_t k = 0; k < chosen; k++) is_included = is_included || is_listed_in(trees[k].path, trees[i].path);
         if (is_included) free(trees[i].path);
         else trees[chosen++] = trees[i];
@@ -52,7 +52,7 @@ static void free_migration(struct migration *migration)
     free(migration->records);
     report_reset(&migration->report);
     path_map_free(&migration->rereads);
-    path_map_free(&migration->arguments);
+    path_map_free(&migration->named);
     path_map_free(&migration->kept);
     path_map_free(&migration->removed);
     path_map_free(&migration->expected);

@@ -59,7 +59,7 @@ struct migration {
 
     struct path_map rereads; /* --follow: when each key with a TTL is read again, in milliseconds */
     double next_reread_at;
-    struct path_map arguments;  /* the paths of the command line, also those inside another */
+    struct path_map named;      /* the paths of the command line, also those inside another, and the keys of earlier ones */
     struct path_map kept;       /* --follow: the copies that a guard has kept */
     struct path_map removed;    /* --dry-run: the copies that would be gone by now */
     struct path_map expected;   /* --verify: the paths that the destination should have */

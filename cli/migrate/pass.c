@@ -3,6 +3,7 @@
 #include "../failure.h"
 #include "../progress.h"
 #include "batch.h"
+#include "named.h"
 #include "record.h"
 #include "removals.h"
 #include "retry.h"
@@ -49,7 +50,7 @@ static bool has_records(struct migration *migration, const struct tree *tree)
     return true;
 }
 
-/* The checks before the first write. */
+/* The checks and preparations before the first copy. */
 static int begin(struct migration *migration, const struct listing *listings)
 {
     const struct options *options = migration->options;
@@ -67,6 +68,9 @@ static int begin(struct migration *migration, const struct listing *listings)
         return refuse(migration, EXIT_NO_SUCH_KEY, "The v2 store is empty, so nothing was changed. --force deletes the copies too.");
     if (!options->verify) report_users_and_roles(migration);
     migration->has_begun = true;
+    if (options->verify || options->dry_run) return EXIT_OK;
+    /* This comes before the copies, so that a kill leaves none of them unguarded. */
+    for (size_t i = 0; i < migration->tree_count; i++) store_named_keys(migration, &migration->trees[i], &listings[i]);
     return EXIT_OK;
 }
 
@@ -78,6 +82,7 @@ static int reconcile(struct migration *migration, const struct listing *listings
 
     for (size_t i = 0; i < count; i++) total += listings[i].count;
     progress_begin("checking earlier copies", "keys", total);
+    for (size_t i = 0; i < count; i++) load_named_keys(migration, &trees[i]);
     for (size_t i = count; i-- > 0;) submit_unlisted(migration, &trees[i], &listings[i]);
     progress_begin(options->verify || options->dry_run ? "comparing" : "copying", "keys", total);
     for (size_t i = 0; i < count; i++) submit_listing(migration, &trees[i], &listings[i]);

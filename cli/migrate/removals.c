@@ -56,7 +56,7 @@ static struct guard guard_of(const struct migration *migration, const struct tre
         if (is_directory(path) && find_part(listing, path, end, "")) return none;
         return (struct guard){.top_length = end + 1, .before_index = UINT64_MAX};
     }
-    if (path_map_get(&migration->arguments, path)) return (struct guard){.top_length = length, .before_index = UINT64_MAX};
+    if (path_map_get(&migration->named, path)) return (struct guard){.top_length = length, .before_index = UINT64_MAX};
     if (!parent) return none;
     /* Any write over v2 makes a deleted directory again, but then it is younger than the keys that went with it. */
     return (struct guard){.top_length = parent_length(path), .before_index = etcd_node_created_index(parent)};

@@ -1,7 +1,8 @@
 /* Finds the copies whose source is gone.
  *
  * Whoever moves a store in stages deletes a directory over v2 once its programs have switched, and its copies are then the only data left.
- * So a listing carries over only the deletes of single keys. That of a directory or of a named path takes an event, or --force. */
+ * So a listing carries over only the deletes of single keys. That of a directory or of a key that any run has named takes an event,
+ * or --force. */
 #ifndef ETCDC_MIGRATE_REMOVALS_H
 #define ETCDC_MIGRATE_REMOVALS_H
 

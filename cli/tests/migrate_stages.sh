@@ -35,7 +35,7 @@ expect_out_has " 0 to delete"
 expect_kept /a/
 migrate 0 /a /b
 expect_kept /a/
-migrate 0 /a/in /a/1 /b
+migrate 0 /a/in /a/1 /b --dry-run
 expect_kept "/a/1 /a/in/"
 migrate 0
 expect_out_has " 0 deleted"
@@ -80,6 +80,22 @@ expect_out_has " 3 to delete"
 migrate 0 / /b/_h --force
 expect_kept ""
 migrate 0 / /b/_h --verify
+
+# A stage may be a single key, which later runs need not name. A dry run or a comparison makes no stage.
+write /single /s/alone /s/_h/hidden /s/again /s/other
+move /single
+move /s/alone
+move /s/_h/hidden
+migrate 0 /s
+move /s/again
+migrate 0 /s/other --dry-run
+migrate 0 /s/other --verify
+v2 rm /s/other
+migrate 0 / /s/_h
+expect has /s "hidden again alone single"
+expect_kept "/s/_h/hidden /s/again /s/alone /single"
+migrate 0 / /s/_h --force
+expect has /s ""
 
 # A follower keeps an earlier stage, also when it copies the delete of the directory above.
 write /f/up/moved/1 /f/up/2 /f/seen/3 /f/missed/4 /f/5
