@@ -3,7 +3,10 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "time"
+import (
+	"sync"
+	"time"
+)
 
 // Response is the answer to a call about keys, or an event of a watch.
 type Response struct {
@@ -31,6 +34,31 @@ type Node struct {
 	TTL           time.Duration // what is left; 0: none
 	Expiration    time.Time     // by the server's clock; zero: never
 	Nodes         []*Node       // the children of a directory
+}
+
+// TTLIsGuessed tells whether TTL and Expiration are a guess. That happens only over v3, if the leader could not be asked in time, or
+// the key's lease is gone. Do not write such a TTL back, or plan a renewal by it, but read the key again.
+//
+// A copy of the node keeps the mark. It is lost if you encode the node or replace its Expiration.
+func (n *Node) TTLIsGuessed() bool {
+	return n != nil && n.Expiration.Location() == zoneOfGuesses()
+}
+
+var guesses struct {
+	once sync.Once
+	zone time.Location
+}
+
+// A copy of the local time zone, whose address marks an Expiration as a guess. Another field in Node, even an unexported one, would
+// break the programs that have unkeyed literals.
+func zoneOfGuesses() *time.Location {
+	guesses.once.Do(func() {
+		// Go loads the local zone at its first use, which has to come before the copy.
+		now := time.Now()
+		now.Zone()
+		guesses.zone = *now.Location()
+	})
+	return &guesses.zone
 }
 
 // A copy, after which the response can be freed.
@@ -65,6 +93,9 @@ func copyNode(c *C.etcd_node) *Node {
 	var nanoseconds C.int32_t
 	if C.etcd_node_expiration(c, &seconds, &nanoseconds) {
 		node.Expiration = time.Unix(int64(seconds), int64(nanoseconds))
+		if C.etcd_node_ttl_is_guessed(c) {
+			node.Expiration = node.Expiration.In(zoneOfGuesses())
+		}
 	}
 	for i := C.size_t(0); i < C.etcd_node_child_count(c); i++ {
 		node.Nodes = append(node.Nodes, copyNode(C.etcd_node_child(c, i)))

@@ -342,6 +342,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_node_created_index": (c_uint64, c_void_p),
     "etcd_node_modified_index": (c_uint64, c_void_p),
     "etcd_node_ttl": (c_int64, c_void_p),
+    "etcd_node_ttl_is_guessed": (c_bool, c_void_p),
     "etcd_node_expiration": (c_bool, c_void_p, c_void_p, c_void_p),
     "etcd_node_child_count": (c_size_t, c_void_p),
     "etcd_node_child": (c_void_p, c_void_p, c_size_t),

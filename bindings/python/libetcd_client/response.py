@@ -6,12 +6,16 @@ import json
 import re
 from ctypes import byref, c_int32, c_int64
 from dataclasses import dataclass, fields
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from typing import Any, Iterable, Iterator, Optional, Union
 
 from ._handle import Handle, bytes_of
 from ._library import lib
 from ._packed import decoded
+
+# UTC under another name marks an expiration as a guess. Another field would break the programs that unpack a node by position, and
+# an attribute would be lost in copies.
+_ZONE_OF_GUESSES = timezone(timedelta(0), "UTC+00:00")
 
 
 @dataclass(frozen=True)
@@ -35,6 +39,14 @@ class Node:
     def value_bytes(self) -> bytes:
         """The value as it is in etcd."""
         return self.value.encode("utf-8", "surrogateescape")
+
+    @property
+    def ttl_is_guessed(self) -> bool:
+        """Whether ttl and expiration are a guess. Do not write such a TTL back, or plan a renewal by it, but read the key again.
+
+        That happens only over v3, if the leader could not be asked in time, or the key's lease is gone.
+        """
+        return self.expiration is not None and self.expiration.tzname() == _ZONE_OF_GUESSES.tzname(None)
 
     # A tree may have 4,095 levels, which is too many for the recursive methods that a dataclass would get.
 
@@ -133,7 +145,8 @@ def _rows_in_library(root: int) -> Iterator[_Row]:
     while pending:
         node, seconds, nanoseconds, expiration = pending.pop(), c_int64(), c_int32(), None
         if lib.etcd_node_expiration(node, byref(seconds), byref(nanoseconds)):
-            expiration = datetime.fromtimestamp(seconds.value, timezone.utc).replace(microsecond=nanoseconds.value // 1000)
+            zone = _ZONE_OF_GUESSES if lib.etcd_node_ttl_is_guessed(node) else timezone.utc
+            expiration = datetime.fromtimestamp(seconds.value, zone).replace(microsecond=nanoseconds.value // 1000)
         count = lib.etcd_node_child_count(node)
         yield (
             decoded(bytes_of(lib.etcd_node_key, node)),
@@ -153,6 +166,7 @@ def _node(document: Optional[dict[str, Any]]) -> Optional[Node]:
 
 
 def _present(document: dict[str, Any]) -> Node:
+    zone = _ZONE_OF_GUESSES if document.get("ttlIsGuessed") else timezone.utc
     return Node(
         key=_text(document, "key"),
         value=_text(document, "value"),
@@ -160,7 +174,7 @@ def _present(document: dict[str, Any]) -> Node:
         created_index=document.get("createdIndex", 0),
         modified_index=document.get("modifiedIndex", 0),
         ttl=document.get("ttl", 0),
-        expiration=_time(document.get("expiration")),
+        expiration=_time(document.get("expiration"), zone),
         nodes=tuple(_present(child) for child in document.get("nodes") or ()),
     )
 
@@ -172,10 +186,10 @@ def _text(document: dict[str, Any], name: str) -> str:
     return base64.b64decode(binary).decode("utf-8", "surrogateescape")
 
 
-def _time(text: Optional[str]) -> Optional[datetime]:
+def _time(text: Optional[str], zone: timezone) -> Optional[datetime]:
     """RFC 3339 in UTC, of whose nanoseconds datetime holds the first six digits."""
     if not text:
         return None
     seconds, fraction = re.fullmatch(r"([^.Z]+)(?:\.(\d+))?Z", text).groups("0")  # type: ignore[union-attr]
-    moment = datetime.fromisoformat(seconds).replace(tzinfo=timezone.utc)  # strptime imports, which fails at exit
+    moment = datetime.fromisoformat(seconds).replace(tzinfo=zone)  # strptime imports, which fails at exit
     return moment.replace(microsecond=int(fraction[:6].ljust(6, "0")))

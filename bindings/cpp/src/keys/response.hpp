@@ -55,6 +55,9 @@ public:
         if (seconds == 0) return std::nullopt;
         return std::chrono::seconds(seconds);
     }
+    /// Whether ttl() and expiration() are a guess, which happens only over v3. Do not write such a TTL back, or plan a
+    /// renewal by it, but read the key again.
+    bool ttl_is_guessed() const noexcept { return etcd_node_ttl_is_guessed(node_); }
     /// The expiration time by the server's clock, clamped to the latest representable time. Empty if the node has no
     /// TTL.
     std::optional<std::chrono::system_clock::time_point> expiration() const noexcept

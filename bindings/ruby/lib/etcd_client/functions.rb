@@ -327,6 +327,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_node_created_index: [[:pointer], :uint64],
     etcd_node_modified_index: [[:pointer], :uint64],
     etcd_node_ttl: [[:pointer], :int64],
+    etcd_node_ttl_is_guessed: [[:pointer], :bool],
     etcd_node_expiration: [%i[pointer pointer pointer], :bool],
     etcd_node_child_count: [[:pointer], :size_t],
     etcd_node_child: [%i[pointer size_t], :pointer],

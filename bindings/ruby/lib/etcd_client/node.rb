@@ -33,11 +33,14 @@ module EtcdClient
       end
 
       def without_children(document)
-        new(
+        node = new(
           key: text(document, "key"), value: text(document, "value"), directory: document.fetch("dir", false),
           created_index: document.fetch("createdIndex", 0), modified_index: document.fetch("modifiedIndex", 0),
           ttl: document.fetch("ttl", 0), expiration: document["expiration"]&.then { |time| Time.iso8601(time) }, nodes: []
         )
+        # Another member would break the programs that unpack a node by position.
+        node.instance_variable_set(:@ttl_guessed, true) if document["ttlIsGuessed"]
+        node
       end
 
       # JSON has the bytes of what is no text under another name.
@@ -48,6 +51,10 @@ module EtcdClient
     end
 
     alias directory? directory
+
+    # Whether `ttl` and `expiration` are a guess. That happens only over v3, if the leader could not be asked in time, or the key's
+    # lease is gone. Do not write such a TTL back, or plan a renewal by it, but read the key again.
+    def ttl_guessed? = instance_variable_defined?(:@ttl_guessed)
 
     # Yields this node and all below it, each directory before its contents.
     def walk
