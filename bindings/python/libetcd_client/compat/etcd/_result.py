@@ -19,6 +19,7 @@ class EtcdResult:
 
     etcd_index: int  #: the store's index at the time of the answer; the results of `leaves` have none
     raft_index: int | None  #: None, because the library does not report it
+    _ttl_is_guessed: bool = False
 
     def __init__(
         self, action: str | None = None, node: Mapping[str, Any] | None = None, prevNode: Mapping[str, Any] | None = None, **kwdargs: Any
@@ -29,6 +30,8 @@ class EtcdResult:
         self.value: Any = node.get("value")
         self.expiration: str | None = node.get("expiration")
         self.ttl: int | None = node.get("ttl")
+        if node.get("ttlIsGuessed"):
+            self._ttl_is_guessed = True
         self.modifiedIndex: Any = node.get("modifiedIndex")
         self.createdIndex: Any = node.get("createdIndex")
         self.newKey: bool = node.get("newKey", False)
@@ -62,6 +65,12 @@ class EtcdResult:
     def children(self) -> Iterator[EtcdResult]:
         """Another name for `leaves`."""
         return self.leaves
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        # A TTL that the program has chosen is no guess, even if it is the same number.
+        if name == "ttl" and self._ttl_is_guessed:
+            del self._ttl_is_guessed
+        super().__setattr__(name, value)
 
     def __eq__(self, other: object) -> bool:
         return type(other) is type(self) and all(getattr(self, name) == getattr(other, name) for name in _COMPARED)
@@ -107,6 +116,8 @@ def _document(node: Node, has_value: bool = True) -> dict[str, Any]:
         document["value"] = node.value
     if node.ttl:
         document["ttl"] = node.ttl
+    if node.ttl_is_guessed:
+        document["ttlIsGuessed"] = True
     if node.expiration is not None:
         # strftime imports a module, which fails in a __del__ at exit.
         document["expiration"] = node.expiration.isoformat(timespec="microseconds").replace("+00:00", "Z")

@@ -14,7 +14,7 @@ from .._names import warn_of_original
 from .._overrides import DefaultFlag, DefaultNumber, DefaultText, any_given, read_overrides, seconds_of
 from . import _hosts, _parameters, _writes
 from ._connection import Connection
-from ._errors import EtcdException, EtcdKeyNotFound, raise_translated
+from ._errors import EtcdConnectionFailed, EtcdException, EtcdKeyNotFound, raise_translated
 from ._new_keys import NewKeys
 from ._pool import NO_HTTP, Pool
 from ._result import EtcdResult, result_of
@@ -211,9 +211,20 @@ class Client:
         return self.write(key, value, ttl=ttl, prevValue=prev_value)
 
     def update(self, obj: EtcdResult) -> EtcdResult:
-        """Writes the `value` and `ttl` of a result back. Raises EtcdCompareFailed if the key has changed since it was read."""
+        """Writes the `value` and `ttl` of a result back. Raises EtcdCompareFailed if the key has changed since it was read.
+
+        A TTL that the library had to guess is read again. If it is still unknown, this raises EtcdConnectionFailed and writes nothing.
+        """
+        # As in python-etcd, any object with the public attributes of a result will do.
+        ttl = self._true_ttl(obj.key) if getattr(obj, "_ttl_is_guessed", False) else obj.ttl
         unchanged = {} if obj.dir else {"prevIndex": obj.modifiedIndex}
-        return self.write(obj.key, obj.value, ttl=obj.ttl, dir=obj.dir, prevExist=True, **unchanged)
+        return self.write(obj.key, obj.value, ttl=ttl, dir=obj.dir, prevExist=True, **unchanged)
+
+    def _true_ttl(self, key: str) -> int | None:
+        current = self.read(key, quorum=True)
+        if current._ttl_is_guessed:
+            raise EtcdConnectionFailed(f"etcd did not tell the TTL of {key!r}, so nothing was written; try again, or set the result's ttl")
+        return current.ttl
 
     def refresh(self, key: str, ttl: int, **kwdargs: Any) -> EtcdResult:
         """Gives an existing key a new TTL, of which watches do not hear. It takes the conditions of `write`."""
