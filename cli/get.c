@@ -23,8 +23,9 @@ static int print_value(const struct options *options, const etcd_response *respo
     fwrite(value, 1, length, stdout);
     if (!options->value_only) putchar('\n');
     if (options->verbosity > 0)
-        fprintf(stderr, "etcdc: modified at index %" PRIu64 ", store at index %" PRIu64 ", TTL %" PRId64 " s (0 = none)\n",
-                etcd_node_modified_index(node), etcd_response_index(response), etcd_node_ttl(node));
+        fprintf(stderr, "etcdc: modified at index %" PRIu64 ", store at index %" PRIu64 ", TTL %" PRId64 " s (%s)\n",
+                etcd_node_modified_index(node), etcd_response_index(response), etcd_node_ttl(node),
+                etcd_node_ttl_is_guessed(node) ? "a guess" : "0 = none");
     return EXIT_OK;
 }
 

@@ -19,6 +19,7 @@ static void print_json(const etcd_node *node)
         json_bytes(stdout, "value", value, value_length);
     }
     if (etcd_node_ttl(node) != 0) printf(",\"ttl\":%" PRId64, etcd_node_ttl(node));
+    if (etcd_node_ttl_is_guessed(node)) fputs(",\"ttlIsGuessed\":true", stdout);
     printf(",\"createdIndex\":%" PRIu64 ",\"modifiedIndex\":%" PRIu64 "}\n", etcd_node_created_index(node),
            etcd_node_modified_index(node));
 }
@@ -53,6 +54,13 @@ static void print_node(const struct options *options, const etcd_node *node, int
     for (size_t i = 0; i < etcd_node_child_count(node); i++) print_node(options, etcd_node_child(node, i), depth + 1);
 }
 
+static bool has_guessed_ttl(const etcd_node *node)
+{
+    for (size_t i = 0; i < etcd_node_child_count(node); i++)
+        if (has_guessed_ttl(etcd_node_child(node, i))) return true;
+    return etcd_node_ttl_is_guessed(node);
+}
+
 int command_ls(const struct options *options, etcd_client *client)
 {
     const char *key = options->argument_count > 0 ? options->arguments[0] : "/";
@@ -71,6 +79,9 @@ int command_ls(const struct options *options, etcd_client *client)
     if (!etcd_node_is_dir(node)) print_node(options, node, 0);
     for (size_t i = 0; i < etcd_node_child_count(node); i++) print_node(options, etcd_node_child(node, i), 0);
     if (etcd_node_child_count(node) == 0 && strcmp(key, "/") == 0) print_two_apis_hint(options);
+    /* Scripts read the columns, so those have no mark. */
+    if (options->long_form && !options->json && has_guessed_ttl(node))
+        fputs("etcdc: warning: etcd did not tell every TTL, so some are guesses; list again, or see which with --json\n", stderr);
     etcd_response_free(response);
     return EXIT_OK;
 }
