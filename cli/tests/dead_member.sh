@@ -14,6 +14,8 @@ etcdc members; expect_code 0; [ "$(wc -l <"$SCRATCH/out")" = 3 ] || fail "expect
 [ "$(grep -c '  leader$' "$SCRATCH/out")" = 1 ] || fail "expected one leader"
 etcdc version; expect_code 0; expect_out_has "library  libetcd_client"; expect_out_has "cluster  3."
 etcdc set /k v; expect_code 0
+etcdc --protocol v3 set /leased/k v --ttl 3600; expect_code 0
+etcdc --protocol v3 ls --long --quorum /leased; expect_code 0; expect_err ""
 
 # A frozen one: a set that met it was sent to another one too, and its first copy is still on the way.
 freeze_etcd 1
@@ -48,6 +50,13 @@ wait_until has_one
 expect_code 8
 etcdc get /k; expect_code 0; expect_out v
 etcdc get --quorum /k --timeout 1; [ "$code" = 5 ] || [ "$code" = 4 ] || fail "expected the exit code 4 or 5"
+
+# Only a leader knows a TTL over v3, so each output that shows one says that it is a guess.
+at_survivor() { etcdc --endpoints "${client_urls[0]}" --protocol v3 --timeout 1 "$@"; expect_code 0; }
+at_survivor ls --json /leased; expect_out_has '"ttlIsGuessed":true'; expect_json "$SCRATCH/out"
+at_survivor ls --long /leased; expect_err_has "some are guesses"
+at_survivor get --json /leased/k; expect_out_has '"ttlIsGuessed":true'
+at_survivor get -v /leased/k; expect_err_has "TTL 1 s (a guess)"
 
 kill_etcd 0
 etcdc health; expect_code 4; expect_out_has "0 of 3 endpoints are healthy"; expect_err_has "none of 3 endpoints answered"

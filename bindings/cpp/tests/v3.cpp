@@ -63,6 +63,7 @@ int main()
              batched_swaps_keep_their_results,
              watches_start_at_a_revision,
              watch_loops_end,
+             the_ttl_of_a_revoked_lease_is_guessed,
              watch_callbacks_get_batches,
              mirrors_read_like_maps,
              current_reads_have_every_write,

@@ -12,6 +12,23 @@ static std::string statuses_of(const Batches& batches)
     return all;
 }
 
+static void the_ttl_of_a_revoked_lease_is_guessed(const etcd::client&)
+{
+    const auto config = etcd::config().add_endpoint(check::endpoints()).protocol(etcd::protocol::v3);
+    const auto writer = etcd::client::make(config).value();
+    const auto key = check::key("guessed");
+    const auto known = writer.set(key, "known", etcd::set_options().ttl(1h)).value();
+    CHECK(!known.node().ttl_is_guessed(), "the writer knows its TTL");
+
+    const auto lease = writer.lease_grant(1h).value().id;
+    writer.kv().put(key, "leased", etcd::kv_put_options().lease(lease)).value();
+    writer.lease_revoke(lease).value();
+    const auto reader = etcd::client::make(config).value();
+    const auto watcher = reader.watch(key, etcd::watcher_options().after_index(known.index())).value();
+    const auto event = watcher.next(etcd::context::with_timeout(60s)).value();
+    CHECK(event.node().ttl_is_guessed(), "the reader cannot learn it any more");
+}
+
 static void watch_loops_end(const etcd::client& client)
 {
     const auto kv = client.kv();

@@ -1,0 +1,44 @@
+package etcd_test
+
+import (
+	"testing"
+	"time"
+
+	"example.org/etcd/etcd"
+)
+
+// This stops compiling if Node gets another field, as a program's unkeyed literal would.
+var _ = etcd.Node(struct {
+	Key, Value                  string
+	Dir                         bool
+	CreatedIndex, ModifiedIndex uint64
+	TTL                         time.Duration
+	Expiration                  time.Time
+	Nodes                       []*etcd.Node
+}{})
+
+func TestV3MarksTheTTLOfARevokedLeaseAsGuessed(t *testing.T) {
+	config := v3Config(t)
+	config.Namespace = ""
+	writer := clientWith(t, config)
+	ctx := testContext(t)
+	key := testKey(t)
+
+	lasting := try(writer.Set(ctx, key, "lasting", nil)).ok(t)
+	wantEqual(t, lasting.Node.TTLIsGuessed(), false)
+	leased := try(writer.Set(ctx, key, "leased", &etcd.SetOptions{TTL: time.Hour})).ok(t)
+	wantEqual(t, leased.Node.TTLIsGuessed(), false)
+	stored := try(writer.KV().Get(ctx, key)).ok(t)
+	wantError(t, writer.Revoke(ctx, stored.Kvs[0].Lease), nil)
+
+	watcher := try(clientWith(t, config).Watcher(key, &etcd.WatcherOptions{AfterIndex: lasting.Index})).ok(t)
+	defer watcher.Stop()
+	guessed := *try(watcher.Next(ctx)).ok(t).Node
+	wantEqual(t, guessed.TTLIsGuessed(), true)
+
+	unmarked := guessed
+	unmarked.Expiration = guessed.Expiration.Local()
+	wantEqual(t, unmarked.TTLIsGuessed(), false)
+	wantEqual(t, guessed, unmarked)
+	wantEqual(t, guessed.Expiration.String(), unmarked.Expiration.String())
+}

@@ -1,0 +1,49 @@
+"""`update` writes no TTL back that the library has guessed."""
+
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+
+import pytest
+from libetcd_client.compat import etcd
+
+from tests.relay import Relay
+from tests.switching.python_etcd.conftest import Side
+
+HOUR = 3600
+
+
+@contextmanager
+def guessing_client(side: Side) -> Iterator[etcd.Client]:
+    """It loses etcd when it asks for a TTL."""
+    with closing(Relay(side.address)) as relay:
+        relay.break_at("LeaseTimeToLive", delivers=False, meanwhile=relay.cut)
+        yield side.connect(port=relay.port, read_timeout=1)
+
+
+@pytest.fixture
+def guess(v3_side: Side) -> etcd.EtcdResult:
+    v3_side.client.write(v3_side.key, "old", ttl=HOUR)
+    with guessing_client(v3_side) as client:
+        [result] = client.read(v3_side.root).leaves
+    assert result.ttl == 1
+    result.value = "new"
+    return result
+
+
+def test_a_guess_is_read_again(v3_side: Side, guess: etcd.EtcdResult) -> None:
+    written = v3_side.client.update(guess)
+    assert written.value == "new"
+    assert HOUR - 60 < written.ttl <= HOUR
+    with pytest.raises(etcd.EtcdCompareFailed):
+        v3_side.client.update(guess)
+
+
+def test_nothing_is_written_after_a_second_guess(v3_side: Side, guess: etcd.EtcdResult) -> None:
+    with guessing_client(v3_side) as client, pytest.raises(etcd.EtcdConnectionFailed, match="nothing was written"):
+        client.update(guess)
+    assert v3_side.client.read(v3_side.key).modifiedIndex == guess.modifiedIndex
+
+
+def test_a_ttl_that_the_program_has_set_is_written(v3_side: Side, guess: etcd.EtcdResult) -> None:
+    guess.ttl = 50
+    assert v3_side.client.update(guess).ttl == 50

@@ -1,0 +1,57 @@
+"""A guessed TTL is marked, and a node keeps its eight fields."""
+
+import copy
+import dataclasses
+import pickle
+from datetime import timezone
+from unittest import mock
+
+from libetcd_client import Node
+
+from tests.v3.support import WAIT, V3Test
+
+
+class GuessedTTL(V3Test):
+    def setUp(self) -> None:
+        super().setUp()
+        self.key = f"/{self.namespace}key"
+        self.writer = self.new_client(namespace=None, protocol=3)
+
+    def node_of_revoked_lease(self) -> Node:
+        before = self.writer.keys.set(self.key, "lasting").index
+        lease = self.writer.leases.grant(3600)
+        self.writer.kv.put(self.key, "leased", lease=lease.id)
+        self.writer.leases.revoke(lease.id)
+        reader = self.new_client(namespace=None, protocol=3)
+        with reader.keys.watch(self.key, after_index=before) as watcher:
+            return watcher.next(timeout=WAIT).node
+
+    def test_a_known_ttl_is_no_guess(self) -> None:
+        self.assertFalse(self.writer.keys.set(self.key, "lasting").node.ttl_is_guessed)
+        self.assertFalse(self.writer.keys.set(self.key, "leased", ttl=3600).node.ttl_is_guessed)
+
+    def test_a_guess_and_its_copies_are_marked(self) -> None:
+        node = self.node_of_revoked_lease()
+        self.assertTrue(node.ttl_is_guessed)
+        self.assertTrue(copy.deepcopy(node).ttl_is_guessed)
+        self.assertTrue(dataclasses.replace(node, value="other").ttl_is_guessed)
+        directory = Node("/", "", True, 0, 0, 0, None, (node,))
+        restored = pickle.loads(pickle.dumps(directory))
+        self.assertTrue(restored.nodes[0].ttl_is_guessed)
+
+    def test_a_response_that_is_too_deep_for_json_has_the_mark(self) -> None:
+        with mock.patch("json.loads", side_effect=RecursionError):
+            self.assertTrue(self.node_of_revoked_lease().ttl_is_guessed)
+
+    def test_the_mark_is_no_field(self) -> None:
+        node = self.node_of_revoked_lease()
+        expiration = node.expiration.astimezone(timezone.utc)
+        fields = self.key, "leased", False, node.created_index, node.modified_index, 1, expiration, ()
+        self.assertEqual(fields, dataclasses.astuple(node))
+        self.assertEqual(fields, tuple(vars(node).values()))
+        self.assertEqual(expiration.isoformat(), node.expiration.isoformat())
+
+        unmarked = Node(*fields)
+        self.assertFalse(unmarked.ttl_is_guessed)
+        self.assertEqual(unmarked, node)
+        self.assertEqual(hash(unmarked), hash(node))
