@@ -134,9 +134,8 @@ fn debug_tells_every_request_of_v3_without_what_it_says() {
     client.get("/name").expect("answered");
     client.set("/name", "value").expect("answered");
     let lines = journal.texts(ETCD_LOG_DEBUG);
-    let asked = ["KV/Range", "Maintenance/Status", "KV/Txn"]
-        .map(|method| format!("gRPC {}/etcdserverpb.{method} with ", member.endpoint()));
-    assert!(lines.len() == 3 && lines.iter().zip(&asked).all(|(line, asked)| line.starts_with(asked)), "{lines:?}");
+    let asked = ["KV/Range", "KV/Txn"].map(|method| format!("gRPC {}/etcdserverpb.{method} with ", member.endpoint()));
+    assert!(lines.len() == 2 && lines.iter().zip(&asked).all(|(line, asked)| line.starts_with(asked)), "{lines:?}");
 }
 
 #[on_both_protocols]

@@ -51,7 +51,8 @@ fn the_answer_to_a_second_copy_does_not_talk_the_first_away(protocol: Protocol) 
     client.get("/warm").expect("a warm connection");
     let failure = client.set("/k", "v").expect_err("the second copy fails");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API, ETCD_MAYBE_APPLIED), "{failure:?}");
-    assert_eq!(member.writes(), 2, "both copies were sent");
+    // Over v3, a set that is denied tries again with its file alone.
+    assert_eq!(member.writes(), if protocol == Protocol::V3 { 3 } else { 2 }, "both copies were sent");
 }
 
 #[test]

@@ -45,9 +45,7 @@ fn a_refusal_pins_the_endpoint_that_refused(protocol: Protocol) {
     for _ in 0..2 {
         assert_eq!(client.get("/k").expect_err("refused").api_code, ETCD_API_UNAUTHORIZED);
     }
-    // Over v3, a user who may not read the key may still list what is below it.
-    let each = if protocol == Protocol::V3 { 2 } else { 1 };
-    assert_eq!(counts([&refusing, &other]), [2 * each, 0]);
+    assert_eq!(counts([&refusing, &other]), [2, 0]);
 }
 
 // TestHTTPClusterClientDo: any status below 500 is an answer, even one that etcd never gives.

@@ -2,7 +2,9 @@
 
 use std::ptr::{null, null_mut};
 
-use etcd_client::testing::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader};
+use etcd_client::testing::messages::{
+    KeyValue, RangeRequest, RangeResponse, ResponseHeader, ResponseOp, TxnRequest, TxnResponse, response_op,
+};
 use etcd_test_harness::capi::border::future::etcd_future_take;
 use etcd_test_harness::capi::kv::arguments::ETCD_KV_KEY;
 use etcd_test_harness::capi::kv::scan::etcd_kv_scan_next;
@@ -200,17 +202,25 @@ fn a_call_without_an_output_skips_a_page() {
     assert_eq!(remaining_keys(&scan), KEYS[2..]);
 }
 
-fn page(keys: &[&'static str], more: bool, count: i64) -> GrpcReply {
+fn page(keys: &[&'static str], more: bool, count: i64) -> RangeResponse {
     let page = RangeResponse::decode(&*encoded(keys, more)).expect("a page");
-    GrpcReply::message(&RangeResponse { count, ..page }.encode_to_vec())
+    RangeResponse { count, ..page }
 }
 
-/// Refuses the lookup of the keys API, so that the first page of a listing is a plain range too.
-fn serving(pages: Vec<GrpcReply>) -> ScriptedGrpc {
+/// Refuses the lookup of the keys API, so that the first page of a listing comes alone in its transaction.
+fn serving(pages: Vec<RangeResponse>) -> ScriptedGrpc {
     let mut pages = pages.into_iter().cycle();
-    ScriptedGrpc::by(move |call| match call.method.ends_with("/Range") {
-        true => pages.next().expect("a page"),
-        false => GrpcReply::refusal(7, "etcdserver: permission denied"),
+    ScriptedGrpc::by(move |call| {
+        if call.method.ends_with("/Range") {
+            return GrpcReply::message(&pages.next().expect("a page").encode_to_vec());
+        }
+        if !call.method.ends_with("/Txn") || TxnRequest::decode(call.message()).expect("a request").success.len() > 1 {
+            return GrpcReply::refusal(7, "etcdserver: permission denied");
+        }
+        let page = pages.next().expect("a page");
+        let header = page.header;
+        let responses = vec![ResponseOp { response: Some(response_op::Response::ResponseRange(page)) }];
+        GrpcReply::message(&TxnResponse { header, succeeded: true, responses }.encode_to_vec())
     })
 }
 

@@ -93,14 +93,18 @@ fn a_single_renewal_and_a_resume_need_the_same_proof() {
 
 #[test]
 fn a_refresh_does_not_rely_on_a_deposed_leader() {
-    // The read, the renewal and the write of a refresh go to three members, so only one order gets that far.
+    // The renewal, the question for its keys and the write go to three members, so only one order gets that far.
     let refreshed = [0, 1, 2].map(|shift| {
         simulate(Setup { front: Front::Proxy, ..Setup::default() }, move |world| {
             let (client, options) = (world.config().build(), Set { ttl_ms: Some(TTL_MS), ..Set::default() });
             client.set_with(None, "/k", "v", &options).expect("a key");
+            let refresh = Set { refresh: true, no_value_on_success: true, ..options };
+            // The second one leaves a lease to reuse.
+            for _ in 0..2 {
+                client.set_with(None, "/k", "", &refresh).expect("a refresh");
+            }
             (0..shift).for_each(|_| drop(client.kv().get("shift")));
             depose_leader(world);
-            let refresh = Set { refresh: true, no_value_on_success: true, ..options };
             let result = client.set_with(Some(&Context::with_timeout_ms(500)), "/k", "", &refresh);
             let lease = world.etcd.store().all_changes().last().expect("the key").lease;
             assert!(result.is_err() || left_at_leader_ms(world, lease) >= TTL_MS - 500);
