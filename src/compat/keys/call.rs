@@ -1,5 +1,6 @@
 //! The steps that all keys calls share at an endpoint: sending the transaction and building the response.
 
+use std::pin::pin;
 use std::sync::atomic::{AtomicBool, AtomicU32};
 use std::time::{Duration, Instant};
 
@@ -10,12 +11,14 @@ use super::refused::StoreError;
 use super::state::State;
 use super::tree_key::TreeKey;
 use crate::cluster::attempt::Failed;
+use crate::cluster::caller::interruption;
 use crate::cluster::config::DEFAULT_MAX_BODY;
 use crate::common::error;
 use crate::common::error::{Effect, Outcome};
 use crate::common::faults;
 use crate::net::deadline::Budget;
 use crate::rt::clock;
+use crate::rt::future::{First, first};
 use crate::types::keys::{OwnedOperation, Ttl};
 use crate::types::response::Builder;
 use crate::types::value::Value;
@@ -88,12 +91,21 @@ impl<'a> KeysCall<'a> {
         Some(self.attempt.budget.deadline?.saturating_duration_since(clock::read()))
     }
 
-    /// How long a write that has been applied may wait for something more.
-    pub fn patience(&self, limit: Duration) -> Duration {
-        let patience = self.time_left().map_or(limit, |left| limit.min(left / 2));
+    /// Gives up on work that the call can do without. A timeout would begin again after a stall, and outlast the deadline.
+    pub async fn within<T>(&self, limit: Duration, work: impl Future<Output = T>) -> Option<T> {
+        let end = interruption(None, &self.attempt.api.cluster().closed, clock::read().checked_add(limit));
+        match first(pin!(work), pin!(end)).await {
+            First::Left(output) => Some(output),
+            First::Right(_) => None,
+        }
+    }
+
+    /// Like `within`, for a write that has been applied. The work gets at most half of the time that is left.
+    pub async fn after_write<T>(&self, limit: Duration, work: impl Future<Output = T>) -> Option<T> {
+        let limit = self.time_left().map_or(limit, |left| limit.min(left / 2));
         // Until then, the failover has no reason to send the write elsewhere.
-        self.attempt.progress.set_due_at(clock::read() + patience);
-        patience
+        self.attempt.progress.set_due_at(clock::read() + limit);
+        self.within(limit, work).await
     }
 
     /// Runs `apply`, with an empty lease if there is a TTL, and builds the response.

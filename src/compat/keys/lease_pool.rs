@@ -204,8 +204,8 @@ impl LeasePool {
     /// For a key that was written in a later term than its lease began in. Returns the lease that it has in the end.
     async fn on_leader_changed(&self, call: KeysCall<'_>, change: &mut Change, lease: Lease) -> Result<Lease> {
         self.0.lock().end_term(lease.grant.term);
-        match clock::timeout(call.patience(MAX_SHARE), self.move_to_new_lease(call, change, lease)).await {
-            Ok(Ok(Some(lease))) => Ok(lease),
+        match call.after_write(MAX_SHARE, self.move_to_new_lease(call, change, lease)).await {
+            Some(Ok(Some(lease))) => Ok(lease),
             // No leader counts the TTL of a new lease from before its grant.
             _ if !lease.is_reused => Ok(lease),
             _ => {
@@ -272,7 +272,7 @@ impl LeasePool {
         }
         let asked_at = Moment::now();
         let asking = lease::describe(call.attempt, id);
-        let Ok(Ok(answer)) = clock::timeout(call.patience(PATIENCE_AFTER_WRITE), asking).await else {
+        let Some(Ok(answer)) = call.after_write(PATIENCE_AFTER_WRITE, asking).await else {
             self.0.lock().add(id, grant, Duration::MAX);
             return Lifetimes::guessed(known_leases, id);
         };
@@ -296,7 +296,7 @@ impl LeasePool {
             let revokes = surplus.map(|id| lease::revoke_if_unused(call.attempt, id));
             join_bounded(revokes, REVOKES_AT_ONCE, Vec::new()).await
         };
-        drop(clock::timeout(call.patience(MAX_SHARE), collecting).await);
+        drop(call.after_write(MAX_SHARE, collecting).await);
     }
 
     /// Reads the tree as it was, up to the first full page without one of the library's leases. Returns their number.

@@ -120,8 +120,8 @@ impl<'a> LeaseQuery<'a> {
         let asking = self.ask_in_rounds(call);
         let result = match call.time_left() {
             Some(left) => {
-                let result = clock::timeout(left - (left / 10).min(MIN_RETRY_TIME), asking).await;
-                result.unwrap_or_else(|_| Err(Error::new(Status::Timeout, "the call's deadline was near")))
+                let result = call.within(left - (left / 10).min(MIN_RETRY_TIME), asking).await;
+                result.unwrap_or_else(|| Err(Error::new(Status::Timeout, "the call's deadline was near")))
             }
             None => asking.await,
         };

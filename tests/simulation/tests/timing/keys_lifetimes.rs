@@ -2,6 +2,7 @@
 
 use etcd_test_harness::{Client, Context, Get, KvPut, Node, Set, Watch};
 use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::{self, Process};
 use etcd_test_simulation::network::{Condition, Host};
 use etcd_test_simulation::world::{World, sleep};
 
@@ -90,6 +91,22 @@ fn a_lookup_without_an_answer_guesses_shortly_before_the_deadline_and_warns() {
         as_other_client(world, |other| announce(other, "/services/announced"));
         let endless = client.get_with(Some(&Context::new()), "/services/announced", &Get::default());
         assert_eq!(ttl(&endless.expect("it returns without a deadline too").node.expect("a node")), Ttl::Guessed(1));
+    });
+}
+
+#[test]
+fn a_get_that_stalls_over_its_deadline_still_has_its_keys() {
+    on_cluster(|world| {
+        as_other_client(world, |other| announce(other, "/services/announced"));
+        world.etcd.intercept(|request| if &*request.method == "LeaseTimeToLive" { Ignore } else { Serve });
+        let process = Process::current();
+        Process::WORLD.spawn(async move {
+            machine::sleep(ms(4000)).await;
+            process.stop();
+            machine::sleep(ms(3000)).await;
+            process.resume();
+        });
+        assert_eq!(ttls(&client_of(world, &[0])), [Ttl::Guessed(1)]);
     });
 }
 
