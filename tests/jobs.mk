@@ -34,7 +34,7 @@ CI_ALL := $(CI_lint) $(CI_BUILDS) $(QUICK) $(CI_tests) $(CI_cross-checks)
 # The first list decides a release, within two hours on two processors. A part that breaks that limit moves to the second list.
 OPTIMISED := check-binary test-scarce-memory scenarios-optimised check-installed
 RELEASE_CHECK := $(CI_ALL) $(call TOGETHER,staged check-types) $(OPTIMISED) $(call TOGETHER,test-packages:slow check-counts) \
-	$(call TOGETHER,simulate-new-seeds sanitize-address) test-deployments:newest faults:20s lock-contest:60s \
+	$(call TOGETHER,simulate-new-seeds sanitize-address) faults:20s lock-contest:60s \
 	$(call TOGETHER,test-real-etcd:quick:3.6:tls test-real-etcd:quick:3.5 test-real-etcd:quick:3.7:async) test-upgrade \
 	$(call TOGETHER,released-c test-go-race)
 
@@ -63,7 +63,7 @@ LONG_decoders := fuzz-changed
 SUBJECT_watches := src/cluster src/net/grpc src/*watch* src/recipes/mirror $(addprefix src/v3/,endpoint_attempt.rs resends.rs stream.rs)
 LONG_watches := test-watches:3.4 test-watches:3.7
 SUBJECT_proxies := $(SUBJECT_watches)
-LONG_proxies := test-proxies:newest
+LONG_proxies := test-proxies:newest test-deployments:newest
 SUBJECT_counter := src/*receipt* src/recipes/stm
 LONG_counter := test-counter:newest
 SUBJECT_systems := packaging tests/install Cargo.toml Cargo.lock build.rs CMakeLists.txt pyproject.toml libetcd_client.gemspec
