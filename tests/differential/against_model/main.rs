@@ -23,6 +23,7 @@ mod kv;
 mod leases;
 mod maintenance;
 mod members;
+mod rights;
 mod server;
 mod tokens;
 mod users;

@@ -10,7 +10,7 @@ use crate::server::{Server, assert_alike};
 use crate::wire::{Stream, Wire};
 
 const PASSWORD: &str = "secret";
-const LEASE_WITH_KEY: i64 = 7;
+pub(crate) const LEASE_WITH_KEY: i64 = 7;
 const MISSING_LEASE: i64 = 8;
 
 #[test]
@@ -79,7 +79,7 @@ fn root() -> AuthUserPasswordRequest {
 }
 
 /// Returns a connection that has logged in, and its token.
-fn enable_auth<'a>(server: &'a Server<'a>) -> (Wire<'a>, String) {
+pub(crate) fn enable_auth<'a>(server: &'a Server<'a>) -> (Wire<'a>, String) {
     let wire = Wire::connect(server);
     wire.compare::<LeaseGrantResponse>("Lease/LeaseGrant", &LeaseGrantRequest { ttl: 3600, id: LEASE_WITH_KEY });
     wire.put("leased", "1", LEASE_WITH_KEY);

@@ -5,11 +5,11 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::member_id;
-use super::messages::Member;
 use super::messages::response_op::Response;
+use super::messages::{Member, Permission};
 use super::refusal::Result;
 use super::state::{Command, State};
-use super::users::{PASSWORD, ROOT_ROLE, USER, UserCommand};
+use super::users::{PASSWORD, ROOT_ROLE, TENANT, TENANT_PASSWORD, USER, UserCommand};
 use crate::machine;
 use crate::network::Host;
 
@@ -65,6 +65,28 @@ impl Cluster {
             cluster.append(Command::Users(command)).1.expect("a new user");
         }
         cluster
+    }
+
+    /// A cluster without keys that has the same logins.
+    pub(super) fn empty_like(&self, id: u64, size: usize) -> Cluster {
+        let users = &self.state.users;
+        let mut empty = Cluster::new(id, size, users.is_enabled);
+        if let Some(permission) = users.roles.get(TENANT).and_then(|permissions| permissions.first()) {
+            empty.add_tenant(permission.clone());
+        }
+        empty
+    }
+
+    pub(super) fn add_tenant(&mut self, permission: Permission) {
+        let commands = [
+            UserCommand::AddRole(TENANT.to_owned()),
+            UserCommand::GrantPermission { role: TENANT.to_owned(), permission },
+            UserCommand::AddUser { user: TENANT.to_owned(), password: TENANT_PASSWORD.to_owned() },
+            UserCommand::GrantRole { user: TENANT.to_owned(), role: TENANT.to_owned() },
+        ];
+        for command in commands {
+            self.append(Command::Users(command)).1.expect("a new tenant");
+        }
     }
 
     fn without_log(id: u64, size: usize) -> Cluster {

@@ -232,6 +232,11 @@ impl Etcd {
             && state.lag.is_zero()
     }
 
+    /// The term of the current cluster, if its leader can commit now.
+    pub fn working_term(&self) -> Option<u64> {
+        self.consensus.borrow().working_leader(self.current()).map(|_| self.cluster().term)
+    }
+
     /// Whether it refuses connections.
     pub fn is_down(&self, member: usize) -> bool {
         self.member(member).kills > 0 || self.member(member).is_draining

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use super::cluster::{Cluster, Proposal};
 use super::consensus::Consensus;
-use super::{Command, Etcd};
+use super::messages::{Permission, permission};
+use super::{Command, Etcd, KeyRange, TENANT};
 use crate::machine::Process;
 use crate::network::{self, Host};
 
@@ -90,6 +91,16 @@ impl Etcd {
         });
     }
 
+    /// Adds the user `TENANT`, who may read and write only the keys with this prefix, unless that user exists.
+    pub fn add_tenant(&self, prefix: &str) {
+        if self.cluster().state.users.users.contains_key(TENANT) {
+            return;
+        }
+        let KeyRange { key, end: range_end } = KeyRange::prefix(prefix);
+        let permission = Permission { perm_type: permission::Type::Readwrite.into(), key, range_end };
+        self.change(|consensus| consensus.clusters[consensus.current].add_tenant(permission));
+    }
+
     /// Commits a command as soon as the current cluster can. `command` sees the cluster as it is then.
     pub async fn commit(&self, command: impl FnOnce(&Cluster) -> Command) {
         self.changed.wait_until(|| self.consensus.borrow().working_leader(self.current()).is_some()).await;
@@ -110,7 +121,7 @@ impl Etcd {
     /// Gives all members, which must be killed, an empty store with the same users.
     pub fn rebuild(&self, keeps_id: bool, then: impl Iterator<Item = Command>) {
         let id = if keeps_id { self.cluster().id } else { self.new_cluster_id() };
-        let empty = Cluster::new(id, self.member_count(), self.cluster().state.users.is_enabled);
+        let empty = self.cluster().empty_like(id, self.member_count());
         self.replace(empty, then);
     }
 
@@ -125,7 +136,7 @@ impl Etcd {
 
     /// A killed member loses its data, and is configured as a cluster of one.
     pub fn make_stray(&self, member: usize) {
-        let cluster = Cluster::new(self.new_cluster_id(), 1, self.cluster().state.users.is_enabled);
+        let cluster = self.cluster().empty_like(self.new_cluster_id(), 1);
         self.change(|consensus| {
             consensus.clusters.push(Cluster { is_stray: true, leader: member, ..cluster });
             consensus.move_to(member, consensus.clusters.len() - 1);

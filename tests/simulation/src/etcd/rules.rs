@@ -4,9 +4,6 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::KeyRange;
-use super::messages::request_op::Request;
-use super::refusal::{Refusal, Result};
-use super::service::Call;
 
 /// Each load keeps to one of these, apart from its receipts.
 const GRANTED_PREFIXES: [&str; 13] = [
@@ -38,30 +35,11 @@ pub struct Rules {
     pub max_age_ms: Option<u64>,
 }
 
-impl Call {
-    /// `isRangeOpPermitted` in `auth/range_perm_cache.go`.
-    pub(super) fn check_range(&self, key: &Bytes, end: &Bytes) -> Result<()> {
+impl Rules {
+    /// Whether the clients' usual user may read and write this range.
+    pub(super) fn grants(self, key: &Bytes, end: &Bytes) -> bool {
         let covers = |granted: KeyRange| granted.contains(key) && **end != [0] && *end <= granted.end;
-        let is_narrow = self.etcd.rules.get().has_narrow_rights && self.has_auth();
-        let is_granted =
-            !is_narrow || (key != CONTENTS_ONLY && GRANTED_PREFIXES.into_iter().map(KeyRange::prefix).any(covers));
-        if is_granted { Ok(()) } else { Err(Refusal::PERMISSION_DENIED) }
-    }
-
-    /// Both branches are checked: `CheckTxnAuth` in `etcdserver/txn`.
-    pub(super) fn check_rights(&self, request: &Request) -> Result<()> {
-        match request {
-            Request::RequestRange(get) => self.check_range(&get.key, &get.range_end),
-            Request::RequestPut(put) => self.check_range(&put.key, &Bytes::new()),
-            Request::RequestDeleteRange(delete) => self.check_range(&delete.key, &delete.range_end),
-            Request::RequestTxn(txn) => {
-                txn.compare.iter().try_for_each(|compare| self.check_range(&compare.key, &compare.range_end))?;
-                let mut requests = txn.success.iter().chain(&txn.failure).flat_map(|operation| &operation.request);
-                requests.try_for_each(|request| match request {
-                    Request::RequestTxn(_) if !self.etcd.version.checks_nested_permissions() => Ok(()),
-                    _ => self.check_rights(request),
-                })
-            }
-        }
+        !self.has_narrow_rights
+            || (key != CONTENTS_ONLY && GRANTED_PREFIXES.into_iter().map(KeyRange::prefix).any(covers))
     }
 }

@@ -160,11 +160,15 @@ impl Call {
         if self.token.is_none() && !self.etcd.cluster_of(self.member).state.keys_of_lease(id).is_empty() {
             self.check_login().await?;
         }
+        self.check_keys_of_lease(id, permission::Type::Write)?;
         self.open_command(Command::Revoke(id, Cause::Request)).await
     }
 
     async fn time_to_live(&self, LeaseTimeToLiveRequest { id, keys }: LeaseTimeToLiveRequest) -> Result<Bytes> {
         self.check_login_if_new().await?;
+        if keys && self.etcd.version.guards_keys_of_leases() {
+            self.check_keys_of_lease(id, permission::Type::Read)?;
+        }
         let (ttl, granted_ttl) = self.etcd.time_to_live(self.member, id).await?;
         let cluster = self.etcd.cluster_of(self.member);
         let attached = if keys && ttl >= 0 { cluster.state.keys_of_lease(id) } else { Vec::new() };
@@ -177,6 +181,9 @@ impl Call {
         while let Some(message) = incoming.next().await? {
             let (LeaseKeepAliveRequest { id }, header) = (decode(message)?, self.header());
             self.check_login_if_new().await?;
+            if self.etcd.version.guards_keys_of_leases() {
+                self.check_keys_of_lease(id, permission::Type::Write)?;
+            }
             let ttl = self.etcd.renew(self.member, id).await?;
             outgoing.send(encode(&LeaseKeepAliveResponse { header, id, ttl })).await?;
         }

@@ -110,6 +110,6 @@ impl State {
     }
 
     pub(super) fn keys_of_lease(&self, id: i64) -> Vec<KeyValue> {
-        self.store.range(&KeyRange::prefix(""), self.store.revision).filter(|kv| kv.lease == id).cloned().collect()
+        self.store.keys_of_lease(id).cloned().collect()
     }
 }

@@ -1,6 +1,6 @@
 //! The keys at every revision. A compaction only hides history, so that the checks can still see all of it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
 use bytes::Bytes;
@@ -46,11 +46,13 @@ pub struct Store {
     changes: Vec<KeyValue>,
     /// The positions of each key's changes.
     keys: BTreeMap<Bytes, Vec<usize>>,
+    /// The keys that each lease has ever had.
+    leased: BTreeMap<i64, BTreeSet<Bytes>>,
 }
 
 impl Default for Store {
     fn default() -> Store {
-        Store { revision: 1, compacted: 0, changes: Vec::new(), keys: BTreeMap::new() }
+        Store { revision: 1, compacted: 0, changes: Vec::new(), keys: BTreeMap::new(), leased: BTreeMap::new() }
     }
 }
 
@@ -63,6 +65,11 @@ impl Store {
 
     pub fn get(&self, key: &[u8], revision: i64) -> Option<&KeyValue> {
         self.at(self.keys.get(key)?, revision)
+    }
+
+    pub(super) fn keys_of_lease(&self, id: i64) -> impl Iterator<Item = &KeyValue> {
+        let candidates = self.leased.get(&id).into_iter().flatten();
+        candidates.filter_map(|key| self.get(key, self.revision)).filter(move |stored| stored.lease == id)
     }
 
     fn at(&self, positions: &[usize], revision: i64) -> Option<&KeyValue> {
@@ -94,6 +101,9 @@ impl Store {
         let mod_revision = self.revision + 1;
         let old = self.get(&key, mod_revision);
         let (version, create_revision) = old.map_or((1, mod_revision), |old| (old.version + 1, old.create_revision));
+        if lease != 0 {
+            self.leased.entry(lease).or_default().insert(key.clone());
+        }
         self.add(KeyValue { key, create_revision, mod_revision, version, value, lease });
     }
 

@@ -1,5 +1,4 @@
-//! Users, roles and tokens: `auth/store.go` and `auth/simple_token.go`. Permissions are only stored: `rules.rs` has
-//! those that are enforced.
+//! Users, roles and tokens: `auth/store.go` and `auth/simple_token.go`. `rights.rs` enforces the permissions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,6 +8,9 @@ use super::refusal::{Refusal, Result};
 /// The login of a cluster with users.
 pub const USER: &str = "root";
 pub const PASSWORD: &str = "simulated-secret";
+/// The login that `Etcd::add_tenant` adds.
+pub const TENANT: &str = "tenant";
+pub const TENANT_PASSWORD: &str = "tenant-secret";
 /// It can be granted without having been added.
 pub(super) const ROOT_ROLE: &str = "root";
 

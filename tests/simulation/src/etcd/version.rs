@@ -76,8 +76,13 @@ impl Version {
         self == Version::V3_7_4
     }
 
-    /// Otherwise a nested transaction may use any key. The suite `real_etcd` shows this one.
+    /// Otherwise a nested transaction may use any key, and a put in a transaction any lease and `prev_kv`.
     pub(super) fn checks_nested_permissions(self) -> bool {
+        self == Version::V3_7_4
+    }
+
+    /// Otherwise anybody may renew a lease, and list its keys.
+    pub(super) fn guards_keys_of_leases(self) -> bool {
         self == Version::V3_7_4
     }
 

@@ -72,8 +72,10 @@ pub(super) async fn serve(call: &Call, incoming: &mut Incoming, outgoing: &mut O
         while let Some(message) = incoming.next().await? {
             match decode::<WatchRequest>(message)?.request_union {
                 Some(RequestUnion::CreateRequest(create)) => {
-                    let login =
-                        call.check_login().await.and_then(|()| call.check_range(&create.key, &create.range_end));
+                    let login = call
+                        .check_login()
+                        .await
+                        .and_then(|()| call.check_range(&create.key, &create.range_end, permission::Type::Read));
                     stream.borrow_mut().create(create, login);
                 }
                 Some(RequestUnion::CancelRequest(cancel)) => stream.borrow_mut().cancel(cancel.watch_id),
