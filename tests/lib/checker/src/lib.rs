@@ -4,6 +4,7 @@
 //! [`watch_events`] what watchers saw of a prefix, [`transactions`] the calls of the v3 API,
 //! [`watches`] its watchers and mirrors, [`counters`] the updates of one key.
 //! [`locks`] checks who held a lock, and who wrote under it.
+//! [`shared_keys`] judges clients of the keys API that share keys with TTLs, trees and queues.
 //! None knows the client that is tested: they see calls, answers and times.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
@@ -17,6 +18,7 @@ pub mod locks;
 mod register;
 mod search;
 mod seeded;
+pub mod shared_keys;
 #[cfg(test)]
 mod simulated;
 pub mod transactions;

@@ -8,7 +8,7 @@ use etcd_test_harness::{Client, Context, Delete, Failure, Get, Response, Set};
 const QUORUM: Get = Get { quorum: true, recursive: false, sort: false };
 
 /// Three endpoints may be asked, each of them twice, and one of these copies is the one that was answered.
-const MOST_FURTHER_COPIES: usize = 5;
+pub(crate) const MOST_FURTHER_COPIES: usize = 5;
 
 /// Makes one call with `make`, after a get where its condition needs one.
 pub fn make_random(random: &mut Seeded, value: String, mut make: impl FnMut(Call) -> Answer) {
@@ -88,7 +88,7 @@ pub fn answer(call: &Call, result: &Result<Response, Failure>) -> Answer {
     }
 }
 
-fn is_told_by_the_store(failure: &Failure) -> bool {
+pub(crate) fn is_told_by_the_store(failure: &Failure) -> bool {
     [ETCD_API_KEY_NOT_FOUND, ETCD_API_COMPARE_FAILED, ETCD_API_NODE_EXIST].contains(&failure.api_code)
 }
 

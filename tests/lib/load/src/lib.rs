@@ -5,3 +5,4 @@ pub mod counter_calls;
 pub mod keys_calls;
 pub mod kv_calls;
 pub mod kv_requests;
+pub mod shared_keys;

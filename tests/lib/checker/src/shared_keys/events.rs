@@ -1,0 +1,40 @@
+//! A watcher gets each new value once. A refresh that it gets shows as a value that nobody has written at that index.
+
+use std::collections::HashMap;
+
+use super::history::{Call, History, Outcome, Request};
+use super::leadership::Leadership;
+use crate::Violation;
+use crate::watch_events::{self, Write};
+
+pub(super) fn check(history: &History, leadership: &Leadership) -> Vec<Violation> {
+    // An append that has failed does not know its key.
+    let nodes = history.calls.iter().flat_map(Call::all_nodes);
+    let keys_of_values: HashMap<_, _> = nodes.map(|node| (node.value.as_str(), &node.key)).collect();
+    let events = history.calls.iter().filter(|call| call.request == Request::Event).flat_map(|event| &event.nodes);
+    let indexes_of_events: HashMap<_, _> = events.map(|node| (node.value.as_str(), node.modified_index)).collect();
+    let mut writes = Vec::new();
+    for call in &history.calls {
+        if let Some(value) = call.request.value() {
+            let key = keys_of_values.get(value).copied().unwrap_or(&call.key);
+            // A write that meets an election moves its key to a new lease, and returns the index of that refresh.
+            let moved_from = indexes_of_events.get(value).filter(|_| leadership.can_have_moved(call));
+            let write =
+                Write { key: key.clone(), value: Some(value.to_owned()), outcome: outcome(call, moved_from.copied()) };
+            let copy = Write { outcome: watch_events::Outcome::Maybe, ..write.clone() };
+            writes.push(write);
+            writes.extend(std::iter::repeat_n(copy, call.further_copies));
+        }
+    }
+    watch_events::check(&writes, &history.watchers).err().unwrap_or_default().0
+}
+
+fn outcome(call: &Call, moved_from: Option<u64>) -> watch_events::Outcome {
+    match call.outcome {
+        Outcome::Done { index } => {
+            watch_events::Outcome::Acknowledged { index: index.min(moved_from.unwrap_or(index)), repeated: false }
+        }
+        Outcome::Failed { may_be_applied: true, .. } => watch_events::Outcome::Maybe,
+        Outcome::Failed { .. } | Outcome::Refused => watch_events::Outcome::NotApplied,
+    }
+}

@@ -1,0 +1,77 @@
+//! When the cluster changed its leader or could not commit, and what that does to the end of a TTL.
+
+use std::ops::Range;
+
+use super::history::{Call, Pulse, SECOND};
+
+/// etcd looks for expired keys twice a second, and then has to commit their removal.
+const LATENESS: u64 = SECOND;
+/// If two pulses span more, the cluster has stalled for longer than `LATENESS` has room for.
+const MAX_PULSE_SPAN: u64 = SECOND * 4 / 10;
+/// A new leader adds this to each TTL that it restarts.
+const ELECTION_TIMEOUT: u64 = SECOND;
+
+pub(super) struct Leadership {
+    /// Oldest first.
+    gaps: Vec<Gap>,
+}
+
+struct Gap {
+    during: Range<u64>,
+    has_election: bool,
+}
+
+/// The latest times for a key with a TTL.
+pub(super) struct Expiry {
+    pub(super) ttl_ends_at: u64,
+    pub(super) is_gone_at: u64,
+}
+
+impl Leadership {
+    pub(super) fn new(pulses: &[Pulse]) -> Leadership {
+        let mut gaps = Vec::new();
+        for (before, after) in pulses.iter().zip(pulses.iter().skip(1)) {
+            let during = before.during.start..after.during.end;
+            let has_election = before.term != after.term;
+            if has_election || during.end - during.start > MAX_PULSE_SPAN {
+                gaps.push(Gap { during, has_election });
+            }
+        }
+        Leadership { gaps }
+    }
+
+    /// Whether a write can have seen two terms. Under faults, a member can still have a term that ended before the call.
+    pub(super) fn can_have_moved(&self, write: &Call) -> bool {
+        let follows_election = self.gaps.iter().any(|gap| gap.has_election && gap.during.start <= write.end);
+        write.request.ttl().is_some() && follows_election && !self.was_healthy_during(write)
+    }
+
+    fn has_changed_during(&self, call: &Call) -> bool {
+        self.gaps_during(call).any(|gap| gap.has_election)
+    }
+
+    /// A busy machine can cause an election without any fault.
+    pub(super) fn was_healthy_during(&self, call: &Call) -> bool {
+        call.was_calm && !self.has_changed_during(call)
+    }
+
+    fn gaps_during(&self, call: &Call) -> impl Iterator<Item = &Gap> {
+        self.gaps.iter().filter(|gap| gap.during.start <= call.end && call.start <= gap.during.end)
+    }
+
+    /// For a TTL that had begun by `began_by`, as it stands at the time `now`.
+    pub(super) fn expiry(&self, began_by: u64, ttl: u64, now: u64) -> Expiry {
+        let mut ttl_ends_at = began_by + ttl * SECOND;
+        let mut is_gone_at = ttl_ends_at + LATENESS;
+        for gap in &self.gaps {
+            if gap.during.start > is_gone_at.min(now) {
+                break;
+            }
+            if gap.has_election {
+                ttl_ends_at = ttl_ends_at.max(gap.during.end + ELECTION_TIMEOUT + ttl * SECOND);
+            }
+            is_gone_at = ttl_ends_at.max(gap.during.end) + LATENESS;
+        }
+        Expiry { ttl_ends_at, is_gone_at }
+    }
+}

@@ -1,0 +1,176 @@
+//! The calls of one thread.
+
+use etcd_test_checker::Seeded;
+use etcd_test_checker::shared_keys::SECOND;
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::{Delete, Set};
+use serde::{Deserialize, Serialize};
+
+use super::recorder::Recorder;
+
+/// A TTL that no run sees the end of.
+pub const HOUR: u64 = 3600;
+const LONG_TTLS: &[u64] = &[HOUR, HOUR, 2 * HOUR];
+/// None is below etcd's minimum.
+const BRIEF_TTLS: &[u64] = &[2, 3, 3, 5];
+
+/// All keys in this directory expire within seconds.
+pub const BRIEF_KEYS: &str = "/app/brief";
+/// Nobody deletes these keys, and none expires, so no write in doubt can explain the loss of one.
+const LASTING_KEYS: &str = "/app/lasting";
+const TREES: &str = "/app/trees";
+const QUEUES: &str = "/app/queues";
+const BUSY_KEY: &str = "/app/lasting/0";
+const BUSY_QUEUE: &str = "/app/queues/0";
+const JOBS: &str = "/app/jobs";
+
+const RECURSIVE: Delete<'static> = Delete { recursive: true, dir: false, prev_value: None, prev_index: 0 };
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Role {
+    /// Makes every kind of call, also on the busy key and the busy queue.
+    Mixed,
+    /// Appends to the busy queue.
+    Appender,
+    /// Refreshes the busy key.
+    Refresher,
+    /// Sets the busy key, and wants no nodes back.
+    QuietSetter,
+    /// Sets the busy key.
+    Setter,
+    /// Gets the busy key, without a quorum.
+    Reader,
+    /// Appends jobs with a long TTL.
+    Producer,
+    /// Deletes those jobs one by one.
+    Consumer,
+    /// Deletes their whole queue.
+    Sweeper,
+}
+
+pub struct Worker<'a> {
+    recorder: Recorder<'a>,
+    thread: u64,
+    random: Seeded,
+    values: u64,
+}
+
+impl<'a> Worker<'a> {
+    /// No other worker may have the same `thread`.
+    pub fn new(recorder: Recorder<'a>, thread: u64, random: Seeded) -> Worker<'a> {
+        Worker { recorder, thread, random, values: 0 }
+    }
+
+    /// Makes one call, or a few that belong together.
+    pub fn step(&mut self, role: Role) {
+        let recorder = self.recorder;
+        let quiet = Set { no_value_on_success: true, ..Set::default() };
+        match role {
+            Role::Mixed => self.use_anything(),
+            Role::Appender => recorder.append(BUSY_QUEUE, &self.new_value(), None),
+            Role::Refresher if self.values > 0 => recorder.refresh(BUSY_KEY, HOUR, Set::default()),
+            Role::Refresher | Role::Setter => recorder.set(BUSY_KEY, &self.new_value(), Some(HOUR), Set::default()),
+            Role::QuietSetter => recorder.set(BUSY_KEY, &self.new_value(), Some(HOUR), quiet),
+            Role::Reader => drop(recorder.get(BUSY_KEY, false)),
+            Role::Producer => recorder.append(JOBS, &self.new_value(), Some(HOUR)),
+            Role::Consumer => self.consume(JOBS, usize::MAX),
+            Role::Sweeper => recorder.delete(JOBS, RECURSIVE),
+        }
+    }
+
+    fn use_anything(&mut self) {
+        match self.random.below(4) {
+            0 => self.use_lasting_key(),
+            1 => self.use_brief_key(),
+            2 => self.use_tree(),
+            _ => self.use_queue(),
+        }
+    }
+
+    fn use_lasting_key(&mut self) {
+        let key = format!("{LASTING_KEYS}/{}", self.random.below(3));
+        let value = self.new_value();
+        match self.random.below(10) {
+            0..2 => self.read(LASTING_KEYS),
+            2 => self.recorder.set(&key, &value, None, Set::default()),
+            _ => self.use_key(&key, LONG_TTLS),
+        }
+    }
+
+    fn use_brief_key(&mut self) {
+        // The names move on with the time, so that even a busy load leaves keys to expire.
+        let first = self.recorder.stage.now() / (3 * SECOND);
+        let key = format!("{BRIEF_KEYS}/{}", first + self.random.below(2));
+        match self.random.below(10) {
+            0..3 => self.read(BRIEF_KEYS),
+            3 => self.recorder.delete(&key, Delete::default()),
+            _ => self.use_key(&key, BRIEF_TTLS),
+        }
+    }
+
+    fn use_tree(&mut self) {
+        let tree = format!("{TREES}/{}", self.random.below(2));
+        let branch = format!("{tree}/{}", self.random.below(2));
+        let key = format!("{branch}/{}", self.random.below(2));
+        match self.random.below(10) {
+            0 => self.read(TREES),
+            1 => self.recorder.delete(&tree, RECURSIVE),
+            2 => self.recorder.delete(&branch, RECURSIVE),
+            3..5 => self.use_key(&key, BRIEF_TTLS),
+            _ => self.use_key(&key, LONG_TTLS),
+        }
+    }
+
+    fn use_queue(&mut self) {
+        let queue = format!("{QUEUES}/{}", self.random.below(2));
+        let ttl = *self.random.choose(&[None, Some(3), Some(HOUR)]);
+        let value = self.new_value();
+        match self.random.below(10) {
+            0 => self.recorder.delete(&queue, RECURSIVE),
+            1..4 => self.consume(&queue, 1),
+            _ => self.recorder.append(&queue, &value, ttl),
+        }
+    }
+
+    fn use_key(&mut self, key: &str, ttls: &[u64]) {
+        let ttl = *self.random.choose(ttls);
+        let value = self.new_value();
+        let plain = Set::default();
+        match self.random.below(12) {
+            0 => self.read(key),
+            1..5 => self.recorder.set(key, &value, Some(ttl), plain),
+            5 => self.recorder.set(key, &value, Some(ttl), Set { no_value_on_success: true, ..plain }),
+            6 => self.recorder.set(key, &value, Some(ttl), Set { prev_exist: ETCD_PREV_NO_EXIST, ..plain }),
+            7 => self.recorder.refresh(key, ttl, plain),
+            8 => self.recorder.refresh(key, ttl, Set { prev_exist: ETCD_PREV_EXIST, ..plain }),
+            _ => self.swap(key, &value, ttl),
+        }
+    }
+
+    fn swap(&mut self, key: &str, value: &str, ttl: u64) {
+        let Some(found) = self.recorder.get(key, true).unwrap_or_default().pop() else { return };
+        let same_index = Set { prev_index: found.modified_index, ..Set::default() };
+        let same_value = Set { prev_value: Some(&found.value), ..Set::default() };
+        match self.random.below(3) {
+            0 => self.recorder.set(key, value, Some(ttl), same_index),
+            1 => self.recorder.set(key, value, Some(ttl), same_value),
+            _ => self.recorder.refresh(key, ttl, same_value),
+        }
+    }
+
+    fn consume(&self, queue: &str, most: usize) {
+        for entry in self.recorder.get(queue, true).unwrap_or_default().iter().take(most) {
+            self.recorder.delete(&entry.key, Delete { prev_index: entry.modified_index, ..Delete::default() });
+        }
+    }
+
+    fn read(&mut self, key: &str) {
+        let quorum = self.random.below(2) == 0;
+        self.recorder.get(key, quorum);
+    }
+
+    fn new_value(&mut self) -> String {
+        self.values += 1;
+        format!("{}-{}", self.thread, self.values)
+    }
+}
