@@ -20,6 +20,7 @@ mod proxies;
 mod queue;
 mod schedule;
 mod settings;
+mod shared_keys;
 mod stale_reads;
 mod updaters;
 mod watch_check;

@@ -235,8 +235,10 @@ impl Injection<'_> {
 
     fn revocation(&self, cluster: &Cluster) -> Command {
         let lease = Process::WORLD.random(|random| random.choice(cluster.state.leases.keys().copied()));
-        lease.into_iter().for_each(|lease| self.shared.holders.take_away(lease));
-        lease.map_or(Command::Nothing, |lease| Command::Revoke(lease, Cause::Request))
+        let Some(lease) = lease else { return Command::Nothing };
+        self.shared.holders.take_away(lease);
+        self.shared.shared_keys.take_away(cluster, lease);
+        Command::Revoke(lease, Cause::Request)
     }
 
     fn deletion(&self, cluster: &Cluster) -> Command {

@@ -82,6 +82,7 @@ fn conduct(shared: &Rc<Shared>) {
     close(shared, &processes, clients);
     wait_for(Duration::from_secs(5), have_ended);
     shared.calls.check(etcd, judge, schedule.settings);
+    shared.shared_keys.check(etcd, judge);
     holders::check_fenced_writes(etcd, judge);
 }
 
@@ -99,6 +100,10 @@ fn start(shared: &Rc<Shared>, processes: &[Process], clients: &[Rc<Client>]) -> 
     }
     let observed = shared.clone();
     machine::spawn(async move { observed.availability.observe(&observed).await });
+    if shared.schedule.loads.iter().any(|load| load.work.shares_keys()) {
+        let observed = shared.clone();
+        machine::spawn(async move { observed.shared_keys.observe(&observed.world.etcd).await });
+    }
     let checking = shared.clone();
     machine::spawn(async move { checking.holders.check_expiries(&checking.world.etcd, &checking.judge).await });
     let start_load = |load: &Load| {

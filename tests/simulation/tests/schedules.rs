@@ -142,6 +142,11 @@ schedules! {
     a_combined_update_returns_before_its_commit: "combined updates",
     a_mirror_trusts_an_answer_from_before_the_call: "current reads of mirrors",
     transactions_that_share_a_request_lose_its_response: "transactions that shared a revision",
+    a_busy_producer_locks_a_distant_one_out: "calls and events of shared keys",
+    a_distant_refresh_of_a_busy_key_never_succeeds: "calls and events of shared keys",
+    a_resent_set_uses_a_lease_that_another_client_revokes: "calls and events of shared keys",
+    a_read_during_an_election_invents_a_ttl: "calls and events of shared keys",
+    a_tenant_cannot_create_a_key_in_its_directory: "calls and events of shared keys",
 }
 
 #[test]

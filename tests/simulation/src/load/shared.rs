@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_SELECT_BALANCED, ETCD_SELECT_NEAREST};
-use etcd_test_harness::{Client, Session};
+use etcd_test_harness::{Client, Config, Session};
 
 use crate::machine::Signal;
 use crate::properties::Judge;
@@ -15,6 +15,7 @@ use crate::properties::calls::Calls;
 use crate::properties::cost::Effort;
 use crate::properties::holders::Holders;
 use crate::properties::returns::OpenCalls;
+use crate::properties::shared_keys::SharedKeys;
 use crate::properties::trouble::Trouble;
 use crate::schedule::{Kind, Schedule};
 use crate::world::World;
@@ -28,6 +29,7 @@ pub struct Shared {
     pub judge: Rc<Judge>,
     pub calls: Calls,
     pub holders: Holders,
+    pub shared_keys: SharedKeys,
     pub open_calls: OpenCalls,
     pub effort: RefCell<Effort>,
     pub trouble: Trouble,
@@ -53,6 +55,7 @@ impl Shared {
             judge,
             calls,
             holders,
+            shared_keys: SharedKeys::default(),
             open_calls,
             effort,
             trouble,
@@ -66,8 +69,12 @@ impl Shared {
         }
     }
 
-    /// The clients differ in their settings.
     pub fn new_client(&self, number: usize) -> Rc<Client> {
+        Rc::new(self.config(number).build())
+    }
+
+    /// The clients differ in their settings.
+    pub fn config(&self, number: usize) -> Config {
         let (world, settings) = (&self.world, self.schedule.settings);
         let mut config = match number {
             // A proxy for gRPC would not tell it that the cluster has no v2.
@@ -99,7 +106,7 @@ impl Shared {
         if settings.balanced {
             config = config.selection_mode(ETCD_SELECT_BALANCED);
         }
-        Rc::new(config.build())
+        config
     }
 
     /// A client's time to recover. A slow link that never heals gets the time to carry the store twice to each load.

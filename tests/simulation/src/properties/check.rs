@@ -25,6 +25,13 @@ checks! {
 
     NeedlessDoubt = "receipts" "a write may have been applied, although a quorum was in reach";
 
+    KeyIsLost = "shared keys" "a key is gone without a delete, before its TTL has passed";
+    KeyLingers = "shared keys" "a key has outlasted its TTL or a later write";
+    UntrueTtl = "shared keys" "a TTL is untrue, or is guessed without need";
+    InOrderNames = "shared keys" "in-order names are not unique, or do not rise with their commits";
+    ClientStarves = "shared keys" "a call has failed in a healthy cluster";
+    LeasesPileUp = "shared keys" "the number of leases grows with finished work";
+
     Events = "watches" "an event is lost, doubled, out of order or wrong";
     Progress = "watches" "a watcher's revision has passed an event that it has not delivered";
     State = "watches" "a watcher's state differs from the store";

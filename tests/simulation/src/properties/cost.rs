@@ -22,12 +22,16 @@ pub struct Effort {
     /// Watchers, mirrors, sessions and registrations: each has a cost in time, too.
     pub long_lived: u64,
     pub new_clients: u64,
+    /// Each is another client on the host of a load, for the whole run.
+    pub tenants: u64,
+    /// Those that programs were shown. Each can cost a request.
+    pub ttls: u64,
 }
 
 pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, trouble: &Trouble) {
     let clients = schedule.clients();
     let traffic: Vec<_> = clients.iter().map(|client| network::traffic(Host::Client(*client))).collect();
-    let (requests, clients) = (etcd.requests(), clients.len() as u64);
+    let (requests, clients) = (etcd.requests(), clients.len() as u64 + effort.tenants);
     let (seconds, faults) = (machine::now().as_secs(), trouble.faults());
     // In seconds. Recovering from a fault takes about one more.
     let trouble = trouble.duration().as_secs() + faults;
@@ -64,7 +68,11 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     // The key and the header of a call are also sent when it shares a request.
     let batched = effort.calls.saturating_sub(requests.len() as u64);
     let costs = [
-        (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing + background + crowded + 9 * newcomers + trials),
+        (
+            Check::OpenConnections,
+            most_sockets,
+            (1 + effort.tenants) * (MAX_SOCKETS + racing) + background + crowded + 9 * newcomers + trials,
+        ),
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),
@@ -73,7 +81,7 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
         (
             Check::Requests,
             requests.len() as u64,
-            4 * effort.calls + (clients + effort.long_lived) * (4 * seconds + 10 * trouble),
+            4 * effort.calls + effort.ttls + (clients + effort.long_lived) * (4 * seconds + 10 * trouble),
         ),
         (Check::Logins, logins, 2 * (effort.failed_calls + effort.new_clients) + clients * (4 + 2 * trouble)),
         (

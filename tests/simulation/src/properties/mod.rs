@@ -1,8 +1,8 @@
-//! The ten properties. Each check compares what a client has said with what the model has committed.
+//! The eleven properties. Each check compares what a client has said with what the model has committed.
 //!
 //! Start reading at `check.rs`, which lists what can be violated. `calls.rs`, `watches.rs`, `mirrors.rs`, `holders.rs`
-//! (locks and sessions), `receipts.rs`, `returns.rs` and `cost.rs` have the checks. Each load in `load/` checks its own
-//! recovery, and asks `availability.rs` and `trouble.rs` whether a fault can excuse a failure.
+//! (locks and sessions), `receipts.rs`, `shared_keys.rs`, `returns.rs` and `cost.rs` have the checks. Each load in
+//! `load/` checks its own recovery, and asks `availability.rs` and `trouble.rs` whether a fault can excuse a failure.
 
 pub mod availability;
 pub mod calls;
@@ -12,6 +12,7 @@ pub mod holders;
 pub mod mirrors;
 pub mod receipts;
 pub mod returns;
+pub mod shared_keys;
 pub mod trouble;
 pub mod watches;
 

@@ -14,6 +14,8 @@ const FIRST_FAULT_MS: u64 = 2000;
 const LATENCY_US: u64 = 300;
 /// A client that reaches only a stray member for much longer cannot tell it from a new cluster, unless it knows the id.
 const MAX_PARTITION_BESIDE_STRAY_MS: u64 = 500;
+/// One of so many seeds has the clients share keys. That replaces the other loads, so that the seed costs no more.
+const SHARING_SEEDS: u64 = 6;
 
 struct Generator {
     random: Rng,
@@ -125,6 +127,9 @@ impl Schedule {
             combine_updates: !one_of(3),
         };
         generator.settings = settings;
+        if seed.is_multiple_of(SHARING_SEEDS) {
+            return generator.sharing_schedule(seed);
+        }
         Schedule { seed, setup: generator.setup, settings, loads: generator.loads(), faults: generator.faults() }
     }
 
@@ -218,6 +223,37 @@ impl Generator {
             works.push(Work::Fill { at_ms: self.random.u64(..40_000), keys, bytes });
         }
         (1..).zip(works).map(|(seed, work)| Load { client: self.host_of_load(), seed, work }).collect()
+    }
+
+    fn sharing_schedule(&mut self, seed: u64) -> Schedule {
+        self.setup.has_users = self.random.bool();
+        let mut faults = self.faults();
+        // A rush meets either a fault, or the healthy cluster of the first seconds.
+        let fault_ms = self.random.choice(&faults).map_or(0, |fault| fault.at_ms - FIRST_FAULT_MS);
+        let at_ms = self.pick(&[0, fault_ms]);
+        let near = self.random.usize(..self.clients);
+        for client in (0..self.clients).filter(|client| *client != near) {
+            let is_delayed = |fault: &Fault| matches!(fault.kind, Kind::Latency { client: slow, .. } if slow == client);
+            if !faults.iter().any(is_delayed) {
+                let kind = Kind::Latency { client, round_trip_ms: self.pick(&[10, 30, 60, 100]) };
+                faults.insert(0, Fault { at_ms: 0, for_ms: None, kind });
+            }
+        }
+        Schedule { seed, setup: self.setup, settings: self.settings, loads: self.sharing_loads(near, at_ms), faults }
+    }
+
+    fn sharing_loads(&mut self, near: usize, at_ms: u64) -> Vec<Load> {
+        let role = self.pick(&[Role::Appender, Role::Refresher, Role::Setter]);
+        let tenant = self.host_of_load();
+        let mut loads = Vec::new();
+        let mut add = |client, work| loads.push(Load { client, seed: loads.len() as u64 + 1, work });
+        for client in 0..self.clients {
+            add(client, Work::SharedKeys { pause_ms: self.pick(&[300, 800]), is_tenant: client == tenant });
+            add(client, Work::SharedKeysRush { role, at_ms, pause_ms: if client == near { 25 } else { 100 } });
+        }
+        add(self.host_of_load(), Work::SharedKeysRush { role: Role::Reader, at_ms, pause_ms: 200 });
+        add(self.host_of_load(), Work::SharedKeysWatcher { is_tenant: self.random.bool() });
+        loads
     }
 
     fn calls(&mut self) -> Work {

@@ -8,6 +8,7 @@ use std::fmt::{self, Debug};
 use std::str::FromStr;
 use std::time::Duration;
 
+use etcd_test_load::shared_keys::Role;
 use ron::extensions::Extensions;
 use serde::{Deserialize, Serialize};
 
@@ -145,6 +146,21 @@ pub enum Work {
     KeysWatcher,
     KeysKeepAlive {
         ttl_s: i64,
+    },
+    /// The keys API on keys with TTLs, trees and queues that all such loads share. In a cluster with users, a tenant
+    /// has rights on their directory alone.
+    SharedKeys {
+        pause_ms: u64,
+        is_tenant: bool,
+    },
+    /// Keeps one of those keys or queues busy for a few seconds.
+    SharedKeysRush {
+        role: Role,
+        at_ms: u64,
+        pause_ms: u64,
+    },
+    SharedKeysWatcher {
+        is_tenant: bool,
     },
 }
 
@@ -344,6 +360,10 @@ impl Kind {
 }
 
 impl Work {
+    pub fn shares_keys(self) -> bool {
+        matches!(self, Work::SharedKeys { .. } | Work::SharedKeysRush { .. } | Work::SharedKeysWatcher { .. })
+    }
+
     pub fn name(&self) -> String {
         variant(self)
     }

@@ -9,6 +9,7 @@ mod batches;
 mod connections;
 mod contended_updates;
 mod deadlines;
+mod finished_work;
 mod first_calls;
 mod fixture;
 mod health;
