@@ -42,6 +42,11 @@ impl Login {
         self.token.as_ref()
     }
 
+    /// The cluster whose log the token refers to. A JSON web token can hold in another cluster too.
+    pub fn cluster_of_log_index(&self) -> Option<ClusterId> {
+        self.log_index.and(self.cluster)
+    }
+
     /// Records that a request or a stream with the token was answered after this time.
     pub fn on_response(&self, took: Duration) {
         self.silence.end();

@@ -46,6 +46,7 @@ pub async fn send(
     let mut resends = Resends::new(user.as_ref().map_or(sent_at, |user| user.wanted_at));
     let (mut pause, mut blocked) = (None, pin!(until_blocked(user.clone())));
     let mut is_in_doubt = false;
+    exchange.token_cluster = user.as_ref().and_then(|user| user.login.as_ref()?.cluster_of_log_index());
     loop {
         if is_in_doubt && exchange.budget.caller_resends {
             return Err(left_to_caller(endpoint));
@@ -91,6 +92,7 @@ pub async fn send(
                 blocked.set(until_blocked(None));
                 *login = attempt.login(login.as_ref()).await?;
                 exchange.request.token = login.as_ref().and_then(|login| login.token()).cloned();
+                exchange.token_cluster = None;
             }
             (Step::Resend, _) => {}
             _ => return Ok(reply),

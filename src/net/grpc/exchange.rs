@@ -15,6 +15,7 @@ use super::stream::{MAX_SMALL_REQUEST, Stream};
 use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
+use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Sender, failure, suspend_if_expired, timeout, within};
 use crate::net::message::{Failure, Target, means_later_or_elsewhere};
@@ -32,6 +33,8 @@ pub struct Exchange<'a> {
     target: &'a Target,
     pub budget: &'a Budget,
     pub progress: &'a Progress,
+    /// The cluster that has given the request's token, if the caller can get another.
+    pub token_cluster: Option<ClusterId>,
     /// The latest copy, once it has ended.
     copy: Option<TrackedCall<'a>>,
     /// None before the first copy, and again after `restart`.
@@ -72,7 +75,19 @@ impl<'a> Exchange<'a> {
         progress: &'a Progress,
     ) -> Exchange<'a> {
         let (copy, started, permit, overtakings, unchecked) = Default::default();
-        Exchange { sender, request, target, budget, progress, copy, started, permit, overtakings, unchecked }
+        Exchange {
+            sender,
+            request,
+            target,
+            budget,
+            progress,
+            token_cluster: None,
+            copy,
+            started,
+            permit,
+            overtakings,
+            unchecked,
+        }
     }
 
     /// Sends a copy and reads its single response message. Err is the reply if the copy got no connection, or no response in time.
@@ -96,6 +111,12 @@ impl<'a> Exchange<'a> {
         };
         if budget.opened_by.is_some_and(|latest| channel.opened_at > latest) {
             return Err(Ok(Err(new_connection_refusal())));
+        }
+        // The new cluster would hold the request until its log is as long as the former one's, instead of saying this.
+        if let Some(former) = self.token_cluster
+            && sender.own_cluster.expected_id(target).is_some_and(|own| own != former)
+        {
+            return Ok(Ok(Err(Refusal::new(Code::UNAUTHENTICATED, "etcdserver: invalid auth token"))));
         }
         suspend_if_expired(budget.deadline).await;
         let (now, round_trip) = (clock::now(), channel.round_trip());

@@ -146,6 +146,12 @@ impl Program {
         }
     }
 
+    /// Only the clients that share keys are idle for long, and only a cluster with a known id looks like the former one.
+    fn may_have_missed_replacement(&self) -> bool {
+        let id = self.etcd().cluster().id;
+        self.load.work.shares_keys() && self.etcd().clusters().iter().filter(|cluster| cluster.id == id).count() > 1
+    }
+
     /// Makes a call, and checks that it returns in time, and with no error that a fault cannot cause.
     pub(super) fn call<T>(
         &self,
@@ -182,6 +188,8 @@ impl Program {
                 let is_excused = limit == Limit::Deadline(LONG_DEADLINE_MS) || self.trouble().has_silent_connections();
                 if is_failure && message.contains("lost to conflicts") {
                     self.judge().except(Exception::UpdateWasOutrun);
+                } else if message.contains("token of a former cluster") && self.may_have_missed_replacement() {
+                    self.judge().except(Exception::TokenWasHeld);
                 } else if is_failure && !is_excused && self.has_stayed(calm) {
                     self.report(Check::NeedlessFailure, format_args!("{name}: {message}"));
                 } else if is_failure

@@ -117,6 +117,8 @@ pub enum Exception {
     WriteWasInFlight,
     /// A new client knows no address without a name server, and cannot tell a stray member that is alone from its cluster.
     NewClientHasNoWay,
+    /// A cluster that was replaced and has kept its id holds the first write of an idle client, for its token.
+    TokenWasHeld,
     /// An update has lost to other writers until its deadline.
     UpdateWasOutrun,
 }

@@ -174,6 +174,20 @@ fn a_write_with_the_token_of_a_former_cluster_fails_and_is_not_sent_again() {
 }
 
 #[test]
+fn a_write_that_finds_another_cluster_id_logs_in_before_it_is_sent() {
+    with_users(|world| {
+        as_other_client(world, |client| (0..100).for_each(|_| _ = client.kv().put("k", "v").expect("a put")));
+        let client = client_of(world, &[0, 1, 2]);
+        client.kv().put("k", "v").expect("a put");
+        (0..3).for_each(|member| world.etcd.kill(member));
+        world.etcd.rebuild(false, std::iter::empty());
+        (0..3).for_each(|member| world.etcd.start_again(member));
+        sleep(ms(25_000));
+        assert_eq!(timed(|| client.kv().put("k", "v").expect("a put")).1, ms(PASSWORD_CHECK_MS));
+    });
+}
+
+#[test]
 fn a_stream_with_the_token_of_a_former_cluster_is_opened_again() {
     with_users(|world| {
         let client = client_of_a_former_cluster(world);
