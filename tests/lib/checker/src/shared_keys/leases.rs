@@ -8,8 +8,10 @@ use crate::Violation;
 
 /// A client keeps so many of the leases that it has emptied, by which watchers tell a delete from an expiry.
 const KEPT_LEASES: usize = 1024;
-/// It also keeps each for 60 s. The write that then revokes it does not wait for that, and gets a call's time of 5 s.
-const KEPT_FOR: u64 = 65 * SECOND;
+/// It also keeps each for this time.
+const KEPT_FOR: u64 = 60 * SECOND;
+/// A write does not wait for the revokes that it starts, so those of the last one can be missing.
+const REVOKES_UNDER_WAY: usize = 32;
 /// Under faults, a call can abandon a lease at each of three endpoints, and ask each of them twice.
 const ABANDONED_BY_CALL: usize = 6;
 
@@ -21,7 +23,7 @@ pub(super) fn check(history: &History) -> Vec<Violation> {
         let writes = history.calls.iter().filter(|call| call.client == client && call.request.is_write());
         let last_write = writes.map(|call| call.start).max().unwrap_or(0);
         let waiting = emptied_at.iter().filter(|time| **time + KEPT_FOR >= last_write).count();
-        allowed += emptied_at.len().min(KEPT_LEASES).max(waiting);
+        allowed += emptied_at.len().min(KEPT_LEASES.max(waiting) + REVOKES_UNDER_WAY);
     }
     if history.empty_leases <= allowed {
         return Vec::new();

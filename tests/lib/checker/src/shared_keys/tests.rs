@@ -182,8 +182,8 @@ fn a_client_keeps_only_its_newest_leases_and_those_of_the_last_minute() {
         let job = |number| [set(number * pause, 2 * number + 1, 3600), delete_tree(number * pause, 2 * number + 2)];
         History { calls: (0..2000).flat_map(job).collect(), empty_leases, ..History::default() }
     };
-    assert_eq!(broken(jobs(100, 1024)), []);
-    assert_eq!(broken(jobs(100, 1025)), [BoundedLeases]);
+    assert_eq!(broken(jobs(100, 1024 + 32)), []);
+    assert_eq!(broken(jobs(100, 1024 + 33)), [BoundedLeases]);
     assert_eq!(broken(jobs(20, 2000)), []);
     assert_eq!(broken(jobs(20, 2001)), [BoundedLeases]);
 }
