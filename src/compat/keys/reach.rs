@@ -69,12 +69,18 @@ pub struct Reach {
     goal: Goal,
     extent: Extent,
     subject: Subject,
-    was_denied: bool,
+    /// Where it goes on if `Extent::ExistingFile` finds none.
+    without_file: Extent,
 }
 
 impl Reach {
     pub fn new(goal: Goal, subject: Subject) -> Reach {
-        Reach { goal, extent: Extent::Anchored(0), subject, was_denied: false }
+        Reach { goal, extent: Extent::Anchored(0), subject, without_file: Extent::Anchored(0) }
+    }
+
+    /// For a set that will probably overwrite a file, which costs etcd less to check.
+    pub fn expecting_file() -> Reach {
+        Reach { extent: Extent::ExistingFile, ..Reach::new(Goal::Create, Subject::File) }
     }
 
     /// For a new key whose parent is known to lack its marker.
@@ -92,6 +98,8 @@ impl Reach {
 
     pub fn narrow_to_file(&mut self) {
         self.extent = Extent::ExistingFile;
+        // The same try again could lose for ever to a client that keeps putting and deleting the file.
+        self.without_file = Extent::Anchored(1);
     }
 
     /// The ancestors that are taken to lack their markers, from the parent upwards.
@@ -181,7 +189,7 @@ impl Reach {
         if refusal.code != Code::PERMISSION_DENIED {
             return false;
         }
-        self.was_denied = true;
+        self.without_file = Extent::Unanchored(0);
         self.extent = match (self.extent, self.subject) {
             (Extent::Anchored(0), _) => Extent::ExistingFile,
             (Extent::Anchored(count), _) => Extent::Unanchored(count),
@@ -206,7 +214,7 @@ impl Reach {
             return Ok(Some(Found::Nothing(StoreError::not_found(key))));
         }
         if self.extent == Extent::ExistingFile {
-            self.extent = if self.was_denied { Extent::Unanchored(0) } else { Extent::Anchored(1) };
+            self.extent = self.without_file;
             return Ok(None);
         }
         if let Some(first) = responses.read_one()? {

@@ -53,6 +53,10 @@ impl Set<'_> {
         self.options.refresh && self.kind != SetKind::Create
     }
 
+    fn is_plain(&self) -> bool {
+        self.kind == SetKind::Set && !self.options.dir && !self.options.refresh
+    }
+
     fn makes_a_directory(&self) -> bool {
         self.options.dir && matches!(self.kind, SetKind::Set | SetKind::Create)
     }
@@ -66,12 +70,21 @@ impl Set<'_> {
 
     async fn apply(&self, call: KeysCall<'_>) -> Result<Change> {
         let key = call.tree_key;
-        let mut reach = Reach::new(self.goal(), Subject::of(call, self.makes_a_directory()));
+        let hint = &call.state.overwrite_hint;
+        let mut reach = if self.is_plain() && hint.is_likely() {
+            Reach::expecting_file()
+        } else {
+            Reach::new(self.goal(), Subject::of(call, self.makes_a_directory()))
+        };
         loop {
             let request = self.txn(call, &reach);
             let Some((header, response)) = reach.send(call, request).await? else { continue };
             if response.succeeded {
-                return self.change(call, &reach, header, Responses::new(response));
+                let change = self.change(call, &reach, header, Responses::new(response))?;
+                if self.is_plain() {
+                    hint.record(change.previous.is_some());
+                }
+                return Ok(change);
             }
             let Some(found) = reach.examine(key, &mut Responses::new(response))? else { continue };
             let store_error = match (self.kind, found) {

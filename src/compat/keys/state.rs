@@ -1,7 +1,7 @@
 //! The state that a client keeps between keys calls on v3.
 //!
 //! In-order creates take turns in each directory, because concurrent ones conflict and all but one would have to retry.
-//! Recent gets predict whether the next one finds no file.
+//! Recent plain sets predict whether the next one overwrites a key, and recent gets whether the next one finds no file.
 
 use std::collections::HashMap;
 use std::pin::pin;
@@ -23,6 +23,7 @@ use crate::rt::clock;
 pub struct State {
     pub directory_locks: DirectoryLocks,
     pub last_in_order: Mutex<Option<(Snapshot, Instant)>>,
+    pub overwrite_hint: Hint,
     pub no_file_hint: Hint,
     pub lease_pool: LeasePool,
     pub known_leases: KnownLeases,

@@ -86,6 +86,20 @@ fn a_write_takes_one_transaction_and_one_more_for_each_missing_directory() {
 }
 
 #[test]
+fn after_a_series_of_overwrites_one_new_key_takes_a_second_transaction() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        for _ in 0..9 {
+            client.set("/d/a", "v").expect("a set");
+        }
+        assert_eq!(client.set("/d", "v").expect_err("a directory").api_code, ETCD_API_NOT_FILE);
+        assert_eq!(methods(world, || client.set("/d/b", "v").expect("a set")), ["Txn"; 2]);
+        assert_eq!(methods(world, || client.set("/d/c", "v").expect("a set")), ["Txn"]);
+        assert_eq!(client.kv().get("/d/").expect("the marker").kv().version, 1);
+    });
+}
+
+#[test]
 fn a_refresh_takes_two_round_trips_and_one_proposal() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
