@@ -217,11 +217,11 @@ impl Resends {
     }
 
     fn renew_token(&mut self, now: Instant) -> Step {
-        if self.renewals >= MAX_RENEWALS || self.all_renewals >= MAX_ALL_RENEWALS {
+        let is_late = now.saturating_duration_since(self.token_wanted_at) >= LATE_REFUSAL;
+        if (self.renewals >= MAX_RENEWALS && !is_late) || self.all_renewals >= MAX_ALL_RENEWALS {
             return Step::Stop;
         }
         reach(Branch::TokenIsRenewed);
-        let is_late = now.saturating_duration_since(self.token_wanted_at) >= LATE_REFUSAL;
         self.renewals += u32::from(!is_late);
         self.all_renewals += 1;
         self.token_wanted_at = now;
@@ -345,5 +345,16 @@ mod tests {
             resends.decide(Ending::Blocked, &mut situation) == Step::LogIn
         });
         assert_eq!(logins.count(), 8);
+    }
+
+    #[test]
+    fn a_late_refusal_gets_a_new_token_after_two_quick_ones_too() {
+        let mut situation = situation(Read);
+        let mut resends = Resends::new(situation.now);
+        let steps = [Duration::ZERO, Duration::ZERO, LATE_REFUSAL, Duration::ZERO].map(|wait| {
+            situation.now += wait;
+            resends.decide(Ending::Blocked, &mut situation)
+        });
+        assert_eq!(steps, [Step::LogIn, Step::LogIn, Step::LogIn, Step::Stop]);
     }
 }

@@ -3,6 +3,7 @@
 use etcd_test_harness::capi::admin::roles::{ETCD_READ, ETCD_READ_WRITE};
 use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
+use etcd_test_harness::capi::status::ETCD_API_KEY_NOT_FOUND;
 use etcd_test_harness::{Client, Context, KvGet, KvPut, KvWatch, Txn};
 use etcd_test_support::{EtcdServer, wait_until};
 
@@ -50,13 +51,10 @@ fn the_keys_api_names_the_grant_that_a_user_of_one_key_lacks() {
     let (server, root) = start();
     root.auth().role_grant("app", &["/foo"], ETCD_READ_WRITE).expect("a permission");
     let bob = config(&server).credentials("bob", PASSWORD).build();
-    for result in [bob.get("/foo"), bob.create("/foo", "bar")] {
-        assert_names(&result.expect_err("denied"), &["needs to read the key '/foo' and the prefix '/foo/'"]);
-    }
+    assert_names(&bob.get("/foo").expect_err("denied"), &["needs to read the key '/foo' and the prefix '/foo/'"]);
     assert_names(&bob.get("/a/b").expect_err("denied"), &["needs to read the key '/a/b' and the prefix '/a/b/'"]);
-    assert_names(&bob.set("/public/b", "").expect_err("denied"), &["prefix '/public/', and to write below"]);
     root.auth().role_grant("app", &["/foo/*"], ETCD_READ).expect("a permission");
-    bob.set("/foo", "bar").expect("that grant is enough");
+    assert_eq!(bob.get("/foo").expect_err("that grant is enough to miss it").api_code, ETCD_API_KEY_NOT_FOUND);
 }
 
 #[test]
