@@ -180,7 +180,7 @@ fn kv_changes(cluster: &Cluster) -> Vec<Entry> {
 fn written_names(cluster: &Cluster) -> BTreeMap<String, usize> {
     let values = cluster.state.store.all_changes().iter().filter(|change| change.value.len() <= MAX_NAME_LEN);
     // A set with a TTL that meets an election refreshes its key, which writes no value.
-    let values = values.filter(|change| !matches!(change.lease.to_be_bytes(), [b'v', b'2', b'k', 0x80.., ..]));
+    let values = values.filter(|change| !matches!(change.lease.to_be_bytes(), [b'v', b'2', b'k', 0x80..=0xff, ..]));
     let values = values.map(|change| String::from_utf8_lossy(&change.value).into_owned());
     let others = cluster.log.iter().filter(|entry| !entry.was_refused).filter_map(|entry| match &entry.command {
         Command::Users(UserCommand::AddUser { user: name, .. } | UserCommand::AddRole(name)) => Some(name.clone()),
