@@ -175,7 +175,7 @@ fn a_write_with_the_token_of_a_former_cluster_fails_and_is_not_sent_again() {
 
 #[test]
 fn a_write_that_finds_another_cluster_id_logs_in_before_it_is_sent() {
-    with_users(|world| {
+    simulate(Setup { has_users: true, ..Setup::default() }, |world| {
         as_other_client(world, |client| (0..100).for_each(|_| _ = client.kv().put("k", "v").expect("a put")));
         let client = client_of(world, &[0, 1, 2]);
         client.kv().put("k", "v").expect("a put");
