@@ -145,7 +145,7 @@ fn a_user_whose_rights_end_at_a_prefix_works_below_it_as_root() {
     auth.role_grant("team", &["/team/app/*"], ETCD_READ_WRITE).expect("rights");
     auth.user_add("bob", "secret").expect("a user");
     auth.user_grant("bob", &["team"]).expect("granted");
-    assert_unauthorized(&user(&server, "bob", "secret").create("/team/app/a/b", "x").expect_err("/team is not bob's"));
+    assert_unauthorized(&user(&server, "bob", "secret").create("/a/b", "x").expect_err("/a is not bob's"));
 
     let bob = Config::new(&[server.endpoint()]).credentials("bob", "secret").v3_root("/team/app").build();
     bob.create("/a/b", "one").expect("created");
