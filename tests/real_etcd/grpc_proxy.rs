@@ -2,7 +2,7 @@
 
 use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config};
+use etcd_test_harness::{Client, Config, Set};
 use etcd_test_support::{EtcdServer, GrpcProxy, transport};
 
 const NO_CERTIFICATES: &str = "the proxy has none";
@@ -52,4 +52,21 @@ fn a_request_that_is_too_large_for_a_proxy_names_the_limit_of_the_proxy() {
             assert!(!message.contains("--max-request-bytes"), "{message}");
         }
     }
+}
+
+#[test]
+fn a_key_from_the_cache_of_a_proxy_does_not_show_the_ttl_from_before_its_refresh() {
+    if transport::skips_over_tls(NO_CERTIFICATES) {
+        return;
+    }
+    let server = EtcdServer::start();
+    let proxy = GrpcProxy::of(&server);
+    let client_of = |endpoint| Config::new(&[endpoint]).protocol(ETCD_PROTOCOL_V3).patient().build();
+    let writer = client_of(server.endpoint());
+    writer.set_with(None, "/k", "v", &Set { ttl_ms: Some(100_000), ..Set::default() }).expect("a set");
+    client_of(proxy.endpoint()).get("/k").expect("a get that fills the cache");
+    let refresh = Set { ttl_ms: Some(900_000), refresh: true, ..Set::default() };
+    writer.set_with(None, "/k", "", &refresh).expect("a refresh");
+    let node = client_of(proxy.endpoint()).get("/k").expect("a get").node.expect("a node");
+    assert!(node.ttl > 100 && !node.ttl_is_guessed, "{node:?}");
 }

@@ -54,8 +54,21 @@ pub struct Notes {
     pub started: Instant,
     /// How often other clients have taken the names that an in-order create has offered.
     pub conflicts: AtomicU32,
-    /// Whether a get has read a key whose lease was gone a moment later.
+    /// Whether a set has taken the name that an in-order create needs.
+    pub is_name_taken: AtomicBool,
+    /// Whether a get has read a key whose lease had left it a moment later.
     pub has_outdated_key: AtomicBool,
+}
+
+impl Notes {
+    pub fn new() -> Notes {
+        Notes {
+            started: clock::now(),
+            conflicts: AtomicU32::new(0),
+            is_name_taken: AtomicBool::new(false),
+            has_outdated_key: AtomicBool::new(false),
+        }
+    }
 }
 
 /// The result of a write.

@@ -31,17 +31,17 @@ fn compares(options: &DeleteOptions) -> bool {
 async fn apply(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Change> {
     let key = call.tree_key;
     let takes_directory = (options.dir || options.recursive) && !compares(options);
-    let mut reach = Reach::new(Goal::Change, Subject::of(call, takes_directory));
+    let mut reach = Reach::new(key, Goal::Change, Subject::of(call, takes_directory));
+    let expected_value = expected_value(options.prev_value.as_deref())?;
     loop {
-        let request = txn(key, options, &reach)?;
-        let Some((header, response)) = reach.send(call, request).await? else { continue };
+        let (header, response) = reach.send(call, |reach| txn(key, options, expected_value.clone(), reach)).await?;
         let was_file = response.succeeded;
         let mut responses = Responses::new(response);
         if was_file {
             let action = if compares(options) { "compareAndDelete" } else { "delete" };
             return Ok(removal(action, header, responses.delete()?.prev_kvs.pop()));
         }
-        let Some(found) = reach.examine(key, &mut responses)? else { continue };
+        let Some(found) = reach.examine(&mut responses)? else { continue };
         let store_error = match found {
             Found::Nothing(store_error) => store_error,
             Found::File(file) => mismatch(&file, options.prev_value.as_deref(), options.prev_index)?,
@@ -64,17 +64,17 @@ async fn apply(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Change> {
     }
 }
 
-fn txn(key: &TreeKey, options: &DeleteOptions, reach: &Reach) -> Result<TxnRequest> {
-    let mut otherwise = reach.lookup(key);
+fn txn(key: &TreeKey, options: &DeleteOptions, expected_value: Option<Bytes>, reach: &Reach) -> TxnRequest {
+    let mut otherwise = reach.lookup();
     if options.recursive && !compares(options) && reach.has_directory() {
         otherwise.push(delete_all(key.directory(), key.end()));
     }
     if !reach.has_file() {
-        return Ok(TxnRequest { compare: vec![never(key.directory())], success: Vec::new(), failure: otherwise });
+        return TxnRequest { compare: vec![never(key.directory())], success: Vec::new(), failure: otherwise };
     }
-    let mut compare = reach.conditions(key);
-    compare.extend(comparisons(key, expected_value(options.prev_value.as_deref())?, options.prev_index));
-    Ok(TxnRequest { compare, success: vec![delete(key.file())], failure: otherwise })
+    let mut compare = reach.conditions();
+    compare.extend(comparisons(key, expected_value, options.prev_index));
+    TxnRequest { compare, success: vec![delete(key.file())], failure: otherwise }
 }
 
 /// Returns None if the directory has gone since it was found.

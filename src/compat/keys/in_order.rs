@@ -12,11 +12,13 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use http::StatusCode;
 
 use super::call::{Change, KeysCall};
 use super::lease::Reason;
 use super::reach::{Found, Reach, marker};
 use super::tree_key::TreeKey;
+use crate::cluster::attempt::Failed;
 use crate::compat::txn::{
     Responses, envelope, exists, is_empty, is_missing, nested, put, read_key, was_changed_after, was_changed_at,
     was_changed_before,
@@ -111,7 +113,7 @@ impl Append<'_> {
                         call.notes.conflicts.fetch_add(1, Ordering::Relaxed);
                         forecast.on_conflict(changed_at.saturating_sub(snapshot.revision));
                     } else if header.revision == snapshot.revision && snapshot.witness.is_none() {
-                        call.notes.conflicts.fetch_add(1, Ordering::Relaxed);
+                        call.notes.is_name_taken.store(true, Ordering::Relaxed);
                         clock::sleep(PAUSE_FOR_TAKEN_NAME).await;
                     }
                     snapshot = Snapshot { revision: header.revision, has_marker: marker.is_some(), witness: None };
@@ -122,8 +124,7 @@ impl Append<'_> {
                 {
                     snapshot = self.fetch_snapshot().await?;
                 }
-                // An etcd with a low --max-request-bytes or --max-txn-ops still takes fewer offers, but not a lease that is gone.
-                Err(AttemptError::Refused(refusal)) if !likely.is_empty() && refusal.code != Code::NOT_FOUND => {
+                Err(attempt_error) if !likely.is_empty() && may_take_fewer_offers(&attempt_error) => {
                     forecast.max_revisions = (likely.end - likely.start) / 2;
                 }
                 Err(attempt_error) => return Err(attempt_error),
@@ -147,24 +148,10 @@ impl Append<'_> {
 
     async fn create_with_directory(&self, mut after: i64) -> Result<Try> {
         let call = self.call;
-        let mut reach = Reach::above_parent();
+        let mut reach = Reach::above_parent(&self.child(after));
         loop {
-            let child = self.child(after);
-            let mut request = TxnRequest {
-                compare: vec![is_missing(self.marker_key()), is_missing(child.file())],
-                success: vec![put(self.entry(after))],
-                failure: vec![read_key(self.marker_key())],
-            };
-            request.compare.extend(reach.conditions(&child));
-            request.failure.extend(reach.lookup(&child));
-            let mut markers = reach.markers(&child);
-            // A queue needs its marker even where other keys do without, as in the root.
-            if markers.is_empty() {
-                markers.push(put(marker(call.tree_key)));
-            }
-            request.success.extend(markers);
-
-            let Some((header, response)) = reach.send(call, request).await? else { continue };
+            reach.rename(self.child(after));
+            let (header, response) = reach.send(call, |reach| self.txn_with_directory(after, reach)).await?;
             if response.succeeded {
                 return Ok(Try::Created { header, after });
             }
@@ -173,12 +160,29 @@ impl Append<'_> {
             if marker.is_some() {
                 return Ok(Try::Missed { header, marker });
             }
-            match reach.examine(&child, &mut responses)? {
+            match reach.examine(&mut responses)? {
                 Some(Found::Nothing(store_error)) => return Err(call.refuse(store_error, &header)),
                 Some(Found::File(_) | Found::Directory(_)) => return Ok(Try::Missed { header, marker }),
                 None => after = header.revision,
             }
         }
+    }
+
+    fn txn_with_directory(&self, after: i64, reach: &Reach) -> TxnRequest {
+        let mut request = TxnRequest {
+            compare: vec![is_missing(self.marker_key()), is_missing(self.child(after).file())],
+            success: vec![put(self.entry(after))],
+            failure: vec![read_key(self.marker_key())],
+        };
+        request.compare.extend(reach.conditions());
+        request.failure.extend(reach.lookup());
+        let mut markers = reach.markers();
+        // A queue needs its marker even where other keys do without, as in the root.
+        if markers.is_empty() {
+            markers.push(put(marker(self.call.tree_key)));
+        }
+        request.success.extend(markers);
+        request
     }
 
     async fn offer_one(&self, snapshot: &Snapshot) -> Result<Try> {
@@ -255,6 +259,16 @@ impl Append<'_> {
     }
 }
 
+/// That holds for a low --max-request-bytes or --max-txn-ops, and for a proxy that has stopped the request for its size.
+fn may_take_fewer_offers(attempt_error: &AttemptError) -> bool {
+    match attempt_error {
+        // This is about the lease.
+        AttemptError::Refused(refusal) => refusal.code != Code::NOT_FOUND,
+        AttemptError::Failed(Failed::Unknown(error)) => error.http_status() == StatusCode::PAYLOAD_TOO_LARGE,
+        _ => false,
+    }
+}
+
 /// Where the marker will be when the next try arrives.
 struct Forecast {
     /// How far the marker was beyond the revision of the last try that met a conflict.
@@ -266,7 +280,7 @@ struct Forecast {
 
 impl Forecast {
     fn new(offer_bytes: usize) -> Forecast {
-        let offers = (MAX_OFFERED_BYTES / offer_bytes.max(1)).clamp(2, MAX_OFFERS);
+        let offers = (MAX_OFFERED_BYTES / offer_bytes.max(1)).clamp(1, MAX_OFFERS);
         // One offer is for a marker that has not changed.
         let max_revisions = i64::try_from(offers.saturating_sub(1)).unwrap_or(0);
         Forecast { lead: 0, spread: 2, max_revisions }
@@ -298,7 +312,7 @@ mod tests {
             assert_eq!(forecast.likely_revisions(1000), expected);
         }
         assert!(forecast.likely_revisions(i64::MAX).is_empty());
-        for (bytes, expected) in [(10_000, 25), (100_000, 1), (1_000_000, 1)] {
+        for (bytes, expected) in [(10_000, 25), (100_000, 1), (1_000_000, 0)] {
             let mut forecast = Forecast::new(bytes);
             forecast.on_conflict(100);
             assert_eq!(forecast.likely_revisions(1000).count(), expected);

@@ -45,9 +45,9 @@ impl Table {
 
 #[derive(Debug, Clone, Copy)]
 pub struct Known {
-    /// The seconds that were left at `heard_at`.
+    /// The seconds that were left at `counted_from`.
     ttl: i64,
-    heard_at: Moment,
+    counted_from: Moment,
     /// Whether the answer took at most a second. A later one may have been that old when it arrived.
     was_prompt: bool,
     /// What the store had reached by then.
@@ -56,6 +56,8 @@ pub struct Known {
     term: u64,
     /// Whether etcd has said that it has ended. The seconds are then only what the client knew before.
     pub is_gone: bool,
+    /// Whether it had left the key for which the client asked.
+    pub is_detached: bool,
     /// Set if this client has granted it.
     grant: Option<Grant>,
 }
@@ -63,8 +65,20 @@ pub struct Known {
 impl Known {
     /// For an answer that has just arrived. It holds for no key until it has a header.
     pub fn new(ttl: i64, asked_at: Moment) -> Known {
-        let was_prompt = asked_at.age() <= Duration::from_secs(1);
-        Known { ttl, heard_at: Moment::now(), was_prompt, revision: 0, term: 0, is_gone: false, grant: None }
+        Known {
+            ttl,
+            counted_from: Moment::now(),
+            was_prompt: asked_at.age() <= Duration::from_secs(1),
+            revision: 0,
+            term: 0,
+            is_gone: false,
+            is_detached: false,
+            grant: None,
+        }
+    }
+
+    pub fn detached(self) -> Known {
+        Known { is_detached: true, ..self }
     }
 
     pub fn as_of(self, header: &ResponseHeader) -> Known {
@@ -76,11 +90,11 @@ impl Known {
     }
 
     fn is_fresh(&self) -> bool {
-        self.heard_at.age().as_secs() == 0
+        self.counted_from.age().as_secs() == 0
     }
 
     pub fn remainder(&self) -> Duration {
-        Duration::from_secs(u64::try_from(self.ttl).unwrap_or(0)).saturating_sub(self.heard_at.age())
+        Duration::from_secs(u64::try_from(self.ttl).unwrap_or(0)).saturating_sub(self.counted_from.age())
     }
 }
 
@@ -89,7 +103,12 @@ impl KnownLeases {
     pub fn interpret(&self, lease: i64, answer: &LeaseTimeToLiveResponse, asked_at: Moment) -> Known {
         if answer.ttl >= 0 {
             // etcd rounds the TTL down, and v2 rounds it up.
-            return Known::new(answer.ttl.saturating_add(1).min(answer.granted_ttl), asked_at);
+            let mut known = Known::new(answer.ttl.saturating_add(1).min(answer.granted_ttl), asked_at);
+            // That can add a second already, so the time of the answer must not add to it.
+            if known.was_prompt {
+                known.counted_from = asked_at;
+            }
+            return known;
         }
         let seconds = self.last(lease).map_or(0, |last| last.remainder().as_millis().div_ceil(1000));
         Known { is_gone: true, ..Known::new(i64::try_from(seconds).unwrap_or(0), asked_at) }
@@ -126,13 +145,14 @@ impl KnownLeases {
     pub fn current(&self, key: &KeyValue, header: &ResponseHeader) -> Option<Known> {
         let known = is_ours(key.lease).then(|| self.last(key.lease))??;
         let is_unchanged = key.mod_revision <= known.revision && header.raft_term == known.term;
-        (is_unchanged && known.was_prompt && !known.is_gone && !known.remainder().is_zero()).then_some(known)
+        let has_key = !known.is_gone && !known.is_detached;
+        (is_unchanged && has_key && known.was_prompt && !known.remainder().is_zero()).then_some(known)
     }
 
     /// What is known for an event of this revision, if it is as good as an answer, which counts whole seconds.
     pub fn fresh(&self, lease: i64, revision: i64) -> Option<Known> {
         let known = self.last(lease)?;
-        (known.is_fresh() && (revision <= known.revision || !is_ours(lease))).then_some(known)
+        (known.is_fresh() && known.was_prompt && (revision <= known.revision || !is_ours(lease))).then_some(known)
     }
 
     /// Lets the watchers that have got the same event ask one after the other, so that one answer serves them all.

@@ -24,7 +24,7 @@ use crate::common::error::{Effect, Error};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::compat::txn::{Responses, put, read_key, was_changed_at};
-use crate::net::deadline::MAX_SHARE;
+use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::rt::clock;
 use crate::rt::future::{First, first, join_bounded};
 use crate::types::keys::Ttl;
@@ -142,7 +142,9 @@ impl LeasePool {
         let asked_at = Moment::now();
         // Another program may have attached keys to it.
         let mut asking = pin!(lease::describe(attempt, id));
-        let mut renewing = pin!(lease::renew(attempt, id));
+        // If the renewal were resent, its first copy could arrive later, and prolong the lease's next key.
+        let budget = &Budget { caller_resends: true, ..*attempt.budget };
+        let mut renewing = pin!(lease::renew(EndpointAttempt { budget, ..attempt }, id));
         let (renewed, answer) = match first(renewing.as_mut(), asking.as_mut()).await {
             First::Left(renewed) => (Ok(renewed), clock::timeout(MAX_LAG, asking).await),
             First::Right(answer) => (clock::timeout(MAX_LAG, renewing).await, Ok(answer)),

@@ -7,6 +7,8 @@ use std::collections::{HashMap, HashSet};
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
+
 use super::call::KeysCall;
 use super::known_leases::{Known, KnownLeases};
 use crate::cluster::caller::Caller;
@@ -19,14 +21,15 @@ use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME};
+use crate::net::grpc::status::Code;
 use crate::net::progress::Progress;
 use crate::rt::future::BoxFuture;
 use crate::rt::{clock, future};
 use crate::types::value::Value;
-use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::watch::commits::Moment;
-use crate::v3::wire::messages::{LeaseTimeToLiveRequest, ResponseHeader};
+use crate::v3::wire::messages::{LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader};
 use crate::v3::wire::method;
 
 /// etcd reports one lease per request. This many requests run concurrently, which the usual limits on streams allow.
@@ -89,6 +92,8 @@ pub struct LeaseQuery<'a> {
     known_leases: &'a KnownLeases,
     /// What the store had reached before the questions.
     header: ResponseHeader,
+    /// The key that has to be on the lease still.
+    expected_key: Option<Bytes>,
 }
 
 impl<'a> LeaseQuery<'a> {
@@ -102,7 +107,11 @@ impl<'a> LeaseQuery<'a> {
         let mut answers = HashMap::new();
         let has_room = seen.try_reserve(leases.len()).and_then(|()| answers.try_reserve(leases.len())).is_ok();
         leases.retain(|lease| has_room && seen.insert(*lease));
-        Ok(LeaseQuery { leases, answers: Mutex::new(answers), known_leases, header })
+        Ok(LeaseQuery { leases, answers: Mutex::new(answers), known_leases, header, expected_key: None })
+    }
+
+    pub fn expect_key(&mut self, key: Bytes) {
+        self.expected_key = Some(key);
     }
 
     pub fn open_count(&self) -> usize {
@@ -245,10 +254,21 @@ impl<'a> LeaseQuery<'a> {
         if self.answers.lock().contains_key(&id) {
             return Ok(());
         }
-        let request = LeaseTimeToLiveRequest { id, keys: false };
+        let request = LeaseTimeToLiveRequest { id, keys: self.expected_key.is_some() };
         let asked_at = Moment::now();
-        let response = attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await?;
-        let known = self.known_leases.interpret(id, &response, asked_at).as_of(&self.header);
+        let response: LeaseTimeToLiveResponse = match attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await
+        {
+            // It has a key that this user may not read.
+            Err(AttemptError::Refused(refusal)) if request.keys && refusal.code == Code::PERMISSION_DENIED => {
+                self.answers.lock().insert(id, Known::new(0, asked_at).detached());
+                return Ok(());
+            }
+            response => response?,
+        };
+        let mut known = self.known_leases.interpret(id, &response, asked_at).as_of(&self.header);
+        if self.expected_key.as_ref().is_some_and(|key| !response.keys.contains(key)) {
+            known = known.detached();
+        }
         self.known_leases.remember(id, known);
         self.answers.lock().insert(id, known);
         Ok(())

@@ -6,6 +6,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use super::call::KeysCall;
 use super::known_leases::{Known, KnownLeases};
+use super::lease::is_ours;
 use super::lease_query::{LEASES, LeaseQuery};
 use crate::common::error::Result;
 use crate::common::memory;
@@ -22,6 +23,7 @@ struct LeaseLifetime {
     lease: i64,
     /// Only etcd says so, and never an estimate.
     is_gone: bool,
+    has_left_key: bool,
     is_guessed: bool,
     ttl: i64,
     expiration: Expiration,
@@ -71,12 +73,33 @@ impl Lifetimes {
         let mut leased = memory::collect(leased, LEASES)?;
         let unknown = leased.iter().filter(|(_, known)| known.is_none()).map(|(lease, _)| *lease);
         let query = LeaseQuery::new(unknown, known_leases, *header)?;
+        leased.retain(|(_, known)| known.is_some());
+        let asked = Lifetimes::ask(call, query).await?;
+        Ok(Lifetimes::collect(known_leases, leased.into_iter())?.merge(asked))
+    }
+
+    /// Like `fetch`, for a file that was read without a quorum. The cache of a grpc-proxy can have it from before any number
+    /// of refreshes, so its lease counts only if it still has the file.
+    pub async fn fetch_for_stale_file(
+        call: KeysCall<'_>,
+        header: &ResponseHeader,
+        file: &KeyValue,
+    ) -> Result<Lifetimes> {
+        let known_leases = &call.state.known_leases;
+        if !is_ours(file.lease) || known_leases.current(file, header).is_some() {
+            return Lifetimes::fetch(call, header, std::iter::once(file)).await;
+        }
+        let mut query = LeaseQuery::new(std::iter::once(file.lease), known_leases, *header)?;
+        query.expect_key(file.key.clone());
+        Lifetimes::ask(call, query).await
+    }
+
+    async fn ask(call: KeysCall<'_>, query: LeaseQuery<'_>) -> Result<Lifetimes> {
         if query.open_count() > 0 {
             Box::pin(query.ask_until_known(call)).await;
         }
-        leased.retain(|(_, known)| known.is_some());
-        let lifetimes = Lifetimes::collect(known_leases, leased.into_iter().chain(query.into_answers()))?;
-        if lifetimes.0.iter().any(|lifetime| lifetime.is_gone) {
+        let lifetimes = Lifetimes::collect(&call.state.known_leases, query.into_answers())?;
+        if lifetimes.0.iter().any(|lifetime| lifetime.has_left_key) {
             call.notes.has_outdated_key.store(true, Ordering::Relaxed);
         }
         Ok(lifetimes)
@@ -128,8 +151,9 @@ impl Lifetimes {
 
 impl LeaseLifetime {
     fn from_known(lease: i64, known: &Known) -> LeaseLifetime {
-        if known.is_gone {
-            return LeaseLifetime { is_gone: true, ..LeaseLifetime::guess(lease, Some(*known)) };
+        if known.is_gone || known.is_detached {
+            let guess = LeaseLifetime::guess(lease, Some(*known));
+            return LeaseLifetime { is_gone: known.is_gone, has_left_key: true, ..guess };
         }
         LeaseLifetime::ending_in(lease, known.remainder())
     }
@@ -148,6 +172,6 @@ impl LeaseLifetime {
         let ttl = seconds(remainder).saturating_add(i64::from(remainder.subsec_nanos() > 0));
         let nanoseconds = i32::try_from(end.subsec_nanos()).unwrap_or(0);
         let expiration = Expiration { unix_seconds: seconds(end), nanoseconds };
-        LeaseLifetime { lease, is_gone: false, is_guessed: false, ttl, expiration }
+        LeaseLifetime { lease, is_gone: false, has_left_key: false, is_guessed: false, ttl, expiration }
     }
 }

@@ -70,7 +70,7 @@ pub(super) async fn run(api: &Api, procedure: &mut KeysProcedure<'_>) -> Result<
     Ok(value)
 }
 
-/// Nobody can tell the TTL of a value whose lease is gone. But its key has changed, and the new state serves as well.
+/// Nobody can tell the TTL of a value whose lease has left it. But its key has changed, and the new state serves as well.
 async fn read_again(api: &Api, procedure: &mut KeysProcedure<'_>, mut value: Value) -> Result<Value> {
     procedure.batched = None;
     // A member that lags, or the cache of a grpc-proxy, would give the same key again.

@@ -5,10 +5,12 @@
 //! v2 key and its flat keys).
 //!
 //! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `listing.rs`, `set.rs`,
-//! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `reach.rs` decides which keys a write names, and
-//! `refused.rs` has the error codes and advice. `lease_pool.rs` owns the leases that give keys their TTLs, `lease_query.rs`
-//! asks what they have left, and `lifetimes.rs` shows it. `batched_get.rs` and `known_leases.rs` only save requests.
+//! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `reach.rs` and `ancestors.rs` decide which keys
+//! a write names, and `refused.rs` has the error codes and advice. `lease_pool.rs` owns the leases that give keys their TTLs,
+//! `lease_query.rs` asks what they have left, and `lifetimes.rs` shows it. `batched_get.rs` and `known_leases.rs` only save
+//! requests.
 
+mod ancestors;
 mod batched_get;
 mod call;
 mod conditions;
@@ -42,7 +44,6 @@ use crate::cluster::config::Config;
 use crate::cluster::policy::{Policy, Source};
 use crate::common::error::{Effect, Error, Outcome, Quoted, Result};
 use crate::common::status::Status;
-use crate::rt::clock;
 use crate::types::keys::{Operation, OwnedOperation};
 use crate::types::value::Value;
 use crate::v3::Api;
@@ -78,6 +79,9 @@ async fn create_in_turn(api: Api, procedure: &KeysProcedure<'_>) -> Result<Value
     let _lock =
         locked.map_err(|error| explain_deadline(error, "this client's in-order creates in a directory take turns"))?;
     api.run(procedure).await.map_err(|error| match procedure.notes.conflicts.load(Ordering::Relaxed) {
+        0 if procedure.notes.is_name_taken.load(Ordering::Relaxed) => {
+            explain_deadline(error, "another key has taken the next name; any write to the store brings a new one")
+        }
         0 => error,
         count => {
             let cause = format!(
@@ -126,7 +130,7 @@ impl<'s> KeysProcedure<'s> {
             is_quorum_read,
             batched: None,
             paging: Paging::new(Sizer::for_listing(config.max_body)),
-            notes: Notes { started: clock::now(), conflicts: 0.into(), has_outdated_key: false.into() },
+            notes: Notes::new(),
             operation,
         })
     }

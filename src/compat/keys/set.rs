@@ -72,13 +72,12 @@ impl Set<'_> {
         let key = call.tree_key;
         let hint = &call.state.overwrite_hint;
         let mut reach = if self.is_plain() && hint.is_likely() {
-            Reach::expecting_file()
+            Reach::expecting_file(key)
         } else {
-            Reach::new(self.goal(), Subject::of(call, self.makes_a_directory()))
+            Reach::new(key, self.goal(), Subject::of(call, self.makes_a_directory()))
         };
         loop {
-            let request = self.txn(call, &reach);
-            let Some((header, response)) = reach.send(call, request).await? else { continue };
+            let (header, response) = reach.send(call, |reach| self.txn(call, reach)).await?;
             if response.succeeded {
                 let change = self.change(call, &reach, header, Responses::new(response))?;
                 if self.is_plain() {
@@ -86,7 +85,7 @@ impl Set<'_> {
                 }
                 return Ok(change);
             }
-            let Some(found) = reach.examine(key, &mut Responses::new(response))? else { continue };
+            let Some(found) = reach.examine(&mut Responses::new(response))? else { continue };
             let store_error = match (self.kind, found) {
                 (_, Found::Nothing(store_error)) => store_error,
                 (SetKind::Create, _) => StoreError::exists(key),
@@ -117,7 +116,7 @@ impl Set<'_> {
         if self.kind == SetKind::CompareAndSwap {
             compare.extend(comparisons(key, self.expected_value.clone(), self.options.prev_index));
         }
-        compare.extend(reach.conditions(key));
+        compare.extend(reach.conditions());
 
         let mut success = Vec::new();
         if self.makes_a_directory() {
@@ -136,8 +135,8 @@ impl Set<'_> {
                 ..Default::default()
             }));
         }
-        success.extend(reach.markers(key));
-        TxnRequest { compare, success, failure: reach.lookup(key) }
+        success.extend(reach.markers());
+        TxnRequest { compare, success, failure: reach.lookup() }
     }
 
     fn change(

@@ -131,6 +131,31 @@ fn a_role_that_may_put_no_marker_creates_its_key_without_one() {
     assert_eq!(flat_keys(&server), ["/teams/a/key"]);
 }
 
+#[test]
+fn a_file_above_the_key_is_found_wherever_the_role_may_read_it() {
+    let (server, root) = start();
+    add_user(&root, "reader", "/file/a/*");
+    root.auth().role_grant("reader", &["/*"], ETCD_READ).expect("a permission");
+    add_user(&root, "owner", "/teams/a*");
+    add_user(&root, "single", "/teams/a/b/key");
+    root.auth().role_grant("single", &["/teams/a"], ETCD_READ).expect("a permission");
+    root.set("/file", "v").expect("a set");
+    root.set("/teams/a", "v").expect("a set");
+    for (user, key, file) in [
+        ("reader", "/file/a/key", "/file"),
+        ("reader", "/file/a/b/key", "/file"),
+        ("owner", "/teams/a/key", "/teams/a"),
+        ("single", "/teams/a/b/key", "/teams/a"),
+    ] {
+        let client = login(&server, user);
+        for result in [client.set(key, "v"), client.update(key, "v"), client.delete(key)] {
+            assert_eq!(refused(result, ETCD_API_NOT_DIR).api_cause.as_deref(), Some(file), "{user}");
+        }
+    }
+    refused(login(&server, "reader").create_in_order("/file/a", "v", None), ETCD_API_NOT_DIR);
+    assert_eq!(flat_keys(&server), ["/file", "/teams/", "/teams/a"]);
+}
+
 mod slow {
     use etcd_test_harness::KvGet;
     use etcd_test_support::EtcdCluster;

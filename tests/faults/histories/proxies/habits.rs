@@ -180,6 +180,20 @@ fn concurrent_calls_pass_a_proxy_that_lets_no_transaction_through() {
     }
 }
 
+#[test]
+fn an_append_offers_fewer_names_where_a_proxy_limits_the_size_of_requests() {
+    let server = builder().start();
+    let limit = "location = /etcdserverpb.KV/Txn { client_max_body_size 32k; grpc_pass grpc://etcd; }";
+    let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).directives(limit).start();
+    let producers = [(); 2].map(|()| Config::new(&[proxy.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient().build());
+    let value = "x".repeat(20_000);
+    // Each finds that the other has appended since its own last entry.
+    for producer in producers.iter().cycle().take(6) {
+        producer.create_in_order("/jobs", &value, None).expect("an append");
+    }
+    assert_eq!(producers[0].get("/jobs").expect("a listing").node.expect("a node").children.len(), 6);
+}
+
 // With TLS, nginx takes HTTP/1.1 and passes it on as gRPC.
 #[test]
 fn v3_is_found_behind_an_nginx_that_passes_on_a_415() {

@@ -1,7 +1,7 @@
 //! What the calls of the keys API ask of etcd over v3, and that they stay right where they rely on earlier calls.
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, KvPut, Set};
+use etcd_test_harness::{Client, Context, KvGet, KvPut, Set};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::TxnRequest;
@@ -74,14 +74,19 @@ fn no_call_on_one_key_makes_etcd_count_a_directory_that_has_a_marker() {
 }
 
 #[test]
-fn a_write_takes_one_transaction_and_one_more_for_each_missing_directory() {
+fn a_write_takes_one_transaction_and_at_most_three_more_round_trips_for_missing_directories() {
     on_cluster(|world| {
         as_other_client(world, |other| announce(other, "/d/a"));
         let client = client_of(world, &[0]);
         client.get("/k").expect("a first call");
         assert_eq!(methods(world, || client.delete("/d/b").expect_err("missing")), ["Txn"]);
         assert_eq!(methods(world, || client.set("/d/b", "v").expect("a set")), ["Txn"]);
-        assert_eq!(methods(world, || client.set("/d/e/f/a", "v").expect("a set")), ["Status", "Txn", "Txn", "Txn"]);
+        assert_eq!(methods(world, || client.set("/d/e/a", "v").expect("a set")), ["Status", "Txn", "Txn"]);
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
+        let deep = format!("/d{}", "/f".repeat(30));
+        assert_eq!(timed(|| client.delete(&deep).expect_err("missing")).1, ms(1600));
+        assert_eq!(timed(|| client.set(&deep, "v").expect("a set")).1, ms(1600));
+        assert_eq!(client.kv().get_with("/d/f/", &KvGet::prefix()).expect("a get").keys().len(), 30);
     });
 }
 

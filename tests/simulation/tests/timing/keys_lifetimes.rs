@@ -95,6 +95,28 @@ fn a_lookup_without_an_answer_guesses_shortly_before_the_deadline_and_warns() {
 }
 
 #[test]
+fn a_ttl_that_is_remembered_from_a_slow_answer_is_accurate_to_a_second() {
+    for pause in (0..1000).step_by(200) {
+        on_cluster(move |world| {
+            let client = client_of(world, &[0]);
+            client.get("/k").expect("a first call");
+            as_other_client(world, |other| announce(other, "/services/announced"));
+            let ends_at = machine::now() + ms(600_000);
+            sleep(ms(pause));
+            let far = Condition::Delay { host: CLIENT, each_way: ms(450) }.impose();
+            ttls(&client);
+            far.lift();
+            for _ in 0..10 {
+                sleep(ms(100));
+                let left = (ends_at - machine::now()).as_millis().div_ceil(1000) as i64;
+                let shown = ttls(&client);
+                assert!(matches!(shown[..], [Ttl::True(ttl)] if ttl.abs_diff(left) <= 1), "{shown:?} for {left}");
+            }
+        });
+    }
+}
+
+#[test]
 fn a_get_that_stalls_over_its_deadline_still_has_its_keys() {
     on_cluster(|world| {
         as_other_client(world, |other| announce(other, "/services/announced"));

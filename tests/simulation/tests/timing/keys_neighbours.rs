@@ -6,6 +6,7 @@ use std::rc::Rc;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Set, Watch};
 use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::{self, Process};
 use etcd_test_simulation::network::{self, Condition};
 use etcd_test_simulation::world::{World, sleep};
 
@@ -84,12 +85,26 @@ fn a_deadline_that_conflicts_have_used_up_says_so() {
 }
 
 #[test]
+fn a_large_value_is_sent_once_in_each_try() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        append(&client);
+        as_other_client(world, append);
+        world.etcd.forget_requests();
+        client.create_in_order("/jobs", &"x".repeat(600_000), None).expect("an append");
+        let requests = world.etcd.requests();
+        let copies = requests.iter().filter(|it| &*it.method == "Txn").map(|it| it.message.len() / 600_000);
+        assert_eq!(copies.collect::<Vec<_>>(), [1, 1]);
+    });
+}
+
+#[test]
 fn a_name_that_a_set_has_taken_is_not_overwritten() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
         client.set(&format!("/jobs/{:020}", FIRST + 2), "in the way").expect("a set");
         let failure = client.create_in_order("/jobs", "job", None).expect_err("a quiet store has no other name");
-        assert!(failure.message.contains("conflicts"), "{}", failure.message);
+        assert!(failure.message.contains("has taken the next name"), "{}", failure.message);
         write(world, "elsewhere");
         append(&client);
         assert_eq!(client.get("/jobs").expect("a listing").node.expect("a node").children[0].value, "in the way");
@@ -165,6 +180,26 @@ fn a_set_that_is_resent_takes_a_new_lease() {
         assert!(client.set_with(None, "/k", "mine", &for_a_day()).expect("a set").was_resent);
         client.lease_revoke(None, neighbour.join()).expect("the revoke with which the neighbour's set would end");
         assert_eq!(client.get("/k").expect("the key stays").value(), "mine");
+    });
+}
+
+// The first copy could still arrive, and give the lease's next key more than its TTL.
+#[test]
+fn a_lease_whose_renewal_is_in_doubt_is_not_reused() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        for _ in 0..2 {
+            client.set_with(None, "/k", "v", &for_a_day()).expect("a set");
+        }
+        let former = leases(&client);
+        let broken_at = machine::now() + ms(10);
+        treat(world, move |_, _| if machine::now() < broken_at { Ignore } else { Serve });
+        Process::WORLD.spawn(async move {
+            machine::sleep_until(broken_at).await;
+            network::reset_connections(CLIENT);
+        });
+        client.set_with(None, "/k", "v", &for_a_day()).expect("a set");
+        assert!(!former.contains(&client.kv().get("/k").expect("a get").kv().lease));
     });
 }
 
