@@ -39,9 +39,9 @@ pub fn has_value(key: Bytes, value: Bytes) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Value, TargetUnion::Value(value))
 }
 
-/// Also holds for a missing key.
-pub fn has_no_lease(key: Bytes) -> Compare {
-    compare(key, CompareResult::Equal, CompareTarget::Lease, TargetUnion::Lease(0))
+/// A missing key has lease 0. On etcd before 3.3, this always holds.
+pub fn has_lease(key: Bytes, lease: i64) -> Compare {
+    compare(key, CompareResult::Equal, CompareTarget::Lease, TargetUnion::Lease(lease))
 }
 
 /// A missing key has revision 0.
@@ -100,7 +100,7 @@ pub fn nested(request: TxnRequest) -> RequestOp {
 pub fn with_compared_reads(mut request: TxnRequest) -> TxnRequest {
     for operation in request.success.iter().chain(&request.failure) {
         let Some(Request::RequestRange(read)) = &operation.request else { continue };
-        if !request.compare.iter().any(|other| other.key == read.key && other.range_end == read.range_end) {
+        if !request.compare.iter().any(|other| covers(other, read)) {
             let always =
                 compare(read.key.clone(), CompareResult::Greater, CompareTarget::Version, TargetUnion::Version(-1));
             // It comes last, because etcd reads nothing after a comparison that fails.
@@ -108,6 +108,10 @@ pub fn with_compared_reads(mut request: TxnRequest) -> TxnRequest {
         }
     }
     request
+}
+
+fn covers(compare: &Compare, read: &RangeRequest) -> bool {
+    compare.key == read.key && (compare.range_end == read.range_end || read.range_end.is_empty())
 }
 
 /// Wraps nested operations on keys in a range, so that all members of a cluster judge them alike. Those before 3.4.42,

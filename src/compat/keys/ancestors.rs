@@ -6,15 +6,13 @@
 use bytes::Bytes;
 
 use super::call::KeysCall;
+use super::lease_query::WINDOW;
 use super::tree_key::TreeKey;
 use crate::net::grpc::status::Code;
 use crate::rt::future::join_bounded;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::wire::messages::{KeyValue, RangeRequest, RangeResponse};
 use crate::v3::wire::method;
-
-/// The usual limits on streams allow this many concurrent reads.
-const WINDOW: usize = 96;
 
 /// The lists go from the parent upwards.
 #[derive(Default)]
@@ -28,6 +26,8 @@ pub struct Ancestors {
     pub possible_files: Vec<TreeKey>,
     /// The nearest one with a marker. The root is no anchor, because it exists without one.
     pub anchor: Option<TreeKey>,
+    /// The client's root, if it has one and the write names it. Another client can have given that a TTL.
+    pub root: Option<TreeKey>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -49,7 +49,8 @@ enum Sight {
 
 impl Ancestors {
     pub fn with_marked_parent(key: &TreeKey) -> Ancestors {
-        Ancestors { basis: Basis::MarkedParent, anchor: key.ancestors().next_back(), ..Ancestors::default() }
+        let anchor = key.ancestors().next_back();
+        Ancestors { basis: Basis::MarkedParent, anchor, root: key.configured_root(), ..Ancestors::default() }
     }
 
     pub fn with_unmarked_parent(key: &TreeKey) -> Ancestors {
@@ -61,6 +62,7 @@ impl Ancestors {
             possible_files: unmarked.clone(),
             unmarked,
             anchor: upwards.next(),
+            root: key.configured_root(),
         }
     }
 
@@ -72,6 +74,10 @@ impl Ancestors {
         for above in &upwards {
             names.push(RangeRequest { key: above.directory(), ..Default::default() });
             names.push(RangeRequest { key: above.file(), keys_only: true, ..Default::default() });
+        }
+        let root = key.configured_root();
+        if let Some(root) = &root {
+            names.push(RangeRequest { key: root.directory(), keys_only: true, ..Default::default() });
         }
         let mut reads = Vec::new();
         for request in &names {
@@ -98,7 +104,18 @@ impl Ancestors {
             }
         }
         ancestors.marker_count = ancestors.unmarked.len();
+        ancestors.root =
+            root.filter(|root| !is_above_rights && !matches!(sight_of(root.directory()), Some(Sight::Denied)));
         Ok(ancestors)
+    }
+
+    /// The parent, if the write names its marker.
+    pub fn parent(&self) -> Option<&TreeKey> {
+        self.unmarked.first().or(self.nearest_marked())
+    }
+
+    pub fn nearest_marked(&self) -> Option<&TreeKey> {
+        self.anchor.as_ref().or(self.root.as_ref())
     }
 
     /// For an ancestor that has turned out to have a marker.

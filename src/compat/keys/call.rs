@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32};
 use std::time::{Duration, Instant};
 
 use super::lease::{Lease, Reason};
+use super::lifetimes::Lifetimes;
 use super::nodes;
 use super::nodes::Nodes;
 use super::refused::StoreError;
@@ -26,7 +27,6 @@ use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::features::Feature;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::index;
-use crate::v3::wire::messages::compare::CompareTarget;
 use crate::v3::wire::messages::request_op::Request;
 use crate::v3::wire::messages::{
     KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest, TxnResponse,
@@ -52,12 +52,15 @@ pub struct KeysCall<'a> {
 /// What outlasts the attempts of a call.
 pub struct Notes {
     pub started: Instant,
-    /// How often other clients have taken the names that an in-order create has offered.
+    /// How often other clients have taken the names that an in-order create has offered, or have changed a tree that was
+    /// to move.
     pub conflicts: AtomicU32,
     /// Whether a set has taken the name that an in-order create needs.
     pub is_name_taken: AtomicBool,
     /// Whether a get has read a key whose lease had left it a moment later.
     pub has_outdated_key: AtomicBool,
+    /// Whether the update of a directory may have renewed its lease, which the failover does not count as a write.
+    pub may_have_renewed: AtomicBool,
 }
 
 impl Notes {
@@ -67,8 +70,15 @@ impl Notes {
             conflicts: AtomicU32::new(0),
             is_name_taken: AtomicBool::new(false),
             has_outdated_key: AtomicBool::new(false),
+            may_have_renewed: AtomicBool::new(false),
         }
     }
+}
+
+pub enum Written {
+    Change(Change),
+    /// The response of an update whose key has turned out to be a directory, which had no use for the lease of a file.
+    WithoutLease(Value),
 }
 
 /// The result of a write.
@@ -100,6 +110,14 @@ impl<'a> KeysCall<'a> {
         !matches!(self.operation, OwnedOperation::Set { options, .. } if options.no_value_on_success)
     }
 
+    pub fn ttl(&self) -> Option<Ttl> {
+        match self.operation {
+            OwnedOperation::Set { options, .. } => options.ttl,
+            OwnedOperation::CreateInOrder { options, .. } => options.ttl,
+            OwnedOperation::Get { .. } | OwnedOperation::Delete { .. } => None,
+        }
+    }
+
     pub fn time_left(&self) -> Option<Duration> {
         Some(self.attempt.budget.deadline?.saturating_duration_since(clock::read()))
     }
@@ -122,15 +140,17 @@ impl<'a> KeysCall<'a> {
     }
 
     /// Runs `apply`, with an empty lease if there is a TTL, and builds the response.
-    pub async fn write<F: Future<Output = Result<Change>>>(
+    pub async fn write<F: Future<Output = Result<Written>>>(
         self,
         ttl: Option<Ttl>,
         reason: Reason,
         apply: impl Fn(KeysCall<'a>) -> F,
     ) -> Result<Value> {
         let Some(ttl) = ttl else {
-            let change = apply(self).await?;
-            return self.report(change, None).await;
+            return match apply(self).await? {
+                Written::Change(change) => self.report(change, None).await,
+                Written::WithoutLease(response) => Ok(response),
+            };
         };
         let progress = self.attempt.progress;
         let mut lost_leases = 0;
@@ -139,7 +159,11 @@ impl<'a> KeysCall<'a> {
             let was_in_doubt = progress.was_sent_before();
             let is_to_be_resent = || progress.was_sent_before() && !was_in_doubt;
             match apply(KeysCall { lease: lease.id, ..self }).await {
-                Ok(change) => return self.report(change, Some(lease)).await,
+                Ok(Written::Change(change)) => return self.report(change, Some(lease)).await,
+                Ok(Written::WithoutLease(response)) => {
+                    self.state.lease_pool.on_unneeded(self.attempt, lease);
+                    return Ok(response);
+                }
                 // If its first copy was applied, another client may be revoking that lease.
                 Err(AttemptError::Failed(Failed::Unknown(_))) if is_to_be_resent() => {}
                 Err(AttemptError::Refused(refusal))
@@ -195,28 +219,33 @@ impl<'a> KeysCall<'a> {
     }
 
     /// Builds the response to an applied write. `lease` is that of the new node.
-    pub async fn report(&self, change: Change, lease: Option<Lease>) -> Result<Value> {
+    pub async fn report(&self, mut change: Change, lease: Option<Lease>) -> Result<Value> {
+        self.on_applied(&change);
+        let lifetimes = self.state.lease_pool.on_written(*self, &mut change, lease).await.map_err(as_applied)?;
+        self.respond(&change, &lifetimes, &lifetimes)
+    }
+
+    pub fn on_applied(&self, change: &Change) {
         self.attempt.progress.mark_applied();
         if let Some((last, _)) = &mut *self.state.last_in_order.lock() {
             last.advance(change.header.revision);
         }
-        // The write is in the store even if the response cannot be built.
-        self.build_response(change, lease).await.map_err(|attempt_error| match attempt_error {
-            AttemptError::Answered(error) => AttemptError::Answered(error.with_outcome(Outcome::Applied)),
-            other => other,
-        })
     }
 
-    async fn build_response(&self, mut change: Change, lease: Option<Lease>) -> Result<Value> {
-        let lifetimes = self.state.lease_pool.on_written(*self, &mut change, lease).await?;
+    /// Takes the lifetimes of the new node and of the previous one.
+    pub fn respond(&self, change: &Change, after: &Lifetimes, before: &Lifetimes) -> Result<Value> {
+        self.build_response(change, after, before).map_err(|error| as_applied(error.into()))
+    }
+
+    fn build_response(&self, change: &Change, after: &Lifetimes, before: &Lifetimes) -> error::Result<Value> {
         if !self.wants_nodes() {
-            return Ok(finish(self.tree_key, Builder::with_text_capacity(0)?, change.action, &change.header)?);
+            return finish(self.tree_key, Builder::with_text_capacity(0)?, change.action, &change.header);
         }
-        let nodes = Nodes { root: self.root, lifetimes: &lifetimes };
+        let nodes_with = |lifetimes| Nodes { root: self.root, lifetimes };
         let text_length = |kv: &KeyValue| kv.key.len().saturating_add(kv.value.len());
         let capacity = text_length(&change.node).saturating_add(change.previous.as_ref().map_or(0, text_length));
         let mut builder = Builder::with_text_capacity(capacity)?;
-        if let Some(node) = nodes.add(&mut builder, &change.node)? {
+        if let Some(node) = nodes_with(after).add(&mut builder, &change.node)? {
             let revision = change.node.mod_revision;
             builder.set_node(if change.was_removed {
                 nodes::removed(node, revision)
@@ -225,11 +254,19 @@ impl<'a> KeysCall<'a> {
             });
         }
         if let Some(kv) = &change.previous
-            && let Some(node) = nodes.add(&mut builder, kv)?
+            && let Some(node) = nodes_with(before).add(&mut builder, kv)?
         {
             builder.set_prev_node(node);
         }
-        Ok(finish(self.tree_key, builder, change.action, &change.header)?)
+        finish(self.tree_key, builder, change.action, &change.header)
+    }
+}
+
+/// The write is in the store even if its response cannot be built.
+fn as_applied(attempt_error: AttemptError) -> AttemptError {
+    match attempt_error {
+        AttemptError::Answered(error) => AttemptError::Answered(error.with_outcome(Outcome::Applied)),
+        other => other,
     }
 }
 
@@ -242,8 +279,8 @@ pub fn finish(tree_key: &TreeKey, mut builder: Builder, action: &str, header: &R
 }
 
 /// An old server also ignores the range of a comparison. It then still finds the marker of a directory, which is enough.
+/// And it ignores the comparison of a lease, but none of its directories has a TTL.
 fn is_too_new_for_old_servers(request: &TxnRequest) -> bool {
-    let compares_lease = request.compare.iter().any(|compare| compare.target == CompareTarget::Lease as i32);
     let keeps_value = |request: &Request| matches!(request, Request::RequestPut(put) if put.ignore_value);
-    compares_lease || request.success.iter().any(|operation| operation.request.as_ref().is_some_and(keeps_value))
+    request.success.iter().any(|operation| operation.request.as_ref().is_some_and(keeps_value))
 }

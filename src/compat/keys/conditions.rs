@@ -4,12 +4,10 @@ use bytes::Bytes;
 
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
-use crate::common::error::{Error, Result};
+use crate::common::error::Result;
 use crate::common::memory;
-use crate::common::status::Status;
 use crate::compat::txn::{has_value, is_empty, is_missing, was_changed_at};
 use crate::types::keys::{PREV_VALUE_LABEL, PrevExist, SetOptions};
-use crate::v3::endpoint_attempt::AttemptError;
 use crate::v3::wire::decode;
 use crate::v3::wire::messages::{Compare, KeyValue};
 
@@ -61,6 +59,11 @@ pub fn comparisons(tree_key: &TreeKey, value: Option<Bytes>, index: u64) -> Vec<
     value.into_iter().chain(revision.map(|revision| was_changed_at(tree_key.file(), revision))).collect()
 }
 
+/// Whether the `comparisons` hold for this file.
+pub fn is_met(file: &KeyValue, value: Option<&[u8]>, index: u64) -> bool {
+    value.is_none_or(|value| value == file.value) && (index == 0 || index == decode::index(file.mod_revision))
+}
+
 /// The v2 error for a failed comparison.
 pub fn mismatch(file: &KeyValue, value: Option<&[u8]>, index: u64) -> Result<StoreError> {
     const CAUSE: &str = "the two values that differ";
@@ -76,12 +79,4 @@ pub fn mismatch(file: &KeyValue, value: Option<&[u8]>, index: u64) -> Result<Sto
         }
     };
     Ok(StoreError::compare_failed(cause))
-}
-
-pub fn directory_ttl_error(tree_key: &TreeKey) -> AttemptError {
-    let text = format!(
-        "directories have no TTL on etcd v3, and {} is one; give the TTL to the keys in it, which a directory outlives",
-        tree_key.key()
-    );
-    AttemptError::Answered(Error::new(Status::Unsupported, text))
 }

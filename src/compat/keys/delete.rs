@@ -7,7 +7,7 @@ use super::conditions::{comparisons, expected_value, mismatch};
 use super::reach::{Found, Goal, Reach, Subject, as_marker};
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
-use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, never, read_first, with_compared_reads};
+use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, read_first, with_compared_reads};
 use crate::types::keys::DeleteOptions;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::Result;
@@ -31,7 +31,7 @@ fn compares(options: &DeleteOptions) -> bool {
 async fn apply(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Change> {
     let key = call.tree_key;
     let takes_directory = (options.dir || options.recursive) && !compares(options);
-    let mut reach = Reach::new(key, Goal::Change, Subject::of(call, takes_directory));
+    let mut reach = Reach::new(call, Goal::Delete, Subject::of(call, takes_directory));
     let expected_value = expected_value(options.prev_value.as_deref())?;
     loop {
         let (header, response) = reach.send(call, |reach| txn(key, options, expected_value.clone(), reach)).await?;
@@ -69,10 +69,10 @@ fn txn(key: &TreeKey, options: &DeleteOptions, expected_value: Option<Bytes>, re
     if options.recursive && !compares(options) && reach.has_directory() {
         otherwise.push(delete_all(key.directory(), key.end()));
     }
-    if !reach.has_file() {
-        return TxnRequest { compare: vec![never(key.directory())], success: Vec::new(), failure: otherwise };
-    }
     let mut compare = reach.conditions();
+    if !reach.has_file() {
+        return TxnRequest { compare, success: Vec::new(), failure: otherwise };
+    }
     compare.extend(comparisons(key, expected_value, options.prev_index));
     TxnRequest { compare, success: vec![delete(key.file())], failure: otherwise }
 }

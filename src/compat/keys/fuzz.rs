@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::known_leases::Known;
-use super::lease::{is_ours, is_refreshed};
+use super::lease::{is_of_file, is_refreshed};
 use super::lifetimes::Lifetimes;
 use super::listing::Listing;
 use super::nodes::Nodes;
@@ -63,7 +63,7 @@ fn leases() -> Vec<Vec<u8>> {
 fn check_lease(input: &[u8]) -> bool {
     let (Some(id), Some(ttl)) = (input.first_chunk(), input.last_chunk()) else { return false };
     let (id, ttl, has_tag) = (i64::from_be_bytes(*id), i64::from_be_bytes(*ttl), input.starts_with(b"v2k"));
-    assert_eq!((is_ours(id), is_refreshed(id, Some(id))), (has_tag, has_tag));
+    assert_eq!((is_of_file(id), is_refreshed(id, Some(id))), (has_tag, has_tag));
     assert_eq!(is_refreshed(id, None), has_tag && input[3] >= 0x80);
     let lifetimes = Lifetimes::from_known(id, &Known::new(ttl, Moment::now()));
     assert!(lifetimes.contains(id) && !lifetimes.contains(!id));

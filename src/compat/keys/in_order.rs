@@ -14,13 +14,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::StatusCode;
 
-use super::call::{Change, KeysCall};
+use super::call::{Change, KeysCall, Written};
+use super::inheritance::Inheritance;
 use super::lease::Reason;
 use super::reach::{Found, Reach, marker};
 use super::tree_key::TreeKey;
 use crate::cluster::attempt::Failed;
 use crate::compat::txn::{
-    Responses, envelope, exists, is_empty, is_missing, nested, put, read_key, was_changed_after, was_changed_at,
+    Responses, exists, is_empty, is_missing, nested, put, read_one, was_changed_after, was_changed_at,
     was_changed_before,
 };
 use crate::net::grpc::status::Code;
@@ -65,12 +66,14 @@ impl Snapshot {
 
 pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
     call.refuse_too_deep_to_create().await?;
-    call.write(options.ttl, Reason::Value, |call| Append { call, value }.run()).await
+    call.write(options.ttl, Reason::Value, |call| Append::new(call, value).run()).await
 }
 
 struct Append<'a> {
     call: KeysCall<'a>,
     value: &'a Bytes,
+    /// Its source is the queue's marker.
+    inheritance: Inheritance,
 }
 
 enum Try {
@@ -78,6 +81,7 @@ enum Try {
     Created {
         header: ResponseHeader,
         after: i64,
+        marker_lease: i64,
     },
     Missed {
         header: ResponseHeader,
@@ -85,8 +89,12 @@ enum Try {
     },
 }
 
-impl Append<'_> {
-    async fn run(self) -> Result<Change> {
+impl<'a> Append<'a> {
+    fn new(call: KeysCall<'a>, value: &'a Bytes) -> Append<'a> {
+        Append { call, value, inheritance: Inheritance::new(call.tree_key.directory()) }
+    }
+
+    async fn run(mut self) -> Result<Written> {
         let call = self.call;
         // This can take a round trip, which would make the snapshot older.
         call.require_current_server().await?;
@@ -106,13 +114,17 @@ impl Append<'_> {
                 Box::pin(self.offer_many(&snapshot, likely.clone())).await
             };
             match result {
-                Ok(Try::Created { header, after }) => return Ok(self.on_created(header, after)),
+                Ok(Try::Created { header, after, marker_lease }) => {
+                    self.remember(header.revision, marker_lease);
+                    return Ok(Written::Change(Change::created("create", header, self.entry(after, 0))));
+                }
                 Ok(Try::Missed { header, marker }) => {
                     let changed_at = marker.as_ref().map_or(0, |marker| marker.mod_revision);
+                    let had_wrong_lease = self.inheritance.learn(marker.as_ref());
                     if changed_at > snapshot.revision {
                         call.notes.conflicts.fetch_add(1, Ordering::Relaxed);
                         forecast.on_conflict(changed_at.saturating_sub(snapshot.revision));
-                    } else if header.revision == snapshot.revision && snapshot.witness.is_none() {
+                    } else if header.revision == snapshot.revision && snapshot.witness.is_none() && !had_wrong_lease {
                         call.notes.is_name_taken.store(true, Ordering::Relaxed);
                         clock::sleep(PAUSE_FOR_TAKEN_NAME).await;
                     }
@@ -132,28 +144,28 @@ impl Append<'_> {
         }
     }
 
-    async fn fetch_snapshot(&self) -> Result<Snapshot> {
-        let request = RangeRequest { key: self.marker_key(), keys_only: true, ..Default::default() };
+    async fn fetch_snapshot(&mut self) -> Result<Snapshot> {
+        let request = RangeRequest { key: self.marker_key(), ..Default::default() };
         let response: RangeResponse = self.call.attempt.send_auxiliary(method::RANGE, &request).await?;
         let revision = response.header.unwrap_or_default().revision;
+        self.inheritance.learn(response.kvs.first());
         Ok(Snapshot { revision, has_marker: !response.kvs.is_empty(), witness: None })
     }
 
-    fn on_created(&self, header: ResponseHeader, after: i64) -> Change {
-        let witness = Some((self.marker_key(), header.revision));
-        let snapshot = Snapshot { revision: header.revision, has_marker: true, witness };
-        *self.call.state.last_in_order.lock() = Some((snapshot, clock::now()));
-        Change::created("create", header, self.entry(after))
+    /// The next create takes the marker to have no lease, unless it reads it.
+    fn remember(&self, revision: i64, marker_lease: i64) {
+        let snapshot = Snapshot { revision, has_marker: true, witness: Some((self.marker_key(), revision)) };
+        *self.call.state.last_in_order.lock() = (marker_lease == 0).then(|| (snapshot, clock::now()));
     }
 
     async fn create_with_directory(&self, mut after: i64) -> Result<Try> {
         let call = self.call;
-        let mut reach = Reach::above_parent(&self.child(after));
+        let mut reach = Reach::above_parent(call, &self.child(after));
         loop {
             reach.rename(self.child(after));
             let (header, response) = reach.send(call, |reach| self.txn_with_directory(after, reach)).await?;
             if response.succeeded {
-                return Ok(Try::Created { header, after });
+                return Ok(Try::Created { header, after, marker_lease: reach.inherited_lease() });
             }
             let mut responses = Responses::new(response);
             let marker = responses.read_one()?;
@@ -171,42 +183,49 @@ impl Append<'_> {
     fn txn_with_directory(&self, after: i64, reach: &Reach) -> TxnRequest {
         let mut request = TxnRequest {
             compare: vec![is_missing(self.marker_key()), is_missing(self.child(after).file())],
-            success: vec![put(self.entry(after))],
-            failure: vec![read_key(self.marker_key())],
+            success: vec![put(self.entry(after, reach.inherited_lease()))],
+            failure: vec![read_one(self.marker_key())],
         };
         request.compare.extend(reach.conditions());
         request.failure.extend(reach.lookup());
         let mut markers = reach.markers();
         // A queue needs its marker even where other keys do without, as in the root.
         if markers.is_empty() {
-            markers.push(put(marker(self.call.tree_key)));
+            markers.push(put(marker(self.call.tree_key, reach.inherited_lease())));
         }
         request.success.extend(markers);
         request
     }
 
-    async fn offer_one(&self, snapshot: &Snapshot) -> Result<Try> {
-        let request = TxnRequest { failure: vec![read_key(self.marker_key())], ..self.offer_if_unchanged(snapshot) };
-        let (header, response) = self.call.send_txn(&request).await?;
+    async fn offer_one(&mut self, snapshot: &Snapshot) -> Result<Try> {
+        let request = TxnRequest { failure: vec![read_one(self.marker_key())], ..self.offer_if_unchanged(snapshot) };
+        let (header, response) = self.inheritance.send(self.call, request).await?;
         if response.succeeded {
-            return Ok(Try::Created { header, after: snapshot.revision });
+            return Ok(Try::Created {
+                header,
+                after: snapshot.revision,
+                marker_lease: self.inheritance.source_lease(),
+            });
         }
         Ok(Try::Missed { header, marker: Responses::new(response).read_one()? })
     }
 
-    async fn offer_many(&self, snapshot: &Snapshot, likely: Range<i64>) -> Result<Try> {
-        let offers = TxnRequest { failure: vec![nested(self.offer_tree(likely))], ..self.offer_if_unchanged(snapshot) };
-        let operations = vec![read_key(self.marker_key()), nested(offers)];
-        let request = envelope(operations, self.marker_key(), self.call.tree_key.end());
-        let (header, response) = self.call.send_txn(&request).await?;
+    async fn offer_many(&mut self, snapshot: &Snapshot, likely: Range<i64>) -> Result<Try> {
+        let if_changed = TxnRequest {
+            compare: vec![self.inheritance.condition()],
+            success: vec![nested(self.offer_tree(likely))],
+            failure: Vec::new(),
+        };
+        let offers = TxnRequest { failure: vec![nested(if_changed)], ..self.offer_if_unchanged(snapshot) };
+        let operations = vec![read_one(self.marker_key()), nested(offers)];
+        let (header, response) = self.inheritance.send_nested(self.call, operations).await?;
         let mut responses = Responses::new(response);
-        match (responses.read_one()?, responses.innermost()?.succeeded) {
-            (marker, true) => {
-                let changed_at = marker.map_or(0, |marker| marker.mod_revision);
-                Ok(Try::Created { header, after: changed_at.max(snapshot.revision) })
-            }
-            (marker, false) => Ok(Try::Missed { header, marker }),
+        let marker = responses.read_one()?;
+        if !responses.innermost()?.succeeded {
+            return Ok(Try::Missed { header, marker });
         }
+        let after = marker.map_or(0, |marker| marker.mod_revision).max(snapshot.revision);
+        Ok(Try::Created { header, after, marker_lease: self.inheritance.source_lease() })
     }
 
     /// A binary search for the marker's revision, with an offer in each leaf.
@@ -228,8 +247,11 @@ impl Append<'_> {
         if snapshot.witness == Some((self.marker_key(), revision)) {
             return self.offer(revision, vec![was_changed_at(self.marker_key(), revision)]);
         }
-        let mut compare =
-            vec![was_changed_before(self.marker_key(), revision.saturating_add(1)), exists(self.marker_key())];
+        let mut compare = vec![
+            was_changed_before(self.marker_key(), revision.saturating_add(1)),
+            exists(self.marker_key()),
+            self.inheritance.condition(),
+        ];
         if let Some((key, changed_at)) = snapshot.witness.clone() {
             compare.push(was_changed_after(key, changed_at.saturating_sub(1)));
         }
@@ -241,13 +263,15 @@ impl Append<'_> {
         let child = self.child(after);
         compare.push(is_missing(child.file()));
         compare.push(is_empty(child.directory(), child.end()));
-        let marker = PutRequest { ignore_lease: true, ..marker(self.call.tree_key) };
-        TxnRequest { compare, success: vec![put(self.entry(after)), put(marker)], failure: Vec::new() }
+        let entry = self.entry(after, self.inheritance.lease());
+        let marker = PutRequest { ignore_lease: true, ..marker(self.call.tree_key, 0) };
+        TxnRequest { compare, success: vec![put(entry), put(marker)], failure: Vec::new() }
     }
 
-    fn entry(&self, after: i64) -> PutRequest {
+    fn entry(&self, after: i64, inherited_lease: i64) -> PutRequest {
         let key = self.child(after).file();
-        PutRequest { key, value: self.value.clone(), lease: self.call.lease, ..Default::default() }
+        let lease = if self.call.lease != 0 { self.call.lease } else { inherited_lease };
+        PutRequest { key, value: self.value.clone(), lease, ..Default::default() }
     }
 
     fn child(&self, after: i64) -> TreeKey {

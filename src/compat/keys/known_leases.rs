@@ -1,13 +1,13 @@
 //! When each lease ends, as the client has last heard it, and whether that can have changed.
 //!
-//! Every client of the keys API that renews a lease also gives its key a new revision, and a new leader restarts all leases.
-//! So the end of one of the library's leases holds as long as the key's revision and the term do. Any other lease can be
-//! renewed without a trace.
+//! Every client of the keys API that renews a file's lease also gives the file a new revision, and a new leader restarts all
+//! leases. So the end of such a lease holds as long as the key's revision and the term do. Any other lease, also that of a
+//! directory, can be renewed without a trace.
 
 use std::collections::HashMap;
 use std::time::Duration;
 
-use super::lease::{Grant, is_ours};
+use super::lease::{Grant, is_of_file};
 use crate::common::mutex::Mutex;
 use crate::common::random;
 use crate::v3::watch::commits::Moment;
@@ -89,6 +89,11 @@ impl Known {
         Known { grant: Some(grant), ..self }
     }
 
+    /// What it had left at the answer. For a grant or a renewal, that is its whole TTL.
+    pub fn seconds(&self) -> i64 {
+        self.ttl
+    }
+
     fn is_fresh(&self) -> bool {
         self.counted_from.age().as_secs() == 0
     }
@@ -143,7 +148,7 @@ impl KnownLeases {
 
     /// What is known of a key's lease, unless that may have changed. `header` came with the key.
     pub fn current(&self, key: &KeyValue, header: &ResponseHeader) -> Option<Known> {
-        let known = is_ours(key.lease).then(|| self.last(key.lease))??;
+        let known = is_of_file(key.lease).then(|| self.last(key.lease))??;
         let is_unchanged = key.mod_revision <= known.revision && header.raft_term == known.term;
         let has_key = !known.is_gone && !known.is_detached;
         (is_unchanged && has_key && known.was_prompt && !known.remainder().is_zero()).then_some(known)
@@ -152,7 +157,7 @@ impl KnownLeases {
     /// What is known for an event of this revision, if it is as good as an answer, which counts whole seconds.
     pub fn fresh(&self, lease: i64, revision: i64) -> Option<Known> {
         let known = self.last(lease)?;
-        (known.is_fresh() && known.was_prompt && (revision <= known.revision || !is_ours(lease))).then_some(known)
+        (known.is_fresh() && known.was_prompt && (revision <= known.revision || !is_of_file(lease))).then_some(known)
     }
 
     /// Lets the watchers that have got the same event ask one after the other, so that one answer serves them all.

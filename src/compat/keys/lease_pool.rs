@@ -7,6 +7,7 @@
 //! - Its key was deleted. A watcher tells that from an expiry by the lease being alive.
 //! - Its key was refreshed. Whoever has just read the key asks this lease for the TTL, and clients up to 0.5.0 take one
 //!   that is gone for 1 s.
+//! - It was a directory's. Watchers ask it about the deletes in that directory. It is never reused.
 //! - This client will probably want one like it. A heartbeat then costs etcd one proposal and not three.
 //!
 //! A lease is reused only in the term of its grant. A former leader that wakes up revokes the leases that it knows and
@@ -20,6 +21,7 @@ use super::call::{Change, KeysCall};
 use super::known_leases::Known;
 use super::lease::{self, Grant, Lease, Reason, is_ours};
 use super::lifetimes::Lifetimes;
+use super::tree_pages::TreePages;
 use crate::common::error::{Effect, Error};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
@@ -31,8 +33,7 @@ use crate::types::keys::Ttl;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::lease::is_proven;
 use crate::v3::watch::commits::Moment;
-use crate::v3::wire::messages::{KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest};
-use crate::v3::wire::method;
+use crate::v3::wire::messages::{KeyValue, PutRequest, ResponseHeader, TxnRequest};
 
 /// A watcher that is behind by more than both of these takes a delete for an expiry.
 const KEPT_COUNT: usize = 1024;
@@ -49,11 +50,6 @@ const PAUSE: Duration = Duration::from_secs(60);
 
 /// How long a write that has been applied waits to hear about the lease that it has detached.
 const PATIENCE_AFTER_WRITE: Duration = Duration::from_millis(500);
-
-/// The pages in which a deleted tree is read. The first is short, because the size of its values is unknown.
-const FIRST_PAGE_KEYS: i64 = 16;
-const PAGE_KEYS: usize = 1024;
-const PAGE_BYTES: usize = 1 << 20;
 
 #[derive(Default)]
 pub struct LeasePool(Mutex<List>);
@@ -83,6 +79,7 @@ impl Detached {
 
 impl List {
     fn add(&mut self, id: i64, grant: Option<Grant>, remainder: Duration) {
+        let grant = grant.filter(|_| lease::is_of_file(id));
         // Without memory, the lease is left to expire.
         if is_ours(id) && self.detached.try_reserve(1).is_ok() {
             self.detached.push_back(Detached { id, grant, since: clock::read(), remainder });
@@ -176,6 +173,15 @@ impl LeasePool {
         }
     }
 
+    /// Takes back the lease of a write that has succeeded without it. A heartbeat wants one like it again.
+    pub fn on_unneeded(&self, attempt: EndpointAttempt<'_>, lease: Lease) {
+        if Reason::of(lease.id) == Reason::Refresh && !self.0.lock().is_reuse_paused() {
+            self.0.lock().add(lease.id, Some(lease.grant), lease.time_left.remainder());
+        } else {
+            self.give_back(attempt, lease);
+        }
+    }
+
     /// Settles the leases of a write that was applied, and returns their lifetimes. `attached` is that of the new node.
     pub async fn on_written(
         &self,
@@ -185,14 +191,15 @@ impl LeasePool {
     ) -> Result<Lifetimes> {
         let mut lifetimes = Lifetimes::default();
         if let Some(mut lease) = attached {
-            if !is_proven(&lease.header, &change.header) {
+            // A directory's lease is new, and stays with it through later terms anyway.
+            if lease::is_of_file(lease.id) && !is_proven(&lease.header, &change.header) {
                 lease = Box::pin(self.on_leader_changed(call, change, lease)).await?;
             }
             call.state.known_leases.remember(lease.id, lease.time_left.as_of(&change.header));
             lifetimes = Lifetimes::from_known(lease.id, &lease.time_left);
         }
         if let Some(previous) = &change.previous
-            && previous.lease != 0
+            && lease::own(&previous.key, previous.lease) != 0
             && previous.lease != change.node.lease
             && (is_ours(previous.lease) || call.wants_nodes())
         {
@@ -267,7 +274,7 @@ impl LeasePool {
         let shows_delete = change.was_removed || grant.is_some_and(|grant| grant.shows_delete);
         let is_wanted = grant.is_some_and(|grant| Some(grant.ttl) == next_ttl) && !self.0.lock().is_reuse_paused();
         let was_refreshed = lease::is_refreshed(change.node.lease, Some(id));
-        let is_kept = shows_delete || was_refreshed || is_wanted;
+        let is_kept = shows_delete || was_refreshed || is_wanted || lease::is_of_directory(id);
         if is_kept && let Some(known) = known_leases.current(previous, &change.header) {
             self.0.lock().add(id, grant, known.remainder());
             return Lifetimes::from_known(id, &known);
@@ -303,36 +310,25 @@ impl LeasePool {
 
     /// Reads the tree as it was, up to the first full page without one of the library's leases. Returns their number.
     async fn collect_tree(&self, call: KeysCall<'_>, revision: i64) -> Result<usize> {
-        let tree = call.tree_key;
-        // The values come along, because etcd 3.7 would leave out the leases with them.
-        let mut request = RangeRequest {
-            key: tree.directory(),
-            range_end: tree.end(),
-            revision,
-            limit: FIRST_PAGE_KEYS,
-            ..Default::default()
-        };
+        let known_leases = &call.state.known_leases;
+        let marker = call.tree_key.directory();
+        let mut pages = TreePages::new(call.tree_key, revision);
         let mut count = 0;
         loop {
-            let page: RangeResponse = call.attempt.send_auxiliary(method::RANGE, &request).await?;
+            let page = pages.next(call.attempt).await?;
             let count_before = count;
-            for kv in &page.kvs {
-                if is_ours(kv.lease) {
-                    let grant = call.state.known_leases.grant(kv.lease).map(Grant::after_delete);
-                    let known = call.state.known_leases.current(kv, &page.header.unwrap_or_default());
+            for kv in &page.keys {
+                // The marker is the previous node of the delete, whose lease `on_written` settles.
+                if kv.key != marker && is_ours(lease::own(&kv.key, kv.lease)) {
+                    let grant = known_leases.grant(kv.lease).map(Grant::after_delete);
+                    let known = known_leases.current(kv, &page.header);
                     self.0.lock().add(kv.lease, grant, known.map_or(Duration::MAX, |known| known.remainder()));
                     count += 1;
                 }
             }
-            let Some(last) = page.kvs.last() else { return Ok(count) };
-            let bytes: usize = page.kvs.iter().map(|kv| kv.key.len() + kv.value.len()).sum();
-            let is_full = page.kvs.len() >= PAGE_KEYS || bytes >= PAGE_BYTES / 2;
-            if !page.more || (is_full && count == count_before) {
+            if page.is_last || (page.is_full && count == count_before) {
                 return Ok(count);
             }
-            let fitting = PAGE_BYTES / (bytes / page.kvs.len()).max(1);
-            request.limit = i64::try_from(fitting.clamp(1, PAGE_KEYS)).unwrap_or(1);
-            request.key = [&last.key[..], b"\0"].concat().into();
         }
     }
 

@@ -33,7 +33,7 @@ use crate::v3::wire::messages::{LeaseTimeToLiveRequest, LeaseTimeToLiveResponse,
 use crate::v3::wire::method;
 
 /// etcd reports one lease per request. This many requests run concurrently, which the usual limits on streams allow.
-const WINDOW: usize = 96;
+pub const WINDOW: usize = 96;
 /// Enough to fill a distant link. A follower needs a connection to the leader for each request, so only one query of a
 /// client has this many at a time.
 const WIDE_WINDOW: usize = 384;

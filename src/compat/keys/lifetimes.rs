@@ -6,7 +6,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use super::call::KeysCall;
 use super::known_leases::{Known, KnownLeases};
-use super::lease::is_ours;
+use super::lease::{self, is_of_file};
 use super::lease_query::{LEASES, LeaseQuery};
 use crate::common::error::Result;
 use crate::common::memory;
@@ -69,7 +69,9 @@ impl Lifetimes {
         keys: impl Iterator<Item = &KeyValue>,
     ) -> Result<Lifetimes> {
         let known_leases = &call.state.known_leases;
-        let leased = keys.filter(|key| key.lease != 0).map(|key| (key.lease, known_leases.current(key, header)));
+        let leased = keys
+            .filter(|key| lease::own(&key.key, key.lease) != 0)
+            .map(|key| (key.lease, known_leases.current(key, header)));
         let mut leased = memory::collect(leased, LEASES)?;
         let unknown = leased.iter().filter(|(_, known)| known.is_none()).map(|(lease, _)| *lease);
         let query = LeaseQuery::new(unknown, known_leases, *header)?;
@@ -86,7 +88,7 @@ impl Lifetimes {
         file: &KeyValue,
     ) -> Result<Lifetimes> {
         let known_leases = &call.state.known_leases;
-        if !is_ours(file.lease) || known_leases.current(file, header).is_some() {
+        if !is_of_file(file.lease) || known_leases.current(file, header).is_some() {
             return Lifetimes::fetch(call, header, std::iter::once(file)).await;
         }
         let mut query = LeaseQuery::new(std::iter::once(file.lease), known_leases, *header)?;

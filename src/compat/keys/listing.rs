@@ -10,6 +10,7 @@ use bytes::Bytes;
 
 use super::KeysProcedure;
 use super::call::finish;
+use super::lease;
 use super::lifetimes::Lifetimes;
 use super::nodes::{Nodes, Tree, stored};
 use super::tree_key::{TreeKey, node_key};
@@ -152,7 +153,7 @@ async fn read_rest(api: &Api, procedure: &KeysProcedure<'_>, unfinished: Unfinis
         page = memory::collect(response.root.entries.iter().map(|entry| stored(entry, &response.buffer)), NODES)?;
     }
     let tree = listing.finish(&procedure.root);
-    if tree.keys().any(|key| key.lease != 0) {
+    if tree.keys().any(|key| lease::own(&key.key, key.lease) != 0) {
         return api.run(&WithLifetimes { procedure, header, tree }).await;
     }
     let nodes = Nodes { root: &procedure.root, lifetimes: &Lifetimes::default() };

@@ -9,16 +9,21 @@
 //! a write names, and `refused.rs` has the error codes and advice. `lease_pool.rs` owns the leases that give keys their TTLs,
 //! `lease_query.rs` asks what they have left, and `lifetimes.rs` shows it. `batched_get.rs` and `known_leases.rs` only save
 //! requests.
+//!
+//! For the TTL of a directory, `inheritance.rs` has the writes inside it, and `directory.rs` and `tree_move.rs` its update.
 
 mod ancestors;
 mod batched_get;
 mod call;
 mod conditions;
 mod delete;
+mod directory;
+mod directory_refusals;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 mod get;
 pub mod in_order;
+mod inheritance;
 mod known_leases;
 pub mod lease;
 mod lease_pool;
@@ -31,6 +36,8 @@ pub mod refused;
 mod set;
 pub mod state;
 pub mod tree_key;
+mod tree_move;
+mod tree_pages;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -67,8 +74,16 @@ pub async fn run(
     match *procedure.operation {
         OwnedOperation::Get { .. } => listing::run(&api, &mut procedure).await,
         OwnedOperation::CreateInOrder { .. } => create_in_turn(api, &procedure).await,
-        OwnedOperation::Set { .. } | OwnedOperation::Delete { .. } => api.run(&procedure).await,
+        OwnedOperation::Set { .. } => api.run(&procedure).await.map_err(|error| with_renewal(error, &procedure.notes)),
+        OwnedOperation::Delete { .. } => api.run(&procedure).await,
     }
+}
+
+fn with_renewal(error: Error, notes: &Notes) -> Error {
+    if error.outcome() == Outcome::NotApplied && notes.may_have_renewed.load(Ordering::Relaxed) {
+        return error.with_outcome(Outcome::MaybeApplied);
+    }
+    error
 }
 
 async fn create_in_turn(api: Api, procedure: &KeysProcedure<'_>) -> Result<Value> {

@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 
 use bytes::Bytes;
 
+use super::lease;
 use super::lifetimes::Lifetimes;
 use super::tree_key::{NodeKey, TreeKey, node_key};
 use crate::common::error::Result;
@@ -39,7 +40,7 @@ impl Nodes<'_> {
             has_value: true,
             created_index: index(kv.create_revision),
             modified_index: index(kv.mod_revision),
-            lifetime: self.lifetimes.add(builder, kv.lease)?,
+            lifetime: self.lifetimes.add(builder, lease::own(&kv.key, kv.lease))?,
             ..Node::default()
         })
     }
@@ -53,7 +54,7 @@ impl Nodes<'_> {
             is_dir: true,
             created_index,
             modified_index: created_index,
-            lifetime: self.lifetimes.add(builder, marker.lease)?,
+            lifetime: self.lifetimes.add(builder, lease::own(&marker.key, marker.lease))?,
             ..Node::default()
         })
     }

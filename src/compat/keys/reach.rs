@@ -2,18 +2,21 @@
 //!
 //! etcd wants the permission for every key in a transaction, also in the branch that does not run. So a write begins with
 //! its own key and the marker of its parent. It names more of its ancestors if that marker is missing, and less if it is
-//! denied. Nothing here is nested, because old members do not check the permissions of nested operations and new ones do.
+//! denied. Its transaction nests nothing, because old members do not check the permissions of nested operations and new ones do.
 //!
 //! etcd counts all keys of a range, even for a limit of 1. So the range of an ancestor is read only if it has no marker.
+
+use bytes::Bytes;
 
 use super::ancestors::{Ancestors, Basis};
 use super::call::KeysCall;
 use super::conditions::no_directory;
+use super::inheritance::Inheritance;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
 use crate::common::error;
 use crate::compat::txn::{
-    Responses, exists, has_no_lease, is_missing, put, read_first, read_key, read_one, with_compared_reads,
+    Responses, exists, has_lease, is_missing, never, put, read_first, read_key, read_one, with_compared_reads,
 };
 use crate::net::grpc::status::Code;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
@@ -34,6 +37,8 @@ pub enum Goal {
     Create,
     /// The key has to exist, so the write climbs only to name its error.
     Change,
+    /// The same, and nothing is put that could inherit a lease.
+    Delete,
 }
 
 /// What the call is about.
@@ -75,10 +80,19 @@ pub struct Reach {
     due_survey: Option<usize>,
     /// Where it goes on if `Extent::ExistingFile` finds none.
     without_file: Basis,
+    has_own_ttl: bool,
+    /// None if the transaction compares no lease.
+    inheritance: Option<Inheritance>,
+    /// Whether the last transaction has expected the wrong lease.
+    had_wrong_lease: bool,
 }
 
 impl Reach {
-    pub fn new(key: &TreeKey, goal: Goal, subject: Subject) -> Reach {
+    pub fn new(call: KeysCall<'_>, goal: Goal, subject: Subject) -> Reach {
+        Reach::of_key(call, call.tree_key, goal, subject)
+    }
+
+    fn of_key(call: KeysCall<'_>, key: &TreeKey, goal: Goal, subject: Subject) -> Reach {
         Reach {
             key: key.clone(),
             goal,
@@ -87,19 +101,21 @@ impl Reach {
             ancestors: Ancestors::with_marked_parent(key),
             due_survey: None,
             without_file: Basis::MarkedParent,
+            has_own_ttl: call.lease != 0,
+            inheritance: None,
+            had_wrong_lease: false,
         }
     }
 
     /// For a set that will probably overwrite a file, which costs etcd less to check.
-    pub fn expecting_file(key: &TreeKey) -> Reach {
-        let mut reach = Reach::new(key, Goal::Create, Subject::File);
-        reach.keep_to_file(Basis::MarkedParent);
-        reach
+    pub fn expecting_file(call: KeysCall<'_>) -> Reach {
+        Reach { extent: Extent::ExistingFile, ..Reach::new(call, Goal::Create, Subject::File) }
     }
 
     /// For a new key whose parent is known to lack its marker.
-    pub fn above_parent(key: &TreeKey) -> Reach {
-        Reach { ancestors: Ancestors::with_unmarked_parent(key), ..Reach::new(key, Goal::Create, Subject::File) }
+    pub fn above_parent(call: KeysCall<'_>, key: &TreeKey) -> Reach {
+        let ancestors = Ancestors::with_unmarked_parent(key);
+        Reach { ancestors, ..Reach::of_key(call, key, Goal::Create, Subject::File) }
     }
 
     /// For another name in the same directory.
@@ -115,65 +131,112 @@ impl Reach {
         !matches!(self.extent, Extent::ExistingFile | Extent::OnlyFile)
     }
 
-    pub fn narrow_to_file(&mut self) {
-        // The same try again could lose for ever to a client that keeps putting and deleting the file.
-        self.keep_to_file(Basis::UnmarkedParent);
+    /// The lease for a key without a TTL of its own, or 0.
+    pub fn inherited_lease(&self) -> i64 {
+        self.inheritance.as_ref().map_or(0, Inheritance::lease)
     }
 
-    fn keep_to_file(&mut self, without_file: Basis) {
+    /// For a transaction that has failed although its file exists and meets the caller's conditions. Returns whether
+    /// there is another to try.
+    pub fn adapt_to_file(&mut self) -> bool {
+        if self.had_wrong_lease {
+            return true;
+        }
+        if !self.may_create() || !self.has_directory() {
+            return false;
+        }
+        // A v3 program has put it without its directories, or has put keys below it.
         self.extent = Extent::ExistingFile;
-        self.ancestors = Ancestors::default();
-        self.without_file = without_file;
+        self.ancestors = Ancestors::with_marked_parent(&self.key);
+        // The same try again could lose for ever to a client that keeps putting and deleting the file.
+        self.without_file = Basis::UnmarkedParent;
+        true
+    }
+
+    /// With `Extent::ExistingFile` a create cannot succeed, but its lookup tells whether the file exists.
+    fn may_create(&self) -> bool {
+        self.goal == Goal::Create && self.extent != Extent::ExistingFile
+    }
+
+    /// The flat key whose lease tells whether the write is inside a directory with a TTL.
+    fn lease_source(&self) -> Option<Bytes> {
+        if self.goal == Goal::Delete {
+            return None;
+        }
+        let directory = if self.may_create() { self.ancestors.nearest_marked() } else { self.ancestors.parent() };
+        if let Some(directory) = directory {
+            return Some(directory.directory());
+        }
+        // A user who may not see the parent must at least not take the file from the lease of its directory.
+        let is_parent_hidden = self.ancestors.parent().is_none() && !self.has_directory();
+        (is_parent_hidden && !self.has_own_ttl).then(|| self.key.file())
     }
 
     /// Comparisons that hold if the tree has a place for the key.
     pub fn conditions(&self) -> Vec<Compare> {
-        // A create cannot succeed with this comparison, but its lookup tells whether the file exists.
-        if self.goal == Goal::Change || self.extent == Extent::ExistingFile {
-            return vec![exists(self.key.file())];
-        }
         let Ancestors { unmarked, possible_files, anchor, .. } = &self.ancestors;
         let mut conditions = Vec::new();
-        if self.has_directory() {
-            conditions.extend(no_directory(&self.key));
+        if self.may_create() {
+            if self.has_directory() {
+                conditions.extend(no_directory(&self.key));
+            }
+            conditions.extend(anchor.iter().map(|anchor| exists(anchor.directory())));
+            conditions.extend(possible_files.iter().map(|above| is_missing(above.file())));
+            // A marker that another client has put meanwhile is put again, so that this is no race to lose.
+            conditions.extend(unmarked.iter().map(|above| has_lease(above.directory(), 0)));
+        } else if self.has_file() {
+            conditions.push(exists(self.key.file()));
+        } else {
+            conditions.push(never(self.key.directory()));
         }
-        conditions.extend(anchor.iter().map(|anchor| exists(anchor.directory())));
-        conditions.extend(possible_files.iter().map(|above| is_missing(above.file())));
-        // A marker that another client has put meanwhile is put again, so that this is no race to lose.
-        conditions.extend(unmarked.iter().map(|above| has_no_lease(above.directory())));
+        if let Some(inheritance) = &self.inheritance {
+            // Each write gives a file with a TTL another lease, so a busy neighbour could win that comparison for ever.
+            let is_own_lease =
+                inheritance.source_lease() != inheritance.lease() && *inheritance.source() == self.key.file();
+            if !is_own_lease {
+                conditions.push(inheritance.condition());
+            }
+        }
         conditions
     }
 
     /// The puts of the missing markers.
     pub fn markers(&self) -> Vec<RequestOp> {
-        if self.goal == Goal::Change {
+        if !self.may_create() {
             return Vec::new();
         }
         let permitted = self.ancestors.unmarked.iter().take(self.ancestors.marker_count);
-        permitted.rev().map(|above| put(marker(above))).collect()
+        permitted.rev().map(|above| put(marker(above, self.inherited_lease()))).collect()
     }
 
-    /// The reads for the failure branch.
+    /// The reads for the failure branch. etcd 3.7 leaves out the lease of a key if it leaves out the value.
     pub fn lookup(&self) -> Vec<RequestOp> {
         let Ancestors { unmarked, possible_files, anchor, .. } = &self.ancestors;
         let mut reads = Vec::new();
+        if let Some(inheritance) = &self.inheritance {
+            reads.push(read_one(inheritance.source().clone()));
+        }
         if self.has_file() {
             reads.push(if self.goal == Goal::Create { read_key(self.key.file()) } else { read_one(self.key.file()) });
         }
         if self.has_directory() {
-            reads.push(self.read_directory(&self.key));
+            if self.goal != Goal::Create {
+                reads.push(read_first(self.key.directory(), self.key.end()));
+            }
+            reads.push(read_one(self.key.directory()));
         }
-        reads.extend(possible_files.iter().map(|above| read_key(above.file())));
-        reads.extend(unmarked.iter().map(|above| self.read_directory(above)));
-        reads.extend(anchor.iter().map(|anchor| read_key(anchor.directory())));
+        if self.extent != Extent::ExistingFile {
+            reads.extend(possible_files.iter().map(|above| read_key(above.file())));
+            reads.extend(unmarked.iter().map(|above| self.read_unmarked(above)));
+            reads.extend(anchor.iter().map(|anchor| read_key(anchor.directory())));
+        }
         reads
     }
 
-    fn read_directory(&self, directory: &TreeKey) -> RequestOp {
+    fn read_unmarked(&self, directory: &TreeKey) -> RequestOp {
         match self.goal {
-            // etcd 3.7 leaves out the lease if it leaves out the value.
             Goal::Create => read_one(directory.directory()),
-            Goal::Change => read_first(directory.directory(), directory.end()),
+            Goal::Change | Goal::Delete => read_first(directory.directory(), directory.end()),
         }
     }
 
@@ -187,7 +250,20 @@ impl Reach {
             if let Some(lost_levels) = self.due_survey.take() {
                 self.ancestors = Box::pin(Ancestors::survey(call, &self.key, lost_levels)).await?;
             }
-            match call.send_txn(&with_compared_reads(build(self))).await {
+            if self.may_create() && !self.ancestors.unmarked.is_empty() {
+                // An older server would ignore the lease of a marker that it puts again.
+                call.require_current_server().await?;
+            }
+            let source = self.lease_source();
+            if source.as_ref() != self.inheritance.as_ref().map(Inheritance::source) {
+                self.inheritance = source.map(Inheritance::new);
+            }
+            let request = with_compared_reads(build(self));
+            let result = match &mut self.inheritance {
+                Some(inheritance) => inheritance.send(call, request).await,
+                None => call.send_txn(&request).await,
+            };
+            match result {
                 Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
                     if !self.retreat() {
                         return Err(AttemptError::Refused(refusal));
@@ -201,7 +277,11 @@ impl Reach {
     /// Returns false if there is nothing left to do without.
     fn retreat(&mut self) -> bool {
         match (self.ancestors.basis, self.subject) {
-            (Basis::MarkedParent, _) => self.keep_to_file(Basis::Survey),
+            (Basis::MarkedParent, _) => {
+                self.extent = Extent::ExistingFile;
+                self.ancestors = Ancestors::default();
+                self.without_file = Basis::Survey;
+            }
             (Basis::UnmarkedParent, _) => self.due_survey = Some(0),
             (Basis::Unseen, Subject::Directory { has_final_slash: true }) => {
                 self.extent = Extent::OnlyDirectory;
@@ -218,8 +298,9 @@ impl Reach {
         let ancestors = &mut self.ancestors;
         if self.goal == Goal::Create && ancestors.marker_count > 0 {
             ancestors.marker_count -= 1;
-        } else if self.goal == Goal::Change && ancestors.unmarked.pop().is_some() {
+        } else if self.goal != Goal::Create && ancestors.unmarked.pop().is_some() {
             ancestors.anchor = None;
+            ancestors.root = None;
         } else if self.extent == Extent::FileAndDirectory && self.subject == Subject::File {
             self.extent = Extent::OnlyFile;
         } else {
@@ -230,6 +311,10 @@ impl Reach {
 
     /// Reads the responses to `lookup`. Returns None if the reach has changed, and the transaction is to be sent again.
     pub fn examine(&mut self, responses: &mut Responses) -> error::Result<Option<Found>> {
+        self.had_wrong_lease = match &mut self.inheritance {
+            Some(inheritance) => inheritance.learn(responses.read_one()?.as_ref()),
+            None => false,
+        };
         if self.has_file()
             && let Some(file) = responses.read_one()?
         {
@@ -239,10 +324,11 @@ impl Reach {
             self.widen();
             return Ok(None);
         }
-        if self.has_directory()
-            && let Some(first) = responses.read_one()?
-        {
-            return Ok(Some(Found::Directory(first)));
+        if self.has_directory() {
+            let first = if self.goal == Goal::Create { None } else { responses.read_one()? };
+            if let Some(marker_or_first) = responses.read_one()?.or(first) {
+                return Ok(Some(Found::Directory(marker_or_first)));
+            }
         }
         self.examine_ancestors(responses)
     }
@@ -265,7 +351,7 @@ impl Reach {
         let mut highest_missing = &self.key;
         for (level, above) in self.ancestors.unmarked.iter().enumerate() {
             match responses.read_one()? {
-                Some(_) if self.goal == Goal::Change => {
+                Some(_) if self.goal != Goal::Create => {
                     return Ok(Some(Found::Nothing(StoreError::not_found(highest_missing))));
                 }
                 Some(marker) if marker.lease != 0 => {
@@ -282,6 +368,9 @@ impl Reach {
             }
             return Ok(None);
         }
+        if self.goal == Goal::Create && self.had_wrong_lease {
+            return Ok(None);
+        }
         if self.goal == Goal::Create && self.has_directory() {
             // The only comparison left is that of the key's range, so it is a directory without a marker.
             return Ok(Some(Found::Directory(KeyValue::default())));
@@ -290,8 +379,8 @@ impl Reach {
     }
 }
 
-pub fn marker(directory: &TreeKey) -> PutRequest {
-    PutRequest { key: directory.directory(), ..Default::default() }
+pub fn marker(directory: &TreeKey, lease: i64) -> PutRequest {
+    PutRequest { key: directory.directory(), lease, ..Default::default() }
 }
 
 /// The marker of a directory, or a stand-in with the revisions of its first key.

@@ -4,16 +4,17 @@
 
 use bytes::Bytes;
 
-use super::call::{Change, KeysCall};
-use super::conditions::{SetKind, comparisons, directory_ttl_error, expected_value, mismatch};
+use super::call::{Change, KeysCall, Written};
+use super::conditions::{SetKind, comparisons, expected_value, is_met, mismatch};
+use super::directory::{self, DirectoryUpdate};
 use super::lease::Reason;
-use super::reach::{Found, Goal, Reach, Subject, as_marker, marker};
+use super::reach::{Found, Goal, Reach, Subject, marker};
 use super::refused::StoreError;
-use crate::compat::txn::{Responses, delete, exists, is_missing, put};
+use crate::compat::txn::{Responses, delete, is_missing, put};
 use crate::types::keys::SetOptions;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::Result;
-use crate::v3::wire::messages::{KeyValue, PutRequest, ResponseHeader, TxnRequest};
+use crate::v3::wire::messages::{PutRequest, ResponseHeader, TxnRequest};
 
 pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions) -> Result<Value> {
     let value = if options.dir { Bytes::new() } else { value };
@@ -28,14 +29,19 @@ pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions) -> Resu
     }
     let expected_value = expected_value(options.prev_value.as_deref().filter(|_| !options.dir))?;
     let set = Set { kind: SetKind::of(options), options, value, expected_value };
-    if set.makes_a_directory() && options.ttl.is_some() {
-        return Err(directory_ttl_error(call.tree_key));
+    if set.goal() == Goal::Create {
+        call.refuse_too_deep_to_create().await?;
+    } else {
+        call.refuse_too_deep().await?;
     }
-    match set.goal() {
-        Goal::Create => call.refuse_too_deep_to_create().await?,
-        Goal::Change => call.refuse_too_deep().await?,
-    }
-    let reason = if set.is_refresh() { Reason::Refresh } else { Reason::Value };
+    let reason = if set.is_refresh() {
+        Reason::Refresh
+    } else if set.makes_a_directory() && options.ttl.is_some() {
+        call.require_current_server().await?;
+        directory::reason(call)?
+    } else {
+        Reason::Value
+    };
     call.write(options.ttl, reason, |call| set.apply(call)).await
 }
 
@@ -58,7 +64,11 @@ impl Set<'_> {
     }
 
     fn makes_a_directory(&self) -> bool {
-        self.options.dir && matches!(self.kind, SetKind::Set | SetKind::Create)
+        self.options.dir && self.goal() == Goal::Create
+    }
+
+    fn may_update_a_directory(&self) -> bool {
+        self.kind == SetKind::Update && self.value.is_empty()
     }
 
     fn goal(&self) -> Goal {
@@ -68,13 +78,14 @@ impl Set<'_> {
         }
     }
 
-    async fn apply(&self, call: KeysCall<'_>) -> Result<Change> {
+    async fn apply(&self, call: KeysCall<'_>) -> Result<Written> {
         let key = call.tree_key;
         let hint = &call.state.overwrite_hint;
         let mut reach = if self.is_plain() && hint.is_likely() {
-            Reach::expecting_file(key)
+            Reach::expecting_file(call)
         } else {
-            Reach::new(key, self.goal(), Subject::of(call, self.makes_a_directory()))
+            let is_directory = self.makes_a_directory() || (self.may_update_a_directory() && call.has_final_slash());
+            Reach::new(call, self.goal(), Subject::of(call, is_directory))
         };
         loop {
             let (header, response) = reach.send(call, |reach| self.txn(call, reach)).await?;
@@ -83,21 +94,24 @@ impl Set<'_> {
                 if self.is_plain() {
                     hint.record(change.previous.is_some());
                 }
-                return Ok(change);
+                return Ok(Written::Change(change));
             }
             let Some(found) = reach.examine(&mut Responses::new(response))? else { continue };
             let store_error = match (self.kind, found) {
                 (_, Found::Nothing(store_error)) => store_error,
                 (SetKind::Create, _) => StoreError::exists(key),
-                // A v3 program has put it without its directories, or has put keys below it.
-                (SetKind::Set, Found::File(_)) if reach.has_directory() => {
-                    reach.narrow_to_file();
-                    continue;
+                (_, Found::File(file)) => {
+                    let value = self.expected_value.as_deref();
+                    if is_met(&file, value, self.options.prev_index) && reach.adapt_to_file() {
+                        continue;
+                    }
+                    mismatch(&file, value, self.options.prev_index)?
                 }
-                (_, Found::File(file)) => mismatch(&file, self.expected_value.as_deref(), self.options.prev_index)?,
-                (SetKind::Update, Found::Directory(first)) if self.value.is_empty() => {
-                    match Box::pin(self.update_directory(call, first)).await? {
-                        Some(change) => return Ok(change),
+                (_, Found::Directory(first)) if self.may_update_a_directory() => {
+                    let call = KeysCall { lease: 0, ..call };
+                    let update = DirectoryUpdate { call, options: self.options, first, found_at: header };
+                    match Box::pin(update.run()).await? {
+                        Some(response) => return Ok(Written::WithoutLease(response)),
                         None => continue,
                     }
                 }
@@ -118,17 +132,21 @@ impl Set<'_> {
         }
         compare.extend(reach.conditions());
 
+        let lease = if call.lease != 0 { call.lease } else { reach.inherited_lease() };
         let mut success = Vec::new();
         if self.makes_a_directory() {
             if reach.has_file() {
                 success.push(delete(key.file()));
             }
-            success.push(put(marker(key)));
+            success.push(put(marker(key, lease)));
+        } else if !reach.has_file() {
+            // This never runs, but makes etcd check that the user may write the directory.
+            success.push(put(marker(key, 0)));
         } else {
             success.push(put(PutRequest {
                 key: key.file(),
                 value: self.value.clone(),
-                lease: call.lease,
+                lease,
                 ignore_value: self.is_refresh(),
                 // Even if the caller wants no nodes, the previous lease has to be released.
                 prev_kv: true,
@@ -149,7 +167,7 @@ impl Set<'_> {
         let action = self.kind.action();
         if self.makes_a_directory() {
             let previous = if reach.has_file() { responses.delete()?.prev_kvs.pop() } else { None };
-            return Ok(Change { previous, ..Change::created(action, header, marker(call.tree_key)) });
+            return Ok(Change { previous, ..Change::created(action, header, marker(call.tree_key, call.lease)) });
         }
         let file = PutRequest {
             key: call.tree_key.file(),
@@ -165,26 +183,5 @@ impl Set<'_> {
             }
         }
         Ok(change)
-    }
-
-    /// Only a directory's TTL can be updated, and on v3 it has none. So the update uses up an index and changes
-    /// nothing. Returns None if the directory has gone since it was found.
-    async fn update_directory(&self, call: KeysCall<'_>, first: KeyValue) -> Result<Option<Change>> {
-        let key = call.tree_key;
-        if self.options.ttl.is_some() {
-            return Err(directory_ttl_error(key));
-        }
-        let request = TxnRequest {
-            compare: vec![is_missing(key.file()), exists(first.key.clone())],
-            success: vec![put(marker(key))],
-            failure: Vec::new(),
-        };
-        let (header, response) = call.send_txn(&request).await?;
-        if !response.succeeded {
-            return Ok(None);
-        }
-        let previous = as_marker(key, first);
-        let node = KeyValue { mod_revision: header.revision, lease: 0, ..previous.clone() };
-        Ok(Some(Change { action: self.kind.action(), header, node, was_removed: false, previous: Some(previous) }))
     }
 }

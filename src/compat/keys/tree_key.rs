@@ -79,6 +79,12 @@ impl TreeKey {
         })
     }
 
+    /// The root of the tree, unless that is the root of the whole store.
+    pub fn configured_root(&self) -> Option<TreeKey> {
+        let path = self.path.get(..self.root).filter(|path| !path.is_empty())?;
+        Some(TreeKey { path: path.to_owned(), root: self.root })
+    }
+
     /// The number of ancestors.
     pub fn depth(&self) -> usize {
         self.key().matches('/').count().saturating_sub(1)
@@ -87,6 +93,11 @@ impl TreeKey {
     pub fn child(&self, name: &str) -> TreeKey {
         TreeKey { path: format!("{}/{name}", self.path), root: self.root }
     }
+}
+
+/// The exclusive end of the key range that a marker begins.
+pub fn end_of(marker: &[u8]) -> Bytes {
+    [marker.strip_suffix(b"/").unwrap_or(marker), b"0"].concat().into()
 }
 
 /// A flat key as v2 would show it.

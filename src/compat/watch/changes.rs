@@ -16,7 +16,7 @@ use crate::compat::keys::lease_query::{LEASES, LeaseQuery};
 use crate::compat::keys::lifetimes::Lifetimes;
 use crate::rt::clock;
 
-use crate::compat::keys::lease::is_refreshed;
+use crate::compat::keys::lease::{self, is_refreshed};
 use crate::compat::keys::nodes;
 use crate::compat::keys::nodes::Nodes;
 use crate::compat::keys::tree_key::{NodeKey, TreeKey, node_key};
@@ -45,7 +45,7 @@ struct Stored<'a> {
 
 /// The changes of one revision as v2 would report them. This omits:
 /// - refreshes;
-/// - markers that are put because a key is created below them;
+/// - markers that are put because a key is created or moved below them;
 /// - keys that are removed with their directory;
 /// - a file replaced by a directory or the reverse, which becomes the previous node.
 pub fn changes_in_revision<'a>(root: &str, events: &[Event<'a>]) -> Result<Vec<Change<'a>>> {
@@ -66,7 +66,7 @@ pub fn changes_in_revision<'a>(root: &str, events: &[Event<'a>]) -> Result<Vec<C
             return (!is_ancestor_removed && !put.contains(&*other)).then_some(*one);
         }
         let replaced = removed.contains(&*other).then(|| changed.iter().find(|changed| changed.flat() == other));
-        let is_implicit = one.node_key.is_directory && has_another_below(&put, one.flat());
+        let is_implicit = one.node_key.is_directory && !one.changes_ttl() && has_another_below(&put, one.flat());
         (!is_implicit).then(|| Change { previous: one.previous.or_else(|| replaced.flatten()?.previous), ..*one })
     });
     memory::collect(reported, CHANGES)
@@ -101,6 +101,13 @@ impl<'a> Change<'a> {
     /// Its key in v3.
     fn flat(&self) -> &'a [u8] {
         self.kv.entry.key.of(self.kv.buffer)
+    }
+
+    fn changes_ttl(&self) -> bool {
+        match self.previous {
+            Some(previous) => previous.own_lease() != self.kv.own_lease(),
+            None => self.kv.entry.version == 1 && self.kv.own_lease() != 0,
+        }
     }
 
     /// For a file, the marker of a directory with the same name, and the reverse.
@@ -150,11 +157,11 @@ impl<'a> Change<'a> {
         if let Some(previous) = self.previous
             && let Some(mut node) = nodes.add(&mut builder, &previous.to_message())?
         {
-            node.lifetime = if name == "expire" {
+            node.lifetime = if name == "expire" && previous.own_lease() != 0 {
                 Lifetimes::add_expired(&mut builder, previous.entry.lease)?
             } else {
                 // The writer may have renewed the lease for another key since.
-                nodes.lifetimes.add_as_guess(&mut builder, previous.entry.lease)?
+                nodes.lifetimes.add_as_guess(&mut builder, previous.own_lease())?
             };
             builder.set_prev_node(node);
         }
@@ -174,6 +181,10 @@ impl<'a> Change<'a> {
 }
 
 impl Stored<'_> {
+    fn own_lease(self) -> i64 {
+        lease::own(self.entry.key.of(self.buffer), self.entry.lease)
+    }
+
     fn to_message(self) -> KeyValue {
         nodes::stored(self.entry, self.buffer)
     }
@@ -200,8 +211,8 @@ pub async fn fetch_lifetimes(
     let previous = |is_removal| {
         changes().filter(move |change| change.is_removal == is_removal).filter_map(|change| change.previous)
     };
-    let (known, lease_of) = (&state.known_leases, |stored: Stored<'_>| stored.entry.lease);
-    let put = || changes().map(|change| change.kv.entry).filter(|entry| entry.lease != 0);
+    let known = &state.known_leases;
+    let put = || changes().filter(|change| change.kv.own_lease() != 0).map(|change| change.kv.entry);
     let unknown =
         || put().filter(|entry| known.fresh(entry.lease, entry.mod_revision).is_none()).map(|entry| entry.lease);
     let (turn, is_late) = match unknown().next() {
@@ -213,16 +224,18 @@ pub async fn fetch_lifetimes(
     let fresh = put().filter_map(|entry| Some((entry.lease, Some(known.fresh(entry.lease, entry.mod_revision)?))));
     let fresh = memory::collect(fresh, LEASES)?;
     // A refresh gives its key another lease without an event.
-    let never_seen = previous(false).map(lease_of).filter(|lease| known.last(*lease).is_none());
+    let never_seen = previous(false).map(Stored::own_lease).filter(|lease| known.last(*lease).is_none());
     // Removals come first, because their action depends on the answer.
-    let asked = previous(true).map(lease_of).chain(unknown().chain(never_seen).filter(|_| !is_late));
+    let removed = previous(true).map(|stored| stored.entry.lease);
+    let asked = removed.chain(unknown().chain(never_seen).filter(|_| !is_late));
     let revision = events.last().map_or(0, |event| event.entry.mod_revision);
     let query = LeaseQuery::new(asked, known, ResponseHeader { revision, ..ResponseHeader::default() })?;
     if query.open_count() > 0 {
         drop(Box::pin(api.with_context(within(None, Some(TIMEOUT))).run(&query)).await);
     }
     drop(turn);
-    let others = put().map(|entry| entry.lease).chain(previous(false).map(lease_of)).map(|lease| (lease, None));
+    let others =
+        put().map(|entry| entry.lease).chain(previous(false).map(Stored::own_lease)).map(|lease| (lease, None));
     Lifetimes::collect(known, query.into_answers())?.or(known, fresh.into_iter())?.or(known, others)
 }
 

@@ -1,0 +1,212 @@
+//! Gives a directory a TTL, another one or none: its markers and its plain files move to another lease.
+//!
+//! That is one transaction, because a crash between two would let half a tree expire. It holds only if nothing in the
+//! tree is newer than what was read.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
+
+use super::call::{Change, KeysCall};
+use super::directory_refusals as refusals;
+use super::lease::{self, Lease};
+use super::lease_query::{LEASES, WINDOW};
+use super::reach::as_marker;
+use super::tree_key::node_key;
+use super::tree_pages::TreePages;
+use crate::common::memory;
+use crate::compat::txn::{Responses, envelope, exists, nested, put, was_changed_before};
+use crate::rt::clock;
+use crate::rt::future::join_bounded;
+use crate::types::value::Value;
+use crate::v3::endpoint_attempt::{AttemptError, Result};
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::messages::{Compare, KeyValue, PutRequest, TxnRequest};
+
+/// How many keys can move, besides the directory's marker.
+pub const MAX_MOVED_KEYS: usize = 1000;
+
+/// etcd takes 128 operations along each path through nested transactions.
+const KEYS_PER_GROUP: usize = 64;
+
+/// For a call that has no deadline, or a distant one.
+const MAX_LOST_TRIES: u32 = 32;
+
+/// `target` is a new lease, or None to remove the TTL. Returns None if the tree has changed, and the call has to begin again.
+pub async fn run(call: KeysCall<'_>, target: Option<Lease>) -> Result<Option<Value>> {
+    let result = match try_once(call, target.as_ref()).await {
+        Ok(Some(change)) => return call.report(change, target).await.map(Some),
+        // A key or the lease has gone, or the revision of the read.
+        Err(AttemptError::Refused(refusal))
+            if [RefusalCode::KeyMissing, RefusalCode::LeaseNotFound, RefusalCode::Compacted]
+                .iter()
+                .any(|code| code.is(&refusal)) =>
+        {
+            on_lost_try(call)
+        }
+        Ok(None) => on_lost_try(call),
+        Err(attempt_error) => Err(attempt_error),
+    };
+    if let Some(lease) = target
+        && result.as_ref().err().is_none_or(AttemptError::is_not_applied)
+    {
+        call.state.lease_pool.give_back(call.attempt, lease);
+    }
+    result.map(|()| None)
+}
+
+/// Gives up before the deadline, because a try that meets it would leave the outcome in doubt.
+fn on_lost_try(call: KeysCall<'_>) -> Result<()> {
+    let tries = call.notes.conflicts.fetch_add(1, Ordering::Relaxed) + 1;
+    let time_of_try = clock::since(call.notes.started) / tries;
+    if tries >= MAX_LOST_TRIES || call.time_left().is_some_and(|left| left < 2 * time_of_try) {
+        return Err(refusals::keeps_changing(call, tries));
+    }
+    Ok(())
+}
+
+async fn try_once(call: KeysCall<'_>, target: Option<&Lease>) -> Result<Option<Change>> {
+    let Some(plan) = Plan::read(call, target.map_or(0, |lease| lease.id)).await? else { return Ok(None) };
+    if let Some(lease) = target {
+        plan.require_shorter_ttls(lease.time_left.seconds()).await?;
+    }
+    plan.apply().await
+}
+
+struct Plan<'a> {
+    call: KeysCall<'a>,
+    target: i64,
+    /// At which the tree was read.
+    revision: i64,
+    /// The directory's marker, or else its first key.
+    first: KeyValue,
+    puts: Vec<PutRequest>,
+    /// The markers that exist or are among the puts.
+    markers: BTreeSet<Bytes>,
+    /// Those of the files with a TTL of their own.
+    file_leases: Vec<i64>,
+}
+
+impl<'a> Plan<'a> {
+    /// Returns None if the directory has gone.
+    async fn read(call: KeysCall<'a>, target: i64) -> Result<Option<Plan<'a>>> {
+        let mut pages = TreePages::new(call.tree_key, 0);
+        let mut page = pages.next(call.attempt).await?;
+        let Some(first) = page.keys.first().cloned() else { return Ok(None) };
+        let mut plan = Plan {
+            call,
+            target,
+            revision: page.header.revision,
+            first,
+            puts: Vec::new(),
+            markers: BTreeSet::new(),
+            file_leases: Vec::new(),
+        };
+        loop {
+            for key in &page.keys {
+                plan.add(key)?;
+            }
+            if page.is_last {
+                return Ok(Some(plan));
+            }
+            page = pages.next(call.attempt).await?;
+        }
+    }
+
+    fn add(&mut self, stored: &KeyValue) -> Result<()> {
+        let directory = self.call.tree_key.directory();
+        let expiring = lease::directory_of(&stored.key, stored.lease);
+        let is_inheriting = expiring == Some(&directory[..]);
+        if self.target == 0 {
+            return if is_inheriting || stored.key == directory { self.add_move(stored) } else { Ok(()) };
+        }
+        self.add_missing_markers(&stored.key)?;
+        match expiring {
+            _ if is_inheriting || stored.lease == 0 => self.add_move(stored),
+            Some(other) if other.len() < directory.len() => Err(refusals::inside_another(self.call, other)),
+            Some(other) => Err(refusals::around_another(self.call, other)),
+            None if lease::is_of_file(stored.lease) => {
+                memory::reserve(&mut self.file_leases, 1, LEASES)?;
+                self.file_leases.push(stored.lease);
+                Ok(())
+            }
+            None => Err(refusals::foreign_lease(self.call, &stored.key)),
+        }
+    }
+
+    fn add_move(&mut self, stored: &KeyValue) -> Result<()> {
+        // A copy, because the key would keep the values of its whole page in memory.
+        let key = Bytes::copy_from_slice(&stored.key);
+        if key.ends_with(b"/") {
+            self.markers.insert(key.clone());
+        }
+        self.add_put(PutRequest { key, lease: self.target, ignore_value: true, ..Default::default() })
+    }
+
+    /// A v3 program puts none, and later writes need them to find the lease.
+    fn add_missing_markers(&mut self, key: &[u8]) -> Result<()> {
+        let top = self.call.tree_key.directory().len();
+        for length in top..key.len() {
+            let above = key.get(..length).unwrap_or_default();
+            if above.ends_with(b"/") && !self.markers.contains(above) && node_key(self.call.root, above).is_some() {
+                let marker = Bytes::copy_from_slice(above);
+                self.markers.insert(marker.clone());
+                self.add_put(PutRequest { key: marker, lease: self.target, ..Default::default() })?;
+            }
+        }
+        Ok(())
+    }
+
+    fn add_put(&mut self, request: PutRequest) -> Result<()> {
+        if self.puts.len() > MAX_MOVED_KEYS {
+            return Err(refusals::too_many_keys(self.call, MAX_MOVED_KEYS));
+        }
+        self.puts.push(request);
+        Ok(())
+    }
+
+    /// A file must not outlast its directory, also when a new leader restarts all TTLs.
+    async fn require_shorter_ttls(&self, seconds: i64) -> Result<()> {
+        let checks = (0..self.file_leases.len()).map(|position| self.require_shorter_ttl(position, seconds));
+        join_bounded(checks, WINDOW, Vec::new()).await.map(drop)
+    }
+
+    async fn require_shorter_ttl(&self, position: usize, seconds: i64) -> Result<()> {
+        let Some(&id) = self.file_leases.get(position) else { return Ok(()) };
+        let file = lease::describe(self.call.attempt, id).await?;
+        // Without a key, the file has changed since, and the transaction will fail or find it deleted.
+        match file.keys.first() {
+            Some(key) if file.granted_ttl > seconds => {
+                Err(refusals::directory_ends_first(self.call, key, file.granted_ttl))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    async fn apply(self) -> Result<Option<Change>> {
+        let Plan { call, target, revision, first, puts, .. } = self;
+        let tree = call.tree_key;
+        if puts.is_empty() {
+            return Ok(None);
+        }
+        let is_unchanged =
+            Compare { range_end: tree.end(), ..was_changed_before(tree.directory(), revision.saturating_add(1)) };
+        let mut guarded = TxnRequest { compare: vec![exists(first.key.clone()), is_unchanged], ..Default::default() };
+        for group in puts.chunks(KEYS_PER_GROUP) {
+            let success = group.iter().cloned().map(put).collect();
+            guarded.success.push(nested(TxnRequest { success, ..Default::default() }));
+        }
+        let request = envelope(vec![nested(guarded)], tree.directory(), tree.end());
+        let (header, response) = call.send_txn(&request).await.map_err(|why| refusals::if_too_large(call, why))?;
+        if !Responses::new(response).innermost()?.succeeded {
+            return Ok(None);
+        }
+        let previous = as_marker(tree, first.clone());
+        let mut node = KeyValue { mod_revision: header.revision, lease: target, ..previous.clone() };
+        if first.key != node.key {
+            node.create_revision = header.revision;
+        }
+        Ok(Some(Change { action: "update", header, node, was_removed: false, previous: Some(previous) }))
+    }
+}
