@@ -4,6 +4,7 @@
 #include "../ctl/timing.h"
 #include "decision.h"
 #include "memory.h"
+#include "quota.h"
 #include "retry.h"
 #include "source.h"
 #include "transaction.h"
@@ -27,6 +28,7 @@ static void finish_slot(struct migration *migration, const struct slot *slot)
     const struct entry *entry = &slot->entry;
 
     if (migration->options->follow) path_map_set(&migration->kept, entry->path, slot->finding == FOUND_KEPT);
+    if (migration->options->dry_run) migration->report.bytes += quota_bytes(migration, slot);
     if (slot->is_implied) return;
     if (slot->finding == FOUND_KEPT) report_kept(migration, entry);
     else report_finding(&migration->report, slot->finding, entry->path);

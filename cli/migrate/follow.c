@@ -10,6 +10,25 @@
 #include "retry.h"
 #include "source.h"
 
+#include <sys/resource.h>
+
+/* For the standard streams, the other connections, and the library's own descriptors. */
+enum { OTHER_FILES = 128, LEAST_OTHER_FILES = 16 };
+
+/* v2 needs a connection for each watch, and no watch of a directory sees its hidden keys. */
+static void make_room_for_watches(size_t count)
+{
+    struct rlimit limit = {0};
+    rlim_t needed = count + OTHER_FILES;
+
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= needed) return;
+    limit.rlim_cur = limit.rlim_max < needed ? limit.rlim_max : needed;
+    if (setrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur >= count + LEAST_OTHER_FILES) return;
+    refuse_usage("migrate: --follow needs about %llu open files for %zu paths, which is above this process's limit\n"
+                 "Raise the limit with ulimit -n, or share the paths among several followers.",
+                 (unsigned long long)needed, count);
+}
+
 static void submit_change(struct migration *migration, const struct change *change)
 {
     const etcd_node *node = etcd_response_node(change->event), *previous = etcd_response_prev_node(change->event);
@@ -64,6 +83,7 @@ static int apply_changes(struct migration *migration, struct backlog *backlog)
 
 int follow_source(struct migration *migration)
 {
+    make_room_for_watches(migration->tree_count);
     while (!is_stopping()) {
         if (migration->has_begun) report_note(&migration->report, "Some changes were missed, so all keys are compared again.");
         /* The watch comes first, because a large listing alone can take longer than v2's history reaches back. */

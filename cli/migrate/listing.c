@@ -1,5 +1,6 @@
 #include "listing.h"
 
+#include "../ctl/text.h"
 #include "../ctl/timing.h"
 #include "memory.h"
 #include "path.h"
@@ -81,6 +82,15 @@ const etcd_node *listed_node(const struct listing *listing, const char *path)
 
     const struct listed *item = bsearch(path, listing->items, listing->count, sizeof *listing->items, compare_with_item);
     return item ? item->node : NULL;
+}
+
+bool is_listed(const struct listing *listing, const char *path)
+{
+    char *directory = text_printf("%s/", path);
+    bool is_found = listed_node(listing, path) || listed_node(listing, directory);
+
+    free(directory);
+    return is_found;
 }
 
 void free_listing(struct listing *listing)

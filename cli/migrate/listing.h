@@ -22,6 +22,8 @@ struct listing {
 struct listing list_tree(struct migration *migration, struct tree *tree);
 /* Returns NULL if the listing lacks the path. */
 const etcd_node *listed_node(const struct listing *listing, const char *path);
+/* The same for a path without a slash at its end, which may be a key or a directory. */
+bool is_listed(const struct listing *listing, const char *path);
 void free_listing(struct listing *listing);
 
 /* Reports the queue of an in-order key, and returns whether the key may be copied. */

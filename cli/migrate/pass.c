@@ -4,6 +4,7 @@
 #include "../progress.h"
 #include "batch.h"
 #include "named.h"
+#include "path.h"
 #include "record.h"
 #include "removals.h"
 #include "retry.h"
@@ -33,6 +34,17 @@ static void report_unexpected(struct migration *migration, const struct tree *tr
         if (!path_map_get(&migration->expected, path)) report_finding(&migration->report, FOUND_ONLY_V3, path);
 }
 
+/* A mistyped path must not pass for one that is equal on both sides. */
+static void report_unknown_arguments(struct migration *migration, const struct tree *tree, const struct listing *listing)
+{
+    for (int i = 0; i < migration->options->argument_count; i++) {
+        char *path = must_have(clean_path(migration->options->arguments[i]));
+        bool lacks_source = *path && is_listed_in(tree->path, path) && !is_listed(listing, path);
+        if (lacks_source && !has_paths(migration, migration->root, path)) report_finding(&migration->report, FOUND_NOWHERE, path);
+        free(path);
+    }
+}
+
 static int refuse(const struct migration *migration, int code, const char *why)
 {
     report_advice(&migration->report);
@@ -43,11 +55,7 @@ static int refuse(const struct migration *migration, int code, const char *why)
 /* Whether a listing of the tree has once shown something that was copied. */
 static bool has_records(struct migration *migration, const struct tree *tree)
 {
-    struct path_scan scan = {.migration = migration, .prefix = migration->records, .top = tree->path};
-
-    if (!next_path(&scan)) return false;
-    end_scan(&scan);
-    return true;
+    return has_paths(migration, migration->records, tree->path);
 }
 
 /* The checks and preparations before the first copy. */
@@ -89,6 +97,7 @@ static int reconcile(struct migration *migration, const struct listing *listings
     if (options->verify) {
         progress_begin("looking for other keys", "keys", total);
         for (size_t i = 0; i < count; i++) report_unexpected(migration, &trees[i]);
+        for (size_t i = 0; i < count; i++) report_unknown_arguments(migration, &trees[i], &listings[i]);
     }
     return report_summary(&migration->report);
 }

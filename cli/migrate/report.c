@@ -26,7 +26,8 @@ static const struct {
                     "--verify counts them as differences, so give it only the other paths."},
     [FOUND_NEWER] = {"newer over v3", EXIT_OK,
                      "The copy was changed or deleted over v3, and is left so.\n"
-                     "--force restores the state of the source."},
+                     "--force restores the state of the source, as is needed after a rehearsal whose\n"
+                     "copies were deleted."},
     [FOUND_CONFLICT] = {"conflict", EXIT_COMPARE_FAILED,
                         "Not copied, because somebody else has written there over v3.\n"
                         "Make both sides equal, or overwrite the destination with --force."},
@@ -50,6 +51,7 @@ static const struct {
     [FOUND_USER] = {"user", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl user add."},
     [FOUND_ROLE] = {"role", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl role add."},
     [FOUND_NO_SOURCE] = {"not found", EXIT_OK, "The v2 store has no such path."},
+    [FOUND_NOWHERE] = {"on neither side", EXIT_COMPARE_FAILED, "Nothing was compared there. Check the spelling of the path."},
     [FOUND_ONLY_V2] = {"only over v2", EXIT_COMPARE_FAILED, NULL},
     [FOUND_ONLY_V3] = {"only over v3", EXIT_COMPARE_FAILED, NULL},
     [FOUND_OTHER_VALUE] = {"other value", EXIT_COMPARE_FAILED, NULL},
@@ -135,22 +137,42 @@ int report_advice(const struct report *report)
     return report->options->verify && code != EXIT_OK ? EXIT_COMPARE_FAILED : code;
 }
 
+static void print_json_summary(const struct report *report, uint64_t problems)
+{
+    const uint64_t *counts = report->counts;
+
+    printf("{\"copied\":%" PRIu64 ",\"deleted\":%" PRIu64 ",\"same\":%" PRIu64, counts[FOUND_COPIED], counts[FOUND_DELETED], counts[FOUND_SAME]);
+    printf(",\"problems\":%" PRIu64 ",\"dryRun\":%s", problems, report->options->dry_run ? "true" : "false");
+    printf(",\"newer\":%" PRIu64, counts[FOUND_NEWER]);
+    if (report->options->dry_run) printf(",\"bytes\":%" PRIu64, report->bytes);
+    puts("}");
+}
+
+static void print_copy_summary(const struct report *report, uint64_t problems)
+{
+    const uint64_t *counts = report->counts;
+    bool is_dry = report->options->dry_run;
+
+    printf("Keys and directories: %" PRIu64 " %s, ", counts[FOUND_COPIED], is_dry ? "to copy" : "copied");
+    printf("%" PRIu64 " %s, ", counts[FOUND_DELETED], is_dry ? "to delete" : "deleted");
+    printf("%" PRIu64 " the same, %" PRIu64 " refused.\n", counts[FOUND_SAME], problems);
+    if (counts[FOUND_NEWER] > 0) printf("Left as they are, because they are newer over v3: %" PRIu64 ".\n", counts[FOUND_NEWER]);
+    if (report->bytes > 0) printf("The copy needs about %" PRIu64 " bytes of etcd's --quota-backend-bytes.\n", report->bytes);
+}
+
 int report_summary(const struct report *report)
 {
-    const struct options *options = report->options;
-    uint64_t copied = report->counts[FOUND_COPIED], deleted = report->counts[FOUND_DELETED], same = report->counts[FOUND_SAME], problems = 0;
+    uint64_t problems = 0;
     int code = report_advice(report);
 
     for (int i = 0; i < FINDING_KINDS; i++)
         if (kinds[i].exit_code != EXIT_OK) problems += report->counts[i];
-    if (options->json)
-        printf("{\"copied\":%" PRIu64 ",\"deleted\":%" PRIu64 ",\"same\":%" PRIu64 ",\"problems\":%" PRIu64 ",\"dryRun\":%s}\n", copied, deleted,
-               same, problems, options->dry_run ? "true" : "false");
-    else if (options->verify)
-        printf("Keys and directories: %" PRIu64 " the same, %" PRIu64 " different.\n", same, problems);
+    if (report->options->json)
+        print_json_summary(report, problems);
+    else if (report->options->verify)
+        printf("Keys and directories: %" PRIu64 " the same, %" PRIu64 " different.\n", report->counts[FOUND_SAME], problems);
     else
-        printf("Keys and directories: %" PRIu64 " %s, %" PRIu64 " %s, %" PRIu64 " the same, %" PRIu64 " refused.\n", copied,
-               options->dry_run ? "to copy" : "copied", deleted, options->dry_run ? "to delete" : "deleted", same, problems);
+        print_copy_summary(report, problems);
     fflush(stdout);
     return code;
 }
@@ -158,5 +180,6 @@ int report_summary(const struct report *report)
 void report_reset(struct report *report)
 {
     memset(report->counts, 0, sizeof report->counts);
+    report->bytes = 0;
     path_map_free(&report->named);
 }

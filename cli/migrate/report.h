@@ -24,6 +24,7 @@ enum finding {
     FOUND_USER,
     FOUND_ROLE,
     FOUND_NO_SOURCE,
+    FOUND_NOWHERE,
     FOUND_ONLY_V2,
     FOUND_ONLY_V3,
     FOUND_OTHER_VALUE,
@@ -35,6 +36,7 @@ enum finding {
 struct report {
     const struct options *options;
     uint64_t counts[FINDING_KINDS];
+    uint64_t bytes;        /* --dry-run: what the writes would take of the quota */
     struct path_map named; /* a bit for each finding that a path has had */
 };
 

@@ -9,6 +9,7 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 /* Enough for an election. */
@@ -54,6 +55,33 @@ bool is_transient(const etcd_error *error)
     }
 }
 
+static bool lacks_destination(const struct options *options, const char *side, etcd_status status)
+{
+    return status == ETCD_ERR_API_NOT_SERVED && strcmp(side, AT_DESTINATION) == 0 && !options->to.endpoints;
+}
+
+static void print_last_failure(const struct migration *migration, const char *side, etcd_status status, const etcd_error *error)
+{
+    const struct options *options = migration->options;
+
+    if (options->json) {
+        print_failure(options, side, status, error);
+        return;
+    }
+    if (lacks_destination(options, side, status)) {
+        fputs("etcdc: migrate " AT_DESTINATION ": the source's endpoints do not serve v3, which etcd 2 lacks\n"
+              "  Give the endpoints that are to get the copy with --to.\n", stderr);
+        return;
+    }
+    print_failure(options, side, status, error);
+    if (etcd_error_api_code(error) == ETCD_API_NO_SPACE)
+        fputs("  The destination is full, and refuses the writes of all v3 programs. Raise its\n"
+              "  --quota-backend-bytes, and run etcdc ctl alarm disarm there. The same command\n"
+              "  then finishes the job. With --dry-run it tells how much room that needs.\n", stderr);
+    else if (migration->has_begun)
+        fputs("  It is safe to run the same command again, which finishes the job.\n", stderr);
+}
+
 bool must_repeat(const struct migration *migration, const char *side, etcd_status status, etcd_error **error, int *failures)
 {
     const struct options *options = migration->options;
@@ -62,8 +90,9 @@ bool must_repeat(const struct migration *migration, const char *side, etcd_statu
     progress_clear();
     bool has_patience = ++*failures < MAX_FAILURES || (options->follow && !is_stopping());
     if (!migration->has_begun || !has_patience || !is_transient(*error)) {
-        int code = report_failure(options, side, status, *error);
-        if (migration->has_begun && !options->json) fputs("  It is safe to run the same command again, which finishes the job.\n", stderr);
+        int code = exit_code_of(status, *error);
+        print_last_failure(migration, side, status, *error);
+        etcd_error_free(*error);
         exit(code);
     }
     if (*failures == 1) {

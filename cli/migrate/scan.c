@@ -51,6 +51,13 @@ static bool is_node(const char *path)
     return is_clean;
 }
 
+static void end_scan(struct path_scan *scan)
+{
+    etcd_kv_response_free(scan->page);
+    etcd_kv_scan_free(scan->scan);
+    free(scan->key);
+}
+
 const char *next_path(struct path_scan *scan)
 {
     while (scan->position < etcd_kv_response_len(scan->page) || fetch_page(scan)) {
@@ -66,9 +73,11 @@ const char *next_path(struct path_scan *scan)
     return NULL;
 }
 
-void end_scan(struct path_scan *scan)
+bool has_paths(struct migration *migration, const char *prefix, const char *top)
 {
-    etcd_kv_response_free(scan->page);
-    etcd_kv_scan_free(scan->scan);
-    free(scan->key);
+    struct path_scan scan = {.migration = migration, .prefix = prefix, .top = top};
+
+    if (!next_path(&scan)) return false;
+    end_scan(&scan);
+    return true;
 }

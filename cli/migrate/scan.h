@@ -19,7 +19,7 @@ struct path_scan {
 /* Returns the next path in sorted order, which is valid until the next call. At the end it frees the scan's memory and returns NULL. */
 const char *next_path(struct path_scan *scan);
 
-/* Frees a scan that has not reached its end. */
-void end_scan(struct path_scan *scan);
+/* Whether a scan would give any path. */
+bool has_paths(struct migration *migration, const char *prefix, const char *top);
 
 #endif

@@ -12,7 +12,9 @@
 
 /* v2 has no pages, so a million keys are one response. */
 enum { LISTING_TIMEOUT_MS = 300000 };
-static const double max_ttl_age_seconds = 1;
+/* A refresh since a key was read can have added no more than that age to its TTL. Reading it again costs the source a proposal, and
+ * perhaps a check of the password, so it is worth that only if the age is a real part of what is left. */
+static const double harmless_age_seconds = 1, harmless_part_of_ttl = 0.1;
 static const char replacement_character[] = "\xef\xbf\xbd";
 
 char *path_of(const etcd_node *node)
@@ -159,15 +161,21 @@ static void replace_entry(struct migration *migration, struct entry *entry, etcd
     etcd_response_free(reading.response);
 }
 
+static bool is_stale(const struct entry *entry)
+{
+    double now = now_seconds(), age = now - entry->read_at;
+
+    if (entry->is_unread) return true;
+    return entry->expires_at > 0 && age > harmless_age_seconds && age > harmless_part_of_ttl * (entry->expires_at - now);
+}
+
 void reread_entries(struct migration *migration, struct entry *entries, size_t count)
 {
     etcd_future *futures[MAX_PENDING] = {0};
     etcd_get_options *how = get_options(true, false);
-    double oldest = now_seconds() - max_ttl_age_seconds;
 
     for (size_t i = 0; i < count; i++)
-        if (entries[i].is_unread || (entries[i].expires_at > 0 && entries[i].read_at < oldest))
-            futures[i] = must_have(etcd_keys_get_async(migration->source, NULL, entries[i].path, how));
+        if (is_stale(&entries[i])) futures[i] = must_have(etcd_keys_get_async(migration->source, NULL, entries[i].path, how));
     for (size_t i = 0; i < count; i++) {
         if (futures[i]) replace_entry(migration, &entries[i], futures[i]);
         etcd_future_free(futures[i]);
