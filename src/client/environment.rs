@@ -7,6 +7,7 @@ use super::settings::meaning;
 use super::settings::value::endpoints;
 use super::{discovery, settings};
 use crate::cluster::config::{Config, Setting};
+use crate::cluster::origins;
 use crate::common::error::{Error, Result, one_line};
 use crate::common::text;
 use crate::net::dns::name_servers::NameServers;
@@ -85,6 +86,12 @@ impl Source<'_> {
     fn apply_tls(&self, config: &mut Config) -> Result<()> {
         let is_set = config.tls.has_authorities() || config.given.has("ca_file");
         if let Some(authority) = self.file_unless(is_set, "cacert", config)? {
+            // Beside another CA, the variable would be only a part of what is trusted.
+            if config.tls.has_authorities() {
+                config.origins.forget(origins::CA);
+            } else {
+                config.origins.record(origins::CA, &authority.name);
+            }
             let tls = config.tls.chosen_by(&authority.name);
             let added = tls.add_ca_file(&authority.value).and_then(|()| tls.check_authorities());
             added.map_err(|error| authority.blame(&error))?;
@@ -103,6 +110,9 @@ impl Source<'_> {
         }
         if skips_verify == Some(true) {
             config.tls.chosen_by("insecure-skip-tls-verify");
+            if let Some(given) = self.get("insecure-skip-tls-verify")? {
+                config.origins.record(origins::SKIP_VERIFY, &given.name);
+            }
         }
         Ok(())
     }
@@ -135,7 +145,12 @@ impl Source<'_> {
         let kept_password = config.given.password.clone().filter(|_| self.keeps_settings);
         if self.keeps_settings && (config.credentials.is_some() || config.given.username.is_some()) {
             let password = self.get_unless(kept_password.is_some() || config.given.username.is_none(), "password")?;
-            return password.map_or(Ok(()), |password| config.set_password(&password.value));
+            // The packages read that variable themselves, and give its value as the setting.
+            let is_kept = |given: &Given| kept_password.as_ref() == Some(&given.value);
+            let password = password.or_else(|| self.get("password").ok().flatten().filter(is_kept));
+            let Some(password) = password else { return Ok(()) };
+            config.origins.record(origins::LOGIN, &format!("the setting username and {}", password.name));
+            return config.set_password(&password.value);
         }
         let Some(user) = self.get("user")? else {
             config.given.fallback_token =
@@ -143,9 +158,15 @@ impl Source<'_> {
             config.given.fallback_token.take_if(|token| meaning::switch(token) == Some(false));
             return Ok(());
         };
-        let password = self.get_unless(kept_password.is_some(), "password")?.map(|given| given.value).or(kept_password);
+        let password = match kept_password {
+            Some(value) => Some(Given { name: "the setting password".to_owned(), value }),
+            None => self.get("password")?,
+        };
+        let source =
+            password.as_ref().map_or(user.name.clone(), |password| format!("{} and {}", user.name, password.name));
+        config.origins.record(origins::LOGIN, &source);
         let (name, password) = match (&password, user.value.split_once(':')) {
-            (Some(password), _) => (&*user.value, password.as_str()),
+            (Some(password), _) => (&*user.value, password.value.as_str()),
             (None, Some(both)) => both,
             (None, None) => return Err(user.invalid("has no password; write NAME:PASSWORD, or set ETCDCTL_PASSWORD")),
         };
@@ -170,6 +191,9 @@ impl Source<'_> {
             return Ok(());
         };
         config.endpoints = endpoints(&urls).map_err(|error| given.blame(&error))?;
+        if config.credentials.is_none() && config.endpoints.iter().any(|url| url.own_credentials().is_some()) {
+            config.origins.record(origins::LOGIN, &given.name);
+        }
         match config.endpoints.iter().find_map(|url| url.api_path_error(&config.keys.prefix)) {
             Some(why) => Err(given.invalid(why)),
             None => Ok(()),

@@ -1,5 +1,10 @@
 use super::*;
+use crate::client::Client;
+use crate::common::language::Language;
+use crate::common::log::{Level, Log};
+use crate::common::mutex::Mutex;
 use crate::common::secrets::Credentials;
+use crate::common::status::Status;
 
 fn read_from(variables: &[(&str, &str)], flags: &[&str]) -> Result<Config> {
     apply(Config::default(), variables, flags, false)
@@ -163,4 +168,58 @@ fn a_setting_that_is_turned_off_hides_its_variable_and_an_empty_one_does_not() {
     }
     let has_token = |value| filled(&[("token", value)], &[("ETCDCTL_AUTH_JWT_TOKEN", "a.b")]).credentials.is_some();
     assert_eq!(["false", ""].map(has_token), [false, true]);
+}
+
+const LOGIN: [(&str, &str); 2] = [("ETCDCTL_USER", "ann"), ("ETCDCTL_PASSWORD", "PASSWORD")];
+
+/// What the user of `language` reads in place of `marked`, both in an error and in its list.
+fn advice(client: &Client, marked: &str, language: Language) -> String {
+    let attempt = Error::new(Status::Auth, marked);
+    let error = client.redact(attempt.clone().with_list(vec![attempt]));
+    assert_eq!(error.list()[0].message(), error.message());
+    language.translate(error.message()).into_owned()
+}
+
+#[test]
+fn advice_names_the_source_of_the_login_in_every_language() {
+    for (config, source) in [
+        (read_from(&LOGIN, &[]).unwrap(), "ETCDCTL_USER and ETCDCTL_PASSWORD"),
+        (read_from(&LOGIN, &["--user=bob"]).unwrap(), "--user and ETCDCTL_PASSWORD"),
+        (read_from(&[("ETCDCTL_USER", "ann:secret")], &[]).unwrap(), "ETCDCTL_USER"),
+        (read_from(&[("ETCD_ENDPOINTS", "http://ann:secret@127.0.0.1:1")], &[]).unwrap(), "ETCD_ENDPOINTS"),
+        (filled(&[("username", "bob")], &LOGIN), "the setting username and ETCDCTL_PASSWORD"),
+        (filled(&[("username", "bob"), ("password", "PASSWORD")], &LOGIN), "the setting username and ETCDCTL_PASSWORD"),
+        (filled(&[("password", "secret")], &LOGIN), "ETCDCTL_USER and the setting password"),
+    ] {
+        let client = Client::new(config).unwrap();
+        assert_eq!(Language::ALL.map(|language| advice(&client, origins::LOGIN, language)), [source; 6]);
+    }
+}
+
+#[test]
+fn advice_names_a_setting_in_c_and_the_option_of_a_package() {
+    let client = Client::new(filled(&[("username", "bob"), ("password", "secret")], &LOGIN)).unwrap();
+    assert_eq!(advice(&client, origins::LOGIN, Language::C), "the settings username and password");
+    assert_eq!(advice(&client, origins::LOGIN, Language::Go), "Config.Username and Password");
+}
+
+#[test]
+fn advice_forgets_the_variables_of_a_login_that_was_replaced() {
+    let mut config = read_from(&LOGIN, &[]).unwrap();
+    let running = Client::new(config.clone()).unwrap();
+    running.set_credentials("bob", "secret").unwrap();
+    config.apply(Setting::Credentials, |config| config.set_credentials("bob", "secret")).unwrap();
+    for client in [running, Client::new(config).unwrap()] {
+        assert_eq!(advice(&client, origins::LOGIN, Language::C), "etcd_config_set_credentials");
+    }
+}
+
+#[test]
+fn the_log_names_the_variable_that_has_turned_verification_off() {
+    let mut config = read_from(&[("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "true")], &[]).unwrap();
+    let lines = std::sync::Arc::new(Mutex::new(String::new()));
+    let sink = lines.clone();
+    config.log = Log::new(Level::Warn, std::sync::Arc::new(move |_, line| sink.lock().push_str(line)));
+    Client::new(config).unwrap();
+    assert!(lines.lock().contains("not verified (ETCDCTL_INSECURE_SKIP_TLS_VERIFY)"), "{}", *lines.lock());
 }

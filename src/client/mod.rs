@@ -151,7 +151,7 @@ impl Client {
 
     /// Removes passwords and tokens from an error before the application sees it.
     pub fn redact(&self, error: Error) -> Error {
-        error.redacted(&self.cluster.secrets)
+        self.cluster.redact(error)
     }
 
     /// Like `poison`, for tasks that must not hold the client.

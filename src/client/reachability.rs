@@ -80,7 +80,7 @@ async fn monitor(dispatcher: &Dispatcher, interval: Duration, changes: &mpsc::Se
         // The failure of one endpoint is only a reason to ask all of them next time.
         if asks_all && is_reachable != was_reachable {
             was_reachable = is_reachable;
-            let change = failure.map(|error| error.redacted(&dispatcher.cluster().secrets));
+            let change = failure.map(|error| dispatcher.cluster().redact(error));
             if changes.send(change).await.is_err() {
                 return;
             }

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use super::endpoint::Endpoint;
 use super::given::Given;
+use super::origins::{self, Origins};
 use super::trace::Hook;
 use crate::common::error::{Error, Result};
 use crate::common::language::Language;
@@ -86,6 +87,8 @@ pub struct Config {
     /// The settings whose latest value was rejected.
     rejected: Vec<(Setting, Error)>,
     pub given: Given,
+    /// The cluster takes them, as it does the credentials.
+    pub origins: Origins,
     /// The cluster takes them, because they can change later: see `Cluster::credentials`.
     pub credentials: Option<Credentials>,
     /// Applies to calls without a context. None means no limit.
@@ -133,6 +136,7 @@ impl Default for Config {
             default_endpoint: "http://127.0.0.1:2379",
             rejected: Vec::new(),
             given: Given::default(),
+            origins: Origins::default(),
             credentials: None,
             request_timeout: Some(Duration::from_secs(5)),
             header_timeout: None,
@@ -174,6 +178,11 @@ impl Config {
 
     /// Changes a setting and records whether the value was rejected.
     pub fn apply(&mut self, setting: Setting, change: impl FnOnce(&mut Config) -> Result<()>) -> Result<()> {
+        match setting {
+            Setting::Credentials => self.origins.forget(origins::LOGIN),
+            Setting::Authority => self.origins.forget(origins::CA),
+            _ => {}
+        }
         let changed = change(self);
         self.rejected.retain(|(rejected, _)| *rejected != setting);
         if let Err(error) = &changed {

@@ -20,7 +20,8 @@
 //! `config.rs` has the default timeouts and the size limit of a response. `watch/mod.rs` has the parts that v2 and v3
 //! watches share, and `reconnector.rs` what they share with renewals. `trace.rs` has what a hook learns about a
 //! call, and `state_log.rs` decides which failures are logged. `denial.rs` names the user and the key in a refusal.
-//! `batch_progress.rs` shows the calls of a batch how far their request has got.
+//! `batch_progress.rs` shows the calls of a batch how far their request has got. `origins.rs` makes advice name the
+//! variable or setting that the user has given.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
@@ -41,6 +42,7 @@ mod latency_ranking;
 pub mod member_check;
 pub mod move_signal;
 mod nearest;
+pub mod origins;
 mod outage;
 mod own_cluster;
 pub mod policy;
@@ -64,11 +66,13 @@ use self::endpoint::Endpoint;
 use self::identity::Identity;
 use self::member_check::Probe;
 use self::move_signal::Streams;
+use self::origins::Origins;
 use self::ring::{Order, Ring};
 use self::state_log::StateLog;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::metrics::Metrics;
+use crate::common::mutex::Mutex;
 use crate::common::secrets::{Credentials, Secrets};
 use crate::net::connector::Connector;
 use crate::net::proxy::Proxies;
@@ -99,6 +103,7 @@ pub struct Cluster {
     pub metrics: Arc<Metrics>,
     /// The passwords and tokens to remove from errors and from the log.
     pub secrets: Arc<Secrets>,
+    origins: Arc<Mutex<Origins>>,
     pub closed: Closing,
     pub poison: Arc<Poison>,
     pub probe: Box<dyn Probe>,
@@ -118,7 +123,10 @@ impl Cluster {
             .chain(proxies.credentials())
             .for_each(|user| secrets.add_credentials(user));
         config.headers.secret().for_each(|(_, value)| secrets.add(value));
-        config.log = with_clock_update(config.log.translated(config.log_language).redacted(&secrets));
+        let origins = Arc::new(Mutex::new(std::mem::take(&mut config.origins)));
+        let log_origins = origins.clone();
+        let log = config.log.translated(config.log_language).reworded(move |text| log_origins.lock().reword(text));
+        config.log = with_clock_update(log.redacted(&secrets));
         config.log_given();
         let order = if config.selection_mode == SelectionMode::Balanced { Order::lasting() } else { Order::Shuffled };
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect(), order)?;
@@ -137,11 +145,17 @@ impl Cluster {
             connector: Connector::new(proxies, config.dialer.clone(), config.headers.clone(), tls, metrics.clone()),
             metrics,
             secrets,
+            origins,
             closed: Closing::default(),
             poison: Arc::new(Poison::new(config.log.clone())),
             probe,
             config,
         })
+    }
+
+    /// Prepares an error for the application: without secrets, and with advice that names what the user has given.
+    pub fn redact(&self, error: Error) -> Error {
+        error.redacted(&self.secrets).reworded(&|message| self.origins.lock().reword(message))
     }
 
     /// Those that the application has set last.
@@ -161,6 +175,7 @@ impl Cluster {
             Some(token) => self.secrets.add_temporary(token),
             None => self.secrets.add_credentials(new),
         });
+        self.origins.lock().forget(origins::LOGIN);
         let former = std::mem::replace(&mut *self.credentials.write().unwrap_or_else(PoisonError::into_inner), new);
         self.identity.changed.notify_waiters();
         former

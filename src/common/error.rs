@@ -143,6 +143,15 @@ impl Error {
         self
     }
 
+    /// Changes the message and those of the nested errors, unless `reword` returns None.
+    pub fn reworded(mut self, reword: &impl Fn(&str) -> Option<String>) -> Error {
+        if let Some(message) = reword(&self.0.message) {
+            self.0.message = message;
+        }
+        self.0.list = std::mem::take(&mut self.0.list).into_iter().map(|error| error.reworded(reword)).collect();
+        self
+    }
+
     pub fn at(mut self, endpoint: &str) -> Error {
         self.0.endpoint = Some(endpoint.to_owned());
         self

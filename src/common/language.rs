@@ -46,6 +46,9 @@ impl Language {
     }
 
     fn word_for(self, name: &str) -> Option<&str> {
+        if let Some([_, function, _]) = SETTINGS.iter().find(|[.., words]| unmarked(words) == name) {
+            return if self == Language::C { Some(name) } else { self.word_for(unmarked(function)) };
+        }
         let option = name.strip_prefix("etcd_kv_").and_then(|rest| rest.split_once("_options")).map(|(_, end)| end);
         let row = NAMES.iter().find(|[c_name, ..]| *c_name == option.unwrap_or(name))?;
         if self == Language::C { Some(name) } else { row.get(self as usize).copied() }
@@ -64,6 +67,15 @@ pub fn marked(argument: &str) -> Cow<'_, str> {
     Language::C.word_for(argument).map_or(argument.into(), |name| format!("{OPEN}{name}{CLOSE}").into())
 }
 
+fn unmarked(name: &str) -> &str {
+    name.trim_matches([OPEN, CLOSE])
+}
+
+/// Returns the function that advice names for a setting, and the words for one who has set it by name. Both are marked.
+pub fn setting(name: &str) -> Option<(&'static str, &'static str)> {
+    SETTINGS.iter().find(|[setting, ..]| *setting == name).map(|[_, function, words]| (*function, *words))
+}
+
 /// The bytes of the marked name with which `text` begins, or 0.
 pub fn marked_len(text: &str) -> usize {
     const MAX_NAME_LEN: usize = 64;
@@ -79,6 +91,20 @@ pub fn tail(message: &str, max_chars: usize) -> &str {
     let end = message.get(start..).unwrap_or_default();
     end.split_once(CLOSE).filter(|(before, _)| !before.contains(OPEN)).map_or(end, |(_, rest)| rest)
 }
+
+/// Only C shows the last column. The packages set their own options by name, so their users keep the word for the function.
+const SETTINGS: &[[&str; 3]] = &[
+    ["username", "«etcd_config_set_credentials»", "«the settings username and password»"],
+    ["password", "«etcd_config_set_credentials»", "«the settings username and password»"],
+    ["ca_file", "«etcd_config_add_ca_file»", "«the setting ca_file»"],
+    ["ca_pem", "«etcd_config_add_ca_pem»", "«the setting ca_pem»"],
+    ["cluster_id", "«etcd_config_set_cluster_id»", "«the setting cluster_id»"],
+    ["server_name", "«etcd_config_set_server_name»", "«the setting server_name»"],
+    ["insecure_skip_verify", "«etcd_config_set_insecure_skip_verify»", "«the setting insecure_skip_verify»"],
+    ["max_response_bytes", "«etcd_config_set_max_response_bytes»", "«the setting max_response_bytes»"],
+    ["protocol", "«etcd_config_set_protocol»", "«the setting protocol»"],
+    ["v3_root", "«etcd_config_set_v3_root»", "«the setting v3_root»"],
+];
 
 /// C, C++, Go, Python, Ruby and `etcdc`. Where one lacks the thing, its column says what comes closest.
 #[rustfmt::skip]
@@ -100,7 +126,7 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
         "insecure_skip_verify=", "insecure_skip_verify:", "--insecure-skip-tls-verify"],
     ["etcd_config_set_max_response_bytes", "config::max_response_bytes", "Config.MaxResponseBytes",
         "max_response_bytes=", "max_response_bytes:", "--max-recv-bytes of etcdc ctl"],
-    ["etcd_config_set_protocol", "config::protocol", "Config.Protocol", "protocol=", "protocol:", "etcdc ctl"],
+    ["etcd_config_set_protocol", "config::protocol", "Config.Protocol", "protocol=", "protocol:", "--protocol"],
     ["etcd_config_set_v3_root", "config::v3_root", "Config.V3Root", "v3_root=", "v3_root:", "--v3-root"],
     ["etcd_config_names", "config::names", "SettingNames", "setting_names()", "EtcdClient.setting_names", "--help"],
     ["etcd_discover_srv_at", "discover_srv_at", "the nameServers of DiscoverSRV",

@@ -34,10 +34,15 @@ impl Log {
 
     /// Wraps the sink so that passwords and tokens are redacted in every message.
     pub fn redacted(self, secrets: &Arc<Secrets>) -> Log {
+        let secrets = Arc::clone(secrets);
+        self.reworded(move |message| secrets.redact(message))
+    }
+
+    /// Wraps the sink so that it gets what `reword` makes of a message, unless that is None.
+    pub fn reworded(self, reword: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Log {
         Log(self.0.map(|(max_level, sink)| {
-            let secrets = Arc::clone(secrets);
             let sink: Sink = Arc::new(move |level, message| {
-                sink(level, secrets.redact(message).as_deref().unwrap_or(message));
+                sink(level, reword(message).as_deref().unwrap_or(message));
             });
             (max_level, sink)
         }))

@@ -61,6 +61,8 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
             config.given.record(row.name, meaning::suspicion(row, &value));
             if bytes.is_empty() {
                 config.given.forget(row.name);
+            } else {
+                config.origins.record_setting(row.name);
             }
             if bytes.trim_ascii().is_empty() {
                 config.given.empty.insert(row.name);

@@ -67,6 +67,8 @@ fn every_marked_name_is_in_the_header_and_has_a_word_in_each_language() {
     let header = fs::read_to_string(include_dir().join("etcd_client.h")).unwrap();
     let mut words = all_words();
     words.retain(|(_, word)| word.starts_with('«') && word.len() > '«'.len_utf8());
+    // The phrases for settings, such as «the setting ca_file», are no C names.
+    words.retain(|(file, word)| !(file.ends_with("language.rs") && word == "«the"));
     assert!(words.len() > 100, "only {} marked names were found", words.len());
     for (file, word) in words {
         let name = Language::C.translate(&word);
