@@ -164,9 +164,14 @@ const char *message_of(const etcd_error *error)
     return etcd_error_message_in(error, ETCD_LANGUAGE_ETCDC);
 }
 
+void report_unwritable_output(void)
+{
+    fprintf(stderr, "etcdc: the output cannot be written: %s\n", strerror(errno));
+}
+
 int flush_output(void)
 {
     if (fflush(stdout) == 0 && !ferror(stdout)) return EXIT_OK;
-    fprintf(stderr, "etcdc: the output cannot be written: %s\n", strerror(errno));
+    report_unwritable_output();
     return EXIT_OTHER;
 }

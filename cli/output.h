@@ -48,6 +48,9 @@ void escaped_text(FILE *stream, const char *text);
 /* The error's message, whose advice names flags and commands. NULL if `error` is NULL. */
 const char *message_of(const etcd_error *error);
 
+/* Prints the reason, which is in errno. */
+void report_unwritable_output(void);
+
 /* Flushes stdout and returns EXIT_OK. On failure, prints the reason and returns EXIT_OTHER. */
 int flush_output(void);
 

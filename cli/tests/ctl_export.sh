@@ -44,6 +44,10 @@ for form in forms/*; do
     etcdc ctl import "$form"; expect_code 0; expect_out "Imported 5 keys"; expect_err ""
     out=$(bytes_of a/); expect_out "$original"
 done
+# Only the neighbouring fields tell base64 from text.
+etcdc ctl import <<<'{"key":"cnVsZQ==","value":"dGV4dA=="} {"key":"cnVsZQ==","value":"dGV4dA==","version":1}'; expect_code 0
+etcdc ctl get cnVsZQ== --print-value-only; expect_out dGV4dA==
+etcdc ctl get rule --print-value-only; expect_out text
 etcdc ctl import < <("$ETCDC" ctl get none -w json); expect_out "Imported 0 keys"; expect_err ""
 etcdc ctl import --dest-prefix part/ < <("$ETCDC" ctl get a/ --prefix --limit 2 --keys-only -w json)
 expect_err_has --limit; expect_err_has --keys-only
