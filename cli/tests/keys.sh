@@ -58,8 +58,10 @@ etcdc set /k/closed - <&-; expect_code 10; expect_err_has "cannot be read from s
 
 etcdc mk /t/sub; expect_code 0; expect_out ""
 etcdc mk /t/sub; expect_code 3
-# Directories have no TTL on v3.
-etcdc mk /t/brief --ttl 100; expect_code "$(by_api 0 10)"; [ "$code" = 0 ] || etcdc mk /t/brief
+etcdc mk /t/brief --ttl 100; expect_code 0
+etcdc ls --long /t; [[ $out =~ \ (9[0-9]|100)s\ /t/brief/ ]] || fail "expected the TTL of the directory"
+# Over v3, a key cannot have a longer TTL than its directory.
+etcdc set /t/brief/longer v --ttl 1000; expect_code "$(by_api 0 10)"; [ "$code" != 0 ] || etcdc rm /t/brief/longer
 etcdc set /t/sub/deep "$(printf 'l1\nl2\t\033[31m\\')"
 etcdc set /t/value v
 etcdc ls /t; expect_code 0; expect_out $'/t/brief/\n/t/sub/\n/t/value'
