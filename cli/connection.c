@@ -2,6 +2,7 @@
 
 #include "connection.h"
 
+#include "advice.h"
 #include "failure.h"
 #include "output.h"
 #include "password.h"
@@ -31,9 +32,8 @@ static etcd_log_level log_level(const struct options *options)
     return options->has_several_endpoints ? ETCD_LOG_WARN : ETCD_LOG_ERROR;
 }
 
-static void print_log(void *user_data, etcd_log_level level, const char *message)
+static void print_log(const struct options *options, etcd_log_level level, const char *message)
 {
-    const struct options *options = user_data;
     const char *kind = level == ETCD_LOG_ERROR ? "error" : level == ETCD_LOG_WARN ? "warning" : "note";
 
     flockfile(stderr); /* the library's threads call this too */
@@ -50,9 +50,26 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
     funlockfile(stderr);
 }
 
-static void set_log(const struct options *options)
+struct listener {
+    const struct options *options;
+    enum side side;
+};
+
+static void receive_log(void *user_data, etcd_log_level level, const char *message)
 {
-    must(etcd_config_set_log(config, log_level(options), print_log, (void *)(uintptr_t)options, NULL), "log");
+    const struct listener *listener = user_data;
+    char *text = reworded_log(listener->side, message);
+
+    print_log(listener->options, level, text);
+    free(text);
+}
+
+static void set_log(const struct options *options, enum side side)
+{
+    static struct listener listeners[SIDE_COUNT];
+
+    listeners[side] = (struct listener){options, side};
+    must(etcd_config_set_log(config, log_level(options), receive_log, &listeners[side], NULL), "log");
     must(etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC), "log");
 }
 
@@ -60,7 +77,7 @@ static void warn_of_unset_ca(const struct options *options, const char *ca_path,
 {
     /* From that level on, the library's own warning is printed. */
     if (log_level(options) >= ETCD_LOG_WARN) return;
-    if (trusts_system_instead(config, ca_path)) print_log((void *)(uintptr_t)options, ETCD_LOG_WARN, warning);
+    if (trusts_system_instead(config, ca_path)) print_log(options, ETCD_LOG_WARN, warning);
 }
 
 static void warn_of_unset_ca_variable(const struct options *options)
@@ -101,7 +118,7 @@ static void warn_of_unread_variables(const struct options *options)
         etcd_string_free(value);
     }
     snprintf(message, sizeof message, "%s: not read without --from-env", names);
-    if (*names) print_log((void *)(uintptr_t)options, ETCD_LOG_WARN, message);
+    if (*names) print_log(options, ETCD_LOG_WARN, message);
 }
 
 /* `source` is the option or the variable that gave the value. */
@@ -144,27 +161,49 @@ static void set_endpoints(const struct options *options)
     set("endpoints", list, options->endpoints ? "--endpoints" : "ETCD_ENDPOINTS");
 }
 
-static void add_user(const char *user)
+static void name_endpoints(const struct options *options)
 {
+    const char *of_etcdctl = options->from_env ? getenv("ETCDCTL_ENDPOINTS") : NULL, *own = getenv("ETCD_ENDPOINTS");
+
+    if (options->endpoints) return;
+    if (of_etcdctl && *of_etcdctl) name_subject(SOURCE_SIDE, ABOUT_ENDPOINTS, "ETCDCTL_ENDPOINTS");
+    else if (own && *own) name_subject(SOURCE_SIDE, ABOUT_ENDPOINTS, "ETCD_ENDPOINTS");
+}
+
+static void set_key_password(const struct options *options)
+{
+    const char *password = options->key_password ? options->key_password : getenv("ETCD_KEY_PASSWORD");
+    const char *source = options->key_password ? "--key-password" : "ETCD_KEY_PASSWORD";
+
+    if (password) name_subject(SOURCE_SIDE, ABOUT_KEY_PASSWORD, source);
+    set("key_password", password, source);
+}
+
+static void add_user(const struct options *options)
+{
+    const char *user = options->user, *source = options->user_variable ? "ETCD_USER" : "--user";
+
     /* Do not print the argument: other tools accept a password after the colon. */
-    if (strchr(user, ':')) refuse_usage("--user: takes the name alone, without a colon; the password is asked for, or in ETCD_PASSWORD");
+    if (strchr(user, ':')) refuse_usage("%s: takes the name alone, without a colon; the password is asked for, or in ETCD_PASSWORD", source);
 
     const char *from_environment = getenv("ETCD_PASSWORD");
     char *asked = from_environment ? NULL : ask_password(user);
     const char *password = from_environment ? from_environment : asked;
 
-    if (!password) refuse_usage("--user: there is no terminal to ask for the password of '%s': set ETCD_PASSWORD", user);
+    if (!password) refuse_usage("%s: there is no terminal to ask for the password of '%s': set ETCD_PASSWORD", source, user);
     if (etcd_config_set_credentials(config, user, password) != ETCD_OK)
-        refuse_usage("--user: name and password must be UTF-8; the password is asked for, or in ETCD_PASSWORD");
-    note_login_text("--user", user);
+        refuse_usage("%s: name and password must be UTF-8; the password is asked for, or in ETCD_PASSWORD", source);
+    name_login(SOURCE_SIDE, source, asked ? "the prompt" : "ETCD_PASSWORD");
+    note_login_text(SOURCE_SIDE, source, user);
     if (asked) forget_password(asked);
-    else note_login_text("ETCD_PASSWORD", password);
+    else note_login_text(SOURCE_SIDE, "ETCD_PASSWORD", password);
 }
 
-static void check_setup(const struct options *options, etcd_status status, etcd_error **error)
+/* `place` is AT_DESTINATION or NULL. */
+static void check_setup(const struct options *options, const char *place, etcd_status status, etcd_error **error)
 {
     if (status == ETCD_OK) return;
-    int code = report_failure(options, NULL, status, *error);
+    int code = report_failure(options, place, status, *error);
     /* Nothing has been sent yet, so a TLS error means that the certificate files are unusable. */
     exit(status == ETCD_ERR_TLS ? EXIT_USAGE : code);
 }
@@ -179,26 +218,27 @@ etcd_client *connect_to_cluster(struct options *options)
     set_timeout(options);
     set("ca_file", options->ca_file, "--cacert");
     set("key_file", options->key_file, "--key");
-    if (options->key_password) set("key_password", options->key_password, "--key-password");
-    else set("key_password", getenv("ETCD_KEY_PASSWORD"), "ETCD_KEY_PASSWORD");
+    set_key_password(options);
     set("cert_file", options->certificate_file, "--cert");
     set("v3_root", options->v3_root, "--v3-root");
     set("protocol", options->protocol, "--protocol");
     if (strcmp(options->command, "migrate") == 0) {
         set("protocol", "v2", "settings");
+        name_subject(SOURCE_SIDE, ABOUT_PROTOCOL, "--protocol, which migrate lacks");
         /* v2 lists a whole store in one response. */
         must(etcd_config_set_max_response_bytes(config, UINT32_MAX), "settings");
     }
     set_endpoints(options);
+    name_endpoints(options);
     if (!options->from_env) warn_of_unread_variables(options);
-    if (options->user) add_user(options->user);
-    if (options->from_env) check_setup(options, etcd_config_fill_from_env(config, NULL, &error), &error);
+    if (options->user) add_user(options);
+    if (options->from_env) check_setup(options, NULL, etcd_config_fill_from_env(config, NULL, &error), &error);
 
     options->has_several_endpoints = setting_contains(config, "endpoints", ",");
-    set_log(options);
+    set_log(options, SOURCE_SIDE);
     if (options->ca_file) warn_of_unset_ca(options, options->ca_file, "--cacert" NAMES_NO_CA);
     else if (options->from_env) warn_of_unset_ca_variable(options);
-    check_setup(options, etcd_client_new(config, &client, &error), &error);
+    check_setup(options, NULL, etcd_client_new(config, &client, &error), &error);
     options->timeout_ms = etcd_client_request_timeout_ms(client);
     return client;
 }
@@ -211,7 +251,9 @@ static void add_destination_user(const char *user)
     char *password = isatty(STDIN_FILENO) ? ask_password(user) : password_from_stdin();
     if (!password) refuse_usage("--to-user: the password of '%s' is missing: give it as a line on stdin", user);
     if (etcd_config_set_credentials(config, user, password) != ETCD_OK) refuse_usage("--to-user: name and password must be UTF-8");
-    note_login_text("--to-user", user);
+    name_login(DESTINATION_SIDE, "--to-user", isatty(STDIN_FILENO) ? "the prompt" : "stdin");
+    note_login_text(DESTINATION_SIDE, "--to-user", user);
+    note_login_text(DESTINATION_SIDE, "The password of --to-user", password);
     forget_password(password);
 }
 
@@ -228,7 +270,11 @@ static void configure_other_cluster(const struct options *options)
     set("cert_file", options->to.certificate_file, "--to-cert");
     set("v3_root", options->v3_root, "--v3-root");
     set("endpoints", options->to.endpoints, "--to");
-    set_log(options);
+    name_subject(DESTINATION_SIDE, ABOUT_CA, "--to-cacert");
+    name_subject(DESTINATION_SIDE, ABOUT_CERTIFICATE, "--to-cert");
+    name_subject(DESTINATION_SIDE, ABOUT_KEY, "--to-key");
+    name_subject(DESTINATION_SIDE, ABOUT_KEY_PASSWORD, "--to-key-password");
+    name_subject(DESTINATION_SIDE, ABOUT_ENDPOINTS, "--to");
     warn_of_unset_ca(options, options->to.ca_file, "--to-cacert" NAMES_NO_CA);
 }
 
@@ -238,10 +284,15 @@ etcd_client *connect_to_destination(const struct options *options)
     etcd_error *error = NULL;
 
     if (options->to.endpoints) configure_other_cluster(options);
+    else share_names_with_destination();
+    /* v2 and v3 have separate users, so a login that the destination lacks belongs to it alone. */
+    if (options->to.endpoints || !options->user) name_subject(DESTINATION_SIDE, ABOUT_LOGIN, "--to-user");
+    if (options->to.v3_root || !options->v3_root) name_subject(DESTINATION_SIDE, ABOUT_ROOT, "--to-v3-root");
+    set_log(options, DESTINATION_SIDE);
     set("protocol", "v3", "settings");
     set("v3_root", options->to.v3_root, "--to-v3-root");
     if (options->to.user) add_destination_user(options->to.user);
-    check_setup(options, etcd_client_new(config, &client, &error), &error);
+    check_setup(options, AT_DESTINATION, etcd_client_new(config, &client, &error), &error);
     return client;
 }
 

@@ -1,11 +1,12 @@
 #include "failure.h"
 
+#include "advice.h"
 #include "output.h"
-#include "password.h"
 #include "progress.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 static int exit_code_of_refusal(int32_t code)
@@ -14,6 +15,12 @@ static int exit_code_of_refusal(int32_t code)
     case ETCD_API_KEY_NOT_FOUND: return EXIT_NO_SUCH_KEY;
     case ETCD_API_COMPARE_FAILED:
     case ETCD_API_NODE_EXIST: return EXIT_COMPARE_FAILED;
+    /* The destination of migrate answers with the codes of the v3 API. */
+    case ETCD_API_USER_EMPTY:
+    case ETCD_API_AUTH_FAILED:
+    case ETCD_API_PERMISSION_DENIED:
+    case ETCD_API_INVALID_AUTH_TOKEN:
+    case ETCD_API_AUTH_OLD_REVISION:
     case ETCD_API_UNAUTHORIZED: return EXIT_NOT_ALLOWED;
     default: return EXIT_REFUSED;
     }
@@ -32,6 +39,29 @@ int exit_code_of(etcd_status status, const etcd_error *error)
     return EXIT_OTHER;
 }
 
+static bool is_login_refused(etcd_status status, const etcd_error *error)
+{
+    enum { HTTP_UNAUTHORIZED = 401 };
+
+    /* For a refused list of members, the exit code is EXIT_REFUSED. */
+    return exit_code_of(status, error) == EXIT_NOT_ALLOWED || etcd_error_http_status(error) == HTTP_UNAUTHORIZED;
+}
+
+static enum side side_of(const struct options *options, const char *key)
+{
+    bool is_destination = strcmp(options->command, "migrate") == 0 && key && strcmp(key, AT_DESTINATION) == 0;
+    return is_destination ? DESTINATION_SIDE : SOURCE_SIDE;
+}
+
+/* `print` is json_text or escaped_text. */
+static void print_message(void (*print)(FILE *, const char *), enum side side, etcd_status status, const etcd_error *error)
+{
+    char *message = error ? reworded_error(side, error) : NULL;
+
+    print(stderr, message ? message : etcd_status_text(status));
+    free(message);
+}
+
 static void print_json(const struct options *options, const char *key, etcd_status status, const etcd_error *error)
 {
     fputs("{\"error\":", stderr);
@@ -43,7 +73,7 @@ static void print_json(const struct options *options, const char *key, etcd_stat
         json_text(stderr, key);
     }
     fputs(",\"message\":", stderr);
-    json_text(stderr, error ? message_of(error) : etcd_status_text(status));
+    print_message(json_text, side_of(options, key), status, error);
     fprintf(stderr, ",\"apiCode\":%ld,\"maybeApplied\":%s,\"exitCode\":%d,\"endpoints\":[", (long)etcd_error_api_code(error),
             etcd_error_outcome(error) == ETCD_NOT_APPLIED ? "false" : "true", exit_code_of(status, error));
     for (size_t i = 0; i < etcd_error_list_len(error); i++) {
@@ -54,7 +84,7 @@ static void print_json(const struct options *options, const char *key, etcd_stat
         fputs(",\"error\":", stderr);
         json_text(stderr, etcd_status_name(etcd_error_status(attempt)));
         fputs(",\"message\":", stderr);
-        json_text(stderr, message_of(attempt));
+        print_message(json_text, side_of(options, key), status, attempt);
         fputs("}", stderr);
     }
     fputs("]}\n", stderr);
@@ -69,6 +99,8 @@ void print_two_apis_hint(const struct options *options)
 
 void print_failure(const struct options *options, const char *key, etcd_status status, const etcd_error *error)
 {
+    enum side side = side_of(options, key);
+
     progress_clear();
     if (options->json) {
         print_json(options, key, status, error);
@@ -77,20 +109,21 @@ void print_failure(const struct options *options, const char *key, etcd_status s
     fprintf(stderr, "%setcdc: %s%s", colour(stderr, RED), options->command, key ? " " : "");
     if (key) escaped_text(stderr, key);
     fprintf(stderr, ":%s ", colour(stderr, PLAIN));
-    escaped_text(stderr, error ? message_of(error) : etcd_status_text(status));
+    print_message(escaped_text, side, status, error);
     fputc('\n', stderr);
     if (etcd_error_api_code(error) == ETCD_API_NOT_FILE)
         fputs("  It is a directory: etcdc ls lists it, etcdc rm --dir or --recursive deletes it.\n", stderr);
     if (etcd_error_api_code(error) == ETCD_API_KEY_NOT_FOUND && key && *key != '/') print_two_apis_hint(options);
-    if (exit_code_of(status, error) == EXIT_NOT_ALLOWED) print_login_hint("  ");
-    if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED)
+    if (is_login_refused(status, error)) print_login_hint(side, error, "  ");
+    /* A migration checks that itself when it is run again. */
+    if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED && side != DESTINATION_SIDE)
         fputs("  Nobody knows whether the write happened or will: etcdc get shows what is there now.\n", stderr);
     if (etcd_error_outcome(error) == ETCD_APPLIED)
         fputs("  The write happened; only its answer could not be used.\n", stderr);
     /* With a single endpoint, the message above already contains its error. */
     for (size_t i = 0; options->verbosity > 0 && options->has_several_endpoints && i < etcd_error_list_len(error); i++) {
         fprintf(stderr, "  endpoint #%zu: ", i);
-        escaped_text(stderr, message_of(etcd_error_list_get(error, i)));
+        print_message(escaped_text, side, status, etcd_error_list_get(error, i));
         fputc('\n', stderr);
     }
 }

@@ -20,6 +20,10 @@ enum {
     EXIT_OTHER = 10
 };
 
+/* In place of a key, these say on which side of a migration a call has failed. */
+#define AT_SOURCE "(source)"
+#define AT_DESTINATION "(destination)"
+
 int exit_code_of(etcd_status status, const etcd_error *error);
 
 /* Prints the command's error to stderr, frees the error and returns the exit code. `key` may be NULL. */

@@ -16,7 +16,6 @@ enum { LONGEST = 4096, SIGNALS = 4 };
 
 static const int signals[SIGNALS] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
 static volatile sig_atomic_t received;
-static char login_hint[160];
 
 static void note_signal(int number)
 {
@@ -94,27 +93,4 @@ void forget_password(char *password)
 {
     for (volatile char *byte = password; *byte != '\0'; byte++) *byte = '\0'; /* glibc 2.17 lacks explicit_bzero */
     free(password);
-}
-
-static const char *decoration_of(const char *text)
-{
-    size_t length = strlen(text);
-
-    if (length == 0) return NULL;
-    char first = text[0], last = text[length - 1];
-    if (last == '\r' || last == '\n') return "ends with a carriage return or a line feed";
-    if (strchr(" \t", first) || strchr(" \t", last)) return "begins or ends with a space";
-    if (length > 1 && first == last && strchr("\"'", first)) return "has quotes around it";
-    return last == ',' ? "ends with a comma" : NULL;
-}
-
-void note_login_text(const char *source, const char *text)
-{
-    const char *decoration = decoration_of(text);
-    if (decoration) snprintf(login_hint, sizeof login_hint, "%s %s, which counts as part of its value.", source, decoration);
-}
-
-void print_login_hint(const char *indent)
-{
-    if (*login_hint) fprintf(stderr, "%s%s\n", indent, login_hint);
 }

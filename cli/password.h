@@ -11,11 +11,4 @@ char *password_from_stdin(void);
 
 void forget_password(char *password);
 
-/* Remembers whether the text of a login has what a file may have left around it. It is still sent as it is, because a password may
- * really have that. `source` names the flag or the variable. */
-void note_login_text(const char *source, const char *text);
-
-/* After a refused login, prints a line about the last such text, if there was one. */
-void print_login_hint(const char *indent);
-
 #endif

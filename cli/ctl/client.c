@@ -147,13 +147,16 @@ static etcd_strings *with_completed_endpoints(etcd_strings *flags)
 
 static void print_log(void *user_data, etcd_log_level level, const char *message)
 {
-    (void)user_data;
+    const enum side *side = user_data;
+    char *text = reworded_log(*side, message);
+
     (void)level;
     flockfile(stderr);
     progress_clear();
-    escaped_text(stderr, message);
+    escaped_text(stderr, text);
     fputc('\n', stderr);
     funlockfile(stderr);
+    free(text);
 }
 
 static void set_max_response(etcd_config *created)
@@ -169,24 +172,27 @@ static void set_max_response(etcd_config *created)
     accept_flag(settings, MAX_RECV_BYTES, etcd_config_set_max_response_bytes(created, bytes ? bytes : INT32_MAX));
 }
 
-static void set_key_password(etcd_config *created)
+static void set_key_password(etcd_config *created, enum side side)
 {
     const char *password = settings->flags[KEY_PASSWORD];
     etcd_error *error = NULL;
 
+    name_subject(side, ABOUT_KEY_PASSWORD, flag_source(settings, KEY_PASSWORD));
     if (password) check_as(CTL_BAD_ARGUMENTS, etcd_config_set(created, "key_password", password, ETCD_STRLEN, &error), &error);
 }
 
-etcd_config *new_config(void)
+etcd_config *new_config(enum side side)
 {
+    static enum side sides[] = {SOURCE_SIDE, DESTINATION_SIDE};
     etcd_config *created = allocated(etcd_config_new());
 
     etcd_config_set_protocol(created, ETCD_PROTOCOL_V3);
     etcd_config_set_wait_for_ready(created, waits_for_etcd());
     set_max_response(created);
-    set_key_password(created);
+    set_key_password(created, side);
     etcd_config_set_log_language(created, ETCD_LANGUAGE_ETCDC);
-    if (is_on(settings, DEBUG_LOG)) accept_flag(settings, DEBUG_LOG, etcd_config_set_log(created, ETCD_LOG_DEBUG, print_log, NULL, NULL));
+    if (is_on(settings, DEBUG_LOG))
+        accept_flag(settings, DEBUG_LOG, etcd_config_set_log(created, ETCD_LOG_DEBUG, print_log, &sides[side], NULL));
     return created;
 }
 
@@ -213,13 +219,22 @@ void warn_of_unset_ca(const etcd_config *complete, enum flag flag)
     if (trusts_system_instead(complete, settings->flags[flag])) fprintf(stderr, "Warning: %s" NAMES_NO_CA "\n", flag_source(settings, flag));
 }
 
+static void name_endpoints(void)
+{
+    char *own = read_variable("ETCD_ENDPOINTS");
+
+    name_subject(SOURCE_SIDE, ABOUT_ENDPOINTS, own && !settings->flags[ENDPOINTS] ? "ETCD_ENDPOINTS" : flag_source(settings, ENDPOINTS));
+    free(own);
+}
+
 static void make_config(void)
 {
     /* As everywhere, a flag wins over a variable. */
     bool user_wins = is_from_variable(settings, TOKEN) && settings->flags[USER] && !is_from_variable(settings, USER);
     const char *token = user_wins ? NULL : settings->flags[TOKEN];
 
-    config = new_config();
+    config = new_config(SOURCE_SIDE);
+    name_endpoints();
     etcd_config_add_endpoint(config, default_endpoint);
     etcd_config_set_connect_timeout_ms(config, DIAL_TIMEOUT_MS);
     if (!settings->flags[DISCOVERY_SRV]) refuse_user_in_endpoint();

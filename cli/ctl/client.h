@@ -2,6 +2,7 @@
 #ifndef ETCDC_CTL_CLIENT_H
 #define ETCDC_CTL_CLIENT_H
 
+#include "../advice.h"
 #include "command_line.h"
 
 #include <etcd_client.h>
@@ -14,7 +15,7 @@ etcd_client *client(void);
 void close_client(void);
 
 /* Returns a configuration with what all clients share, and without endpoints. The caller frees it. */
-etcd_config *new_config(void);
+etcd_config *new_config(enum side side);
 
 /* Warns if `flag` names no file, so that a client of that configuration trusts the system's authorities. */
 void warn_of_unset_ca(const etcd_config *complete, enum flag flag);

@@ -3,7 +3,6 @@
 #include "errors.h"
 
 #include "../output.h"
-#include "../password.h"
 #include "../progress.h"
 #include "compat.h"
 #include "text.h"
@@ -67,9 +66,9 @@ void tell_terminal(const char *format, ...)
 }
 
 /* A call that fails without an error had no memory for one. */
-static const char *library_message(const etcd_error *error)
+static char *library_message(enum side side, const etcd_error *error)
 {
-    return error ? message_of(error) : "there is not enough memory";
+    return error ? reworded_error(side, error) : text_printf("there is not enough memory");
 }
 
 char *etcd_words(const etcd_error *error)
@@ -96,9 +95,9 @@ bool had_no_connection(const etcd_error *error)
     return etcd_error_status(error) == ETCD_ERR_CLUSTER && etcd_error_outcome(error) == ETCD_NOT_APPLIED;
 }
 
-char *error_text(const etcd_error *error)
+static char *error_text_about(enum side side, const etcd_error *error)
 {
-    const char *message = library_message(error);
+    char *message = library_message(side, error);
     char *words = etcd_words(error), *in_brackets = text_printf(" (%s)", words ? words : ""), *text = NULL;
     const char *repeated = strstr(message, in_brackets);
 
@@ -109,7 +108,13 @@ char *error_text(const etcd_error *error)
     else text = text_printf("%s: %.*s%s", words, (int)(repeated - message), message, repeated + strlen(in_brackets));
     free(in_brackets);
     free(words);
+    free(message);
     return text;
+}
+
+char *error_text(const etcd_error *error)
+{
+    return error_text_about(SOURCE_SIDE, error);
 }
 
 static void print_line(const char *label, const char *text)
@@ -122,28 +127,46 @@ static void print_line(const char *label, const char *text)
     funlockfile(stderr);
 }
 
-void warn(etcd_error *error)
+void warn_about(enum side side, etcd_error *error)
 {
-    print_line("Warning", library_message(error));
+    char *message = library_message(side, error);
+
+    print_line("Warning", message);
+    free(message);
     etcd_error_free(error);
 }
 
-static void print_hints(const etcd_error *error)
+void warn(etcd_error *error)
 {
-    if (etcd_error_api_code(error) == ETCD_API_AUTH_FAILED) print_login_hint("");
+    warn_about(SOURCE_SIDE, error);
+}
+
+static void print_hints(enum side side, const etcd_error *error)
+{
+    if (etcd_error_api_code(error) == ETCD_API_AUTH_FAILED) print_login_hint(side, error, "");
     if (had_no_connection(error)) warn_of_unused_timeout();
+}
+
+static void report_about(enum side side, const char *label, etcd_error *error)
+{
+    char *text = error_text_about(side, error);
+
+    print_line(label, text);
+    free(text);
+    print_hints(side, error);
+    if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) fputs("The change may have happened: check before repeating it.\n", stderr);
+    if (etcd_error_outcome(error) == ETCD_APPLIED) fputs("The change has happened.\n", stderr);
+    etcd_error_free(error);
 }
 
 void report(const char *label, etcd_error *error)
 {
-    char *text = error_text(error);
+    report_about(SOURCE_SIDE, label, error);
+}
 
-    print_line(label, text);
-    free(text);
-    print_hints(error);
-    if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) fputs("The change may have happened: check before repeating it.\n", stderr);
-    if (etcd_error_outcome(error) == ETCD_APPLIED) fputs("The change has happened.\n", stderr);
-    etcd_error_free(error);
+void report_destination(etcd_error *error)
+{
+    report_about(DESTINATION_SIDE, "Error: the destination", error);
 }
 
 void check_as(int code, etcd_status status, etcd_error **error)
@@ -169,7 +192,7 @@ void fail_in_batch(const char *label, const etcd_error *error, size_t count)
 
     if (counts) *counts = '\0';
     print_line(label, text);
-    print_hints(error);
+    print_hints(SOURCE_SIDE, error);
     exit(exit_code_of(error));
 }
 

@@ -2,6 +2,8 @@
 #ifndef ETCDC_CTL_ERRORS_H
 #define ETCDC_CTL_ERRORS_H
 
+#include "../advice.h"
+
 #include <etcd_client.h>
 
 enum {
@@ -36,12 +38,16 @@ char *error_text(const etcd_error *error);
 /* Prints a library error after `label`, with what is known of the write, and frees it. */
 void report(const char *label, etcd_error *error);
 
+/* The same for the destination of make-mirror, whose advice names other flags. */
+void report_destination(etcd_error *error);
+
 /* Exits for the error of a list of `count` keys that is part of a larger job. The caller says how far that job got, so this leaves out
  * the library's counts, which cover only the list. */
 _Noreturn void fail_in_batch(const char *label, const etcd_error *error, size_t count);
 
 /* Prints and frees the error of a command that goes on. */
 void warn(etcd_error *error);
+void warn_about(enum side side, etcd_error *error);
 
 /* Unless `status` is ETCD_OK, reports `*error` and exits with `code`. */
 void check_as(int code, etcd_status status, etcd_error **error);

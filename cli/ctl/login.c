@@ -2,6 +2,7 @@
 
 #include "login.h"
 
+#include "../advice.h"
 #include "../password.h"
 #include "errors.h"
 #include "text.h"
@@ -23,6 +24,7 @@ void set_login(etcd_config *config, const struct command_line *line, enum flag u
     char *user = allocated(strdup(line->flags[user_flag])), *colon = strchr(user, ':');
     const char *password = line->flags[password_flag];
     enum flag source = password ? password_flag : user_flag;
+    enum side side = user_flag == DEST_USER ? DESTINATION_SIDE : SOURCE_SIDE;
 
     if (colon && (!password || *password == '\0')) {
         *colon = '\0';
@@ -30,7 +32,7 @@ void set_login(etcd_config *config, const struct command_line *line, enum flag u
         source = user_flag;
     }
     /* With the same prompt for both clusters, the source's password would be typed for the destination. */
-    char *owner = text_printf("%s%s", user, user_flag == DEST_USER ? " at the destination" : "");
+    char *owner = text_printf("%s%s", user, side == DESTINATION_SIDE ? " at the destination" : "");
     char *typed = password ? NULL : read_password(owner);
     free(owner);
     if (!password && !typed)
@@ -39,8 +41,13 @@ void set_login(etcd_config *config, const struct command_line *line, enum flag u
     /* The name alone comes first, so that a failure is blamed on the right one. */
     accept_flag(line, user_flag, etcd_config_set_credentials(config, user, ""));
     accept_flag(line, source, etcd_config_set_credentials(config, user, password ? password : typed));
-    note_login_text(flag_source(line, user_flag), line->flags[user_flag]);
-    if (password && source == password_flag) note_login_text(flag_source(line, source), password);
+
+    char *user_source = text_printf("%s", flag_source(line, user_flag));
+    if (typed) name_login(side, user_source, "the prompt or stdin");
+    else name_login(side, user_source, source == password_flag ? flag_source(line, source) : NULL);
+    note_login_text(side, user_source, line->flags[user_flag]);
+    if (password && source == password_flag) note_login_text(side, flag_source(line, source), password);
     if (typed) forget_password(typed);
+    free(user_source);
     free(user);
 }

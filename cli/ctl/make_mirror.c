@@ -37,17 +37,27 @@ struct mirror {
 
 static atomic_ulong written;
 
+static void name_destination_flags(void)
+{
+    name_subject(DESTINATION_SIDE, ABOUT_LOGIN, "--dest-user");
+    name_subject(DESTINATION_SIDE, ABOUT_CA, "--dest-cacert");
+    name_subject(DESTINATION_SIDE, ABOUT_CERTIFICATE, "--dest-cert");
+    name_subject(DESTINATION_SIDE, ABOUT_KEY, "--dest-key");
+    name_subject(DESTINATION_SIDE, ABOUT_ENDPOINTS, "DESTINATION");
+}
+
 /* No ETCDCTL_* variable is read, because the source's certificate and password must not reach another cluster. */
 static etcd_client *connect_to_destination(const struct command_line *line)
 {
     const char *const *flags = line->flags;
     bool has_tls = flags[DEST_CACERT] || flags[DEST_CERT] || is_off(line, DEST_INSECURE_TRANSPORT);
-    etcd_config *config = new_config();
+    etcd_config *config = new_config(DESTINATION_SIDE);
     char *url = completed_endpoint(line->arguments[0].text, has_tls);
     etcd_client *destination = NULL;
     etcd_error *error = NULL;
 
     if (names_file(flags[DEST_KEY]) && !names_file(flags[DEST_CERT])) fail(CTL_BAD_ARGUMENTS, "--dest-key needs --dest-cert");
+    name_destination_flags();
     set_login(config, line, DEST_USER, DEST_PASSWORD);
     /* A write that times out ends the mirror, so the default is generous. */
     etcd_config_set_request_timeout_ms(config, flags[COMMAND_TIMEOUT] ? etcd_client_request_timeout_ms(client()) : WRITE_TIMEOUT_MS);
@@ -59,27 +69,27 @@ static etcd_client *connect_to_destination(const struct command_line *line)
     if (flags[DEST_KEY]) etcd_config_set(config, "key_file", flags[DEST_KEY], ETCD_STRLEN, NULL);
     warn_of_unset_ca(config, DEST_CACERT);
     if (etcd_client_new(config, &destination, &error) != ETCD_OK) {
-        report("Error: the destination", error);
+        report_destination(error);
         exit(CTL_BAD_ARGUMENTS);
     }
     etcd_config_free(config);
     free(url);
     /* Later outages are waited out, which would hide a wrong address for ever. */
     if (reach_quorum(destination, &error) != ETCD_OK) {
-        report("Error: the destination", error);
+        report_destination(error);
         exit(CTL_BAD_CONNECTION);
     }
     return destination;
 }
 
 /* Returns false after success. An outage is reported and waited for, and any other error ends the program. */
-static bool must_repeat(etcd_status status, etcd_error **error)
+static bool must_repeat(enum side side, etcd_status status, etcd_error **error)
 {
     if (!is_outage(status)) {
         check(status, error);
         return false;
     }
-    warn(*error);
+    warn_about(side, *error);
     *error = NULL;
     pause_ms(RETRY_PAUSE_MS);
     return true;
@@ -94,11 +104,11 @@ static void send_changes(struct mirror *mirror)
         if (status == ETCD_OK) break;
         /* A write of unknown outcome could still arrive after later ones, and bring an old value back. */
         if (!is_outage(status) || etcd_error_outcome(error) != ETCD_NOT_APPLIED) {
-            report("Error: the destination", error);
+            report_destination(error);
             if (mirror->revision > 0) fprintf(stderr, "To continue, run make-mirror with --rev %" PRId64 ".\n", mirror->revision);
             exit(CTL_ERROR);
         }
-        must_repeat(status, &error);
+        must_repeat(DESTINATION_SIDE, status, &error);
     }
     written += (unsigned long)mirror->operations;
     progress_add((uint64_t)mirror->operations);
@@ -137,7 +147,7 @@ static void copy_keys(struct mirror *mirror, int64_t revision)
     progress_begin("Copying", "keys", 0);
     for (;;) {
         etcd_kv_response *page = NULL;
-        if (must_repeat(etcd_kv_scan_next(scan, NULL, &page, &error), &error)) continue;
+        if (must_repeat(SOURCE_SIDE, etcd_kv_scan_next(scan, NULL, &page, &error), &error)) continue;
         if (!page) break;
         progress_set_total((uint64_t)etcd_kv_response_count(page));
         for (size_t i = 0; i < etcd_kv_response_len(page); i++) add_change(mirror, etcd_kv_response_get(page, i), true);
@@ -164,7 +174,7 @@ static _Noreturn void copy_changes(struct mirror *mirror, int64_t first_revision
     tell_terminal("Following the changes from revision %" PRId64 "; Ctrl-C stops", first_revision);
     for (;;) {
         etcd_kv_events *events = NULL;
-        if (must_repeat(etcd_kv_watcher_next(watcher, NULL, &events, &error), &error)) continue;
+        if (must_repeat(SOURCE_SIDE, etcd_kv_watcher_next(watcher, NULL, &events, &error), &error)) continue;
         for (size_t i = 0; i < etcd_kv_events_len(events); i++) {
             const etcd_kv *kv = etcd_kv_events_kv(events, i);
             if (etcd_kv_mod_revision(kv) != mirror->revision) send_changes(mirror);

@@ -33,6 +33,7 @@ endfunction()
 add_script(leaks long TOOL valgrind)
 add_script(installed long NO_ETCD)
 
+add_script(advice slow TOOL openssl)
 add_script(data_format slow TOOL curl)
 add_script(tls slow NO_ETCD TOOL openssl)
 add_script(with_etcd slow NO_ETCD TOOL openssl)
