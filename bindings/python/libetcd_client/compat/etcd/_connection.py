@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import posixpath
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -23,6 +24,7 @@ _PAUSE = 0.1
 _MAX_COPIES = 4  # of one write, which may itself be the reason why connections break
 _MAX_SHUFFLES = 1000
 _GRPC_UNAVAILABLE = 14
+_KEYS_PATH = "/v2/keys"
 
 
 class Connection:
@@ -37,6 +39,8 @@ class Connection:
             raise_translated(error)
         self.expect(cluster_id)
         self.seen_index = 0  #: one that the store has reached, so every write from now on gets a higher one
+        self.flat_root = _canonical(str(settings.get("v3_root") or ""))
+        self._directory = str(settings.get("keys_prefix") or "").removeprefix(_KEYS_PATH)
         self._given = urls
         self._patience = timeout or _PATIENCE_WITHOUT_TIMEOUT
         self._reconnects = reconnects
@@ -45,6 +49,10 @@ class Connection:
     def expect(self, cluster_id: str | None) -> None:
         self.cluster_id = cluster_id
         self._is_cluster_confirmed = not cluster_id
+
+    def flat_key(self, key: str) -> str:
+        """The name of a key in the v3 API, without a final slash."""
+        return self.flat_root + _canonical(f"{self._directory}/{key}")
 
     def call(self, operation: Callable[[], T], timeout: float | None = None) -> T:
         """Makes a call of the library, and raises python-etcd's exceptions. A write that may have happened is not sent again."""
@@ -128,6 +136,10 @@ class Connection:
             self.native.set_endpoints(urls)
             if self.native.endpoints[0] == self._first:
                 return
+
+
+def _canonical(path: str) -> str:
+    return posixpath.normpath(f"/{path.lstrip('/')}").rstrip("/")
 
 
 def _is_election(error: Error) -> bool:

@@ -1,4 +1,4 @@
-"""Sets and deletes, also when their answer is lost, and the TTL of a directory, which v3 does not have.
+"""Sets and deletes, also when their answer is lost.
 
 With `allow_reconnect`, a write without an answer is sent again. If etcd refuses the second copy, the first may have happened, unless the
 key's history has no write like this one. If it has one, that may be a rival's, so the caller cannot be told "done". Nor can it be told
@@ -8,16 +8,12 @@ exception is both the refusal, as in python-etcd, and an EtcdConnectionFailed, f
 
 from __future__ import annotations
 
-import dataclasses
-import functools
 import logging
-import sys
-import warnings
 from collections.abc import Callable
-from types import FrameType
 from typing import Any
 
-from ... import ApiError, CompareFailed, Error, KeyNotFound, NodeExists, Response, Unsupported
+from ... import ApiError, CompareFailed, Error, KeyNotFound, NodeExists, Response
+from . import _directory_ttls
 from ._connection import Connection
 from ._errors import DoubtfulAlreadyExist, DoubtfulCompareFailed, DoubtfulKeyNotFound, EtcdConnectionFailed, payload_of, raise_translated
 from ._result import REMOVALS
@@ -34,27 +30,12 @@ _DOUBTFUL: dict[type[Error], type[EtcdConnectionFailed]] = {
 
 def set_key(connection: Connection, key: str, value: str, ttl: int | None, options: dict[str, Any]) -> Response:
     """`options` are those of the library's `set`."""
-    native = connection.native
+    return _write(connection, key, value, options, lambda: _directory_ttls.set_key(connection, key, value, ttl, options))
 
-    def send() -> Response:
-        try:
-            return native.keys.set(key, value, ttl=ttl, **options)
-        except Unsupported:
-            if ttl is None or native.protocol != 3:
-                raise
-            if options.get("refresh") and options.get("prev_exist") is not False:
-                found = native.keys.get(key)
-                if found.node is None or not found.node.is_dir:
-                    raise
-                _warn_of_directory_ttl()
-                directory = dataclasses.replace(found.node, nodes=())
-                return dataclasses.replace(found, action="update", node=directory, prev_node=directory)
-            if value:
-                raise
-        _warn_of_directory_ttl()
-        return native.keys.set(key, "", **{**options, "refresh": False})
 
-    return _write(connection, key, value, options, send)
+def append(connection: Connection, directory: str, value: str, ttl: int | None) -> Response:
+    """It is never sent again after a lost answer, because each copy would make a key."""
+    return connection.accept(connection.call(lambda: _directory_ttls.append(connection, directory, value, ttl)))
 
 
 def delete_key(connection: Connection, key: str, options: dict[str, Any]) -> Response:
@@ -97,13 +78,3 @@ def _may_be_in_history(connection: Connection, key: str, since: int, value: str 
     except Error:
         return True
     return False
-
-
-@functools.cache  # once in a process
-def _warn_of_directory_ttl() -> None:
-    frame: FrameType | None = sys._getframe()
-    level = 1
-    while frame is not None and frame.f_globals.get("__package__") == __package__:
-        frame, level = frame.f_back, level + 1
-    text = "a directory has no TTL on etcd v3, so it stays with its keys; give the keys a TTL, or delete the directory when it has served"
-    warnings.warn(text, RuntimeWarning, stacklevel=level)

@@ -104,6 +104,7 @@ class Client:
         self._versions: ServerVersion | None = None
         self._pool = Pool()
         new_keys = NewKeys(overrides.pop("new_keys_as_set", None))
+        overrides.pop("namespace", None)  # it does not apply to the keys API, and would hide the markers of directories
         settings = Settings(
             username=self._username,
             password=self._password,
@@ -174,8 +175,9 @@ class Client:
     def write(self, key: str, value: object, ttl: int | None = None, dir: bool = False, append: bool = False, **kwdargs: Any) -> EtcdResult:
         """Sets a key to `str(value)`, or to "" for None. `dir` makes a directory, and `append` a key with a rising name below `key`.
 
-        `ttl` is in whole seconds; over v3, that of a directory has no effect. The conditions are `prevValue`, `prevIndex` (0: none)
-        and `prevExist`. With `refresh`, only the TTL changes. After EtcdConnectionFailed, the write may have happened.
+        `ttl` is in whole seconds. If v3 cannot give it and the key lasts longer instead, there is a RuntimeWarning. The conditions
+        are `prevValue`, `prevIndex` (0: none) and `prevExist`. With `refresh`, only the TTL changes. After EtcdConnectionFailed, the
+        write may have happened.
         """
         dir, append = flag("dir", dir), flag("append", append)
         if dir and value:
@@ -195,7 +197,7 @@ class Client:
         options["directory"] = dir and ("prev_value" not in options or options.get("prev_exist") is False)
 
         if append:
-            response = self._connection.accept(self._connection.call(lambda: self._native.keys.create_in_order(key, content, ttl=seconds)))
+            response = _writes.append(self._connection, key, content, seconds)
         else:
             response = _writes.set_key(self._connection, key, content, seconds, options)
         result = result_of(response)

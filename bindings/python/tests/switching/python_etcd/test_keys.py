@@ -2,12 +2,11 @@
 
 import pickle
 import sys
-import warnings
 from datetime import datetime, timedelta, timezone
 
 import pytest
 from libetcd_client import Client
-from libetcd_client.compat.etcd import _parameters, _writes
+from libetcd_client.compat.etcd import _parameters
 
 from .support import wait_until
 
@@ -155,30 +154,6 @@ def test_a_ttl_of_0_is_a_second_in_the_layer(side):
     assert ttl <= (0 if side.is_original else 2)
     assert _parameters.ttl(0) == 1
     wait_until(lambda: side.key not in side.client)
-
-
-def test_the_ttl_of_a_directory_is_ignored_over_v3_with_one_warning(side):
-    _writes._warn_of_directory_ttl.cache_clear()
-    client, root = side.client, side.root
-    with warnings.catch_warnings(record=True) as heard:
-        warnings.simplefilter("always")
-        made = client.write(root, None, dir=True, prevExist=False, ttl=7200)
-        client.write(side.key, "a")
-        results = [made, client.refresh(root, 7200), client.write(root, None, dir=True, prevExist=True, ttl=7200), client.read(root)]
-        with pytest.raises(side.etcd.EtcdAlreadyExist):
-            client.write(root, None, dir=True, prevExist=False, ttl=7200)
-    assert [(one.action, one.dir) for one in results] == [("create", True), ("update", True), ("update", True), ("get", True)]
-    assert [one.ttl is None for one in results] == [side.is_v3] * 4
-    assert [one.filename for one in heard if "stays with its keys" in str(one.message)] == [__file__] * side.is_v3
-
-
-@pytest.mark.filterwarnings("ignore:a directory has no TTL")
-def test_over_v3_a_directory_with_a_ttl_is_stored_as_any_other(v3_side):
-    v3_side.client.write(v3_side.root, None, dir=True, ttl=60)
-    v3_side.client.write(v3_side.key, "a")
-    with Client(v3_side.server.url, decode=True) as native:
-        stored = [(kv.key, kv.value, kv.lease) for kv in native.kv.get(v3_side.root, prefix=True)]
-    assert stored == [(f"{v3_side.root}/", "", 0), (v3_side.key, "a", 0)]
 
 
 def test_only_the_original_has_the_raft_index(side):
