@@ -64,6 +64,7 @@ int main()
              watches_start_at_a_revision,
              watch_loops_end,
              the_ttl_of_a_revoked_lease_is_guessed,
+             a_directory_expires_with_its_keys,
              watch_callbacks_get_batches,
              mirrors_read_like_maps,
              current_reads_have_every_write,

@@ -67,13 +67,30 @@ func TestTTLs(t *testing.T) {
 	equal(t, show(keys.Set(ctx, "/a", "", refresh)), "update /a=2(ttl) was /a=2(ttl)")
 	equal(t, show(keys.Set(ctx, "/a", "3", refresh)), "refused 211")
 	equal(t, show(keys.Set(ctx, "/a", "", &client.SetOptions{Refresh: true})), "refused 212")
-	equal(t, errorOf(keys.Set(ctx, "/d", "", &client.SetOptions{Dir: true, TTL: time.Hour})) == nil, *overV2)
 
 	response, err = keys.Set(ctx, "/brief", "1", &client.SetOptions{TTL: time.Millisecond})
 	check(t, err)
 	event, err := keys.Watcher("/brief", &client.WatcherOptions{AfterIndex: response.Node.ModifiedIndex}).Next(ctx)
 	check(t, err)
 	equal(t, event.Action, "expire")
+}
+
+func TestADirectoryExpiresWithItsKeys(t *testing.T) {
+	ctx, keys := within(t, patience), keysAt(t, startMember(t).url())
+	made, err := keys.Set(ctx, "/d", "", &client.SetOptions{Dir: true, TTL: time.Hour})
+	check(t, err)
+	equal(t, made.Node.TTLDuration().Round(2*patience), time.Hour)
+	equal(t, show(keys.Set(ctx, "/d/a", "1", nil)), "set /d/a=1")
+	refreshed, err := keys.Set(ctx, "/d", "", &client.SetOptions{Dir: true, TTL: time.Hour, Refresh: true, PrevExist: client.PrevExist})
+	check(t, err)
+	equal(t, refreshed.Node.TTLDuration().Round(2*patience), time.Hour)
+
+	shortened, err := keys.Set(ctx, "/d", "", &client.SetOptions{Dir: true, TTL: time.Second, PrevExist: client.PrevExist})
+	check(t, err)
+	event, err := keys.Watcher("/", &client.WatcherOptions{AfterIndex: shortened.Node.ModifiedIndex, Recursive: true}).Next(ctx)
+	check(t, err)
+	equal(t, []string{event.Action, event.Node.Key}, []string{"expire", "/d"})
+	equal(t, show(keys.Get(ctx, "/d/a", nil)), "refused 100")
 }
 
 func TestResponsesAndRefusalsAsText(t *testing.T) {
