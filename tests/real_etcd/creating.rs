@@ -10,7 +10,7 @@ use etcd_test_harness::{Get, Set};
 
 use crate::server_faults::cannot_update_a_directory;
 use crate::space::{Space, refusal};
-use crate::without_v2::{LIFETIMES_OF_DIRECTORIES, is_named_by_its_index, is_same_end};
+use crate::without_v2::{is_named_by_its_index, is_same_end};
 
 #[test]
 fn a_create_makes_a_key_once() {
@@ -104,9 +104,6 @@ fn an_update_sets_the_ttl_and_one_without_removes_it() {
 
 #[test]
 fn an_update_gives_a_directory_a_ttl_and_no_value() {
-    if LIFETIMES_OF_DIRECTORIES.skips() {
-        return;
-    }
     let space = Space::new();
     space.oracle.set(&space.key("d/x"), "");
     let ttl = Set { prev_exist: ETCD_PREV_EXIST, dir: true, ttl_ms: Some(60_000), ..Set::default() };

@@ -8,7 +8,7 @@ use etcd_test_harness::{Set, Watch};
 use etcd_test_support::wait_until;
 
 use crate::space::{Space, refusal};
-use crate::without_v2::{LIFETIMES_OF_DIRECTORIES, created_by_a_set, is_same_end};
+use crate::without_v2::{created_by_a_set, is_same_end};
 
 fn ttl(ms: i64) -> Set<'static> {
     Set { ttl_ms: Some(ms), ..Set::default() }
@@ -94,9 +94,6 @@ fn a_set_without_a_ttl_removes_it_and_one_with_a_ttl_replaces_it() {
 
 #[test]
 fn an_expiring_directory_takes_everything_below_with_it() {
-    if LIFETIMES_OF_DIRECTORIES.skips() {
-        return;
-    }
     let space = Space::new();
     let dir = Set { dir: true, ..ttl(1000) };
     space.client.set_with(None, &space.key("d"), "", &dir).expect("set");

@@ -24,7 +24,6 @@ impl Reason {
 pub(crate) const REQUEST_LINES: Reason = Reason("a key is no part of a URL, whose length a plain etcd limits");
 pub(crate) const LARGE_VALUES: Reason = Reason("a request may have 1.5 MiB, not 10 MiB");
 pub(crate) const TEXT_ALONE: Reason = Reason("v3 keeps the bytes of a value that is no text, and v2 replaces them");
-pub(crate) const LIFETIMES_OF_DIRECTORIES: Reason = Reason("a directory has no TTL: ETCD_ERR_UNSUPPORTED says so");
 pub(crate) const NO_V2_ANYWHERE: Reason = Reason("no other server has it either");
 pub(crate) const WRITES_WITHOUT_A_DECISION: Reason =
     Reason("members do not count them, and an in-order create begins with a read; tests/scripted shows the same");

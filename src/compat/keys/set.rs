@@ -34,11 +34,11 @@ pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions) -> Resu
     } else {
         call.refuse_too_deep().await?;
     }
-    let reason = if set.is_refresh() {
-        Reason::Refresh
-    } else if set.makes_a_directory() && options.ttl.is_some() {
+    let reason = if set.makes_a_directory() && options.ttl.is_some() {
         call.require_current_server().await?;
         directory::reason(call)?
+    } else if set.is_refresh() {
+        Reason::Refresh
     } else {
         Reason::Value
     };
@@ -64,7 +64,7 @@ impl Set<'_> {
     }
 
     fn makes_a_directory(&self) -> bool {
-        self.options.dir && self.goal() == Goal::Create
+        self.options.dir && matches!(self.kind, SetKind::Set | SetKind::Create)
     }
 
     fn may_update_a_directory(&self) -> bool {

@@ -46,12 +46,14 @@ struct Stored<'a> {
 /// The changes of one revision as v2 would report them. This omits:
 /// - refreshes;
 /// - markers that are put because a key is created or moved below them;
+/// - keys that move to another lease with their directory;
 /// - keys that are removed with their directory;
 /// - a file replaced by a directory or the reverse, which becomes the previous node.
 pub fn changes_in_revision<'a>(root: &str, events: &[Event<'a>]) -> Result<Vec<Change<'a>>> {
     const CHANGES: &str = "the changes of one moment";
-    let changed = memory::collect(events.iter().filter_map(|event| Change::new(root, event)), CHANGES)?;
+    let mut changed = memory::collect(events.iter().filter_map(|event| Change::new(root, event)), CHANGES)?;
     if changed.len() == 1 {
+        changed.retain(|change| !change.is_move());
         return Ok(changed);
     }
     let flat = |is_removal: bool| {
@@ -64,6 +66,9 @@ pub fn changes_in_revision<'a>(root: &str, events: &[Event<'a>]) -> Result<Vec<C
         if one.is_removal {
             let is_ancestor_removed = directories_above(one.flat()).any(|directory| removed.contains(directory));
             return (!is_ancestor_removed && !put.contains(&*other)).then_some(*one);
+        }
+        if one.is_move() {
+            return None;
         }
         let replaced = removed.contains(&*other).then(|| changed.iter().find(|changed| changed.flat() == other));
         let is_implicit = one.node_key.is_directory && !one.changes_ttl() && has_another_below(&put, one.flat());
@@ -103,6 +108,22 @@ impl<'a> Change<'a> {
         self.kv.entry.key.of(self.kv.buffer)
     }
 
+    /// Any other write leaves a key without a TTL of its own on the lease that it had.
+    fn is_move(&self) -> bool {
+        let Some(previous) = self.previous else { return false };
+        let is_plain = previous.own_lease() == 0 && self.kv.own_lease() == 0;
+        !self.is_removal
+            && is_plain
+            && previous.entry.lease != self.kv.entry.lease
+            && previous.value() == self.kv.value()
+    }
+
+    /// Only an update gives an existing directory a TTL, repeats it or takes it away.
+    fn is_update_of_ttl(&self) -> bool {
+        let has_ttl = |stored: Stored<'_>| lease::is_of_directory(stored.own_lease());
+        self.kv.entry.version > 1 && (has_ttl(self.kv) || self.previous.is_some_and(has_ttl))
+    }
+
     fn changes_ttl(&self) -> bool {
         match self.previous {
             Some(previous) => previous.own_lease() != self.kv.own_lease(),
@@ -130,6 +151,7 @@ impl<'a> Change<'a> {
         match (self.is_removal, self.previous) {
             (true, Some(previous)) if nodes.lifetimes.has_expired(previous.entry.lease) => "expire",
             (true, _) => "delete",
+            (false, _) if self.is_update_of_ttl() => "update",
             (false, None) if self.kv.entry.version == 1 && (!new_keys_as_set || self.has_in_order_name()) => "create",
             (false, _) => "set",
         }
@@ -180,7 +202,11 @@ impl<'a> Change<'a> {
     }
 }
 
-impl Stored<'_> {
+impl<'a> Stored<'a> {
+    fn value(self) -> &'a [u8] {
+        self.entry.value.of(self.buffer)
+    }
+
     fn own_lease(self) -> i64 {
         lease::own(self.entry.key.of(self.buffer), self.entry.lease)
     }

@@ -77,6 +77,8 @@ pub(crate) enum Class {
     NotServed,
     /// The client refuses the arguments: nothing was sent.
     Refused,
+    /// Ours: v3 cannot do what v2 would.
+    Unsupported,
     /// Go's: the client panicked.
     Panic,
 }
@@ -235,6 +237,7 @@ impl From<ours::Failure> for Failure {
 fn class_of(status: i32, message: &str) -> Class {
     match status {
         ETCD_ERR_INVALID_ARGUMENT => Class::Refused,
+        ETCD_ERR_UNSUPPORTED => Class::Unsupported,
         ETCD_ERR_CANCELED => Class::Canceled,
         ETCD_ERR_DEADLINE_EXCEEDED => Class::Deadline,
         ETCD_ERR_CLUSTER => Class::Cluster,

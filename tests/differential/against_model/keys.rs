@@ -2,7 +2,7 @@
 
 use crate::answer::{Answer, Node};
 use crate::generator::Generator;
-use crate::operation::{Operation, SetOptions};
+use crate::operation::Operation;
 use crate::server::assert_alike;
 use crate::{operations, seed};
 
@@ -10,15 +10,10 @@ use crate::{operations, seed};
 fn random_operations() {
     assert_alike(|server| {
         let (client, mut generator) = (server.config().build(), Generator::new(seed()));
-        let is_directory = |key: &str| client.get(key).is_ok_and(|found| found.node.is_some_and(|node| node.is_dir));
         for _ in 0..operations() / 4 {
             let operation = match generator.operation() {
                 // A new etcd takes a while to decide on the version of its cluster.
                 Operation::Version => Operation::Get { key: "/".into(), recursive: true, sort: true, quorum: true },
-                // On v3 a directory has no TTL.
-                Operation::Set { key, value, options } if options.dir || is_directory(&key) => {
-                    Operation::Set { key, value, options: SetOptions { ttl_ms: None, refresh: false, ..options } }
-                }
                 other => other,
             };
             let mut answer = operation.run(&client);

@@ -10,6 +10,8 @@ use crate::native;
 /// The first bytes of the ids of leases: "v2k". The lease of a refresh has the highest of the 40 bits below them.
 const LEASE: i64 = 0x0076_326b << 40 | 0x12_3456;
 const LEASE_OF_A_REFRESH: i64 = 0x0076_326b << 40 | 1 << 39 | 0x65_4321;
+/// Since 0.6.0, the lease of a directory: "v2d", and then its number of levels from the top of the store.
+const LEASE_OF_A_DIRECTORY: i64 = 0x0076_3264 << 40 | 3 << 32 | 0x12_3456;
 
 const SECONDS: u32 = 1000;
 
@@ -111,4 +113,39 @@ fn it_is_written_in_the_same_way() {
     assert_eq!(keys, [&app[..], &["/queue/", &entry.key]].concat());
     let leases: Vec<i64> = pairs.iter().map(|pair| pair.lease >> 40).filter(|lease| *lease != 0).collect();
     assert_eq!(leases, [LEASE >> 40]);
+}
+
+const EXPIRING_KEYS: [&str; 4] =
+    ["/team/app/one/", "/team/app/one/deep/", "/team/app/one/deep/file", "/team/app/one/file"];
+
+fn below_root(server: &EtcdServer) -> Client {
+    etcd_test_harness::Config::new(&[server.endpoint()]).protocol(3).v3_root("/team/app").build()
+}
+
+#[test]
+fn a_directory_with_a_ttl_is_read_and_keeps_its_lease() {
+    let (server, _) = start();
+    native::grant(&server.endpoint(), LEASE_OF_A_DIRECTORY, SECONDS);
+    for key in EXPIRING_KEYS {
+        native::put_with_lease(&server.endpoint(), key, b"", LEASE_OF_A_DIRECTORY);
+    }
+    let team = below_root(&server);
+    let directory = node(team.get("/one").expect("a listing"));
+    assert!(directory.ttl > 0 && directory.children.iter().map(|child| child.ttl).eq([0, 0]), "{directory:?}");
+    team.set("/one/deep/new", "x").expect("a set");
+    let refresh = Set { refresh: true, prev_exist: ETCD_PREV_EXIST, ..with_ttl(i64::from(SECONDS) * 1000) };
+    team.set_with(None, "/one", "", &refresh).expect("a refresh");
+    assert!(native::pairs(&server.endpoint()).iter().map(|pair| pair.lease).eq([LEASE_OF_A_DIRECTORY; 5]));
+}
+
+#[test]
+fn a_directory_with_a_ttl_is_written_in_the_same_way() {
+    let (server, _) = start();
+    let team = below_root(&server);
+    team.set_with(None, "/one", "", &Set { dir: true, ..with_ttl(1_000_000) }).expect("a directory");
+    team.set("/one/file", "x").expect("a set");
+    team.set("/one/deep/file", "x").expect("a set");
+    let pairs = native::pairs(&server.endpoint());
+    assert!(pairs.iter().map(|pair| &pair.key).eq(EXPIRING_KEYS), "{pairs:?}");
+    assert!(pairs.iter().all(|pair| pair.lease == pairs[0].lease && pair.lease >> 32 == LEASE_OF_A_DIRECTORY >> 32));
 }

@@ -238,15 +238,6 @@ fn a_request_is_smaller_than_in_v2() {
 }
 
 #[test]
-fn a_directory_with_a_ttl_is_refused_and_nothing_is_done() {
-    let (server, v3) = start();
-    let directory = Set { dir: true, ..with_ttl(1_000_000) };
-    let failure = v3.set_with(None, "/dir", "", &directory).expect_err("no TTL of directories");
-    assert_eq!(failure.status, ETCD_ERR_UNSUPPORTED);
-    assert!(native::pairs(&server.endpoint()).is_empty() && native::leases(&server.endpoint()).is_empty());
-}
-
-#[test]
 fn a_client_with_a_root_sees_what_is_below_it_and_touches_nothing_else() {
     let (server, whole) = start();
     let team = Config::new(&[server.endpoint()]).protocol(ETCD_PROTOCOL_V3).v3_root("/team/app").build();

@@ -19,6 +19,7 @@ mod generator;
 mod operation;
 
 mod data_format;
+mod directories;
 mod inexact;
 mod leases;
 mod listings;

@@ -2,9 +2,9 @@
 
 use std::io::Write;
 
-use crate::answer::{Answer, Node};
+use crate::answer::Answer;
 use crate::generator::Generator;
-use crate::operation::Operation;
+use crate::operation::{Operation, PrevExist, SetOptions};
 use crate::stores::Stores;
 
 const OPERATIONS: usize = 700;
@@ -21,7 +21,7 @@ fn random_calls_are_answered_by_v3_as_by_v2() {
         let mut generator = Generator::new(seed);
         let mut refused = 0;
         for count in 0..OPERATIONS {
-            let operation = as_v3_can(generator.operation(), &stores);
+            let operation = next_operation(&mut generator, count);
             let said = format!("ETCD_DIFFERENTIAL_SEED={seed}, operation {count}: {operation:?}\n");
             let guard = Told(said);
             let answer = stores.compare(&operation);
@@ -32,7 +32,9 @@ fn random_calls_are_answered_by_v3_as_by_v2() {
                 stores.compare(&Operation::Get { key: "/".into(), recursive: true, sort: true, quorum: true });
             }
         }
-        let line = format!("seed {seed}: {OPERATIONS} calls the same in both, {refused} of them refused\n");
+        let counts = &stores.counts;
+        assert!(counts.refusals > 0 && counts.renewals > 0 && counts.moves > 0, "{counts:?}");
+        let line = format!("seed {seed}: {OPERATIONS} calls the same in both, {refused} of them refused; {counts:?}\n");
         // Past the capture of the test's output.
         let _ = std::io::stderr().write_all(line.as_bytes());
     }
@@ -47,13 +49,24 @@ impl Drop for Told {
     }
 }
 
+/// The generator hardly ever meets a directory with an update.
+pub(crate) fn next_operation(generator: &mut Generator, count: usize) -> Operation {
+    const DIRECTORIES: [&str; 5] = ["/dir", "/queue", "/dir/sub", "/dir", "/_hidden"];
+    const TTLS_MS: [Option<i64>; 7] =
+        [Some(4_000_000), Some(4_000_000), Some(100_000_000_000), None, Some(8_000_001), Some(8_000_001), None];
+    if !count.is_multiple_of(6) {
+        return as_v3_can(generator.operation());
+    }
+    let turn = count / 6;
+    let ttl_ms = TTLS_MS[turn % TTLS_MS.len()];
+    let refresh = ttl_ms.is_some() && !turn.is_multiple_of(3);
+    let options = SetOptions { prev_exist: PrevExist::Exist, ttl_ms, refresh, ..SetOptions::default() };
+    Operation::Set { key: DIRECTORIES[turn / 2 % DIRECTORIES.len()].into(), value: String::new(), options }
+}
+
 /// Without what `inexact` is about.
-pub(crate) fn as_v3_can(mut operation: Operation, stores: &Stores) -> Operation {
-    let is_directory = |key: &str| stores.file(key).is_some_and(|node: Node| node.is_dir);
+fn as_v3_can(mut operation: Operation) -> Operation {
     match &mut operation {
-        Operation::Set { key, options, .. } if options.dir || is_directory(key) => {
-            (options.ttl_ms, options.refresh) = (None, false);
-        }
         // What v2 cannot be asked.
         Operation::Delete { prev_value, .. } if prev_value.as_ref().is_some_and(|value| value.len() > 1000) => {
             *prev_value = Some("short".into());

@@ -4,10 +4,10 @@ use std::thread;
 
 use etcd_test_harness::{Client, Watch, Watcher};
 
-use crate::answer::{Answer, Response};
+use crate::answer::{Answer, Node, Response};
 use crate::generator::Generator;
 use crate::operation::{Operation, SetOptions};
-use crate::random::{as_v3_can, number};
+use crate::random::{next_operation, number};
 use crate::stores::Stores;
 
 /// Fewer than the events that v2 remembers.
@@ -94,8 +94,8 @@ fn read_to_end(watcher: &Watcher) -> Vec<Response> {
 
 fn change_everything(stores: &mut Stores, seed: u64) {
     let mut generator = Generator::new(seed);
-    for _ in 0..OPERATIONS {
-        let answer = stores.compare(&as_v3_can(generator.operation(), stores));
+    for count in 0..OPERATIONS {
+        let answer = stores.compare(&next_operation(&mut generator, count));
         generator.learn(&answer);
     }
     let delete =
@@ -125,15 +125,21 @@ fn comparable(
     // v2 tells a watch that a directory above it is gone, and v3 that its own key is, if there was one.
     let (above, mut expected): (Vec<_>, Vec<_>) = of_v2.into_iter().map(at_its_own_index).partition(is_above);
     let above: Vec<u64> = above.into_iter().map(|event| index(&stores.told(event))).collect();
+    let has_ttl = |node: &Node| node.expiration.is_some();
     expected.iter_mut().for_each(|event| {
         event.action = match (&*event.action, &event.prev_node) {
             ("delete" | "compareAndDelete", _) => "delete",
+            ("update", Some(previous)) if previous.is_dir && (has_ttl(previous) || event.node.iter().any(has_ttl)) => {
+                "update"
+            }
             (_, Some(_)) => "set",
             (_, None) => "create",
         }
         .into();
     });
-    let told = of_v3.into_iter().filter(|event| !above.contains(&event.index));
+    let told = of_v3
+        .into_iter()
+        .filter(|event| !above.contains(&event.index) && !stores.heard_refreshes.contains(&event.index));
     let without_lifetimes = |mut event: Response| {
         for node in [&mut event.node, &mut event.prev_node].into_iter().flatten() {
             (node.ttl, node.expiration) = (0, None);

@@ -7,7 +7,7 @@ use etcd_test_harness::{Delete, Failure, Get, Node, Response, Set};
 use etcd_test_support::{EtcdServer, wait_until};
 
 use crate::scripted::Answer;
-use crate::space::{Space, by_protocol, node, prev_node, refusal, skips_over_v3};
+use crate::space::{Space, by_protocol, node, prev_node, refusal};
 
 const NONE: Set<'_> = Set {
     prev_value: None,
@@ -357,9 +357,6 @@ fn store_update_value_ttl() {
 
 #[test]
 fn store_update_dir_ttl() {
-    if skips_over_v3("a directory has no TTL") {
-        return;
-    }
     let space = Space::shared();
     space.create_dir("foo");
     space.create("foo/bar", "baz");
@@ -372,9 +369,6 @@ fn store_update_dir_ttl() {
 
 #[test]
 fn store_refresh() {
-    if skips_over_v3("a directory has no TTL") {
-        return;
-    }
     let space = Space::shared();
     space.set_as("foo", "bar", expiring(60_000)).expect("set");
     space.set_as("bar", "", Set { dir: true, ..expiring(60_000) }).expect("a directory");

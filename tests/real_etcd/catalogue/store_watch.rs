@@ -203,9 +203,6 @@ fn expired(space: &Space, name: &str, before: &str) -> (String, String, String) 
 
 #[test]
 fn store_watch_expire() {
-    if skips_over_v3("a directory has no TTL") {
-        return;
-    }
     let space = Space::shared();
     space.put("foo", "bar", ttl(1000));
     space.put("foofoo", "barbarbar", ttl(1000));

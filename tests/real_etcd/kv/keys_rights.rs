@@ -4,6 +4,7 @@ use std::thread;
 
 use etcd_test_harness::capi::admin::roles::{ETCD_READ, ETCD_READ_WRITE};
 use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Set, Watch};
 use etcd_test_support::EtcdServer;
@@ -34,6 +35,10 @@ fn flat_keys(server: &EtcdServer) -> Vec<String> {
 
 fn with_ttl() -> Set<'static> {
     Set { ttl_ms: Some(600_000), ..Set::default() }
+}
+
+fn update_ttl() -> Set<'static> {
+    Set { prev_exist: ETCD_PREV_EXIST, ..with_ttl() }
 }
 
 fn recursive() -> Delete<'static> {
@@ -70,6 +75,15 @@ fn work_as_tenant(server: &EtcdServer) {
     refused(tenant.create_in_order("/teams/b", "4", None), ETCD_API_UNAUTHORIZED);
     refused(tenant.delete_with(None, "/teams/", &recursive()), ETCD_API_UNAUTHORIZED);
 
+    // One directory has its TTL from the start, and the other gets it when it is full.
+    tenant.set_with(None, "/teams/a/service", "", &Set { dir: true, ..with_ttl() }).expect("a directory with a TTL");
+    tenant.set("/teams/a/service/deep/host", "1").expect("a plain child");
+    tenant.set_with(None, "/teams/a/service/beat", "1", &with_ttl()).expect("a child with a TTL");
+    tenant.set_with(None, "/teams/a/service", "", &Set { refresh: true, ..update_ttl() }).expect("its refresh");
+    tenant.set_with(None, "/teams/a/jobs", "", &update_ttl()).expect("a TTL for a queue");
+    tenant.create_in_order("/teams/a/jobs", "job", None).expect("an append");
+    tenant.delete_with(None, "/teams/a/service", &recursive()).expect("a tree");
+
     tenant.delete("/teams/a/leader").expect("a delete");
     tenant.delete_with(None, "/teams/a/empty", &Delete { dir: true, ..Delete::default() }).expect("an empty directory");
     tenant.delete_with(None, "/teams/a/members", &recursive()).expect("a tree");
@@ -98,6 +112,49 @@ fn a_tenant_needs_rights_only_to_its_own_directory() {
     tenant.delete_with(None, "/teams/a/", &Delete { dir: true, ..Delete::default() }).expect("its empty directory");
     let entry = tenant.create_in_order("/teams/a/", "job", None).expect("an append").node.expect("a node");
     assert_eq!(flat_keys(&server), ["/teams/a/", &entry.key]);
+}
+
+#[test]
+fn a_tenant_gives_its_own_directory_a_ttl() {
+    let (server, root) = start();
+    add_user(&root, "tenant", "/teams/a/*");
+    let tenant = login(&server, "tenant");
+    tenant.set_with(None, "/teams/a/", "", &Set { dir: true, ..with_ttl() }).expect("its directory");
+    tenant.set("/teams/a/key", "1").expect("a set");
+    for ttl_ms in [Some(600_000), None, Some(900_000)] {
+        let node = tenant.set_with(None, "/teams/a/", "", &Set { ttl_ms, ..update_ttl() }).expect("an update").node;
+        assert_eq!(node.expect("a node").ttl, ttl_ms.unwrap_or(0) / 1000);
+    }
+    let lease = root.kv().get("/teams/a/").expect("the marker").kv().lease;
+    root.lease_revoke(None, lease).expect("its end");
+    assert_eq!(flat_keys(&server), [""; 0]);
+}
+
+/// Gives `/shared` a TTL, which only root may use.
+fn refuse_writers_of_a_part(server: &EtcdServer, root: &Client, user: &str) {
+    add_user(root, user, "/shared/part/*");
+    root.auth().role_grant(user, &["/shared/key"], ETCD_READ_WRITE).expect("a permission");
+    root.set_with(None, "/shared", "", &Set { dir: true, ..with_ttl() }).expect("a directory");
+    root.set("/shared/part/key", "1").expect("a set");
+    let revision = root.set("/shared/key", "1").expect("a set").index;
+    let narrow = login(server, user);
+    for result in [
+        narrow.set("/shared/part/key", "2"),
+        narrow.set_with(None, "/shared/part/new", "2", &with_ttl()),
+        narrow.create_in_order("/shared/part", "2", None),
+        narrow.set("/shared/key", "2"),
+        narrow.update("/shared/key", "2"),
+    ] {
+        assert_names(&refused(result, ETCD_API_UNAUTHORIZED), &["'/shared' has a TTL", "have that TTL removed"]);
+    }
+    assert_eq!(root.get("/shared").expect("a listing").index, revision);
+    root.delete_with(None, "/shared", &recursive()).expect("a delete");
+}
+
+#[test]
+fn a_writer_needs_rights_to_the_whole_directory_that_has_a_ttl() {
+    let (server, root) = start();
+    refuse_writers_of_a_part(&server, &root, "narrow");
 }
 
 #[test]
@@ -179,6 +236,8 @@ mod slow {
         root.auth().role_grant("tenant", &["/*"], ETCD_READ).expect("a permission");
         work_as_tenant(&cluster[0]);
         work_as_tenant(&cluster[1]);
+        refuse_writers_of_a_part(&cluster[0], &root, "at-old");
+        refuse_writers_of_a_part(&cluster[1], &root, "at-new");
 
         // This user may put the name of its first try, but none of those that it offers after the conflict.
         let revision = root.create_in_order("/queue", "job", None).expect("an append").index;

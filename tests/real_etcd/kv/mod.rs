@@ -5,6 +5,7 @@ mod batched_transactions;
 mod batches;
 mod bytes;
 mod comparisons;
+mod directory_ttls;
 mod gets;
 mod invalid;
 mod keys_api;

@@ -49,9 +49,10 @@ pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
         RANGE => {
             let request: RangeRequest = decode(call);
             let is_check = request.key.first().is_none_or(|first| *first == 0);
+            let is_marker = request.key.ends_with(b"/") && request.range_end.is_empty();
             match request.serializable {
                 _ if is_check => Some(Asked::Check),
-                _ if request.keys_only || request.count_only || request.revision > 0 => None,
+                _ if is_marker || request.keys_only || request.count_only || request.revision > 0 => None,
                 true => Some(Asked::Read),
                 false => Some(Asked::QuorumRead),
             }

@@ -22,6 +22,8 @@ const SHARING: &[Thread] = &[
     Thread { who: Who::Near, role: Role::Refresher, pause_ms: 10 },
     Thread { who: Who::Tenant, role: Role::Mixed, pause_ms: 10 },
     Thread { who: Who::Tenant, role: Role::Setter, pause_ms: 50 },
+    Thread { who: Who::Tenant, role: Role::Registrar, pause_ms: 50 },
+    Thread { who: Who::Far, role: Role::Registrar, pause_ms: 50 },
     Thread { who: Who::Far, role: Role::Mixed, pause_ms: 10 },
     Thread { who: Who::Far, role: Role::Appender, pause_ms: 50 },
     Thread { who: Who::Far, role: Role::Refresher, pause_ms: 50 },

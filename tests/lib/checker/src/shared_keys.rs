@@ -1,8 +1,10 @@
 //! Clients of the keys API that share keys with TTLs, trees and queues must see what v2's store would show them.
 //!
 //! Start reading at `history.rs`. `file.rs` collects what is known of each key, and `leadership.rs` tells when the
-//! cluster kept no time. Each other file judges one subject, and names the limits that it allows.
+//! cluster kept no time. `directories.rs` tells what the TTL of a directory does to its files. Each other file judges
+//! one subject, and names the limits that it allows.
 
+mod directories;
 mod events;
 mod file;
 mod history;
@@ -15,6 +17,7 @@ mod queues;
 mod tests;
 mod ttls;
 
+use self::directories::Directories;
 pub use self::history::{Call, History, Node, Outcome, Pulse, Request, SECOND};
 use self::leadership::Leadership;
 use crate::Violation;
@@ -33,7 +36,7 @@ pub enum Property {
     Progress,
     /// The number of leases does not grow with finished work.
     BoundedLeases,
-    /// A watcher gets each new value once, and no refresh.
+    /// A watcher gets each new value once, no refresh, and one event for the expiry of a tree.
     Events,
 }
 
@@ -44,13 +47,15 @@ pub fn check(history: &History) -> Vec<(Property, Violation)> {
     let mut add = |property, violations: Vec<Violation>| {
         found.extend(violations.into_iter().map(|violation| (property, violation)));
     };
-    for file in file::collect(history, &leadership) {
-        add(Property::KeyStays, lifetimes::early_losses(&file));
+    let directories = Directories::collect(history);
+    for file in file::collect(history, &directories, &leadership) {
+        add(Property::KeyStays, lifetimes::early_losses(&file, &leadership));
+        add(Property::Events, events::check_removals(&file));
         add(Property::KeyGoes, lifetimes::late_sightings(&file, &leadership));
         add(Property::TrueTtl, ttls::check(&file, &leadership));
     }
     add(Property::RisingNames, queues::check(history));
-    add(Property::Progress, progress::check(history, &leadership));
+    add(Property::Progress, progress::check(history, &directories, &leadership));
     add(Property::BoundedLeases, leases::check(history));
     add(Property::Events, events::check(history, &leadership));
     found

@@ -58,7 +58,7 @@ impl Program {
             Work::KeysCalls { pause_ms, limits } => keys::run(self, pause_ms, limits),
             Work::KeysWatcher => keys::watch(self),
             Work::KeysKeepAlive { ttl_s } => keys::keep_alive(self, ttl_s),
-            Work::SharedKeys { pause_ms, is_tenant } => shared_keys::run(self, pause_ms, is_tenant),
+            Work::SharedKeys { role, pause_ms, is_tenant } => shared_keys::run(self, role, pause_ms, is_tenant),
             Work::SharedKeysRush { role, at_ms, pause_ms } => shared_keys::rush(self, role, at_ms, pause_ms),
             Work::SharedKeysWatcher { is_tenant } => shared_keys::watch(self, is_tenant),
         }

@@ -36,7 +36,7 @@ impl Stage for Program {
         let mut effort = self.shared.effort.borrow_mut();
         effort.bytes += match call.request {
             Request::Append { .. } => APPEND_BYTES,
-            Request::Set { .. } | Request::Refresh { .. } | Request::Delete => WRITE_BYTES,
+            Request::Set { .. } | Request::Refresh { .. } | Request::Directory { .. } | Request::Delete => WRITE_BYTES,
             Request::Get { .. } | Request::Event => 0,
         };
         for node in call.nodes.iter().chain(&call.previous) {
@@ -51,13 +51,13 @@ impl Stage for Program {
     }
 }
 
-pub(super) fn run(program: &Program, pause_ms: u64, is_tenant: bool) {
+pub(super) fn run(program: &Program, role: Role, pause_ms: u64, is_tenant: bool) {
     let (client, number) = client(program, is_tenant);
     let mut worker = worker(program, &client, number);
     // The first call comes before any fault, so that a tenant knows its cluster.
-    worker.step(Role::Mixed);
+    worker.step(role);
     while program.pause_writes(pause_ms) {
-        worker.step(Role::Mixed);
+        worker.step(role);
     }
 }
 

@@ -244,11 +244,13 @@ impl Generator {
 
     fn sharing_loads(&mut self, near: usize, at_ms: u64) -> Vec<Load> {
         let role = self.pick(&[Role::Appender, Role::Refresher, Role::Setter]);
+        let lasting_role = self.pick(&[Role::Mixed, Role::Mixed, Role::Registrar]);
         let tenant = self.host_of_load();
         let mut loads = Vec::new();
         let mut add = |client, work| loads.push(Load { client, seed: loads.len() as u64 + 1, work });
         for client in 0..self.clients {
-            add(client, Work::SharedKeys { pause_ms: self.pick(&[300, 800]), is_tenant: client == tenant });
+            let pause_ms = self.pick(&[300, 800]);
+            add(client, Work::SharedKeys { role: lasting_role, pause_ms, is_tenant: client == tenant });
             add(client, Work::SharedKeysRush { role, at_ms, pause_ms: if client == near { 25 } else { 100 } });
         }
         add(self.host_of_load(), Work::SharedKeysRush { role: Role::Reader, at_ms, pause_ms: 200 });

@@ -150,6 +150,8 @@ pub enum Work {
     /// The keys API on keys with TTLs, trees and queues that all such loads share. In a cluster with users, a tenant
     /// has rights on their directory alone.
     SharedKeys {
+        #[serde(default)]
+        role: Role,
         pause_ms: u64,
         is_tenant: bool,
     },

@@ -16,6 +16,7 @@ mod health;
 mod hedging;
 mod holders;
 mod keys_costs;
+mod keys_directories;
 mod keys_lifetimes;
 mod keys_neighbours;
 mod keys_watchers;

@@ -2,8 +2,10 @@
 
 use std::collections::HashMap;
 
+use super::file::File;
 use super::history::{Call, History, Outcome, Request};
 use super::leadership::Leadership;
+use super::violation;
 use crate::Violation;
 use crate::watch_events::{self, Write};
 
@@ -27,6 +29,18 @@ pub(super) fn check(history: &History, leadership: &Leadership) -> Vec<Violation
         }
     }
     watch_events::check(&writes, &history.watchers).err().unwrap_or_default().0
+}
+
+/// A plain file expires only with its directory, and the watchers of the load get one event for that whole tree.
+pub(super) fn check_removals(file: &File) -> Vec<Violation> {
+    let can_go_alone =
+        |write: &&Call| write.request.ttl().is_some() || (write.request == Request::Delete && write.key == file.key);
+    if file.directory.is_none() || file.writes.iter().any(can_go_alone) {
+        return Vec::new();
+    }
+    let removals = file.absences.iter().map(|(_, call)| *call);
+    let own_events = removals.filter(|call| call.request == Request::Event && call.key == file.key);
+    own_events.map(|event| violation(file.key, "it has gone without its directory", [event])).collect()
 }
 
 fn outcome(call: &Call, moved_from: Option<u64>) -> watch_events::Outcome {

@@ -2,12 +2,15 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use super::directories::{Directories, Directory, paths_to};
 use super::history::{Call, History, Node, Request};
 use super::leadership::Leadership;
 
 #[derive(Default)]
 pub(super) struct File<'a> {
     pub(super) key: &'a str,
+    /// The directory above it that can have a TTL.
+    pub(super) directory: Option<&'a Directory<'a>>,
     /// The writes that have or may have changed it, with the deletes of its directories.
     pub(super) writes: Vec<&'a Call>,
     /// Those that were acknowledged, by their index.
@@ -27,7 +30,11 @@ pub(super) struct Version<'a> {
     pub(super) known_at: u64,
 }
 
-pub(super) fn collect<'a>(history: &'a History, leadership: &Leadership) -> Vec<File<'a>> {
+pub(super) fn collect<'a>(
+    history: &'a History,
+    directories: &'a Directories,
+    leadership: &Leadership,
+) -> Vec<File<'a>> {
     let mut files = BTreeMap::<&str, File>::new();
     let mut keys_of_values = HashMap::<&str, &str>::new();
     for call in &history.calls {
@@ -44,6 +51,7 @@ pub(super) fn collect<'a>(history: &'a History, leadership: &Leadership) -> Vec<
     for call in &history.calls {
         let key = match &call.request {
             Request::Append { value, .. } => keys_of_values.get(value.as_str()).copied(),
+            Request::Directory { .. } => None,
             _ => Some(call.key.as_str()),
         };
         if let Some(key) = key {
@@ -52,8 +60,8 @@ pub(super) fn collect<'a>(history: &'a History, leadership: &Leadership) -> Vec<
     }
     for (key, file) in &mut files {
         file.key = key;
-        let directories = key.match_indices('/').map(|(position, _)| &key[..position]);
-        for call in directories.chain([*key]).filter_map(|path| calls_of_keys.get(path)).flatten() {
+        file.directory = directories.around(key);
+        for call in paths_to(key).filter_map(|path| calls_of_keys.get(path)).flatten() {
             file.add(call);
         }
         file.find_writers(leadership);
@@ -94,7 +102,10 @@ impl<'a> File<'a> {
                     matches!(write.request, Request::Refresh { .. }) || write.request.value() == Some(&node.value);
                 // A write that meets an election moves its key to a new lease.
                 let may_have_moved = leadership.can_have_moved(write) && written_after <= write.end;
-                if fits && (write.copies_in_doubt() > 0 || may_have_moved) && write.start <= version.known_at {
+                let may_have_moved_with_tree =
+                    write.request.ttl().is_none() && self.directory.is_some_and(|it| it.can_have_moved(*index));
+                let may_be_repeated = write.copies_in_doubt() > 0 || may_have_moved || may_have_moved_with_tree;
+                if fits && may_be_repeated && write.start <= version.known_at {
                     version.writers.push(write);
                 }
             }

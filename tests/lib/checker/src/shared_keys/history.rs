@@ -61,6 +61,10 @@ pub enum Request {
         value: String,
         ttl: Option<u64>,
     },
+    /// It makes, updates or refreshes a directory.
+    Directory {
+        ttl: Option<u64>,
+    },
     /// It removes the key with everything below it.
     Delete,
     /// It starts with its watcher, because an event can wait for its reader.
@@ -93,7 +97,7 @@ pub struct Node {
 impl Request {
     pub fn ttl(&self) -> Option<u64> {
         match *self {
-            Request::Set { ttl, .. } | Request::Append { ttl, .. } => ttl,
+            Request::Set { ttl, .. } | Request::Append { ttl, .. } | Request::Directory { ttl } => ttl,
             Request::Refresh { ttl } => Some(ttl),
             Request::Get { .. } | Request::Delete | Request::Event => None,
         }

@@ -46,17 +46,13 @@ impl Leadership {
         write.request.ttl().is_some() && follows_election && !self.was_healthy_during(write)
     }
 
-    fn has_changed_during(&self, call: &Call) -> bool {
-        self.gaps_during(call).any(|gap| gap.has_election)
+    pub(super) fn has_changed_between(&self, start: u64, end: u64) -> bool {
+        self.gaps.iter().any(|gap| gap.has_election && gap.during.start <= end && start <= gap.during.end)
     }
 
     /// A busy machine can cause an election without any fault.
     pub(super) fn was_healthy_during(&self, call: &Call) -> bool {
-        call.was_calm && !self.has_changed_during(call)
-    }
-
-    fn gaps_during(&self, call: &Call) -> impl Iterator<Item = &Gap> {
-        self.gaps.iter().filter(|gap| gap.during.start <= call.end && call.start <= gap.during.end)
+        call.was_calm && !self.has_changed_between(call.start, call.end)
     }
 
     /// For a TTL that had begun by `began_by`, as it stands at the time `now`.

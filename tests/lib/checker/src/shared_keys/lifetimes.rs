@@ -9,12 +9,17 @@ use super::violation;
 use crate::Violation;
 
 /// A TTL counts from the start of its call, and no fault may shorten it.
-pub(super) fn early_losses(file: &File) -> Vec<Violation> {
+pub(super) fn early_losses(file: &File, leadership: &Leadership) -> Vec<Violation> {
     let mut violations = Vec::new();
     // Each copy of a write in doubt can explain one loss.
     let mut used_copies: usize = 0;
     for (version, witness) in losses(file) {
         if version.writers.iter().any(|write| write.can_remove_by(witness.end)) {
+            continue;
+        }
+        let went_with_directory =
+            |write: &&Call| file.directory.is_some_and(|it| it.can_have_expired(write, witness, leadership));
+        if version.writers.iter().any(went_with_directory) {
             continue;
         }
         let suspects = file.writes.iter().filter(|write| write.can_remove_by(witness.end));
@@ -59,6 +64,12 @@ pub(super) fn late_sightings(file: &File, leadership: &Leadership) -> Vec<Violat
             } else if is_overdue(version, call, leadership) {
                 let calls = version.writers.iter().copied().chain([call]);
                 violations.push(violation(file.key, "it is still there after its TTL", calls));
+            } else if let Some(directory) = file.directory
+                && !may_be_stale(call)
+                && let Some(update) = directory.has_outlived(version, call, leadership)
+            {
+                let calls = version.writers.iter().copied().chain([update, call]);
+                violations.push(violation(file.key, "it is still there after the TTL of its directory", calls));
             }
         }
     }
@@ -66,7 +77,10 @@ pub(super) fn late_sightings(file: &File, leadership: &Leadership) -> Vec<Violat
 }
 
 fn is_overdue(version: &Version, call: &Call, leadership: &Leadership) -> bool {
-    let may_be_stale = matches!(call.request, Request::Get { quorum: false } | Request::Event);
     let has_passed = |ttl| leadership.expiry(version.known_at, ttl, call.end).is_gone_at < call.start;
-    !may_be_stale && version.writers.iter().all(|write| write.request.ttl().is_some_and(has_passed))
+    !may_be_stale(call) && version.writers.iter().all(|write| write.request.ttl().is_some_and(has_passed))
+}
+
+fn may_be_stale(call: &Call) -> bool {
+    matches!(call.request, Request::Get { quorum: false } | Request::Event)
 }

@@ -200,3 +200,47 @@ fn a_watcher_gets_a_set_and_no_refresh() {
     assert_eq!(broken(watching(&[])), [Events]);
     assert_eq!(broken(watching(&[1, 2])), [Events]);
 }
+
+fn directory(at: u64, index: u64, ttl: Option<u64>) -> Call {
+    call(at, "/dir", Request::Directory { ttl }, index)
+}
+
+/// A directory with a TTL of 3 s, whose plain file has index 1, and then these calls.
+fn registered(calls: &[Call]) -> History {
+    let file = call(100, KEY, Request::Set { value: "1".to_owned(), ttl: None }, 1);
+    history(&[&[directory(0, 0, Some(3)), file], calls].concat())
+}
+
+fn plain_listing(at: u64, index: u64) -> Call {
+    Call { nodes: vec![Node { modified_index: index, ..node(KEY, 1, None) }], ..empty_listing(at, 9) }
+}
+
+#[test]
+fn a_file_stays_until_its_directory_expires() {
+    assert_eq!(broken(registered(&[empty_listing(3000, 9)])), []);
+    assert_eq!(broken(registered(&[empty_listing(2900, 9)])), [KeyStays]);
+    for ttl in [Some(3), Some(5), None] {
+        assert_eq!(broken(registered(&[directory(2000, 2, ttl), empty_listing(4000, 9)])), [KeyStays]);
+    }
+    let renewed = registered(&[directory(2000, 2, Some(3)), empty_listing(4000, 9)]);
+    assert_eq!(broken(with_gap(2, &renewed.calls)), [], "a former leader can end that lease");
+}
+
+#[test]
+fn then_it_goes_unless_a_key_with_a_ttl_has_renewed_the_directory() {
+    assert_eq!(broken(registered(&[plain_listing(4000, 1)])), []);
+    assert_eq!(broken(registered(&[plain_listing(4100, 1)])), [KeyGoes]);
+    let beat = call(2000, "/dir/beat", Request::Set { value: "2".to_owned(), ttl: Some(2) }, 2);
+    let beating = |at| Call { listed_at: Some(1), ..plain_listing(at, 1) };
+    assert_eq!(broken(registered(&[beat.clone(), beating(6000)])), []);
+    assert_eq!(broken(registered(&[beat, beating(6100)])), [KeyGoes]);
+    assert_eq!(broken(registered(&[directory(2000, 2, None), plain_listing(60_000, 2)])), []);
+}
+
+#[test]
+fn a_plain_file_shows_no_ttl_and_has_no_removal_of_its_own() {
+    assert_eq!(broken(registered(&[listing(1000, 2)])), [TrueTtl]);
+    let removal = |key| Call { listed_at: Some(2), ..call(3500, key, Request::Event, 2) };
+    assert_eq!(broken(registered(&[removal("/dir")])), []);
+    assert_eq!(broken(registered(&[removal(KEY)])), [Events]);
+}

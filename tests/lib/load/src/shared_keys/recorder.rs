@@ -59,6 +59,12 @@ impl Recorder<'_> {
         self.stage.record(call);
     }
 
+    pub(super) fn set_directory(&self, key: &str, ttl: Option<u64>, options: Set<'_>) {
+        let options = Set { ttl_ms: ttl.map(milliseconds), dir: true, ..options };
+        let call = self.make(key, Request::Directory { ttl }, &|| self.client.set_with(None, key, "", &options));
+        self.stage.record(call);
+    }
+
     pub(super) fn append(&self, queue: &str, value: &str, ttl: Option<u64>) {
         let request = Request::Append { value: value.to_owned(), ttl };
         let call = self.make(queue, request, &|| self.client.create_in_order(queue, value, ttl.map(milliseconds)));

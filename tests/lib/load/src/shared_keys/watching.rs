@@ -47,7 +47,7 @@ impl<'a> Watching<'a> {
         }
         if matches!(event.action.as_str(), "delete" | "compareAndDelete" | "expire") {
             call.listed_at = Some(index);
-        } else {
+        } else if !node.is_dir {
             call.nodes.extend(file(node));
             self.watched.seen.push(Seen::Event { key: node.key.clone(), value: Some(node.value.clone()), index });
         }

@@ -23,13 +23,19 @@ const QUEUES: &str = "/app/queues";
 const BUSY_KEY: &str = "/app/lasting/0";
 const BUSY_QUEUE: &str = "/app/queues/0";
 const JOBS: &str = "/app/jobs";
+/// Its directories have TTLs, and none is below that of a key in it.
+const SERVICES: &str = "/app/services";
+const SERVICE_TTLS: &[u64] = &[3, 3, 3, 4];
 
 const RECURSIVE: Delete<'static> = Delete { recursive: true, dir: false, prev_value: None, prev_index: 0 };
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
     /// Makes every kind of call, also on the busy key and the busy queue.
+    #[default]
     Mixed,
+    /// Makes, fills, refreshes and changes directories with TTLs.
+    Registrar,
     /// Appends to the busy queue.
     Appender,
     /// Refreshes the busy key.
@@ -67,6 +73,7 @@ impl<'a> Worker<'a> {
         let quiet = Set { no_value_on_success: true, ..Set::default() };
         match role {
             Role::Mixed => self.use_anything(),
+            Role::Registrar => self.use_service(),
             Role::Appender => recorder.append(BUSY_QUEUE, &self.new_value(), None),
             Role::Refresher if self.values > 0 => recorder.refresh(BUSY_KEY, HOUR, Set::default()),
             Role::Refresher | Role::Setter => recorder.set(BUSY_KEY, &self.new_value(), Some(HOUR), Set::default()),
@@ -118,6 +125,30 @@ impl<'a> Worker<'a> {
             2 => self.recorder.delete(&branch, RECURSIVE),
             3..5 => self.use_key(&key, BRIEF_TTLS),
             _ => self.use_key(&key, LONG_TTLS),
+        }
+    }
+
+    fn use_service(&mut self) {
+        // The names move on with the time, so that the directories are left to expire.
+        let number = self.recorder.stage.now() / (2 * SECOND) + self.random.below(2);
+        let service = format!("{SERVICES}/{number}");
+        let key = format!("{service}/{}", self.random.choose(&["host", "port", "deep/er/key"]));
+        let ttl = Some(*self.random.choose(SERVICE_TTLS));
+        let value = self.new_value();
+        let plain = Set::default();
+        let update = Set { prev_exist: ETCD_PREV_EXIST, ..plain };
+        match self.random.below(40) {
+            0..8 => self.read(SERVICES),
+            8..14 => self.recorder.set_directory(&service, ttl, Set { prev_exist: ETCD_PREV_NO_EXIST, ..plain }),
+            14..18 => self.recorder.set_directory(&service, ttl, Set { refresh: true, ..update }),
+            18..21 => self.recorder.set_directory(&service, ttl, update),
+            21 if number.is_multiple_of(4) => self.recorder.set_directory(&service, None, update),
+            22 => self.recorder.delete(&service, RECURSIVE),
+            23..26 => self.recorder.set(&format!("{service}/beat"), &value, Some(3), plain),
+            26 => self.recorder.set(&key, &value, Some(2), plain),
+            27..30 => self.recorder.append(&format!("{service}/jobs"), &value, None),
+            30..33 => self.recorder.set(&key, &value, None, update),
+            _ => self.recorder.set(&key, &value, None, plain),
         }
     }
 

@@ -1,0 +1,193 @@
+//! When a directory with a TTL ends, and what its TTL costs.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Context, Failure, KvGet, Response, Set};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::{Process, now};
+use etcd_test_simulation::network::Condition;
+use etcd_test_simulation::world::{World, sleep};
+
+use crate::fixture::*;
+
+fn ttl(seconds: i64) -> Set<'static> {
+    Set { ttl_ms: Some(1000 * seconds), ..Set::default() }
+}
+
+/// Makes `/d` with a plain child.
+fn register(client: &Client, seconds: i64) {
+    client.set_with(None, "/d", "", &Set { dir: true, ..ttl(seconds) }).expect("a directory");
+    client.set("/d/host", "v").expect("a set");
+}
+
+fn refresh(client: &Client, seconds: i64) -> Result<Response, Failure> {
+    client.set_with(None, "/d", "", &Set { refresh: true, prev_exist: ETCD_PREV_EXIST, ..ttl(seconds) })
+}
+
+fn keys(world: &World) -> usize {
+    as_other_client(world, |other| other.kv().get_with("/d/", &KvGet::prefix()).expect("a get").keys().len())
+}
+
+/// The whole tree is there shortly before this time from now, and nothing of it shortly after.
+#[track_caller]
+fn assert_ends_in(world: &World, seconds: u64) {
+    let count = keys(world);
+    sleep(ms(1000 * seconds - 1));
+    assert!(count > 0 && keys(world) == count);
+    sleep(ms(501));
+    assert_eq!(keys(world), 0);
+}
+
+#[test]
+fn the_tree_goes_with_no_client_running() {
+    on_cluster(|world| {
+        as_other_client(world, |other| register(other, 10));
+        assert_ends_in(world, 10);
+    });
+}
+
+#[test]
+fn refreshes_keep_it_and_write_nothing() {
+    // etcd raises the shorter TTL to 2 s.
+    for (requested, granted) in [(10, 10), (1, 2)] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[0]);
+            register(&client, requested);
+            let revision = world.etcd.store().revision;
+            for _ in 0..6 {
+                sleep(ms(500 * granted));
+                let response = refresh(&client, requested).expect("a refresh");
+                assert_eq!(response.node.expect("a node").ttl.unsigned_abs(), granted);
+                assert!(response.prev_node.expect("a node").ttl.unsigned_abs() <= granted / 2 + 1);
+            }
+            assert_eq!(world.etcd.store().revision, revision);
+            assert_ends_in(world, granted);
+        });
+    }
+}
+
+#[test]
+fn a_child_renews_its_directory_only_if_it_would_outlast_it() {
+    for (child_seconds, ends_in) in [(3, 4), (5, 10)] {
+        for is_append in [false, true] {
+            on_cluster(move |world| {
+                let client = client_of(world, &[0]);
+                register(&client, 10);
+                sleep(ms(6000));
+                let written = match is_append {
+                    true => client.create_in_order("/d", "v", Some(1000 * child_seconds)),
+                    false => client.set_with(None, "/d/own", "v", &ttl(child_seconds)),
+                };
+                let key = written.expect("a write").node.expect("a node").key;
+                client.delete(&key).expect("a delete");
+                assert_ends_in(world, ends_in);
+            });
+        }
+    }
+}
+
+#[test]
+fn a_refused_call_renews_nothing() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        register(&client, 10);
+        client.set_with(None, "/d/own", "v", &ttl(8)).expect("a set");
+        sleep(ms(6000));
+        let swap = Set { prev_value: Some("other"), ..ttl(10) };
+        assert_eq!(client.set_with(None, "/d/host", "v", &swap).expect_err("no match").status, ETCD_ERR_API);
+        assert_eq!(client.set_with(None, "/d/new", "v", &ttl(11)).expect_err("too long").status, ETCD_ERR_UNSUPPORTED);
+        assert_eq!(refresh(&client, 7).expect_err("too short").status, ETCD_ERR_UNSUPPORTED);
+        client.delete("/d/own").expect("a delete");
+        assert_ends_in(world, 4);
+    });
+}
+
+#[test]
+fn a_write_inside_takes_one_more_round_trip_and_one_beside_it_none() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        register(&client, 60);
+        client.set("/plain/a", "v").expect("a set");
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
+        for (directory, expected) in [("/plain", ms(10)), ("/d", ms(20)), ("/plain", ms(10))] {
+            let key = format!("{directory}/key");
+            assert_eq!(timed(|| client.set(&key, "v").expect("a set")).1, expected);
+            assert_eq!(timed(|| client.update(&key, "v").expect("an update")).1, expected);
+            assert_eq!(timed(|| client.get(&key).expect("a get")).1, ms(10));
+            assert_eq!(timed(|| client.delete(&key).expect("a delete")).1, ms(10));
+        }
+    });
+}
+
+#[test]
+fn a_heartbeat_lasts_through_an_election_and_then_the_tree_goes() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1, 2]);
+        register(&client, 5);
+        for second in 0..20 {
+            if second == 3 {
+                world.etcd.kill(0);
+            }
+            sleep(ms(1000));
+            if let Err(failure) = refresh(&client, 5) {
+                assert!(second == 3 && failure.status != ETCD_ERR_API, "{failure:?}");
+            }
+        }
+        sleep(ms(4999));
+        client.get("/d/host").expect("its whole TTL");
+        sleep(ms(501));
+        assert_eq!(client.get("/d").expect_err("expired").api_code, ETCD_API_KEY_NOT_FOUND);
+    });
+}
+
+#[test]
+fn a_refresh_whose_renewal_is_unanswered_may_have_been_applied() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        register(&client, 60);
+        let etcd = world.etcd.clone();
+        treat(world, move |member, asked| {
+            if asked == Asked::Renew {
+                let etcd = etcd.clone();
+                Process::WORLD.spawn(async move { etcd.kill(member) });
+                return Ignore;
+            }
+            Serve
+        });
+        assert_eq!(refresh(&client, 60).expect_err("its member has died").outcome, ETCD_MAYBE_APPLIED);
+    });
+}
+
+#[test]
+fn a_change_that_keeps_losing_to_writers_is_not_applied() {
+    for context in [Context::with_timeout_ms as fn(i64) -> Context, |_| Context::new()] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[0]);
+            register(&client, 600);
+            let is_over = Rc::new(Cell::new(false));
+            let has_ended = is_over.clone();
+            let config = world.config_for(&world.endpoints[..1]);
+            let writer = World::start_process(1).spawn_thread(move || {
+                let writer = config.build();
+                while !has_ended.get() {
+                    writer.set("/d/host", "v").expect("a set");
+                    sleep(ms(10));
+                }
+            });
+            let _far = Condition::Delay { host: CLIENT, each_way: ms(15) }.impose();
+            let began = now();
+            let update = Set { prev_exist: ETCD_PREV_EXIST, ..ttl(900) };
+            let failure = client.set_with(Some(&context(2000)), "/d", "", &update).expect_err("a busy directory");
+            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_NOT_APPLIED), "{failure:?}");
+            assert!(now() - began > ms(1500));
+            is_over.set(true);
+            writer.join();
+            assert!(client.get("/d").expect("a get").node.expect("a node").ttl <= 600);
+            sleep(ms(1000));
+            assert_eq!(client.lease_list(None).expect("the leases").len(), 1);
+        });
+    }
+}
