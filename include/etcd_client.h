@@ -4161,7 +4161,10 @@ struct etcd_future *etcd_keys_get_async(struct etcd_client *client,
  * attempt may have been applied. etcd v3 can also report "database space exceeded" after applying the write, so that
  * error has ETCD_MAYBE_APPLIED.
  * ETCD_ERR_INVALID_ARGUMENT: over v2, also if the key has more than 4095 levels, because no listing could show it.
- * ETCD_ERR_UNSUPPORTED: over v3, etcd is older than 3.3 and lacks something that the write needs.
+ * ETCD_ERR_UNSUPPORTED: over v3, etcd is older than 3.3 and lacks something that the write needs. Or a directory's TTL
+ * stands in the way, and nothing has changed: a key would outlast its directory, one such directory would lie inside
+ * another, or a change of its TTL meets more than 1000 keys without one or a key on the lease of a v3 program.
+ * ETCD_ERR_TIMEOUT with ETCD_NOT_APPLIED: over v3, others kept writing in a directory whose TTL was to change.
  */
 ETCD_API
 etcd_status etcd_keys_set(struct etcd_client *client,
@@ -4328,7 +4331,7 @@ etcd_status etcd_future_take_response(struct etcd_future *future,
  * sent, or since the call began.
  * ETCD_ERR_INVALID_ARGUMENT: client, key or prev_value is invalid as for etcd_keys_set, or ttl_ms is not between 1 ms
  * and 200 years.
- * ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or over v3 as for etcd_keys_set; or the key is a directory on v3.
+ * ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or over v3 as for etcd_keys_set.
  * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
  * ETCD_ERR_NO_MEMORY, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
  */

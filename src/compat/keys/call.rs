@@ -59,8 +59,8 @@ pub struct Notes {
     pub is_name_taken: AtomicBool,
     /// Whether a get has read a key whose lease had left it a moment later.
     pub has_outdated_key: AtomicBool,
-    /// Whether the update of a directory may have renewed its lease, which the failover does not count as a write.
-    pub may_have_renewed: AtomicBool,
+    /// How often the update of a directory may have renewed its lease, which the failover does not count as a write.
+    pub renewals: AtomicU32,
 }
 
 impl Notes {
@@ -70,7 +70,7 @@ impl Notes {
             conflicts: AtomicU32::new(0),
             is_name_taken: AtomicBool::new(false),
             has_outdated_key: AtomicBool::new(false),
-            may_have_renewed: AtomicBool::new(false),
+            renewals: AtomicU32::new(0),
         }
     }
 }

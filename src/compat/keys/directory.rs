@@ -99,13 +99,16 @@ impl DirectoryUpdate<'_> {
         let call = self.call;
         let id = self.first.lease;
         let asked_at = Moment::now();
-        let had_renewed = call.notes.may_have_renewed.swap(true, Ordering::Relaxed);
+        // It counts from now on, because the attempt can be cancelled while it waits.
+        call.notes.renewals.fetch_add(1, Ordering::Relaxed);
         let renewal = lease::renew(call.attempt, id).await;
         let has_renewed = match &renewal {
             Ok(renewal) => renewal.ttl > 0,
             Err(attempt_error) => !attempt_error.is_not_applied(),
         };
-        call.notes.may_have_renewed.store(had_renewed || has_renewed, Ordering::Relaxed);
+        if !has_renewed {
+            call.notes.renewals.fetch_sub(1, Ordering::Relaxed);
+        }
         let renewal = renewal?;
         // The TTL counts from the start of the call, so the transaction before the renewal can be its proof.
         if !has_renewed || !is_proven(&renewal.header.unwrap_or_default(), &self.found_at) {

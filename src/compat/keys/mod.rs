@@ -80,7 +80,7 @@ pub async fn run(
 }
 
 fn with_renewal(error: Error, notes: &Notes) -> Error {
-    if error.outcome() == Outcome::NotApplied && notes.may_have_renewed.load(Ordering::Relaxed) {
+    if error.outcome() == Outcome::NotApplied && notes.renewals.load(Ordering::Relaxed) > 0 {
         return error.with_outcome(Outcome::MaybeApplied);
     }
     error
