@@ -25,7 +25,7 @@ static const struct command {
     {"members", command_members, 0, 0, "", " "},
     {"health", command_health, 0, 0, "", " "},
     {"migrate", command_migrate, 0, INT_MAX, "[PATH...]",
-     " to to-cacert to-cert to-key to-key-password to-user to-v3-root renumber dry-run follow verify force "},
+     " to to-cacert to-cert to-key to-key-password to-user to-v3-root renumber dry-run follow verify force directory-ttls no-markers "},
     {"version", command_version, 0, 0, "", " "},
 };
 

@@ -23,7 +23,8 @@ enum { A_WORD = 1 };
 /* Codes of the options without a short form. Those from QUORUM on apply only to some commands. */
 enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, PROTOCOL, FROM_ENV, JSON, VERSION,
        QUORUM, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT,
-       TO, TO_CACERT, TO_CERT, TO_KEY, TO_KEY_PASSWORD, TO_USER, TO_V3_ROOT, RENUMBER, DRY_RUN, FOLLOW, VERIFY, FORCE, END_OF_CODES };
+       TO, TO_CACERT, TO_CERT, TO_KEY, TO_KEY_PASSWORD, TO_USER, TO_V3_ROOT, RENUMBER, DRY_RUN, FOLLOW, VERIFY, FORCE,
+       DIRECTORY_TTLS, NO_MARKERS, END_OF_CODES };
 
 static const struct option known[] = {
     {"endpoints", required_argument, NULL, ENDPOINTS},
@@ -65,15 +66,18 @@ static const struct option known[] = {
     {"follow", no_argument, NULL, FOLLOW},
     {"verify", no_argument, NULL, VERIFY},
     {"force", no_argument, NULL, FORCE},
+    {"directory-ttls", no_argument, NULL, DIRECTORY_TTLS},
+    {"no-markers", no_argument, NULL, NO_MARKERS},
     /* Scripts may use these abbreviations, which newer options would make ambiguous. */
     {"d", no_argument, NULL, DIRECTORY},
+    {"di", no_argument, NULL, DIRECTORY},
     {"f", no_argument, NULL, FROM_ENV},
     {"r", no_argument, NULL, RECURSIVE},
     {"re", no_argument, NULL, RECURSIVE},
     {NULL, 0, NULL, 0},
 };
 
-enum { ABBREVIATIONS = 4, FULL_NAMES = sizeof known / sizeof *known - ABBREVIATIONS - 1 };
+enum { ABBREVIATIONS = 5, FULL_NAMES = sizeof known / sizeof *known - ABBREVIATIONS - 1 };
 
 static bool was_given[END_OF_CODES];
 
@@ -200,6 +204,8 @@ static void take_option(struct options *options, int option, const char *argumen
     case FOLLOW: options->follow = true; break;
     case VERIFY: options->verify = true; break;
     case FORCE: options->force = true; break;
+    case DIRECTORY_TTLS: options->directory_ttls = true; break;
+    case NO_MARKERS: options->no_markers = true; break;
     default: break;
     }
 }
@@ -249,6 +255,10 @@ static void refuse_contradictions(const struct options *options)
         refuse_usage("--to-cacert, --to-cert and --to-key-password belong to a --to, which is missing");
     if (options->protocol && strcmp(options->command, "migrate") == 0)
         refuse_usage("migrate has no option --protocol: it reads over v2 and writes over v3");
+    if (options->no_markers && options->directory_ttls)
+        refuse_usage("--no-markers and --directory-ttls exclude each other, because a marker holds its directory's TTL");
+    if (options->no_markers && options->renumber)
+        refuse_usage("--no-markers and --renumber exclude each other, because a queue needs its marker; migrate queues in another run");
     if (options->create && options->update) refuse_usage("--create and --update exclude each other");
     if (options->create && (options->prev_value || options->prev_index))
         refuse_usage("--create has no previous value to compare with");

@@ -26,7 +26,7 @@ struct options {
     struct {
         const char *endpoints, *ca_file, *certificate_file, *key_file, *key_password, *user, *v3_root;
     } to;
-    bool renumber, dry_run, follow, verify, force;
+    bool renumber, dry_run, follow, verify, force, directory_ttls, no_markers;
 
     const char *command;
     char **arguments; /* the command's arguments */

@@ -52,7 +52,7 @@ _etcdc() {
     ls) options+=' --recursive --tree --long --quorum' ;;
     watch) options+=' --recursive --after --count --print-value-only' ;;
     migrate)
-        options+=' --dry-run --follow --verify --renumber --force'
+        options+=' --dry-run --follow --verify --renumber --force --directory-ttls --no-markers'
         options+=' --to --to-cacert --to-cert --to-key --to-key-password --to-user --to-v3-root'
         ;;
     esac

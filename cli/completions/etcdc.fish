@@ -73,6 +73,8 @@ complete -c etcdc -n '__etcdc_command_is migrate' -l dry-run -d 'Only tell what 
 complete -c etcdc -n '__etcdc_command_is migrate' -l follow -d 'Apply changes after the copy'
 complete -c etcdc -n '__etcdc_command_is migrate' -l verify -d 'Only compare both sides'
 complete -c etcdc -n '__etcdc_command_is migrate' -l renumber -d 'Give in-order keys new names'
+complete -c etcdc -n '__etcdc_command_is migrate' -l directory-ttls -d 'Carry the TTLs of directories over'
+complete -c etcdc -n '__etcdc_command_is migrate' -l no-markers -d 'Write no keys for directories'
 complete -c etcdc -n '__etcdc_command_is migrate' -l force -d 'Overwrite what others have written over v3'
 complete -c etcdc -n '__etcdc_command_is migrate' -l to -x -d 'Copy to the cluster at these URLs'
 complete -c etcdc -n '__etcdc_command_is migrate' -l to-cacert -rF -d 'Trust only these authorities for the destination'

@@ -90,6 +90,8 @@ migrate)
         '--follow[apply changes after the copy]'
         '--verify[only compare both sides]'
         '--renumber[give in-order keys new names]'
+        '--directory-ttls[carry the TTLs of directories over]'
+        '--no-markers[write no keys for directories]'
         '--force[overwrite what others have written over v3]'
         '--to=[copy to the cluster at these URLs]:comma-separated URLs: '
         '--to-cacert=[trust only these authorities for the destination]:PEM file:_files'

@@ -3,6 +3,10 @@
 #include "../ctl/text.h"
 #include "../ctl/timing.h"
 #include "decision.h"
+#include "directory_ttl.h"
+#include "inheritance.h"
+#include "lapse.h"
+#include "lease_id.h"
 #include "memory.h"
 #include "quota.h"
 #include "retry.h"
@@ -12,7 +16,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-enum { MAX_PENDING_BYTES = 4 * 1024 * 1024, GRPC_RESOURCE_EXHAUSTED = 8 };
+enum { MAX_PENDING_BYTES = 4 * 1024 * 1024 };
 static const double reread_lead_seconds = 3, reread_interval_seconds = 1;
 
 static void report_kept(struct migration *migration, const struct entry *entry)
@@ -23,6 +27,14 @@ static void report_kept(struct migration *migration, const struct entry *entry)
     free(top);
 }
 
+/* Whether the copy of a file with a TTL has only that of its directory. */
+static bool lacks_own_ttl(const struct migration *migration, const struct slot *slot)
+{
+    if (slot->entry.expires_at <= 0 || is_directory(slot->entry.path) || migration->options->verify) return false;
+    if (slot->step == STEP_PUT) return migration->options->dry_run ? !gets_own_lease(migration, slot) : !slot->lease;
+    return slot->finding == FOUND_SAME && !own_lease(slot->copy);
+}
+
 static void finish_slot(struct migration *migration, const struct slot *slot)
 {
     const struct entry *entry = &slot->entry;
@@ -30,8 +42,10 @@ static void finish_slot(struct migration *migration, const struct slot *slot)
     if (migration->options->follow) path_map_set(&migration->kept, entry->path, slot->finding == FOUND_KEPT);
     if (migration->options->dry_run) migration->report.bytes += quota_bytes(migration, slot);
     if (slot->is_implied) return;
+    if (!entry->exists && is_directory(entry->path)) path_map_set(&migration->carried, entry->path, 0);
     if (slot->finding == FOUND_KEPT) report_kept(migration, entry);
     else report_finding(&migration->report, slot->finding, entry->path);
+    if (lacks_own_ttl(migration, slot)) report_finding(&migration->report, FOUND_LONGER_TTL, entry->path);
     if (migration->options->dry_run && slot->step == STEP_DELETE) path_map_set(&migration->removed, entry->path, 1);
     /* A queue's entry without a copy gets its place from the next pass, which knows the order. */
     if (!migration->options->follow || slot->is_outdated || (needs_name(slot) && slot->step != STEP_PUT)) return;
@@ -39,28 +53,44 @@ static void finish_slot(struct migration *migration, const struct slot *slot)
     path_map_set(&migration->rereads, entry->path, (uint64_t)(due * 1000));
 }
 
+/* Returns false if the directory has gone. Its keys may still be waiting, and must not make it again, because it would then never expire. */
+static bool is_still_there(struct migration *migration, struct entry *directory)
+{
+    reread_directory(migration, directory);
+    if (directory->exists) return true;
+    path_map_set(&migration->vanished, directory->path, directory->as_of_index);
+    path_map_set(&migration->rereads, directory->path, 0);
+    return false;
+}
+
+/* A key would make its directory again, whose copy had a TTL. Returns whether the batch has to be decided anew. */
+static bool settle_expired_directory(struct migration *migration, const struct batch *batch)
+{
+    for (const struct slot *slot = batch->slots; slot < batch->slots + batch->count; slot++) {
+        bool is_made_again = slot->step == STEP_PUT && !slot->copy && slot->stored_record;
+        if (!is_made_again || !path_map_get(&migration->expiring, slot->entry.path)) continue;
+
+        struct entry directory = {.path = text_printf("%s", slot->entry.path), .is_unread = true};
+        path_map_set(&migration->expiring, directory.path, 0);
+        if (is_still_there(migration, &directory) && forget_lapsed(migration, &directory)) migration->has_lapse = true;
+        free_entry(&directory);
+        return true;
+    }
+    return false;
+}
+
 static etcd_status apply_batch(struct migration *migration, struct batch *batch, etcd_error **error)
 {
     etcd_status status = read_batch(migration, batch, error);
 
+    if (status == ETCD_OK) status = read_inheritance(migration, batch, error);
     if (status != ETCD_OK) return status;
     if (migration->options->verify) verify_batch(migration, batch);
     else decide_batch(migration, batch);
+    if (!migration->options->dry_run && settle_expired_directory(migration, batch)) return ETCD_ERR_CONDITION;
     if (!migration->options->dry_run) status = write_batch(migration, batch, error);
     for (size_t i = 0; status == ETCD_OK && i < batch->count; i++) finish_slot(migration, &batch->slots[i]);
     return status;
-}
-
-static enum finding exceeded_limit(const etcd_error *error)
-{
-    switch (etcd_error_api_code(error)) {
-    case ETCD_API_TOO_MANY_OPS: return FOUND_TOO_DEEP;
-    case ETCD_API_REQUEST_TOO_LARGE: return FOUND_TOO_LARGE;
-    case ETCD_API_NO_SPACE:
-    case ETCD_API_TOO_MANY_REQUESTS: return FOUND_NOTHING;
-    /* Far above etcd's limit, gRPC itself refuses the request. */
-    default: return etcd_error_grpc_code(error) == GRPC_RESOURCE_EXHAUSTED ? FOUND_TOO_LARGE : FOUND_NOTHING;
-    }
 }
 
 /* Deals with one or more of the first entries, and returns their number. */
@@ -100,11 +130,44 @@ void apply_pending(struct migration *migration)
     migration->pending_count = migration->pending_bytes = 0;
 }
 
-void submit_entry(struct migration *migration, struct entry entry)
+static void add_pending(struct migration *migration, struct entry entry)
 {
     migration->pending[migration->pending_count++] = entry;
     migration->pending_bytes += entry.value_length;
     if (migration->pending_count == MAX_PENDING || migration->pending_bytes > MAX_PENDING_BYTES) apply_pending(migration);
+}
+
+static bool is_expiring_directory(const struct migration *migration, const struct entry *entry)
+{
+    if (!is_directory(entry->path)) return false;
+    return entry->is_unread || entry->expires_at > 0 || (entry->exists && path_map_get(&migration->expiring, entry->path));
+}
+
+/* It is applied at once, because the keys that follow inherit its lease. */
+static void apply_expiring_directory(struct migration *migration, struct entry entry)
+{
+    const struct options *options = migration->options;
+    bool is_listed = entry.is_listed;
+
+    apply_pending(migration);
+    if (is_still_there(migration, &entry)) {
+        struct entry marker = entry;
+        bool may_have_lapsed = path_map_get(&migration->expiring, entry.path) && !options->dry_run && !options->verify;
+        /* A listing goes on with the directory's keys, so it needs no other pass. */
+        if (may_have_lapsed && forget_lapsed(migration, &entry) && !is_listed) migration->has_lapse = true;
+        marker.path = text_printf("%s", entry.path);
+        marker.value = NULL;
+        add_pending(migration, marker);
+        apply_pending(migration);
+        if (options->directory_ttls && !options->verify) carry_ttl(migration, &entry);
+    }
+    free_entry(&entry);
+}
+
+void submit_entry(struct migration *migration, struct entry entry)
+{
+    if (is_expiring_directory(migration, &entry)) apply_expiring_directory(migration, entry);
+    else add_pending(migration, entry);
 }
 
 void apply_due_rereads(struct migration *migration)

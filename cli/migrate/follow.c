@@ -4,12 +4,14 @@
 #include "../progress.h"
 #include "backlog.h"
 #include "batch.h"
+#include "directory_ttl.h"
 #include "pass.h"
 #include "path.h"
 #include "removals.h"
 #include "retry.h"
 #include "source.h"
 
+#include <stdlib.h>
 #include <sys/resource.h>
 
 /* For the standard streams, the other connections, and the library's own descriptors. */
@@ -29,6 +31,19 @@ static void make_room_for_watches(size_t count)
                  (unsigned long long)needed, count);
 }
 
+/* A program that has switched no longer refreshes its directory over v2. */
+static bool has_switched(struct migration *migration, const struct tree *tree, const etcd_node *expired)
+{
+    if (!etcd_node_is_dir(expired) || !is_within(tree->path, etcd_node_key(expired, NULL))) return false;
+
+    char *path = path_of(expired);
+    apply_pending(migration);
+    bool is_alive = is_kept_alive(migration, path);
+    if (is_alive) report_finding(&migration->report, FOUND_NEWER, path);
+    free(path);
+    return is_alive;
+}
+
 static void submit_change(struct migration *migration, const struct change *change)
 {
     const etcd_node *node = etcd_response_node(change->event), *previous = etcd_response_prev_node(change->event);
@@ -41,18 +56,20 @@ static void submit_change(struct migration *migration, const struct change *chan
     if (index > migration->source_index) migration->source_index = index;
     /* Events from v2's history include hidden keys. */
     if (!is_listed_in(tree->path, key) && !is_within(key, tree->path)) return;
+    if (action == ETCD_ACTION_EXPIRE && has_switched(migration, tree, previous ? previous : node)) return;
     if (action == ETCD_ACTION_DELETE || action == ETCD_ACTION_COMPARE_AND_DELETE || action == ETCD_ACTION_EXPIRE) {
         submit_deleted(migration, tree, previous ? previous : node, index);
         return;
     }
     if (previous && !etcd_node_is_dir(previous) && etcd_node_is_dir(node)) submit_deleted(migration, tree, previous, index);
 
-    struct entry entry = entry_of(node, index, change->received_at);
+    struct entry entry = entry_of(migration, node, index, change->received_at);
+    if (etcd_node_is_dir(node)) entry.full_ttl = etcd_node_ttl(node);
     if (check_node(migration, node, entry.path) && (!entry.is_in_order || check_queue(migration, entry.path))) submit_entry(migration, entry);
     else free_entry(&entry);
 }
 
-/* Returns at a signal, at a gap in the events, or with the exit code of a failed watch. */
+/* Returns at a signal, at a gap in the events or in the copy, or with the exit code of a failed watch. */
 static int apply_changes(struct migration *migration, struct backlog *backlog)
 {
     bool has_caught_up = false;
@@ -72,7 +89,7 @@ static int apply_changes(struct migration *migration, struct backlog *backlog)
         apply_pending(migration);
         apply_due_rereads(migration);
         progress_set(done);
-        if (changes.has_gap || changes.exit_code != EXIT_OK) return changes.exit_code;
+        if (changes.has_gap || migration->has_lapse || changes.exit_code != EXIT_OK) return changes.exit_code;
         if (is_last || has_caught_up || changes.count > MAX_PENDING) continue;
         has_caught_up = true;
         migration->source_wins = false;
@@ -98,5 +115,5 @@ int follow_source(struct migration *migration)
     }
     /* Only a listing shows the latest refreshes, and that no event is still on its way. */
     report_note(&migration->report, "Stopping after a last comparison of all keys.");
-    return run_pass(migration);
+    return run_last_pass(migration);
 }

@@ -1,29 +1,33 @@
-#define _POSIX_C_SOURCE 200809L
-
 #include "leases.h"
 
 #include "../ctl/timing.h"
 #include "../failure.h"
+#include "inheritance.h"
+#include "lease_id.h"
 
 #include <math.h>
 #include <time.h>
-#include <unistd.h>
-
-/* The keys API knows its leases by the bytes "v2k", and its watchers report no event for one with the refresh bit. */
-static const int64_t lease_tag = INT64_C(0x76326b) << 40, refresh_bit = INT64_C(1) << 39;
 
 /* A key can be refreshed in its last moment, so a follower's copy has to last until that has been read. */
-static const double grace_seconds = 5;
+static const int64_t grace_seconds = 5;
 static const double longest_lease_seconds = 9e9;
 
-/* etcd refuses an id that is in use, and the batch is then tried again. */
-static int64_t new_lease_id(bool is_refresh)
+static int64_t grace_of(const struct migration *migration)
 {
-    static uint64_t count;
-    uint64_t seed[] = {count++, (uint64_t)getpid(), (uint64_t)time(NULL)};
-    int64_t number = (int64_t)(hash_of((const char *)seed, sizeof seed) % (uint64_t)refresh_bit);
+    return migration->options->follow ? grace_seconds : 0;
+}
 
-    return lease_tag | (is_refresh ? refresh_bit : 0) | number;
+int64_t lease_seconds(const struct migration *migration, const struct entry *entry)
+{
+    double left = entry->full_ttl > 0 ? (double)entry->full_ttl : fmax(1, ceil(entry->expires_at - now_seconds()));
+
+    return (int64_t)fmin(left + (double)grace_of(migration), longest_lease_seconds);
+}
+
+/* A program that has switched refreshes the directory without the grace, and the keys API refuses that if a file's lease is longer. */
+bool fits_into(const struct migration *migration, int64_t file_seconds, int64_t directory_seconds)
+{
+    return file_seconds <= directory_seconds - grace_of(migration);
 }
 
 etcd_status grant_leases(const struct migration *migration, struct batch *batch, etcd_error **error)
@@ -34,13 +38,12 @@ etcd_status grant_leases(const struct migration *migration, struct batch *batch,
     for (size_t i = 0; i < batch->count; i++) {
         struct slot *slot = &batch->slots[i];
         if (slot->step != STEP_PUT) continue;
-        slot->record.lasts_until = 0;
-        if (slot->entry.expires_at <= 0) continue;
+        slot->record.lasts_until = migration->options->directory_ttls ? LASTS_WITH_DIRECTORY : 0;
+        if (!gets_own_lease(migration, slot)) continue;
 
-        double left = fmax(1, ceil(slot->entry.expires_at - now_seconds())) + (migration->options->follow ? grace_seconds : 0);
-        int64_t seconds = (int64_t)fmin(left, longest_lease_seconds);
+        int64_t seconds = lease_seconds(migration, &slot->entry);
         slot->record.lasts_until = (uint64_t)(time(NULL) + seconds);
-        futures[i] = must_have(etcd_lease_grant_async(migration->destination, NULL, seconds * 1000, new_lease_id(has_same_value(slot))));
+        futures[i] = must_have(etcd_lease_grant_async(migration->destination, NULL, seconds * 1000, new_file_lease_id(has_same_value(slot))));
     }
     for (size_t i = 0; i < batch->count; i++) {
         if (!futures[i]) continue;
@@ -59,7 +62,8 @@ void revoke_unused_leases(const struct migration *migration, const struct batch 
     for (size_t i = 0; i < batch->count; i++) {
         const struct slot *slot = &batch->slots[i];
         /* The lease of a deleted key stays, because watchers tell a delete from an expiry by it. */
-        int64_t replaced = slot->step == STEP_PUT && is_untouched(slot) ? etcd_kv_lease(slot->copy) : 0;
+        bool is_replaced = slot->step == STEP_PUT && is_untouched(slot) && !is_directory(slot->entry.path);
+        int64_t replaced = is_replaced ? own_lease(slot->copy) : 0;
         int64_t lease = was_written ? replaced : slot->lease;
         if (lease) futures[i] = etcd_lease_revoke_async(migration->destination, NULL, lease);
     }

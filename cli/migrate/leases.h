@@ -4,6 +4,12 @@
 
 #include "slot.h"
 
+/* How long the lease of the entry's copy has to be. */
+int64_t lease_seconds(const struct migration *migration, const struct entry *entry);
+
+/* Whether a file may have a lease of its own in a directory, if those are granted for these times. */
+bool fits_into(const struct migration *migration, int64_t file_seconds, int64_t directory_seconds);
+
 etcd_status grant_leases(const struct migration *migration, struct batch *batch, etcd_error **error);
 
 /* Revokes the leases that hold no key: the replaced ones if the batch was written, and otherwise the new ones. */

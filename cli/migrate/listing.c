@@ -36,6 +36,8 @@ static bool add_node(struct migration *migration, struct listing *listing, const
         free(path);
         return false;
     }
+    if (migration->options->no_markers && etcd_node_is_dir(node) && etcd_node_child_count(node) == 0)
+        report_finding(&migration->report, FOUND_EMPTY, path);
     if (could_be_in_order && !is_in_order) report_parent(migration, FOUND_NUMBERED, path);
     listing->items = with_room(listing->items, listing->count, sizeof *listing->items);
     listing->items[listing->count++] = (struct listed){path, node, is_in_order, .is_refused = is_in_order && !check_queue(migration, path)};
@@ -91,6 +93,15 @@ bool is_listed(const struct listing *listing, const char *path)
 
     free(directory);
     return is_found;
+}
+
+size_t count_below(const struct listing *listing, size_t position)
+{
+    const char *top = listing->items[position].path;
+    size_t end = position + 1;
+
+    while (is_directory(top) && end < listing->count && starts_with(listing->items[end].path, top)) end++;
+    return end - position - 1;
 }
 
 void free_listing(struct listing *listing)

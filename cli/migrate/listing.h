@@ -24,6 +24,8 @@ struct listing list_tree(struct migration *migration, struct tree *tree);
 const etcd_node *listed_node(const struct listing *listing, const char *path);
 /* The same for a path without a slash at its end, which may be a key or a directory. */
 bool is_listed(const struct listing *listing, const char *path);
+/* How many items are below the one at that position. */
+size_t count_below(const struct listing *listing, size_t position);
 void free_listing(struct listing *listing);
 
 /* Reports the queue of an in-order key, and returns whether the key may be copied. */

@@ -4,6 +4,7 @@
 #include "../failure.h"
 #include "../progress.h"
 #include "follow.h"
+#include "lease_id.h"
 #include "pass.h"
 #include "path.h"
 
@@ -53,6 +54,9 @@ static void free_migration(struct migration *migration)
     report_reset(&migration->report);
     path_map_free(&migration->rereads);
     path_map_free(&migration->named);
+    path_map_free(&migration->expiring);
+    path_map_free(&migration->carried);
+    path_map_free(&migration->vanished);
     path_map_free(&migration->kept);
     path_map_free(&migration->removed);
     path_map_free(&migration->expected);
@@ -67,8 +71,10 @@ int command_migrate(const struct options *options, etcd_client *client)
     choose_trees(&migration);
     migration.destination = connect_to_destination(options);
     migration.root = destination_root();
+    if (options->directory_ttls && depth_of(migration.root) + MAX_DEPTH > MAX_LEASE_DEPTH)
+        refuse_usage("--directory-ttls: the root of the copies may have at most %d levels", MAX_LEASE_DEPTH - MAX_DEPTH);
 
-    int code = options->follow ? follow_source(&migration) : run_pass(&migration);
+    int code = options->follow ? follow_source(&migration) : run_last_pass(&migration);
     progress_end();
     free_migration(&migration);
     return code;

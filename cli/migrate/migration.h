@@ -2,6 +2,7 @@
  *
  * A pass (pass.c) lists the source, and a follower (follow.c) gets its events. Both hand entries to batch.c, which reads their copies and
  * records (record.h), decides what to do (decision.c), and writes that on the condition that nothing has changed since (transaction.c).
+ * A directory's TTL is a step of its own (directory_ttl.c).
  * All progress is in the destination, so any step can be repeated after a failure or a kill.
  *
  * It uses the v3 API, because the keys API cannot write a copy together with its record. So it has to store the tree as src/compat/keys does. */
@@ -26,11 +27,15 @@ struct entry {
     char *value;
     size_t value_length;
     bool exists, is_in_order;
+    bool is_listed; /* it is from a pass */
     bool is_unread; /* only the path is known */
     uint64_t modified_index;
     uint64_t as_of_index; /* the store had this state at that index */
     double read_at;
-    double expires_at; /* 0 = no TTL */
+    double expires_at;   /* 0 = no TTL, or that of a directory without --directory-ttls */
+    uint64_t expiration; /* in milliseconds by the source's clock; 0 = no TTL. The update of a directory changes nothing else. */
+    int64_t full_ttl;    /* of a directory, in seconds; 0 unless this is from an event */
+    size_t key_count;    /* below a directory; 0 unless this is from a listing */
     struct guard guard;
 };
 
@@ -52,6 +57,7 @@ struct migration {
     uint64_t source_index; /* the highest that was seen */
     bool has_begun;        /* the checks before the first write have passed */
     bool source_wins;      /* --force, until the programs are told to switch */
+    bool has_lapse;        /* the copy of a directory has expired too soon, and only another pass brings its keys back */
     struct report report;
 
     struct entry pending[MAX_PENDING];
@@ -60,6 +66,9 @@ struct migration {
     struct path_map rereads; /* --follow: when each key with a TTL is read again, in milliseconds */
     double next_reread_at;
     struct path_map named;      /* the paths of the command line, also those inside another, and the keys of earlier ones */
+    struct path_map expiring;   /* the directories whose copies may have a TTL from migrate */
+    struct path_map carried;    /* the seconds of those whose TTL this run keeps in line with the source */
+    struct path_map vanished;   /* the index at which a directory was found to have gone since it was listed */
     struct path_map kept;       /* --follow: the copies that a guard has kept */
     struct path_map removed;    /* --dry-run: the copies that would be gone by now */
     struct path_map expected;   /* --verify: the paths that the destination should have */

@@ -3,6 +3,7 @@
 #include "../failure.h"
 #include "../progress.h"
 #include "batch.h"
+#include "inheritance.h"
 #include "named.h"
 #include "path.h"
 #include "record.h"
@@ -10,6 +11,7 @@
 #include "retry.h"
 #include "scan.h"
 #include "source.h"
+#include "ttl_record.h"
 
 #include <stdlib.h>
 
@@ -17,8 +19,10 @@ static void submit_listing(struct migration *migration, const struct tree *tree,
 {
     for (size_t i = 0; i < listing->count; i++) {
         if (listing->items[i].is_refused) continue;
-        struct entry entry = entry_of(listing->items[i].node, tree->listed_index, listing->read_at);
+        struct entry entry = entry_of(migration, listing->items[i].node, tree->listed_index, listing->read_at);
         entry.is_in_order = listing->items[i].is_in_order;
+        entry.is_listed = true;
+        entry.key_count = count_below(listing, i);
         submit_entry(migration, entry);
         apply_due_rereads(migration);
         progress_add(1);
@@ -74,6 +78,8 @@ static int begin(struct migration *migration, const struct listing *listings)
     /* A job that is started again after the v2 keys were deleted for the upgrade must not delete the only ones left. */
     if (has_records(migration, &migration->trees[0]) && is_store_empty && !options->force && !options->verify)
         return refuse(migration, EXIT_NO_SUCH_KEY, "The v2 store is empty, so nothing was changed. --force deletes the copies too.");
+    if (!options->verify && has_expiring_root(migration))
+        return refuse(migration, EXIT_REFUSED, "Nothing was changed, because the copies would expire with their root. Remove its TTL over v3.");
     if (!options->verify) report_users_and_roles(migration);
     migration->has_begun = true;
     if (options->verify || options->dry_run) return EXIT_OK;
@@ -91,6 +97,7 @@ static int reconcile(struct migration *migration, const struct listing *listings
     for (size_t i = 0; i < count; i++) total += listings[i].count;
     progress_begin("checking earlier copies", "keys", total);
     for (size_t i = 0; i < count; i++) load_named_keys(migration, &trees[i]);
+    for (size_t i = 0; i < count; i++) load_expiring_directories(migration, &trees[i]);
     for (size_t i = count; i-- > 0;) submit_unlisted(migration, &trees[i], &listings[i]);
     progress_begin(options->verify || options->dry_run ? "comparing" : "copying", "keys", total);
     for (size_t i = 0; i < count; i++) submit_listing(migration, &trees[i], &listings[i]);
@@ -110,6 +117,8 @@ int run_pass(struct migration *migration)
 
     progress_end();
     report_reset(&migration->report);
+    migration->has_lapse = false;
+    path_map_free(&migration->vanished);
     for (size_t i = 0; i < count; i++) listings[i] = list_tree(migration, &migration->trees[i]);
     int code = is_first ? begin(migration, listings) : EXIT_OK;
     if (code == EXIT_OK) code = reconcile(migration, listings);
@@ -122,4 +131,13 @@ int run_pass(struct migration *migration)
             report_note(&migration->report, "v3 keeps every old value. Run etcd with --auto-compaction-retention.");
     }
     return code;
+}
+
+int run_last_pass(struct migration *migration)
+{
+    int code = run_pass(migration);
+
+    if (!migration->has_lapse) return code;
+    report_note(&migration->report, "The copy of a directory has expired too soon, so all keys are compared again.");
+    return run_pass(migration);
 }

@@ -39,9 +39,15 @@ struct record parse_record(const etcd_kv *kv)
     bool is_valid = strcmp(text, expected) == 0;
     free(expected);
     free(text);
-    if (is_valid) return record;
+    if (!is_valid) refuse_record(kv);
+    return record;
+}
 
+void refuse_record(const etcd_kv *kv)
+{
+    size_t length = 0;
     const char *key = etcd_kv_key(kv, &length);
+
     progress_end();
     fputs("etcdc: migrate: the v3 key ", stderr);
     escaped_bytes(stderr, key, length);

@@ -5,6 +5,10 @@
 
 #include <etcd_client.h>
 
+/* In place of a time, this marks a copy without a TTL that was made with --directory-ttls, and so may expire with its directory.
+ * To 0.5.0 it means the same as 0. */
+#define LASTS_WITH_DIRECTORY UINT64_MAX
+
 struct record {
     uint64_t modified_index, value_hash; /* of the source's key */
     uint64_t name;                       /* the copy's in-order name; 0 = that of the source */
@@ -19,5 +23,7 @@ char *record_text(const struct record *record);
 
 /* Gives zeros for NULL. Exits if the value is not a record. */
 struct record parse_record(const etcd_kv *kv);
+
+_Noreturn void refuse_record(const etcd_kv *kv);
 
 #endif

@@ -31,6 +31,13 @@ static const struct {
     [FOUND_CONFLICT] = {"conflict", EXIT_COMPARE_FAILED,
                         "Not copied, because somebody else has written there over v3.\n"
                         "Make both sides equal, or overwrite the destination with --force."},
+    [FOUND_WOULD_EXPIRE] = {"would expire", EXIT_COMPARE_FAILED,
+                            "A directory has a TTL over v3 that this run does not renew, so nothing new is\n"
+                            "copied into it. If migrate has put that TTL, give --directory-ttls and a path\n"
+                            "that includes the directory. Otherwise remove the TTL, or give --force."},
+    [FOUND_BUSY] = {"busy over v3", EXIT_COMPARE_FAILED,
+                    "The directory's TTL was not changed, because others keep writing there over v3.\n"
+                    "Unless they refresh it, stop them and run the same command again."},
     [FOUND_QUEUE] = {"in-order keys", EXIT_REFUSED,
                      "Over v3 an in-order name comes from the revision, which is usually below\n"
                      "v2's index, so later entries would sort first. --renumber gives the entries\n"
@@ -47,7 +54,23 @@ static const struct {
     [FOUND_NOT_UTF_8] = {"not UTF-8", EXIT_OK,
                          "v2 lists U+FFFD for each byte that is not UTF-8, so the copy may have another\n"
                          "name or be missing. Rename the key, unless that character is meant."},
-    [FOUND_DIRECTORY_TTL] = {"directory TTL", EXIT_OK, "Over v3 a directory never expires. Give the TTL to the keys in it."},
+    [FOUND_DIRECTORY_TTL] = {"directory TTL", EXIT_OK,
+                             "Without --directory-ttls the copy gets no TTL. But while --follow runs, it\n"
+                             "deletes the copy with all its keys when the directory expires over v2."},
+    [FOUND_NESTED_TTL] = {"nested TTL", EXIT_OK,
+                          "Over v3 a directory cannot have a TTL inside or around another that has one, so\n"
+                          "this one gets none. Give the TTL to the keys in it."},
+    [FOUND_LONGER_TTL] = {"longer TTL", EXIT_OK,
+                          "Over v3 a key's TTL must fit into that of its directory. So the copy has none\n"
+                          "of its own, and expires with the directory, unless a program gives it one."},
+    [FOUND_TOO_MANY_KEYS] = {"too many keys", EXIT_OK,
+                             "Over v3 a directory's TTL needs one transaction, of at most 1000 keys, so this\n"
+                             "one never expires. Give the TTL to the keys in it, or to smaller directories."},
+    [FOUND_TTL_LEFT_OUT] = {"TTL left out", EXIT_OK,
+                            "The directory has copies that were made without --directory-ttls, or keys that\n"
+                            "were written over v3. So it gets no TTL, or keeps its longer one. If those may\n"
+                            "expire, let a program give it the TTL over v3."},
+    [FOUND_EMPTY] = {"empty directory", EXIT_OK, "Not copied, because without a marker a directory exists only through its keys."},
     [FOUND_USER] = {"user", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl user add."},
     [FOUND_ROLE] = {"role", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl role add."},
     [FOUND_NO_SOURCE] = {"not found", EXIT_OK, "The v2 store has no such path."},

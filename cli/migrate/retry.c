@@ -15,6 +15,8 @@
 /* Enough for an election. */
 enum { MAX_FAILURES = 5 };
 
+enum { GRPC_RESOURCE_EXHAUSTED = 8 };
+
 static atomic_bool has_stop_signal;
 
 static void note_stop(int number)
@@ -52,6 +54,18 @@ bool is_transient(const etcd_error *error)
     case ETCD_API_LEASE_EXISTS:
     case ETCD_API_LEASE_NOT_FOUND: return true;
     default: return status != ETCD_ERR_API_NOT_SERVED && (code == EXIT_UNREACHABLE || code == EXIT_TIMED_OUT || code == EXIT_MAYBE_APPLIED);
+    }
+}
+
+enum finding exceeded_limit(const etcd_error *error)
+{
+    switch (etcd_error_api_code(error)) {
+    case ETCD_API_TOO_MANY_OPS: return FOUND_TOO_DEEP;
+    case ETCD_API_REQUEST_TOO_LARGE: return FOUND_TOO_LARGE;
+    case ETCD_API_NO_SPACE:
+    case ETCD_API_TOO_MANY_REQUESTS: return FOUND_NOTHING;
+    /* Far above etcd's limit, gRPC itself refuses the request. */
+    default: return etcd_error_grpc_code(error) == GRPC_RESOURCE_EXHAUSTED ? FOUND_TOO_LARGE : FOUND_NOTHING;
     }
 }
 
@@ -95,7 +109,8 @@ bool must_repeat(const struct migration *migration, const char *side, etcd_statu
         etcd_error_free(*error);
         exit(code);
     }
-    if (*failures == 1) {
+    /* A directory may expire at any moment, which is no news. */
+    if (*failures == 1 && etcd_error_api_code(*error) != ETCD_API_LEASE_NOT_FOUND) {
         print_failure(options, side, status, *error);
         if (!options->json) fputs("  The migration tries again by itself.\n", stderr);
     }

@@ -9,6 +9,9 @@
 
 bool is_transient(const etcd_error *error);
 
+/* FOUND_TOO_DEEP if a request had too many operations, FOUND_TOO_LARGE if too many bytes, and otherwise FOUND_NOTHING. */
+enum finding exceeded_limit(const etcd_error *error);
+
 /* Returns false if the status is ETCD_OK. Otherwise frees the error, and either returns true after a pause or exits.
  * `failures` counts those of one step, from 0. */
 bool must_repeat(const struct migration *migration, const char *side, etcd_status status, etcd_error **error, int *failures);

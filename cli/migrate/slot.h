@@ -11,6 +11,13 @@ enum { MAX_SLOTS = MAX_DEPTH };
 
 enum step { STEP_NONE, STEP_PUT, STEP_DELETE, STEP_PUT_RECORD, STEP_DELETE_RECORD };
 
+/* The directory with a TTL over v3 that holds a slot's key, or that is that key. Zeros = there is none. */
+struct inheritance {
+    int64_t lease;
+    size_t path_length;                    /* this much of the slot's path is that of the directory */
+    int64_t granted_seconds, seconds_left; /* they are read only for files with a TTL */
+};
+
 struct slot {
     struct entry entry; /* owns only the path */
     bool is_implied;    /* a directory that is here only for the entries in it */
@@ -20,12 +27,13 @@ struct slot {
      * to be deleted, it is a key inside. */
     const etcd_kv *copy, *stored_record, *obstacle;
     struct record record;
+    struct inheritance inheritance;
 
     bool is_outdated; /* the copy is of a later state than the entry */
     enum step step;
     enum finding finding;
     uint64_t new_names; /* how many entries of this queue get a name */
-    int64_t lease;
+    int64_t lease;      /* the new one of a file with a TTL of its own */
 };
 
 struct batch {

@@ -27,7 +27,16 @@ bool was_created_in_order(const etcd_node *node)
     return !etcd_node_is_dir(node) && in_order_name(etcd_node_key(node, NULL)) == etcd_node_created_index(node);
 }
 
-struct entry entry_of(const etcd_node *node, uint64_t as_of_index, double read_at)
+static uint64_t expiration_of(const etcd_node *node)
+{
+    int64_t seconds = 0;
+    int32_t nanoseconds = 0;
+
+    etcd_node_expiration(node, &seconds, &nanoseconds);
+    return (uint64_t)seconds * 1000 + (uint64_t)nanoseconds / 1000000;
+}
+
+struct entry entry_of(const struct migration *migration, const etcd_node *node, uint64_t as_of_index, double read_at)
 {
     struct entry entry = {.path = path_of(node), .exists = true, .as_of_index = as_of_index, .read_at = read_at};
     const char *value = etcd_node_value(node, &entry.value_length);
@@ -35,8 +44,9 @@ struct entry entry_of(const etcd_node *node, uint64_t as_of_index, double read_a
     entry.value = copy_of(value, entry.value_length);
     entry.modified_index = etcd_node_modified_index(node);
     entry.is_in_order = was_created_in_order(node);
+    entry.expiration = expiration_of(node);
     /* The TTL, unlike the expiration time, does not depend on this machine's clock. */
-    if (!etcd_node_is_dir(node) && etcd_node_expiration(node, NULL, NULL))
+    if (entry.expiration && (!etcd_node_is_dir(node) || migration->options->directory_ttls))
         entry.expires_at = read_at + (etcd_node_ttl(node) > 0 ? (double)etcd_node_ttl(node) : 0);
     return entry;
 }
@@ -57,7 +67,8 @@ bool check_node(struct migration *migration, const etcd_node *node, const char *
         return false;
     }
     if (strstr(path + parent_length(path), replacement_character)) report_finding(&migration->report, FOUND_NOT_UTF_8, path);
-    if (etcd_node_is_dir(node) && etcd_node_expiration(node, NULL, NULL)) report_finding(&migration->report, FOUND_DIRECTORY_TTL, path);
+    if (etcd_node_is_dir(node) && expiration_of(node) && !migration->options->directory_ttls)
+        report_finding(&migration->report, FOUND_DIRECTORY_TTL, path);
     return true;
 }
 
@@ -154,9 +165,10 @@ static void replace_entry(struct migration *migration, struct entry *entry, etcd
     if (reading.status != ETCD_OK) reading = get(migration, old.path, true, false);
 
     const etcd_node *node = etcd_response_node(reading.response);
-    if (node && !etcd_node_is_dir(node)) *entry = entry_of(node, reading.index, now_seconds());
+    if (node && etcd_node_is_dir(node) == is_directory(old.path)) *entry = entry_of(migration, node, reading.index, now_seconds());
     else *entry = (struct entry){.path = text_printf("%s", old.path), .as_of_index = reading.index};
     entry->is_in_order = old.is_in_order;
+    entry->key_count = old.key_count;
     free_entry(&old);
     etcd_response_free(reading.response);
 }
@@ -175,11 +187,23 @@ void reread_entries(struct migration *migration, struct entry *entries, size_t c
     etcd_get_options *how = get_options(true, false);
 
     for (size_t i = 0; i < count; i++)
-        if (is_stale(&entries[i])) futures[i] = must_have(etcd_keys_get_async(migration->source, NULL, entries[i].path, how));
+        if (is_stale(&entries[i]) && !is_directory(entries[i].path))
+            futures[i] = must_have(etcd_keys_get_async(migration->source, NULL, entries[i].path, how));
     for (size_t i = 0; i < count; i++) {
         if (futures[i]) replace_entry(migration, &entries[i], futures[i]);
         etcd_future_free(futures[i]);
     }
+    etcd_get_options_free(how);
+}
+
+void reread_directory(struct migration *migration, struct entry *entry)
+{
+    if (!is_stale(entry)) return;
+
+    etcd_get_options *how = get_options(true, false);
+    etcd_future *future = must_have(etcd_keys_get_async(migration->source, NULL, entry->path, how));
+    replace_entry(migration, entry, future);
+    etcd_future_free(future);
     etcd_get_options_free(how);
 }
 

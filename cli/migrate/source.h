@@ -10,8 +10,11 @@ uint64_t fetch_source_index(struct migration *migration, const struct tree *tree
 /* Lists a tree and sets its index. Returns NULL if it does not exist. */
 etcd_response *fetch_tree(struct migration *migration, struct tree *tree);
 
-/* Reads those entries again that are unread, or whose TTL may have been refreshed since they were read. */
+/* Reads those files again that are unread, or whose TTL may have been refreshed since they were read. */
 void reread_entries(struct migration *migration, struct entry *entries, size_t count);
+
+/* The same for one directory. */
+void reread_directory(struct migration *migration, struct entry *entry);
 
 void report_users_and_roles(struct migration *migration);
 
@@ -23,7 +26,7 @@ bool was_created_in_order(const etcd_node *node);
 
 /* The caller frees both results. */
 char *path_of(const etcd_node *node);
-struct entry entry_of(const etcd_node *node, uint64_t as_of_index, double read_at);
+struct entry entry_of(const struct migration *migration, const etcd_node *node, uint64_t as_of_index, double read_at);
 void free_entry(struct entry *entry);
 
 #endif

@@ -2,8 +2,11 @@
 
 #include "../ctl/text.h"
 #include "../failure.h"
+#include "envelope.h"
+#include "inheritance.h"
 #include "leases.h"
 #include "renumber.h"
+#include "ttl_record.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +14,7 @@
 /* The v3 keys of a slot. */
 struct keys {
     char *copy, *record;
+    char *ttl_record;   /* NULL = it is a file */
     char *obstacle;     /* NULL = there can be none */
     char *obstacle_end; /* NULL = it is one key */
     size_t obstacle_length;
@@ -30,6 +34,7 @@ static struct keys keys_of(const struct migration *migration, const struct slot 
         keys.obstacle_length = strlen(keys.obstacle);
         if (!is_directory(path)) keys.obstacle_end = text_printf("%s0", keys.copy);
     }
+    if (is_directory(path)) keys.ttl_record = ttl_record_key(migration, path);
     free(path);
     free(other);
     return keys;
@@ -39,6 +44,7 @@ static void free_keys(struct keys *keys)
 {
     free(keys->copy);
     free(keys->record);
+    free(keys->ttl_record);
     free(keys->obstacle);
     free(keys->obstacle_end);
 }
@@ -111,11 +117,15 @@ static void add_conditions(etcd_kv_txn *txn, const struct slot *slot, const stru
     bool is_marker = is_directory(slot->entry.path);
 
     if (slot->step == STEP_NONE && !is_marker) return;
-    if (is_marker && slot->new_names == 0)
+    if (is_marker && slot->new_names == 0 && slot->step != STEP_PUT)
         built(etcd_kv_txn_if(txn, keys->copy, ETCD_STRLEN, ETCD_KV_CREATE_REVISION, ETCD_EQUAL, etcd_kv_create_revision(slot->copy)));
     else
         built(etcd_kv_txn_if(txn, keys->copy, ETCD_STRLEN, ETCD_KV_MOD_REVISION, ETCD_EQUAL, etcd_kv_mod_revision(slot->copy)));
-    if (slot->step == STEP_NONE) return;
+    if (slot->step == STEP_NONE) {
+        /* The keys below inherit this lease. */
+        if (slot->copy) built(etcd_kv_txn_if(txn, keys->copy, ETCD_STRLEN, ETCD_KV_LEASE, ETCD_EQUAL, etcd_kv_lease(slot->copy)));
+        return;
+    }
     built(etcd_kv_txn_if(txn, keys->record, ETCD_STRLEN, ETCD_KV_MOD_REVISION, ETCD_EQUAL, etcd_kv_mod_revision(slot->stored_record)));
     if (!keys->obstacle || slot->obstacle) return;
     if (keys->obstacle_end)
@@ -136,8 +146,9 @@ static void delete_obstacle(etcd_kv_txn *txn, const struct keys *keys)
 static void put_copy(etcd_kv_txn *txn, const struct slot *slot, const struct keys *keys)
 {
     etcd_kv_put_options *how = must_have(etcd_kv_put_options_new());
+    int64_t lease = slot->lease ? slot->lease : slot->inheritance.lease;
 
-    if (slot->lease) built(etcd_kv_put_options_set_lease(how, slot->lease));
+    if (lease) built(etcd_kv_put_options_set_lease(how, lease));
     built(etcd_kv_txn_put(txn, keys->copy, ETCD_STRLEN, slot->entry.value ? slot->entry.value : "", slot->entry.value_length, how));
     etcd_kv_put_options_free(how);
 }
@@ -153,6 +164,13 @@ static void put_record(etcd_kv_txn *txn, const struct slot *slot, const struct k
     free(text);
 }
 
+/* Whether an earlier marker is gone after the step, so that the record of its TTL must go too. */
+static bool ends_marker(const struct slot *slot)
+{
+    if (!is_directory(slot->entry.path) || !slot->stored_record) return false;
+    return slot->step == STEP_DELETE || slot->step == STEP_DELETE_RECORD || (slot->step == STEP_PUT && !slot->copy);
+}
+
 static void add_writes(etcd_kv_txn *txn, const struct slot *slot, const struct keys *keys)
 {
     enum step step = slot->step;
@@ -162,12 +180,64 @@ static void add_writes(etcd_kv_txn *txn, const struct slot *slot, const struct k
     if (step == STEP_PUT || step == STEP_PUT_RECORD) put_record(txn, slot, keys);
     if (step == STEP_DELETE) built(etcd_kv_txn_delete(txn, keys->copy, ETCD_STRLEN, NULL));
     if (step == STEP_DELETE || step == STEP_DELETE_RECORD) built(etcd_kv_txn_delete(txn, keys->record, ETCD_STRLEN, NULL));
+    if (ends_marker(slot)) built(etcd_kv_txn_delete(txn, keys->ttl_record, ETCD_STRLEN, NULL));
+}
+
+static bool writes_copy(const struct slot *slot)
+{
+    return slot->step == STEP_PUT || slot->step == STEP_DELETE || slot->new_names > 0;
+}
+
+static bool shares_lease(const struct batch *batch)
+{
+    for (size_t i = 0; i < batch->count; i++)
+        if (batch->slots[i].inheritance.lease && writes_copy(&batch->slots[i])) return true;
+    return false;
+}
+
+static void require_rights(const struct migration *migration, etcd_kv_txn *envelope, const struct batch *batch)
+{
+    int64_t last_lease = 0;
+
+    require_prefix(envelope, migration->records);
+    for (const struct slot *slot = batch->slots; slot < batch->slots + batch->count; slot++) {
+        const struct inheritance *inheritance = &slot->inheritance;
+        if (!writes_copy(slot) || (inheritance->lease && inheritance->lease == last_lease)) continue;
+
+        struct keys keys = keys_of(migration, slot);
+        if (inheritance->lease) {
+            keys.copy[strlen(migration->root) + inheritance->path_length] = '\0';
+            require_prefix(envelope, keys.copy);
+            last_lease = inheritance->lease;
+        } else {
+            require_key(envelope, keys.copy);
+        }
+        if (slot->step == STEP_PUT && slot->obstacle) delete_obstacle(envelope, &keys);
+        free_keys(&keys);
+    }
+}
+
+static etcd_status send(const struct migration *migration, const struct batch *batch, const etcd_kv_txn *txn, etcd_error **error)
+{
+    etcd_kv_response *response = NULL;
+    etcd_status status = ETCD_OK;
+
+    if (shares_lease(batch)) {
+        etcd_kv_txn *envelope = new_envelope(txn);
+        require_rights(migration, envelope, batch);
+        status = commit_envelope(migration, envelope, error);
+        etcd_kv_txn_free(envelope);
+        return status;
+    }
+    status = etcd_kv_commit(migration->destination, NULL, txn, &response, error);
+    if (status == ETCD_OK && !etcd_kv_response_succeeded(response)) status = ETCD_ERR_CONDITION;
+    etcd_kv_response_free(response);
+    return status;
 }
 
 static etcd_status commit(const struct migration *migration, const struct batch *batch, etcd_error **error)
 {
     etcd_kv_txn *txn = must_have(etcd_kv_txn_new());
-    etcd_kv_response *response = NULL;
     struct keys keys[MAX_SLOTS] = {0};
 
     for (size_t i = 0; i < batch->count; i++) {
@@ -182,9 +252,7 @@ static etcd_status commit(const struct migration *migration, const struct batch 
     built(etcd_kv_txn_else(txn));
     built(etcd_kv_txn_put(txn, migration->records, ETCD_STRLEN, "", 0, NULL));
 
-    etcd_status status = etcd_kv_commit(migration->destination, NULL, txn, &response, error);
-    if (status == ETCD_OK && !etcd_kv_response_succeeded(response)) status = ETCD_ERR_CONDITION;
-    etcd_kv_response_free(response);
+    etcd_status status = send(migration, batch, txn, error);
     etcd_kv_txn_free(txn);
     return status;
 }
@@ -197,6 +265,7 @@ etcd_status write_batch(const struct migration *migration, struct batch *batch, 
     if (!has_steps) return ETCD_OK;
 
     etcd_status status = grant_leases(migration, batch, error);
+    if (status == ETCD_OK) status = outlast_files(migration, batch, error);
     if (status == ETCD_OK) status = assign_names(migration, batch, error);
     if (status == ETCD_OK) status = commit(migration, batch, error);
     if (!*error || etcd_error_outcome(*error) == ETCD_NOT_APPLIED) revoke_unused_leases(migration, batch, status == ETCD_OK);

@@ -37,3 +37,13 @@ v2 set /app/name market
 v2 rm /app/queue/00000000000000000006
 migrate 0 --renumber; expect_out_has "1 copied, 1 deleted"
 expect has /app/ market
+
+# Those copies were made without --directory-ttls, so they get no TTL. A new directory gets its own, and a record that is as fixed.
+fill PUT /keys/app 1 'dir=true&prevExist=true&ttl=500'
+v2 mk /new --ttl 500
+migrate 0 --renumber --directory-ttls
+expect_finding "TTL left out" /app/
+expect test "$(field /app/ Lease) $(field /app/name Lease)" = "0 0"
+etcdc ctl get --prefix etcdc-migrate/
+expect grep -qzP '/new/\n[0-9a-f]+ cbf29ce484222325 0 ffffffffffffffff\n' <<<"$out"
+expect grep -qzP ":ttl/new/\n$(printf %x "$(field /new/ Lease)") [0-9a-f]+ [0-9a-f]+\n" <<<"$out"

@@ -19,7 +19,7 @@ wrong "Did you mean '--json'?" get /a -json
 wrong "there is no command" "$(printf 'get%0100d' 0)"
 # These abbreviations are older than the options of migrate that begin alike.
 wrong "get has no option --recursive" get /a --f --r --re
-wrong "get has no option --dir" get /a --d
+wrong "get has no option --dir" get /a --d --di
 wrong "get has no option --to" get /a --to http://127.0.0.1:1
 wrong "--protocol: is 'v4', but must be auto, v2 or v3" get /a --protocol v4
 wrong "migrate has no option --protocol" migrate --protocol v2

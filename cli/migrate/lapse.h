@@ -1,0 +1,11 @@
+/* The copy of a directory can expire while its source is refreshed, during an outage or between two runs. Its records then say that a
+ * program has deleted every key, so they have to go before the directory can be copied again. */
+#ifndef ETCDC_MIGRATE_LAPSE_H
+#define ETCDC_MIGRATE_LAPSE_H
+
+#include "migration.h"
+
+/* Deletes those records, and returns true, if the copy of the entry's directory has lapsed. */
+bool forget_lapsed(struct migration *migration, const struct entry *entry);
+
+#endif
