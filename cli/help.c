@@ -85,7 +85,7 @@ static const char exit_codes_text[] =
     "exit codes\n"
     "  0  done; watch: ended by SIGINT, SIGTERM or --count\n"
     "  1  no such key\n"
-    "  2  wrong usage, or an argument that cannot be used; nothing was sent\n"
+    "  2  wrong usage, or an argument that cannot be used; nothing was changed\n"
     "  3  the comparison failed, or the key exists already; migrate: the sides differ\n"
     "  4  no endpoint gave a usable answer\n"
     "  5  --timeout was over\n"

@@ -2,10 +2,8 @@
 #ifndef ETCDC_MIGRATE_RETRY_H
 #define ETCDC_MIGRATE_RETRY_H
 
+#include "../failure.h"
 #include "migration.h"
-
-#define AT_SOURCE "(source)"
-#define AT_DESTINATION "(destination)"
 
 bool is_transient(const etcd_error *error);
 

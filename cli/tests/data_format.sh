@@ -38,12 +38,13 @@ v2 rm /app/queue/00000000000000000006
 migrate 0 --renumber; expect_out_has "1 copied, 1 deleted"
 expect has /app/ market
 
-# Those copies were made without --directory-ttls, so they get no TTL. A new directory gets its own, and a record that is as fixed.
-fill PUT /keys/app 1 'dir=true&prevExist=true&ttl=500'
+# A copy of 0.5.0 gets no TTL. A new directory does, and its two records must stay readable too.
+v2 mk /old --ttl 500
+copy /old/ /old/ '' 'cbf29ce484222325 0 0'
 v2 mk /new --ttl 500
 migrate 0 --renumber --directory-ttls
-expect_finding "TTL left out" /app/
-expect test "$(field /app/ Lease) $(field /app/name Lease)" = "0 0"
+expect_finding "TTL left out" /old/
+expect test "$(field /old/ Lease)" = 0
 etcdc ctl get --prefix etcdc-migrate/
 expect grep -qzP '/new/\n[0-9a-f]+ cbf29ce484222325 0 ffffffffffffffff\n' <<<"$out"
 expect grep -qzP ":ttl/new/\n$(printf %x "$(field /new/ Lease)") [0-9a-f]+ [0-9a-f]+\n" <<<"$out"

@@ -1,9 +1,12 @@
 # shellcheck shell=bash
 # What the tests of --directory-ttls share.
+
+# etcd 3.5 fails the update of a directory over v2.
+source_version=3.4
+"$(dirname "$0")/../../scripts/etcd-version" $source_version >/dev/null || exit $(($? == 3 ? 0 : 1))
 # shellcheck source=cli/tests/migration/sides.sh
 . "$(dirname "$0")/migration/sides.sh"
 
-# These need a source of etcd 3.4, because 3.5 fails the update of a directory.
 set_ttl() { fill PUT "/keys$1" 1 "dir=true&prevExist=true&ttl=$2"; }
 refresh() { fill PUT "/keys$1" 1 "dir=true&prevExist=true&refresh=true&ttl=$2"; }
 

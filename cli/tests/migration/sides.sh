@@ -3,7 +3,7 @@
 # shellcheck source=cli/tests/expect.sh
 . "$(dirname "$0")/expect.sh"
 
-export ETCD_TEST_SERVER=with-v2
+export ETCD_TEST_SERVER=${source_version:-with-v2}
 start_cluster "$SCRATCH" --enable-v2=true --unsafe-no-fsync --bcrypt-cost 4
 # shellcheck disable=SC2154 # start_cluster sets it
 sides=(--endpoints "$endpoints" --to "$ETCD_ENDPOINTS")
