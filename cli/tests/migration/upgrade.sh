@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# upgrade.sh ORIGINAL OURS: the steps of docs/guide/migrating.md, on three members. The arguments are one program, built with Go's
+# upgrade.sh ORIGINAL OURS: steps 3 to 10 of docs/guide/migrating.md, on three members. The arguments are one program, built with Go's
 # v2 client and with its replacement.
 # shellcheck disable=SC2154 # start_cluster sets endpoints and client_urls
 set -euo pipefail
