@@ -79,7 +79,8 @@ migrate 0 /a --force --dry-run
 expect_out_has " 3 to delete"
 migrate 0 / /b/_h --force
 expect_kept ""
-migrate 0 / /b/_h --verify
+migrate 0 --verify
+expect lacks /b/_h
 
 # A stage may be a single key, which later runs need not name. A dry run or a comparison makes no stage.
 write /single /s/alone /s/_h/hidden /s/again /s/other
