@@ -231,9 +231,10 @@ def test_a_ttl_that_is_not_shortened_starts_again(v3_side: Side, native: Client,
     make_directory(v3_side, DAY)
     add_foreign_key(native, v3_side.root)
     lease = lease_of(native, f"{v3_side.root}/")
-    wait_until(lambda: native.leases.get(lease).ttl < DAY - 1)
-    before = v3_side.client.read(v3_side.root).expiration
-    assert change(v3_side.client, v3_side.root, DAY - 1).expiration > before
+    wait_until(lambda: native.leases.get(lease).ttl < DAY - 2)
+    left = native.leases.get(lease).ttl
+    change(v3_side.client, v3_side.root, DAY - 1)
+    assert native.leases.get(lease).ttl > left
     assert lease_of(native, f"{v3_side.root}/") == lease
 
 
