@@ -208,11 +208,16 @@ fn store_watch_expire() {
     space.put("foofoo", "barbarbar", ttl(1000));
     let last = space.put("foodir", "", Set { dir: true, ..ttl(1000) });
     let watcher = space.watch_after(last, "", true);
-    assert_eq!(next_told(&watcher), expired(&space, "foo", "bar"));
-    assert_eq!(next_told(&watcher), expired(&space, "foofoo", "barbarbar"));
-    let event = next(&watcher);
-    assert_eq!((event.action.as_str(), &node(&event).key), ("expire", &space.key("foodir")));
-    assert!(node(&event).is_dir);
+    let mut events = [(); 3].map(|()| next(&watcher));
+    // v3 revokes the leases that are due at once concurrently.
+    if by_protocol(false, true) {
+        events.sort_by_key(|event| node(event).created_index);
+    }
+    for (event, (name, before)) in events.iter().zip([("foo", "bar"), ("foofoo", "barbarbar"), ("foodir", "")]) {
+        let told = (event.action.clone(), node(event).key.clone(), prev_node(event).value.clone());
+        assert_eq!(told, expired(&space, name, before));
+        assert_eq!(node(event).is_dir, name == "foodir");
+    }
 }
 
 #[test]

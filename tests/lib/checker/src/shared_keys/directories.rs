@@ -76,6 +76,7 @@ impl Directory<'_> {
                 && !leadership.has_changed_between(update.start.saturating_sub(ttl * SECOND), version.known_at);
             let is_inside = version.known_at < update.start || is_written_in_time;
             update.index().is_some()
+                && update.end < call.start
                 && is_inside
                 && self.gone_at(update, call, leadership).is_some_and(|gone_at| gone_at < call.start)
         })

@@ -230,6 +230,7 @@ fn a_file_stays_until_its_directory_expires() {
 fn then_it_goes_unless_a_key_with_a_ttl_has_renewed_the_directory() {
     assert_eq!(broken(registered(&[plain_listing(4000, 1)])), []);
     assert_eq!(broken(registered(&[plain_listing(4100, 1)])), [KeyGoes]);
+    assert_eq!(broken(registered(&[plain_listing(2000, 1), directory(2500, 10, Some(3))])), []);
     let beat = call(2000, "/dir/beat", Request::Set { value: "2".to_owned(), ttl: Some(2) }, 2);
     let beating = |at| Call { listed_at: Some(1), ..plain_listing(at, 1) };
     assert_eq!(broken(registered(&[beat.clone(), beating(6000)])), []);
