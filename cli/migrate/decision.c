@@ -53,8 +53,8 @@ static void decide_removal(const struct migration *migration, struct slot *slot)
 /* --no-markers also removes those of earlier runs, except above its paths, where they serve other programs too. */
 static void decide_without_marker(struct slot *slot)
 {
-    if (slot->is_implied || !slot->stored_record) choose(slot, STEP_NONE, FOUND_NOTHING);
-    else if (!slot->copy) choose(slot, STEP_DELETE_RECORD, FOUND_NOTHING);
+    if (slot->is_implied || !slot->stored_record) return;
+    if (!slot->copy) choose(slot, STEP_DELETE_RECORD, FOUND_NOTHING);
     else if (slot->inheritance.lease) choose(slot, STEP_NONE, FOUND_WOULD_EXPIRE);
     else if (is_untouched(slot)) choose(slot, STEP_DELETE, FOUND_DELETED);
     else choose(slot, STEP_NONE, FOUND_NEWER);

@@ -65,8 +65,8 @@ wait_until lacks /beat
 wait_until lacks_records /beat
 
 # A copy that expires while the follower stands still comes back, whether a key is written there or not.
-v2 mk /quiet --ttl 4
-v2 mk /written --ttl 4
+v2 mk /quiet --ttl 8
+v2 mk /written --ttl 8
 v2 set /quiet/key key
 v2 set /written/key key
 wait_until has /written/ key
