@@ -74,8 +74,9 @@ static void decide_directory(const struct migration *migration, struct slot *slo
     else if (is_left_to_expire(migration, slot)) choose(slot, STEP_NONE, FOUND_WOULD_EXPIRE);
     else if (slot->copy && !slot->obstacle) choose(slot, STEP_NONE, FOUND_SAME);
     else if (slot->stored_record && !migration->source_wins) choose(slot, STEP_NONE, FOUND_NEWER);
-    else if (would_expire(migration, slot)) choose(slot, STEP_NONE, FOUND_WOULD_EXPIRE);
     else choose(slot, STEP_PUT, FOUND_COPIED);
+
+    if (slot->step == STEP_PUT && would_expire(migration, slot)) choose(slot, STEP_NONE, FOUND_WOULD_EXPIRE);
 }
 
 static void decide_file(const struct migration *migration, struct slot *slot)
