@@ -44,6 +44,10 @@ pub fn has_lease(key: Bytes, lease: i64) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Lease, TargetUnion::Lease(lease))
 }
 
+pub fn has_lease_above(key: Bytes, lease: i64) -> Compare {
+    compare(key, CompareResult::Greater, CompareTarget::Lease, TargetUnion::Lease(lease))
+}
+
 /// A missing key has revision 0.
 pub fn was_changed_at(key: Bytes, revision: i64) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Mod, TargetUnion::ModRevision(revision))

@@ -62,7 +62,7 @@ pub async fn send(
                             exchange.progress.start_resend();
                             is_in_doubt = true;
                         }
-                        // The steps do not tell whether the server has got a request that is no write.
+                        // The steps do not tell whether the server has got a read, and a renewal counts as one.
                         is_in_doubt |= !exchange.request.effect.is_write();
                         exchange.discard_copy();
                         pause = next_pause;

@@ -3,9 +3,7 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use etcd_client::testing::messages::{
-    AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, Permission, permission,
-};
+use etcd_client::testing::messages::{AuthNamesResponse, AuthRoleGetResponse, Permission, permission};
 use etcd_test_harness::KvPut;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::scripted_grpc::frame::Frame;
@@ -128,7 +126,7 @@ fn a_success_that_makes_no_sense_does_not_say_that_nothing_was_done() {
 
 fn changes_members_or_users(call: &GrpcCall) -> bool {
     let is_of = |service| call.method.starts_with(service);
-    let is_question = ["List", "Get", "Status"].iter().any(|question| call.method.ends_with(question));
+    let is_question = ["List", "Get", "Authenticate"].iter().any(|question| call.method.ends_with(question));
     (is_of("/etcdserverpb.Cluster/") || is_of("/etcdserverpb.Auth/")) && !is_question
 }
 
@@ -139,9 +137,10 @@ fn what_is_there(call: &GrpcCall, name: &str) -> Option<GrpcReply> {
         AuthNamesResponse { names, ..AuthNamesResponse::default() }.encode_to_vec()
     };
     Some(GrpcReply::message(&match call.method.rsplit('/').next()? {
-        "AuthStatus" => {
-            AuthStatusResponse { enabled: name == "auth disable", ..AuthStatusResponse::default() }.encode_to_vec()
+        "Authenticate" if name == "auth disable" => {
+            return Some(GrpcReply::refusal(3, "etcdserver: authentication failed, invalid user ID or password"));
         }
+        "Authenticate" => return Some(GrpcReply::refusal(9, "etcdserver: authentication is not enabled")),
         "RoleList" => names(&["r", "s"]),
         "UserGet" if name == "user revoke" => names(&["r"]),
         "RoleGet" => {

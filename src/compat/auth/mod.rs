@@ -15,12 +15,12 @@ use prost::Message;
 
 use super::unary;
 use super::unary::V2Error;
-use crate::cluster::attempt::Failed;
 use crate::cluster::call::Answered;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
+use crate::v3::Api;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
@@ -31,7 +31,6 @@ use crate::v3::wire::messages::{
     AuthenticateRequest, AuthenticateResponse,
 };
 use crate::v3::wire::method;
-use crate::v3::{Api, endpoint_attempt, refusal};
 
 /// The name of the user and of the role that have every permission.
 pub const ROOT: &str = "root";
@@ -83,7 +82,8 @@ pub async fn revision(api: Api) -> Result<u64> {
     }
 }
 
-/// Sent without a token, so it needs no permission: an auth failure also shows that auth is enabled.
+/// Logs in as a user that cannot exist, which needs no permission. The reason for the refusal shows whether auth is enabled.
+/// `AuthStatus` would pass through Raft's log, and crash the members of a cluster that are still on etcd 3.4.
 struct IsEnabled;
 
 impl Procedure for IsEnabled {
@@ -93,28 +93,12 @@ impl Procedure for IsEnabled {
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let status = attempt.send_with_token::<AuthStatusResponse>(method::AUTH_STATUS, &AuthEmptyRequest {}, None);
-            match status.await {
-                Ok(response) => Ok(Value::Flag(response.enabled)),
-                Err(AttemptError::Refused(refusal)) if refusal::is_auth_failure(&refusal) => Ok(Value::Flag(true)),
-                // The client's certificate names somebody who is no user.
-                Err(AttemptError::Refused(refusal)) if RefusalCode::UserNotFound.is(&refusal) => Ok(Value::Flag(true)),
-                // The method does not exist before etcd 3.5.
-                Err(AttemptError::Failed(Failed::NotSent(error))) if error.status() == Status::ApiNotServed => {
-                    refuses_logins(attempt).await.map(Value::Flag)
-                }
-                Err(attempt_error) => Err(attempt_error),
+            let request = AuthenticateRequest::default();
+            match attempt.send_with_token::<AuthenticateResponse>(method::AUTHENTICATE, &request, None).await {
+                Err(AttemptError::Refused(refusal)) => Ok(Value::Flag(!RefusalCode::AuthNotEnabled.is(&refusal))),
+                response => response.map(|_| Value::Flag(true)),
             }
         })
-    }
-}
-
-/// Logs in as a user that cannot exist. The reason for the refusal shows whether auth is enabled.
-async fn refuses_logins(attempt: EndpointAttempt<'_>) -> endpoint_attempt::Result<bool> {
-    let request = AuthenticateRequest::default();
-    match attempt.send_with_token::<AuthenticateResponse>(method::AUTHENTICATE, &request, None).await {
-        Err(AttemptError::Refused(refusal)) => Ok(!RefusalCode::AuthNotEnabled.is(&refusal)),
-        response => response.map(|_| true),
     }
 }
 

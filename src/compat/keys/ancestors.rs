@@ -6,6 +6,7 @@
 use bytes::Bytes;
 
 use super::call::KeysCall;
+use super::lease;
 use super::lease_query::WINDOW;
 use super::tree_key::TreeKey;
 use crate::net::grpc::status::Code;
@@ -90,7 +91,8 @@ impl Ancestors {
         let mut is_above_rights = false;
         for (level, above) in upwards.into_iter().enumerate() {
             match sight_of(above.directory()) {
-                Some(Sight::Present(_)) if is_above_rights => break,
+                // Above a denied marker only a directory's TTL matters, for which the write has to be refused.
+                Some(Sight::Present(marker)) if is_above_rights && !lease::is_of_directory(marker.lease) => break,
                 Some(Sight::Present(marker)) if level >= lost_levels || marker.lease != 0 => {
                     ancestors.anchor = Some(above);
                     break;

@@ -9,12 +9,11 @@ use super::call::KeysCall;
 use super::directory_refusals as refusals;
 use super::lease;
 use super::tree_key::end_of;
-use crate::compat::txn::{Responses, envelope, has_lease, nested, read};
+use crate::compat::txn::{Responses, envelope, has_lease, nested};
 use crate::net::grpc::status::Code;
-use crate::rt::future::join;
 use crate::types::keys::Ttl;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
-use crate::v3::wire::messages::{Compare, KeyValue, RangeRequest, RequestOp, ResponseHeader, TxnRequest, TxnResponse};
+use crate::v3::wire::messages::{Compare, KeyValue, RequestOp, ResponseHeader, TxnRequest, TxnResponse};
 use crate::v3::wire::method;
 
 /// What a write takes to be the lease of a flat key, the *source*.
@@ -112,29 +111,22 @@ impl Inheritance {
 
     /// Renews the directory if it would end before a key with this TTL, which has a lease of its own.
     async fn outlast(&self, call: KeysCall<'_>, directory: &Bytes, ttl: Ttl) -> Result<()> {
-        let asking = lease::time_to_live(call.attempt, self.source_lease);
-        let (left, permission) = join(asking, require_permission_to_read(call, directory)).await;
-        permission?;
-        let left = left?;
+        let left = lease::time_to_live(call.attempt, self.source_lease).await?;
         // The transaction finds out what has become of the directory.
         if left.granted_ttl == 0 {
             return Ok(());
         }
-        if lease::seconds(ttl) > left.granted_ttl {
+        // etcd raises a TTL to its minimum.
+        let seconds = call.state.known_leases.last(call.lease).map_or(0, |own| own.seconds()).max(lease::seconds(ttl));
+        if seconds > left.granted_ttl {
             return Err(refusals::key_outlasts_directory(call, directory, left.granted_ttl));
         }
-        if lease::seconds(ttl) > left.ttl {
+        if seconds > left.ttl {
+            // Old members let anybody renew a lease, so a writer that is denied again and again would keep the directory alive.
+            let check_of_rights = envelope(Vec::new(), directory.clone(), end_of(directory));
+            call.attempt.send_auxiliary::<TxnResponse>(method::TXN, &check_of_rights).await?;
             lease::renew(call.attempt, self.source_lease).await?;
         }
         Ok(())
     }
-}
-
-/// Old members let anybody renew a lease, so a writer that is denied again and again would keep the directory alive.
-/// The read never runs.
-async fn require_permission_to_read(call: KeysCall<'_>, directory: &Bytes) -> Result<()> {
-    let range =
-        RangeRequest { key: directory.clone(), range_end: end_of(directory), serializable: true, ..Default::default() };
-    let request = TxnRequest { failure: vec![read(range)], ..Default::default() };
-    call.attempt.send_auxiliary::<TxnResponse>(method::TXN, &request).await.map(drop)
 }

@@ -21,9 +21,12 @@ use crate::v3::wire::method;
 
 /// The id of a file's lease starts with "v2k", and that of a directory's with "v2d". Any other lease may hold keys that the
 /// library does not know of.
-const FILE_TAG: i64 = 0x0076_326b;
-const DIRECTORY_TAG: i64 = 0x0076_3264;
+const FILE_TAG: i64 = 0x76_326b;
+const DIRECTORY_TAG: i64 = 0x76_3264;
 const TAG_SHIFT: u32 = 40;
+
+/// The ids of files' leases are all above this one.
+pub const LAST_DIRECTORY_ID: i64 = ((DIRECTORY_TAG + 1) << TAG_SHIFT) - 1;
 
 /// Set in the id of a lease granted for a refresh, so that watches can recognize the refresh and report no event.
 const REFRESH_BIT: i64 = 1 << (TAG_SHIFT - 1);

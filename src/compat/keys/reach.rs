@@ -4,6 +4,14 @@
 //! its own key and the marker of its parent. It names more of its ancestors if that marker is missing, and less if it is
 //! denied. Its transaction nests nothing, because old members do not check the permissions of nested operations and new ones do.
 //!
+//! | the transaction | what the next one names |
+//! |---|---|
+//! | finds the parent's marker missing | also that marker, and the one above it |
+//! | finds a higher marker missing | the ancestors that a survey finds |
+//! | finds another lease than it expected | the same, with that lease |
+//! | finds a file where the tree has no place for one | that file and its parent's marker |
+//! | is denied | only the file; if that is missing, what a survey finds readable; then a marker less each time |
+//!
 //! etcd counts all keys of a range, even for a limit of 1. So the range of an ancestor is read only if it has no marker.
 
 use bytes::Bytes;
@@ -12,11 +20,13 @@ use super::ancestors::{Ancestors, Basis};
 use super::call::KeysCall;
 use super::conditions::no_directory;
 use super::inheritance::Inheritance;
+use super::lease::LAST_DIRECTORY_ID;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
 use crate::common::error;
 use crate::compat::txn::{
-    Responses, exists, has_lease, is_missing, never, put, read_first, read_key, read_one, with_compared_reads,
+    Responses, exists, has_lease, has_lease_above, is_missing, never, put, read_first, read_key, read_one,
+    with_compared_reads,
 };
 use crate::net::grpc::status::Code;
 use crate::v3::endpoint_attempt::{AttemptError, Result};
@@ -85,6 +95,8 @@ pub struct Reach {
     inheritance: Option<Inheritance>,
     /// Whether the last transaction has expected the wrong lease.
     had_wrong_lease: bool,
+    /// Whether a lookup has shown the lease of the file itself.
+    knows_lease_of_file: bool,
 }
 
 impl Reach {
@@ -104,6 +116,7 @@ impl Reach {
             has_own_ttl: call.lease != 0,
             inheritance: None,
             had_wrong_lease: false,
+            knows_lease_of_file: false,
         }
     }
 
@@ -154,7 +167,7 @@ impl Reach {
     }
 
     /// With `Extent::ExistingFile` a create cannot succeed, but its lookup tells whether the file exists.
-    fn may_create(&self) -> bool {
+    pub fn may_create(&self) -> bool {
         self.goal == Goal::Create && self.extent != Extent::ExistingFile
     }
 
@@ -169,7 +182,7 @@ impl Reach {
         }
         // A user who may not see the parent must at least not take the file from the lease of its directory.
         let is_parent_hidden = self.ancestors.parent().is_none() && !self.has_directory();
-        (is_parent_hidden && !self.has_own_ttl).then(|| self.key.file())
+        is_parent_hidden.then(|| self.key.file())
     }
 
     /// Comparisons that hold if the tree has a place for the key.
@@ -189,15 +202,23 @@ impl Reach {
         } else {
             conditions.push(never(self.key.directory()));
         }
-        if let Some(inheritance) = &self.inheritance {
-            // Each write gives a file with a TTL another lease, so a busy neighbour could win that comparison for ever.
-            let is_own_lease =
-                inheritance.source_lease() != inheritance.lease() && *inheritance.source() == self.key.file();
-            if !is_own_lease {
-                conditions.push(inheritance.condition());
-            }
-        }
+        conditions.extend(self.lease_condition());
         conditions
+    }
+
+    fn lease_condition(&self) -> Option<Compare> {
+        let inheritance = self.inheritance.as_ref()?;
+        if *inheritance.source() != self.key.file() || inheritance.lease() != 0 {
+            return Some(inheritance.condition());
+        }
+        // Each write gives a file with a TTL another lease, so a busy neighbour could win an exact comparison for ever.
+        if self.knows_lease_of_file {
+            None
+        } else if self.has_own_ttl {
+            Some(has_lease_above(self.key.file(), LAST_DIRECTORY_ID))
+        } else {
+            Some(inheritance.condition())
+        }
     }
 
     /// The puts of the missing markers.
@@ -311,10 +332,14 @@ impl Reach {
 
     /// Reads the responses to `lookup`. Returns None if the reach has changed, and the transaction is to be sent again.
     pub fn examine(&mut self, responses: &mut Responses) -> error::Result<Option<Found>> {
-        self.had_wrong_lease = match &mut self.inheritance {
-            Some(inheritance) => inheritance.learn(responses.read_one()?.as_ref()),
-            None => false,
-        };
+        self.had_wrong_lease = false;
+        if let Some(inheritance) = &mut self.inheritance {
+            self.had_wrong_lease = inheritance.learn(responses.read_one()?.as_ref());
+            if *inheritance.source() == self.key.file() && !self.knows_lease_of_file {
+                self.knows_lease_of_file = true;
+                self.had_wrong_lease = true;
+            }
+        }
         if self.has_file()
             && let Some(file) = responses.read_one()?
         {

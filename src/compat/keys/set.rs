@@ -5,7 +5,7 @@
 use bytes::Bytes;
 
 use super::call::{Change, KeysCall, Written};
-use super::conditions::{SetKind, comparisons, expected_value, is_met, mismatch};
+use super::conditions::{SetKind, comparisons, expected_value, is_met, mismatch, no_directory};
 use super::directory::{self, DirectoryUpdate};
 use super::lease::Reason;
 use super::reach::{Found, Goal, Reach, Subject, marker};
@@ -105,7 +105,10 @@ impl Set<'_> {
                     if is_met(&file, value, self.options.prev_index) && reach.adapt_to_file() {
                         continue;
                     }
-                    mismatch(&file, value, self.options.prev_index)?
+                    match self.kind {
+                        SetKind::Set => StoreError::not_a_file(key),
+                        _ => mismatch(&file, value, self.options.prev_index)?,
+                    }
                 }
                 (_, Found::Directory(first)) if self.may_update_a_directory() => {
                     let call = KeysCall { lease: 0, ..call };
@@ -131,6 +134,10 @@ impl Set<'_> {
             compare.extend(comparisons(key, self.expected_value.clone(), self.options.prev_index));
         }
         compare.extend(reach.conditions());
+        // The keys that the file hides would not get the lease of the new marker.
+        if self.makes_a_directory() && !reach.may_create() {
+            compare.extend(no_directory(key));
+        }
 
         let lease = if call.lease != 0 { call.lease } else { reach.inherited_lease() };
         let mut success = Vec::new();

@@ -2,7 +2,8 @@
 //! etcd 3.7 would leave out the leases with them.
 
 use super::tree_key::TreeKey;
-use crate::v3::endpoint_attempt::{EndpointAttempt, Result};
+use crate::cluster::attempt::Failed;
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::wire::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader};
 use crate::v3::wire::method;
 
@@ -36,7 +37,16 @@ impl TreePages {
 
     pub async fn next(&mut self, attempt: EndpointAttempt<'_>) -> Result<Page> {
         let request = &mut self.0;
-        let response: RangeResponse = attempt.send_auxiliary(method::RANGE, request).await?;
+        let response: RangeResponse = loop {
+            match attempt.send_auxiliary(method::RANGE, request).await {
+                // It is over the client's limit.
+                Err(AttemptError::Failed(Failed::Final(_))) if request.limit > 1 => {
+                    request.limit = (request.limit / 8).max(1)
+                }
+                result => break result?,
+            }
+        };
+        let page_bytes = PAGE_BYTES.min(attempt.api.config().max_body / 2);
         let header = response.header.unwrap_or_default();
         let keys = response.kvs;
         let bytes: usize = keys.iter().map(|kv| kv.key.len() + kv.value.len()).sum();
@@ -44,12 +54,12 @@ impl TreePages {
             request.revision = header.revision;
         }
         if let Some(last) = keys.last() {
-            let fitting = PAGE_BYTES / (bytes / keys.len()).max(1);
+            let fitting = page_bytes / (bytes / keys.len()).max(1);
             request.limit = i64::try_from(fitting.clamp(1, PAGE_KEYS)).unwrap_or(1);
             request.key = [&last.key[..], b"\0"].concat().into();
         }
         let is_last = !response.more || keys.is_empty();
-        let is_full = keys.len() >= PAGE_KEYS || bytes >= PAGE_BYTES / 2;
+        let is_full = keys.len() >= PAGE_KEYS || bytes >= page_bytes / 2;
         Ok(Page { header, keys, is_last, is_full })
     }
 }

@@ -226,6 +226,23 @@ fn a_thousand_keys_move_and_more_can_still_be_refreshed() {
 }
 
 #[test]
+fn a_tree_moves_that_is_larger_than_the_limit_of_a_response() {
+    let store = Store::empty();
+    for number in 0..30 {
+        store.client.set(&format!("/d/{number}"), &"x".repeat(5000)).expect("a set");
+    }
+    update(&config(&store.server).max_response_bytes(20_000).build(), "/d", Some(600)).expect("a move");
+    assert_eq!(keys_on(&store, lease_of(&store, "/d/")).len(), 31);
+}
+
+#[test]
+fn a_directory_does_not_replace_a_file_that_hides_keys() {
+    let store = Store::with(&["/d", "/d/hidden", "/without/marker"]);
+    refused(make(&store.client, "/d", 600), ETCD_API_NOT_FILE);
+    make(&store.client, "/without/marker", 600).expect("a file that hides nothing");
+}
+
+#[test]
 fn changes_beside_a_writer_leave_all_keys_on_one_lease() {
     let store = Store::empty();
     let client = &store.client;

@@ -7,7 +7,7 @@ use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Set, Watch};
-use etcd_test_support::EtcdServer;
+use etcd_test_support::{EtcdServer, wait_until};
 
 use crate::kv::store::{assert_names, config, refused, v3_only};
 
@@ -134,6 +134,8 @@ fn a_tenant_gives_its_own_directory_a_ttl() {
 fn refuse_writers_of_a_part(server: &EtcdServer, root: &Client, user: &str) {
     add_user(root, user, "/shared/part/*");
     root.auth().role_grant(user, &["/shared/key"], ETCD_READ_WRITE).expect("a permission");
+    root.auth().role_grant(user, &["/shared/"], ETCD_READ).expect("a permission");
+    root.auth().role_grant(user, &["/shared/hidden/new/*"], ETCD_READ_WRITE).expect("a permission");
     root.set_with(None, "/shared", "", &Set { dir: true, ..with_ttl() }).expect("a directory");
     root.set("/shared/part/key", "1").expect("a set");
     let revision = root.set("/shared/key", "1").expect("a set").index;
@@ -144,6 +146,8 @@ fn refuse_writers_of_a_part(server: &EtcdServer, root: &Client, user: &str) {
         narrow.create_in_order("/shared/part", "2", None),
         narrow.set("/shared/key", "2"),
         narrow.update("/shared/key", "2"),
+        narrow.set_with(None, "/shared/key", "2", &with_ttl()),
+        narrow.set("/shared/hidden/new/key", "2"),
     ] {
         assert_names(&refused(result, ETCD_API_UNAUTHORIZED), &["'/shared' has a TTL", "have that TTL removed"]);
     }
@@ -155,6 +159,18 @@ fn refuse_writers_of_a_part(server: &EtcdServer, root: &Client, user: &str) {
 fn a_writer_needs_rights_to_the_whole_directory_that_has_a_ttl() {
     let (server, root) = start();
     refuse_writers_of_a_part(&server, &root, "narrow");
+}
+
+#[test]
+fn a_writer_that_is_denied_does_not_renew_the_directory() {
+    let (server, root) = start();
+    add_user(&root, "narrow", "/shared/key");
+    root.auth().role_grant("narrow", &["/shared/*"], ETCD_READ).expect("a permission");
+    root.set_with(None, "/shared", "", &Set { dir: true, ..with_ttl() }).expect("a directory");
+    let left = || root.get("/shared").expect("a listing").node.expect("a node").ttl;
+    wait_until("a second has passed", || left() < 600);
+    refused(login(&server, "narrow").set_with(None, "/shared/key", "1", &with_ttl()), ETCD_API_UNAUTHORIZED);
+    assert!(left() < 600);
 }
 
 #[test]
@@ -234,6 +250,8 @@ mod slow {
         let root = login(&cluster[0], "root");
         add_user(&root, "tenant", "/teams/a/*");
         root.auth().role_grant("tenant", &["/*"], ETCD_READ).expect("a permission");
+        // A member on 3.4 would crash on the request with which 3.5 tells this.
+        assert!(login(&cluster[1], "root").auth().status().expect("an answer"));
         work_as_tenant(&cluster[0]);
         work_as_tenant(&cluster[1]);
         refuse_writers_of_a_part(&cluster[0], &root, "at-old");

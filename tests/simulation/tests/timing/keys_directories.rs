@@ -90,6 +90,18 @@ fn a_child_renews_its_directory_only_if_it_would_outlast_it() {
 }
 
 #[test]
+fn a_child_whose_ttl_etcd_has_raised_to_its_minimum_renews_by_that() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        register(&client, 10);
+        sleep(ms(8900));
+        client.set_with(None, "/d/own", "v", &ttl(1)).expect("a set");
+        client.delete("/d/own").expect("a delete");
+        assert_ends_in(world, 10);
+    });
+}
+
+#[test]
 fn a_refused_call_renews_nothing() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
