@@ -63,12 +63,13 @@ static bool is_still_there(struct migration *migration, struct entry *directory)
     return false;
 }
 
-/* A key would make its directory again, whose copy had a TTL. Returns whether the batch has to be decided anew. */
+/* The copy of a directory that had a TTL is gone, and a key would make it again, or would pass for deleted with it.
+ * Returns whether the batch has to be decided anew. */
 static bool settle_expired_directory(struct migration *migration, const struct batch *batch)
 {
     for (const struct slot *slot = batch->slots; slot < batch->slots + batch->count; slot++) {
-        bool is_made_again = slot->step == STEP_PUT && !slot->copy && slot->stored_record;
-        if (!is_made_again || !path_map_get(&migration->expiring, slot->entry.path)) continue;
+        bool is_needed = slot->step == STEP_PUT || (slot->is_implied && slot->finding == FOUND_NEWER);
+        if (!is_needed || slot->copy || !slot->stored_record || !path_map_get(&migration->expiring, slot->entry.path)) continue;
 
         struct entry directory = {.path = text_printf("%s", slot->entry.path), .is_unread = true};
         path_map_set(&migration->expiring, directory.path, 0);
@@ -155,6 +156,7 @@ static void apply_expiring_directory(struct migration *migration, struct entry e
         bool may_have_lapsed = path_map_get(&migration->expiring, entry.path) && !options->dry_run && !options->verify;
         /* A listing goes on with the directory's keys, so it needs no other pass. */
         if (may_have_lapsed && forget_lapsed(migration, &entry) && !is_listed) migration->has_lapse = true;
+        path_map_set(&migration->ended, entry.path, 0);
         marker.path = text_printf("%s", entry.path);
         marker.value = NULL;
         add_pending(migration, marker);
@@ -164,8 +166,15 @@ static void apply_expiring_directory(struct migration *migration, struct entry e
     free_entry(&entry);
 }
 
+static bool ends_carried_ttl(const struct migration *migration, const struct entry *entry)
+{
+    if (!migration->options->follow || !migration->options->directory_ttls) return false;
+    return !entry->exists && !entry->is_unread && path_map_get(&migration->expiring, entry->path);
+}
+
 void submit_entry(struct migration *migration, struct entry entry)
 {
+    if (ends_carried_ttl(migration, &entry)) path_map_set(&migration->ended, entry.path, 1);
     if (is_expiring_directory(migration, &entry)) apply_expiring_directory(migration, entry);
     else add_pending(migration, entry);
 }

@@ -1,6 +1,7 @@
 #include "directory_ttl.h"
 
 #include "inheritance.h"
+#include "lapse.h"
 #include "lease_id.h"
 #include "leases.h"
 #include "retry.h"
@@ -67,10 +68,15 @@ static etcd_status set_ttl(struct migration *migration, struct directory *direct
     return drop_ttl(migration, directory, outcome, error);
 }
 
-/* The copy has been deleted over v3. Unless a refresh before that is recorded, the delete would later look like an expiry. */
-static etcd_status record_refresh(const struct migration *migration, struct directory *directory, const struct entry *entry, etcd_error **error)
+static etcd_status settle_missing_copy(struct migration *migration, struct directory *directory, const struct entry *entry, etcd_error **error)
 {
-    if (migration->options->dry_run || !directory->record.lease || directory->record.expiration == entry->expiration) return ETCD_OK;
+    /* It has expired a moment ago. Only the record as it is shows that to the next pass. */
+    if (has_lapsed(directory, entry)) {
+        migration->has_lapse = true;
+        return ETCD_OK;
+    }
+    /* It has been deleted over v3. Unless a refresh before that is recorded, the delete would later look like an expiry. */
+    if (!directory->record.lease || directory->record.expiration == entry->expiration) return ETCD_OK;
     directory->record.expiration = entry->expiration;
     return save_ttl_record(migration, directory, error);
 }
@@ -90,7 +96,7 @@ static bool belongs_to_others(const struct migration *migration, const struct di
 static etcd_status carry_once(struct migration *migration, struct directory *directory, const struct entry *entry, struct outcome *outcome,
                               etcd_error **error)
 {
-    if (!directory->marker && !migration->options->dry_run) return record_refresh(migration, directory, entry, error);
+    if (!directory->marker && !migration->options->dry_run) return settle_missing_copy(migration, directory, entry, error);
     if (belongs_to_others(migration, directory)) {
         outcome->finding = FOUND_NEWER;
         return ETCD_OK;
@@ -106,6 +112,25 @@ static etcd_status carry_once(struct migration *migration, struct directory *dir
         return drop_ttl(migration, directory, outcome, error);
     }
     return set_ttl(migration, directory, entry, outcome, error);
+}
+
+/* The copy may have less time left than the source, so it is renewed, and a follower tries again at once. */
+static struct outcome postpone(struct migration *migration, const char *path)
+{
+    const uint64_t at_once = 1;
+    struct outcome outcome = {.finding = FOUND_BUSY};
+    struct directory directory;
+    etcd_error *error = NULL;
+    etcd_status status = read_directory(migration, path, &directory, &error);
+
+    if (status == ETCD_OK && directory.lease && !has_foreign_ttl(&directory)) {
+        status = renew_directory(migration, &directory, &error);
+        if (status == ETCD_OK && migration->options->follow) outcome.carried_seconds = directory.granted_seconds;
+    }
+    if (migration->options->follow) path_map_set(&migration->rereads, path, at_once);
+    etcd_error_free(error);
+    free_directory(&directory);
+    return outcome;
 }
 
 void carry_ttl(struct migration *migration, const struct entry *entry)
@@ -126,7 +151,7 @@ void carry_ttl(struct migration *migration, const struct entry *entry)
         lost_tries += status == ETCD_ERR_CONDITION;
         if (status == ETCD_ERR_CONDITION || must_repeat(migration, AT_DESTINATION, status, &error, &failures)) outcome.is_done = false;
     }
-    if (!outcome.is_done) outcome = (struct outcome){.finding = FOUND_BUSY};
+    if (!outcome.is_done) outcome = postpone(migration, entry->path);
     path_map_set(&migration->carried, entry->path, (uint64_t)outcome.carried_seconds);
     report_finding(&migration->report, outcome.finding, entry->path);
 }
@@ -140,8 +165,8 @@ bool is_kept_alive(struct migration *migration, const char *path)
         bool is_alive = has_foreign_ttl(&directory) || was_renewed_by_others(&directory);
 
         free_directory(&directory);
-        /* The copy is expiring too. */
-        if (etcd_error_api_code(error) == ETCD_API_LEASE_NOT_FOUND) {
+        /* The copy is expiring too, or it is above the paths to which the user is limited. */
+        if (etcd_error_api_code(error) == ETCD_API_LEASE_NOT_FOUND || etcd_error_api_code(error) == ETCD_API_PERMISSION_DENIED) {
             etcd_error_free(error);
             return false;
         }

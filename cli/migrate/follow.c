@@ -5,6 +5,7 @@
 #include "backlog.h"
 #include "batch.h"
 #include "directory_ttl.h"
+#include "memory.h"
 #include "pass.h"
 #include "path.h"
 #include "removals.h"
@@ -31,17 +32,29 @@ static void make_room_for_watches(size_t count)
                  (unsigned long long)needed, count);
 }
 
-/* A program that has switched no longer refreshes its directory over v2. */
-static bool has_switched(struct migration *migration, const struct tree *tree, const etcd_node *expired)
+/* A program that has switched no longer refreshes its directory over v2. The watch of each path inside gets that expiry too. */
+static bool has_switched(struct migration *migration, const etcd_node *expired)
 {
-    if (!etcd_node_is_dir(expired) || !is_within(tree->path, etcd_node_key(expired, NULL))) return false;
+    if (!etcd_node_is_dir(expired)) return false;
 
     char *path = path_of(expired);
     apply_pending(migration);
     bool is_alive = is_kept_alive(migration, path);
     if (is_alive) report_finding(&migration->report, FOUND_NEWER, path);
+    if (is_alive && path_map_get(&migration->carried, path)) path_map_set(&migration->ended, path, 1);
     free(path);
     return is_alive;
+}
+
+/* A write makes its missing directories again, without a TTL and without an event. It must not inherit the lease of an earlier one. */
+static void submit_ended_above(struct migration *migration, const char *path)
+{
+    for (size_t length = 1; path[length]; length++) {
+        if (path[length - 1] != '/') continue;
+        char *above = copy_of(path, length);
+        if (path_map_get(&migration->ended, above)) submit_entry(migration, (struct entry){.path = above, .is_unread = true});
+        else free(above);
+    }
 }
 
 static void submit_change(struct migration *migration, const struct change *change)
@@ -56,7 +69,7 @@ static void submit_change(struct migration *migration, const struct change *chan
     if (index > migration->source_index) migration->source_index = index;
     /* Events from v2's history include hidden keys. */
     if (!is_listed_in(tree->path, key) && !is_within(key, tree->path)) return;
-    if (action == ETCD_ACTION_EXPIRE && has_switched(migration, tree, previous ? previous : node)) return;
+    if (action == ETCD_ACTION_EXPIRE && has_switched(migration, previous ? previous : node)) return;
     if (action == ETCD_ACTION_DELETE || action == ETCD_ACTION_COMPARE_AND_DELETE || action == ETCD_ACTION_EXPIRE) {
         submit_deleted(migration, tree, previous ? previous : node, index);
         return;
@@ -65,6 +78,7 @@ static void submit_change(struct migration *migration, const struct change *chan
 
     struct entry entry = entry_of(migration, node, index, change->received_at);
     if (etcd_node_is_dir(node)) entry.full_ttl = etcd_node_ttl(node);
+    submit_ended_above(migration, entry.path);
     if (check_node(migration, node, entry.path) && (!entry.is_in_order || check_queue(migration, entry.path))) submit_entry(migration, entry);
     else free_entry(&entry);
 }

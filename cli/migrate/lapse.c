@@ -10,7 +10,7 @@
 /* The keys of this many records fit into a request, unless they have more than 10 KB each. */
 enum { RECORDS_PER_PART = 128 };
 
-static bool has_lapsed(const struct directory *directory, const struct entry *entry)
+bool has_lapsed(const struct directory *directory, const struct entry *entry)
 {
     const struct ttl_record *record = &directory->record;
 

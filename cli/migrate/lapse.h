@@ -3,7 +3,10 @@
 #ifndef ETCDC_MIGRATE_LAPSE_H
 #define ETCDC_MIGRATE_LAPSE_H
 
-#include "migration.h"
+#include "directory.h"
+
+/* Whether the copy is gone because its lease has ended before the TTL of the entry. */
+bool has_lapsed(const struct directory *directory, const struct entry *entry);
 
 /* Deletes those records, and returns true, if the copy of the entry's directory has lapsed. */
 bool forget_lapsed(struct migration *migration, const struct entry *entry);

@@ -56,6 +56,7 @@ static void free_migration(struct migration *migration)
     path_map_free(&migration->named);
     path_map_free(&migration->expiring);
     path_map_free(&migration->carried);
+    path_map_free(&migration->ended);
     path_map_free(&migration->vanished);
     path_map_free(&migration->kept);
     path_map_free(&migration->removed);

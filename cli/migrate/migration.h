@@ -68,6 +68,7 @@ struct migration {
     struct path_map named;      /* the paths of the command line, also those inside another, and the keys of earlier ones */
     struct path_map expiring;   /* the directories whose copies may have a TTL from migrate */
     struct path_map carried;    /* the seconds of those whose TTL this run keeps in line with the source */
+    struct path_map ended;      /* --follow: those that have gone over v2, while their copies may still have that TTL */
     struct path_map vanished;   /* the index at which a directory was found to have gone since it was listed */
     struct path_map kept;       /* --follow: the copies that a guard has kept */
     struct path_map removed;    /* --dry-run: the copies that would be gone by now */

@@ -97,7 +97,7 @@ static int reconcile(struct migration *migration, const struct listing *listings
     for (size_t i = 0; i < count; i++) total += listings[i].count;
     progress_begin("checking earlier copies", "keys", total);
     for (size_t i = 0; i < count; i++) load_named_keys(migration, &trees[i]);
-    for (size_t i = 0; i < count; i++) load_expiring_directories(migration, &trees[i]);
+    load_expiring_directories(migration);
     for (size_t i = count; i-- > 0;) submit_unlisted(migration, &trees[i], &listings[i]);
     progress_begin(options->verify || options->dry_run ? "comparing" : "copying", "keys", total);
     for (size_t i = 0; i < count; i++) submit_listing(migration, &trees[i], &listings[i]);

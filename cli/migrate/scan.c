@@ -67,7 +67,8 @@ const char *next_path(struct path_scan *scan)
         if (strlen(scan->key) != scan->key_length || !starts_with(scan->key, scan->prefix)) continue;
 
         const char *path = scan->key + strlen(scan->prefix);
-        if (is_listed_in(scan->top, path) && is_node(path)) return path;
+        bool is_shown = scan->shows_hidden ? is_within(scan->top, path) : is_listed_in(scan->top, path);
+        if (is_shown && is_node(path)) return path;
     }
     end_scan(scan);
     return NULL;

@@ -8,6 +8,7 @@ struct path_scan {
     struct migration *migration;
     const char *prefix; /* of the v3 keys */
     const char *top;    /* the scan gives what a listing of this path would */
+    bool shows_hidden;  /* it also gives the hidden paths below that */
 
     /* These begin as zeros. */
     etcd_kv_scan *scan;

@@ -51,10 +51,10 @@ void write_ttl_record(etcd_kv_txn *txn, const char *key, const struct ttl_record
     free(text);
 }
 
-void load_expiring_directories(struct migration *migration, const struct tree *tree)
+void load_expiring_directories(struct migration *migration)
 {
     char *prefix = ttl_record_key(migration, "");
-    struct path_scan scan = {.migration = migration, .prefix = prefix, .top = tree->path};
+    struct path_scan scan = {.migration = migration, .prefix = prefix, .top = "", .shows_hidden = true};
 
     for (const char *path = NULL; (path = next_path(&scan)) != NULL;) path_map_set(&migration->expiring, path, 1);
     free(prefix);

@@ -22,7 +22,7 @@ struct ttl_record parse_ttl_record(const etcd_kv *kv);
 /* Adds a put of the record, or a delete if it has no lease. */
 void write_ttl_record(etcd_kv_txn *txn, const char *key, const struct ttl_record *record);
 
-/* Adds the directories in the tree that have such a record to the expiring ones. */
-void load_expiring_directories(struct migration *migration, const struct tree *tree);
+/* Adds all directories that have such a record to the expiring ones, because a path of the run can be inside any of them. */
+void load_expiring_directories(struct migration *migration);
 
 #endif

@@ -1,6 +1,10 @@
-"""relay.py URL TEXT COMMAND...: prints its own URL, and relays to URL. It runs COMMAND before it passes on the first request with TEXT."""
+"""relay.py URL TEXT COMMAND...: prints its own URL, and relays to URL. It runs COMMAND before it passes on the first request with TEXT.
+
+If COMMAND exits with 75, it is run again for the next such request.
+"""
 
 import contextlib
+import os
 import socket
 import subprocess
 import sys
@@ -18,7 +22,11 @@ def relay(url: str, text: str, *command: str) -> None:
                 seen = seen[-len(text) :] + data
                 if text.encode() in seen and not has_run.is_set():
                     has_run.set()
-                    subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+                    result = subprocess.run(command, check=False, stdout=subprocess.DEVNULL)
+                    if result.returncode == os.EX_TEMPFAIL:
+                        has_run.clear()
+                    else:
+                        result.check_returncode()
                 destination.sendall(data)
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
