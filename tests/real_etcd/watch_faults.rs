@@ -274,7 +274,7 @@ fn two_hundred_watches_of_one_client_all_get_their_event_on_one_thread() {
 }
 
 /// A watch that has seen the store at a higher index than it will have when the cluster has been recreated.
-fn watch_across_a_new_beginning(resync: bool) -> Result<etcd_test_harness::Response, Failure> {
+fn watch_across_a_new_beginning(resync: bool, check: impl FnOnce(&Watcher)) {
     let server = EtcdServer::start();
     let client = Client::of(&server.endpoint());
     let start = client.set("/w/start", "").expect("set").index;
@@ -288,14 +288,24 @@ fn watch_across_a_new_beginning(resync: bool) -> Result<etcd_test_harness::Respo
     for _ in 0..if is_v3() { 80 } else { 1 } {
         client.set("/w/k", "anew").expect("set");
     }
-    watcher.next_within(PATIENCE_MS)
+    check(&watcher);
 }
 
 #[test]
 fn a_cluster_that_was_set_up_anew_under_the_same_name_is_noticed() {
-    let failure = watch_across_a_new_beginning(false).expect_err("the place of the watch means nothing there");
-    assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{failure:?}");
-    assert!(failure.message.contains("less than it had"), "{failure:?}");
-    let state = watch_across_a_new_beginning(true).expect("the state");
-    assert_eq!((state.action.as_str(), state.node.expect("a node").children[0].value.as_str()), ("resync", "anew"));
+    watch_across_a_new_beginning(false, |watcher| {
+        let failure = watcher.next_within(PATIENCE_MS).expect_err("the place of the watch means nothing there");
+        assert_eq!(failure.status, ETCD_ERR_INVALID_RESPONSE, "{failure:?}");
+        assert!(failure.message.contains("less than it had"), "{failure:?}");
+    });
+    watch_across_a_new_beginning(true, |watcher| {
+        let state = watcher.next_within(PATIENCE_MS).expect("the state");
+        assert_eq!(state.action, "resync");
+        // The watcher can reach the new cluster before the first set does, which then comes as an event.
+        let key = match state.node {
+            Some(directory) => directory.children.into_iter().next(),
+            None => next_at_last(watcher).node,
+        };
+        assert_eq!(key.expect("the new key").value, "anew");
+    });
 }
