@@ -7,6 +7,8 @@ use std::time::Duration;
 
 use etcd_test_checker::Clock;
 use etcd_test_checker::shared_keys::{Call, History, Outcome, Pulse};
+use etcd_test_harness::Client;
+use etcd_test_harness::capi::refusal_codes::ETCD_API_LEASE_NOT_FOUND;
 use etcd_test_load::shared_keys::{BRIEF_KEYS, DIRECTORY, Recorder, Role, Stage, Watching, Worker};
 use etcd_test_support::{wait_for, wait_until};
 
@@ -106,7 +108,10 @@ impl Run<'_> {
         let observer = &self.clients.observer;
         while !is_over.load(Relaxed) {
             let start = self.now();
-            if let Ok(status) = observer.set(PULSE_KEY, "").and_then(|_| observer.maintenance().status(None)) {
+            if observer.set(PULSE_KEY, "").is_ok()
+                && has_leader_caught_up(observer)
+                && let Ok(status) = observer.maintenance().status(None)
+            {
                 self.history().pulses.push(Pulse { during: start..self.now(), term: status.raft_term });
             }
             thread::sleep(PULSE_INTERVAL);
@@ -139,6 +144,12 @@ impl Run<'_> {
     fn history(&self) -> MutexGuard<'_, History> {
         self.history.lock().expect("no panic")
     }
+}
+
+/// The leader answers a question about a lease only when it has applied all that is committed. Its followers can be quicker.
+fn has_leader_caught_up(observer: &Client) -> bool {
+    const NO_SUCH_LEASE: i64 = 1;
+    observer.lease_get(None, NO_SUCH_LEASE, false).is_err_and(|failure| failure.api_code == ETCD_API_LEASE_NOT_FOUND)
 }
 
 impl Stage for Run<'_> {

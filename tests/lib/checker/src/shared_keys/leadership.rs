@@ -55,8 +55,11 @@ impl Leadership {
         call.was_calm && !self.has_changed_between(call.start, call.end)
     }
 
-    /// For a TTL that had begun by `began_by`, as it stands at the time `now`.
-    pub(super) fn expiry(&self, began_by: u64, ttl: u64, now: u64) -> Expiry {
+    /// For a TTL that had been granted by `granted_by`, as it stands at the time `now`.
+    pub(super) fn expiry(&self, granted_by: u64, ttl: u64, now: u64) -> Expiry {
+        // It begins when the leader applies the grant. A follower with a quicker disk can have answered long before.
+        let stall = self.gaps.iter().rfind(|gap| gap.during.contains(&granted_by));
+        let began_by = stall.map_or(granted_by, |gap| gap.during.end);
         let mut ttl_ends_at = began_by + ttl * SECOND;
         let mut is_gone_at = ttl_ends_at + LATENESS;
         for gap in &self.gaps {

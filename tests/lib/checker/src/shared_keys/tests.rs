@@ -245,3 +245,9 @@ fn a_plain_file_shows_no_ttl_and_has_no_removal_of_its_own() {
     assert_eq!(broken(registered(&[removal("/dir")])), []);
     assert_eq!(broken(registered(&[removal(KEY)])), [Events]);
 }
+
+#[test]
+fn a_ttl_that_is_granted_while_the_leader_lags_begins_when_that_has_caught_up() {
+    assert_eq!(broken(with_gap(1, &[set(2000, 1, 3), listing(5500, 3)])), []);
+    assert_eq!(broken(with_gap(1, &[set(500, 1, 10), listing(5500, 10)])), [TrueTtl]);
+}
