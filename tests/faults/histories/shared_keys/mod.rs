@@ -62,8 +62,13 @@ fn assert_right(history: &History) {
             println!("{property:?}, one of {}: {violation}", alike.len());
         }
     }
-    assert!(found.is_empty(), "{} violations", found.len());
+    assert!(found.is_empty(), "{} violations; the terms changed between {:#?}", found.len(), elections(history));
     assert!(calls > 300 && events > 100, "a running load");
+}
+
+fn elections(history: &History) -> Vec<String> {
+    let changes = history.pulses.windows(2).filter(|pair| pair[0].term != pair[1].term);
+    changes.map(|pair| format!("{pair:?}")).collect()
 }
 
 #[test]

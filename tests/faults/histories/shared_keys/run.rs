@@ -108,9 +108,10 @@ impl Run<'_> {
         let observer = &self.clients.observer;
         while !is_over.load(Relaxed) {
             let start = self.now();
-            if observer.set(PULSE_KEY, "").is_ok()
+            // The term comes first, because a later one could be that of a leader which has committed nothing yet.
+            if let Ok(status) = observer.maintenance().status(None)
+                && observer.set(PULSE_KEY, "").is_ok()
                 && has_leader_caught_up(observer)
-                && let Ok(status) = observer.maintenance().status(None)
             {
                 self.history().pulses.push(Pulse { during: start..self.now(), term: status.raft_term });
             }

@@ -18,7 +18,7 @@ pub struct History {
     pub empty_leases: usize,
 }
 
-/// At some moment of this time the leader of this term could commit, and by its end that leader had applied the commit.
+/// At some moment of this time the leader of this term or a later one could commit, and by its end it had applied that.
 #[derive(Debug, Clone)]
 pub struct Pulse {
     pub during: Range<u64>,
