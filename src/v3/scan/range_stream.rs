@@ -75,7 +75,7 @@ async fn open(api: &Api, cursor: &Cursor) -> Option<Box<RangeStream>> {
     let is_of_lanes =
         Some(lane::shares_sockets()).filter(|is_of_lanes| *is_of_lanes || api.caller.pool.is_background())?;
     let (api, endpoints) = (&api.with_caller(api.caller.unbounded()), api.cluster().ring.current());
-    let endpoint = endpoints.pinned()?;
+    let endpoint = &endpoints.pick(&[])?;
     let (credentials, budget, progress) =
         (api.cluster().credentials_at(endpoint), &Budget::for_one_member(MAX_SHARE), &Progress::default());
     let attempt = EndpointAttempt { api, endpoint, credentials: credentials.as_ref(), budget, progress };
