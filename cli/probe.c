@@ -41,7 +41,7 @@ static void ask_leader(struct probe *probe, etcd_client *client)
 {
     etcd_error *error = NULL;
 
-    etcd_members_leader(client, probe->limit, &probe->leader, &error);
+    etcd_members_leader(client, probe->leader_limit, &probe->leader, &error);
     probe->wants_login = etcd_error_http_status(error) == 401;
     etcd_error_free(error);
 }

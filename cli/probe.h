@@ -6,6 +6,7 @@
 
 struct probe {
     const etcd_context *limit; /* deadline for all requests */
+    const etcd_context *leader_limit; /* an earlier one for the question of who leads */
     const char *id, *name;     /* borrowed; "" if unknown */
     const etcd_strings *urls;  /* borrowed */
     const etcd_members *members; /* the cluster's members; borrowed; NULL if unknown */

@@ -128,8 +128,10 @@ static etcd_context *limit_of(int64_t ms)
 
 void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms, bool wants_details)
 {
-    /* Listing the members gets at most half of the timeout, which leaves time for the checks if it hangs. */
+    /* Listing the members ends at half of the timeout, and asking for the leader, which lists them too, at three quarters.
+     * That leaves time for the checks if both hang. */
     etcd_context *limit = limit_of(timeout_ms), *half = limit_of(timeout_ms - timeout_ms / 2);
+    etcd_context *three_quarters = limit_of(timeout_ms - timeout_ms / 4);
 
     *survey = (struct survey){.client = client, .quorum = {.client = client, .limit = limit}, .details_limit = limit_of(timeout_ms)};
     must(etcd_client_endpoints(client, &survey->endpoints, NULL), "endpoints");
@@ -137,12 +139,15 @@ void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms,
 
     survey->count = survey->members ? etcd_members_len(survey->members) : etcd_strings_len(survey->endpoints);
     survey->probes = must_have(calloc(survey->count + 1, sizeof *survey->probes));
-    for (size_t i = 0; i < survey->count; i++)
+    for (size_t i = 0; i < survey->count; i++) {
         survey->probes[i] = survey->members ? probe_of_member(limit, survey->members, i)
                                             : probe_of_endpoint(limit, etcd_strings_get(survey->endpoints, i));
+        survey->probes[i].leader_limit = three_quarters;
+    }
     ask_all(survey, wants_details);
     sum_up(survey);
     etcd_context_free(half);
+    etcd_context_free(three_quarters);
     etcd_context_free(limit);
 }
 

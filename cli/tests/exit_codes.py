@@ -109,8 +109,7 @@ def cases_of_keys(protocol: str) -> list[Case]:
         prepare(protocol, f"set {key} v")
     asking = [line for line in working_lines("unsent") if not line.startswith(("watch", "health"))]
     lossy = losing(URLS[protocol], "lost")
-    # The check of an endpoint begins with its version, and then needs the members too.
-    without_members = losing(URLS[protocol], "/v2/members" if protocol == "v2" else "MemberList", silent_until="/version")
+    without_members = losing(URLS[protocol], "/v2/members" if protocol == "v2" else "MemberList", silent_until="never")
     # The cases that wait longest come first.
     return [
         case(5, "health --timeout 6", "1 of 1 endpoints are healthy", without_members),
