@@ -14,19 +14,25 @@ import threading
 def relay(url: str, text: str, *command: str) -> None:
     host, port = url.split("//")[1].split(":")
     has_run = threading.Event()
+    # A client that has waited long sends its request again on another connection, which must not overtake the command.
+    turn = threading.Lock()
+
+    def run_command() -> None:
+        with turn:
+            if has_run.is_set():
+                return
+            result = subprocess.run(command, check=False, stdout=subprocess.DEVNULL)
+            if result.returncode != os.EX_TEMPFAIL:
+                has_run.set()
+                result.check_returncode()
 
     def forward(source: socket.socket, destination: socket.socket) -> None:
         seen = b""
         with contextlib.suppress(ConnectionError):
             while data := source.recv(65536):
                 seen = seen[-len(text) :] + data
-                if text.encode() in seen and not has_run.is_set():
-                    has_run.set()
-                    result = subprocess.run(command, check=False, stdout=subprocess.DEVNULL)
-                    if result.returncode == os.EX_TEMPFAIL:
-                        has_run.clear()
-                    else:
-                        result.check_returncode()
+                if text.encode() in seen:
+                    run_command()
                 destination.sendall(data)
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
