@@ -39,7 +39,7 @@ static void finish_slot(struct migration *migration, const struct slot *slot)
 {
     const struct entry *entry = &slot->entry;
 
-    if (migration->options->follow) path_map_set(&migration->kept, entry->path, slot->finding == FOUND_KEPT);
+    path_map_set(&migration->kept, entry->path, slot->finding == FOUND_KEPT);
     if (migration->options->dry_run) migration->report.bytes += quota_bytes(migration, slot);
     if (slot->is_implied) return;
     if (!entry->exists && is_directory(entry->path)) path_map_set(&migration->carried, entry->path, 0);
@@ -73,7 +73,8 @@ static bool settle_expired_directory(struct migration *migration, const struct b
 
         struct entry directory = {.path = text_printf("%s", slot->entry.path), .is_unread = true};
         path_map_set(&migration->expiring, directory.path, 0);
-        if (is_still_there(migration, &directory) && forget_lapsed(migration, &directory)) migration->has_lapse = true;
+        if (is_still_there(migration, &directory) && forget_lapsed(migration, &directory))
+            report_finding(&migration->report, FOUND_LAPSED, directory.path);
         free_entry(&directory);
         return true;
     }
@@ -148,14 +149,14 @@ static bool is_expiring_directory(const struct migration *migration, const struc
 static void apply_expiring_directory(struct migration *migration, struct entry entry)
 {
     const struct options *options = migration->options;
-    bool is_listed = entry.is_listed;
+    /* A listing goes on with the directory's keys, and those of a directory that has been made again come as events. */
+    bool do_keys_follow = entry.is_listed || path_map_get(&migration->ended, entry.path);
 
     apply_pending(migration);
     if (is_still_there(migration, &entry)) {
         struct entry marker = entry;
         bool may_have_lapsed = path_map_get(&migration->expiring, entry.path) && !options->dry_run && !options->verify;
-        /* A listing goes on with the directory's keys, so it needs no other pass. */
-        if (may_have_lapsed && forget_lapsed(migration, &entry) && !is_listed) migration->has_lapse = true;
+        if (may_have_lapsed && forget_lapsed(migration, &entry) && !do_keys_follow) report_finding(&migration->report, FOUND_LAPSED, entry.path);
         path_map_set(&migration->ended, entry.path, 0);
         marker.path = text_printf("%s", entry.path);
         marker.value = NULL;

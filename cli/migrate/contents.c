@@ -5,7 +5,6 @@
 #include "lease_id.h"
 #include "memory.h"
 #include "path.h"
-#include "record.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -50,7 +49,7 @@ static void add_record(const struct migration *migration, struct contents *conte
 
     member->record_key = copy_of(key, length);
     member->record_revision = etcd_kv_mod_revision(kv);
-    member->may_expire = record.lasts_until != 0;
+    member->record = record;
 
     const char *source_path = member->record_key + strlen(migration->records);
     char *renumbered = record.name ? with_in_order_name(source_path, record.name) : NULL;

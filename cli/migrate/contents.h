@@ -3,6 +3,7 @@
 #define ETCDC_MIGRATE_CONTENTS_H
 
 #include "directory.h"
+#include "record.h"
 
 /* A key, a record, or both. */
 struct member {
@@ -13,8 +14,8 @@ struct member {
 
     char *record_key; /* NULL = there is only the key */
     int64_t record_revision;
+    struct record record;
     bool is_untouched; /* as in slot.h */
-    bool may_expire;   /* it was copied with --directory-ttls, or with a TTL */
 };
 
 struct contents {

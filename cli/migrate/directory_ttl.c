@@ -57,7 +57,7 @@ static etcd_status set_ttl(struct migration *migration, struct directory *direct
     directory->record.expiration = entry->expiration;
     if (!must_move) return keep_lease(migration, directory, seconds, error);
 
-    etcd_status status = give_ttl(migration, directory, seconds, &outcome->finding, error);
+    etcd_status status = give_ttl(migration, directory, entry, seconds, &outcome->finding, error);
     if (status != ETCD_OK) return status;
     if (outcome->finding == FOUND_NOTHING) {
         outcome->carried_seconds = seconds;
@@ -72,7 +72,7 @@ static etcd_status settle_missing_copy(struct migration *migration, struct direc
 {
     /* It has expired a moment ago. Only the record as it is shows that to the next pass. */
     if (has_lapsed(directory, entry)) {
-        migration->has_lapse = true;
+        report_finding(&migration->report, FOUND_LAPSED, entry->path);
         return ETCD_OK;
     }
     /* It has been deleted over v3. Unless a refresh before that is recorded, the delete would later look like an expiry. */
@@ -154,22 +154,4 @@ void carry_ttl(struct migration *migration, const struct entry *entry)
     if (!outcome.is_done) outcome = postpone(migration, entry->path);
     path_map_set(&migration->carried, entry->path, (uint64_t)outcome.carried_seconds);
     report_finding(&migration->report, outcome.finding, entry->path);
-}
-
-bool is_kept_alive(struct migration *migration, const char *path)
-{
-    for (int failures = 0;;) {
-        struct directory directory;
-        etcd_error *error = NULL;
-        etcd_status status = read_directory(migration, path, &directory, &error);
-        bool is_alive = has_foreign_ttl(&directory) || was_renewed_by_others(&directory);
-
-        free_directory(&directory);
-        /* The copy is expiring too, or it is above the paths to which the user is limited. */
-        if (etcd_error_api_code(error) == ETCD_API_LEASE_NOT_FOUND || etcd_error_api_code(error) == ETCD_API_PERMISSION_DENIED) {
-            etcd_error_free(error);
-            return false;
-        }
-        if (!must_repeat(migration, AT_DESTINATION, status, &error, &failures)) return is_alive;
-    }
 }

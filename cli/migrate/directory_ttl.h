@@ -10,7 +10,4 @@
 /* Brings the TTL of the copy into line with the entry, whose marker has been applied. */
 void carry_ttl(struct migration *migration, const struct entry *entry);
 
-/* Whether a program has changed or refreshed the directory's TTL over v3, so that an expiry over v2 says nothing about the copy. */
-bool is_kept_alive(struct migration *migration, const char *path);
-
 #endif

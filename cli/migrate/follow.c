@@ -4,7 +4,7 @@
 #include "../progress.h"
 #include "backlog.h"
 #include "batch.h"
-#include "directory_ttl.h"
+#include "lapse.h"
 #include "memory.h"
 #include "pass.h"
 #include "path.h"
@@ -32,20 +32,6 @@ static void make_room_for_watches(size_t count)
                  (unsigned long long)needed, count);
 }
 
-/* A program that has switched no longer refreshes its directory over v2. The watch of each path inside gets that expiry too. */
-static bool has_switched(struct migration *migration, const etcd_node *expired)
-{
-    if (!etcd_node_is_dir(expired)) return false;
-
-    char *path = path_of(expired);
-    apply_pending(migration);
-    bool is_alive = is_kept_alive(migration, path);
-    if (is_alive) report_finding(&migration->report, FOUND_NEWER, path);
-    if (is_alive && path_map_get(&migration->carried, path)) path_map_set(&migration->ended, path, 1);
-    free(path);
-    return is_alive;
-}
-
 /* A write makes its missing directories again, without a TTL and without an event. It must not inherit the lease of an earlier one. */
 static void submit_ended_above(struct migration *migration, const char *path)
 {
@@ -69,8 +55,11 @@ static void submit_change(struct migration *migration, const struct change *chan
     if (index > migration->source_index) migration->source_index = index;
     /* Events from v2's history include hidden keys. */
     if (!is_listed_in(tree->path, key) && !is_within(key, tree->path)) return;
-    if (action == ETCD_ACTION_EXPIRE && has_switched(migration, previous ? previous : node)) return;
-    if (action == ETCD_ACTION_DELETE || action == ETCD_ACTION_COMPARE_AND_DELETE || action == ETCD_ACTION_EXPIRE) {
+    if (action == ETCD_ACTION_EXPIRE) {
+        submit_expired(migration, tree, previous ? previous : node, index);
+        return;
+    }
+    if (action == ETCD_ACTION_DELETE || action == ETCD_ACTION_COMPARE_AND_DELETE) {
         submit_deleted(migration, tree, previous ? previous : node, index);
         return;
     }
@@ -103,7 +92,7 @@ static int apply_changes(struct migration *migration, struct backlog *backlog)
         apply_pending(migration);
         apply_due_rereads(migration);
         progress_set(done);
-        if (changes.has_gap || migration->has_lapse || changes.exit_code != EXIT_OK) return changes.exit_code;
+        if (changes.has_gap || needs_another_pass(migration) || changes.exit_code != EXIT_OK) return changes.exit_code;
         if (is_last || has_caught_up || changes.count > MAX_PENDING) continue;
         has_caught_up = true;
         migration->source_wins = false;

@@ -113,16 +113,14 @@ etcd_status outlast_files(const struct migration *migration, const struct batch 
     return status;
 }
 
-bool has_expiring_root(const struct migration *migration)
+bool has_expiring_marker(const struct migration *migration, const char *directory)
 {
-    if (!*migration->root) return false;
-
-    char *marker = text_printf("%s/", migration->root);
+    char *marker = text_printf("%s%s", migration->root, directory);
     etcd_kv_response *response = NULL;
     etcd_error *error = NULL;
     for (int failures = 0;;) {
         etcd_status status = etcd_kv_get(migration->destination, NULL, marker, ETCD_STRLEN, NULL, &response, &error);
-        /* A user who is limited to a directory below the root may not read the marker. */
+        /* A user who is limited to a directory below the root may not read the root's marker. Each copy needs all others above it. */
         if (etcd_error_api_code(error) == ETCD_API_PERMISSION_DENIED) break;
         if (!must_repeat(migration, AT_DESTINATION, status, &error, &failures)) break;
     }
@@ -132,4 +130,9 @@ bool has_expiring_root(const struct migration *migration)
     etcd_kv_response_free(response);
     free(marker);
     return is_expiring;
+}
+
+bool has_expiring_root(const struct migration *migration)
+{
+    return *migration->root && has_expiring_marker(migration, "/");
 }

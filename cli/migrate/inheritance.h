@@ -22,6 +22,9 @@ etcd_status outlast_files(const struct migration *migration, const struct batch 
 /* The TTL in seconds that this run has given to a directory above the path, or 0. */
 int64_t carried_above(const struct migration *migration, const char *path);
 
+/* Whether the copy of the directory has a TTL over v3, or is inside one that has. */
+bool has_expiring_marker(const struct migration *migration, const char *directory);
+
 /* Whether the root of the copies is in a directory with a TTL, so that no slot would know of it. */
 bool has_expiring_root(const struct migration *migration);
 

@@ -53,3 +53,8 @@ bool forget_lapsed(struct migration *migration, const struct entry *entry)
         if (status != ETCD_ERR_CONDITION && !must_repeat(migration, AT_DESTINATION, status, &error, &failures)) return is_lapsed;
     }
 }
+
+bool needs_another_pass(const struct migration *migration)
+{
+    return migration->report.counts[FOUND_LAPSED] > 0;
+}

@@ -11,4 +11,7 @@ bool has_lapsed(const struct directory *directory, const struct entry *entry);
 /* Deletes those records, and returns true, if the copy of the entry's directory has lapsed. */
 bool forget_lapsed(struct migration *migration, const struct entry *entry);
 
+/* Whether a lapse was reported since the last pass began, so that only another pass brings the directory's keys back. */
+bool needs_another_pass(const struct migration *migration);
+
 #endif

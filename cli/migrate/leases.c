@@ -38,7 +38,8 @@ etcd_status grant_leases(const struct migration *migration, struct batch *batch,
     for (size_t i = 0; i < batch->count; i++) {
         struct slot *slot = &batch->slots[i];
         if (slot->step != STEP_PUT) continue;
-        slot->record.lasts_until = migration->options->directory_ttls ? LASTS_WITH_DIRECTORY : 0;
+        slot->record.lasts_until = 0;
+        slot->record.may_share_lease = migration->options->directory_ttls || slot->inheritance.lease;
         if (!gets_own_lease(migration, slot)) continue;
 
         int64_t seconds = lease_seconds(migration, &slot->entry);

@@ -29,6 +29,7 @@ struct entry {
     bool exists, is_in_order;
     bool is_listed; /* it is from a pass */
     bool is_unread; /* only the path is known */
+    uint64_t created_index;
     uint64_t modified_index;
     uint64_t as_of_index; /* the store had this state at that index */
     double read_at;
@@ -57,7 +58,6 @@ struct migration {
     uint64_t source_index; /* the highest that was seen */
     bool has_begun;        /* the checks before the first write have passed */
     bool source_wins;      /* --force, until the programs are told to switch */
-    bool has_lapse;        /* the copy of a directory has expired too soon, and only another pass brings its keys back */
     struct report report;
 
     struct entry pending[MAX_PENDING];
@@ -70,7 +70,7 @@ struct migration {
     struct path_map carried;    /* the seconds of those whose TTL this run keeps in line with the source */
     struct path_map ended;      /* --follow: those that have gone over v2, while their copies may still have that TTL */
     struct path_map vanished;   /* the index at which a directory was found to have gone since it was listed */
-    struct path_map kept;       /* --follow: the copies that a guard has kept */
+    struct path_map kept;       /* the copies that a guard has kept */
     struct path_map removed;    /* --dry-run: the copies that would be gone by now */
     struct path_map expected;   /* --verify: the paths that the destination should have */
     struct path_map last_names; /* --verify: the latest in-order name of each queue */

@@ -4,6 +4,7 @@
 #include "../progress.h"
 #include "batch.h"
 #include "inheritance.h"
+#include "lapse.h"
 #include "named.h"
 #include "path.h"
 #include "record.h"
@@ -117,7 +118,6 @@ int run_pass(struct migration *migration)
 
     progress_end();
     report_reset(&migration->report);
-    migration->has_lapse = false;
     path_map_free(&migration->vanished);
     for (size_t i = 0; i < count; i++) listings[i] = list_tree(migration, &migration->trees[i]);
     int code = is_first ? begin(migration, listings) : EXIT_OK;
@@ -137,7 +137,7 @@ int run_last_pass(struct migration *migration)
 {
     int code = run_pass(migration);
 
-    if (!migration->has_lapse) return code;
+    if (!needs_another_pass(migration)) return code;
     report_note(&migration->report, "The copy of a directory has expired too soon, so all keys are compared again.");
     return run_pass(migration);
 }

@@ -1,14 +1,10 @@
 #include "record.h"
 
 #include "../ctl/text.h"
-#include "../failure.h"
-#include "../output.h"
-#include "../progress.h"
-#include "memory.h"
+#include "numbers.h"
 
-#include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
+/* The last field is left out unless it is set, so that 0.5.0 reads the records of all other copies. */
+enum { USUAL_FIELDS = 4, ALL_FIELDS = 5 };
 
 char *record_prefix(const char *root, const char *source_cluster_id)
 {
@@ -18,39 +14,21 @@ char *record_prefix(const char *root, const char *source_cluster_id)
 
 char *record_text(const struct record *record)
 {
-    return text_printf("%" PRIx64 " %" PRIx64 " %" PRIx64 " %" PRIx64, record->modified_index, record->value_hash, record->name,
-                       record->lasts_until);
+    const uint64_t fields[ALL_FIELDS] = {record->modified_index, record->value_hash, record->name, record->lasts_until, record->may_share_lease};
+
+    return text_of_numbers(fields, record->may_share_lease ? ALL_FIELDS : USUAL_FIELDS);
 }
 
 struct record parse_record(const etcd_kv *kv)
 {
-    struct record record = {0};
-    size_t length = 0;
+    uint64_t fields[ALL_FIELDS] = {0};
 
-    if (!kv) return record;
-    const char *value = etcd_kv_value(kv, &length);
-    char *text = copy_of(value, length), *next = text;
-    record.modified_index = strtoull(next, &next, 16);
-    record.value_hash = strtoull(next, &next, 16);
-    record.name = strtoull(next, &next, 16);
-    record.lasts_until = strtoull(next, &next, 16);
-
-    char *expected = record_text(&record);
-    bool is_valid = strcmp(text, expected) == 0;
-    free(expected);
-    free(text);
-    if (!is_valid) refuse_record(kv);
-    return record;
-}
-
-void refuse_record(const etcd_kv *kv)
-{
-    size_t length = 0;
-    const char *key = etcd_kv_key(kv, &length);
-
-    progress_end();
-    fputs("etcdc: migrate: the v3 key ", stderr);
-    escaped_bytes(stderr, key, length);
-    fputs(" is no record of this version; delete it with etcdc ctl del\n", stderr);
-    exit(EXIT_OTHER);
+    if (kv) parse_numbers(kv, fields, USUAL_FIELDS, ALL_FIELDS);
+    return (struct record){
+        .modified_index = fields[0],
+        .value_hash = fields[1],
+        .name = fields[2],
+        .lasts_until = fields[3],
+        .may_share_lease = fields[4] != 0,
+    };
 }

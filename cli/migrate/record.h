@@ -4,15 +4,16 @@
 #define ETCDC_MIGRATE_RECORD_H
 
 #include <etcd_client.h>
-
-/* In place of a time, this marks a copy without a TTL that was made with --directory-ttls, and so may expire with its directory.
- * To 0.5.0 it means the same as 0. */
-#define LASTS_WITH_DIRECTORY UINT64_MAX
+#include <stdbool.h>
 
 struct record {
     uint64_t modified_index, value_hash; /* of the source's key */
     uint64_t name;                       /* the copy's in-order name; 0 = that of the source */
     uint64_t lasts_until;                /* the copy does not expire before this Unix time; 0 = no TTL */
+
+    /* The copy was made with --directory-ttls, or has been put on the lease of a directory. 0.5.0 would revoke that lease when it replaces
+     * the copy, and so delete the whole directory, but it refuses a record with this field. */
+    bool may_share_lease;
 };
 
 /* The key of a record is this prefix and the source's path. The caller frees it. */
@@ -23,7 +24,5 @@ char *record_text(const struct record *record);
 
 /* Gives zeros for NULL. Exits if the value is not a record. */
 struct record parse_record(const etcd_kv *kv);
-
-_Noreturn void refuse_record(const etcd_kv *kv);
 
 #endif

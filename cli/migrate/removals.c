@@ -3,9 +3,11 @@
 #include "../ctl/text.h"
 #include "../progress.h"
 #include "batch.h"
+#include "inheritance.h"
 #include "memory.h"
 #include "path.h"
 #include "scan.h"
+#include "source.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -85,7 +87,7 @@ static bool is_kept(const struct migration *migration, const char *path)
     return path_map_get(&migration->kept, path) != 0;
 }
 
-static void submit_deleted_directory(struct migration *migration, const struct tree *tree, const char *key, uint64_t index)
+static void submit_gone_directory(struct migration *migration, const struct tree *tree, const char *key, uint64_t index, struct guard guard)
 {
     struct path_scan scan = {.migration = migration, .prefix = migration->records, .top = is_within(key, tree->path) ? tree->path : key};
     struct directories directories = {0};
@@ -94,21 +96,44 @@ static void submit_deleted_directory(struct migration *migration, const struct t
     for (const char *path = NULL; (path = next_path(&scan)) != NULL;) {
         apply_due_rereads(migration);
         progress_add(1);
-        /* The delete is not about a kept copy, whose key was already gone. */
+        /* The event is not about a kept copy, whose key was already gone. */
         if (is_kept(migration, path)) continue;
-        add_removal(migration, &directories, (struct entry){.path = text_printf("%s", path), .as_of_index = index});
+        add_removal(migration, &directories, (struct entry){.path = text_printf("%s", path), .as_of_index = index, .guard = guard});
     }
     submit_directories(migration, &directories);
 }
 
-void submit_deleted(struct migration *migration, const struct tree *tree, const etcd_node *node, uint64_t index)
+static void submit_gone(struct migration *migration, const struct tree *tree, const etcd_node *node, uint64_t index, struct guard guard)
 {
     size_t length = 0;
     const char *key = etcd_node_key(node, &length);
 
     if (strlen(key) != length) return;
     if (etcd_node_is_dir(node))
-        submit_deleted_directory(migration, tree, key, index);
+        submit_gone_directory(migration, tree, key, index, guard);
     else
         submit_entry(migration, (struct entry){.path = text_printf("%s", key), .as_of_index = index});
+}
+
+void submit_deleted(struct migration *migration, const struct tree *tree, const etcd_node *node, uint64_t index)
+{
+    const struct guard none = {0};
+
+    submit_gone(migration, tree, node, index, none);
+}
+
+static bool outlasts_source(const struct migration *migration, const char *directory)
+{
+    if (migration->options->directory_ttls || path_map_get(&migration->expiring, directory)) return true;
+    return has_expiring_marker(migration, directory);
+}
+
+void submit_expired(struct migration *migration, const struct tree *tree, const etcd_node *node, uint64_t index)
+{
+    char *path = path_of(node);
+    struct guard guard = {0};
+
+    if (is_directory(path) && outlasts_source(migration, path)) guard = (struct guard){.top_length = strlen(path), .before_index = UINT64_MAX};
+    submit_gone(migration, tree, node, index, guard);
+    free(path);
 }

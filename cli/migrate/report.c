@@ -21,8 +21,9 @@ static const struct {
     [FOUND_DELETED] = {"delete", EXIT_OK, NULL},
     [FOUND_SAME] = {"same", EXIT_OK, NULL},
     [FOUND_KEPT] = {"kept", EXIT_OK,
-                    "The path was deleted over v2 as a whole. Its copies stay, because programs\n"
-                    "may have switched to them. If none has, delete them over v3, or with --force.\n"
+                    "The path was deleted over v2 as a whole, or has expired there. Its copies stay\n"
+                    "for as long as their TTL lasts, if they have one, because programs may have\n"
+                    "switched to them. If none has, delete them over v3, or with --force.\n"
                     "--verify counts them as differences, so give it only the other paths."},
     [FOUND_NEWER] = {"newer over v3", EXIT_OK,
                      "The copy was changed or deleted over v3, and is left so.\n"
@@ -38,6 +39,9 @@ static const struct {
     [FOUND_BUSY] = {"busy over v3", EXIT_COMPARE_FAILED,
                     "The directory's TTL was not changed, because others keep writing there over v3.\n"
                     "Unless they refresh it, stop them and run the same command again."},
+    [FOUND_LAPSED] = {"expired early", EXIT_COMPARE_FAILED,
+                      "The copy of the directory has expired before its source, so keys may be missing.\n"
+                      "Unless all keys are compared again now, run the command again, or with --follow."},
     [FOUND_QUEUE] = {"in-order keys", EXIT_REFUSED,
                      "Over v3 an in-order name comes from the revision, which is usually below\n"
                      "v2's index, so later entries would sort first. --renumber gives the entries\n"
@@ -67,9 +71,9 @@ static const struct {
                              "Over v3 a directory's TTL needs one transaction, of at most 1000 keys, so this\n"
                              "one never expires. Give the TTL to the keys in it, or to smaller directories."},
     [FOUND_TTL_LEFT_OUT] = {"TTL left out", EXIT_OK,
-                            "The directory has copies that were made without --directory-ttls, or keys that\n"
-                            "were written over v3. So it gets no TTL, or keeps its longer one. If those may\n"
-                            "expire, let a program give it the TTL over v3."},
+                            "The directory has copies that were kept, or made without --directory-ttls, or\n"
+                            "keys that were written over v3. So it gets no TTL, or keeps its longer one.\n"
+                            "If those may expire, let a program give it the TTL over v3."},
     [FOUND_EMPTY] = {"empty directory", EXIT_OK, "Not copied, because without a marker a directory exists only through its keys."},
     [FOUND_USER] = {"user", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl user add."},
     [FOUND_ROLE] = {"role", EXIT_OK, "Not copied. Create it over v3 with etcdc ctl role add."},

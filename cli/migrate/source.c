@@ -42,6 +42,7 @@ struct entry entry_of(const struct migration *migration, const etcd_node *node, 
     const char *value = etcd_node_value(node, &entry.value_length);
 
     entry.value = copy_of(value, entry.value_length);
+    entry.created_index = etcd_node_created_index(node);
     entry.modified_index = etcd_node_modified_index(node);
     entry.is_in_order = was_created_in_order(node);
     entry.expiration = expiration_of(node);

@@ -4,6 +4,7 @@
 #include "contents.h"
 #include "lease_id.h"
 #include "leases.h"
+#include "path.h"
 #include "retry.h"
 #include "rewrite.h"
 
@@ -14,6 +15,7 @@
 struct plan {
     const struct migration *migration;
     const struct directory *directory;
+    uint64_t created_index; /* of the source's directory */
     struct contents contents;
     bool *is_moved; /* for each member */
 };
@@ -58,7 +60,13 @@ static void put_again(struct rewrite *rewrite, const char *key, size_t key_lengt
 static void move_member(struct rewrite *rewrite, const struct member *member, int64_t lease)
 {
     put_again(rewrite, member->key, member->key_length, lease);
-    if (member->is_untouched && !is_marker(member)) put_again(rewrite, member->record_key, ETCD_STRLEN, 0);
+    if (!member->is_untouched || is_marker(member)) return;
+
+    struct record record = member->record;
+    record.may_share_lease = true;
+    char *text = record_text(&record);
+    must(etcd_kv_txn_put(next_operation(rewrite), member->record_key, ETCD_STRLEN, text, ETCD_STRLEN, NULL), "migrate");
+    free(text);
 }
 
 static etcd_status move_all(const struct plan *plan, const struct ttl_record *record, etcd_error **error)
@@ -71,11 +79,24 @@ static etcd_status move_all(const struct plan *plan, const struct ttl_record *re
     return finish_rewrite(plan->migration, &rewrite, error);
 }
 
+/* Whether the member is a copy whose source has gone with a directory, so that a program may have switched to it: see removals.h. */
+static bool is_kept(const struct plan *plan, const struct member *member)
+{
+    const char *path = member->record_key + strlen(plan->migration->records);
+    const char *below = path + strlen(plan->directory->path) - 1;
+
+    if (path_map_get(&plan->migration->kept, path)) return true;
+    /* No listing of the directory has dealt with a hidden key, so only its age tells. */
+    return !is_listed_in("", below) && !is_marker(member) && member->record.modified_index < plan->created_index;
+}
+
 /* Why the key must not expire sooner than it does now, if there is a reason. */
 static enum finding objection_of(const struct plan *plan, const struct member *member)
 {
+    bool may_expire = member->record.may_share_lease || member->record.lasts_until != 0;
+
     if (member->has_directory_lease && !shares_lease(plan, member)) return FOUND_NESTED_TTL;
-    if (!member->is_untouched || !member->may_expire) return FOUND_TTL_LEFT_OUT;
+    if (!member->is_untouched || !may_expire || is_kept(plan, member)) return FOUND_TTL_LEFT_OUT;
     return is_top(plan, member) || has_parent(&plan->contents, member) ? FOUND_NOTHING : FOUND_TTL_LEFT_OUT;
 }
 
@@ -140,9 +161,10 @@ static bool was_too_large(etcd_error **error)
     return true;
 }
 
-etcd_status give_ttl(struct migration *migration, struct directory *directory, int64_t seconds, enum finding *refusal, etcd_error **error)
+etcd_status give_ttl(struct migration *migration, struct directory *directory, const struct entry *entry, int64_t seconds,
+                     enum finding *refusal, etcd_error **error)
 {
-    struct plan plan = {.migration = migration, .directory = directory};
+    struct plan plan = {.migration = migration, .directory = directory, .created_index = entry->created_index};
     /* A longer TTL harms no key, whoever has written it. */
     bool is_longer = directory->lease && seconds >= directory->granted_seconds;
     etcd_status status = read_plan(&plan, error);

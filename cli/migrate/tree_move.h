@@ -10,7 +10,8 @@
 /* Both return ETCD_ERR_CONDITION, without an error, if the directory has to be read again. */
 
 /* Moves the tree to a new lease in one transaction, or changes nothing and sets `refusal`. A dry run only looks for that. */
-etcd_status give_ttl(struct migration *migration, struct directory *directory, int64_t seconds, enum finding *refusal, etcd_error **error);
+etcd_status give_ttl(struct migration *migration, struct directory *directory, const struct entry *entry, int64_t seconds,
+                     enum finding *refusal, etcd_error **error);
 
 /* Takes a tree that is too large for one transaction off its lease in parts, because all of it would otherwise expire.
  * `is_done` tells whether this was the last part, which has the marker. */

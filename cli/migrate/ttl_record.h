@@ -1,7 +1,6 @@
 /* A directory to which migrate has given a TTL has a second record, which tells whether a program has since changed that TTL.
  *
- * It is a key of its own, because 0.5.0 refuses a record with more fields, and because a marker counts as untouched only while its first
- * record is not written again. */
+ * It is a key of its own, because a marker counts as untouched only while its first record is not written again. */
 #ifndef ETCDC_MIGRATE_TTL_RECORD_H
 #define ETCDC_MIGRATE_TTL_RECORD_H
 

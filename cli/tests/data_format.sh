@@ -46,5 +46,5 @@ migrate 0 --renumber --directory-ttls
 expect_finding "TTL left out" /old/
 expect test "$(field /old/ Lease)" = 0
 etcdc ctl get --prefix etcdc-migrate/
-expect grep -qzP '/new/\n[0-9a-f]+ cbf29ce484222325 0 ffffffffffffffff\n' <<<"$out"
+expect grep -qzP '/new/\n[0-9a-f]+ cbf29ce484222325 0 0 1\n' <<<"$out"
 expect grep -qzP ":ttl/new/\n$(printf %x "$(field /new/ Lease)") [0-9a-f]+ [0-9a-f]+\n" <<<"$out"

@@ -2,45 +2,8 @@
 # `etcdc migrate --directory-ttls` when a directory ends on one side only, or others get in its way.
 # shellcheck disable=SC2154 # start_cluster sets endpoints
 set -euo pipefail
-# shellcheck source=cli/tests/migration/directories.sh
-. "$(dirname "$0")/migration/directories.sh"
-
-trap '[ $? = 0 ] || cat "$SCRATCH/follower" >&2; stop_cluster' EXIT
-touch "$SCRATCH/follower"
-has_said() { grep -q "$1" "$SCRATCH/follower"; }
-
-# start_relay TEXT COMMAND...: sets $relay.
-start_relay() {
-    rm -f "$SCRATCH/relay"
-    python3 "$(dirname "$0")/migration/relay.py" "$ETCD_ENDPOINTS" "$@" >"$SCRATCH/relay" &
-    pids[2]=$!
-    wait_until test -s "$SCRATCH/relay"
-    relay=$(<"$SCRATCH/relay")
-}
-
-# follow DESTINATION PATH...
-follow() {
-    : >"$SCRATCH/follower"
-    "$ETCDC" migrate --endpoints "$endpoints" --follow --directory-ttls --to "$@" >"$SCRATCH/follower" 2>&1 &
-    pids[1]=$!
-    wait_until has_said Following
-}
-
-# backdate DIRECTORY: makes its record say that the lease was due long ago, which spares the test the wait.
-# A revoke then stands for an expiry, and a lease that still lives for one that a program or an election has renewed.
-backdate() {
-    local record
-    record=$(record_of "$1")
-    "$ETCDC" ctl put "$(record_key "$1")" "${record% *} 1" >/dev/null
-}
-record_key() { "$ETCDC" ctl get --prefix etcdc-migrate/ --keys-only | grep ":ttl$1\$"; }
-record_of() { "$ETCDC" ctl get "$(record_key "$1")" --print-value-only; }
-was_renewed() { [[ $(record_of "$1") != *' 1' ]]; }
-
-make_service() {
-    v2 mk "$1" --ttl 500
-    v2 set "$1/key" key
-}
+# shellcheck source=cli/tests/migration/directory_faults.sh
+. "$(dirname "$0")/migration/directory_faults.sh"
 
 # A copy that expires while it is getting a longer TTL is made again.
 make_service /midway
@@ -53,6 +16,28 @@ expect_code 0
 expect has /midway/ key
 expect lasts /midway/key 840 900
 kill_etcd 2
+
+# If it expires in the repeated pass too, the run fails, and the next one finishes the job. The second path is read after the key is copied.
+make_service /twice
+v2 set /twice/_last last
+expire_twice() {
+    if ! has_no_lease /twice/ && ! lacks /twice/; then
+        refresh /twice 900
+        backdate /twice/
+        "$ETCDC" ctl lease revoke "$(lease_of /twice/)"
+    fi
+    return 75
+}
+export endpoints
+start_relay /twice/_last bash -c "$(declare -f); expire_twice" "$0"
+etcdc migrate --endpoints "$endpoints" --to "$relay" --directory-ttls /twice /twice/_last
+expect lacks /twice/key
+expect_code 3
+expect_finding "expired early" /twice/
+kill_etcd 2
+carry 0 /twice
+expect has /twice/ "last key"
+expect is_on_one_lease /twice/
 
 # A run for a path inside an expired copy makes that path again, and leaves the rest to be made by a later run.
 for name in _new old; do
@@ -88,30 +73,7 @@ expect has /busy/ "key theirs"
 kill_etcd 1
 kill_etcd 2
 
-# The hidden keys of a directory that is kept alive over v3 stay when it expires over v2, although they have a watch of their own.
-make_service /switched
-v2 set /switched/_hidden/key hidden
-carry 0 /switched /switched/_hidden
-follow "$ETCD_ENDPOINTS" /switched/_hidden
-backdate /switched/
-refresh /switched 1
-is_settled() { has_said '^newer over v3 */switched/' || lacks /switched/_hidden; }
-wait_until is_settled
-expect has /switched/ "hidden key"
-kill_etcd 1
-
-# After an election, too, the copy outlasts its source. A write then makes the directory again, and must not get the old TTL.
-make_service /elected
-follow "$ETCD_ENDPOINTS" /elected
-backdate /elected/
-refresh /elected 1
-wait_until has_said '^newer over v3 */elected/'
-v2 set /elected/new new
-wait_until has /elected/new new
-expect has_no_lease /elected/new
-kill_etcd 1
-
-# The same holds if the marker has stayed for a key that was written over v3.
+# A write that makes a deleted directory again must not get its old TTL, if the marker has stayed for a key that was written over v3.
 make_service /again
 follow "$ETCD_ENDPOINTS" /again
 v3 set /again/theirs theirs

@@ -58,11 +58,10 @@ v2 set /switched/key key
 wait_until has /switched/ key
 "$ETCDC" ctl lease keep-alive "$(lease_of /switched/)" >/dev/null &
 pids[2]=$!
-wait_until has_said '^newer over v3 */switched/'
+wait_until has_said '^kept */switched/'
 expect has /switched/ key
 kill_etcd 2
 wait_until lacks /beat
-wait_until lacks_records /beat
 
 # A copy that expires while the follower stands still comes back, whether a key is written there or not.
 v2 mk /quiet --ttl 8
@@ -81,9 +80,10 @@ wait_until has /quiet/ key
 wait_until has /written/ "key more"
 wait_until is_on_one_lease /written/
 
-# The last pass brings the latest refresh.
+# The last pass brings the latest refresh, and deletes the records of what has expired on both sides.
 refresh /quiet 5000
 kill -TERM "${pids[1]}"
 expect wait "${pids[1]}"
 unset 'pids[1]'
 expect lasts /quiet/key 4900 5005
+expect lacks_records /beat
