@@ -6,7 +6,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -20,12 +20,18 @@ use crate::v3::watch::commits::Moment;
 /// While one commit follows the other, no other client can read and commit in between. So then one update reads.
 pub const HANDOVERS_IN_A_ROW: u32 = 32;
 
-/// This many updates read once another client has shown that it wants the key too.
-const READS_AFTER_CONFLICT: u32 = 16;
+/// For so long every update reads, once another client has shown that it wants the key too. This client learns nothing of
+/// the commits that the other loses, so the time must reach from one of its updates to the next.
+const READING_TIME: Duration = Duration::from_secs(60);
 
-/// By the hash of the key. A queue exists from a conflict until nobody is left in it.
+/// Both maps go by the hash of the key.
 #[derive(Default)]
-pub struct Turns(Mutex<HashMap<u64, Weak<Queue>>>);
+pub struct Turns {
+    /// A queue exists from a conflict until nobody is left in it.
+    queues: Mutex<HashMap<u64, Weak<Queue>>>,
+    /// When an update has last lost to another client. That outlasts the queue.
+    lost_at: Mutex<HashMap<u64, Instant>>,
+}
 
 pub struct Queue {
     key: u64,
@@ -41,7 +47,6 @@ pub struct Queue {
 struct History {
     last_commit: Option<Arc<KnownKeys>>,
     handovers: u32,
-    reads_due: u32,
 }
 
 /// The state of some keys at the revision of a commit.
@@ -86,11 +91,11 @@ pub struct Turn {
 
 impl Turns {
     pub fn find(&self, key: u64) -> Option<Arc<Queue>> {
-        self.0.lock().get(&key)?.upgrade()
+        self.queues.lock().get(&key)?.upgrade()
     }
 
     pub fn find_or_add(self: &Arc<Turns>, key: u64) -> Arc<Queue> {
-        let mut queues = self.0.lock();
+        let mut queues = self.queues.lock();
         queues.get(&key).and_then(Weak::upgrade).unwrap_or_else(|| {
             let queue = Arc::new(Queue {
                 key,
@@ -103,6 +108,18 @@ impl Turns {
             queues.insert(key, Arc::downgrade(&queue));
             queue
         })
+    }
+
+    fn record_loss(&self, key: u64) {
+        let mut lost_at = self.lost_at.lock();
+        let is_new = lost_at.insert(key, clock::read()).is_none();
+        if is_new {
+            lost_at.retain(|_, at| clock::since(*at) < READING_TIME);
+        }
+    }
+
+    fn is_wanted_by_others(&self, key: u64) -> bool {
+        self.lost_at.lock().get(&key).is_some_and(|at| clock::since(*at) < READING_TIME)
     }
 }
 
@@ -144,9 +161,10 @@ impl Turn {
 
     /// Counts an update that could build on the last commit, and returns whether it may.
     pub fn may_skip_read(&self) -> bool {
-        let History { handovers, reads_due, .. } = &mut *self.queue.history.lock();
-        let may_skip = *reads_due == 0 && *handovers < HANDOVERS_IN_A_ROW;
-        (*handovers, *reads_due) = if may_skip { (*handovers + 1, 0) } else { (0, reads_due.saturating_sub(1)) };
+        let is_wanted_by_others = self.queue.turns.is_wanted_by_others(self.queue.key);
+        let mut history = self.queue.history.lock();
+        let may_skip = !is_wanted_by_others && history.handovers < HANDOVERS_IN_A_ROW;
+        history.handovers = if may_skip { history.handovers + 1 } else { 0 };
         may_skip
     }
 
@@ -155,7 +173,10 @@ impl Turn {
     }
 
     pub fn on_conflict(&self) {
-        self.queue.history.lock().reads_due = READS_AFTER_CONFLICT;
+        // Until its first commit, a queue can lose to commits that this client has sent before the queue existed.
+        if self.last_commit().is_some() {
+            self.queue.turns.record_loss(self.queue.key);
+        }
     }
 }
 
@@ -174,7 +195,7 @@ impl Drop for Turn {
 
 impl Drop for Queue {
     fn drop(&mut self) {
-        let mut queues = self.turns.0.lock();
+        let mut queues = self.turns.queues.lock();
         // Another thread may have made a new queue for this key already.
         if queues.get(&self.key).is_some_and(|queue| queue.strong_count() == 0) {
             queues.remove(&self.key);

@@ -4,8 +4,9 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
+use etcd_test_harness::capi::kv::arguments::ETCD_EQUAL;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, Failure, KvPut, KvResult, Stm};
+use etcd_test_harness::{Client, Context, Failure, KvPut, KvResult, Stm, Txn};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::{RangeRequest, RequestOp, TxnRequest, request_op};
 use etcd_test_simulation::machine::{Process, now};
@@ -115,6 +116,73 @@ fn another_client_is_not_starved() {
             3
         });
     }
+}
+
+/// Another client adds 1 as Go's STM does: it reads before each commit. Returns how many commits that has taken.
+fn add_after_a_read(world: &World) -> u64 {
+    as_other_client(world, |client| {
+        let mut commits = 0;
+        loop {
+            let old = client.kv().get("n").expect("a get").value().to_owned();
+            let new = (number(Some(old.clone())) + 1).to_string();
+            commits += 1;
+            let commit = Txn::new().if_value("n", ETCD_EQUAL, old).put("n", new);
+            if client.kv().commit(&commit).expect("a commit").succeeded {
+                return commits;
+            }
+            // Without this, its commits could follow those of the crowd in step for ever.
+            sleep(ms(7));
+        }
+    })
+}
+
+#[test]
+fn a_client_that_has_won_once_finds_gaps_from_then_on() {
+    beside_a_crowd(false, |world, _, _| {
+        add_after_a_read(world);
+        for pause in [1003, 3001, 2007] {
+            sleep(ms(pause));
+            let commits = add_after_a_read(world);
+            assert!(commits <= 3, "{commits} commits after a pause of {pause} ms");
+        }
+        4
+    });
+}
+
+/// Runs a crowd whose threads do not begin in step, and returns its updates in 100 round trips after `disturb`.
+fn updates_of_a_new_crowd(client: &Rc<Client>, disturb: impl FnOnce()) -> u32 {
+    let crowd = Rc::new(Crowd::default());
+    let threads = [0, 8, 11, 12, 14, 17, 19, 23].map(|delay| {
+        let (crowd, client) = (crowd.clone(), client.clone());
+        Process::current().spawn_thread(move || {
+            sleep(ms(delay));
+            crowd.count(&client);
+        })
+    });
+    sleep(ms(503));
+    disturb();
+    let updates = crowd.updates_in(100 * ROUND_TRIP);
+    crowd.should_stop.set(true);
+    threads.into_iter().for_each(|thread| thread.join());
+    updates
+}
+
+#[test]
+fn only_another_client_makes_updates_read_and_only_for_a_minute() {
+    on_cluster(|world| {
+        let _delays =
+            [CLIENT, Host::Client(1)].map(|host| Condition::Delay { host, each_way: ROUND_TRIP / 2 }.impose());
+        let client = Rc::new(client_of(world, &[1]));
+        client.kv().put("n", "0").expect("a put");
+        let alone = updates_of_a_new_crowd(&client, || {});
+        let beside_another = updates_of_a_new_crowd(&client, || _ = add_after_a_read(world));
+        sleep(ms(50_000));
+        let within_a_minute = updates_of_a_new_crowd(&client, || {});
+        sleep(ms(10_000));
+        let after_a_minute = updates_of_a_new_crowd(&client, || {});
+        assert!(alone >= 96 && after_a_minute >= 96, "{alone}, {after_a_minute}");
+        assert!(beside_another <= 51 && within_a_minute <= 51, "{beside_another}, {within_a_minute}");
+    });
 }
 
 #[test]
