@@ -202,8 +202,8 @@ impl<'a> Parts<'a> {
     /// Returns None after the last key.
     fn next(&self) -> Option<Range<usize>> {
         let room = self.api.state.server_limits.room(self.api.cluster(), self.kind.is_write());
-        let [max_len, max_bytes] =
-            [self.sizer.keys(), self.sizer.bytes()].map(|it| it.try_into().unwrap_or(usize::MAX));
+        let max_keys = if self.start == 0 { self.sizer.keys_of_first_part() } else { self.sizer.keys() };
+        let [max_len, max_bytes] = [max_keys, self.sizer.bytes()].map(|it| it.try_into().unwrap_or(usize::MAX));
         let max_len = if self.start < self.alone_until { 1 } else { max_len.min(room.operations).max(1) };
         let (mut bytes, mut written) = (0, HashSet::new());
         let fitting = (self.start..self.keys.len()).take(max_len).take_while(|number| {

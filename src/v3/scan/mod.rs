@@ -21,7 +21,7 @@ use super::kv::KvRequest;
 use super::kv::decode::malformed;
 use super::procedure::{Procedure, ProcedureFuture};
 use super::refusal_code::RefusalCode;
-use super::sizer::{Sizer, Transfer};
+use super::sizer::{Sizer, Transfer, scan_response_limit};
 use super::wire::method;
 use super::{Api, kv, refusal};
 use crate::cluster::attempt::Failed;
@@ -37,11 +37,34 @@ use crate::types::kv::range::{KeyRange, Namespace};
 use crate::types::kv::response::KvResponse;
 use crate::types::value::Value;
 
+/// Who reads the pages.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Reader {
+    /// The application, which may drop each page before it asks for the next.
+    Scan,
+    /// It keeps all keys, and gives each request a timeout.
+    State,
+    /// It keeps all keys, and has one deadline for them.
+    Listing,
+}
+
+impl Reader {
+    /// What a page has of the time that is `left`. It should take a third of that.
+    fn time_for_page(self, left: Option<Duration>) -> Option<Duration> {
+        match self {
+            Reader::Scan => left,
+            // Pages then grow quickly also on a link with a long round trip.
+            Reader::State => left.map(|left| left.saturating_mul(2)),
+            Reader::Listing => None,
+        }
+    }
+}
+
 /// Returns None after the last page.
 pub async fn next_page(api: &Api, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
     kv::record_native_call(api);
     if !cursor.has_unreturned_keys() {
-        let response = fetch(api, cursor, &api.config().namespace, Some(1), &mut Transfer::default()).await;
+        let response = fetch(api, cursor, &api.config().namespace, Reader::Scan, &mut Transfer::default()).await;
         let is_incomplete = std::mem::take(&mut cursor.is_incomplete);
         cursor.hold(response.map_err(|error| if is_incomplete { cannot_finish(error.message()) } else { error })?);
     }
@@ -55,7 +78,7 @@ pub async fn next_keys_patiently(api: &Api, cursor: &mut Cursor, timeout: &mut D
     let mut may_retry = cursor.has_started();
     loop {
         let (api, mut transfer) = (api.with_context(within(None, Some(*timeout))), Transfer::default());
-        match fetch(&api, cursor, &api.config().namespace, Some(2), &mut transfer).await {
+        match fetch(&api, cursor, &api.config().namespace, Reader::State, &mut transfer).await {
             Err(error) if error.status() != Status::DeadlineExceeded => return Err(error),
             Err(_) if transfer.arrived() > 0 => *timeout = timeout.saturating_mul(2),
             Err(_) if may_retry => may_retry = false,
@@ -66,22 +89,21 @@ pub async fn next_keys_patiently(api: &Api, cursor: &mut Cursor, timeout: &mut D
 
 /// The same for a listing of the keys API, which has no namespace, and one deadline for all its keys.
 pub async fn next_keys_of_listing(api: &Api, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
-    fetch(api, cursor, &Namespace::default(), None, &mut Transfer::default()).await
+    fetch(api, cursor, &Namespace::default(), Reader::Listing, &mut Transfer::default()).await
 }
 
-/// A page should take so many `thirds` of the time. With two, pages grow quickly also on a link with a long round trip.
 /// Leaves in `transfer` what has become of the last request.
 async fn fetch(
     api: &Api,
     cursor: &mut Cursor,
     namespace: &Namespace,
-    thirds: Option<u32>,
+    reader: Reader,
     transfer: &mut Transfer,
 ) -> Result<Option<KvResponse>> {
     loop {
         let started = clock::read();
         let left = api.caller.deadline(started).map(|deadline| deadline.saturating_duration_since(started));
-        cursor.sizer.plan(left.zip(thirds).map(|(left, thirds)| left.saturating_mul(thirds)));
+        cursor.sizer.plan(reader.time_for_page(left));
         if cursor.should_stream() {
             let Some(keys) = Box::pin(range_stream::next(api, cursor, left)).await? else { continue };
             match cursor.accept_streamed(keys)? {
@@ -95,10 +117,12 @@ async fn fetch(
         let borrowed = KeyRange { key: (&*range.key).into(), end: (&*range.end).into() };
         let get = KvCall::Single(Operation { action: Action::Get(query), range: borrowed, value: b"" });
         *transfer = Transfer::default();
+        let keys = if range.is_single() { 1 } else { query.limit.unsigned_abs() };
         let request = PageRequest {
             request: KvRequest::new(&get, namespace)?,
             range: &range,
-            size: (&cursor.sizer, if range.is_single() { 1 } else { query.limit.unsigned_abs() }),
+            size: (&cursor.sizer, keys),
+            max_response: if reader == Reader::Scan { scan_response_limit(keys) } else { usize::MAX },
             // A member that has asked the quorum cannot lag, so its refusal holds for all.
             may_lag: cursor.has_started() && query.serializable,
             is_large: cursor.expects_large_page(),
@@ -143,6 +167,7 @@ struct PageRequest<'a> {
     request: KvRequest,
     range: &'a KeyRange<'a>,
     size: (&'a Sizer, u64),
+    max_response: usize,
     may_lag: bool,
     is_large: bool,
     transfer: &'a Transfer,
@@ -173,7 +198,7 @@ impl Procedure for PageRequest<'_> {
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let budget = &Budget { expects_large_response: self.is_large, ..*attempt.budget };
-            let reading = self.request.send_limited(EndpointAttempt { budget, ..attempt }, usize::MAX);
+            let reading = self.request.send_limited(EndpointAttempt { budget, ..attempt }, self.max_response);
             match self.transfer.follow((budget, attempt.progress), self.size, reading).await {
                 Ok(response) if !is_page(self.range, &response) => {
                     let why = malformed("its keys are not the next ones of the range");

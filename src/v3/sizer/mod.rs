@@ -3,7 +3,7 @@
 //!
 //! etcd limits a response by keys and not by bytes, so the size of the next values is guessed from the last ones. It has
 //! built a response before the client learns its size. So one that is larger than was wanted is still taken, if it can
-//! arrive in time.
+//! arrive in time. Only a scan, which is there to save memory, also refuses one for its size.
 //!
 //! Main types: `Sizer` (decides, and does no I/O) and `Transfer` (follows the response to one part).
 //!
@@ -40,6 +40,9 @@ const GROWTH_AFTER_FAILURE_IN_HASTE: u64 = 200;
 pub const PAGE_KEYS: u64 = 4096;
 const PAGE_BYTES: usize = 4 << 20;
 
+/// The largest response that a scan holds. It can be reached where large values follow small ones.
+const MAX_SCAN_RESPONSE: usize = 32 << 20;
+
 /// Larger parts are no faster, for a range and for a list of single keys.
 const MAX_RANGE_BYTES: usize = 16 << 20;
 const MAX_LIST_BYTES: usize = 256 << 10;
@@ -67,6 +70,7 @@ pub struct Sizer {
     bytes_per_key: u64,
     bytes_per_second: u64,
     assumed_rate: u64,
+    first_keys: u64,
     /// The most keys of the next part, whatever their size.
     ceiling: u64,
     growth: u64,
@@ -83,6 +87,7 @@ impl Sizer {
             bytes_per_key: 0,
             bytes_per_second: assumed_rate,
             assumed_rate,
+            first_keys,
             ceiling: first_keys,
             growth: GROWTH,
             quickest: Duration::MAX,
@@ -141,6 +146,11 @@ impl Sizer {
     /// The most keys of the next part.
     pub fn keys(&self) -> u64 {
         self.bytes().checked_div(self.bytes_per_key).unwrap_or(u64::MAX).clamp(1, self.ceiling.max(1))
+    }
+
+    /// The same for the first part of a call. The values that earlier calls have seen do not show that these are small.
+    pub fn keys_of_first_part(&self) -> u64 {
+        self.keys().min(self.first_keys)
     }
 
     /// Whether so many keys like the last ones make a large response.
@@ -228,6 +238,12 @@ impl Sizer {
         }
         keys > 1
     }
+}
+
+/// The limit for a scan's response of so many keys. A first part has none, because it would be refused in every scan of
+/// very large values.
+pub fn scan_response_limit(keys: u64) -> usize {
+    if keys > FIRST_KEYS { MAX_SCAN_RESPONSE } else { usize::MAX }
 }
 
 /// Whether the response has exceeded a limit of this client, or of a server.

@@ -132,6 +132,22 @@ fn large_values_after_small_ones_come_in_pages_near_the_intended_size() {
 }
 
 #[test]
+fn a_scan_does_not_hold_a_response_of_many_times_the_intended_size() {
+    on_cluster(|world| {
+        fill(world, "s/a", 70, 16);
+        fill(world, "s/b", 450, 150_000);
+        let scan = client_of(world, &[0]).kv().scan("s/", &KvGet::prefix(), 0).expect("a scan");
+        let mut keys = 0;
+        while keys < 520 {
+            let before = network::traffic(CLIENT).bytes_received;
+            keys += scan.page().kvs.len();
+            let received = network::traffic(CLIENT).bytes_received - before;
+            assert!(received <= 32 << 20, "{received} bytes for one page");
+        }
+    });
+}
+
+#[test]
 fn a_state_arrives_although_one_value_takes_longer_than_the_timeout() {
     on_cluster(|world| {
         let bytes = fill(world, "s/", 5, 800_000);
@@ -187,6 +203,24 @@ fn a_list_on_a_slow_link_is_read_once() {
         client_of(world, &[0]).kv().get_many(&names("s/", 128), &KvGet::default()).expect("a list");
         assert_received_at_most(bytes + 20_000);
     });
+}
+
+#[test]
+fn every_list_begins_with_few_keys_whatever_the_last_one_has_found() {
+    for earlier in ["missing/", "small/"] {
+        on_cluster(move |world| {
+            fill(world, "small/", 10, 1);
+            fill(world, "large/", 128, 10_000);
+            let client = client_of(world, &[0]);
+            client.kv().get_many(&names(earlier, 10), &KvGet::default()).expect("a list");
+            world.etcd.forget_requests();
+            client.kv().get_many(&names("large/", 128), &KvGet::default()).expect("another list");
+            let requests = world.etcd.requests();
+            let reads = requests.iter().filter(|request| &*request.method == "Txn");
+            let most_keys = reads.map(|request| decode::<TxnRequest>(request).success.len()).max();
+            assert_eq!(most_keys, Some(32), "after {earlier}");
+        });
+    }
 }
 
 #[test]
