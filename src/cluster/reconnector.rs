@@ -33,7 +33,7 @@ pub async fn open<A: Attempt>(
 
 pub struct Reconnector {
     pub pauses: Backoff,
-    /// The failures since a member last delivered data or passed a check.
+    /// The failures since a member last delivered data, passed a check, or kept a stream until it was cut.
     failures: Vec<Error>,
     had_second_chance: bool,
     /// How often the stream has gone on only because a name has more addresses.
@@ -64,7 +64,7 @@ impl Reconnector {
         self.record(error.clone().at(endpoint.url()));
         let goes_on = self.failures.len() < endpoints.list().len()
             || self.tries_other_address(&endpoints)
-            || self.gives_second_chance();
+            || self.gives_second_chance(&error);
         let symptom = match endpoint.health().state() {
             // A call or a check has found that, and knows more.
             State::Down(symptom) if !endpoint.health().is_healthy() => symptom,
@@ -84,9 +84,14 @@ impl Reconnector {
         has_one
     }
 
-    /// The endpoints that failed before the last one may be back, so the stream tries them before it says that none
-    /// answers.
-    fn gives_second_chance(&mut self) -> bool {
-        self.failures.len() > 1 && !std::mem::replace(&mut self.had_second_chance, true)
+    /// Whether the stream tries once more before it says that no endpoint answers. Those that failed before the last
+    /// one may be back. And proxies cut streams now and then, so only the next one shows whether an endpoint has failed.
+    fn gives_second_chance(&mut self, error: &Error) -> bool {
+        let is_unreachable = matches!(error.status(), Status::Timeout | Status::Connect | Status::Dns | Status::Tls);
+        if self.had_second_chance || (is_unreachable && self.failures.len() == 1) {
+            return false;
+        }
+        self.had_second_chance = true;
+        true
     }
 }

@@ -35,15 +35,7 @@ fn cut_after(cut: usize, is_stream: bool) {
     });
     let client = Client::of(&server.endpoint());
     let watcher = watch(&client, &Watch { stream: is_stream, ..Watch::default() });
-    let mut seen = Vec::new();
-    while seen.len() < 3 {
-        // Where the only endpoint broke before anything had come, this is told once.
-        match watcher.next_within(PATIENCE_MS) {
-            Ok(event) => seen.push(event.node.expect("a node").modified_index),
-            Err(failure) => assert_eq!(failure.status, ETCD_ERR_CLUSTER, "{failure:?}"),
-        }
-    }
-    assert_eq!(seen, [31, 32, 33], "cut after {cut} bytes, stream: {is_stream}");
+    assert_eq!(indexes(&watcher, 3), [31, 32, 33], "cut after {cut} bytes, stream: {is_stream}");
     let again = wait_indexes(&server.requests())[1];
     assert!((31..=33).contains(&again), "cut after {cut} bytes: resumed at {again}");
 }

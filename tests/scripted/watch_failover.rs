@@ -202,9 +202,19 @@ fn a_watch_from_now_on_that_broke_before_its_first_event_resumes_where_it_began(
         _ => Answers,
     });
     let watcher = watch(&protocol.client_of([&member]), &Watch::default());
-    assert_eq!(fails(&watcher).status, ETCD_ERR_CLUSTER, "the only endpoint broke");
     assert_eq!(indexes(&watcher, 2), [31, 32]);
     assert_eq!(member.watched_from()[..2], [0, 31]);
+}
+
+#[on_both_protocols]
+fn the_only_endpoint_has_failed_when_it_breaks_a_new_watch_again(protocol: Protocol) {
+    let member = protocol.member_by(|asked| match asked {
+        Asked::Watch(_) => BringsAndResets(30, vec![]),
+        _ => Answers,
+    });
+    let watcher = watch(&protocol.client_of([&member]), &after(30));
+    assert_eq!(fails(&watcher).status, ETCD_ERR_CLUSTER);
+    assert!(member.watched_from().len() >= 2, "{:?}", member.asked());
 }
 
 #[test]
@@ -225,7 +235,6 @@ fn a_watch_of_single_events_that_broke_before_its_first_event_resumes_where_it_b
     });
     let client = Client::of(&server.endpoint());
     let watcher = watch(&client, &Watch { stream: false, ..Watch::default() });
-    assert_eq!(fails(&watcher).status, ETCD_ERR_CLUSTER, "the only endpoint broke");
     assert_eq!(indexes(&watcher, 4), [42, 43, 44, 45]);
 }
 

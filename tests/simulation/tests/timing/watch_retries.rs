@@ -81,6 +81,31 @@ fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader() {
 }
 
 #[test]
+fn a_cut_at_the_only_endpoint_is_no_outage_however_young_the_stream_is() {
+    for idle_timeout_ms in [None, Some(0)] {
+        on_cluster(move |world| {
+            let options = KvWatch { idle_timeout_ms, ..KvWatch::default() };
+            let watcher = client_of(world, &[1]).kv().watch("/k", &options).expect("a watcher");
+            let cut_after = |quiet_ms| {
+                let failure = watcher.next_within(quiet_ms).expect_err("no event");
+                assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+                network::reset_connections(CLIENT);
+            };
+            for _ in 0..3 {
+                cut_after(400);
+                write(world, "next");
+                watcher.result().expect("an event, and no error before it");
+                network::reset_connections(CLIENT);
+            }
+            // A stream that has lasted shows as well as an event that the endpoint works.
+            for quiet_ms in [400, 2000, 400, 2000] {
+                cut_after(quiet_ms);
+            }
+        });
+    }
+}
+
+#[test]
 fn a_watch_that_is_refused_is_not_asked_for_in_a_hot_loop() {
     simulate(Setup { has_users: true, ..Setup::default() }, |world| {
         Reader::Waiting.read(&watch(&client_with(world, &[1], |config| config.anonymous())));
