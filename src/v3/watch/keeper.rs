@@ -185,6 +185,7 @@ impl Keeper {
             }
             StreamEnd::Broken(error) if progressed => {
                 self.log(&error);
+                self.reconnects.reconnector.forget_failures();
                 Ok(())
             }
             // A single endpoint may lead to several members, so the next connection may reach another one.
