@@ -7,7 +7,7 @@ use etcd_client::capi::keys::response::ETCD_ACTION_RESYNC;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Watch};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Place, Reply, ScriptedServer, wait_until};
+use etcd_test_support::{Gate, Place, Reply, ScriptedServer, wait_until};
 
 use crate::member::Does::*;
 use crate::member::Protocol::V2;
@@ -179,6 +179,33 @@ fn a_quiet_watch_on_a_store_that_outruns_its_history_is_not_thrown_out_of_it() {
     let failure = watcher.next_within(4500).expect_err("it is quiet");
     assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
     assert!(server.requests().iter().filter(|request| is_check(request)).count() >= 3);
+}
+
+// etcd sends a live watch no hidden keys, but has them in its history.
+#[test]
+fn a_quiet_watch_keeps_up_with_busy_hidden_keys_below_it() {
+    const FIRST: u64 = 30;
+    const LAST: u64 = FIRST + 4 * 400;
+    let (stream_end, mut store) = (Gate::new(), FIRST);
+    let server = ScriptedServer::by(move |request| {
+        if is_check(request) {
+            if store == LAST {
+                stream_end.open();
+            }
+            store = LAST.min(store + 400);
+            return alive(store);
+        }
+        match wait_index(request) {
+            _ if is_of_the_store(request) => stream(store, &[]),
+            0 if store == FIRST => head(store).chunks(["\n"]).wait_at(Place::AfterHead, &stream_end),
+            0 => stream(store, &[event(store + 1)]),
+            from if from + 1000 <= store => refusal(400, 401, store),
+            from if from <= store => head(store).chunks([event_of("/k/_status", "", from)]),
+            _ => stream(store, &[event(store + 1)]),
+        }
+    });
+    let watcher = watch(&Client::of(&server.endpoint()), &Watch { recursive: true, ..Watch::default() });
+    assert_eq!(indexes(&watcher, 1), [LAST + 1]);
 }
 
 mod slow {

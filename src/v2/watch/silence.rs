@@ -48,9 +48,6 @@ const MAX_MOVES_WITH_PASSWORD: usize = 8;
 /// How many timeouts end a history check. Several members may share one address.
 const MAX_TIMEOUTS: usize = 2;
 
-/// How many events one history check may skip because the watch cannot see them.
-const MAX_SKIPPED_EVENTS: usize = 100;
-
 /// The result of waiting for the next document of a watch.
 pub enum WaitResult {
     /// The next document, or None at the clean end of the body.
@@ -236,8 +233,8 @@ impl SilenceMonitor<'_> {
         index: u64,
         body_timeout: Duration,
     ) -> Option<Box<Missed>> {
-        let (mut timeouts, mut skipped) = (0, 0);
-        while timeouts < MAX_TIMEOUTS && skipped < MAX_SKIPPED_EVENTS {
+        let mut timeouts = 0;
+        while timeouts < MAX_TIMEOUTS {
             let from = position.check_from();
             let request = self.watched.request(from, false);
             let response = match self.send_timed(endpoint, &request, body_timeout).await {
@@ -272,8 +269,8 @@ impl SilenceMonitor<'_> {
             if event::is_visible_to(self.watched, &event) {
                 return Some(Box::new(Missed { event, index: found, head: response }));
             }
+            // The history also has hidden keys. A check that stopped before `index` would fall behind busy ones.
             position.skip_through(found);
-            skipped += 1;
         }
         None
     }
