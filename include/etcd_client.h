@@ -1217,7 +1217,8 @@ extern "C" {
  * reason. A NULL endpoint, authority, keys prefix or root is not reported here, nor is one rejected endpoint or
  * authority among several, so check the status of each setter.
  * ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
- * The error gives the file and the reason.
+ * The error gives the file and the reason. If a client was created from `config` before fork(), the child instead
+ * logs a warning, and uses what that client last read until the files are usable.
  */
 ETCD_API
 etcd_status etcd_client_new(const struct etcd_config *config,

@@ -67,7 +67,8 @@ impl Subject for etcd_client {
 /// reason. A NULL endpoint, authority, keys prefix or root is not reported here, nor is one rejected endpoint or
 /// authority among several, so check the status of each setter.
 /// ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
-/// The error gives the file and the reason.
+/// The error gives the file and the reason. If a client was created from `config` before fork(), the child instead
+/// logs a warning, and uses what that client last read until the files are usable.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_new(
     config: *const etcd_config,
