@@ -8,6 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use etcd_test_harness::Config;
 use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::client::tls::*;
+use etcd_test_harness::capi::client::{etcd_client_free, etcd_client_new};
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::certificates::{LOCAL_NAMES, keys};
 use etcd_test_support::tls_server::{ANSWER, answer_all, read_request};
@@ -185,6 +186,22 @@ fn a_ca_file_that_changes_is_read_again_and_a_broken_one_changes_nothing() {
     client.set_endpoints(&[old.https()]).expect("replaced");
     let failure = client.get("/foo").expect_err("the old authority is not trusted any more");
     assert_eq!(failure.statuses(), [ETCD_ERR_TLS], "{failure:?}");
+}
+
+#[test]
+fn a_second_client_of_the_same_process_needs_the_files_too() {
+    let files = TlsFiles::new();
+    let config = Config::new(&[]).ca_file(&files.ca_path()).change(|config| {
+        let mut first = std::ptr::null_mut();
+        // SAFETY: the configuration is alive, and the client is freed once.
+        unsafe {
+            let status = etcd_client_new(config, &raw mut first, std::ptr::null_mut());
+            etcd_client_free(first);
+            status
+        }
+    });
+    fs::remove_file(files.ca_path()).expect("removed");
+    assert!(refused(config).contains("cannot read"));
 }
 
 #[test]

@@ -1,4 +1,5 @@
 require "logger"
+require "tmpdir"
 require_relative "cluster"
 
 module Forking
@@ -127,5 +128,25 @@ class ForkTest < V3Test
         end
       end
     RUBY
+  end
+end
+
+class ForkedCertificateTest < V3Test
+  include Forking
+
+  def test_a_worker_that_cannot_read_the_key_keeps_that_of_its_parent_and_warns
+    Dir.mktmpdir do |folder|
+      files = { cert_file: "#{folder}/cert.pem", key_file: "#{folder}/key.pem" }
+      request = %w[openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=app]
+      Open3.capture2e(*request, "-out", files[:cert_file], "-keyout", files[:key_file])
+      log = StringIO.new
+      shared = client(logger: Logger.new(log, level: :warn), **files)
+      shared.kv.put(key, "1")
+      outcome = in_child do
+        Process.uid.zero? ? Process::Sys.setuid(65_534) : File.chmod(0, files[:key_file])
+        [shared.kv[key], shared.close || log.string[/parent process.*Permission denied/] && "warned"]
+      end
+      assert_equal %w[1 warned], outcome
+    end
   end
 end

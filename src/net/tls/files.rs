@@ -5,15 +5,30 @@ use std::fs;
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 use std::time::SystemTime;
 
 use super::pem::MAX_BYTES;
-use crate::common::mutex::Mutex;
+use crate::ffi::process;
 
-/// Keeps the contents of everything but regular files, because a pipe gives them only once. Clones share them.
+pub(super) type Contents = BTreeMap<PathBuf, Arc<[u8]>>;
+
+/// Keeps the contents that cannot be read again. Clones share them, and a forked child inherits them with its
+/// configuration. The locks admit many readers, because a thread of the parent may have been reading at the fork.
 #[derive(Clone, Default)]
-pub(super) struct Files(Arc<Mutex<BTreeMap<PathBuf, Arc<[u8]>>>>);
+pub(super) struct Files {
+    /// Everything but regular files, because a pipe gives its contents only once.
+    pipes: Arc<RwLock<Contents>>,
+    /// For a child that has given up the right to read the files.
+    last_usable: Arc<RwLock<Option<Usable>>>,
+}
+
+/// All files of a client, at a time when they fitted together.
+struct Usable {
+    contents: Contents,
+    /// The process that has read them.
+    process: u32,
+}
 
 /// A reload opens no new pipe, because it might wait for a writer for ever, and no further reload would follow.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -24,7 +39,7 @@ pub(super) enum Reading {
 
 impl Files {
     pub(super) fn read(&self, path: &Path, reading: Reading) -> Result<Arc<[u8]>, String> {
-        if let Some(text) = self.0.lock().get(path) {
+        if let Some(text) = self.pipes().get(path) {
             return Ok(text.clone());
         }
         if !fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
@@ -34,14 +49,32 @@ impl Files {
             return Err(format!("{} is no longer a regular file; put one in its place", path.display()));
         }
         // The lock is held while reading, so that two threads do not each get a part of the contents.
-        let mut kept = self.0.lock();
+        let mut kept = self.pipes.write().unwrap_or_else(PoisonError::into_inner);
         let text = kept.get(path).cloned().map_or_else(|| read(path), Ok)?;
         kept.insert(path.to_owned(), text.clone());
         Ok(text)
     }
 
     pub(super) fn is_kept(&self, path: &Path) -> bool {
-        self.0.lock().contains_key(path)
+        self.pipes().contains_key(path)
+    }
+
+    fn pipes(&self) -> RwLockReadGuard<'_, Contents> {
+        self.pipes.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Never waits, because a child may have inherited the lock from a thread that it does not have.
+    pub(super) fn keep_for_children(&self, contents: Contents) {
+        if let Ok(mut last_usable) = self.last_usable.try_write() {
+            *last_usable = Some(Usable { contents, process: process::id() });
+        }
+    }
+
+    /// What the parent of this process has kept for it. Never waits either.
+    pub(super) fn inherited(&self) -> Option<Contents> {
+        let last_usable = self.last_usable.try_read().ok()?;
+        let usable = last_usable.as_ref()?;
+        (usable.process != process::id()).then(|| usable.contents.clone())
     }
 
     /// Returns None for anything but a regular file.

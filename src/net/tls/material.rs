@@ -1,5 +1,6 @@
 //! Loads the certificates and the key that the settings name, and makes the configuration of rustls from them.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use rustls::ClientConfig;
@@ -7,10 +8,13 @@ use rustls::client::danger::ServerCertVerifier;
 use rustls::pki_types::CertificateDer;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 
-use super::files::Reading;
+use super::files::{Contents, Reading};
 use super::settings::{Authorities, Identity, TlsSettings};
 use super::verify::{ChainVerifier, InsecureVerifier};
 use super::{client_certificate, pem, signatures};
+
+/// Returns the contents of a file.
+type Read<'a> = &'a mut dyn FnMut(&Path) -> Result<Arc<[u8]>, String>;
 
 pub(super) struct Material {
     authorities: Vec<CertificateDer<'static>>,
@@ -21,9 +25,26 @@ pub(super) struct Material {
 
 impl Material {
     pub(super) fn load(settings: &TlsSettings, reading: Reading) -> Result<Material, String> {
+        let mut contents = Contents::new();
+        let material = Material::parse(settings, &mut |path| {
+            let text = settings.files.read(path, reading)?;
+            contents.insert(path.to_owned(), text.clone());
+            Ok(text)
+        })?;
+        settings.files.keep_for_children(contents);
+        Ok(material)
+    }
+
+    /// What a client has last loaded before this process was forked. None if the settings now name other files.
+    pub(super) fn inherit(settings: &TlsSettings) -> Option<Material> {
+        let contents = settings.files.inherited()?;
+        Material::parse(settings, &mut |path| contents.get(path).cloned().ok_or_else(String::new)).ok()
+    }
+
+    fn parse(settings: &TlsSettings, read: Read<'_>) -> Result<Material, String> {
         let mut warnings = settings.warnings.clone();
-        let authorities = load_authorities(settings, reading, &mut warnings)?;
-        let identity = load_identity(settings, reading, &mut warnings)?;
+        let authorities = load_authorities(settings, read, &mut warnings)?;
+        let identity = load_identity(settings, read, &mut warnings)?;
         Ok(Material { authorities, identity, warnings })
     }
 
@@ -57,7 +78,7 @@ pub(super) fn warning(source: &str, text: &[u8]) -> Option<String> {
 
 pub(super) fn load_authorities(
     settings: &TlsSettings,
-    reading: Reading,
+    read: Read<'_>,
     warnings: &mut Vec<String>,
 ) -> Result<Vec<CertificateDer<'static>>, String> {
     let mut all = Vec::new();
@@ -65,7 +86,7 @@ pub(super) fn load_authorities(
         match source {
             Authorities::Pem(certificates) => all.extend_from_slice(certificates),
             Authorities::File(path) => {
-                let (text, source) = (settings.files.read(path, reading)?, format!("the CA file {}", path.display()));
+                let (text, source) = (read(path)?, format!("the CA file {}", path.display()));
                 all.extend(pem::authorities(&text).map_err(|why| format!("{source} {why}"))?);
                 warnings.extend(warning(&source, &text));
             }
@@ -76,7 +97,7 @@ pub(super) fn load_authorities(
 
 pub(super) fn load_identity(
     settings: &TlsSettings,
-    reading: Reading,
+    read: Read<'_>,
     warnings: &mut Vec<String>,
 ) -> Result<Option<Arc<CertifiedKey>>, String> {
     match &settings.identity {
@@ -86,11 +107,11 @@ pub(super) fn load_identity(
             client_certificate::certified_key(chain, key).map(Some)
         }
         Some(Identity::Files { chain: chain_path, key: key_path }) => {
-            let text = settings.files.read(chain_path, reading)?;
+            let text = read(chain_path)?;
             let source = format!("the client certificate {}", chain_path.display());
             let chain = pem::certificates(&text).map_err(|why| format!("{source} {why}"))?;
             warnings.extend(warning(&source, &text));
-            let key = pem::private_key(&settings.files.read(key_path, reading)?, settings.key_password.as_deref());
+            let key = pem::private_key(&read(key_path)?, settings.key_password.as_deref());
             let key = key.map_err(|why| format!("the client key {}: {why}", key_path.display()))?;
             let identity = client_certificate::certified_key(&chain, &key);
             identity.map(Some).map_err(|why| format!("{} with {}: {why}", chain_path.display(), key_path.display()))

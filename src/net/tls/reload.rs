@@ -61,6 +61,7 @@ struct Check {
 
 struct Loaded {
     material: Material,
+    /// Empty if the material is inherited, so that every check tries the files.
     stamps: Vec<Option<Stamp>>,
     /// The stamps of changed files that failed to load, so that the warning is logged once and not every second.
     rejected_stamps: Option<Vec<Option<Stamp>>>,
@@ -69,13 +70,13 @@ struct Loaded {
 
 impl Configs {
     pub(super) fn new(settings: TlsSettings, log: Log) -> Result<Configs, String> {
-        let stamps = stamps(&settings);
-        let material = Material::load(&settings, Reading::First)?;
+        let loaded = Loaded::new(&settings, &log)?;
+        let material = &loaded.material;
         material.warnings.iter().for_each(|warning| log.write(Level::Warn, warning));
         let config = if settings.wants_system_roots() { None } else { material.config(&settings, &[]) };
         let has_regular_files = settings.paths().any(|path| !settings.files.is_kept(path));
         let state = Mutex::new(State { config, checked_at: clock::read(), running: None, reports: Vec::new() });
-        let loaded = Mutex::new(Loaded { material, stamps, rejected_stamps: None, system_roots: Vec::new() });
+        let loaded = Mutex::new(loaded);
         Ok(Configs { shared: Arc::new(Shared { settings, state, loaded }), log, has_regular_files })
     }
 
@@ -151,6 +152,20 @@ impl Shared {
 }
 
 impl Loaded {
+    /// The workers of a pre-fork server often run as a user who may not read the key. They keep what their parent had.
+    fn new(settings: &TlsSettings, log: &Log) -> Result<Loaded, String> {
+        let stamps = stamps(settings);
+        let why = match Material::load(settings, Reading::First) {
+            Ok(material) => return Ok(Loaded { material, stamps, rejected_stamps: None, system_roots: Vec::new() }),
+            Err(why) => why,
+        };
+        let Some(material) = Material::inherit(settings) else { return Err(why) };
+        let message =
+            format!("the TLS certificates of the parent process stay in use until the files are usable: {why}");
+        log.write(Level::Warn, &message);
+        Ok(Loaded { material, stamps: Vec::new(), rejected_stamps: Some(stamps), system_roots: Vec::new() })
+    }
+
     /// Keeps the old certificates if a changed file cannot be loaded: it may be only partly written.
     fn reload_if_changed(&mut self, settings: &TlsSettings, reports: &mut Vec<(Level, String)>) -> bool {
         // The files are stamped before they are read, so that the next check detects a change in between.

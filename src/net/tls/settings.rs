@@ -108,13 +108,14 @@ impl TlsSettings {
 
     /// Loads the authorities as a client would. What a pipe gives stays available to all clones.
     pub fn check_authorities(&self) -> Result<()> {
-        let loaded = material::load_authorities(self, Reading::First, &mut Vec::new());
+        let loaded =
+            material::load_authorities(self, &mut |path| self.files.read(path, Reading::First), &mut Vec::new());
         loaded.map(drop).map_err(|why| Error::new(Status::Tls, why))
     }
 
     /// Like `check_authorities`, for the client's certificate and key.
     pub fn check_identity(&self) -> Result<()> {
-        let loaded = material::load_identity(self, Reading::First, &mut Vec::new());
+        let loaded = material::load_identity(self, &mut |path| self.files.read(path, Reading::First), &mut Vec::new());
         loaded.map(drop).map_err(|why| Error::new(Status::Tls, why))
     }
 

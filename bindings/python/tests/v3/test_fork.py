@@ -1,6 +1,8 @@
 """A client opens again in a child, and what it has made stays with the parent. The real servers are in hosts/."""
 
 import os
+import subprocess
+import tempfile
 import unittest
 
 from tests.cluster import endpoints
@@ -43,6 +45,44 @@ def closed():
 in_child(closed)
 """
         self.assertEqual("'1'\nclosed\n", self.output_of(source))
+
+    def test_a_worker_that_cannot_read_the_key_has_the_certificate_of_its_parent(self):
+        source = """
+import http.server, json, logging, ssl
+class Etcd(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        name = self.connection.getpeercert()["subject"][0][0][1]
+        body = json.dumps({"action": "get", "node": {"key": "/a", "value": name}}).encode()
+        self.send_response_only(200)
+        self.send_header("X-Etcd-Index", "1")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=CERT)
+context.load_cert_chain(CERT, KEY)
+context.verify_mode = ssl.CERT_REQUIRED
+server = http.server.HTTPServer(("127.0.0.1", 0), Etcd)
+server.socket = context.wrap_socket(server.socket, server_side=True)
+threading.Thread(target=server.serve_forever, daemon=True).start()
+logging.disable()
+client = Client(f"https://127.0.0.1:{server.server_port}", protocol=2, cert_file=CERT, key_file=KEY, insecure_skip_verify=True)
+def ask():
+    print(client.keys.get("/a").node.value, flush=True)
+def work():
+    if os.getuid() == 0:
+        os.setuid(65534)
+    else:
+        os.chmod(KEY, 0)
+    ask()
+    in_child(ask)
+ask()
+in_child(work)
+"""
+        with tempfile.TemporaryDirectory() as folder:
+            cert, key = f"{folder}/cert.pem", f"{folder}/key.pem"
+            request = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=app"]
+            subprocess.run(["openssl", *request, "-out", cert, "-keyout", key], check=True, capture_output=True)
+            self.assertEqual("app\n" * 3, self.output_of(source, f"CERT, KEY = {cert!r}, {key!r}"))
 
     def test_inherited_objects_raise_and_the_child_leaves_their_blocks_quietly(self):
         source = """
