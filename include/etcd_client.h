@@ -709,7 +709,8 @@ ETCD_API etcd_status etcd_config_set_request_timeout_ms(struct etcd_config *conf
 /**
  * Sets how long one attempt at one endpoint may take until the response headers arrive, in milliseconds. It covers
  * connecting, sending and waiting, but not the response body, and restarts at each redirect. A slower attempt is
- * abandoned. This is the Go client's HeaderTimeoutPerRequest.
+ * abandoned. This is the Go client's HeaderTimeoutPerRequest. When all endpoints have failed, a read or a plain set gets
+ * one more attempt at each that has timed out, because etcd loses requests when its leader dies.
  *
  * 0, the default, means no timeout. In that case, when an attempt exceeds its fair share of the remaining deadline,
  * the next endpoint is tried in parallel and the first response wins. A write that has been sent waits instead, and
@@ -719,7 +720,9 @@ ETCD_API etcd_status etcd_config_set_request_timeout_ms(struct etcd_config *conf
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
  */
-ETCD_API etcd_status etcd_config_set_header_timeout_ms(struct etcd_config *config, int64_t ms);
+ETCD_API
+etcd_status etcd_config_set_header_timeout_ms(struct etcd_config *config,
+                                              int64_t ms);
 
 /**
  * Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy, TLS and the
@@ -907,8 +910,9 @@ ETCD_API etcd_status etcd_config_set_proxy(struct etcd_config *config, const cha
  * AUTO selects v2 if the cluster serves it, because an etcd 3.4 or 3.5 that runs with --enable-v2=true does so for its
  * v2 data. Otherwise it selects v3. v2 and v3 are separate stores that share no keys, so a client never switches
  * between them. If an upgrade removes v2, calls fail with ETCD_ERR_API_NOT_SERVED until the program creates a new
- * client. Programs that share keys should use the same protocol: set it explicitly if any of them runs during an
- * upgrade.
+ * client. If no endpoint serves v2 but another member holds a v2 store with keys or a login, calls for keys and users
+ * fail with that status too. Programs that share keys should use the same protocol: set it explicitly if any of them
+ * runs during an upgrade.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown.
  */

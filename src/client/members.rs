@@ -24,7 +24,7 @@ impl Dispatcher {
             return compat::members::add(self.into_native(), peer_urls, true).await;
         }
         let request = members::add_request(&peer_urls)?;
-        self.dispatch(
+        self.dispatch_about_members(
             |caller| run_and_decode(caller, request, members::added),
             |api| Box::pin(compat::members::add(api, peer_urls, false)),
         )
@@ -40,7 +40,7 @@ impl Dispatcher {
 
     pub async fn members_remove(self, id: String) -> Result<()> {
         let request = members::remove_request(&id)?;
-        self.dispatch(
+        self.dispatch_about_members(
             |caller| run_and_decode(caller, request, members::removed),
             |api| Box::pin(compat::members::remove(api, id)),
         )
@@ -50,7 +50,7 @@ impl Dispatcher {
     pub async fn members_update(self, id: String, peer_urls: Vec<String>) -> Result<()> {
         let request = members::update_request(&id, &peer_urls)?;
         let peer_urls = member::canonical_peer_urls("peer_urls", peer_urls.iter().map(String::as_str))?;
-        self.dispatch(
+        self.dispatch_about_members(
             |caller| run_and_decode(caller, request, members::updated),
             |api| Box::pin(compat::members::update(api, id, peer_urls)),
         )

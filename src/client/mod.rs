@@ -6,7 +6,7 @@
 //! `Dispatcher` (a running call before its protocol is chosen; its methods are the operations).
 //!
 //! Start reading at `call.rs`, which has the two ways to run a call. `admission.rs` limits how many run at once, and
-//! `dispatcher.rs` chooses between v2 and v3. `Client::close` is the shutdown, and `cleanup.rs` removes from etcd what
+//! `dispatcher.rs` runs a call over v2 or v3. `Client::close` is the shutdown, and `cleanup.rs` removes from etcd what
 //! the application has given up. `sync.rs` and `auto_sync.rs` update the endpoints from the member list, and
 //! `discovery.rs` finds them in DNS. `settings/` sets a setting by its name, and `environment.rs` reads etcdctl's
 //! variables. Watches begin in `watcher/mod.rs`.
@@ -27,6 +27,7 @@ pub mod kv;
 mod maintenance;
 mod members;
 mod monitoring;
+mod other_members;
 mod probe;
 mod reachability;
 pub mod settings;

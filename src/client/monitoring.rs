@@ -7,6 +7,7 @@ use super::sync::no_leader;
 use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::membership::protocol_choice::may_be_grpc_only;
 use crate::cluster::selection::Endpoints;
 use crate::cluster::unavailable::unwrap_single_error;
 use crate::common::error::{Error, Result};
@@ -58,7 +59,7 @@ impl Dispatcher {
         let may_serve_grpc =
             |error: &Error| speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404 | 415);
         let mut errors = std::iter::once(&error).chain(error.list());
-        let is_worth_a_try = errors.any(may_serve_grpc) || v2::not_served::may_be_grpc_only(&error);
+        let is_worth_a_try = errors.any(may_serve_grpc) || may_be_grpc_only(&error);
         if self.cluster().protocol.get() == Protocol::V2 || !is_worth_a_try {
             return Err(error);
         }

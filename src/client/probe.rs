@@ -4,19 +4,23 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use super::other_members;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::member_check::{Probe, Question};
+use crate::cluster::member_check::Question;
+use crate::cluster::probe::{OtherMembers, Probe, V2Store, may_lack_v2};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::cluster_id::{ClusterId, Reported};
+use crate::net::deadline::Budget;
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::message::Request;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
+use crate::types::maintenance::Release;
 use crate::v2::probe::ProbeKeys;
 use crate::{v2, v3};
 
@@ -29,6 +33,10 @@ pub struct MemberProbe {
 }
 
 impl MemberProbe {
+    fn api(&self, caller: &Caller) -> v3::Api {
+        v3::Api { caller: caller.clone(), state: self.v3.clone() }
+    }
+
     /// Whether to ask over v2 first. A client whose only calls were native ones has no reason to.
     fn uses_v2(&self, caller: &Caller) -> bool {
         match caller.cluster.protocol.get() {
@@ -103,7 +111,7 @@ impl MemberProbe {
         question: Question,
         timeout: Duration,
     ) -> Result<u64> {
-        v3::probes::ask(&v3::Api { caller: caller.clone(), state: self.v3.clone() }, endpoint, question, timeout).await
+        v3::probes::ask(&self.api(caller), endpoint, question, timeout).await
     }
 
     async fn ask_over_v2(
@@ -133,11 +141,6 @@ impl MemberProbe {
     }
 }
 
-/// Whether a port that serves only gRPC can cause this error.
-fn may_lack_v2(error: &Error) -> bool {
-    !matches!(error.status(), Status::Timeout | Status::Connect | Status::Dns | Status::NoLeader)
-}
-
 impl Probe for MemberProbe {
     fn find_peer_port<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint) -> BoxFuture<'a, Option<Error>> {
         Box::pin(v2::not_served::find_peer_port(caller.sender(), endpoint))
@@ -160,11 +163,54 @@ impl Probe for MemberProbe {
     fn offer_key(&self, path: Arc<str>) {
         self.v2_keys.offer(path);
     }
+
+    fn require_v2<'a>(
+        &'a self,
+        caller: &'a Caller,
+        endpoint: &'a Endpoint,
+        timeout: Duration,
+    ) -> BoxFuture<'a, Result<(), ()>> {
+        Box::pin(v2::not_served::require_v2(caller.sender(), endpoint, timeout))
+    }
+
+    fn require_v3<'a>(&'a self, caller: &'a Caller, needs_release: bool) -> BoxFuture<'a, Result<()>> {
+        Box::pin(async move { self.api(caller).run(&v3::probes::ServesV3 { needs_release }).await.map(drop) })
+    }
+
+    fn list_other_members<'a>(&'a self, caller: &'a Caller) -> BoxFuture<'a, Result<OtherMembers>> {
+        Box::pin(other_members::list(self.api(caller)))
+    }
+
+    fn look_into_v2_store<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint) -> BoxFuture<'a, Option<V2Store>> {
+        Box::pin(v2::probe::look_into_store(caller.sender(), endpoint))
+    }
+
+    fn ask_for_release<'a>(
+        &'a self,
+        caller: &'a Caller,
+        endpoint: &'a Endpoint,
+        timeout: Duration,
+    ) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            let api = self.api(caller);
+            let member = api.at_member(endpoint, Budget::for_one_member(timeout));
+            drop(clock::timeout(timeout, member.attempt().ask_for_release()).await);
+        })
+    }
+
+    fn fetch_public_release<'a>(
+        &'a self,
+        caller: &'a Caller,
+        endpoint: &'a Endpoint,
+    ) -> BoxFuture<'a, Option<Release>> {
+        Box::pin(v2::probe::fetch_release(caller.sender(), endpoint))
+    }
 }
 
 impl ClusterIdQuery for MemberProbe {
     fn http_request(&self) -> Request {
-        v2::members::list_request()
+        // The id must be that of the server which is there now.
+        Request { is_uncached: true, ..v2::members::list_request() }
     }
 
     fn health_request(&self) -> Request {

@@ -24,6 +24,9 @@ use crate::rt::future::BoxFuture;
 use crate::v2::failure::RequestInfo;
 use crate::{compat, v2};
 
+/// The limit for the URLs that the members advertise, because each becomes an endpoint.
+pub(super) const MAX_URLS: usize = 1000;
+
 /// How long a sync tries to reach advertised endpoints before it pins the one that returned the member list.
 const MAX_REACH_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -34,7 +37,7 @@ impl Dispatcher {
         let sync = |caller, protocol| -> Boxed<()> {
             Box::pin(Dispatcher { caller, state: state.clone() }.with_shared_deadline().sync_over(protocol))
         };
-        self.dispatch(|caller| sync(caller, Protocol::V2), |api| sync(api.caller, Protocol::V3)).await
+        self.dispatch_about_members(|caller| sync(caller, Protocol::V2), |api| sync(api.caller, Protocol::V3)).await
     }
 
     #[inline(never)]
@@ -296,9 +299,7 @@ impl Dispatcher {
     }
 }
 
-/// Collects the URLs. Their number is limited, because each becomes an endpoint.
 fn client_urls(members: impl Iterator<Item = Vec<String>>, endpoint: &str) -> Result<Vec<String>> {
-    const MAX_URLS: usize = 1000;
     let urls: Vec<String> = members.flatten().take(MAX_URLS + 1).collect();
     if urls.len() <= MAX_URLS {
         return Ok(urls);

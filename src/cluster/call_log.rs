@@ -10,7 +10,7 @@ use super::Cluster;
 use super::endpoint::{Endpoint, Server};
 use super::health::{Evidence, MIN_SILENCE, Symptom, concerns_all_addresses};
 use super::retry::Cause;
-use crate::common::error::{Effect, Error, Outcome};
+use crate::common::error::{Effect, Error, Finding, Outcome};
 use crate::common::status::Status;
 use crate::net::deadline::MIN_RETRY_TIME;
 use crate::net::progress::Progress;
@@ -209,13 +209,15 @@ impl CallLog {
             if concerns_all_addresses(&error) {
                 visit.addresses_tried = usize::MAX;
             }
-            // An endpoint that has let a timeout pass would cost that time again.
-            let may_pass = match Cause::of(&error) {
-                Cause::Unavailable => error.status() != Status::Timeout,
-                Cause::Unreachable => visit.waited() < MIN_RETRY_TIME,
-                _ => false,
+            visit.failed_at = match Cause::of(&error) {
+                // etcd loses the requests that it has passed to a leader that dies, right when they arrive.
+                Cause::Unavailable if sent && error.finding() == Some(Finding::HeaderTimeout) => Some(visit.started),
+                // An endpoint that has been given up as silent would cost that time again.
+                Cause::Unavailable if error.status() == Status::Timeout => None,
+                Cause::Unavailable => Some(clock::now()),
+                Cause::Unreachable if visit.waited() < MIN_RETRY_TIME => Some(clock::now()),
+                _ => None,
             };
-            visit.failed_at = may_pass.then(clock::now);
             // The first attempt may have been applied, however the second one failed.
             let before = visit.error.as_ref().map_or(Outcome::NotApplied, Error::outcome);
             visit.error = Some(with_configured_url(error, &visit.endpoint).with_outcome(outcome.max(before)));

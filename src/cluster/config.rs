@@ -1,13 +1,12 @@
-//! The configuration of a client: its defaults and its validation. The protocol is decided once, because v2 and v3 are
-//! separate stores.
+//! The configuration of a client: its defaults and its validation.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
 
 use super::endpoint::Endpoint;
 use super::given::Given;
+pub use super::membership::protocol::Protocol;
 use super::origins::{self, Origins};
 use super::trace::Hook;
 use crate::common::error::{Error, Result};
@@ -399,40 +398,6 @@ pub fn timeout_from_ms(argument: &str, ms: i64) -> Result<Option<Duration>> {
         return Err(Error::invalid_argument(argument, format_args!("{ms} is negative; 0 means none")));
     };
     Ok((positive > 0).then(|| Duration::from_millis(positive)))
-}
-
-/// The values match the C API.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Protocol {
-    #[default]
-    Auto = 0,
-    V2 = 2,
-    V3 = 3,
-}
-
-#[derive(Debug)]
-pub struct Decision(AtomicU8);
-
-impl Decision {
-    pub fn new(configured: Protocol) -> Decision {
-        Decision(AtomicU8::new(configured as u8))
-    }
-
-    /// Returns `Auto` until the protocol is decided.
-    pub fn get(&self) -> Protocol {
-        match self.0.load(Ordering::Relaxed) {
-            2 => Protocol::V2,
-            3 => Protocol::V3,
-            _ => Protocol::Auto,
-        }
-    }
-
-    /// Sets the protocol unless it is already decided. Returns the protocol in effect.
-    pub fn decide(&self, protocol: Protocol) -> Protocol {
-        let undecided = Protocol::Auto as u8;
-        let _ = self.0.compare_exchange(undecided, protocol as u8, Ordering::Relaxed, Ordering::Relaxed);
-        self.get()
-    }
 }
 
 #[cfg(test)]

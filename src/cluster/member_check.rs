@@ -17,11 +17,9 @@ use crate::common::error::Error;
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::status::Status;
-use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::rt;
 use crate::rt::clock;
-use crate::rt::future::BoxFuture;
 use crate::rt::resources::Resources;
 
 /// The usual time for a question that needs no other member.
@@ -89,24 +87,6 @@ impl LastChecks {
             Question::Alive | Question::Well | Question::Login => None,
         }
     }
-}
-
-/// The requests that check one member. The client implements this, because they depend on the protocol.
-pub trait Probe: ClusterIdQuery + Send {
-    /// Fails unless the answer is yes. Returns the store's index, or 0.
-    fn ask<'a>(
-        &'a self,
-        caller: &'a Caller,
-        endpoint: &'a Endpoint,
-        question: Question,
-        timeout: Duration,
-    ) -> BoxFuture<'a, Result<u64, Error>>;
-
-    /// Names the v2 path of a key that the user reads or watches, in case a probe may not read its own key.
-    fn offer_key(&self, path: Arc<str>);
-
-    /// Returns the error that says so if the endpoint is a member's peer port.
-    fn find_peer_port<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint) -> BoxFuture<'a, Option<Error>>;
 }
 
 /// The time for a request that only improves a message.

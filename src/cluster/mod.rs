@@ -14,8 +14,8 @@
 //! `first_contact.rs` leads a new client past a silent endpoint. `nearest.rs` and `latency_ranking.rs` move the pin to
 //! the fastest. `balance.rs` leads a client back to its first choice, and `move_signal.rs` its streams.
 //!
-//! `own_cluster.rs` keeps requests away from other clusters. `identity.rs` knows which one is the client's, `vote.rs`
-//! asks all endpoints about that, and `tally.rs` chooses by their answers.
+//! `membership/mod.rs` explains how a client chooses its cluster and its protocol, and what it knows of the members'
+//! releases. `probe.rs` has the questions to a server that this and the checks need.
 //!
 //! `config.rs` has the default timeouts and the size limit of a response. `watch/mod.rs` has the parts that v2 and v3
 //! watches share, and `reconnector.rs` what they share with renewals. `trace.rs` has what a hook learns about a
@@ -37,36 +37,36 @@ mod failover;
 mod first_contact;
 pub mod given;
 pub mod health;
-pub mod identity;
 mod latency_ranking;
 pub mod member_check;
+pub mod membership;
 pub mod move_signal;
 mod nearest;
 pub mod origins;
 mod outage;
-mod own_cluster;
 pub mod policy;
+pub mod probe;
 pub mod reconnector;
 pub mod retry;
 pub mod ring;
 pub mod selection;
 pub mod state_log;
-mod tally;
 pub mod trace;
 pub mod unavailable;
-mod vote;
 pub mod watch;
 
 use std::collections::HashSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
-use self::config::{Config, Decision, SelectionMode};
+use self::config::{Config, SelectionMode};
 use self::endpoint::Endpoint;
-use self::identity::Identity;
-use self::member_check::Probe;
+use self::membership::identity::Identity;
+use self::membership::protocol::ChosenProtocol;
+use self::membership::releases::Releases;
 use self::move_signal::Streams;
 use self::origins::Origins;
+use self::probe::Probe;
 use self::ring::{Order, Ring};
 use self::state_log::StateLog;
 use crate::common::error::{Error, Result};
@@ -89,7 +89,8 @@ pub struct Cluster {
     credentials: RwLock<Option<Credentials>>,
     /// None unless writes have receipts.
     pub receipt_range: Option<ReceiptRange>,
-    pub protocol: Decision,
+    pub protocol: ChosenProtocol,
+    pub releases: Releases,
     /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
     pub supports_refresh: AtomicBool,
     /// Whether an endpoint has a path or a query, and no warning has said that v3 ignores it.
@@ -135,7 +136,8 @@ impl Cluster {
         Ok(Cluster {
             credentials: RwLock::new(config.credentials.take()),
             receipt_range: config.receipts.as_ref().map(|prefix| prefix.in_store(&config.namespace)).transpose()?,
-            protocol: Decision::new(config.protocol),
+            protocol: ChosenProtocol::new(config.protocol),
+            releases: Releases::default(),
             supports_refresh: AtomicBool::new(false),
             has_unreported_path: AtomicBool::new(config.endpoints.iter().any(Url::has_path_or_query)),
             ring,
@@ -204,6 +206,7 @@ impl Cluster {
         self.ring.replace(list)?;
         if servers() != before {
             self.identity.decide_anew();
+            self.releases.ask_anew();
         }
         self.identity.changed.notify_waiters();
         Ok(())

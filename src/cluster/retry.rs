@@ -10,7 +10,7 @@ use super::call::pause_after;
 use super::caller::Caller;
 use super::unavailable::timeout_as_outage;
 use crate::common::backoff::{Backoff, pauses};
-use crate::common::error::{Error, Outcome, Result};
+use crate::common::error::{Error, Finding, Outcome, Result};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
@@ -45,7 +45,7 @@ impl Cause {
             Io | Timeout | HttpStatus | NoLeader => Cause::Unavailable,
             Api if error.server().is_some_and(|server| server.code == TOO_MANY_REQUESTS) => Cause::Unavailable,
             Connect | Dns => Cause::Unreachable,
-            Tls if error.is_hangup() => Cause::Unreachable,
+            Tls if error.finding() == Some(Finding::TlsHangup) => Cause::Unreachable,
             Tls | InvalidResponse | EmptyBody | TooManyRedirects | BadRedirect | NoEndpoints | NoLeaderEndpoint => {
                 Cause::Misconfigured
             }

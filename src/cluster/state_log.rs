@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use super::retry::is_outage;
-use crate::common::error::Error;
+use crate::common::error::{Error, Finding};
 use crate::common::log::{Level, Log};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
@@ -34,7 +34,9 @@ pub enum Trouble {
 impl Trouble {
     pub fn of(error: &Error) -> Trouble {
         match error.status() {
-            Status::Tls | Status::InvalidResponse | Status::ApiNotServed if !error.is_hangup() => {
+            Status::Tls | Status::InvalidResponse | Status::ApiNotServed
+                if error.finding() != Some(Finding::TlsHangup) =>
+            {
                 Trouble::Other(error.status(), 0)
             }
             status if is_outage(error) || status == Status::DeadlineExceeded => Trouble::Outage,

@@ -2,7 +2,7 @@
 
 use super::retry::Cause;
 use crate::common::error;
-use crate::common::error::Error;
+use crate::common::error::{Error, Finding};
 use crate::common::status::Status;
 
 /// Returns API_NOT_SERVED if every responding endpoint reported it. That matters more than other endpoints being down.
@@ -44,7 +44,7 @@ pub fn describe_others(list: &[Error], url: &str) -> String {
     let mut counts: Vec<(&str, usize)> = Vec::new();
     for error in list.iter().filter(|error| error.endpoint() != Some(url)) {
         let what = match error.status() {
-            Status::Connect if error.message().contains("refused") => "refused the connection",
+            Status::Connect if error.finding() == Some(Finding::ConnectionRefused) => "refused the connection",
             Status::Connect => "could not be reached",
             Status::Dns => "could not be resolved",
             Status::Tls => "failed in TLS",

@@ -16,6 +16,25 @@ pub enum Outcome {
     Applied = 2,
 }
 
+/// What an error says beyond its status, for the library's own decisions. These never read a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Finding {
+    ConnectionRefused,
+    /// The time that the application allows for the start of a response has passed.
+    HeaderTimeout,
+    /// A TLS handshake broke off without a reason, as it does at a balancer that has no member.
+    TlsHangup,
+    /// The server supports none of the protocols that the TLS handshake has offered.
+    AlpnRejected,
+    /// The server is too new to serve v2.
+    V2WasRemoved,
+    /// The endpoint does not serve v2, but another member holds a v2 store.
+    SecondStore,
+    /// A first write was refused, because the client has read from another cluster. This comes only once, so sending
+    /// the write again in parts would hide it.
+    ReadFromStrayMember,
+}
+
 /// How far a list of keys was written: so many from its start, and perhaps so many after those.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Written {
@@ -74,7 +93,7 @@ struct Parts {
     endpoint: Option<String>,
     http_status: u16,
     grpc_code: u32,
-    is_hangup: bool,
+    finding: Option<Finding>,
     response_head: Box<[u8]>,
     /// Shared between clones, because a server's message can be large.
     server: Option<Arc<ServerError>>,
@@ -97,7 +116,7 @@ impl Error {
             endpoint: None,
             http_status: 0,
             grpc_code: 0,
-            is_hangup: false,
+            finding: None,
             response_head: Box::default(),
             server: None,
             outcome: Outcome::NotApplied,
@@ -167,8 +186,8 @@ impl Error {
         self
     }
 
-    pub fn with_hangup(mut self, is_hangup: bool) -> Error {
-        self.0.is_hangup = is_hangup;
+    pub fn with_finding(mut self, finding: Option<Finding>) -> Error {
+        self.0.finding = finding;
         self
     }
 
@@ -251,9 +270,8 @@ impl Error {
         &self.0.response_head
     }
 
-    /// Whether a TLS handshake broke off without a reason, as it does at a balancer that has no member.
-    pub fn is_hangup(&self) -> bool {
-        self.0.is_hangup
+    pub fn finding(&self) -> Option<Finding> {
+        self.0.finding
     }
 
     pub fn server(&self) -> Option<&ServerError> {

@@ -1,6 +1,7 @@
 //! Asks the server of a connection for the id of its cluster. One check covers the life of the connection. What follows
-//! from the id is decided in `cluster/own_cluster.rs`.
+//! from the id is decided in `cluster/membership/own_cluster.rs`.
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -9,6 +10,8 @@ use super::deadline::Budget;
 use super::exchange::{Sender, timeout, within};
 use super::grpc::channel::{Channel, Sharing};
 use super::grpc::error::ConnectionError;
+use super::http::connection::Connection;
+use super::http::headers::Headers;
 use super::message::{Failure, HttpResponse, Request, Target};
 use super::progress::Progress;
 use super::url::Origin;
@@ -16,11 +19,11 @@ use crate::common::error::Result;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 
-/// How long a server that is known to be there may take to tell its id over gRPC.
-pub const GRPC_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a server that is known to be there may take to tell its id.
+pub const ID_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How servers are asked for their id.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Asking {
     OverHttp,
     OverGrpc,
@@ -51,10 +54,43 @@ pub trait OwnCluster: Sync {
     /// A call that is running may still use an endpoint that has been removed.
     fn has_endpoint(&self, origin: &Origin) -> bool;
 
+    /// Puts the path of the endpoint at `origin` before `path`, since a proxy may serve etcd below one.
+    fn path_at(&self, origin: &Origin, path: &str) -> String;
+
     fn query(&self) -> &dyn ClusterIdQuery;
 }
 
 impl Sender<'_> {
+    /// Whether the server of an HTTP/1.1 connection must tell its id before it gets the request.
+    pub(super) fn needs_cluster_check(&self, connection: &Connection, request: &Request, target: &Target) -> bool {
+        !is_harmless(request, target) && !self.is_proven(connection, target) && self.own_cluster.needs_check(target)
+    }
+
+    fn is_proven(&self, connection: &Connection, target: &Target) -> bool {
+        connection.cluster.is_some() && connection.cluster == self.own_cluster.expected_id(target)
+    }
+
+    /// Marks an HTTP/1.1 connection with the id in a response, which saves a check. Fails if a read that went unchecked
+    /// was answered by another cluster.
+    pub(super) async fn learn_from_head(
+        &self,
+        connection: &mut Connection,
+        headers: &Headers,
+        request: &Request,
+        target: &Target,
+    ) -> Result<()> {
+        if !target.is_for_own_cluster || self.is_proven(connection, target) {
+            return Ok(());
+        }
+        let Some(reported) = ClusterId::from_headers(headers) else { return Ok(()) };
+        if self.own_cluster.learn(target, reported) {
+            connection.cluster = Some(reported);
+        } else if is_harmless(request, target) {
+            self.own_cluster.admit(target, Some(reported), Asking::OverHttp).await?;
+        }
+        Ok(())
+    }
+
     /// Marks a channel with the id in its first response, which saves a check.
     pub fn learn_from_response(&self, channel: &Channel, target: &Target, message: &[u8]) {
         if channel.cluster.get().is_none()
@@ -78,22 +114,48 @@ impl Sender<'_> {
         }
     }
 
+    /// Asks for the id over HTTP/1.1, on the connection that the next request will take. Returns None if no answer
+    /// comes within `patience`: a proxy may drop this request and pass on the others. Fails if the
+    /// server cannot be reached, or belongs to another cluster.
+    pub async fn learn_from_http_query(
+        &self,
+        target: &Target,
+        budget: &Budget,
+        progress: &Progress,
+        patience: Duration,
+    ) -> Result<Option<HttpResponse>> {
+        let request = self.own_cluster.query().http_request();
+        let path_and_query = self.own_cluster.path_at(&target.origin, &request.path);
+        let target = Target { path_and_query, ..target.clone() };
+        let mut asking = pin!(self.send(&request, &target, budget, progress));
+        // Connecting has the limits of the attempt, so the patience counts only once the request has left.
+        loop {
+            let was_sent = progress.is_sent();
+            match clock::timeout(patience, asking.as_mut()).await {
+                Ok(Ok(response)) => return Ok(Some(response)),
+                Ok(Err(Failure::NotSent(error))) => return Err(error),
+                Ok(Err(Failure::Unknown(_))) => return Ok(None),
+                Err(_) if was_sent => return Ok(None),
+                Err(_) => {}
+            }
+        }
+    }
+
     /// Fetches the cluster id over HTTP/1.1, and fails if it is another cluster's.
     pub fn check_cluster_id<'a>(&'a self, target: &'a Target, budget: &'a Budget) -> BoxFuture<'a, Result<()>> {
         Box::pin(async move {
-            let mut reported = self.fetch_cluster_id(target, budget).await?;
+            let mut reported = ClusterId::from_headers(&self.ask_for_cluster_id(target, budget).await?.headers);
             if reported.is_none() && target.cluster.is_some() {
                 // A server without the v2 API still serves `/version` and `/health`, but reports its id only over gRPC.
-                reported =
-                    clock::timeout(GRPC_QUERY_TIMEOUT, self.fetch_cluster_id_by_grpc(target)).await.ok().flatten();
+                reported = clock::timeout(ID_QUERY_TIMEOUT, self.fetch_cluster_id_by_grpc(target)).await.ok().flatten();
             }
             self.own_cluster.admit(target, reported, Asking::OverHttp).await
         })
     }
 
-    pub async fn fetch_cluster_id(&self, target: &Target, budget: &Budget) -> Result<Option<ClusterId>> {
-        let response = self.ask(self.own_cluster.query().http_request(), target, budget).await?;
-        Ok(ClusterId::from_headers(&response.headers))
+    /// Returns a response that has the id in a header, if the server serves v2.
+    pub async fn ask_for_cluster_id(&self, target: &Target, budget: &Budget) -> Result<HttpResponse> {
+        self.ask(self.own_cluster.query().http_request(), target, budget).await
     }
 
     pub async fn is_healthy_over_http(&self, target: &Target) -> bool {
@@ -108,7 +170,8 @@ impl Sender<'_> {
         budget: &'a Budget,
     ) -> BoxFuture<'a, Result<HttpResponse>> {
         Box::pin(async move {
-            let target = Target { path_and_query: request.path.clone(), ..target.anonymous() };
+            let path_and_query = self.own_cluster.path_at(&target.origin, &request.path);
+            let target = Target { path_and_query, ..target.anonymous() };
             let sent = self.send(&request, &target, budget, &Progress::default()).await;
             sent.map_err(|(Failure::NotSent(error) | Failure::Unknown(error))| error)
         })
@@ -133,10 +196,18 @@ impl Sender<'_> {
         let reported = result.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
         self.own_cluster.admit(target, reported.id(), Asking::OverGrpc).await?;
         // A server that cannot tell yet takes no write either. It is asked again before the next request.
-        let cluster = reported.id().or(self.own_cluster.expected_id(target)).filter(|_| reported != Reported::NotYet);
-        cluster.into_iter().for_each(|cluster| channel.cluster.set(cluster));
+        if reported != Reported::NotYet
+            && let Some(cluster) = reported.id().or(self.own_cluster.expected_id(target))
+        {
+            channel.cluster.set(cluster);
+        }
         Ok(())
     }
+}
+
+/// A read at an endpoint of the application does no harm, and its response has the id.
+fn is_harmless(request: &Request, target: &Target) -> bool {
+    target.cluster.is_none() && !request.effect.is_write()
 }
 
 /// How to ask a server for the id of its cluster. The requests belong to etcd's APIs, so the client supplies them.

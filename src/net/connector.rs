@@ -19,7 +19,7 @@ use super::socket::Stream;
 use super::tls::{Alpn, Tls, TlsProbe, advice};
 use super::transport::Transport;
 use super::url::{Address, Origin};
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Finding, Result};
 use crate::common::metrics::Metrics;
 use crate::common::status::Status;
 use crate::rt::clock;
@@ -91,6 +91,19 @@ impl Connector {
             }
             _ => None,
         }
+    }
+
+    /// Looks up a name, records its `addresses`, and returns how many servers it leads to. A server can have an address of
+    /// each family. Where a dialer or a proxy resolves the name, it counts as one.
+    pub async fn count_servers(&self, origin: &Origin, addresses: &Addresses) -> Result<usize> {
+        let Address::Tcp { host, port } = &origin.address else { return Ok(1) };
+        if self.dialer.is_some() || self.proxies.via(origin)?.is_some() {
+            return Ok(1);
+        }
+        let resolution = self.resolver.resolve(host, *port).await.map_err(|error| dns_error(origin, host, &error))?;
+        let all = addresses.arrange(&resolution.addresses);
+        let v4_count = all.iter().filter(|address| address.is_ipv4()).count();
+        Ok(v4_count.max(all.len() - v4_count))
     }
 
     /// Sets up TLS, if the origin has it and the dialer has not done so.
@@ -234,8 +247,8 @@ impl Connector {
             Some(fixed) => Ok(Resolution { addresses: vec![fixed], failure: None }),
             None => self.resolver.resolve(host, port).await,
         };
-        let Resolution { addresses: mut resolved, failure } = resolved
-            .map_err(|error| connect_error(Status::Dns, origin, format_args!("cannot resolve '{host}': {error}")))?;
+        let Resolution { addresses: mut resolved, failure } =
+            resolved.map_err(|error| dns_error(origin, host, &error))?;
         if let Some(addresses) = addresses {
             resolved = addresses.arrange(&resolved);
         }
@@ -260,7 +273,7 @@ impl Connector {
     pub(super) fn tcp_error(&self, origin: &Origin, port: u16, error: &io::Error) -> Error {
         let is_direct = matches!(self.proxies.via(origin), Ok(None));
         let advice = if is_direct { port_advice(port) } else { "" };
-        connect_error(Status::Connect, origin, format_args!("{error}{advice}"))
+        connect_error(Status::Connect, origin, format_args!("{error}{advice}")).with_finding(finding_of(error))
     }
 }
 
@@ -312,7 +325,7 @@ async fn connect_unix(origin: &Origin, path: &str) -> Result<Transport> {
         true => LaneSocket::connect_unix(path.as_ref()).await.map(Transport::from),
         false => UnixStream::connect(path).await.map(Transport::from),
     };
-    connected.map_err(|error| connect_error(Status::Connect, origin, error))
+    connected.map_err(|error| connect_error(Status::Connect, origin, &error).with_finding(finding_of(&error)))
 }
 
 #[cfg(not(unix))]
@@ -359,6 +372,15 @@ fn adopt(Dialed { socket, did_tls }: Dialed) -> io::Result<Transport> {
 /// Reports a failure to reach the proxy as an error of the endpoint `origin`.
 pub fn proxy_error(error: &Error, origin: &Origin) -> Error {
     connect_error(error.status(), origin, format_args!("its proxy failed: {}", error.message()))
+        .with_finding(error.finding())
+}
+
+fn dns_error(origin: &Origin, host: &str, error: &io::Error) -> Error {
+    connect_error(Status::Dns, origin, format_args!("cannot resolve '{host}': {error}"))
+}
+
+fn finding_of(error: &io::Error) -> Option<Finding> {
+    (error.kind() == io::ErrorKind::ConnectionRefused).then_some(Finding::ConnectionRefused)
 }
 
 fn connect_error(status: Status, origin: &Origin, why: impl std::fmt::Display) -> Error {

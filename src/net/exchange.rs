@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::body::StreamingResponse;
-use super::cluster_check::{Asking, OwnCluster};
-use super::cluster_id::ClusterId;
+use super::cluster_check::OwnCluster;
 use super::connector::{Connector, PROTOCOL_PROBE_TIMEOUT};
 use super::deadline::{Budget, Limit, Reason};
 use super::extra_headers::ExtraHeaders;
@@ -20,10 +19,25 @@ use super::permits::Permit;
 use super::pool::Pool;
 use super::progress::Progress;
 use super::url::Origin;
-use crate::common::error::Error;
+use crate::common::error::{Error, Finding};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, boxed_cold};
+
+/// How often one request has a server checked. After a stale connection, the next may lead to another server. One that
+/// closes them all would be checked for ever.
+const MAX_CLUSTER_CHECKS: u8 = 2;
+
+/// How a request gets its connection.
+#[derive(Clone, Copy)]
+struct Way<'a> {
+    /// The target's origin, or that of the proxy which forwards its requests.
+    peer: &'a Arc<Origin>,
+    target: &'a Target,
+    carrier: Carrier,
+    budget: &'a Budget,
+    started: Instant,
+}
 
 /// The resources and limits that all attempts of a call share.
 #[derive(Clone, Copy)]
@@ -74,76 +88,47 @@ impl Sender<'_> {
             let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
             let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: &self.headers_for(target) };
             let carrier = carrier::choose(self.carrier, self.pool.is_background(), request, target);
-            let (mut is_cluster_checked, mut may_check_again) = (false, true);
+            let way = Way { peer, target, carrier, budget, started };
+            let mut checks_left = MAX_CLUSTER_CHECKS;
             loop {
-                let connected = self.connection(peer, target, carrier, budget, started).await;
-                let mut connection = connected.map_err(|error| failure(error, progress))?;
-                let expected = self.own_cluster.expected_id(target);
-                let mut is_verified = expected.is_some() && connection.cluster == expected;
-                // A read at an endpoint of the application does no harm, and its response has the id.
-                let is_harmless = target.cluster.is_none() && !request.effect.is_write();
-                if let Some(cluster) =
-                    expected.filter(|_| !is_verified && !is_harmless && self.own_cluster.needs_check(target))
-                {
-                    if !is_cluster_checked {
-                        // The pool is a stack, so the check takes this connection and then leaves it for the request.
-                        self.pool.put(&target.origin, connection);
-                        Sender { carrier, ..*self }
-                            .check_cluster_id(target, budget)
-                            .await
-                            .map_err(|error| failure(error, progress))?;
-                        is_cluster_checked = true;
-                        continue;
-                    }
-                    connection.cluster = Some(cluster);
-                    is_verified = true;
+                let mut connection = self.connection(way).await.map_err(|error| failure(error, progress))?;
+                if self.needs_cluster_check(&connection, request, target) {
+                    let verifying = boxed_cold(|| self.verified_connection(connection, way, &mut checks_left));
+                    connection = verifying.await.map_err(|error| failure(error, progress))?;
                 }
-                let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
+                let written_before = connection.byte_counts().written();
+                let read_before = connection.byte_counts().read();
                 progress.start_sending(connection.byte_counts(), connection.route());
                 let sending = within(budget.header_limit(started), connection.send(&outgoing, budget.may_resend));
                 let timed_out = |limit| failure(timeout(target, limit, started, "waiting for the answer"), progress);
-                let cause = match sending.await.map_err(timed_out)? {
-                    // A server says this as it closes an idle connection, and it has crossed the request.
-                    Ok(head)
-                        if head.http_status == 408
-                            && connection.is_reused()
-                            && request.effect.may_resend()
-                            && !progress.was_sent_before() =>
-                    {
-                        progress.start_resend();
-                        continue;
-                    }
-                    Ok(head) => {
-                        progress.start_reading();
-                        if !is_verified
-                            && target.is_for_own_cluster
-                            && let Some(reported) = ClusterId::from_headers(&head.headers)
-                        {
-                            if self.own_cluster.learn(target, reported) {
-                                connection.cluster = Some(reported);
-                            } else if is_harmless {
-                                let admitted = self.own_cluster.admit(target, Some(reported), Asking::OverHttp).await;
-                                admitted.map_err(Failure::NotSent)?;
-                            }
-                        }
-                        return Ok(StreamingResponse::new(head, connection));
-                    }
-                    Err(cause) => cause,
-                };
-                let sent = connection.byte_counts().written() > written;
-                let is_unanswered =
-                    matches!(cause, ConnectionError::Socket(_)) && connection.byte_counts().read() == read;
-                let stale = connection.is_reused() && is_unanswered;
+                let result = sending.await.map_err(timed_out)?;
+                let is_stale = connection.is_reused()
+                    && match &result {
+                        // A server says this as it closes an idle connection, and it has crossed the request.
+                        Ok(head) => head.http_status == 408,
+                        Err(ConnectionError::Socket(_)) => connection.byte_counts().read() == read_before,
+                        Err(_) => false,
+                    };
                 // A stale pooled connection says nothing about the server's health, so try another one. Once a byte has
                 // been written, that is safe only for a request that may be sent twice.
-                if stale && (!sent || (request.effect.may_resend() && !progress.was_sent_before())) {
+                let is_unsent = result.is_err() && connection.byte_counts().written() <= written_before;
+                if is_stale && (is_unsent || (request.effect.may_resend() && !progress.was_sent_before())) {
                     progress.start_resend();
-                    // The next connection may lead to another server. One that closes them all would be checked for ever.
-                    is_cluster_checked = is_cluster_checked && !std::mem::take(&mut may_check_again);
                     continue;
                 }
-                let explaining: BoxFuture<'_, _> = boxed_cold(|| self.explain(cause, connection, outgoing, started));
-                return Err(failure(explaining.await, progress));
+                return match result {
+                    Ok(head) => {
+                        progress.start_reading();
+                        let learning = self.learn_from_head(&mut connection, &head.headers, request, target);
+                        learning.await.map_err(Failure::NotSent)?;
+                        Ok(StreamingResponse::new(head, connection))
+                    }
+                    Err(cause) => {
+                        let explaining: BoxFuture<'_, _> =
+                            boxed_cold(|| self.explain(cause, connection, outgoing, started));
+                        Err(failure(explaining.await, progress))
+                    }
+                };
             }
         })
     }
@@ -161,15 +146,27 @@ impl Sender<'_> {
         Ok(response)
     }
 
-    /// Takes an idle connection or opens a new one. In a bounded pool, waits for a permit first.
-    async fn connection(
+    /// Returns a connection to a server of the expected cluster, in exchange for one that has not been checked.
+    async fn verified_connection(
         &self,
-        peer: &Arc<Origin>,
-        target: &Target,
-        carrier: Carrier,
-        budget: &Budget,
-        started: Instant,
+        mut connection: Box<Connection>,
+        way: Way<'_>,
+        checks_left: &mut u8,
     ) -> Result<Box<Connection>, Error> {
+        if *checks_left > 0 {
+            *checks_left -= 1;
+            // The pool is a stack, so the check takes this connection and then leaves it for the request.
+            self.pool.put(&way.target.origin, connection);
+            Sender { carrier: way.carrier, ..*self }.check_cluster_id(way.target, way.budget).await?;
+            connection = self.connection(way).await?;
+        }
+        connection.cluster = self.own_cluster.expected_id(way.target);
+        Ok(connection)
+    }
+
+    /// Takes an idle connection or opens a new one. In a bounded pool, waits for a permit first.
+    async fn connection(&self, way: Way<'_>) -> Result<Box<Connection>, Error> {
+        let Way { peer, target, carrier, budget, started } = way;
         let began = clock::now();
         let mut permit = None;
         if self.pool.is_bounded() {
@@ -274,5 +271,6 @@ pub fn timeout(target: &Target, limit: Limit, started: Instant, activity: &str) 
         Reason::HeaderTimeout => (Status::Timeout, "the header timeout passed"),
     };
     let origin = target.origin.to_string();
-    Error::new(status, format!("{origin}: {why} after {waited} ms while {activity}")).at(&origin)
+    let finding = (limit.reason == Reason::HeaderTimeout).then_some(Finding::HeaderTimeout);
+    Error::new(status, format!("{origin}: {why} after {waited} ms while {activity}")).at(&origin).with_finding(finding)
 }

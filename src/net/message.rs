@@ -27,6 +27,8 @@ pub struct Request {
     pub content_type: Option<&'static str>,
     pub body: Bytes,
     pub effect: Effect,
+    /// Whether it asks proxies not to answer from a cache.
+    pub is_uncached: bool,
 }
 
 /// Omits the body, which may hold a password.
@@ -46,6 +48,7 @@ impl Request {
             content_type: None,
             body: Bytes::new(),
             effect: Effect::Read,
+            is_uncached: false,
         }
     }
 
@@ -53,7 +56,7 @@ impl Request {
     pub fn write(method: http::Method, path: String, json: Option<String>) -> Request {
         let content_type = json.is_some().then_some(JSON);
         let body = json.unwrap_or_default().into();
-        Request { method, path, query: "".into(), content_type, body, effect: Effect::OneShotWrite }
+        Request { method, content_type, body, effect: Effect::OneShotWrite, ..Request::get(path) }
     }
 
     /// Whether this is a key read that any member serves locally, as the query shows.

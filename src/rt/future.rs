@@ -102,6 +102,17 @@ async fn swap<T, E>(future: impl Future<Output = Result<T, E>>) -> Result<E, T> 
     future.await.map_or_else(Ok, Err)
 }
 
+/// Runs all futures at once, until each has completed.
+pub async fn join_all(futures: Vec<impl Future<Output = ()>>) {
+    let futures: Vec<_> = futures.into_iter().map(infallible).collect();
+    let Ok(_) = join_bounded(futures.into_iter(), usize::MAX, Vec::new()).await;
+}
+
+async fn infallible(future: impl Future<Output = ()>) -> Result<(), std::convert::Infallible> {
+    future.await;
+    Ok(())
+}
+
 /// Runs both futures to their end.
 pub async fn join<A: Future, B: Future>(left: A, right: B) -> (A::Output, B::Output) {
     let (mut left, mut right) = (pin!(left), pin!(right));

@@ -13,9 +13,11 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Proof;
 use crate::cluster::member_check;
 use crate::cluster::member_check::Question;
+use crate::cluster::membership::protocol_choice::may_be_grpc_only;
+use crate::cluster::membership::requests::{NextRequest, RequestKind};
 use crate::cluster::policy::{Policy, Source};
 use crate::cluster::selection::Endpoints;
-use crate::common::error::Error;
+use crate::common::error::{Error, Finding};
 use crate::common::log::Level;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
@@ -31,8 +33,9 @@ use crate::net::progress::Progress;
 use crate::net::tls;
 use crate::net::url::{Address, Origin};
 use crate::rt::clock;
-use crate::rt::future::{boxed_cold, join};
+use crate::rt::future::boxed_cold;
 use crate::types::api_code::RAFT_INTERNAL;
+use crate::types::key_path::ABSENT_KEY;
 use crate::v2;
 
 /// Timeout of a request that only diagnoses a failure that is already known.
@@ -46,6 +49,7 @@ pub struct HttpAttempt<'a> {
     credentials: Option<Credentials>,
     /// The configured endpoints: a redirect to one of them may carry credentials.
     endpoints: &'a Endpoints,
+    is_check: bool,
 }
 
 impl Attempt for HttpAttempt<'_> {
@@ -84,7 +88,7 @@ impl Attempt for HttpAttempt<'_> {
     fn has_fallback(&self, error: &Error) -> bool {
         self.caller.cluster.protocol.get() != Protocol::V2
             && !self.request.path.starts_with(&*self.caller.config().keys.prefix)
-            && not_served::may_be_grpc_only(error)
+            && may_be_grpc_only(error)
     }
 
     /// The server says nothing before it has the request, so only a read can be repeated. With a password it costs etcd
@@ -102,7 +106,13 @@ impl Attempt for HttpAttempt<'_> {
 
 impl<'a> HttpAttempt<'a> {
     pub fn new(caller: &'a Caller, request: &'a Request, endpoints: &'a Endpoints) -> HttpAttempt<'a> {
-        HttpAttempt { caller, sender: caller.sender(), request, credentials: caller.cluster.credentials(), endpoints }
+        let credentials = caller.cluster.credentials();
+        HttpAttempt { caller, sender: caller.sender(), request, credentials, endpoints, is_check: false }
+    }
+
+    /// For the client's own request to one member.
+    pub fn for_check(caller: &'a Caller, request: &'a Request, endpoints: &'a Endpoints) -> HttpAttempt<'a> {
+        HttpAttempt { is_check: true, ..HttpAttempt::new(caller, request, endpoints) }
     }
 
     /// Does not send the client's user name and password.
@@ -118,21 +128,24 @@ impl<'a> HttpAttempt<'a> {
         progress: &Progress,
     ) -> Result<(StreamingResponse, Target), Failed> {
         let mut target = self.first_target(endpoint);
-        if self.caller.cluster.identity.has_former() {
-            boxed_cold(|| self.caller.cluster.review(&target, budget, Asking::OverHttp)).await;
-        }
+        let request = NextRequest { kind: self.kind(), asking: Asking::OverHttp, endpoint, budget, progress };
+        let ticket = match self.caller.before_request(request).await {
+            Ok(ticket) => ticket,
+            Err(Failed::NotSent(error)) => {
+                return Err(boxed_cold(|| self.failed(Failure::NotSent(error), &target, endpoint, budget)).await);
+            }
+            Err(failed) => return Err(failed),
+        };
         let mut followed = 0;
         loop {
             self.log_request(self.request, &target);
-            let sent = self.sender.send_streaming(self.request, &target, budget, progress).await;
-            let streaming = match sent {
+            let streaming = match self.sender.send_streaming(self.request, &target, budget, progress).await {
                 Ok(streaming) => streaming,
-                Err(failure) => {
-                    let explained = boxed_cold(|| self.sender.connector.explain_failure(failure, &target.origin)).await;
-                    return Err(boxed_cold(|| self.classify_send_failure(explained, &target, endpoint, budget)).await);
-                }
+                Err(failure) => return Err(boxed_cold(|| self.failed(failure, &target, endpoint, budget)).await),
             };
             if !redirect::is_redirect(streaming.http_status) {
+                let headers = &streaming.headers;
+                self.caller.after_response(ticket, || ClusterId::from_headers(headers)).await?;
                 return Ok((streaming, target));
             }
             let completed = self.sender.read_body(streaming, &target, progress).await;
@@ -164,6 +177,19 @@ impl<'a> HttpAttempt<'a> {
             return Ok(response);
         }
         self.classify_error_response(response, endpoint, target, budget).await
+    }
+
+    fn kind(&self) -> RequestKind {
+        let path = &self.request.path;
+        if self.is_check {
+            RequestKind::Check
+        } else if self.request.effect.is_write() {
+            RequestKind::Write
+        } else if path.starts_with(&*self.caller.config().keys.prefix) && !path.ends_with(ABSENT_KEY) {
+            RequestKind::Read
+        } else {
+            RequestKind::Inquiry
+        }
     }
 
     fn log_request(&self, request: &Request, target: &Target) {
@@ -285,15 +311,10 @@ impl<'a> HttpAttempt<'a> {
         Ok(response)
     }
 
-    async fn classify_send_failure(
-        &self,
-        failure: Failure,
-        target: &Target,
-        endpoint: &Endpoint,
-        budget: &Budget,
-    ) -> Failed {
+    async fn failed(&self, failure: Failure, target: &Target, endpoint: &Endpoint, budget: &Budget) -> Failed {
+        let failure = self.sender.connector.explain_failure(failure, &target.origin).await;
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
-        let is_cut_off = error.status() == Status::Io || tls::advice::is_alpn_rejected(error);
+        let is_cut_off = error.status() == Status::Io || error.finding() == Some(Finding::AlpnRejected);
         let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
         if may_be_grpc && self.sender.connector.speaks_only_http2(&target.origin).await {
             return self.not_served(ready(grpc_only_error(target)), endpoint, budget).await;
@@ -306,23 +327,8 @@ impl<'a> HttpAttempt<'a> {
         }
     }
 
-    /// Decides whether to fail over, since another member may serve the API. While the protocol is undecided, all other
-    /// endpoints are checked at once: if none serves v2, failover would only wait for the unresponsive ones.
-    /// The `diagnosis` and the connection for v3 run beside that, so that the round trips of a start do not add up.
     async fn not_served(&self, diagnosis: impl Future<Output = Error>, endpoint: &Endpoint, budget: &Budget) -> Failed {
-        if self.caller.cluster.protocol.get() != Protocol::Auto {
-            let error = diagnosis.await;
-            let was_detected =
-                self.caller.cluster.protocol.get() == Protocol::V2 && self.caller.config().protocol == Protocol::Auto;
-            let is_gone = was_detected && error.status() == Status::ApiNotServed;
-            return Failed::NotSent(if is_gone { not_served::no_longer_served(&error) } else { error });
-        }
-        self.caller.connect_ahead(endpoint, budget);
-        let others = self.endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint)).cloned().collect();
-        match join(diagnosis, not_served::is_served_elsewhere(self.sender, others, budget.deadline)).await {
-            (error, false) if error.status() == Status::ApiNotServed => Failed::Final(error),
-            (error, _) => Failed::NotSent(error),
-        }
+        self.caller.on_v2_not_served(diagnosis, endpoint, self.endpoints, budget).await
     }
 }
 

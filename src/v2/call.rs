@@ -57,7 +57,7 @@ pub enum WatchReply {
 
 pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, timeout: Duration) -> Result<HttpResponse> {
     let endpoints = caller.cluster.ring.current();
-    let attempt = HttpAttempt::new(caller, request, &endpoints);
+    let attempt = HttpAttempt::for_check(caller, request, &endpoints);
     match send_and_wait(&attempt, endpoint, timeout, timeout).await? {
         WatchReply::Complete(response) => Ok(response),
         WatchReply::Pending(_) => {
@@ -76,7 +76,7 @@ pub async fn send_watch(
     body_timeout: Duration,
 ) -> Result<WatchReply> {
     let endpoints = caller.cluster.ring.current();
-    let attempt = HttpAttempt::new(caller, request, &endpoints);
+    let attempt = HttpAttempt::for_check(caller, request, &endpoints);
     send_and_wait(&attempt, endpoint, timeout, body_timeout).await
 }
 
@@ -107,7 +107,7 @@ pub async fn send_for_head(
     timeout: Duration,
 ) -> Result<HttpResponse> {
     let endpoints = caller.cluster.ring.current();
-    let attempt = HttpAttempt::new(caller, request, &endpoints);
+    let attempt = HttpAttempt::for_check(caller, request, &endpoints);
     let (budget, progress) = (Budget::for_one_member(timeout), Progress::default());
     let sending = async {
         let (mut streaming, target) = attempt.send_streaming(endpoint, &budget, &progress).await?;

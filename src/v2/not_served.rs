@@ -4,13 +4,13 @@
 //! The endpoint may also be a member's peer port. Up to etcd 3.5 that port serves gRPC to clients, so a client would
 //! silently choose v3 there and see a different store than at the client port.
 
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::json::Value;
 use super::{json, members};
 use crate::cluster::endpoint::Endpoint;
-use crate::common::error::Error;
+use crate::cluster::membership::protocol_choice::FIRST_WITHOUT_V2;
+use crate::common::error::{Error, Finding};
 use crate::common::redacted_url;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
@@ -18,8 +18,7 @@ use crate::net::exchange::Sender;
 use crate::net::http::headers::Name;
 use crate::net::message::{HttpResponse, Request, Target};
 use crate::net::progress::Progress;
-use crate::rt::clock;
-use crate::rt::future::first_success;
+use crate::types::maintenance::Release;
 
 /// Go's HTTP server sends exactly this for an unknown path; etcd's own responses are JSON.
 pub fn is_not_served(response: &HttpResponse) -> bool {
@@ -43,26 +42,12 @@ pub fn grpc_only_error(target: &Target) -> Error {
     Error::new(Status::ApiNotServed, text).at(&origin).with_http_status(415)
 }
 
-/// Whether a proxy for gRPC could be the cause: some close the connection, and some make a 502 of etcd's refusal. A proxy
-/// whose member is down does the same, so this is no proof that v2 is not served.
-pub fn may_be_grpc_only(error: &Error) -> bool {
-    let is_typical = |error: &Error| matches!((error.status(), error.http_status()), (Status::Io, 0) | (_, 502));
-    !error.status().is_interruption() && (is_typical(error) || error.list().iter().any(is_typical))
-}
-
-/// Adds advice for an error of which `may_be_grpc_only` is true.
-pub fn with_protocol_advice(error: &Error) -> Error {
-    error.with_message(format!(
-        "{}. This request used etcd's v2 API; behind a proxy that serves only gRPC, choose v3 with «etcd_config_set_protocol»",
-        error.message()
-    ))
-}
-
 pub fn error(target: &Target, version: Option<&str>) -> Error {
     let origin = target.origin.to_string();
     let shown = version.map(|version| format!(" (etcd {version})")).unwrap_or_default();
+    let was_removed = version.and_then(Release::parse) >= Some(FIRST_WITHOUT_V2);
     let advice = match version.and_then(major_and_minor) {
-        Some(version) if version >= (3, 6) => {
+        _ if was_removed => {
             "etcd 3.6 removed it; let the client speak v3 («etcd_config_set_protocol»), or use a server up to 3.5, started with \
              --enable-v2=true"
         }
@@ -74,15 +59,7 @@ pub fn error(target: &Target, version: Option<&str>) -> Error {
     Error::new(Status::ApiNotServed, format!("v2 API is not served by {origin}{shown}: {advice}"))
         .at(&origin)
         .with_http_status(404)
-}
-
-/// Adds advice for a client that had detected v2 before the server stopped serving it.
-pub fn no_longer_served(error: &Error) -> Error {
-    error.with_message(format!(
-        "{}. This client began with v2 and keeps to it, since what is stored there is not to be found over v3: take over the data, \
-         and then make a new client",
-        error.message()
-    ))
+        .with_finding(was_removed.then_some(Finding::V2WasRemoved))
 }
 
 pub fn major_and_minor(version: &str) -> Option<(u32, u32)> {
@@ -90,18 +67,8 @@ pub fn major_and_minor(version: &str) -> Option<(u32, u32)> {
     Some((parts.next()?.ok()?, parts.next()?.ok()?))
 }
 
-/// Limits how long an unresponsive member can delay protocol detection.
-const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// Probes `others` concurrently. Any response counts, except that of a server without the API.
-pub async fn is_served_elsewhere(sender: Sender<'_>, others: Vec<Arc<Endpoint>>, deadline: Option<Instant>) -> bool {
-    let left = deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 4);
-    let timeout = left.map_or(PROBE_TIMEOUT, |left| left.min(PROBE_TIMEOUT));
-    let probes: Vec<_> = others.iter().map(|endpoint| require_v2(sender, endpoint, timeout)).collect();
-    matches!(clock::timeout(timeout, first_success(probes)).await, Ok(Ok(())))
-}
-
-async fn require_v2(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) -> Result<(), ()> {
+/// Succeeds on any response, except that of a server without the API.
+pub async fn require_v2(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) -> Result<(), ()> {
     let request = members::list_request();
     let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
     let limit = Some(timeout);

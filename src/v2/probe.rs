@@ -4,16 +4,22 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{call, keys, monitoring};
+use super::{call, json, keys, monitoring, not_served};
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::probe::V2Store;
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
+use crate::net::cluster_id::ClusterId;
+use crate::net::deadline::Budget;
+use crate::net::exchange::Sender;
 use crate::net::message::Request;
+use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::types::key_path::ABSENT_KEY;
 use crate::types::keys::{GetOptions, Operation};
+use crate::types::maintenance::Release;
 
 /// What a client knows about the keys that its probes may read, as encoded paths.
 #[derive(Default)]
@@ -85,4 +91,42 @@ pub async fn check_health(caller: &Caller, endpoint: &Endpoint, timeout: Duratio
     }
     let text = format!("{} calls itself not healthy: it has no leader, or no majority", endpoint.url());
     Err(Error::new(Status::NoLeader, text).at(endpoint.url()).with_http_status(response.http_status))
+}
+
+/// Lists the top of the store, without credentials. Returns None without a clear answer. The caller limits the time.
+pub async fn look_into_store(sender: Sender<'_>, endpoint: &Endpoint) -> Option<V2Store> {
+    /// The listing of an empty store is far smaller, and so is a refusal.
+    const MAX_BODY: usize = 4096;
+    let request = Request::get("/v2/keys/");
+    let target = endpoint.request_target(endpoint.path_and_query(&request.path, "")).anonymous();
+    let progress = Progress::default();
+    let streaming = sender.send_streaming(&request, &target, &Budget::default(), &progress).await.ok()?;
+    let cluster = ClusterId::from_headers(&streaming.headers);
+    let response = match streaming.complete(sender.pool, &target, MAX_BODY).await {
+        Ok(response) => response,
+        Err(error) if error.status() == Status::TooLarge => return cluster.map(V2Store::InUse),
+        Err(_) => return None,
+    };
+    if not_served::is_not_served(&response) || not_served::is_grpc_only(&response) {
+        return Some(V2Store::NotServed);
+    }
+    match response.http_status {
+        200 if has_children(&response.body) => cluster.map(V2Store::InUse),
+        200 => cluster.map(V2Store::Empty),
+        401 | 403 => cluster.map(V2Store::InUse),
+        _ => None,
+    }
+}
+
+fn has_children(listing: &[u8]) -> bool {
+    let children = json::parse(listing).and_then(|listing| listing.get("node")?.get("nodes")?.entries());
+    children.is_some_and(|mut children| children.next().is_some())
+}
+
+/// Reads `/version`, which needs no credentials, and gets none. The caller limits the time.
+pub async fn fetch_release(sender: Sender<'_>, endpoint: &Endpoint) -> Option<Release> {
+    let request = monitoring::version_request();
+    let target = endpoint.request_target(endpoint.path_and_query(&request.path, "")).anonymous();
+    let response = sender.send(&request, &target, &Budget::default(), &Progress::default()).await.ok()?;
+    Release::parse(&monitoring::decode_version(&response, endpoint.url()).ok()?.server)
 }

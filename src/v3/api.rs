@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt};
-use super::features::{Feature, Releases};
+use super::features::Feature;
 use super::lease::registry::Leases;
 use super::lock_turns::Locks;
 use super::logins::Logins;
@@ -42,7 +42,6 @@ use crate::types::value::Value;
 #[derive(Default)]
 pub struct State {
     pub logins: Logins,
-    pub releases: Releases,
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
     pub locks: Arc<Locks>,

@@ -13,14 +13,14 @@ use super::wire::{decode, method};
 use super::{Api, probes, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::identity::Stage;
 use crate::cluster::member_check::explain_missing_grpc;
+use crate::cluster::membership::requests::{NextRequest, RequestKind, Ticket};
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
-use crate::net::cluster_check::{Asking, OwnCluster};
+use crate::net::cluster_check::Asking;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
 use crate::net::grpc::exchange::Exchange;
@@ -105,6 +105,30 @@ pub struct EndpointAttempt<'a> {
     pub progress: &'a Progress,
 }
 
+/// What a request to one member needs if it is no attempt of a call.
+pub struct AtMember<'a> {
+    api: &'a Api,
+    endpoint: &'a Endpoint,
+    credentials: Option<Credentials>,
+    budget: Budget,
+    progress: Progress,
+}
+
+impl Api {
+    /// For requests to this endpoint alone, with the client's credentials and without failover.
+    pub fn at_member<'a>(&'a self, endpoint: &'a Endpoint, budget: Budget) -> AtMember<'a> {
+        let credentials = self.cluster().credentials_at(endpoint);
+        AtMember { api: self, endpoint, credentials, budget, progress: Progress::default() }
+    }
+}
+
+impl AtMember<'_> {
+    pub fn attempt(&self) -> EndpointAttempt<'_> {
+        let AtMember { api, endpoint, credentials, budget, progress } = self;
+        EndpointAttempt { api, endpoint, credentials: credentials.as_ref(), budget, progress }
+    }
+}
+
 impl EndpointAttempt<'_> {
     /// Sends the call's main request. If it fails midway, `effect` decides whether another endpoint is tried.
     pub async fn send<A: Decode>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
@@ -177,19 +201,7 @@ impl EndpointAttempt<'_> {
             let bytes = message.len();
             log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
         }
-        let is_binding = effect.is_write() || matches!(method, method::LEASE_GRANT | method::LEASE_KEEP_ALIVE);
-        let identity = &self.api.cluster().identity;
-        let may_depend_on_read = effect.is_write() && method != method::LEASE_REVOKE;
-        let read_from = may_depend_on_read.then(|| identity.cluster_of_first_write()).flatten();
-        let awaits_vote = self.choose_cluster(is_binding).await?;
-        if read_from.is_some_and(|read_from| identity.id() != Some(read_from)) {
-            identity.end_guard();
-            return Err(AttemptError::Failed(Failed::Final(read_from_stray_member(self.endpoint))));
-        }
-        let may_read_from_stray = !is_binding
-            && !identity.is_settled()
-            && matches!(method, method::RANGE | method::TXN)
-            && !probes::is_probe_read(&message);
+        let ticket = self.before_request(request_kind(method, &message, effect)).await?;
         let wanted_at = clock::now();
         let login = self.login(None).await?;
         // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast
@@ -206,48 +218,20 @@ impl EndpointAttempt<'_> {
         };
         let response =
             self.send_request(request, max_response, Some(LoggedIn { attempt: self, login, wanted_at })).await?;
-        if awaits_vote {
-            boxed_cold(|| self.confirm_first_read(&response)).await?;
-        }
-        if may_depend_on_read {
-            identity.end_guard();
-        } else if may_read_from_stray
-            // The application may have replaced the endpoints meanwhile.
-            && self.api.caller.cluster.has_endpoint(self.endpoint.origin())
-            && let Some(id) = probes::cluster_id_in(&response)
-        {
-            identity.on_read(id);
-        }
+        let confirming = self.api.caller.after_response(ticket, || probes::cluster_id_in(&response));
+        confirming.await.map_err(AttemptError::Failed)?;
         Ok(response)
     }
 
-    /// Lets the endpoints vote on the client's cluster, if that is due. A request that writes or holds a lease
-    /// `is_binding`, and waits for the first vote. A read runs beside it. Returns whether its response must wait.
-    pub async fn choose_cluster(&self, is_binding: bool) -> Result<bool> {
-        let (caller, cluster) = (&self.api.caller, &self.api.caller.cluster);
-        if cluster.identity.is_settled() {
-            return Ok(false);
+    /// See `Caller::before_request`.
+    pub(super) async fn before_request(&self, kind: RequestKind) -> Result<Ticket<'_>> {
+        let EndpointAttempt { endpoint, budget, progress, .. } = *self;
+        let request = NextRequest { kind, asking: Asking::OverGrpc, endpoint, budget, progress };
+        match self.api.caller.before_request(request).await {
+            Ok(ticket) => Ok(ticket),
+            Err(Failed::NotSent(error)) => Err(self.failed(Failure::NotSent(error), Effect::Read).await),
+            Err(failed) => Err(AttemptError::Failed(failed)),
         }
-        let choosing = || async move {
-            let target = self.endpoint.request_target(String::new());
-            // Connecting can lead the client to another cluster, which a first write has to know before it leaves.
-            let is_guarded = target.is_for_own_cluster && cluster.identity.cluster_of_first_write().is_some();
-            if is_binding && (is_guarded || cluster.needs_first_vote(&target, Stage::Bound)) {
-                if let Err(error) = caller.connect_and_vote(&target, self.budget, self.progress).await {
-                    return Err(self.failed(Failure::NotSent(error), Effect::Read).await);
-                }
-                self.progress.mark_prepared(clock::now());
-            }
-            cluster.review(&target, self.budget, Asking::OverGrpc).await;
-            Ok(!is_binding && cluster.needs_first_vote(&target, Stage::Read))
-        };
-        boxed_cold(choosing).await
-    }
-
-    async fn confirm_first_read(&self, response: &[u8]) -> Result<()> {
-        let (target, reported) = (self.endpoint.request_target(String::new()), probes::cluster_id_in(response));
-        let confirmed = self.api.caller.cluster.confirm_first_read(&target, self.budget, self.progress, reported).await;
-        confirmed.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))
     }
 
     async fn failed(&self, failure: Failure, effect: Effect) -> AttemptError {
@@ -281,7 +265,8 @@ impl EndpointAttempt<'_> {
         max_response: usize,
         user: Option<LoggedIn<'_>>,
     ) -> Result<Bytes> {
-        let (method, effect, size) = (request.method, request.effect, request.message.len().saturating_sub(PREFIX_LEN));
+        let GrpcRequest { method, effect, .. } = request;
+        let size = request.message.len().saturating_sub(PREFIX_LEN);
         let sender = Sender { max_body: max_response, ..self.api.caller.sender() };
         let target = grpc_target(self.endpoint, method);
         let exchange = Exchange::new(sender, request, &target, self.budget, self.progress);
@@ -309,17 +294,14 @@ impl EndpointAttempt<'_> {
     }
 }
 
-const READ_FROM_STRAY: &str = "the client has read from another cluster than that of most endpoints, probably from a member \
-    that has lost its data; nothing was written, so read again and repeat the call";
-
-/// A first write may be derived from what the client has read before.
-fn read_from_stray_member(endpoint: &Endpoint) -> Error {
-    Error::new(Status::InvalidResponse, READ_FROM_STRAY).at(endpoint.url())
-}
-
-/// This error comes only once, so sending the write again in parts would hide it.
-pub fn has_read_from_stray_member(error: &Error) -> bool {
-    error.message().starts_with(READ_FROM_STRAY)
+fn request_kind(method: &str, message: &[u8], effect: Effect) -> RequestKind {
+    match method {
+        method::LEASE_REVOKE if effect.is_write() => RequestKind::Lease,
+        _ if effect.is_write() => RequestKind::Write,
+        method::LEASE_GRANT | method::LEASE_KEEP_ALIVE => RequestKind::Lease,
+        method::RANGE | method::TXN if !probes::is_probe_read(message) => RequestKind::Read,
+        _ => RequestKind::Inquiry,
+    }
 }
 
 /// The target of a gRPC method at an endpoint.

@@ -1,28 +1,15 @@
 //! Refuses a request that its server is too old for. Such a server skips the fields that it does not know, and then
 //! does something else than it was asked, or crashes. Only a request that needs a feature asks for the version.
 
-use std::sync::Arc;
-use std::time::Duration;
-
 use super::Api;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::refusal_code::RefusalCode;
 use super::wire::messages::{StatusRequest, StatusResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
-use crate::cluster::endpoint::Endpoint;
-use crate::cluster::member_check::ALIVE_TIMEOUT;
 use crate::common::error::Error;
-use crate::common::mutex::Mutex;
 use crate::common::status::Status;
-use crate::net::deadline::Budget;
-use crate::net::progress::Progress;
-use crate::net::url::Origin;
-use crate::rt::{self, clock};
 use crate::types::maintenance::Release;
-
-/// After this time, a server that has lacked a feature may have been upgraded or removed.
-const RECHECK_AFTER: Duration = Duration::from_secs(60);
 
 /// What came after etcd 3.1, in the order of its arrival.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -70,73 +57,26 @@ impl Feature {
     }
 }
 
-/// The release that each server has reported last.
-#[derive(Debug, Default)]
-pub struct Releases(Mutex<Vec<Report>>);
-
-#[derive(Debug)]
-struct Report {
-    server: Arc<Origin>,
-    /// None if it does not tell.
-    release: Option<Release>,
-    /// When it was last asked, as an uptime.
-    asked_at: Duration,
-}
-
-impl Releases {
-    /// Whether the server is known to have the feature.
-    pub fn has(&self, origin: &Arc<Origin>, feature: Feature) -> bool {
-        self.get(origin).is_some_and(|release| feature.is_in(release))
-    }
-
-    fn get(&self, origin: &Arc<Origin>) -> Option<Option<Release>> {
-        self.0.lock().iter().find(|report| report.server == *origin).map(|report| report.release)
-    }
-
-    fn record(&self, origin: &Arc<Origin>, release: Option<Release>) {
-        /// Only a client whose endpoints keep changing gets this far.
-        const MAX_SERVERS: usize = 64;
-        let mut list = self.0.lock();
-        list.retain(|report| report.server != *origin);
-        list.truncate(MAX_SERVERS - 1);
-        list.insert(0, Report { server: origin.clone(), release, asked_at: clock::uptime() });
-    }
-}
-
 impl Api {
-    /// Whether a server has lacked the feature when it last answered. Every member applies a write, so one that no call
-    /// goes to still counts. It is asked again from time to time, and forgotten if it is no longer an endpoint.
+    /// See `Caller::is_any_member_too_old`.
     pub fn is_missing_somewhere(&self, feature: Feature) -> bool {
-        let mut reports = self.state.releases.0.lock();
-        reports.retain_mut(|report| {
-            if feature.is_in(report.release) || clock::uptime() < report.asked_at + RECHECK_AFTER {
-                return true;
-            }
-            report.asked_at = clock::uptime();
-            let endpoints = self.cluster().ring.current();
-            let endpoint = endpoints.list().iter().find(|endpoint| *endpoint.origin() == report.server);
-            endpoint.inspect(|&endpoint| self.start_asking_for_release(endpoint.clone())).is_some()
-        });
-        reports.iter().any(|report| !feature.is_in(report.release))
+        self.caller.is_any_member_too_old(&|release| feature.is_in(release))
     }
 
-    /// No call waits for the answer, because the server may be down.
-    #[cold]
-    fn start_asking_for_release(&self, endpoint: Arc<Endpoint>) {
-        let api = self.with_caller(self.caller.unbounded());
-        rt::spawn(self.cluster().poison.guard(async move {
-            let (endpoint, credentials) = (&*endpoint, api.cluster().credentials_at(&endpoint));
-            let (budget, progress) = (&Budget::for_one_member(ALIVE_TIMEOUT), &Progress::default());
-            let attempt = EndpointAttempt { api: &api, endpoint, credentials: credentials.as_ref(), budget, progress };
-            drop(clock::timeout(ALIVE_TIMEOUT, attempt.ask_for_release()).await);
-        }));
+    /// Whether calls may be nested in one transaction. A member that does not check their permissions would apply what
+    /// the others refuse, so a client with a user first needs the word of all members.
+    pub fn may_nest_calls(&self) -> bool {
+        if self.has_user() {
+            return self.caller.are_all_members_new_enough(&|release| Feature::NestedPermissions.is_in(release));
+        }
+        !self.is_missing_somewhere(Feature::NestedPermissions)
     }
 }
 
 impl EndpointAttempt<'_> {
     /// Fails if the server lacks the feature. One that was too old is asked again, because it may have been upgraded.
     pub async fn require(&self, feature: Feature) -> Result<()> {
-        if self.api.state.releases.has(self.endpoint.origin(), feature) {
+        if self.known_release().is_some_and(|release| feature.is_in(release)) {
             return Ok(());
         }
         let release = self.ask_for_release().await?;
@@ -152,8 +92,7 @@ impl EndpointAttempt<'_> {
     /// Fails if the server can crash when a transaction of gets is cancelled or times out, as etcd 3.5.0 to 3.5.6 do.
     pub async fn require_safe_cancellation(&self) -> Result<()> {
         let crashes = |release: &Release| matches!(release.0, [3, 5, ..7]);
-        if self.api.state.releases.get(self.endpoint.origin()).is_some_and(|known| !known.as_ref().is_some_and(crashes))
-        {
+        if self.known_release().is_some_and(|known| !known.as_ref().is_some_and(crashes)) {
             return Ok(());
         }
         let Some(release) = Box::pin(self.ask_for_release()).await?.filter(crashes) else { return Ok(()) };
@@ -168,9 +107,13 @@ impl EndpointAttempt<'_> {
         Ok(Feature::NestedPermissions.is_in(self.release().await?))
     }
 
+    fn known_release(&self) -> Option<Option<Release>> {
+        self.api.cluster().releases.of(self.endpoint.origin())
+    }
+
     /// Like `ask_for_release`, but asks only once.
     pub async fn release(&self) -> Result<Option<Release>> {
-        match self.api.state.releases.get(self.endpoint.origin()) {
+        match self.known_release() {
             Some(release) => Ok(release),
             None => self.ask_for_release().await,
         }
@@ -185,7 +128,7 @@ impl EndpointAttempt<'_> {
             Err(attempt_error) if attempt_error.is_method_barred() => None,
             Err(attempt_error) => return Err(attempt_error),
         };
-        self.api.state.releases.record(self.endpoint.origin(), release);
+        self.api.cluster().releases.record(self.endpoint.origin(), release);
         Ok(release)
     }
 }

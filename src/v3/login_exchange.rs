@@ -23,7 +23,6 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_WAIT};
 use crate::net::grpc::status::Refusal;
-use crate::net::progress::Progress;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
@@ -93,8 +92,8 @@ impl Exchange {
         api.caller = api.caller.unbounded();
         let budget = Budget { connect_timeout: caller.budget.connect_timeout, ..Budget::for_one_member(self.limit) };
         rt::spawn(caller.api.cluster().poison.guard(async move {
-            let (budget, progress) = (&budget, &Progress::default());
-            let attempt = EndpointAttempt { api: &api, endpoint: &endpoint, credentials: None, budget, progress };
+            let member = api.at_member(&endpoint, budget);
+            let attempt = EndpointAttempt { credentials: None, ..member.attempt() };
             let (mut request, mut supervision) = (Box::pin(self.send(&attempt)), pin!(self.supervise(&attempt)));
             let mut running = pin!(first(request.as_mut(), supervision.as_mut()));
             let ended = std::future::poll_fn(|context| {

@@ -53,7 +53,7 @@ impl Recipient {
                 destination.with_credentials = true;
             } else if RefusalCode::NotSupportedForLearner.is_in(&error) && std::mem::take(&mut may_need_token) {
                 // A learner refuses logins, but accepts the token of a login at another member.
-                self.api.run(&ServesV3 { prepares: Effect::Read }).await?;
+                self.api.run(&ServesV3 { needs_release: false }).await?;
             } else {
                 return Err(error);
             }

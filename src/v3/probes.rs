@@ -91,8 +91,8 @@ impl Procedure for Health {
 }
 
 pub struct ServesV3 {
-    /// The effect of the call that follows. A write will need the server's release.
-    pub prepares: Effect,
+    /// Whether to ask for the server's release beside the read.
+    pub needs_release: bool,
 }
 
 impl Procedure for ServesV3 {
@@ -104,8 +104,8 @@ impl Procedure for ServesV3 {
         Box::pin(async move {
             let request = probe_read(true);
             let asking_for_release = async {
-                if self.prepares.is_write() {
-                    // The write asks again if this fails.
+                if self.needs_release {
+                    // A write that needs it asks again if this fails.
                     drop(attempt.ask_for_release().await);
                 }
             };
@@ -164,10 +164,8 @@ async fn in_time<T>(endpoint: &Endpoint, timeout: Duration, asking: impl Future<
 /// Fails unless the member knows the client's token, or gives it a new one. The user need not be allowed to read the
 /// probe's key.
 async fn require_login(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
-    let credentials = api.cluster().credentials_at(endpoint);
-    let (budget, progress) = (&Budget::for_one_member(timeout), &Progress::default());
-    let attempt = EndpointAttempt { api, endpoint, credentials: credentials.as_ref(), budget, progress };
-    match attempt.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(false)).await {
+    let member = api.at_member(endpoint, Budget::for_one_member(timeout));
+    match member.attempt().send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(false)).await {
         Ok(_) => Ok(()),
         Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => Ok(()),
         Err(attempt_error) => Err(attempt_error.into_error(endpoint)),
@@ -193,9 +191,7 @@ pub fn login_for_probes(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
         return login.filter(|login| !login.is_rejected());
     }
     if login.as_ref().is_none_or(|login| login.is_rejected()) {
-        let (budget, progress) = (&Budget::default(), &Progress::default());
-        EndpointAttempt { api, endpoint, credentials: Some(&credentials), budget, progress }
-            .start_login(login.as_ref());
+        api.at_member(endpoint, Budget::default()).attempt().start_login(login.as_ref());
     }
     login
 }

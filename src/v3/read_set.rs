@@ -13,6 +13,7 @@ use super::wire::messages::response_op::Response::ResponseRange;
 use super::wire::messages::{KeyValue, RangeRequest, RequestOp, TxnRequest, TxnResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
+use crate::cluster::membership::requests::RequestKind;
 use crate::common::error::{Effect, Error};
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -65,9 +66,7 @@ impl EndpointAttempt<'_> {
         message: Bytes,
         effect: Effect,
     ) -> Result<Bytes> {
-        self.choose_cluster(true).await?;
-        // This write checks its reads itself, so after a change of cluster it has a conflict, and need not fail.
-        self.api.cluster().identity.end_guard();
+        self.before_request(RequestKind::CheckedWrite).await?;
         let is_same_cluster = self.api.cluster().identity.id().is_none_or(|id| id.number() == read_set.cluster_id);
         let began = clock::read();
         let mut opened_by = match is_same_cluster && read_set.read_at.age() < MIN_RESTORE_TIME {

@@ -12,7 +12,7 @@ use crate::cluster::Cluster;
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Evidence;
-use crate::common::error::Error;
+use crate::common::error::{Error, Finding};
 use crate::common::status::Status;
 use crate::net::grpc::call::CallResult;
 use crate::net::grpc::exchange::{Exchange, Reply};
@@ -129,7 +129,8 @@ fn ending_of<'a>(result: &'a CallResult, exchange: &mut Exchange<'_>) -> Ending<
 
 /// Takes an error of `Exchange::send_copy`.
 fn has_broken_while_opening(reply: &Reply) -> bool {
-    matches!(reply, Err(Failure::NotSent(error) | Failure::Unknown(error)) if error.status() == Status::Io || error.is_hangup())
+    let Err(Failure::NotSent(error) | Failure::Unknown(error)) = reply else { return false };
+    error.status() == Status::Io || error.finding() == Some(Finding::TlsHangup)
 }
 
 fn decide(

@@ -22,7 +22,6 @@ use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::{Endpoint, Server};
 use crate::cluster::health::Evidence;
-use crate::cluster::identity::Stage;
 use crate::cluster::member_check::Question;
 use crate::cluster::move_signal::MoveSignal;
 use crate::common::backoff::pauses;
@@ -97,11 +96,9 @@ impl Stream {
         if log.is_enabled(Level::Debug) {
             log.write(Level::Debug, &format!("gRPC {}", target.url()));
         }
-        let (cluster, sender) = (&attempt.api.caller.cluster, attempt.api.caller.sender());
-        cluster.begin_first_vote(&target, Stage::Bound);
-        let connected = Box::pin(sender.own_channel(&target, attempt.budget)).await;
-        let channel = connected.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))?;
-        Box::pin(cluster.finish_first_vote(&target, Stage::Bound)).await;
+        let sender = attempt.api.caller.sender();
+        let connecting = attempt.api.caller.before_stream(&target, sender.own_channel(&target, attempt.budget));
+        let channel = Box::pin(connecting).await.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))?;
         attempt.progress.start_sending(channel.byte_counts(), channel.route.as_ref());
         let blocked = login.clone().map(|login| until_token_proves_stale(attempt, login));
         let (caller, admission) = (attempt.api.caller.clone(), Mutex::new(Admission::Due));
@@ -174,9 +171,7 @@ impl Stream {
                 let current = cluster.credentials_at(&endpoint);
                 if !follows_user || is_same_user(current.as_ref(), former.as_ref()) {
                     changed.await;
-                } else if first(changed, Box::pin(log_in(&api, &endpoint, current.as_ref())).as_mut()).await
-                    == First::Right(())
-                {
+                } else if first(changed, Box::pin(log_in(&api, &endpoint)).as_mut()).await == First::Right(()) {
                     break;
                 }
             }
@@ -312,10 +307,7 @@ impl Stream {
 fn until_token_proves_stale(attempt: &EndpointAttempt<'_>, login: Arc<Login>) -> Blocked {
     let (api, endpoint, budget) = (attempt.api.clone(), attempt.endpoint.clone(), *attempt.budget);
     Box::pin(async move {
-        let (credentials, progress) = (api.cluster().credentials_at(&endpoint), &Progress::default());
-        let credentials = credentials.as_ref();
-        let attempt = EndpointAttempt { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress };
-        attempt.until_token_proves_stale(Some(&login)).await;
+        api.at_member(&endpoint, budget).attempt().until_token_proves_stale(Some(&login)).await;
     })
 }
 
@@ -338,9 +330,9 @@ fn is_same_user(one: Option<&Credentials>, other: Option<&Credentials>) -> bool 
 }
 
 /// Completes when etcd has accepted the user. A token needs no login, so a request has to show that.
-async fn log_in(api: &Api, endpoint: &Endpoint, credentials: Option<&Credentials>) {
-    let (budget, progress) = (&Budget::for_one_member(MAX_SHARE), &Progress::default());
-    let attempt = EndpointAttempt { api, endpoint, credentials, budget, progress };
+async fn log_in(api: &Api, endpoint: &Endpoint) {
+    let member = api.at_member(endpoint, Budget::for_one_member(MAX_SHARE));
+    let attempt = member.attempt();
     let is_accepted = async || match attempt.login(None).await {
         Ok(Some(login)) if login.is_given => {
             // A proxy may let nothing but watches through.

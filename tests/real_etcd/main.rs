@@ -39,6 +39,8 @@ mod slow {
     mod protocol;
     mod refused_endpoint;
     mod scans;
+    mod second_store;
+    mod stray_member;
     mod stream_limits;
     mod sync;
     mod tls;

@@ -136,6 +136,7 @@ impl Case {
                 }),
             };
         assert!(is_honest || untouched, "{self}: {result:?}, {at_broken} requests came whole, {at_other} to the other");
+        let follows_query = self.has_other && self.protocol == Protocol::V2;
         let is_right = match self.breaks {
             // The only endpoint may be a balancer, so a read over v3 gets a second new connection.
             _ if effect == Read && !self.has_other && self.protocol == Protocol::V3 => {
@@ -143,6 +144,9 @@ impl Case {
             }
             // What may be sent again may have gone out once more where a kept connection had ended without a word.
             _ if effect != OneShot && self.is_reused => at_broken <= 2,
+            // Over v2, the connection of a first write has carried the question for the cluster's id, so it is a kept one.
+            Where::Answer(_) if effect == PlainSet && follows_query => (1..=2).contains(&at_broken),
+            Where::Request(count) if count == self.whole && effect == PlainSet && follows_query => at_broken <= 2,
             Where::Answer(_) => at_broken == 1,
             Where::Request(count) if count + self.protocol.unsteady_bytes() < self.whole => at_broken == 0,
             Where::Request(_) => at_broken <= 1,

@@ -1,11 +1,10 @@
 //! What is logged: at debug every attempt as a cURL command, at warn every endpoint that begins to fail, never a secret.
 
-use std::ffi::{CStr, c_char, c_void};
 use std::io::{Read, Write};
 use std::net::TcpListener;
 use std::process::Command;
-use std::sync::{Arc, Mutex};
 
+pub(crate) use etcd_test_harness::Journal;
 use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::status::ETCD_ERR_API_NOT_SERVED;
 use etcd_test_harness::{Client, Config, Set};
@@ -15,43 +14,6 @@ use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
 use crate::member::Does::*;
 use crate::member::Protocol;
 use crate::wire::accepted;
-
-type Lines = Mutex<Vec<(i32, String)>>;
-
-/// Keeps what is logged.
-pub(crate) struct Journal(Arc<Lines>);
-
-impl Journal {
-    pub(crate) fn new() -> Journal {
-        Journal(Arc::default())
-    }
-
-    /// Logs up to `level` into this journal.
-    pub(crate) fn on(&self, config: Config, level: i32) -> Config {
-        let lines = Arc::into_raw(Arc::clone(&self.0)).cast_mut().cast();
-        // SAFETY: the configuration is alive, and the lines live until they are dropped.
-        config.change(|config| unsafe { etcd_config_set_log(config, level, Some(write), lines, Some(release)) })
-    }
-
-    pub(crate) fn lines(&self) -> Vec<(i32, String)> {
-        self.0.lock().expect("the lines").clone()
-    }
-
-    fn texts(&self, level: i32) -> Vec<String> {
-        self.lines().into_iter().filter(|line| line.0 == level).map(|line| line.1).collect()
-    }
-}
-
-unsafe extern "C" fn write(lines: *mut c_void, level: i32, message: *const c_char) {
-    // SAFETY: the user data are the journal's lines, and the message is a C string.
-    let (lines, message) = unsafe { (&*lines.cast::<Lines>(), CStr::from_ptr(message)) };
-    lines.lock().expect("the lines").push((level, message.to_str().expect("UTF-8").to_owned()));
-}
-
-unsafe extern "C" fn release(lines: *mut c_void) {
-    // SAFETY: the counterpart of `into_raw`, called once.
-    drop(unsafe { Arc::from_raw(lines.cast_const().cast::<Lines>()) });
-}
 
 /// The words that a shell makes of a line, when `curl` is a command that tells its arguments.
 fn words(line: &str) -> Vec<String> {
@@ -261,23 +223,23 @@ fn no_function_is_no_log() {
     // SAFETY: the configuration is alive, and NULL switches logging off.
     let off = |config| unsafe { etcd_config_set_log(config, ETCD_LOG_DEBUG, None, std::ptr::null_mut(), None) };
     config.change(off).build().get("/a").expect("answered");
-    assert_eq!((journal.lines(), Arc::strong_count(&journal.0)), (Vec::new(), 1));
+    assert_eq!((journal.lines(), journal.holders()), (Vec::new(), 1));
 }
 
 #[test]
 fn the_users_data_are_dropped_when_nobody_can_log_any_more() {
     let journal = Journal::new();
     let config = journal.on(Config::new(&["http://a:1".into()]), ETCD_LOG_DEBUG);
-    assert_eq!(Arc::strong_count(&journal.0), 2);
+    assert_eq!(journal.holders(), 2);
     let client = config.build();
-    assert_eq!(Arc::strong_count(&journal.0), 2);
+    assert_eq!(journal.holders(), 2);
     drop(client);
-    assert_eq!(Arc::strong_count(&journal.0), 1);
+    assert_eq!(journal.holders(), 1);
     // A logger that takes the place of another lets it go.
     let config = journal.on(journal.on(Config::new(&[]), ETCD_LOG_DEBUG), ETCD_LOG_WARN);
-    assert_eq!(Arc::strong_count(&journal.0), 2);
+    assert_eq!(journal.holders(), 2);
     drop(config);
-    assert_eq!(Arc::strong_count(&journal.0), 1);
+    assert_eq!(journal.holders(), 1);
 }
 
 #[test]

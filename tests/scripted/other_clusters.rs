@@ -1,13 +1,14 @@
-//! An endpoint that answers over v2 with another cluster id than before. The simulation's `servers.rs` has the same for v3.
+//! An endpoint that answers over v2 with another cluster id than the others, or than before. The simulation's `servers.rs` has the same for v3.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::thread;
 use std::time::Duration;
 
+use etcd_client::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_client::capi::client::log::ETCD_LOG_WARN;
-use etcd_test_harness::{Client, Context, Failure, Get, Response};
-use etcd_test_support::{Place, Reply, ScriptedServer, wait_until};
+use etcd_test_harness::{Client, Config, Context, Failure, Get, Response};
+use etcd_test_support::{Place, Reply, Request, ScriptedServer, wait_until};
 
 use crate::log::Journal;
 use crate::member::Protocol;
@@ -18,22 +19,27 @@ fn of_cluster(id: &str) -> Reply {
     Reply::json(200, &body).header("X-Etcd-Cluster-Id", id).header("Connection", "close")
 }
 
+/// A server of that cluster, and a function that makes it a cluster of its own.
+fn member_of(id: &'static str) -> (ScriptedServer, impl Fn()) {
+    let is_stray = Arc::new(AtomicBool::new(false));
+    let seen = is_stray.clone();
+    let server = ScriptedServer::by(move |_| of_cluster(if seen.load(Relaxed) { "beef" } else { id }));
+    (server.hearing_id_queries(), move || is_stray.store(true, Relaxed))
+}
+
 type Call = fn(&Client) -> Result<Response, Failure>;
 
 #[test]
 fn an_endpoint_of_another_cluster_gets_no_write_and_its_answers_do_not_count() {
     let calls: [Call; 2] = [|client| client.get("/k"), |client| client.set("/k", "v")];
     for call in calls {
-        let reborn = ScriptedServer::sequence(vec![
-            of_cluster("cafe"),
-            of_cluster("beef"),
-            of_cluster("beef"),
-            of_cluster("beef"),
-        ]);
-        let (faithful, journal) = (ScriptedServer::always(of_cluster("cafe")), Journal::new());
+        let (reborn, lose_data) = member_of("cafe");
+        let faithful = ScriptedServer::always(of_cluster("cafe")).hearing_id_queries();
+        let journal = Journal::new();
         let endpoints = [reborn.endpoint(), faithful.endpoint()];
         let client = Protocol::V2.client_with(&endpoints, |config| journal.on(config, ETCD_LOG_WARN));
         client.get("/k").expect("the first answer");
+        lose_data();
         assert_eq!(call(&client).expect("the other endpoint").value(), "cafe");
         assert!(reborn.requests().iter().all(|request| request.method == "GET"));
         let has_logged = |text| journal.lines().iter().any(|(_, line)| line.contains(text));
@@ -52,9 +58,10 @@ fn a_cluster_that_was_replaced_is_followed_with_a_warning() {
 
 /// A client whose first endpoint has answered once, and is a cluster of its own since then.
 fn client_of_a_stray_member(other: &ScriptedServer) -> (Client, ScriptedServer) {
-    let stray = ScriptedServer::sequence_then(vec![of_cluster("cafe")], of_cluster("beef"));
+    let (stray, lose_data) = member_of("cafe");
     let client = Protocol::V2.client(&[stray.endpoint(), other.endpoint()]);
     client.get("/k").expect("the first answer");
+    lose_data();
     (client, stray)
 }
 
@@ -74,7 +81,8 @@ fn a_connection_that_breaks_between_two_calls_does_not_show_that_the_cluster_is_
             true => of_cluster("cafe").stall_at(Place::Start).close_at(Place::Start),
             false => of_cluster("cafe"),
         }
-    });
+    })
+    .hearing_id_queries();
     let (client, _stray) = client_of_a_stray_member(&faithful);
     get_and_idle(&client, 200, 500).expect_err("no answer from the cluster");
     is_slow.store(false, Relaxed);
@@ -87,8 +95,80 @@ fn a_connection_that_breaks_between_two_calls_does_not_show_that_the_cluster_is_
 
 #[test]
 fn short_calls_with_pauses_reach_the_new_cluster_while_an_endpoint_is_frozen() {
-    let frozen = ScriptedServer::always(of_cluster("cafe").stall_at(Place::Start));
+    let frozen = ScriptedServer::always(of_cluster("cafe").stall_at(Place::Start)).hearing_id_queries();
     let (client, _stray) = client_of_a_stray_member(&frozen);
     let answer = (0..40).find_map(|_| get_and_idle(&client, 50, 200).ok());
     assert_eq!(answer.expect("the new cluster").value(), "beef");
+}
+
+#[test]
+fn the_vote_asks_below_the_path_of_an_endpoint() {
+    let behind_proxy = |id: &'static str| {
+        let script =
+            move |request: &Request| of_cluster(if request.path().starts_with("/etcd/") { id } else { "dead" });
+        ScriptedServer::by(script).hearing_id_queries()
+    };
+    let servers = ["beef", "cafe", "cafe"].map(behind_proxy);
+    let client = Protocol::V2.client(&servers.each_ref().map(|server| format!("{}/etcd", server.endpoint())));
+    assert_eq!(client.set("/k", "v").expect("the majority").value(), "cafe");
+}
+
+#[test]
+fn proxies_whose_members_are_down_do_not_make_a_stray_one_the_majority() {
+    let is_down = Arc::new(AtomicBool::new(true));
+    let proxy = || {
+        let is_down = is_down.clone();
+        let script = move |_: &Request| if is_down.load(Relaxed) { Reply::new(503) } else { of_cluster("cafe") };
+        ScriptedServer::by(script).hearing_id_queries()
+    };
+    let servers = [ScriptedServer::always(of_cluster("beef")).hearing_id_queries(), proxy(), proxy()];
+    let client = Protocol::V2.client(&servers.each_ref().map(ScriptedServer::endpoint));
+    client.set("/k", "v").expect("the only server that works");
+    is_down.store(false, Relaxed);
+    wait_until("the client has moved to the majority", || client.get("/k").is_ok_and(|got| got.value() == "cafe"));
+}
+
+#[test]
+fn a_proxy_that_drops_the_question_for_the_id_still_gets_the_writes() {
+    for drop_query in [Reply::hang_up(), Reply::new(403), Reply::new(200).stall_at(Place::Start)] {
+        let proxy = || {
+            let drop_query = drop_query.clone();
+            let script = move |request: &Request| if request.is_id_query() { drop_query.clone() } else { success() };
+            ScriptedServer::by(script).hearing_id_queries()
+        };
+        let servers = [proxy(), proxy()];
+        let client = Config::new(&servers.each_ref().map(ScriptedServer::endpoint)).protocol(ETCD_PROTOCOL_V2).build();
+        client.create("/k", "v").expect("a write");
+    }
+}
+
+#[test]
+fn a_first_write_waits_for_one_question_on_its_connection_and_later_calls_for_none() {
+    let servers =
+        [(); 3].map(|()| ScriptedServer::always(success().header("X-Etcd-Cluster-Id", "cafe")).hearing_id_queries());
+    let client = Protocol::V2.client(&servers.each_ref().map(ScriptedServer::endpoint));
+    client.set("/k", "v").expect("a set");
+    client.set("/k", "v").expect("a set");
+    client.get("/k").expect("a get");
+    let requests = servers[0].requests();
+    let connection = requests.iter().find(|request| request.method == "PUT").expect("the write").connection;
+    let on_it: Vec<_> =
+        requests.iter().filter(|request| request.connection == connection).map(Request::is_id_query).collect();
+    assert_eq!(on_it, [true, false, false, false]);
+    assert!(servers[1..].iter().all(|other| other.requests().len() <= 1));
+}
+
+#[test]
+fn a_client_with_one_server_asks_for_no_id() {
+    for host in ["127.0.0.1", "localhost"] {
+        let server = ScriptedServer::always(success().header("X-Etcd-Cluster-Id", "cafe")).hearing_id_queries();
+        let client = Client::of(&format!("http://{host}:{}", server.address().port()));
+        client.set("/k", "v").expect("a set");
+        client.get("/k").expect("a get");
+        assert_eq!(server.requests().len(), 2, "{host}");
+    }
+}
+
+fn success() -> Reply {
+    Reply::json(200, r#"{"action":"set","node":{"key":"/k","value":"v"}}"#)
 }

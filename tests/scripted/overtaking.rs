@@ -36,6 +36,26 @@ fn logging_slowly(config: Config, pause: Duration) -> Config {
     config.change(|config| unsafe { etcd_config_set_log(config, ETCD_LOG_WARN, Some(write), pause, None) })
 }
 
+/// The followers of a leader that has died lose the requests that they get before the election.
+#[on_both_protocols]
+fn what_may_be_resent_gets_one_more_try_after_header_timeouts(protocol: Protocol) {
+    let leader = refused_endpoint();
+    let client_of = |members: &[Member; 2]| {
+        let endpoints = [leader.endpoint(), members[0].endpoint(), members[1].endpoint()];
+        protocol.client_with(&endpoints, |config| config.header_timeout_ms(500))
+    };
+    let followers = [(); 2].map(|()| protocol.member_in_turn([IsSilent, Answers]));
+    assert!(set(&client_of(&followers), 20_000, None).expect("the election is over").was_resent);
+
+    let followers = [(); 2].map(|()| protocol.member_in_turn([IsSilent, Answers]));
+    let failure = set(&client_of(&followers), 20_000, Some(false)).expect_err("it must not be resent");
+    assert_eq!((failure.outcome, followers.each_ref().map(Member::writes)), (ETCD_MAYBE_APPLIED, [1, 0]));
+
+    let without_quorum = [(); 2].map(|()| protocol.member_in_turn([IsSilent]));
+    let failure = set(&client_of(&without_quorum), 20_000, None).expect_err("an outage");
+    assert_eq!((failure.status, without_quorum.each_ref().map(Member::writes)), (ETCD_ERR_CLUSTER, [2, 2]));
+}
+
 #[test]
 fn the_answer_of_an_endpoint_that_was_overtaken_still_counts() {
     let gate = Gate::new();
@@ -106,7 +126,7 @@ fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed() {
         logging_slowly(config.protocol(ETCD_PROTOCOL_V2), Duration::from_millis(900))
     });
     assert_eq!(get(&client, 900).expect_err("all are silent").status, ETCD_ERR_DEADLINE_EXCEEDED);
-    assert_eq!(silent.each_ref().map(Member::connections), [1, 0, 0]);
+    assert_eq!(silent.each_ref().map(Member::connections), [2, 1, 1], "the vote has one connection to each");
 }
 
 #[on_both_protocols]

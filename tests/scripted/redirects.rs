@@ -70,7 +70,8 @@ fn redirected_http_action_has_the_host_header_of_where_it_goes() {
 
 #[test]
 fn a_redirect_does_not_lead_to_another_cluster() {
-    let target = ScriptedServer::always(Reply::json(200, "{}").header("X-Etcd-Cluster-ID", "beef"));
+    let target =
+        ScriptedServer::always(Reply::json(200, "{}").header("X-Etcd-Cluster-ID", "beef")).hearing_id_queries();
     let location = format!("{}/x", target.endpoint());
     let server = ScriptedServer::always(redirect(307, &location).header("X-Etcd-Cluster-ID", "cafe"));
     let failure = Client::of(&server.endpoint()).set("/foo", "bar").expect_err("another cluster");

@@ -275,6 +275,7 @@ fn of_cluster(id: &'static str, advertised: &str) -> ScriptedServer {
         "/v2/members" => list.clone().header("X-Etcd-Cluster-ID", id),
         _ => success(),
     })
+    .hearing_id_queries()
 }
 
 #[test]

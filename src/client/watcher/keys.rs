@@ -151,7 +151,7 @@ async fn detect_protocol(dispatcher: &Dispatcher, error: Error) -> Option<Error>
     }
     let dispatcher =
         Dispatcher { caller: dispatcher.caller.bounded().with_shared_deadline(), state: dispatcher.state.clone() };
-    match dispatcher.detect_protocol(Some(&error), Effect::Read).await {
+    match dispatcher.caller.choose_protocol(Some(&error), Effect::Read).await {
         Ok(Protocol::V3) => None,
         Ok(_) => Some(error),
         Err(error) => Some(error),

@@ -6,7 +6,6 @@ use std::time::Duration;
 use super::known_leases::Known;
 use crate::common::random;
 use crate::net::deadline::{Budget, MAX_WAIT};
-use crate::net::progress::Progress;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
@@ -200,15 +199,8 @@ fn spawn(attempt: EndpointAttempt<'_>, id: i64, work: fn(EndpointAttempt<'_>, i6
     let api = attempt.api.with_context(None);
     let endpoint = attempt.endpoint.clone();
     rt::spawn(attempt.api.cluster().poison.guard(async move {
-        let credentials = api.cluster().credentials_at(&endpoint);
-        let attempt = EndpointAttempt {
-            api: &api,
-            endpoint: &endpoint,
-            credentials: credentials.as_ref(),
-            budget: &Budget::default(),
-            progress: &Progress::default(),
-        };
-        work(attempt, id).await;
+        let member = api.at_member(&endpoint, Budget::default());
+        work(member.attempt(), id).await;
     }));
 }
 

@@ -22,7 +22,6 @@ use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME};
 use crate::net::grpc::status::Code;
-use crate::net::progress::Progress;
 use crate::rt::future::BoxFuture;
 use crate::rt::{clock, future};
 use crate::types::value::Value;
@@ -196,12 +195,8 @@ impl<'a> LeaseQuery<'a> {
     }
 
     async fn ask_other_member(&self, call: KeysCall<'_>, endpoint: &Endpoint, patience: Duration) -> error::Result<()> {
-        let api = call.attempt.api;
-        let credentials = api.cluster().credentials_at(endpoint);
-        let budget = &Budget::for_one_member(patience);
-        let progress = &Progress::default();
-        let attempt = EndpointAttempt { api, endpoint, credentials: credentials.as_ref(), budget, progress };
-        self.ask_member(call, attempt, patience).await
+        let member = call.attempt.api.at_member(endpoint, Budget::for_one_member(patience));
+        self.ask_member(call, member.attempt(), patience).await
     }
 
     /// Goes on for as long as answers keep coming.

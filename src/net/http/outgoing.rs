@@ -1,6 +1,6 @@
 //! The headers of a request, which are the same for both carriers.
 
-use http::header::{AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, HOST, PROXY_AUTHORIZATION, USER_AGENT};
+use http::header::{AUTHORIZATION, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE, HOST, PROXY_AUTHORIZATION, USER_AGENT};
 use http::{HeaderMap, HeaderName, HeaderValue, Method};
 
 use crate::net::extra_headers::ExtraHeaders;
@@ -27,6 +27,9 @@ impl Outgoing<'_> {
         headers.insert(USER_AGENT, AGENT.clone());
         if let Some(content_type) = request.content_type {
             headers.insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
+        }
+        if request.is_uncached {
+            headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
         }
         for (name, value) in extra.iter().chain(target.traceparent.iter().map(|value| ("traceparent", value.as_str())))
         {

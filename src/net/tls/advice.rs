@@ -11,7 +11,7 @@ use time::format_description::well_known::Rfc3339;
 use super::certificate::Refusal;
 use super::settings::{Identity, TlsSettings};
 use super::signatures::USABLE_KEYS;
-use crate::common::error::Error;
+use crate::common::error::{Error, Finding};
 use crate::common::status::Status;
 use crate::net::message::HttpResponse;
 use crate::net::url::{Origin, Scheme};
@@ -81,7 +81,7 @@ pub fn connection_failure(origin: &Origin, error: &(dyn StdError + 'static), set
         if let Some(found) = found {
             let origin_text = origin.to_string();
             let text = format!("{origin_text}: {}", describe(origin, found, settings));
-            return Some(Error::new(Status::Tls, text).at(&origin_text));
+            return Some(Error::new(Status::Tls, text).at(&origin_text).with_finding(finding_of(found)));
         }
         cause = current.source();
     }
@@ -200,9 +200,11 @@ fn describe_general_alert(alert: AlertDescription) -> String {
     }
 }
 
-/// Whether the handshake failed because the server supports none of the offered ALPN protocols.
-pub fn is_alpn_rejected(error: &Error) -> bool {
-    error.status() == Status::Tls && error.message().ends_with("the alert no_application_protocol")
+pub(super) fn finding_of(error: &TlsError) -> Option<Finding> {
+    match error {
+        TlsError::AlertReceived(AlertDescription::NoApplicationProtocol) => Some(Finding::AlpnRejected),
+        _ => None,
+    }
 }
 
 /// The alert's name in RFC 8446.
@@ -278,8 +280,7 @@ mod tests {
     fn alerts_are_named_as_in_the_standard() {
         assert_eq!(alert_name(AlertDescription::UnknownCA), "unknown_ca");
         assert_eq!(alert_name(AlertDescription::BadCertificate), "bad_certificate");
-        let message = describe_general_alert(AlertDescription::NoApplicationProtocol);
-        assert!(is_alpn_rejected(&Error::new(Status::Tls, message)));
+        assert_eq!(alert_name(AlertDescription::NoApplicationProtocol), "no_application_protocol");
     }
 
     #[test]

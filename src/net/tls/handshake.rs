@@ -16,7 +16,7 @@ use super::reload::Configs;
 use super::settings::TlsSettings;
 use super::verify::InsecureVerifier;
 use super::{advice, signatures};
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Finding, Result};
 use crate::common::log::{Level, Log};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
@@ -91,7 +91,8 @@ impl Tls {
             Err((error, transport)) => {
                 let received = transport.received().saturating_sub(before);
                 let why = advice::handshake_failure(origin, &error, received, self.settings());
-                Err(failed(why).with_hangup(advice::from_io_error(&error).is_none()))
+                let finding = advice::from_io_error(&error).map_or(Some(Finding::TlsHangup), advice::finding_of);
+                Err(failed(why).with_finding(finding))
             }
         }
     }
@@ -110,6 +111,7 @@ impl Tls {
     /// The error for a handshake of reqwest that TLS has ended.
     pub fn refusal(&self, origin: &Origin, cause: &rustls::Error) -> Error {
         handshake_error(origin, advice::describe(origin, cause, self.settings()))
+            .with_finding(advice::finding_of(cause))
     }
 
     /// The name that the server's certificate must match.

@@ -3,7 +3,6 @@
 
 use std::borrow::Cow;
 
-use bytes::Bytes;
 use http::Method;
 
 use super::parser::MAX_DEPTH;
@@ -53,7 +52,7 @@ fn get(settings: &KeysSettings, key: &str, options: &GetOptions, effect: Effect)
         (true, true, true) => "quorum=true&recursive=true&sorted=true",
     };
     let path = key_path::encoded("key", &settings.prefix, key)?;
-    Ok(Request { method: Method::GET, path, query: query.into(), content_type: None, body: Bytes::new(), effect })
+    Ok(Request { query: query.into(), effect, ..Request::get(path) })
 }
 
 fn set(prefix: &str, key: &str, value: &[u8], options: &SetOptions, effect: Effect) -> Result<Request> {
@@ -79,7 +78,14 @@ fn set(prefix: &str, key: &str, value: &[u8], options: &SetOptions, effect: Effe
     ])?;
     let path = key_path::encoded("key", prefix, key)?;
     check_depth("key", prefix, &path)?;
-    Ok(Request { method: Method::PUT, path, query, content_type: Some(FORM), body: body.into(), effect })
+    Ok(Request {
+        method: Method::PUT,
+        query,
+        content_type: Some(FORM),
+        body: body.into(),
+        effect,
+        ..Request::get(path)
+    })
 }
 
 fn create_in_order(
@@ -93,7 +99,7 @@ fn create_in_order(
     let body = percent::form(&[("ttl", ttl(options.ttl).as_deref()), ("value", Some(value))])?;
     let path = key_path::encoded("dir", prefix, dir)?;
     check_depth("dir", prefix, &path)?;
-    Ok(Request { method: Method::POST, path, query: "".into(), content_type: Some(FORM), body: body.into(), effect })
+    Ok(Request { method: Method::POST, content_type: Some(FORM), body: body.into(), effect, ..Request::get(path) })
 }
 
 fn prev_value_text(value: Option<&Vec<u8>>) -> Result<Option<&str>> {
@@ -152,7 +158,7 @@ fn delete(
     if options.prev_value.is_some() {
         check_target_len(max_target_len, path.len() + query.len() + 1)?;
     }
-    Ok(Request { method: Method::DELETE, path, query, content_type: Some(FORM), body: Bytes::new(), effect })
+    Ok(Request { method: Method::DELETE, query, content_type: Some(FORM), effect, ..Request::get(path) })
 }
 
 /// etcd ignores the body of a DELETE: a prevValue sent there would make the deletion unconditional.

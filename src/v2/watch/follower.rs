@@ -164,7 +164,7 @@ impl HttpWatch {
                 }
             }
         };
-        if self.caller.cluster.protocol.decide(Protocol::V2) != Protocol::V2 {
+        if self.caller.cluster.protocol.on_v2_answer() != Protocol::V2 {
             return Ok(true);
         }
         let head = body.take_head();

@@ -116,7 +116,7 @@ async fn poll_while_subscribed(store_index: Arc<StoreIndex>, caller: Caller, sen
 /// Returns the store index once it has reached `from`, or 0 on timeout.
 async fn wait_for_index(caller: &Caller, from: u64) -> Result<u64, PollError> {
     let endpoints = caller.cluster.ring.current();
-    let endpoint = endpoints.pinned().or(endpoints.list().first()).ok_or(PollError::Failed)?;
+    let endpoint = &endpoints.pick(&[]).ok_or(PollError::Failed)?;
     let watched = WatchedKey::new(&caller.config().keys.prefix, "/", true).map_err(|_| PollError::Refused)?;
     let request = watched.request(from, false);
     let result = call::send_watch(caller, endpoint, &request, DEFAULT_IDLE_TIMEOUT, MAX_WAIT).await;

@@ -15,7 +15,6 @@ use crate::rt::context::Context;
 use crate::rt::future::{First, first};
 use crate::rt::{clock, lane};
 use crate::types::kv::response::{KvResponse, Responder};
-use crate::v3::features::Feature;
 use crate::v3::kv::{Footprint, KeyCall, KvRequest, SingleKey};
 use crate::v3::{Api, kv};
 
@@ -91,7 +90,7 @@ fn classify(api: &Api, request: &KvRequest) -> Option<(KeyCall, Option<Arc<Footp
         // Older servers check the permissions for the other keys of a lease only outside transactions.
         return (is_wanted && !(names_lease && api.has_user())).then_some((kind, None));
     }
-    if !config.batches_transactions || api.is_missing_somewhere(Feature::NestedPermissions) {
+    if !config.batches_transactions || !api.may_nest_calls() {
         return None;
     }
     Footprint::of(request).map(|footprint| (footprint.kind(), Some(Arc::new(footprint))))

@@ -4,12 +4,12 @@ use bytes::Bytes;
 
 use crate::cluster::attempt::Failed;
 use crate::cluster::policy::Policy;
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Finding, Result};
 use crate::common::status::Status;
 use crate::types::kv::range::Namespace;
 use crate::types::kv::response::KvResponse;
 use crate::types::value::Value;
-use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, has_read_from_stray_member};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::kv::{BatchAnswer, KeyCall, KvRequest};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::sizer::{Sizer, Transfer};
@@ -59,7 +59,7 @@ pub fn would_fail_alone(error: &Error) -> bool {
     match error.status() {
         Status::Cluster => error.list().iter().all(would_fail_alone),
         Status::Connect | Status::Dns | Status::Tls | Status::Io | Status::Timeout | Status::NoLeader => true,
-        status => status.is_interruption() || has_read_from_stray_member(error),
+        status => status.is_interruption() || error.finding() == Some(Finding::ReadFromStrayMember),
     }
 }
 

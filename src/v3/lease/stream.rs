@@ -20,11 +20,10 @@ use crate::net::deadline::Budget;
 use crate::net::grpc::call::Next;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
-use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::types::lease::Term;
-use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::login::Login;
 use crate::v3::stream::{Purpose, Stream};
 use crate::v3::wire::messages::{LeaseKeepAliveRequest, LeaseKeepAliveResponse, ResponseHeader};
@@ -89,12 +88,9 @@ impl Renewal {
 impl Renewals {
     /// `outdated` is a login with which a member has just refused renewals.
     pub async fn open(api: Api, endpoint: Arc<Endpoint>, outdated: Option<Arc<Login>>) -> Result<Renewals> {
-        let (credentials, connect_timeout) = (api.cluster().credentials_at(&endpoint), api.config().connect_timeout);
-        let credentials = credentials.as_ref();
-        let budget = Budget { connect_timeout, may_resend: true, ..Budget::default() };
-        let progress = Progress::default();
-        let attempt =
-            EndpointAttempt { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress: &progress };
+        let budget = Budget { connect_timeout: api.config().connect_timeout, may_resend: true, ..Budget::default() };
+        let member = api.at_member(&endpoint, budget);
+        let attempt = member.attempt();
         attempt.login(outdated.as_ref()).await?;
         let grpc = Stream::open(&attempt, PURPOSE).await?;
         // Renewals reveal nothing, so a former user keeps making them until etcd refuses one.

@@ -11,6 +11,7 @@ mod cluster;
 mod error;
 mod future;
 mod hook;
+mod journal;
 mod keep_alive;
 mod kv;
 mod lease;
@@ -32,6 +33,7 @@ pub use cluster::discover;
 pub use error::Failure;
 pub use future::{Future, Queue, Told, take_response};
 pub use hook::{HookedCall, TRACEPARENT};
+pub use journal::Journal;
 pub use kv::{
     ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvEvent, KvEvents, KvGet, KvPut, KvResponse, KvResult, KvWatch,
     KvWatcher, Mirror, Scan, Stm, Txn, kv_result,

@@ -108,6 +108,14 @@ impl ScriptedServer {
         Self { address, record, acceptor: Some(acceptor) }
     }
 
+    /// Lets the script answer the client's questions for the cluster id, and records them. Otherwise the server answers
+    /// them by itself, with no id, so that a script for several endpoints need not know who has voted first.
+    #[must_use]
+    pub fn hearing_id_queries(self) -> Self {
+        self.record.hear_id_queries();
+        self
+    }
+
     /// `http://127.0.0.1:PORT`
     pub fn endpoint(&self) -> String {
         format!("http://{}", self.address)

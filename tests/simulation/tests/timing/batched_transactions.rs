@@ -208,6 +208,24 @@ fn batches_resume_a_minute_after_a_server_was_last_found_unfit() {
 }
 
 #[test]
+fn a_client_with_a_user_nests_nothing_until_every_endpoint_has_told_its_release() {
+    for treatment in [Refuse(Refusal::PERMISSION_DENIED), Ignore] {
+        simulate(Setup { version: Version::V3_7_4, has_users: true, ..Setup::default() }, move |world| {
+            world.etcd.intercept(move |request: &Request| match (&*request.method, request.member) {
+                ("Status", 2) if request.at < ms(30_000) => treatment.clone(),
+                _ => ServeAfter(ms(1)),
+            });
+            let client = client_with(world, &[1, 2], batching);
+            for (second, is_batched) in [(0, false), (10, false), (70, true)] {
+                sleep_until(Duration::from_secs(second));
+                let load = || (0..20).for_each(|round| succeed(creates(&client, &format!("{second}/{round}/"), 8)));
+                assert_eq!(!batches_of(world, load).is_empty(), is_batched, "after {second} s");
+            }
+        });
+    }
+}
+
+#[test]
 fn an_unfit_member_keeps_batches_off_after_the_client_has_left_it() {
     for is_removed in [false, true] {
         on_new_etcd(move |world| {

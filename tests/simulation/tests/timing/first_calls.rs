@@ -218,17 +218,18 @@ fn the_vote_costs_a_read_no_round_trip_and_waits_only_for_a_member_that_could_ch
 }
 
 #[test]
-fn the_keys_api_starts_on_v3_in_six_round_trips() {
-    let calls: [fn(&Client); 3] = [
-        |client| drop(client.set("/new", "v").expect("a set")),
+fn the_keys_api_starts_on_v3_in_six_round_trips_and_one_more_for_a_write_that_several_endpoints_could_take() {
+    let set: fn(&Client) = |client| drop(client.set("/new", "v").expect("a set"));
+    let reads: [fn(&Client); 2] = [
         |client| drop(client.get("/k").expect("a get")),
         |client| assert_eq!(client.get("/missing").expect_err("no key").api_code, 100),
     ];
-    for (call, members) in calls.into_iter().flat_map(|call| [(call, &[0][..]), (call, &[0, 1, 2])]) {
+    let reads = reads.into_iter().flat_map(|read| [(read, &[0][..], 600), (read, &[0, 1, 2], 600)]);
+    for (call, members, limit) in reads.chain([(set, &[0][..], 600), (set, &[0, 1, 2], 700)]) {
         on_cluster(move |world| {
             let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
             call(&client_with(world, members, detecting));
-            assert!(now() <= ms(600), "{:?} with {members:?}", now());
+            assert!(now() <= ms(limit), "{:?} with {members:?}", now());
         });
     }
 }

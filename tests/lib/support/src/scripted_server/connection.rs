@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::endings::send_reset;
 use super::record::{Phase, Record};
-use super::reply::{Fault, Plan};
+use super::reply::{Fault, Plan, Reply};
 use super::request::{Parsed, Request};
 use super::{Cut, Script};
 use crate::gate::{Gate, wait_for_any};
@@ -43,14 +43,30 @@ impl Connection {
 
     /// Reads one request and answers it; `Over` when no further request can follow.
     fn serve_one(&mut self, script: &Script) -> Result<(), Over> {
-        if let Some(cut) = (script.cut)(self.record.with(|book| book.requests.len())) {
+        if let Some(cut) = (script.cut)(self.record.with(|book| book.requests.len()))
+            && (cut.after == 0 || !self.is_unscripted_query_next())
+        {
             return self.break_within_request(cut);
         }
         let request = self.read_request()?;
+        if self.is_unscripted(&request) {
+            return self.send(&Reply::json(200, r#"{"members":[]}"#).plan(false));
+        }
         let (to_head, close) = (request.method == "HEAD", request.wants_close());
         let reply = script.answer.ask(|| self.record.add_request(request.clone()), |answer| answer(&request));
         self.send(&reply.plan(to_head))?;
         if close { Err(Over) } else { Ok(()) }
+    }
+
+    fn is_unscripted(&self, request: &Request) -> bool {
+        request.is_id_query() && !self.record.with(|book| book.hears_id_queries)
+    }
+
+    /// Waits for the next bytes, and leaves them unread. The client writes so short a request in one piece.
+    fn is_unscripted_query_next(&self) -> bool {
+        let mut buffer = [0; 1024];
+        let count = self.stream().peek(&mut buffer).unwrap_or(0);
+        matches!(Request::parse(&buffer[..count], self.number), Parsed::Whole(request) if self.is_unscripted(&request))
     }
 
     fn read_request(&mut self) -> Result<Request, Over> {

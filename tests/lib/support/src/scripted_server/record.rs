@@ -23,6 +23,8 @@ pub(crate) struct Record {
 #[derive(Debug, Default)]
 pub(crate) struct Book {
     pub(crate) requests: Vec<Request>,
+    /// Whether the client's questions for the cluster id are scripted and recorded like any other request.
+    pub(crate) hears_id_queries: bool,
     /// Connections accepted, and connections closed again on this side.
     pub(crate) accepted: usize,
     pub(crate) ended: usize,
@@ -60,6 +62,10 @@ impl Record {
         let waited = self.changed.wait_timeout_while(self.book(), CEILING, until_found);
         drop(waited.unwrap_or_else(PoisonError::into_inner).0);
         found.unwrap_or_else(|| panic!("waited {CEILING:?} in vain for {what}: {:#?}", self.book()))
+    }
+
+    pub(crate) fn hear_id_queries(&self) {
+        self.change(|book| book.hears_id_queries = true);
     }
 
     pub(crate) fn add_request(&self, request: Request) {

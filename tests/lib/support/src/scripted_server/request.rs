@@ -39,6 +39,11 @@ impl Request {
         found.map(|(_, value)| value.as_str())
     }
 
+    /// Whether the client asks by itself for the id of the server's cluster.
+    pub fn is_id_query(&self) -> bool {
+        self.path().ends_with("/v2/members") && self.header("Cache-Control") == Some("no-cache")
+    }
+
     /// The target without its query.
     pub fn path(&self) -> &str {
         self.target.split_once('?').map_or(self.target.as_str(), |(path, _)| path)

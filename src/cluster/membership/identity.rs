@@ -91,8 +91,11 @@ pub struct Decision {
 
 impl Identity {
     pub fn new(named: Option<ClusterId>) -> Identity {
-        let (id, is_named) = (SharedClusterId::default(), named.is_some());
-        named.into_iter().for_each(|named| id.set(named));
+        let id = SharedClusterId::default();
+        if let Some(named) = named {
+            id.set(named);
+        }
+        let is_named = named.is_some();
         Identity {
             id,
             is_named,
@@ -108,42 +111,42 @@ impl Identity {
     }
 
     /// Takes the first id that a server reports. Returns the client's.
-    pub fn id_or(&self, reported: ClusterId) -> ClusterId {
+    pub(super) fn id_or(&self, reported: ClusterId) -> ClusterId {
         self.id.get_or_set(reported)
     }
 
-    pub fn is_named(&self) -> bool {
+    pub(super) fn is_named(&self) -> bool {
         self.is_named
     }
 
-    pub fn is_settled(&self) -> bool {
+    pub(super) fn is_settled(&self) -> bool {
         self.is_settled.load(Ordering::Relaxed)
     }
 
-    pub fn stage(&self) -> Stage {
+    pub(super) fn stage(&self) -> Stage {
         if self.is_settled() { Stage::Bound } else { self.state.lock().stage }
     }
 
     /// Whether the client may be with a stray member, and looks for the cluster that it had before.
-    pub fn has_former(&self) -> bool {
+    pub(super) fn has_former(&self) -> bool {
         !self.is_settled() && self.state.lock().former.is_some()
     }
 
-    pub fn votes_concluded(&self) -> u64 {
+    pub(super) fn votes_concluded(&self) -> u64 {
         self.state.lock().concluded
     }
 
-    pub fn on_read(&self, from: ClusterId) {
+    pub(super) fn on_read(&self, from: ClusterId) {
         self.state.lock().read_from.get_or_insert(from);
     }
 
     /// The cluster that the first write must go to, because the application may have derived it from a read.
-    pub fn cluster_of_first_write(&self) -> Option<ClusterId> {
+    pub(super) fn cluster_of_first_write(&self) -> Option<ClusterId> {
         if self.is_first_write_guarded.load(Ordering::Relaxed) { self.state.lock().read_from } else { None }
     }
 
     /// Lets writes go to the client's cluster, wherever its first read came from.
-    pub fn end_guard(&self) {
+    pub(super) fn end_guard(&self) {
         // Read first, so that the threads of a client do not all write to one cache line.
         if self.is_first_write_guarded.load(Ordering::Relaxed) {
             self.is_first_write_guarded.store(false, Ordering::Relaxed);
@@ -151,20 +154,20 @@ impl Identity {
     }
 
     /// For a client with one server, which has nothing to compare.
-    pub fn settle(&self) {
+    pub(super) fn settle(&self) {
         self.end_guard();
         self.is_settled.store(true, Ordering::Relaxed);
     }
 
     /// Follows the only server. Returns false if the client's cluster is no longer `old`.
-    pub fn replace(&self, old: ClusterId, new: ClusterId) -> bool {
+    pub(super) fn replace(&self, old: ClusterId, new: ClusterId) -> bool {
         let is_replaced = self.id.replace(old, new);
         self.changed.notify_waiters();
         is_replaced
     }
 
     /// Lets these requests go ahead, even if their vote has got no answer. A later one makes up for it.
-    pub fn reach(&self, stage: Stage) {
+    pub(super) fn reach(&self, stage: Stage) {
         let mut state = self.state.lock();
         state.stage = state.stage.max(stage);
     }
@@ -178,24 +181,26 @@ impl Identity {
     }
 
     /// Whether an unsettled client should ask its endpoints.
-    pub fn is_vote_due(&self) -> bool {
+    pub(super) fn is_vote_due(&self) -> bool {
         !self.is_settled() && self.state.lock().review_at.is_none_or(|at| at <= clock::now())
     }
 
     /// Returns None if a vote is running. Otherwise the caller must start one.
-    pub fn claim_vote(&self) -> Option<Knowledge> {
-        let (now, mut state) = (clock::read(), self.state.lock());
+    pub(super) fn claim_vote(&self) -> Option<Knowledge> {
+        let now = clock::read();
+        let mut state = self.state.lock();
         if state.ticked_at.is_some_and(|at| now.saturating_duration_since(at) < MAX_STANDSTILL) {
             return None;
         }
+        state.ticked_at = Some(now);
         // A vote that stands still is replaced when somebody waits for it, and not at each call.
-        (state.ticked_at, state.review_at) = (Some(now), Some(now + state.pauses.next_pause()));
+        state.review_at = Some(now + state.pauses.next_pause());
         let State { round, former, stage, .. } = *state;
         Some(Knowledge { round, own: self.id(), former, has_voted: stage > Stage::New, is_settled: self.is_settled() })
     }
 
     /// Records that a vote runs. Returns false if it is void.
-    pub fn tick(&self, round: u64) -> bool {
+    pub(super) fn tick(&self, round: u64) -> bool {
         let mut state = self.state.lock();
         if state.round == round {
             state.ticked_at = Some(clock::read());
@@ -204,16 +209,22 @@ impl Identity {
     }
 
     /// Ends a vote. Returns the cluster that the client has left, if any.
-    pub fn conclude(&self, round: u64, decision: &Decision) -> Option<ClusterId> {
+    pub(super) fn conclude(&self, round: u64, decision: &Decision) -> Option<ClusterId> {
         let mut state = self.state.lock();
         if state.round != round {
             return None;
         }
-        let left = self.id().filter(|old| decision.id.is_some_and(|new| new != *old));
-        decision.id.into_iter().for_each(|id| self.id.set(id));
+        let mut left = None;
+        if let Some(chosen) = decision.id {
+            if self.id() != Some(chosen) {
+                left = self.id();
+            }
+            self.id.set(chosen);
+        }
         let is_settled = decision.is_settled || (left.is_none() && self.is_settled());
         if left.is_some() || is_settled {
-            state.former = state.former.or(decision.missing).filter(|former| !is_settled && Some(*former) != self.id());
+            let former = state.former.or(decision.missing);
+            state.former = if is_settled || former == self.id() { None } else { former };
             state.pauses = if state.former.is_some() { pauses::BACKGROUND } else { pauses::RECHECK };
             state.review_at = Some(clock::read() + state.pauses.next_pause());
         }
@@ -221,9 +232,12 @@ impl Identity {
             self.end_guard();
         }
         self.is_settled.store(is_settled, Ordering::Relaxed);
-        (state.round, state.ticked_at) = (round + 1, None);
+        state.round = round + 1;
+        state.ticked_at = None;
         state.concluded += 1;
-        state.stage = state.stage.max(if decision.has_answers { Stage::Read } else { Stage::New });
+        if decision.has_answers {
+            state.stage = state.stage.max(Stage::Read);
+        }
         drop(state);
         self.changed.notify_waiters();
         left

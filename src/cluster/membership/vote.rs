@@ -1,18 +1,19 @@
 //! A vote asks every address of every endpoint for the id of its cluster, and `tally.rs` says which one the client then
 //! follows. It is a task of its own, because it can take longer than the calls that wait for it.
 
-use std::convert::Infallible;
 use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::task::Poll;
 use std::time::Duration;
 
-use super::Cluster;
-use super::caller::Caller;
-use super::endpoint::Endpoint;
 use super::identity::Knowledge;
 use super::tally::{ServerId, Tally};
+use crate::cluster::Cluster;
+use crate::cluster::caller::Caller;
+use crate::cluster::config::Protocol;
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::probe::{may_lack_v2, suggests_no_v2};
 use crate::common::error::short_list;
 use crate::common::log::Level;
 use crate::common::mutex::Mutex;
@@ -25,7 +26,7 @@ use crate::net::grpc::channel::{Channel, Sharing};
 use crate::net::message::Target;
 use crate::net::pool::Pool;
 use crate::rt::clock;
-use crate::rt::future::join_bounded;
+use crate::rt::future::join_all;
 use crate::rt::resources::Resources;
 
 /// Time is counted in ticks. A task on a lane stands still between calls, and such a pause counts as one, however long.
@@ -34,8 +35,16 @@ const TICK: Duration = Duration::from_millis(100);
 const TICKS_IN_DOUBT: u32 = 15;
 /// They have so many if all answers agree, so that an endpoint that is down holds up a new client only briefly.
 const TICKS_IN_AGREEMENT: u32 = 3;
-/// A list of members is far smaller.
+pub const PATIENCE_IN_AGREEMENT: Duration = TICK.saturating_mul(TICKS_IN_AGREEMENT);
+/// The limit for the size of an answer. A list of members is far smaller.
 const MAX_RESPONSE: usize = 1 << 20;
+
+struct Answer {
+    /// None if the server tells none, as some proxies do.
+    id: Option<ClusterId>,
+    /// The connection, if the server was asked over gRPC.
+    channel: Option<Arc<Channel>>,
+}
 
 pub struct Vote {
     caller: Caller,
@@ -58,7 +67,8 @@ impl Vote {
 
     pub async fn run(self) {
         let asking: Vec<_> = self.endpoints.iter().map(|endpoint| self.ask_endpoint(endpoint)).collect();
-        let (mut asking, mut waiting) = (pin!(join_all(asking)), pin!(self.wait()));
+        let mut asking = pin!(join_all(asking));
+        let mut waiting = pin!(self.wait());
         std::future::poll_fn(|context| {
             match asking.as_mut().poll(context).is_ready() || self.tally.lock().is_decided() {
                 true => Poll::Ready(()),
@@ -72,11 +82,16 @@ impl Vote {
 
     /// Completes when the silent servers have had their time, or the vote is void.
     async fn wait(&self) {
-        let (mut before_first, mut since_first) = (0, 0);
+        let mut before_first = 0;
+        let mut since_first = 0;
         while self.caller.cluster.identity.tick(self.known.round) {
             clock::sleep(TICK).await;
             let tally = self.tally.lock();
-            *if tally.has_answers { &mut since_first } else { &mut before_first } += 1;
+            if tally.has_answers {
+                since_first += 1;
+            } else {
+                before_first += 1;
+            }
             let allowed = if tally.is_clear() { TICKS_IN_AGREEMENT + before_first } else { TICKS_IN_DOUBT };
             if since_first >= allowed || before_first >= 2 * TICKS_IN_DOUBT {
                 return;
@@ -85,7 +100,8 @@ impl Vote {
     }
 
     fn conclude(&self, tally: &Tally) {
-        let (cluster, decision) = (&self.caller.cluster, tally.decision());
+        let cluster = &self.caller.cluster;
+        let decision = tally.decision();
         if !tally.ids.is_empty() && tally.leading().is_none() && !self.known.is_settled {
             let list: Vec<_> = tally.ids.iter().map(|(origin, id)| format!("{origin} has {id}")).collect();
             let text = format!(
@@ -133,10 +149,12 @@ impl Vote {
 
     /// Asks until it has an answer.
     async fn ask_server(&self, target: &Target, is_counted: impl Fn() -> bool) {
-        let (advertised_by, target, tally) = (target.cluster, &target.anonymous(), &self.tally);
+        let advertised_by = target.cluster;
+        let target = &target.anonymous();
+        let tally = &self.tally;
         let mut answer = self.ask_for_id(target).await;
         tally.lock().silent -= 1;
-        let (id, channel) = loop {
+        let Answer { id, channel } = loop {
             if let Some(answer) = answer {
                 break answer;
             }
@@ -162,33 +180,44 @@ impl Vote {
             };
             let mut tally = tally.lock();
             tally.open_proofs -= 1;
-            tally.with_quorum.extend(has_quorum.then_some(id));
-        }
-    }
-
-    /// Returns None without an answer. Otherwise returns the id, if the server has one, and the channel of a gRPC
-    /// request.
-    async fn ask_for_id(&self, target: &Target) -> Option<(Option<ClusterId>, Option<Arc<Channel>>)> {
-        let sender = self.sender();
-        match self.asking {
-            Asking::OverHttp => Some((sender.fetch_cluster_id(target, &Budget::default()).await.ok()?, None)),
-            Asking::OverGrpc => {
-                let channel = sender.connect_grpc(target, Sharing::OneTask).await.ok()?;
-                self.tally.lock().busy += 1;
-                let reported = self.caller.cluster.probe.send_grpc(channel.clone()).await;
-                self.tally.lock().busy -= 1;
-                Some((reported.ok().filter(|reported| *reported != Reported::NotYet)?.id(), Some(channel)))
+            if has_quorum {
+                tally.with_quorum.push(id);
             }
         }
     }
-}
 
-async fn join_all(futures: Vec<impl Future<Output = ()>>) {
-    let futures: Vec<_> = futures.into_iter().map(infallible).collect();
-    let Ok(_) = join_bounded(futures.into_iter(), usize::MAX, Vec::new()).await;
-}
+    /// Returns None without an answer.
+    async fn ask_for_id(&self, target: &Target) -> Option<Answer> {
+        if self.asking == Asking::OverGrpc {
+            return self.ask_over_grpc(target).await;
+        }
+        let result = self.sender().ask_for_cluster_id(target, &Budget::default()).await;
+        // The client may yet turn to v3, and the vote must hold then too.
+        let may_use_v3 = self.caller.cluster.protocol.get() != Protocol::V2;
+        let response = match result {
+            Ok(response) => response,
+            Err(error) if may_use_v3 && may_lack_v2(&error) => return self.ask_over_grpc(target).await,
+            Err(_) => return None,
+        };
+        let answer = Answer { id: ClusterId::from_headers(&response.headers), channel: None };
+        if may_use_v3 && suggests_no_v2(&response) {
+            return self.ask_over_grpc(target).await.or(Some(answer));
+        }
+        // A proxy answers like this while its member is down.
+        if answer.id.is_none() && response.http_status >= 500 {
+            return None;
+        }
+        Some(answer)
+    }
 
-async fn infallible(future: impl Future<Output = ()>) -> Result<(), Infallible> {
-    future.await;
-    Ok(())
+    async fn ask_over_grpc(&self, target: &Target) -> Option<Answer> {
+        let channel = self.sender().connect_grpc(target, Sharing::OneTask).await.ok()?;
+        self.tally.lock().busy += 1;
+        let reported = self.caller.cluster.probe.send_grpc(channel.clone()).await;
+        self.tally.lock().busy -= 1;
+        match reported {
+            Ok(Reported::NotYet) | Err(_) => None,
+            Ok(reported) => Some(Answer { id: reported.id(), channel: Some(channel) }),
+        }
+    }
 }

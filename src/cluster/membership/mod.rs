@@ -1,0 +1,30 @@
+//! What the members are: which cluster they form, whether they serve v2, and which releases they run. During an upgrade
+//! or after a loss of data they differ, so no lasting choice rests on the one member that happens to answer.
+//!
+//! Main types: `Identity` (the client's cluster), `ChosenProtocol` (v2 or v3) and `Releases`. All are fields of `Cluster`.
+//!
+//! Start reading at `requests.rs`, which both protocols call before and after each request.
+//!
+//! **The cluster** is the one that the application has named, or else that of most endpoints. `vote.rs` asks them all,
+//! `tally.rs` chooses by their answers, and `identity.rs` keeps the choice. `own_cluster.rs` then judges each new
+//! connection, and calls another vote when a server reports another id.
+//!
+//! **The protocol** is the one that the application has set, or else v2 if an endpoint serves it, or else v3.
+//! `protocol_choice.rs` decides that at the first call, and `protocol.rs` keeps it. Before it takes v3 on an etcd that
+//! could serve v2, `second_store.rs` asks the other members.
+//!
+//! **The releases** decide which requests are safe, because every member applies a write. `releases.rs` keeps what each
+//! server has reported, and `release_survey.rs` asks those that no call goes to.
+//!
+//! The requests for all this come from `cluster/probe.rs`.
+
+pub mod identity;
+mod own_cluster;
+pub mod protocol;
+pub mod protocol_choice;
+mod release_survey;
+pub mod releases;
+pub mod requests;
+mod second_store;
+mod tally;
+mod vote;

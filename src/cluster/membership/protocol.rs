@@ -1,0 +1,63 @@
+//! The protocol of a client. It is decided once: v2 and v3 are separate stores, so a client that switched would silently
+//! lose sight of its data.
+
+use std::sync::atomic::{AtomicU8, Ordering};
+
+use tokio::sync::Mutex;
+
+/// The values match the C API.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Protocol {
+    #[default]
+    Auto = 0,
+    V2 = 2,
+    V3 = 3,
+}
+
+#[derive(Debug)]
+pub struct ChosenProtocol {
+    number: AtomicU8,
+    /// Held by the first call that asks the other members about v2, so that the others need not.
+    pub(super) asking_members: Mutex<()>,
+}
+
+impl ChosenProtocol {
+    pub fn new(configured: Protocol) -> ChosenProtocol {
+        ChosenProtocol { number: AtomicU8::new(configured as u8), asking_members: Mutex::new(()) }
+    }
+
+    /// Returns `Auto` until the protocol is decided.
+    pub fn get(&self) -> Protocol {
+        match self.number.load(Ordering::Relaxed) {
+            2 => Protocol::V2,
+            3 => Protocol::V3,
+            _ => Protocol::Auto,
+        }
+    }
+
+    /// Records that a server has answered over v2. Returns the protocol in effect.
+    pub fn on_v2_answer(&self) -> Protocol {
+        self.decide(Protocol::V2)
+    }
+
+    /// Sets the protocol unless it is already decided. Returns the protocol in effect.
+    pub(super) fn decide(&self, protocol: Protocol) -> Protocol {
+        let undecided = Protocol::Auto as u8;
+        let _ = self.number.compare_exchange(undecided, protocol as u8, Ordering::Relaxed, Ordering::Relaxed);
+        self.get()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_word_counts() {
+        let undecided = ChosenProtocol::new(Protocol::Auto);
+        assert_eq!(undecided.get(), Protocol::Auto);
+        assert_eq!(undecided.decide(Protocol::V3), Protocol::V3);
+        assert_eq!(undecided.on_v2_answer(), Protocol::V3);
+        assert_eq!(ChosenProtocol::new(Protocol::V2).decide(Protocol::V3), Protocol::V2, "as it was configured");
+    }
+}

@@ -1,0 +1,182 @@
+//! Chooses between v2 and v3 for a client that was not told.
+//!
+//! The first call goes straight to v2, which a server without it refuses without changing anything. If an endpoint
+//! serves both, v2 is chosen, because an operator enables it for the data stored there. If none serves v2 and one
+//! serves v3, that is chosen, unless another member holds a v2 store.
+
+use std::time::Duration;
+
+use crate::cluster::attempt::Failed;
+use crate::cluster::call::unless_interrupted;
+use crate::cluster::caller::Caller;
+use crate::cluster::config::Protocol;
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::health::{Evidence, Proof};
+use crate::cluster::retry::Cause;
+use crate::cluster::selection::Endpoints;
+use crate::common::error::{Effect, Error, Finding, Outcome, Result};
+use crate::common::log::Level;
+use crate::common::status::Status;
+use crate::net::deadline::Budget;
+use crate::rt::clock;
+use crate::rt::future::{first_success, join};
+use crate::types::maintenance::Release;
+
+/// The first release of etcd that cannot serve v2. It does not start in a cluster whose v2 store has keys.
+pub const FIRST_WITHOUT_V2: Release = Release([3, 6, 0]);
+
+/// How long a silent endpoint gets to say that it serves v2.
+const MAX_WAIT_FOR_ENDPOINT: Duration = Duration::from_secs(1);
+
+impl Caller {
+    /// Decides whether a v2 request moves on from an `endpoint` that does not serve v2, since another may. `diagnosis`
+    /// makes the error.
+    ///
+    /// While the protocol is undecided, all other endpoints are asked at once: if none serves v2, failover would only
+    /// wait for the silent ones. The connection for v3 is opened beside that, so that the round trips do not add up.
+    pub async fn on_v2_not_served(
+        &self,
+        diagnosis: impl Future<Output = Error>,
+        endpoint: &Endpoint,
+        endpoints: &Endpoints,
+        budget: &Budget,
+    ) -> Failed {
+        if self.cluster.protocol.get() != Protocol::Auto {
+            let error = diagnosis.await;
+            let has_chosen_v2 = self.cluster.protocol.get() == Protocol::V2 && self.config().protocol == Protocol::Auto;
+            if has_chosen_v2 && error.status() == Status::ApiNotServed {
+                return Failed::NotSent(no_longer_served(&error));
+            }
+            return Failed::NotSent(error);
+        }
+        self.connect_ahead(endpoint, *budget);
+        let (error, is_served_elsewhere) = join(diagnosis, self.is_v2_served_beside(endpoint, endpoints, budget)).await;
+        if error.status() == Status::ApiNotServed && !is_served_elsewhere {
+            return Failed::Final(error);
+        }
+        Failed::NotSent(error)
+    }
+
+    async fn is_v2_served_beside(&self, endpoint: &Endpoint, endpoints: &Endpoints, budget: &Budget) -> bool {
+        let mut timeout = MAX_WAIT_FOR_ENDPOINT;
+        if let Some(deadline) = budget.deadline {
+            timeout = timeout.min(deadline.saturating_duration_since(clock::read()) / 4);
+        }
+        let others = endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint));
+        let asking = others.map(|other| self.cluster.probe.require_v2(self, other, timeout)).collect();
+        matches!(clock::timeout(timeout, first_success(asking)).await, Ok(Ok(())))
+    }
+
+    /// Decides the protocol from the result of a first call over v2, whose `error` is None after a success. Returns
+    /// `Auto` if the error says nothing about the protocol.
+    pub async fn choose_protocol(&self, error: Option<&Error>, effect: Effect) -> Result<Protocol> {
+        let Some(error) = error else { return Ok(self.cluster.protocol.on_v2_answer()) };
+        if is_v2_refusal(error) {
+            return Ok(self.cluster.protocol.on_v2_answer());
+        }
+        // A request that another member may have applied over v2 is retried over v3 only if it is safe to resend.
+        let may_retry = effect.may_resend() || error.outcome() == Outcome::NotApplied;
+        if error.status() == Status::ApiNotServed && may_retry {
+            return self.choose_v3(error, effect).await;
+        }
+        if may_be_grpc_only(error) {
+            return Err(with_protocol_advice(error));
+        }
+        Ok(Protocol::Auto)
+    }
+
+    /// `not_served` is the error of the call over v2.
+    async fn choose_v3(&self, not_served: &Error, effect: Effect) -> Result<Protocol> {
+        let protocol = &self.cluster.protocol;
+        // Each of many first calls would otherwise leave a connection at every endpoint.
+        self.pool.close_idle_http1();
+        if protocol.get() != Protocol::Auto {
+            return Ok(protocol.get());
+        }
+        let was_v2_removed = not_served.finding() == Some(Finding::V2WasRemoved);
+        let needs_release = effect.is_write() || !was_v2_removed;
+        if let Err(error) = self.cluster.probe.require_v3(self, needs_release).await
+            && !is_v3_refusal(&error)
+        {
+            return Err(neither_api_served(not_served, error));
+        }
+        self.restore_health(not_served);
+        if was_v2_removed || self.cluster.releases.has_any_from(FIRST_WITHOUT_V2) {
+            return Ok(self.take_v3(not_served));
+        }
+        let asking = async {
+            let _alone = protocol.asking_members.lock().await;
+            if protocol.get() == Protocol::Auto {
+                self.refuse_second_store(not_served).await?;
+            }
+            Ok(self.take_v3(not_served))
+        };
+        unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
+    }
+
+    fn take_v3(&self, not_served: &Error) -> Protocol {
+        if self.cluster.protocol.get() == Protocol::Auto {
+            let text = format!(
+                "this client speaks etcd v3 from now on, where the keys API shares its keys with every v3 program: {}",
+                not_served.message()
+            );
+            self.config().log.write(Level::Info, &text);
+        }
+        self.cluster.protocol.decide(Protocol::V3)
+    }
+
+    /// Marks the endpoints that only refused v2 as healthy, so that calls can start there immediately.
+    fn restore_health(&self, error: &Error) {
+        let errors = if error.list().is_empty() { std::slice::from_ref(error) } else { error.list() };
+        let refused = errors.iter().filter(|error| error.status() == Status::ApiNotServed);
+        let origins: Vec<&str> = refused.filter_map(Error::endpoint).collect();
+        for endpoint in self.cluster.ring.current().list() {
+            if origins.contains(&&*endpoint.origin().to_string()) {
+                self.cluster.report(endpoint.as_ref(), Evidence::Response(Proof::Alive));
+            }
+        }
+    }
+}
+
+/// Whether a proxy for gRPC could be the cause: some close the connection, and some make a 502 of etcd's refusal. A proxy
+/// whose member is down does the same, so this is no proof that v2 is not served.
+pub fn may_be_grpc_only(error: &Error) -> bool {
+    let is_typical = |error: &Error| matches!((error.status(), error.http_status()), (Status::Io, 0) | (_, 502));
+    !error.status().is_interruption() && (is_typical(error) || error.list().iter().any(is_typical))
+}
+
+/// Whether the error is a refusal by etcd's v2 API, which proves that the API is served.
+fn is_v2_refusal(error: &Error) -> bool {
+    matches!(error.status(), Status::Api | Status::Auth | Status::Members) && error.server().is_some()
+}
+
+/// Whether the error is a refusal by etcd's v3 API, such as an authentication failure.
+fn is_v3_refusal(error: &Error) -> bool {
+    matches!(error.status(), Status::Api | Status::Auth)
+}
+
+fn with_protocol_advice(error: &Error) -> Error {
+    error.with_message(format!(
+        "{}. This request used etcd's v2 API; behind a proxy that serves only gRPC, choose v3 with «etcd_config_set_protocol»",
+        error.message()
+    ))
+}
+
+fn no_longer_served(error: &Error) -> Error {
+    error.with_message(format!(
+        "{}. This client began with v2 and keeps to it, since what is stored there is not to be found over v3: take over the data, \
+         and then make a new client",
+        error.message()
+    ))
+}
+
+/// Passes an interruption or an outage through. Otherwise reports the missing v2 API first, as the more useful fact.
+fn neither_api_served(not_served: &Error, error: Error) -> Error {
+    // A server that breaks off every request of both APIs has given no sign of being etcd.
+    let is_only_broken = not_served.http_status() == 0 && error.list().iter().all(|error| error.status() == Status::Io);
+    if error.status().is_interruption() || (Cause::of(&error) <= Cause::Unreachable && !is_only_broken) {
+        return error;
+    }
+    let text = format!("{}; and v3 cannot be reached either: {}", not_served.message(), error.message());
+    not_served.with_message(text)
+}

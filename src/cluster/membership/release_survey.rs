@@ -1,0 +1,84 @@
+//! Asks all members for their releases. Every member applies a write, so one that no call goes to still counts.
+//!
+//! A survey is a task of its own, and no call waits for it, because a member may be down. Every endpoint has to answer.
+//! The other members are asked at the URLs that they advertise, which a balancer's clients often cannot reach, so those
+//! count only if they answer.
+
+use std::sync::Arc;
+
+use super::releases::{IsNewEnough, Verdict};
+use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::member_check::ALIVE_TIMEOUT;
+use crate::cluster::retry::Cause;
+use crate::common::error::{Error, Result};
+use crate::rt;
+use crate::rt::clock;
+use crate::rt::future::{join, join_all};
+
+impl Caller {
+    /// Whether a server was too old when it last answered. Such a one is asked again from time to time.
+    pub fn is_any_member_too_old(&self, is_new_enough: IsNewEnough<'_>) -> bool {
+        self.judge_releases(is_new_enough, false).is_any_too_old
+    }
+
+    /// Whether the members have been asked, and none is too old. The first call starts asking them.
+    pub fn are_all_members_new_enough(&self, is_new_enough: IsNewEnough<'_>) -> bool {
+        let verdict = self.judge_releases(is_new_enough, true);
+        verdict.is_complete && !verdict.is_any_too_old
+    }
+
+    fn judge_releases(&self, is_new_enough: IsNewEnough<'_>, needs_all: bool) -> Verdict {
+        let verdict = self.cluster.releases.judge(is_new_enough, needs_all);
+        if verdict.needs_survey {
+            rt::spawn(self.cluster.poison.guard(self.unbounded().survey_releases()));
+        }
+        verdict
+    }
+
+    async fn survey_releases(self) {
+        let cluster = &self.cluster;
+        let current = cluster.ring.current();
+        let endpoints = current.list();
+        let asking = endpoints.iter().map(|endpoint| cluster.probe.ask_for_release(&self, endpoint, ALIVE_TIMEOUT));
+        let (_, advertised) = join(join_all(asking.collect()), self.ask_other_members(endpoints)).await;
+        let Ok(advertised) = advertised else { return };
+        if !Arc::ptr_eq(&current, &cluster.ring.current()) {
+            return;
+        }
+        let is_complete = endpoints.iter().all(|endpoint| cluster.releases.of(endpoint.origin()).is_some());
+        let servers: Vec<_> = endpoints.iter().chain(&advertised).map(|server| server.origin().clone()).collect();
+        cluster.releases.end_survey(&servers, is_complete);
+    }
+
+    /// Returns the URLs of the members that are no endpoints. Fails if another try may find them.
+    async fn ask_other_members(&self, endpoints: &[Arc<Endpoint>]) -> Result<Vec<Arc<Endpoint>>> {
+        let members = match self.cluster.probe.list_other_members(self).await {
+            Ok(listed) => listed.members,
+            Err(error) if may_pass(&error) => return Err(error),
+            Err(_) => Vec::new(),
+        };
+        let is_endpoint = |url: &Arc<Endpoint>| endpoints.iter().any(|endpoint| endpoint.origin() == url.origin());
+        let mut advertised = Vec::new();
+        for member in members {
+            if !member.endpoints.iter().any(is_endpoint) {
+                advertised.extend(member.endpoints);
+            }
+        }
+        join_all(advertised.iter().map(|url| self.ask_advertised(url)).collect()).await;
+        Ok(advertised)
+    }
+
+    async fn ask_advertised(&self, url: &Endpoint) {
+        let asking = self.cluster.probe.fetch_public_release(self, url);
+        if let Ok(Some(release)) = clock::timeout(ALIVE_TIMEOUT, asking).await {
+            self.cluster.releases.record(url.origin(), Some(release));
+        }
+    }
+}
+
+/// A proxy that bars the list of members, or a refusal by etcd, will not.
+fn may_pass(error: &Error) -> bool {
+    let is_barred = error.list().iter().any(|error| error.http_status() == 403);
+    error.status().is_interruption() || (Cause::of(error) <= Cause::Unreachable && !is_barred)
+}

@@ -1,0 +1,109 @@
+//! The release that each server has reported last, and when to ask the servers again.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use crate::common::backoff::{Backoff, pauses};
+use crate::common::mutex::Mutex;
+use crate::net::url::Origin;
+use crate::rt::clock;
+use crate::types::maintenance::Release;
+
+/// After this time, a server that was too old may have been upgraded or removed.
+const RECHECK_AFTER: Duration = Duration::from_secs(60);
+
+/// Only a client whose endpoints keep changing knows more servers.
+const MAX_SERVERS: usize = 64;
+
+/// Whether a release has what a request needs. It gets None for a server that does not tell its release.
+pub type IsNewEnough<'a> = &'a dyn Fn(Option<Release>) -> bool;
+
+pub struct Releases(Mutex<State>);
+
+struct State {
+    reports: Vec<Report>,
+    /// Whether a survey has heard from every endpoint, and has tried the other members.
+    is_complete: bool,
+    /// When an incomplete survey is repeated, as an uptime.
+    retry_at: Duration,
+    pauses: Backoff,
+}
+
+struct Report {
+    server: Arc<Origin>,
+    /// None if it does not tell.
+    release: Option<Release>,
+    /// When it was last asked, as an uptime.
+    asked_at: Duration,
+}
+
+/// What is known about the servers together.
+pub(super) struct Verdict {
+    pub is_any_too_old: bool,
+    pub is_complete: bool,
+    /// The caller must start it.
+    pub needs_survey: bool,
+}
+
+impl Default for Releases {
+    fn default() -> Releases {
+        let state =
+            State { reports: Vec::new(), is_complete: false, retry_at: Duration::ZERO, pauses: pauses::RECHECK };
+        Releases(Mutex::new(state))
+    }
+}
+
+impl Releases {
+    /// Returns None if the server was never asked, and Some(None) if it does not tell.
+    pub fn of(&self, server: &Arc<Origin>) -> Option<Option<Release>> {
+        self.0.lock().reports.iter().find(|report| report.server == *server).map(|report| report.release)
+    }
+
+    pub fn record(&self, server: &Arc<Origin>, release: Option<Release>) {
+        let reports = &mut self.0.lock().reports;
+        reports.retain(|report| report.server != *server);
+        reports.truncate(MAX_SERVERS - 1);
+        reports.insert(0, Report { server: server.clone(), release, asked_at: clock::uptime() });
+    }
+
+    /// Whether a server has reported this release or a newer one.
+    pub(super) fn has_any_from(&self, release: Release) -> bool {
+        self.0.lock().reports.iter().any(|report| report.release >= Some(release))
+    }
+
+    /// With `needs_all`, a survey is also due until one has been complete.
+    pub(super) fn judge(&self, is_new_enough: IsNewEnough<'_>, needs_all: bool) -> Verdict {
+        let state = &mut *self.0.lock();
+        let mut verdict = Verdict { is_any_too_old: false, is_complete: state.is_complete, needs_survey: false };
+        for report in &mut state.reports {
+            if is_new_enough(report.release) {
+                continue;
+            }
+            verdict.is_any_too_old = true;
+            if clock::uptime() >= report.asked_at + RECHECK_AFTER {
+                report.asked_at = clock::uptime();
+                verdict.needs_survey = true;
+            }
+        }
+        if needs_all && !state.is_complete && !verdict.is_any_too_old && clock::uptime() >= state.retry_at {
+            state.retry_at = clock::uptime() + state.pauses.next_pause();
+            verdict.needs_survey = true;
+        }
+        verdict
+    }
+
+    /// Forgets the servers that are not among those of a survey, because they have been removed.
+    pub(super) fn end_survey(&self, servers: &[Arc<Origin>], is_complete: bool) {
+        let mut state = self.0.lock();
+        state.reports.retain(|report| servers.contains(&report.server));
+        state.is_complete = is_complete;
+    }
+
+    /// For new endpoints, which may be those of another cluster.
+    pub fn ask_anew(&self) {
+        let mut state = self.0.lock();
+        state.is_complete = false;
+        state.retry_at = Duration::ZERO;
+        state.pauses.reset();
+    }
+}

@@ -1,0 +1,122 @@
+//! A member has lost `--enable-v2`, while others still serve the v2 store.
+
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Config, Failure, Journal, Watch, skips_with_futures};
+use etcd_test_support::{EtcdCluster, EtcdServer, Place, Reply, ScriptedServer};
+
+use crate::without_v2::NO_V2_ANYWHERE;
+
+fn take_v2_from(cluster: &EtcdCluster, member: usize) {
+    cluster[member].start_again_with(&["--enable-v2=false"]);
+    cluster.wait_healthy();
+}
+
+#[track_caller]
+fn assert_names_both_protocols(failure: &Failure) {
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
+    for words in ["a v2 store that is in use", "etcd_config_set_protocol", "choose v2", "choose v3"] {
+        assert!(failure.message.contains(words), "{failure:?}");
+    }
+}
+
+/// The warnings of a client that chooses v3 at its first call.
+fn warnings_of(config: Config, first_call: impl FnOnce(&Client)) -> Vec<String> {
+    let journal = Journal::new();
+    let client = journal.on(config, ETCD_LOG_WARN).build();
+    first_call(&client);
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+    journal.texts(ETCD_LOG_WARN)
+}
+
+fn set(client: &Client) {
+    client.set("/k", "v").expect("a set over v3");
+}
+
+#[test]
+fn a_client_does_not_choose_v3_beside_a_v2_store_that_is_in_use() {
+    if NO_V2_ANYWHERE.skips() {
+        return;
+    }
+    let cluster = EtcdCluster::start(3);
+    take_v2_from(&cluster, 0);
+    let config = || Config::new(&[cluster[0].endpoint()]);
+    let warnings = warnings_of(config(), set);
+    assert!(matches!(&warnings[..], [line] if line.contains("serves a v2 store that shows no keys")), "{warnings:?}");
+
+    let holder = Client::of(&cluster[1].endpoint());
+    // The longer value makes the listing too large to be read.
+    for value in ["first".to_owned(), "x".repeat(10_000)] {
+        holder.set("/leader", &value).expect("a set over v2");
+        let client = config().build();
+        assert_names_both_protocols(&client.create("/leader", "second").expect_err("two leaders"));
+        assert_names_both_protocols(&client.get("/leader").expect_err("another store"));
+        assert_names_both_protocols(&client.auth().status().expect_err("other users"));
+        let watcher = client.watch("/leader", &Watch::default()).expect("a watcher");
+        assert_names_both_protocols(&watcher.next().expect_err("another store"));
+        assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
+    }
+
+    let client = config().build();
+    assert_eq!(client.members_list(None).expect("the members are the same over both").len(), 3);
+    client.kv().put("native", "v").expect("a native call names its store");
+    client.sync().expect("a sync");
+    assert_eq!(client.create("/leader", "second").expect_err("it is taken").api_code, 105);
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V2);
+
+    let told = config().protocol(ETCD_PROTOCOL_V3);
+    assert_eq!(warnings_of(told, |client| drop(client.create("/leader", "own").expect("a new key"))), [""; 0]);
+}
+
+#[test]
+fn a_v2_store_that_asks_for_a_login_is_in_use() {
+    if NO_V2_ANYWHERE.skips() {
+        return;
+    }
+    let cluster = EtcdCluster::start_with(2, EtcdServer::builder().auth("root", "secret"));
+    cluster[1].add_narrow_v2_user("app", "secret");
+    take_v2_from(&cluster, 0);
+    assert_names_both_protocols(&Client::of(&cluster[0].endpoint()).set("/k", "v").expect_err("another store"));
+}
+
+#[test]
+fn a_member_that_cannot_be_asked_blocks_nobody() {
+    if NO_V2_ANYWHERE.skips() {
+        return;
+    }
+    let cluster = EtcdCluster::start(3);
+    Client::of(&cluster[0].endpoint()).set("/leader", "first").expect("a set over v2");
+    take_v2_from(&cluster, 0);
+    take_v2_from(&cluster, 1);
+    let config = || Config::new(&[cluster[0].endpoint()]).credentials("user", "password");
+    let assert_doubt = |case: &str| {
+        let warnings = warnings_of(config(), set);
+        let is_doubt = |line: &String| line.contains("cannot be asked whether it serves v2");
+        assert!(matches!(&warnings[..], [line] if is_doubt(line)), "{case}: {warnings:?}");
+    };
+    let advertise = |url: &str| {
+        cluster[2].start_again_with(&[&format!("--advertise-client-urls={url}")]);
+        cluster.wait_healthy();
+    };
+
+    let foreign =
+        Reply::json(200, r#"{"node":{"dir":true,"nodes":[{"key":"/a"}]}}"#).header("X-Etcd-Cluster-Id", "beef");
+    for (case, reply) in [("another cluster", foreign), ("silence", Reply::new(200).stall_at(Place::Start))] {
+        let elsewhere = ScriptedServer::always(reply);
+        advertise(&elsewhere.endpoint());
+        assert_doubt(case);
+        let requests = elsewhere.wait_for_requests(1);
+        assert!(requests.iter().all(|request| request.header("Authorization").is_none()), "{requests:?}");
+    }
+
+    // A lookup needs a thread, which a blocking call to a numeric address does not start.
+    advertise(&format!("http://localhost:{}", cluster[2].port()));
+    if !skips_with_futures("the background thread looks names up") {
+        assert_doubt("a name");
+    }
+    assert_names_both_protocols(&config().build().get_async("/leader").finish().expect_err("another store"));
+
+    take_v2_from(&cluster, 2);
+    assert_eq!(warnings_of(config(), set), [""; 0]);
+}
