@@ -218,7 +218,7 @@ impl HttpWatch {
         }
         match ended {
             WatchEnd::Clean => watch.body.return_to_pool(&self.caller.pool, &watch.target),
-            WatchEnd::Broken(_) if progressed => {}
+            WatchEnd::Broken(_) if progressed => _ = self.reconnector.forget_failures(),
             WatchEnd::Broken(error) | WatchEnd::Unhealthy(error) => self.fail_over(error, &watch.endpoint)?,
         }
         Ok(progressed)
