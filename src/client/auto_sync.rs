@@ -17,7 +17,6 @@ use crate::common::faults::Site;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::context::{Context, within};
-use crate::rt::resources::Resources;
 use crate::rt::{callback, clock, park};
 
 /// Limits a background sync if the client has no request timeout. A sync that hangs there would go unnoticed.
@@ -115,7 +114,6 @@ async fn sync_forever(dispatcher: Dispatcher, interval: Duration) {
         let limited = within(None, Some(cluster.config.request_timeout.unwrap_or(FALLBACK_TIMEOUT)));
 
         let result = Box::pin(dispatcher.with_context(limited).sync()).await;
-        dispatcher.caller.pool.close_idle(clock::read());
         let pause = match result {
             Ok(()) => {
                 retries.reset();

@@ -196,10 +196,7 @@ impl Client {
         let deadline = || context.and_then(Context::deadline).or_else(after_timeout);
         let may_use_reqwest = answered_by.is_some() && self.cluster.config.carrier() == Carrier::Reqwest;
         match self.lanes.run(answered_by, may_use_reqwest, &deadline, body) {
-            Ok(result) => {
-                self.start_lane_cleanup();
-                result
-            }
+            Ok(result) => result,
             // Permits exist to save descriptors, of which a native call needs none.
             Err(body) if matches!(queue, Queue::Native(_)) => self.background.run(|pool| body(pool.unbounded()))?,
             Err(body) => self.background.run(body)?,

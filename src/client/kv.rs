@@ -12,7 +12,6 @@ use super::call::Call;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
 use crate::common::error::Result;
-use crate::net::grpc::channels::Channels;
 use crate::rt::clock;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::kv::KvCall;
@@ -102,8 +101,7 @@ impl Scan {
         let new = if self.pages.has_unclaimed() { Ok(None) } else { scan::next_page(&api, &mut cursor).await };
         self.has_had_call.store(true, Ordering::Relaxed);
         if cursor.has_stream() && !had_stream {
-            let guard =
-                StreamGuard { scan: Arc::downgrade(&self), channels: Arc::downgrade(api.caller.pool.channels()) };
+            let guard = StreamGuard { scan: Arc::downgrade(&self) };
             if self.client.upgrade().is_none_or(|client| client.spawn(|_| guard.until_pause()).is_err()) {
                 cursor.end_stream();
             }
@@ -115,25 +113,20 @@ impl Scan {
 /// Ends the stream that a scan keeps between its calls, when the scan pauses or closing the client drops the task.
 struct StreamGuard {
     scan: Weak<Scan>,
-    /// These have carried the first pages. A member that shuts down also waits for a connection that nobody reads.
-    channels: Weak<Channels>,
 }
 
 impl StreamGuard {
     async fn until_pause(self) {
-        while self.scan.upgrade().is_some_and(|scan| self.keep_or_end(&scan)) {
+        while self.scan.upgrade().is_some_and(|scan| StreamGuard::keep_or_end(&scan)) {
             clock::sleep(MAX_STREAM_PAUSE).await;
         }
     }
 
     /// Returns whether the scan may still have its stream.
-    fn keep_or_end(&self, scan: &Scan) -> bool {
+    fn keep_or_end(scan: &Scan) -> bool {
         let Ok(mut cursor) = scan.cursor.try_lock() else { return true };
         if !scan.has_had_call.swap(false, Ordering::Relaxed) {
             cursor.end_stream();
-            if let Some(channels) = self.channels.upgrade() {
-                channels.close_expired(clock::read(), MAX_STREAM_PAUSE);
-            }
         }
         cursor.has_stream()
     }

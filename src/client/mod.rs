@@ -62,7 +62,7 @@ use crate::rt::context::Context;
 use crate::rt::lane::Lanes;
 use crate::rt::poison::Poison;
 use crate::rt::wait_group::{OwnedWaitGuard, WaitGroup, WaitGuard};
-use crate::rt::{callback, clock, lane};
+use crate::rt::{callback, clock};
 use crate::v3::Api;
 
 pub struct Client {
@@ -85,12 +85,14 @@ impl Client {
         let state = Arc::new(CallState::default());
         let probe = MemberProbe { v2_keys: Default::default(), v3: state.v3.clone() };
         let cluster = Cluster::new(config, Box::new(probe))?;
-        let background = Background::new(cluster.poison.clone());
+        let caretaker = Arc::default();
+        let lanes = Lanes::new(&caretaker);
+        let background = Background::new(cluster.poison.clone(), caretaker);
         Ok(Client {
             needs_balancing: AtomicBool::new(cluster.config.selection_mode == SelectionMode::Balanced),
             cluster: Arc::new(cluster),
             state,
-            lanes: Arc::default(),
+            lanes,
             background,
             running: Arc::default(),
             callbacks: Arc::default(),
@@ -117,7 +119,6 @@ impl Client {
     /// Starts a task on the background thread. A task that runs until the client is dropped must not hold the client.
     pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
         self.background.spawn(task)?;
-        self.start_lane_cleanup();
         self.start_balancing();
         Ok(())
     }
@@ -128,12 +129,6 @@ impl Client {
             let started = self.background.spawn(|pool| balance::run(self.background_dispatcher(pool).caller));
             self.needs_balancing.store(started.is_err(), Ordering::Relaxed);
         }
-    }
-
-    /// Has the background thread close unused lanes, if that thread is running.
-    fn start_lane_cleanup(&self) {
-        let task = || self.lanes.claim_reaper().then(|| lane::reap_idle(Arc::downgrade(&self.lanes)));
-        self.background.spawn_if_running(task);
     }
 
     fn running(&self) -> &WaitGroup {

@@ -16,9 +16,7 @@ use crate::common::backoff::pauses;
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
 use crate::common::{random, simulation};
-use crate::net::pool::Pool;
 use crate::rt::clock;
-use crate::rt::resources::Resources;
 
 /// Each client's trials last between once and twice this time, so that clients return one by one.
 const SHORTEST_TRIAL: Duration = Duration::from_secs(40);
@@ -42,7 +40,7 @@ struct Trial {
 
 impl Trial {
     fn new(caller: &Caller, endpoint: &Endpoint) -> Trial {
-        let pool = Arc::new(Pool::for_background(caller.cluster.poison.clone()));
+        let pool = Arc::new(caller.pool.separate());
         // A server of another cluster then only fails, and does not make the client ask which cluster is its own.
         let endpoint = endpoint.clone().with_cluster(caller.cluster.identity.id().or(endpoint.cluster()));
         Trial {

@@ -20,7 +20,6 @@ use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::rt;
 use crate::rt::clock;
-use crate::rt::resources::Resources;
 
 /// The usual time for a question that needs no other member.
 pub const ALIVE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -137,8 +136,6 @@ pub async fn shared_check(
     {
         return check.clone();
     }
-    // On the background thread, nothing else closes the idle connections that a burst leaves.
-    caller.pool.close_idle(clock::read());
     // Boxed, because one task runs the probe while thousands may wait.
     last.insert(Box::pin(ask(caller, endpoint, question, timeout)).await).clone()
 }

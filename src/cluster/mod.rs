@@ -239,7 +239,7 @@ mod tests {
             clock::now()
         };
         let began = Instant::now();
-        let now = Lanes::<()>::default().run(Some(AnsweredBy::Member), false, &|| None, |_| logging);
+        let now = Lanes::<()>::new(&Arc::default()).run(Some(AnsweredBy::Member), false, &|| None, |_| logging);
         assert!(now.is_ok_and(|now| now.duration_since(began) >= Duration::from_millis(5)));
     }
 }

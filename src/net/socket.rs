@@ -14,8 +14,6 @@ use tokio_rustls::client::TlsStream;
 use super::dns::addresses::Route;
 use super::tls::advice;
 use super::transport::{ByteCounts, Transport};
-#[cfg(unix)]
-use crate::ffi::poll;
 
 /// The first bytes of an alert record in every TLS version.
 const TLS_ALERT: &[u8] = &[21, 3];
@@ -86,6 +84,23 @@ impl Socket {
                 Err(UnexpectedInput::End | UnexpectedInput::Refused(_)) => IdleState::Closed,
             },
         }
+    }
+
+    /// Reads what has arrived, on any thread and without the socket's runtime. Never blocks.
+    pub fn read_now(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let length = match &mut self.stream {
+            Stream::Plain(transport) => transport.read_now(buffer)?,
+            Stream::Tls(stream) => match drain_tls_records(stream) {
+                Ok(()) => return Err(io::ErrorKind::WouldBlock.into()),
+                Err(UnexpectedInput::Data) => stream.get_mut().1.reader().read(buffer)?,
+                Err(UnexpectedInput::End) => 0,
+                Err(UnexpectedInput::Refused(refusal)) => {
+                    return Err(self.classify_tls_error(io::Error::new(io::ErrorKind::InvalidData, refusal)));
+                }
+            },
+        };
+        self.byte_counts.add_read(length);
+        Ok(length)
     }
 
     /// Replaces a write error with a pending TLS alert. A server sends the alert before it closes, but a write sees the
@@ -162,18 +177,11 @@ fn drain_tls_records(stream: &mut TlsStream<Transport>) -> Result<(), Unexpected
     Err(UnexpectedInput::Data)
 }
 
-struct Unbuffered<'a>(&'a Transport);
+struct Unbuffered<'a>(&'a mut Transport);
 
 impl Read for Unbuffered<'_> {
-    #[cfg(unix)]
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let socket = self.0.socket().ok_or(io::ErrorKind::Unsupported)?;
-        poll::receive(&socket, &mut ReadBuf::new(buffer), poll::Waiting::No)
-    }
-
-    #[cfg(not(unix))]
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        (&*self.0.socket().ok_or(io::ErrorKind::Unsupported)?).read(buffer)
+        self.0.read_now(buffer)
     }
 }
 

@@ -14,6 +14,8 @@ use tokio::net::UnixStream;
 use super::dns::addresses::Route;
 #[cfg(feature = "test-simulation")]
 use crate::common::simulation;
+#[cfg(unix)]
+use crate::ffi::poll;
 use crate::ffi::send_queue;
 #[cfg(unix)]
 use crate::rt::lane::socket::LaneSocket;
@@ -205,6 +207,24 @@ impl Transport {
         #[cfg(not(unix))]
         let peeked = socket.peek(byte);
         peeked
+    }
+
+    /// Reads from the kernel, whatever the socket's runtime or lane has seen so far. Never blocks.
+    pub fn read_now(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        #[cfg(feature = "test-simulation")]
+        if let SocketKind::Simulated(socket) = &mut self.kind {
+            let mut buffer = ReadBuf::new(buffer);
+            return match Pin::new(socket).poll_read(&mut Context::from_waker(std::task::Waker::noop()), &mut buffer) {
+                Poll::Ready(result) => result.map(|()| buffer.filled().len()),
+                Poll::Pending => Err(io::ErrorKind::WouldBlock.into()),
+            };
+        }
+        let socket = self.socket().ok_or(io::ErrorKind::Unsupported)?;
+        #[cfg(unix)]
+        let read = poll::receive(&socket, &mut ReadBuf::new(buffer), poll::Waiting::No);
+        #[cfg(not(unix))]
+        let read = io::Read::read(&mut &*socket, buffer);
+        read
     }
 
     /// None in the simulation.

@@ -5,7 +5,6 @@
 use std::convert::Infallible;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::sync_channel;
 use std::time::Instant;
 
@@ -14,6 +13,7 @@ use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 
 use super::callback::deferred::Deferring;
+use super::caretaker::Caretaker;
 use super::future::{BoxFuture, First, first};
 use super::inbox::Inbox;
 use super::park;
@@ -33,7 +33,7 @@ const SPAWN_BATCH: usize = 48;
 
 pub struct Background<R> {
     state: Mutex<ThreadState<R>>,
-    has_started: AtomicBool,
+    caretaker: Arc<Caretaker>,
     /// Set when a spawned task panics.
     poison: Arc<Poison>,
 }
@@ -52,22 +52,9 @@ struct Worker<R> {
 }
 
 impl<R: Resources> Background<R> {
-    pub fn new(poison: Arc<Poison>) -> Background<R> {
+    pub fn new(poison: Arc<Poison>, caretaker: Arc<Caretaker>) -> Background<R> {
         let state = Mutex::new(ThreadState { worker: None, is_stopped: false });
-        Background { state, has_started: AtomicBool::new(false), poison }
-    }
-
-    /// Spawns a task only if the thread is already running. Otherwise `task` is not called.
-    pub fn spawn_if_running<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce() -> Option<F>) {
-        // Every call checks this, so avoid the lock.
-        if !self.has_started.load(Ordering::Relaxed) {
-            return;
-        }
-        if let Some(worker) = &self.state.lock().worker
-            && let Some(task) = task()
-        {
-            worker.inbox.put(Box::pin(self.poison.guard(task)));
-        }
+        Background { state, caretaker, poison }
     }
 
     /// Runs a whole call on the background thread and blocks until it ends, which costs one thread switch each way. Not
@@ -98,9 +85,8 @@ impl<R: Resources> Background<R> {
         }
         let worker = match state.worker.take() {
             Some(worker) => worker,
-            None => start(&self.poison)?,
+            None => start(&self.poison, &self.caretaker)?,
         };
-        self.has_started.store(true, Ordering::Relaxed);
         let worker = state.worker.insert(worker);
         Ok((worker.inbox.clone(), worker.resources.clone()))
     }
@@ -144,7 +130,7 @@ fn ended_early() -> Error {
     Error::new(Status::Internal, "the internal runtime ended before the call")
 }
 
-fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Worker<R>> {
+fn start<R: Resources>(poison: &Arc<Poison>, caretaker: &Arc<Caretaker>) -> Result<Worker<R>> {
     let (stop, inbox) = (CancellationToken::new(), Arc::new(Inbox::default()));
     let (stopped, incoming) = (stop.clone(), CloseOnDrop(inbox.clone()));
     let thread = match simulation::current() {
@@ -153,7 +139,8 @@ fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Worker<R>> {
         }
         None => start_thread(incoming, stopped)?,
     };
-    Ok(Worker { inbox, resources: Arc::new(R::for_background(poison.clone())), stop, thread })
+    inbox.put(Box::pin(poison.guard(caretaker.clone().run())));
+    Ok(Worker { inbox, resources: Arc::new(R::for_background(caretaker)), stop, thread })
 }
 
 fn start_thread(incoming: CloseOnDrop, stopped: CancellationToken) -> Result<Arc<JoinableThread>> {
@@ -208,13 +195,13 @@ impl Drop for CloseOnDrop {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::atomic::AtomicUsize;
+    use std::sync::atomic::{AtomicUsize, Ordering};
 
     use super::*;
 
     #[test]
     fn it_starts_when_needed_runs_calls_and_stops() {
-        let background = Background::<()>::new(Arc::default());
+        let background = Background::<()>::new(Arc::default(), Arc::default());
         let name = background.run(|_| async { std::thread::current().name().map(str::to_owned) }).expect("a result");
         assert_eq!(name.as_deref(), Some("etcd-client"));
         assert!(background.stop(None));
@@ -223,7 +210,7 @@ mod tests {
 
     #[test]
     fn a_call_that_panics_there_gives_the_error_with_its_place_and_the_next_one_runs() {
-        let background = Background::<()>::new(Arc::default());
+        let background = Background::<()>::new(Arc::default(), Arc::default());
         let error = background.run::<(), _>(|_| async { panic!("the sky falls") }).expect_err("a panic");
         assert_eq!(error.status(), Status::Panic);
         assert!(
@@ -237,7 +224,7 @@ mod tests {
     #[test]
     fn a_task_that_panics_there_takes_the_trust() {
         let poison = Arc::new(Poison::default());
-        let background = Background::<()>::new(poison.clone());
+        let background = Background::<()>::new(poison.clone(), Arc::default());
         background.spawn(|_| async { panic!("the sky falls") }).expect("started");
         background.run(|_| async {}).expect("after the task");
         let error = poison.check().expect_err("poisoned");
@@ -247,7 +234,7 @@ mod tests {
 
     #[test]
     fn a_crowd_that_comes_does_not_keep_a_task_waiting_that_is_under_way() {
-        let background = Background::<()>::new(Arc::default());
+        let background = Background::<()>::new(Arc::default(), Arc::default());
         let begun = Arc::new(AtomicUsize::new(0));
         let (sender, receiver) = std::sync::mpsc::channel::<()>();
         // Block the thread until the whole burst is queued.
@@ -273,14 +260,14 @@ mod tests {
 
     #[test]
     fn calls_from_one_task_of_another_runtime_outlast_its_budget() {
-        let background = Background::<()>::new(Arc::default());
+        let background = Background::<()>::new(Arc::default(), Arc::default());
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         runtime.block_on(async { (0..200).for_each(|_| background.run(|_| async {}).expect("a result")) });
     }
 
     #[test]
     fn a_second_stop_waits_as_well() {
-        let background = Background::<()>::new(Arc::default());
+        let background = Background::<()>::new(Arc::default(), Arc::default());
         let (sender, receiver) = std::sync::mpsc::channel::<()>();
         background.spawn(|_| async move { receiver.recv().unwrap_or_default() }).expect("started");
         let soon = || Some(Instant::now() + std::time::Duration::from_millis(100));

@@ -369,7 +369,7 @@ mod tests {
 
     #[test]
     fn whoever_waits_for_the_end_of_a_client_hears_of_it_on_a_lane_and_elsewhere() {
-        let (closing, lanes) = (Arc::new(Closing::default()), Arc::new(Lanes::<()>::default()));
+        let (closing, lanes) = (Arc::new(Closing::default()), Lanes::<()>::new(&Arc::default()));
         let on_a_lane = {
             let (closing, lanes) = (closing.clone(), lanes.clone());
             thread::spawn(move || {

@@ -12,11 +12,12 @@
 //! reaches a lane through `lane/wakeup.rs`. `clock.rs` has timeouts and stall detection. `completion.rs` holds the
 //! result of an asynchronous call, and `callback/mod.rs` runs the application's callbacks. `poison.rs` disables a client
 //! after a panic. `context_end.rs` tells the application that a context has ended, and `ownership.rs` ends contexts
-//! with a lease or a lock. `waiter.rs` gives a wait its two forms.
+//! with a lease or a lock. `waiter.rs` gives a wait its two forms. `caretaker.rs` looks after what no call uses.
 #![forbid(unsafe_code)]
 
 pub mod background;
 pub mod callback;
+pub mod caretaker;
 pub mod clock;
 pub mod completion;
 pub mod context;

@@ -21,6 +21,7 @@ use crate::ffi::thread;
 use crate::net::dns::addresses::Route;
 use crate::net::permits::PERMITS_PER_ORIGIN;
 use crate::net::url::Origin;
+use crate::rt::caretaker::Caretaker;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 
@@ -29,9 +30,11 @@ use crate::rt::future::{BoxFuture, First, first};
 const FIRST_CONNECT_WAIT: Duration = Duration::from_millis(100);
 const MAX_GROWTH_STEPS: usize = 4;
 
+/// Nobody looks after the default, which is for a short task that drops it.
 #[derive(Default)]
 pub struct Channels {
     state: Mutex<State>,
+    caretaker: Arc<Caretaker>,
     connect_ended: Notify,
     /// Made when a call first has to wait for a stream, so that other clients pay nothing for it.
     call_ended: OnceLock<Notify>,
@@ -57,6 +60,14 @@ struct Connecting {
 struct ConnectGuard<'a>(&'a Channels, Arc<Connecting>);
 
 impl Channels {
+    pub fn new(caretaker: &Arc<Caretaker>) -> Arc<Channels> {
+        caretaker.adopt(Channels { caretaker: caretaker.clone(), ..Channels::default() })
+    }
+
+    pub fn caretaker(&self) -> &Arc<Caretaker> {
+        &self.caretaker
+    }
+
     /// Returns an open channel for a request, unless it is better to open another.
     pub fn find(&self, origin: &Arc<Origin>, is_large_request: bool) -> Found {
         self.state.lock().find(origin, is_large_request)
@@ -122,6 +133,7 @@ impl Channels {
             .or_else(|| state.open.full(origin).nth(MAX_BUSY_CHANNELS).cloned());
         Ok(other.unwrap_or_else(|| {
             state.open.add(origin, &channel, false);
+            self.caretaker.wake();
             channel
         }))
     }
@@ -134,6 +146,7 @@ impl Channels {
     /// Adds the channel that `Found::Crowded` asked for.
     pub fn add_parallel(&self, origin: &Arc<Origin>, channel: &Arc<Channel>) {
         self.state.lock().open.add(origin, channel, true);
+        self.caretaker.wake();
     }
 
     /// Any channel that takes a request, however busy it is.
@@ -150,9 +163,10 @@ impl Channels {
         self.state.lock().open.forget(origin);
     }
 
-    /// Drops the channels that have been unused for `idle_timeout`. Returns the earliest last use among the rest.
-    pub fn close_expired(&self, now: Instant, idle_timeout: Duration) -> Option<Instant> {
-        self.state.lock().open.close_expired(now, idle_timeout)
+    /// Drops the channels for which `keep` returns false. Running calls keep theirs. `keep` only borrows a channel, because
+    /// another reference would make it look busy.
+    pub fn retain(&self, mut keep: impl FnMut(&Channel) -> bool) {
+        self.state.lock().open.0.retain(|entry| keep(&entry.channel));
     }
 }
 
@@ -329,12 +343,6 @@ impl ChannelList {
 
     pub fn forget(&mut self, origin: &Origin) {
         self.0.retain(|entry| *entry.origin != *origin);
-    }
-
-    /// Drops the channels that have been unused for `idle_timeout`. Returns the earliest last use among the rest.
-    pub fn close_expired(&mut self, now: Instant, idle_timeout: Duration) -> Option<Instant> {
-        self.0.retain(|entry| now.saturating_duration_since(entry.channel.used_at()) < idle_timeout);
-        self.0.iter().map(|entry| entry.channel.used_at()).min()
     }
 }
 

@@ -129,7 +129,6 @@ impl Sender<'_> {
         let can_inherit = |error: &Error| error.status() != Status::InvalidResponse || target.is_for_own_cluster;
         let opening = self.pool.channels().open(&target.origin, is_large_request, can_inherit, connect);
         let opened = within(limit, self.or_open_channel(target, Box::pin(opening))).await;
-        self.pool.start_reaper();
         opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
     }
 

@@ -37,6 +37,7 @@ pub use self::driver::can_run_here;
 use self::driver_tokio::Driver;
 #[cfg(not(unix))]
 pub use self::driver_tokio::can_run_here;
+use super::caretaker::{Caretaker, Tended};
 use super::clock;
 #[cfg(unix)]
 use super::poll_set;
@@ -46,8 +47,7 @@ use crate::common::mutex::{Mutex, MutexGuard};
 /// Each lane holds up to four descriptors and its sockets: 64 of them leave room in a process limited to 1024.
 const MAX_LANES: usize = 64;
 
-/// A lane that is idle this long is closed: by the background thread if it is running, otherwise when another lane is
-/// returned.
+/// A lane that is idle this long is closed: by the caretaker if that is running, otherwise when another lane is returned.
 const MAX_IDLE: Duration = Duration::from_secs(60);
 
 /// How often a busy lane checks for connections and other lanes that have been idle too long.
@@ -127,27 +127,14 @@ impl<R: Resources> Lane<R> {
 
 pub struct Lanes<R: Resources>(Mutex<LanePool<R>>);
 
-impl<R: Resources> Default for Lanes<R> {
-    fn default() -> Lanes<R> {
-        Lanes(Mutex::new(LanePool {
-            idle: Vec::new(),
-            wakers: Vec::new(),
-            shared: Weak::new(),
-            open: 0,
-            has_reaper: false,
-            admissions: Admissions::default(),
-        }))
-    }
-}
-
 struct LanePool<R: Resources> {
+    caretaker: Arc<Caretaker>,
     shared: Weak<R::Shared>,
     idle: Vec<Box<Lane<R>>>,
     /// The wakers of all open lanes.
     wakers: Vec<Waker>,
     /// The number of lanes, idle or in use.
     open: usize,
-    has_reaper: bool,
     admissions: Admissions,
 }
 
@@ -174,6 +161,17 @@ impl<R: Resources> LanePool<R> {
 }
 
 impl<R: Resources> Lanes<R> {
+    pub fn new(caretaker: &Arc<Caretaker>) -> Arc<Lanes<R>> {
+        caretaker.adopt(Lanes(Mutex::new(LanePool {
+            caretaker: caretaker.clone(),
+            shared: Weak::new(),
+            idle: Vec::new(),
+            wakers: Vec::new(),
+            open: 0,
+            admissions: Admissions::default(),
+        })))
+    }
+
     /// Runs a call on the calling thread. Returns `call` as the error if no lane is free and none can be created. The
     /// call starts by its deadline, however long the admission queue is. Without `answered_by` it needs no admission:
     /// calls that share a connection get cheaper the more of them run.
@@ -231,10 +229,14 @@ impl<R: Resources> Lanes<R> {
             return None;
         }
         state.open += 1;
+        if state.open == 1 {
+            state.caretaker.wake();
+        }
         if state.open > MAX_LANES_WITHOUT_ADMISSION {
             state.admissions.count_processors();
         }
-        let shared = state.shared.upgrade().filter(|_| cfg!(unix)).unwrap_or_default();
+        let shared =
+            state.shared.upgrade().filter(|_| cfg!(unix)).unwrap_or_else(|| R::for_all_lanes(&state.caretaker));
         state.shared = Arc::downgrade(&shared);
         drop(state);
         let lane = Lane::new(shared);
@@ -253,7 +255,7 @@ impl<R: Resources> Lanes<R> {
         let is_cleanup_due = now.saturating_duration_since(lane.cleaned_at) > CLEANUP_INTERVAL;
         if is_cleanup_due {
             lane.cleaned_at = now;
-            lane.resources.close_idle(now);
+            lane.resources.close_expired(now);
         }
         let mut state = self.0.lock();
         let next = answered_by.and_then(|answered_by| {
@@ -275,23 +277,6 @@ impl<R: Resources> Lanes<R> {
         self.0.lock().wakers.iter().for_each(Waker::wake_by_ref);
     }
 
-    /// Returns true if there are idle lanes and no `reap_idle` task. The caller must then start that task.
-    pub fn claim_reaper(&self) -> bool {
-        let mut state = self.0.lock();
-        !state.idle.is_empty() && !std::mem::replace(&mut state.has_reaper, true)
-    }
-
-    /// Closes expired lanes and returns when the next one expires. `None` ends the `reap_idle` task.
-    fn close_expired(&self, now: Instant) -> Option<Instant> {
-        let mut state = self.0.lock();
-        let closing = state.take_expired(now);
-        let next = state.idle.first().and_then(|lane| lane.idle_since.checked_add(MAX_IDLE));
-        state.has_reaper = next.is_some();
-        drop(state);
-        closing.into_iter().for_each(|lane| lane.close());
-        next
-    }
-
     /// Closes the idle lanes with their connections.
     pub fn clear(&self) {
         let mut state = self.0.lock();
@@ -302,10 +287,17 @@ impl<R: Resources> Lanes<R> {
     }
 }
 
-/// Closes idle lanes as they expire. Ends when no lane is idle.
-pub async fn reap_idle<R: Resources>(lanes: Weak<Lanes<R>>) {
-    while let Some(next) = lanes.upgrade().and_then(|lanes| lanes.close_expired(clock::read())) {
-        clock::sleep_until(next).await;
+impl<R: Resources> Tended for Lanes<R> {
+    /// Closes the lanes that have expired.
+    fn tend(&self, now: Instant) -> Option<Instant> {
+        let mut state = self.0.lock();
+        let closing = state.take_expired(now);
+        // A lane that is in use may be returned at any moment, and that does not wake the caretaker.
+        let oldest = state.idle.first().map_or(now, |lane| lane.idle_since);
+        let due_at = if state.open > 0 { oldest.checked_add(MAX_IDLE) } else { None };
+        drop(state);
+        closing.into_iter().for_each(|lane| lane.close());
+        due_at
     }
 }
 
@@ -327,7 +319,7 @@ mod tests {
 
     #[test]
     fn the_lane_used_last_is_used_next_and_lanes_are_capped() {
-        let lanes = Lanes::<()>::default();
+        let lanes = Lanes::<()>::new(&Arc::default());
         let taken: Vec<_> = std::iter::from_fn(|| lanes.take(lanes.0.lock())).collect();
         assert_eq!(taken.len(), MAX_LANES);
         let last = taken.last().map(|lane| Arc::as_ptr(&lane.resources));
@@ -336,24 +328,23 @@ mod tests {
     }
 
     #[test]
-    fn lanes_that_rest_for_too_long_are_closed_and_looked_after_by_one_task() {
-        let lanes = Lanes::<()>::default();
-        assert!(!lanes.claim_reaper(), "there is none");
+    fn lanes_that_rest_for_too_long_are_closed_and_then_need_no_visit() {
+        let lanes = Lanes::<()>::new(&Arc::default());
+        let start = Instant::now();
+        assert_eq!(lanes.tend(start), None);
         let taken: Vec<_> = (0..3).filter_map(|_| lanes.take(lanes.0.lock())).collect();
+        assert_eq!(lanes.tend(start), Some(start + MAX_IDLE), "all are in use");
         taken.into_iter().for_each(|lane| lanes.put(lane, Some(AnsweredBy::Member), false));
-        assert!(lanes.claim_reaper() && !lanes.claim_reaper(), "one task is enough");
         let now = Instant::now();
-        assert!(lanes.close_expired(now).is_some_and(|next| next > now));
-        assert_eq!(lanes.close_expired(now + MAX_IDLE), None);
+        assert!(lanes.tend(now).is_some_and(|next| next > now));
+        assert_eq!(lanes.tend(now + MAX_IDLE), None);
         assert_eq!(lanes.0.lock().open, 0);
-        lanes.put(lanes.take(lanes.0.lock()).expect("a lane"), Some(AnsweredBy::Member), false);
-        assert!(lanes.claim_reaper(), "the task before has ended");
     }
 
     #[cfg(unix)]
     #[test]
     fn a_call_that_ends_before_it_waits_says_nothing_about_answers() {
-        let lanes = Lanes::<()>::default();
+        let lanes = Lanes::<()>::new(&Arc::default());
         let before = format!("{:?}", lanes.0.lock().admissions);
         let called = lanes.run(Some(AnsweredBy::Member), false, &|| None, |_| async { clock::refresh() });
         assert!(called.is_ok());
@@ -362,7 +353,7 @@ mod tests {
 
     #[test]
     fn lanes_can_be_dropped_inside_another_runtime() {
-        let lanes = Lanes::<()>::default();
+        let lanes = Lanes::<()>::new(&Arc::default());
         let lane = lanes.take(lanes.0.lock()).expect("a lane");
         lanes.put(lane, Some(AnsweredBy::Member), false);
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");

@@ -1,8 +1,10 @@
 //! A very large scan on etcd 3.7 reads from a stream, and goes on without it whatever happens to that.
 
+use std::time::{Duration, Instant};
+
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::{Client, Config, KvGet, KvPut, KvWatch, Scan};
-use etcd_test_support::{EtcdServer, GrpcProxy, Relay, wait_until};
+use etcd_test_support::{EtcdServer, GrpcProxy, Relay, stalls};
 
 use crate::kv::store::{config, refused, v3_only};
 
@@ -97,17 +99,25 @@ fn a_pause_closes_the_stream_of_a_scan_and_so_does_closing_the_client() {
     let server = v3_only().plain().version("3.7").start();
     let (client, keys) = (config(&server).build(), (0..KEYS).map(key).collect::<Vec<_>>());
     client.kv().put_many(&keys, &vec![VALUE; KEYS], &KvPut::default()).expect("all puts");
+    // It has no background thread, so it would delay the shutdown.
+    drop(client);
     let relay = Relay::to(server.endpoint());
     // With the default timeout, a scan streams only if its first pages have been quick.
     let client = Config::new(&[relay.endpoint()]).patient().build();
     let scan = start(&client, &KvGet::prefix(), 0);
     let next = read(&scan, 0, 10_000, 4096);
-    wait_until("no connection is left that could delay a shutdown", || established_connections_to(&relay) == 0);
-    assert_eq!((read(&scan, next, usize::MAX, 4096), streams(&server)), (KEYS, 1));
+    assert_eq!(streams(&server), 1);
+    // etcd would wait over 5 s for the stream, or for a connection that nobody reads.
+    let stopping_since = Instant::now();
+    let ((), stalled) = stalls::measure(|| server.terminate());
+    assert!(stopping_since.elapsed() < Duration::from_secs(3) + stalled, "{:?}", stopping_since.elapsed());
+    server.start_again();
+    server.wait_healthy();
+    assert_eq!((read(&scan, next, usize::MAX, 4096), streams(&server)), (KEYS, 0));
 
     let scan = start(&client, &KvGet::prefix(), 0);
     read(&scan, 0, 10_000, 4096);
-    assert_eq!(streams(&server), 2);
+    assert_eq!(streams(&server), 1);
     client.close(60_000).expect("a close");
     assert_eq!(established_connections_to(&relay), 0);
 }

@@ -1,9 +1,11 @@
-//! A connection that died while idle costs a write nothing, and the client needs no pings for that.
+//! A connection that died while idle costs a write nothing, and the client needs no pings for that. The background thread
+//! reads idle connections.
 
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_support::scripted_grpc::frame::{Frame, PING};
+use etcd_test_harness::KvGet;
+use etcd_test_support::scripted_grpc::frame::{Frame, GOAWAY, PING};
 use etcd_test_support::{Gate, GrpcReply, Laboratory, ScriptedGrpc, wait_until};
 
 use super::{after, answer, calls_with, config, connected, mentions, on_threads};
@@ -43,6 +45,28 @@ fn a_write_passes_several_closed_connections_after_an_outage_of_a_proxy() {
     client.kv().get("down").expect_err("the proxy has no member");
     assert!(server.close_idle_connections() >= 2);
     client.kv().put("key", "v").expect("a new connection");
+}
+
+#[test]
+fn the_background_thread_answers_pings_on_idle_connections_and_closes_them_at_a_goaway() {
+    let server = ScriptedGrpc::by(answer);
+    let client = connected(&server);
+    let call_both_ways = || {
+        client.kv().get_async("key", &KvGet::default()).finish_kv().expect("a get");
+        client.kv().put("key", "v").expect("a put");
+    };
+    for round in 1..=2 {
+        call_both_ways();
+        server.say_to_idle(&Frame::new(PING, 0, 0, [0; 8]));
+        wait_until("both connections have answered", || server.pongs() == 2 * round);
+    }
+    assert_eq!(server.connections(), 2);
+
+    let last_stream_and_no_error = [0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0];
+    server.say_to_idle(&Frame::new(GOAWAY, 0, 0, last_stream_and_no_error));
+    server.wait_for_ended(2);
+    call_both_ways();
+    assert_eq!((server.connections(), server.pings()), (4, 0));
 }
 
 mod long {

@@ -24,6 +24,10 @@ use crate::net::grpc::stream::Stream;
 use crate::net::socket::{IdleState, Socket};
 use crate::rt::clock;
 
+/// The size of one read between calls, and the most reads in a row. Together they cover the response to a cancelled call.
+const UNATTENDED_READ_SIZE: usize = 4 << 10;
+const MAX_UNATTENDED_READS: usize = 64;
+
 /// What a call waits for in the socket, after its turn with it.
 #[derive(Clone, Copy, Default)]
 struct Interests {
@@ -139,12 +143,8 @@ impl Channel {
             // A check that was requested meanwhile still has to be made.
             Ok(false) => interests.input = is_reader && (is_checking || state.checks_left == 0),
             Ok(true) => {
-                let length = state.connection.receive(&socket.incoming, now);
-                socket.consume(length);
+                state.process_input(&mut socket, now);
                 state.checks_left = state.checks_left.saturating_sub(1);
-                state.heard_at = now;
-                state.watchdog.reset();
-                state.silent_since = state.connection.is_response_owed().then_some(now);
             }
             Err(error) => state.connection.fail(&error),
         }
@@ -169,6 +169,41 @@ impl Channel {
         if has_dependents && self.sharing == Sharing::Threads && signals.is_none() {
             *signals = Blocked::asynchronous();
         }
+    }
+
+    /// Reads what has arrived while no call did, acknowledges it, and closes the connection if the server is done with it.
+    /// This does not count as a use. It holds the lock throughout, so it is only for a thread that blocks all signals.
+    pub fn read_unattended(&self, now: Instant) {
+        let mut state = self.lock();
+        // A task that waits is woken by the socket, unless it stands still on a lane between two calls.
+        if state.connection.counts().waiting > 0 && self.sharing != Sharing::Threads {
+            return;
+        }
+        let Some(mut socket) = state.socket.take() else { return };
+        for _ in 0..MAX_UNATTENDED_READS {
+            match socket.receive_now() {
+                Ok(true) => state.process_input(&mut socket, now),
+                Ok(false) => break,
+                Err(error) => state.connection.fail(&error),
+            }
+            if state.connection.failure().is_some() {
+                break;
+            }
+        }
+        // The next request must not wait for a task that stands still.
+        state.connection.forget_returning();
+        let is_unused = state.connection.counts().waiting == 0;
+        // A forked child keeps the socket open, so the server may learn of nothing but this acknowledgement.
+        if is_unused && socket.outgoing.is_empty() {
+            state.connection.write(&mut socket.outgoing, self.byte_counts.written(), now);
+            if !socket.send(&mut Context::from_waker(Waker::noop())) {
+                state.connection.retire();
+            }
+        }
+        if !(is_unused && state.connection.is_retired()) {
+            state.socket = Some(socket);
+        }
+        unlock(state);
     }
 
     /// Makes sure that the remaining calls have a reader, and that their requests are sent.
@@ -203,6 +238,14 @@ impl Channel {
 }
 
 impl State {
+    fn process_input(&mut self, socket: &mut BufferedSocket, now: Instant) {
+        let length = self.connection.receive(&socket.incoming, now);
+        socket.consume(length);
+        self.heard_at = now;
+        self.watchdog.reset();
+        self.silent_since = self.connection.is_response_owed().then_some(now);
+    }
+
     /// Returns whether it has changed the connection.
     fn act_on_silence(&mut self, context: &mut Context<'_>) -> bool {
         match self.watchdog.poll(&self.connection, context) {
@@ -319,6 +362,20 @@ impl BufferedSocket {
             Poll::Ready(Ok(_)) => Ok(true),
             // The first error caused the others.
             Poll::Ready(Err(error)) => Err(self.write_error.take().unwrap_or(error).into()),
+        }
+    }
+
+    /// Like `receive`, on any thread. Nobody is woken when more arrives.
+    fn receive_now(&mut self) -> Result<bool, ConnectionError> {
+        let mut piece = [0; UNATTENDED_READ_SIZE];
+        match self.socket.read_now(&mut piece) {
+            Ok(0) => Err(self.closed(CLOSED)),
+            Ok(length) => {
+                self.incoming.extend_from_slice(piece.get(..length).unwrap_or_default());
+                Ok(true)
+            }
+            Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::Interrupted) => Ok(false),
+            Err(error) => Err(error.into()),
         }
     }
 

@@ -2,7 +2,8 @@
 //!
 //! A call queues its request. One waiting call is the *reader*: it waits for the socket, reads for all, and wakes the
 //! calls whose responses have arrived. When it leaves, another call becomes the reader. No call holds a lock or the
-//! socket while it waits, so any call can replace a reader whose thread is stuck.
+//! socket while it waits, so any call can replace a reader whose thread is stuck. Between calls, `net/idle.rs`
+//! has the channel read.
 //!
 //! Main types: `Channel`, `Sharing` (who runs its calls), `Availability` (whether a new call should use it) and
 //! `Watchdog` (gives up a connection that owes a response and sends no byte, not even to a PING).
@@ -208,6 +209,12 @@ impl Channel {
     /// Whether the server has sent a GOAWAY.
     pub fn is_going_away(&self) -> bool {
         self.lock().connection.is_going_away()
+    }
+
+    /// Whether it has closed its socket for good.
+    pub fn is_closed(&self) -> bool {
+        let state = self.lock();
+        state.socket.is_none() && state.connection.is_retired()
     }
 
     /// How many more calls the server takes now.

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use etcd_test_deployments::servers::{etcd, etcd_with_web_tokens};
-use etcd_test_support::{stalls, wait_until};
+use etcd_test_support::{ProxyKind, ReverseProxy, stalls, wait_until};
 
 use crate::python::Python;
 
@@ -43,4 +43,21 @@ fn a_watcher_does_not_keep_sending_an_expired_token() {
     assert!(refusals.len() <= 4, "etcd has logged:\n{}", refusals.join("\n"));
     server.oracle().v3().put("quiet", "new");
     python.run("equal([event.kv.value for event in watcher.next(timeout=CEILING)], [b'new'])");
+}
+
+/// Such a proxy sends a GOAWAY as soon as a stream has begun, so the next connection would be no better.
+#[test]
+fn a_watcher_keeps_its_stream_behind_a_proxy_that_allows_one_request_on_a_connection() {
+    let server = etcd().start();
+    let proxy =
+        ReverseProxy::builder(ProxyKind::Nginx, &[server.endpoint()]).directives("keepalive_requests 1;").start();
+    let python = Python::with(&[proxy.endpoint()]);
+    python.run(
+        "
+        client = Client(endpoints)
+        watcher = client.kv.watch('quiet')
+        raises(DeadlineExceeded, watcher.next, timeout=15)
+        ",
+    );
+    assert_eq!(server.count_of_calls("Watch"), 1);
 }

@@ -1,6 +1,7 @@
-//! The installed library works whenever its cluster does. A test breaks real servers, and its client is a few lines of Python.
+//! The installed library works whenever its cluster does. A test breaks real servers, and its client is mostly a few lines of Python.
 
 mod failover;
+mod idle_connections;
 mod migrations;
 mod python;
 mod receipts;

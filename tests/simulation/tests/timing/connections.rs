@@ -74,6 +74,20 @@ fn a_write_outlasts_a_closed_connection_whose_only_call_was_cancelled() {
 }
 
 #[test]
+fn an_unused_connection_is_closed_a_minute_after_its_last_call() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        client.kv().get("k").expect("a get");
+        sleep_until(ms(30_000));
+        client.kv().get("k").expect("a get");
+        sleep_until(ms(89_900));
+        assert_eq!((open_connections(), asked(world).len()), (1, 2));
+        sleep_until(ms(90_600));
+        assert_eq!(open_connections(), 0);
+    });
+}
+
+#[test]
 fn a_slow_upload_is_no_silence() {
     on_cluster(|world| {
         let _slow = Condition::Rate { host: CLIENT, bytes_per_second: 30 << 10 }.impose();
