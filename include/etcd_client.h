@@ -1549,8 +1549,16 @@ struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
  * A transaction without a put or delete in any branch is a read, and may be retried. Any other is a write, as for
  * etcd_kv_put.
  *
- * Do not delete and put the same key in one branch. If the delete covers all keys from some key on, as with
- * etcd_kv_delete_options_set_from_key, etcd does not refuse that, and can later lose the key and crash.
+ * etcd refuses a branch that deletes and puts the same key, unless the delete covers all keys from some key on, as
+ * with etcd_kv_delete_options_set_from_key. It can then later lose the key and crash. So such a delete leaves out the
+ * keys that are certain to be put after it. The response is the same, but those keys keep their create revision, their
+ * version counts on, and watchers see only the put. The transaction is sent unchanged, with a warning in the log, if a
+ * put depends on a nested comparison or precedes the delete, if an operation in between sees its key, if the user may
+ * not read the key, or if there is no room: by default etcd has room for 98 puts.
+ *
+ * The user needs the permissions for all operations, also in nested transactions and in branches that do not run. For
+ * a client with a user, it takes another round trip to check those for a nested write, and for a get of a range in a
+ * write.
  *
  * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
  * ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
@@ -6034,7 +6042,7 @@ ETCD_API struct etcd_future *etcd_auth_status_async(struct etcd_client *client, 
  * 0 after a failure. This call always speaks v3.
  *
  * Statuses as for etcd_auth_status.
- * ETCD_ERR_UNSUPPORTED: etcd is older than 3.5.
+ * ETCD_ERR_UNSUPPORTED: etcd is older than 3.5, or the version of its cluster is still 3.4.
  */
 ETCD_API
 etcd_status etcd_auth_revision(struct etcd_client *client,
@@ -6052,6 +6060,9 @@ etcd_status etcd_auth_revision(struct etcd_client *client,
  *
  * Names are case-sensitive and cannot contain "/". etcd does not list users whose name starts with "_". A user whose
  * name contains ":" cannot log in.
+ *
+ * Over v3, while a cluster is upgraded from 3.4 to 3.5, only a member on 3.4 is given a password. Through another, the
+ * members on 3.4 would store an empty one. Without such an endpoint, the call fails and changes nothing.
  *
  * Statuses as for etcd_auth_enable.
  * ETCD_ERR_INVALID_ARGUMENT: client, user or password is NULL or empty, or the name contains "/" or is "." or "..".
@@ -6090,7 +6101,7 @@ etcd_status etcd_auth_user_add_without_password(struct etcd_client *client,
 
 /**
  * Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
- * old password, including this client if it changed its own.
+ * old password, including this client if it changed its own. During an upgrade from 3.4, see etcd_auth_user_add.
  *
  * Statuses as for etcd_auth_user_add.
  * ETCD_ERR_AUTH: the user does not exist (etcd_error_is_user_not_found, HTTP 404), or "Insufficient credentials"
@@ -6404,7 +6415,8 @@ etcd_status etcd_future_take_prefixes(struct etcd_future *future,
  *
  * Statuses as for etcd_auth_enable.
  * ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, role or a single key is empty, or the permission is unknown.
- * ETCD_ERR_AUTH: ETCD_API_ROLE_NOT_FOUND, or ETCD_API_PERMISSION_DENIED without the role root.
+ * ETCD_ERR_AUTH: ETCD_API_ROLE_NOT_FOUND, ETCD_API_PERMISSION_DENIED without the role root, or
+ * ETCD_API_INVALID_AUTH_MANAGEMENT if the range does not end after its start.
  */
 ETCD_API
 etcd_status etcd_auth_role_grant_range(struct etcd_client *client,
@@ -6633,6 +6645,7 @@ etcd_status etcd_maintenance_move_leader(struct etcd_client *client,
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, action is unknown, or version is NULL where it is needed.
  * ETCD_ERR_API: also ETCD_API_DOWNGRADE_VERSION_FORMAT, ETCD_API_DOWNGRADE_TARGET_VERSION,
  * ETCD_API_DOWNGRADE_IN_PROCESS, ETCD_API_NO_INFLIGHT_DOWNGRADE and ETCD_API_CLUSTER_VERSION_UNAVAILABLE.
+ * ETCD_ERR_UNSUPPORTED: a downgrade to 3.3 was to start in a cluster of version 3.4, whose members on 3.4 would crash.
  */
 ETCD_API
 etcd_status etcd_maintenance_downgrade(struct etcd_client *client,

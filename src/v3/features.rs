@@ -102,11 +102,6 @@ impl EndpointAttempt<'_> {
         Err(AttemptError::Failed(Failed::Final(Error::new(Status::Unsupported, text).at(url))))
     }
 
-    /// Whether the server is known to check the permissions of the operations in a nested transaction.
-    pub async fn checks_nested_permissions(&self) -> Result<bool> {
-        Ok(Feature::NestedPermissions.is_in(self.release().await?))
-    }
-
     fn known_release(&self) -> Option<Option<Release>> {
         self.api.cluster().releases.of(self.endpoint.origin())
     }

@@ -4,6 +4,7 @@
 
 use prost::Message;
 
+use super::beside_3_4::HarmTo34;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt};
 use super::probes::ServesV3;
 use super::procedure::{Procedure, ProcedureFuture};
@@ -147,8 +148,12 @@ pub async fn downgrade(cluster: &Recipient, step: Downgrade) -> Result<String> {
         Downgrade::Enable(version) => (DowngradeAction::Enable, version, Effect::OneShotWrite),
         Downgrade::Cancel => (DowngradeAction::Cancel, String::new(), Effect::OneShotWrite),
     };
-    let request = DowngradeRequest { action: action.into(), version };
-    Ok(cluster.send::<DowngradeResponse>(method::DOWNGRADE, &request, effect).await?.version)
+    // etcd starts a downgrade to 3.3 only in a cluster of version 3.4.
+    let starts_in_3_4 = action == DowngradeAction::Enable && version.split('.').take(2).eq(["3", "3"]);
+    let mut request = Request::new(method::DOWNGRADE, &DowngradeRequest { action: action.into(), version }, effect)?;
+    request.harm_to_3_4 = starts_in_3_4.then_some(HarmTo34::Crash);
+    let answered = cluster.run(&request).await?;
+    Ok(request.decode::<DowngradeResponse>(&cluster.api, answered)?.response.version)
 }
 
 pub struct MoveLeader {

@@ -10,6 +10,7 @@
 //! the streams of watches, leases and snapshots. `watch/mod.rs` explains how watches survive a reconnect. `features.rs`
 //! refuses a request that its server is too old for. `receipts/` makes writes safe to repeat, and `cluster/retry.rs`
 //! repeats them. `batch/` lets concurrent calls share a request. `sizer/` chooses the size of whatever goes in parts.
+//! `agreed_txn.rs` and `beside_3_4.rs` make members of different releases decide alike about a write.
 //!
 //! A new native operation goes here, not in compat. Write it in a file named after its etcd service, as a `Request` or,
 //! if it takes several, as a `Procedure`. `maintenance.rs` has both. Add its path to `wire/method.rs`, its messages to
@@ -17,8 +18,10 @@
 //! CONTRIBUTING.md has the steps above this folder.
 #![forbid(unsafe_code)]
 
+mod agreed_txn;
 mod api;
 pub mod batch;
+pub mod beside_3_4;
 pub mod endpoint_attempt;
 pub mod features;
 #[cfg(any(test, feature = "test-fuzz"))]
@@ -39,12 +42,14 @@ pub mod refusal;
 pub mod refusal_code;
 pub mod request;
 mod resends;
+mod rights;
 pub mod scan;
 mod send;
 mod server_limits;
 pub mod sizer;
 pub mod snapshot;
 pub mod stream;
+mod txn_survey;
 pub mod watch;
 pub mod wire;
 

@@ -6,12 +6,12 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::Api;
-use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
+use super::beside_3_4::HarmTo34;
+use super::endpoint_attempt::{self, AttemptError, EndpointAttempt, decode};
 use super::features::Feature;
 use super::procedure::{Procedure, ProcedureFuture};
 use super::read_set::ReadSet;
 use super::wire::decode::Decode;
-use super::wire::messages::{TxnRequest, TxnResponse};
 use super::wire::{describe, method};
 use crate::cluster::call::Answered;
 use crate::cluster::endpoint::Endpoint;
@@ -33,8 +33,9 @@ pub struct Request<'a> {
     explain: Option<Explain<'a>>,
     /// The newest feature that the request uses.
     pub needs: Option<Feature>,
-    /// Transactions that run nothing, but fail if the user lacks a permission that the request would not check.
-    pub permission_checks: Vec<TxnRequest>,
+    /// Set for a transaction that has the application's operations.
+    pub members_may_disagree: bool,
+    pub harm_to_3_4: Option<HarmTo34>,
     pub read_set: Option<&'a ReadSet>,
     is_refusal_ambiguous: AtomicBool,
 }
@@ -48,7 +49,8 @@ impl<'a> Request<'a> {
             refusal_status: Status::Api,
             explain: None,
             needs: None,
-            permission_checks: Vec::new(),
+            members_may_disagree: false,
+            harm_to_3_4: None,
             read_set: None,
             is_refusal_ambiguous: AtomicBool::new(false),
         })
@@ -63,6 +65,19 @@ impl<'a> Request<'a> {
     /// error does not include this doubt.
     pub fn is_refusal_ambiguous(&self) -> bool {
         self.is_refusal_ambiguous.load(Ordering::Relaxed)
+    }
+
+    async fn send(&self, attempt: EndpointAttempt<'_>) -> endpoint_attempt::Result<Bytes> {
+        if let Some(feature) = self.needs {
+            boxed_cold(|| attempt.require(feature)).await?;
+        }
+        if let Some(harm) = self.harm_to_3_4 {
+            boxed_cold(|| attempt.require_no_harm(harm)).await?;
+        }
+        if self.members_may_disagree {
+            return boxed_cold(|| attempt.send_agreed_txn(self.read_set, &self.message, self.effect)).await;
+        }
+        attempt.send_if(self.read_set, self.method, self.message.clone(), self.effect).await
     }
 
     pub fn decode<A: Decode>(&self, api: &Api, answered: Answered<Value>) -> Result<Answered<A>> {
@@ -94,15 +109,7 @@ impl Procedure for Request<'_> {
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            if let Some(feature) = self.needs {
-                boxed_cold(|| attempt.require(feature)).await?;
-            }
-            if !self.permission_checks.is_empty() && !boxed_cold(|| attempt.checks_nested_permissions()).await? {
-                for check in &self.permission_checks {
-                    boxed_cold(|| attempt.send_auxiliary::<TxnResponse>(method::TXN, check)).await?;
-                }
-            }
-            match (attempt.send_if(self.read_set, self.method, self.message.clone(), self.effect).await, self.explain) {
+            match (self.send(attempt).await, self.explain) {
                 (Err(AttemptError::Refused(refusal)), Some(explain)) => Err(explain(refusal, attempt.endpoint).into()),
                 (Err(AttemptError::MaybeApplied(refusal)), _) if self.effect.may_resend() => {
                     self.is_refusal_ambiguous.store(true, Ordering::Relaxed);

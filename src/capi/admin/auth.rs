@@ -106,7 +106,7 @@ pub unsafe extern "C" fn etcd_auth_status_async(
 /// 0 after a failure. This call always speaks v3.
 ///
 /// Statuses as for etcd_auth_status.
-/// ETCD_ERR_UNSUPPORTED: etcd is older than 3.5.
+/// ETCD_ERR_UNSUPPORTED: etcd is older than 3.5, or the version of its cluster is still 3.4.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_revision(
     client: *mut etcd_client,
@@ -140,6 +140,9 @@ unsafe fn add(user: *const c_char, password: *const c_char) -> Result<Call<()>> 
 ///
 /// Names are case-sensitive and cannot contain "/". etcd does not list users whose name starts with "_". A user whose
 /// name contains ":" cannot log in.
+///
+/// Over v3, while a cluster is upgraded from 3.4 to 3.5, only a member on 3.4 is given a password. Through another, the
+/// members on 3.4 would store an empty one. Without such an endpoint, the call fails and changes nothing.
 ///
 /// Statuses as for etcd_auth_enable.
 /// ETCD_ERR_INVALID_ARGUMENT: client, user or password is NULL or empty, or the name contains "/" or is "." or "..".
@@ -194,7 +197,7 @@ unsafe fn change_password(user: *const c_char, password: *const c_char) -> Resul
 }
 
 /// Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
-/// old password, including this client if it changed its own.
+/// old password, including this client if it changed its own. During an upgrade from 3.4, see etcd_auth_user_add.
 ///
 /// Statuses as for etcd_auth_user_add.
 /// ETCD_ERR_AUTH: the user does not exist (etcd_error_is_user_not_found, HTTP 404), or "Insufficient credentials"

@@ -158,6 +158,7 @@ pub const ETCD_DOWNGRADE_CANCEL: etcd_downgrade_action = 2;
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, action is unknown, or version is NULL where it is needed.
 /// ETCD_ERR_API: also ETCD_API_DOWNGRADE_VERSION_FORMAT, ETCD_API_DOWNGRADE_TARGET_VERSION,
 /// ETCD_API_DOWNGRADE_IN_PROCESS, ETCD_API_NO_INFLIGHT_DOWNGRADE and ETCD_API_CLUSTER_VERSION_UNAVAILABLE.
+/// ETCD_ERR_UNSUPPORTED: a downgrade to 3.3 was to start in a cluster of version 3.4, whose members on 3.4 would crash.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_maintenance_downgrade(
     client: *mut etcd_client,

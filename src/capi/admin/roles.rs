@@ -357,7 +357,8 @@ unsafe fn bound(
 ///
 /// Statuses as for etcd_auth_enable.
 /// ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, role or a single key is empty, or the permission is unknown.
-/// ETCD_ERR_AUTH: ETCD_API_ROLE_NOT_FOUND, or ETCD_API_PERMISSION_DENIED without the role root.
+/// ETCD_ERR_AUTH: ETCD_API_ROLE_NOT_FOUND, ETCD_API_PERMISSION_DENIED without the role root, or
+/// ETCD_API_INVALID_AUTH_MANAGEMENT if the range does not end after its start.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_grant_range(
     client: *mut etcd_client,

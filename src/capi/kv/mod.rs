@@ -192,8 +192,16 @@ pub unsafe extern "C" fn etcd_kv_delete_async(
 /// A transaction without a put or delete in any branch is a read, and may be retried. Any other is a write, as for
 /// etcd_kv_put.
 ///
-/// Do not delete and put the same key in one branch. If the delete covers all keys from some key on, as with
-/// etcd_kv_delete_options_set_from_key, etcd does not refuse that, and can later lose the key and crash.
+/// etcd refuses a branch that deletes and puts the same key, unless the delete covers all keys from some key on, as
+/// with etcd_kv_delete_options_set_from_key. It can then later lose the key and crash. So such a delete leaves out the
+/// keys that are certain to be put after it. The response is the same, but those keys keep their create revision, their
+/// version counts on, and watchers see only the put. The transaction is sent unchanged, with a warning in the log, if a
+/// put depends on a nested comparison or precedes the delete, if an operation in between sees its key, if the user may
+/// not read the key, or if there is no room: by default etcd has room for 98 puts.
+///
+/// The user needs the permissions for all operations, also in nested transactions and in branches that do not run. For
+/// a client with a user, it takes another round trip to check those for a nested write, and for a get of a range in a
+/// write.
 ///
 /// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
 /// ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.

@@ -21,6 +21,7 @@ use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
 use crate::v3::Api;
+use crate::v3::beside_3_4::HarmTo34;
 use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
@@ -73,7 +74,9 @@ pub async fn is_enabled(api: &Api) -> Result<bool> {
 }
 
 pub async fn revision(api: Api) -> Result<u64> {
-    match Subject::default().read::<AuthStatusResponse>(&api, method::AUTH_STATUS, &AuthEmptyRequest {}).await {
+    let mut request = Request::new(method::AUTH_STATUS, &AuthEmptyRequest {}, Effect::Read)?;
+    request.harm_to_3_4 = Some(HarmTo34::Crash);
+    match Subject::default().send::<AuthStatusResponse>(&api, request).await {
         Ok(status) => Ok(status.response.auth_revision),
         Err(error) if error.status() == Status::ApiNotServed => {
             Err(Error::new(Status::Unsupported, "the revision of users and roles needs etcd 3.5 or newer"))

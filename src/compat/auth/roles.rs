@@ -8,6 +8,7 @@ use super::{ROOT, Subject, refused_by_v2, with_partial_changes};
 use crate::cluster::call::Answered;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
+use crate::common::status::Status;
 use crate::types::kv::range::{UNBOUNDED, prefix_end};
 use crate::types::role::{Permission, RangePermission, RolePrefixes};
 use crate::v3::Api;
@@ -246,6 +247,13 @@ impl KeyRange {
 
 pub async fn grant_range(api: Api, role: String, granted: RangePermission) -> Result<()> {
     let RangePermission { key, range_end, permission } = granted;
+    // Only newer members refuse this, so that older ones beside them would have other roles from then on.
+    let has_keys = !key.is_empty() && (range_end.is_empty() || range_end == UNBOUNDED || key < range_end);
+    if !has_keys {
+        let text =
+            "etcdserver: invalid auth management: the range of the permission has no keys; let it end after its start";
+        return Err(Error::new(Status::Auth, text).with_api_code(RefusalCode::InvalidAuthManagement.number()));
+    }
     let perm = Some(messages::Permission { perm_type: to_v3_permission(permission).into(), key, range_end });
     let request = AuthRoleGrantPermissionRequest { name: role, perm };
     Subject { user: "", role: &request.name }.write(&api, method::ROLE_GRANT_PERMISSION, &request).await

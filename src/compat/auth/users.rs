@@ -2,20 +2,21 @@
 
 use super::{Subject, refused_by_v2, roles, with_partial_changes};
 use crate::cluster::call::Answered;
-use crate::common::error::{Error, Result};
+use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::v3::Api;
+use crate::v3::beside_3_4::HarmTo34;
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::request::Request;
 use crate::v3::wire::messages::{
-    AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthUserGrantRoleRequest, AuthUserPasswordRequest,
-    AuthUserRevokeRoleRequest, StatusRequest, StatusResponse, UserAddOptions,
+    AuthDoneResponse, AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthUserGrantRoleRequest,
+    AuthUserPasswordRequest, AuthUserRevokeRoleRequest, StatusRequest, StatusResponse, UserAddOptions,
 };
 use crate::v3::wire::method;
 
 /// Needs only one request, because the server refuses an existing user.
 pub async fn add(api: Api, user: String, password: String) -> Result<()> {
-    let request = AuthUserPasswordRequest { name: user, password, options: None };
-    Subject { user: &request.name, role: "" }.write(&api, method::USER_ADD, &request).await
+    send_password(&api, method::USER_ADD, user, password).await
 }
 
 /// Checks the version first: an older etcd would ignore the option, and let anybody log in with an empty password.
@@ -32,8 +33,15 @@ pub async fn add_without_password(api: Api, user: String) -> Result<()> {
 }
 
 pub async fn change_password(api: Api, user: String, password: String) -> Result<()> {
-    let request = AuthUserPasswordRequest { name: user, password, options: None };
-    Subject { user: &request.name, role: "" }.write(&api, method::USER_CHANGE_PASSWORD, &request).await
+    send_password(&api, method::USER_CHANGE_PASSWORD, user, password).await
+}
+
+async fn send_password(api: &Api, method: &'static str, user: String, password: String) -> Result<()> {
+    let message = AuthUserPasswordRequest { name: user, password, options: None };
+    let mut request = Request::new(method, &message, Effect::OneShotWrite)?;
+    request.harm_to_3_4 = Some(HarmTo34::EmptyPassword);
+    Subject { user: &message.name, role: "" }.send::<AuthDoneResponse>(api, request).await?;
+    Ok(())
 }
 
 pub async fn remove(api: Api, user: String) -> Result<()> {

@@ -6,18 +6,21 @@ use bytes::Bytes;
 
 use super::decode::{Decoder, malformed};
 use super::encode::Layout;
+use super::replacement::Replacement;
 use super::request::{KvRequest, Rewrite};
 use super::{leases, receipt};
 use crate::cluster::config::Config;
 use crate::cluster::policy::{Length, Policy, Source};
-use crate::common::error::{Error, Result, ServerError};
+use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
+use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::rt::future::boxed_cold;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::{EndpointAttempt, decode_error};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::{DecodeError, index};
 use crate::v3::wire::describe;
 use crate::v3::wire::method;
@@ -26,6 +29,13 @@ use crate::v3::{Api, endpoint_attempt};
 /// Runs a key-value call at the client's endpoints.
 pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     record_native_call(api);
+    if let Some(replacement) = &request.replacement {
+        return boxed_cold(|| run_replacement(api, request, replacement)).await;
+    }
+    run_as_is(api, request).await
+}
+
+async fn run_as_is(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     if !request.leases.is_empty() {
         return boxed_cold(|| leases::run_with_leases(api, request)).await;
     }
@@ -33,6 +43,35 @@ pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
         return boxed_cold(|| async { receipt::send(&api.clone().with_shared_deadline(), request).await }).await;
     }
     api.run(request).await?.try_into()
+}
+
+/// The call succeeds whenever the caller's own transaction would, so that one is sent if the split one cannot be.
+async fn run_replacement(api: &Api, request: &KvRequest, replacement: &Replacement) -> Result<Box<KvResponse>> {
+    let api = &api.clone().with_shared_deadline();
+    if let Replacement::Split(split) = replacement {
+        match run_as_is(api, &split.request).await {
+            Ok(mut response) => {
+                split.join_pieces(&mut response.root).map_err(|error| error.with_outcome(Outcome::MaybeApplied))?;
+                return Ok(response);
+            }
+            Err(error) if may_be_due_to_split(&error) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    let result = run_as_is(api, request).await;
+    if !result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
+        const WARNING: &str = "a transaction deletes a range without an end and then puts a key in it, and could not be \
+            split around that key; etcd can lose the key and crash if it compacts at that revision, so commit the delete and the put apart";
+        api.config().log.write(Level::Warn, WARNING);
+    }
+    result
+}
+
+/// The pieces take room, may be nested, and need the right to read the keys that are put.
+fn may_be_due_to_split(error: &Error) -> bool {
+    use RefusalCode::{DuplicateKey, PermissionDenied, RequestTooLarge, TooManyOps};
+    let is_refused = [TooManyOps, RequestTooLarge, PermissionDenied, DuplicateKey].iter().any(|code| code.is_in(error));
+    error.outcome() == Outcome::NotApplied && (is_refused || error.status() == Status::Unsupported)
 }
 
 pub fn record_native_call(api: &Api) {
@@ -58,14 +97,24 @@ impl Procedure for KvRequest {
             if let Some(feature) = self.needs {
                 boxed_cold(|| attempt.require(feature)).await?;
             }
-            let message =
-                attempt.send_if(self.read_set.as_deref(), self.method(), self.message.clone(), self.effect).await?;
+            let read_set = self.read_set.as_deref();
+            let message = if self.members_may_disagree(attempt.api) {
+                boxed_cold(|| attempt.send_agreed_txn(read_set, &self.message, self.effect)).await?
+            } else {
+                attempt.send_if(read_set, self.method(), self.message.clone(), self.effect).await?
+            };
             Ok(Value::Kv(Box::new(self.result(message, attempt.api.config(), attempt.endpoint.url())?)))
         })
     }
 }
 
 impl KvRequest {
+    /// The transactions of several calls are nested in one only if all members check their rights.
+    fn members_may_disagree(&self, api: &Api) -> bool {
+        let is_own_txn = self.kind == PartKind::Txn && self.effect.is_write() && !self.nests_calls;
+        is_own_txn && (self.nesting > 0 || self.reads_the_past || api.has_user())
+    }
+
     /// Sends a read whose response may have at most `max_response` bytes.
     pub async fn send_limited(
         &self,

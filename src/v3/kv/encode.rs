@@ -1,7 +1,7 @@
 //! Encodes the requests of the KV service from borrowed arguments. The field numbers are those of `v3/wire/etcd.proto`.
 //!
-//! In a fenced transaction neither branch may run without the lock, which takes a second level. But before 3.4.42,
-//! 3.5.28 and 3.6.9 etcd checks no permissions below the first, so as much as possible stays there.
+//! In a fenced transaction neither branch may run without the lock, which takes a second level. But the rights for
+//! nested writes take another request (see `v3/agreed_txn.rs`), so as much as possible stays at the first.
 
 use std::slice;
 

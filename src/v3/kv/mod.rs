@@ -6,7 +6,8 @@
 //! the protobuf fields of `wire/writer.rs` and `wire/reader.rs`. They replace prost here, which would copy each
 //! argument and count a reference for each key and value. `leases.rs` grants and revokes the leases of puts with a TTL.
 //! `receipt.rs` sends a write through `v3/receipts`. `combined.rs` makes the transactions of `v3/batch`, and
-//! `footprint.rs` tells which transactions can be nested in one.
+//! `footprint.rs` tells which transactions can be nested in one. `replacement.rs` splits a delete that would make etcd
+//! lose a key.
 
 mod call;
 mod combined;
@@ -15,6 +16,7 @@ mod encode;
 mod footprint;
 mod leases;
 mod receipt;
+mod replacement;
 mod request;
 
 pub use self::call::{record_native_call, run};

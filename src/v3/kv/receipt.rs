@@ -18,7 +18,7 @@ const STEP_SIZE: usize = 2 << 10;
 
 impl KvRequest {
     /// Gives a put, a delete or a transaction that writes a receipt in `range`.
-    pub fn with_receipt(self, range: Option<&ReceiptRange>) -> Result<KvRequest> {
+    pub fn with_receipt(mut self, range: Option<&ReceiptRange>) -> Result<KvRequest> {
         let Some(range) = range.filter(|_| self.effect.is_write() && self.kind != PartKind::Compact) else {
             return Ok(self);
         };
@@ -29,7 +29,11 @@ impl KvRequest {
         memory::check_available(self.steps.saturating_mul(STEP_SIZE), "a transaction")?;
         let mut write = Write::new(self.kind, &self.message, range.clone())?;
         write.nests_calls = self.nests_calls;
-        Ok(KvRequest { receipt_write: Some(Box::new(write)), ..self })
+        self.receipt_write = Some(Box::new(write));
+        if let Some(replacement) = self.replacement.take() {
+            self.replacement = Some(replacement.with_receipt(range));
+        }
+        Ok(self)
     }
 }
 

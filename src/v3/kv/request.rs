@@ -7,6 +7,7 @@ use super::combined::SingleKey;
 use super::encode;
 use super::encode::{Layout, Steps};
 use super::leases::NewLease;
+use super::replacement::{Replacement, is_delete_without_end};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::memory;
 use crate::common::status::Status;
@@ -67,6 +68,12 @@ pub struct KvRequest {
     /// Whether it compares a range, other than for a fence, or reads at a given revision. To rebuild its response, any
     /// number of keys must then be read, or a revision that may be compacted by now.
     pub(super) is_hard_to_rebuild: bool,
+    /// Whether it has a get at a given revision.
+    pub(super) reads_the_past: bool,
+    has_delete_without_end: bool,
+    /// Whether a put follows such a delete.
+    may_be_replacement: bool,
+    pub(super) replacement: Option<Replacement>,
 }
 
 impl KvRequest {
@@ -89,6 +96,10 @@ impl KvRequest {
             single_key: None,
             nests_calls: false,
             is_hard_to_rebuild: false,
+            reads_the_past: false,
+            has_delete_without_end: false,
+            may_be_replacement: false,
+            replacement: None,
         }
     }
 
@@ -110,6 +121,18 @@ impl KvRequest {
                 encode::compaction(*revision, *physical)
             }
         }?;
+        if request.may_be_replacement
+            && let KvCall::Commit(txn) = call
+        {
+            request.replacement = Replacement::of(txn, namespace)?;
+        }
+        Ok(request)
+    }
+
+    /// Like `new`, but does not look for a replacement.
+    pub(super) fn commit_as_is(txn: &Txn, namespace: &Namespace) -> Result<KvRequest> {
+        let mut request = KvRequest::empty(namespace);
+        request.message = request.encode_commit(txn, namespace)?;
         Ok(request)
     }
 
@@ -213,6 +236,9 @@ impl KvRequest {
             Action::Compare(..) => !range.is_single(),
             Action::Get(query) => query.revision != 0,
         };
+        self.reads_the_past |= matches!(action, Action::Get(query) if query.revision != 0);
+        self.has_delete_without_end |= is_delete_without_end(*action, range);
+        self.may_be_replacement |= self.has_delete_without_end && matches!(action, Action::Put(_));
         let kind = match action {
             Action::Compare(..) => return Ok(None),
             Action::Get(_) => PartKind::Get,

@@ -63,6 +63,7 @@ pub async fn deliver_once(api: &Api, write: &Write, needs: Option<Feature>) -> R
     let Some(txn) = write.without_receipt() else { return Ok(None) };
     let mut request = Request::new(method::TXN, &txn, Effect::OneShotWrite)?;
     request.needs = needs;
+    request.members_may_disagree = true;
     let Answered { response, endpoint, .. } = api.send(&request, None).await?;
     let response =
         write.as_asked(&write.txn, response).ok_or_else(|| unexpected(api, &endpoint, Effect::OneShotWrite))?;
@@ -187,7 +188,7 @@ impl<'a> Delivery<'a> {
             let needs = self.needs.max((layout != Layout::Flat).then_some(Feature::NestedTransaction));
             let mut request = Request::new(method::TXN, &txn, Effect::IdempotentWrite)?;
             request.needs = needs.max(keeps_lease.then_some(Feature::IgnoreValueOrLease));
-            request.permission_checks = self.write.permission_checks(layout);
+            request.members_may_disagree = !self.write.nests_calls;
             request.read_set = self.read_set;
             let result = self.api.send(&request, Some(&mut self.retries)).await;
             let has_late_copy = result.as_ref().map_or_else(Error::outcome, |one| one.outcome) != Outcome::NotApplied;

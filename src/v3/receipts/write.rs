@@ -1,7 +1,8 @@
 //! Turns a put, delete or transaction into the transaction that also advances a receipt, and converts the response back.
 //!
 //! Two of etcd's rules shape it. A branch cannot both put and delete a key, so a delete leaves out the range of the
-//! receipts. And older servers check no permissions in nested transactions, so as much as possible stays at the top.
+//! receipts. And the rights for nested writes take another request (see `v3/agreed_txn.rs`), so as much as possible stays at
+//! the top.
 
 use std::ops::Range;
 
@@ -94,9 +95,7 @@ impl Write {
         let mark = |operations: &[RequestOp], branches: &str| self.mark(operations, branches, receipt, lease);
         let TxnRequest { compare, success, failure } = &self.txn;
         if compare.is_empty() {
-            let mut txn = if_unchanged(receipt, mark(success, "t"));
-            txn.failure.extend(self.read_of_previous_value());
-            return (txn, Layout::Flat);
+            return (if_unchanged(receipt, mark(success, "t")), Layout::Flat);
         }
         let txn = TxnRequest {
             compare: compare.iter().cloned().chain([is_unchanged(receipt)]).collect(),
@@ -114,15 +113,6 @@ impl Write {
         let TxnRequest { compare, success, failure } = &self.txn;
         let (success, failure) = (self.sparing_receipts(success), self.sparing_receipts(failure));
         Some(TxnRequest { compare: compare.clone(), success, failure }).filter(|txn| *txn != self.txn)
-    }
-
-    /// Older servers check the permission to read a previous value only outside transactions.
-    fn read_of_previous_value(&self) -> Option<RequestOp> {
-        let put = requests(&self.txn.success).find_map(|request| match request {
-            RequestPut(put) if self.kind == PartKind::Put && put.prev_kv => Some(put),
-            _ => None,
-        })?;
-        Some(operation(RequestRange(RangeRequest { key: put.key.clone(), count_only: true, ..Default::default() })))
     }
 
     /// Adds the put of the receipt to a branch. If that is just another transaction, as with a fence, the put goes into
@@ -164,25 +154,6 @@ impl Write {
         let before = (delete.key < start).then(|| DeleteRangeRequest { range_end: start.clone(), ..delete.clone() });
         let goes_on = delete.range_end == UNBOUNDED || delete.range_end > end;
         before.into_iter().chain(goes_on.then(|| DeleteRangeRequest { key: end.clone(), ..delete.clone() })).collect()
-    }
-
-    /// Transactions whose operations never run, but are at the top, where every server checks their permissions.
-    pub(super) fn permission_checks(&self, layout: Layout) -> Vec<TxnRequest> {
-        let TxnRequest { compare, success, failure } = &self.txn;
-        let check = |operations: &[RequestOp]| {
-            let key = compare.first().map(|first| first.key.clone()).unwrap_or_default();
-            let never = comparison(key, CompareResult::Less, 0);
-            TxnRequest { compare: [compare, &[never][..]].concat(), success: operations.to_vec(), failure: Vec::new() }
-        };
-        // A comparison needs the same permission as a get, and what was nested before was not checked before.
-        let is_checked = |request: &Request| match request {
-            RequestRange(get) => compare.iter().any(|one| one.key == get.key && one.range_end == get.range_end),
-            RequestTxn(_) => true,
-            RequestPut(_) | RequestDeleteRange(_) => false,
-        };
-        let then = (layout == Layout::Nested).then(|| check(success));
-        let otherwise = (layout != Layout::Flat && !requests(failure).all(is_checked)).then(|| check(failure));
-        then.into_iter().chain(otherwise).collect()
     }
 
     /// Returns None if the response does not fit the request.

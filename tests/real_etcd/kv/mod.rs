@@ -19,6 +19,7 @@ mod namespaces;
 mod receipt_format;
 mod receipts;
 mod registrations;
+mod replacements;
 mod responses;
 mod sessions;
 mod store;

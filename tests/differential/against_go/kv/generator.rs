@@ -67,7 +67,7 @@ impl Generator {
             self.namespace = self.pick(NAMESPACES).into();
         }
         self.deletes_ranges = self.one_in(4);
-        let operation = match self.rng.u8(..100) {
+        let mut operation = match self.rng.u8(..100) {
             0..30 => Operation::Get(self.get()),
             30..53 => Operation::Put(self.put()),
             53..57 => Operation::Delete(self.delete()),
@@ -76,6 +76,7 @@ impl Generator {
             96..98 => Operation::Compact { revision: self.revision_to_compact(), physical: self.rng.bool() },
             _ => self.near_a_limit(),
         };
+        avoid_replacement(&mut operation);
         self.may_put_deleted_key = self.deletes_ranges && matches!(operation, Operation::Txn(_));
         Call { namespace: self.namespace.clone(), operation, as_future: self.one_in(4) }
     }
@@ -232,4 +233,21 @@ impl Generator {
     fn pick<T: Copy, const N: usize>(&mut self, choices: [T; N]) -> T {
         choices[self.rng.usize(..N)]
     }
+}
+
+/// Turns the puts that follow a delete without an end into gets. The library splits the delete around such a put, so that the
+/// key keeps its version, unlike with Go. `real_etcd::kv::replacements` tests that.
+fn avoid_replacement(txn: &mut Operation) {
+    let mut has_delete_without_end = false;
+    txn.visit(&mut |operation| match operation {
+        Operation::Delete(Delete { range, .. }) => {
+            let is_last_prefix = range.prefix && range.key.0.iter().all(|byte| *byte == 0xff);
+            let ends_at_zero = range.end.as_ref().is_some_and(|end| end.0 == b"\0");
+            has_delete_without_end |= range.from_key || is_last_prefix || ends_at_zero;
+        }
+        Operation::Put(put) if has_delete_without_end => {
+            *operation = Operation::Get(Get { range: Range::single(put.key.clone()), ..Get::default() });
+        }
+        _ => {}
+    });
 }

@@ -6,7 +6,7 @@ use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Future, KvDelete, KvGet, KvPut, Txn};
 use etcd_test_simulation::etcd::Treatment::*;
-use etcd_test_simulation::etcd::messages::request_op::Request::{RequestPut, RequestTxn};
+use etcd_test_simulation::etcd::messages::request_op::Request::{RequestPut, RequestRange, RequestTxn};
 use etcd_test_simulation::etcd::messages::{RangeRequest, TxnRequest};
 use etcd_test_simulation::etcd::{Refusal, Request, Version};
 use etcd_test_simulation::machine::now;
@@ -46,8 +46,13 @@ fn batches_since(world: &World, since: Duration) -> Vec<TxnRequest> {
     txns.map(decode::<TxnRequest>).filter(|txn| calls_in(txn) > 0).collect()
 }
 
+/// Every call of a batch writes, unlike the nested transaction that checks the revision of a lone call's get.
 fn calls_in(batch: &TxnRequest) -> usize {
-    batch.success.iter().filter(|operation| matches!(operation.request, Some(RequestTxn(_)))).count()
+    let only_reads = |txn: &TxnRequest| {
+        txn.success.iter().chain(&txn.failure).all(|operation| matches!(operation.request, Some(RequestRange(_))))
+    };
+    let nested = batch.success.iter().filter_map(|operation| operation.request.as_ref());
+    nested.filter(|request| matches!(request, RequestTxn(txn) if !only_reads(txn))).count()
 }
 
 /// The number of calls in each batch that `act` causes.

@@ -1,0 +1,136 @@
+//! Sends a transaction that writes, so that all members apply it or none does.
+//!
+//! Every member applies what passes through Raft's log, and decides by itself whether to refuse it. One that decides
+//! differently has other keys from then on, and no client is told. `txn_survey.rs` finds what some members would overlook.
+//! That is shown in an *addition* to the transaction, which changes neither its effect nor its result. For the rights that no
+//! addition can show cheaply, `rights.rs` asks beforehand. That takes a round trip, and misses a right that is revoked in
+//! between. The keys API needs neither, because it builds its transactions with `compat/txn.rs`.
+
+use bytes::Bytes;
+use prost::Message;
+
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use super::features::Feature;
+use super::read_set::ReadSet;
+use super::refusal_code::RefusalCode;
+use super::rights::{Right, comparison_that_reads, copy};
+use super::txn_survey::{Keys, PastRead, Survey};
+use super::wire::messages::request_op::Request::{RequestRange, RequestTxn};
+use super::wire::messages::{RangeRequest, RequestOp, TxnRequest};
+use super::wire::method;
+use super::wire::reader::{Field, Reader};
+use crate::common::error::{self, Effect};
+use crate::common::memory;
+use crate::common::status::Status;
+use crate::net::grpc::message::PREFIX_LEN;
+use crate::types::kv::txn::MAX_OPERATIONS;
+
+impl EndpointAttempt<'_> {
+    /// Like `send_if`, for a transaction that writes. `txn` has its gRPC prefix.
+    pub async fn send_agreed_txn(&self, read_set: Option<&ReadSet>, txn: &Bytes, effect: Effect) -> Result<Bytes> {
+        let send = |message| self.send_if(read_set, method::TXN, message, effect);
+        let survey = Survey::of(txn.get(PREFIX_LEN..).unwrap_or_default())?;
+        let compared = self.ask_for_rights_or_compare(&survey).await?;
+        let addition = self.addition(&survey, compared).await?;
+        if addition == TxnRequest::default() {
+            return send(txn.clone()).await;
+        }
+        match send(joined(txn, &addition)?).await {
+            Ok(response) => Ok(without_added_part(response, &addition)),
+            Err(AttemptError::Refused(refusal)) => match RefusalCode::of(&refusal) {
+                // etcd has no room for the addition.
+                Some(RefusalCode::TooManyOps | RefusalCode::RequestTooLarge) => {
+                    self.require_right(Right::Read, compared).await?;
+                    send(txn.clone()).await
+                }
+                // kine takes only a few forms of transactions, and has neither members nor users.
+                None => send(txn.clone()).await,
+                Some(_) => Err(AttemptError::Refused(refusal)),
+            },
+            Err(attempt_error) => Err(attempt_error),
+        }
+    }
+
+    /// Returns the keys whose right to read is left to comparisons.
+    async fn ask_for_rights_or_compare<'s>(&self, survey: &'s Survey<'s>) -> Result<&'s [Keys<'s>]> {
+        if !self.api.has_user() {
+            // Such a client has all rights or none, so any one stands for all.
+            return Ok(if survey.shows_a_right() { &[] } else { survey.any_written_key.as_slice() });
+        }
+        self.require_right(Right::Read, &survey.large_reads).await?;
+        self.require_right(Right::Write, &survey.writes).await?;
+        if survey.small_reads.len() > MAX_OPERATIONS {
+            self.require_right(Right::Read, &survey.small_reads).await?;
+            return Ok(&[]);
+        }
+        Ok(&survey.small_reads)
+    }
+
+    async fn addition(&self, survey: &Survey<'_>, compared: &[Keys<'_>]) -> Result<TxnRequest> {
+        let mut addition = TxnRequest::default();
+        for keys in compared {
+            addition.compare.push(comparison_that_reads(keys)?);
+        }
+        let has_past_reads = !survey.past_reads_of_then.is_empty() || !survey.past_reads_of_else.is_empty();
+        if has_past_reads && self.can_nest().await? {
+            addition.success.extend(check_of_revisions(&survey.past_reads_of_then)?);
+            addition.failure.extend(check_of_revisions(&survey.past_reads_of_else)?);
+        }
+        Ok(addition)
+    }
+
+    async fn can_nest(&self) -> Result<bool> {
+        match self.require(Feature::NestedTransaction).await {
+            Err(AttemptError::Answered(error)) if error.status() == Status::Unsupported => Ok(false),
+            result => result.map(|()| true),
+        }
+    }
+}
+
+/// A get at a compacted or future revision fails its transaction, but only at the members that have not dropped it. None
+/// drops a nested get.
+fn check_of_revisions(reads: &[PastRead<'_>]) -> error::Result<Option<RequestOp>> {
+    let Some(oldest) = reads.iter().min_by_key(|read| read.revision) else { return Ok(None) };
+    let newest = reads.iter().max_by_key(|read| read.revision).unwrap_or(oldest);
+    let mut check = TxnRequest::default();
+    for read in [oldest, newest] {
+        let get =
+            RangeRequest { key: copy(read.key)?, revision: read.revision, count_only: true, ..Default::default() };
+        check.success.push(RequestOp { request: Some(RequestRange(get)) });
+    }
+    Ok(Some(RequestOp { request: Some(RequestTxn(check)) }))
+}
+
+/// In protobuf, the lists of two messages are joined by joining their bytes.
+fn joined(txn: &Bytes, addition: &TxnRequest) -> error::Result<Bytes> {
+    let total_len = txn.len() + addition.encoded_len();
+    let mut message = memory::vec_with_capacity(total_len, "a request")?;
+    message.extend_from_slice(txn);
+    addition.encode_raw(&mut message);
+    if let Some([_, length @ ..]) = message.first_chunk_mut::<PREFIX_LEN>() {
+        *length = ((total_len - PREFIX_LEN) as u32).to_be_bytes();
+    }
+    Ok(message.into())
+}
+
+/// Cuts off the last part of the response if that belongs to the addition.
+fn without_added_part(mut response: Bytes, addition: &TxnRequest) -> Bytes {
+    const SUCCEEDED: u64 = 2;
+    const RESPONSES: u64 = 3;
+    let Some(mut reader) = Reader::new(&response) else { return response };
+    let mut added = &addition.failure;
+    let mut start_of_last_part = response.len();
+    loop {
+        let position = reader.span().start as usize;
+        match reader.field() {
+            Some((SUCCEEDED, Field::Number(1))) => added = &addition.success,
+            Some((RESPONSES, _)) => start_of_last_part = position,
+            Some(_) => {}
+            None => break,
+        }
+    }
+    if !added.is_empty() {
+        response.truncate(start_of_last_part);
+    }
+    response
+}
