@@ -19,7 +19,8 @@ CI_BUILDS := $(call TOGETHER,build-for-more more-tools newest-etcd)
 CI_lint := check-texts $(call TOGETHER,lint-rust more-tools lint-scripts:slow staged-debug) check-docs:slow
 CI_core := more-tools build-for-more staged-debug $(call TOGETHER,test-simulation test-commands) test-other-suites:slow test-scripted:slow
 CI_clusters := $(CI_BUILDS) newest-v2-etcd:idle $(call TOGETHER,faults:slow differential:slow) test-proxies:slow:newest newest-v2-etcd \
-	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-newest-v2 test-catalogue:slow test-store:newest)
+	$(call TOGETHER,test-real-etcd:slow test-real-etcd:quick:newest test-newest-v2 test-catalogue:slow test-store:newest) \
+	staged-debug test-mixed-clusters:slow
 CI_packages := $(call TOGETHER,staged-debug more-tools newest-etcd) \
 	$(call TOGETHER,check-released:slow test-go:slow test-python:slow test-ruby:slow test-python-switching:slow check-cpp:slow \
 		test-hosts:slow test-cpp-switching:slow check-etcdc:slow test-go-switching:slow)
@@ -39,7 +40,7 @@ RELEASE_CHECK := $(CI_ALL) $(call TOGETHER,staged check-types) $(OPTIMISED) $(ca
 	$(call TOGETHER,released-c test-go-race)
 
 # The second list: a job runs if a file of its subject has changed. Subjects are paths as git takes them.
-SUBJECT_JOBS := cpp go python ruby-ffi ruby-fiddle etcdc mixed-releases miri stress decoders watches proxies counter systems
+SUBJECT_JOBS := cpp go python ruby-ffi ruby-fiddle etcdc mixed-releases mixed-clusters miri stress decoders watches proxies counter systems
 SUBJECT_cpp := bindings/cpp bindings/etcd-cpp-api
 LONG_cpp := check-cpp test-cpp-switching released-cpp
 SUBJECT_go := bindings/go
@@ -54,6 +55,8 @@ SUBJECT_etcdc := cli src/compat/keys
 LONG_etcdc := check-etcdc test-migration released-etcdc
 SUBJECT_mixed-releases := src/compat
 LONG_mixed-releases := test-mixed-releases test-mixed-releases:newest
+SUBJECT_mixed-clusters := src/v3 src/compat src/recipes cli/migrate
+LONG_mixed-clusters := test-mixed-clusters
 SUBJECT_miri := src/ffi src/rt
 LONG_miri := miri
 SUBJECT_stress := src/ffi src/rt

@@ -42,6 +42,15 @@ valgrind: staged-debug ## test-more: The C tests under valgrind: any leak or err
 	@scripts/install-missing valgrind
 	@$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" memcheck
 
+.PHONY: test-mixed-clusters
+test-mixed-clusters: MIXED_PROGRAMS = $(DEBUG_STAGE)-mixed-clusters
+test-mixed-clusters: staged-debug ## test-more: Every call leaves the members alike while 3.4 is upgraded to 3.5 (and for three more pairs)
+	@scripts/install-missing gcc python3-venv
+	@mkdir -p "$(MIXED_PROGRAMS)"
+	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; \
+		$(CC) -std=c11 cli/*.c cli/ctl/*.c cli/migrate/*.c $$(pkg-config --cflags --libs etcd_client) -lm -pthread -o "$(MIXED_PROGRAMS)/etcdc"
+	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; PATH="$(MIXED_PROGRAMS):$$PATH" bindings/python/tests/run ../../tests/mixed_clusters
+
 # CI runs none of these.
 
 .PHONY: old-etcds
