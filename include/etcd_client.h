@@ -304,6 +304,11 @@ typedef int32_t etcd_outcome;
  */
 #define ETCD_LANGUAGE_ETCDC 5
 
+/**
+ * The same advice as ETCD_LANGUAGE_PYTHON. The Python package has used it since 0.6.0: see etcd_config_set_log_language.
+ */
+#define ETCD_LANGUAGE_PYTHON_0_6 306
+
 #ifdef __cplusplus
 extern "C" {
 #endif // __cplusplus
@@ -5294,9 +5299,14 @@ etcd_status etcd_config_set_log_on_queue(struct etcd_config *config,
 /**
  * Sets the language in whose words log messages give advice; see etcd_error_message_in. Default: ETCD_LANGUAGE_C.
  *
+ * ETCD_LANGUAGE_PYTHON also tells the library that its caller is a Python package up to 0.5.0. Such a client still gives
+ * no directory a TTL over v3, because that package cannot handle the refusals of writes inside one.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the language is unknown.
  */
-ETCD_API etcd_status etcd_config_set_log_language(struct etcd_config *config, etcd_language language);
+ETCD_API
+etcd_status etcd_config_set_log_language(struct etcd_config *config,
+                                         etcd_language language);
 
 /**
  * Calls `before` and `after` around each call that sends requests and has valid arguments, for tracing. Either may be

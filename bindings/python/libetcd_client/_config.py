@@ -50,7 +50,7 @@ def describe(config: Handle) -> str:
 
 def new_config(endpoints: Union[Endpoints, Environment], settings: Settings, log: Optional[Log]) -> Handle:
     config: Handle = lib.etcd_config_new()
-    check(lib.etcd_config_set_log_language(config, _constants.LANGUAGE_PYTHON))
+    check(lib.etcd_config_set_log_language(config, _constants.LANGUAGE_PYTHON_0_6))
     if settings.get("hook") is not None:
         _hook_notes.install(config)
     if log is not None:
