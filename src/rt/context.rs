@@ -98,7 +98,9 @@ impl Context {
     pub(super) fn with_ownership(parent: Option<&Context>, ownership: &Ownership, is_kept: bool) -> Context {
         let mut context = Context::new(parent);
         if let Some(node) = Arc::get_mut(&mut context.0) {
-            (node.ownership, node.is_ownership_kept, node.has_ownership) = (Some(ownership.clone()), is_kept, true);
+            node.ownership = Some(ownership.clone());
+            node.is_ownership_kept = is_kept;
+            node.has_ownership = true;
         }
         ownership.add_dependent(context.0.clone());
         context

@@ -13,8 +13,9 @@ use crate::rt::ownership::Loss;
 use crate::v3::Api;
 use crate::v3::lock_queue::{EntryKey, Section};
 
-/// It counts from the request that has found the entry, which makes up for the round trip of a holder's read.
-const DELAY: Duration = Duration::from_millis(50);
+/// The time from the request that found a lock's entry until we watch that entry.
+/// Most locks are released sooner, and need no watch.
+const WATCH_DELAY: Duration = Duration::from_millis(50);
 
 pub struct EntryWatch {
     deletions: Box<Changes>,
@@ -28,7 +29,7 @@ impl EntryWatch {
     /// A request that was sent at the uptime `asked_at` has found the entry at revision `seen`. Sends nothing.
     pub fn new(api: &Api, key: &EntryKey, seen: i64, asked_at: Duration) -> Result<EntryWatch> {
         let deletions = Changes::deletions(api, key.bytes(), seen)?.asked_at(asked_at);
-        let starts_at = (asked_at + DELAY).checked_sub(clock::uptime()).map(|left| clock::read() + left);
+        let starts_at = (asked_at + WATCH_DELAY).checked_sub(clock::uptime()).map(|left| clock::read() + left);
         Ok(EntryWatch { deletions, seen, starts_at })
     }
 
