@@ -192,11 +192,12 @@ impl Client {
             Queue::General(_) | Queue::Native(_) => None,
         };
         // The request timeout starts only when the call runs, so the wait for a lane gets the same limit separately.
-        let after_timeout = || clock::read().checked_add(self.cluster.config.request_timeout?);
-        let deadline = || context.and_then(Context::deadline).or_else(after_timeout);
+        let end_of_request_timeout = || clock::read().checked_add(self.cluster.config.request_timeout?);
+        let deadline = || context.and_then(Context::deadline).or_else(end_of_request_timeout);
         let may_use_reqwest = answered_by.is_some() && self.cluster.config.carrier() == Carrier::Reqwest;
         match self.lanes.run(answered_by, may_use_reqwest, &deadline, body) {
             Ok(result) => result,
+            // No lane was available, so the background thread runs the call.
             // Permits exist to save descriptors, of which a native call needs none.
             Err(body) if matches!(queue, Queue::Native(_)) => self.background.run(|pool| body(pool.unbounded()))?,
             Err(body) => self.background.run(body)?,
@@ -206,10 +207,13 @@ impl Client {
     /// Starts a call on the background thread. Time spent waiting for admission counts toward its deadline.
     pub fn start<T: Into<Value> + 'static>(self: &Arc<Client>, call: Call<T>, pending: &PendingCall) -> Result<()> {
         let running = self.enter_async()?;
-        let (client, context, outcome_if_lost) = (self.clone(), pending.context.clone(), pending.outcome_if_lost());
-        let guard = CompleteOnDrop { pending: pending.result.clone(), outcome_if_lost };
+        let client = self.clone();
+        let context = pending.context.clone();
+        let outcome_if_lost = pending.outcome_if_lost();
+        let guard = CompleteOnDrop { result: pending.result.clone(), outcome_if_lost };
         self.spawn(|pool| {
-            let (cluster, state) = (self.cluster.clone(), self.state.clone());
+            let cluster = self.cluster.clone();
+            let state = self.state.clone();
             let admitted_call = async move {
                 let _admitted = match call.admission {
                     Admission::Queued(queue) => Some(admit(&cluster, &state.admission, Some(&context), queue).await?),
@@ -224,7 +228,7 @@ impl Client {
                     client.poison().set(&panic);
                     Err(panic.with_outcome(outcome_if_lost))
                 });
-                guard.pending.complete(result);
+                guard.result.complete(result);
                 drop(guard);
                 // Dropped after the completion, so that `close` returns only when every result has been reported.
                 drop(running);
@@ -240,7 +244,7 @@ impl Client {
         Context::for_call(parent, timeout)
     }
 
-    /// See `Call::admitted_later`.
+    /// Waits for the place of a call that was made with `Call::admitted_later`.
     pub async fn admit(&self, context: Option<&Context>) -> Result<Admitted<'_>> {
         admit(&self.cluster, &self.state.admission, context, Queue::Native(AnsweredBy::Cluster)).await
     }
@@ -266,16 +270,16 @@ async fn admit<'a>(
 
 /// Completes the result with an error if the task is dropped early, so that every call completes.
 struct CompleteOnDrop {
-    pending: Arc<PendingResult>,
+    result: Arc<PendingResult>,
     outcome_if_lost: Outcome,
 }
 
 impl Drop for CompleteOnDrop {
     fn drop(&mut self) {
-        if !self.pending.is_ready() {
+        if !self.result.is_ready() {
             let error =
                 Error::new(Status::Internal, "the call ended without a result").with_outcome(self.outcome_if_lost);
-            self.pending.complete(Err(error));
+            self.result.complete(Err(error));
         }
     }
 }

@@ -60,7 +60,8 @@ impl From<KeysResult> for Value {
 }
 
 impl Client {
-    /// A client that is known to speak v2 encodes the request at once, which saves a copy of the arguments.
+    /// Turns an operation into a call. A client that is known to speak v2 encodes the request at once, which saves a copy
+    /// of the arguments.
     pub fn keys_call(&self, operation: &Operation<'_>) -> Result<Call<KeysResult>> {
         let is_write = operation.is_write();
         let call = if self.protocol() == Protocol::V2 {
@@ -87,14 +88,14 @@ fn answered_by(operation: &Operation<'_>, settings: &KeysSettings) -> AnsweredBy
     }
 }
 
-fn is_small(operation: &OwnedOperation) -> bool {
-    operation.key().len() <= MAX_DETECTION_KEY_LEN && operation.length() <= MAX_DETECTION_SIZE
+fn can_detect_protocol(operation: &OwnedOperation) -> bool {
+    operation.key().len() <= MAX_DETECTION_KEY_LEN && operation.length() <= MAX_DETECTION_SIZE && operation.is_text()
 }
 
 impl Dispatcher {
     /// Runs a keys call when the protocol is v3 or still unknown.
     pub async fn keys(self, operation: OwnedOperation) -> Result<Value> {
-        if self.cluster().protocol.get() == Protocol::Auto && !(is_small(&operation) && operation.is_text()) {
+        if self.cluster().protocol.get() == Protocol::Auto && !can_detect_protocol(&operation) {
             let argument = if matches!(operation, OwnedOperation::CreateInOrder { .. }) { "dir" } else { "key" };
             key_path::encoded(argument, &self.cluster().config.keys.prefix, operation.key())?;
             // This operation is invalid on v2 or too large to waste, so a small read detects the protocol. Both share
@@ -115,15 +116,16 @@ impl Dispatcher {
         Box::pin(async move {
             let effect = operation.borrowed().effect(&self.cluster().config.keys);
             let operation = Arc::new(operation);
-            let (state, v3_operation) = (self.state.clone(), operation.clone());
+            let state = self.state.clone();
+            let v3_operation = operation.clone();
             // A call that detects the protocol runs other requests beside this one.
             let may_batch = self.cluster().protocol.get() == Protocol::V3;
-            let v3 = move |api| -> Boxed<Value> {
+            let run_over_v3 = move |api| -> Boxed<Value> {
                 Box::pin(async move {
                     compat::keys::run(api, &state.compat, may_batch.then_some(&state.batches), v3_operation).await
                 })
             };
-            let call = self.dispatch_with_effect(effect, |caller| run_over_v2(caller, operation), v3);
+            let call = self.dispatch_with_effect(effect, |caller| run_over_v2(caller, operation), run_over_v3);
             match call.await? {
                 (Value::Response(response), Outcome::MaybeApplied) => {
                     Ok(Value::Response(Box::new(response.with_resent(true))))

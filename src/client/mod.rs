@@ -36,7 +36,6 @@ mod sync;
 pub mod turns;
 pub mod watcher;
 
-use self::idle_watches::IdleWatches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -44,6 +43,7 @@ use std::time::Duration;
 use self::auto_sync::AutoSync;
 use self::cleanup::Cleanups;
 use self::dispatcher::{CallState, Dispatcher};
+use self::idle_watches::IdleWatches;
 use self::probe::MemberProbe;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::{Config, Protocol, SelectionMode};
@@ -123,7 +123,7 @@ impl Client {
         Ok(())
     }
 
-    /// If there is no thread for it, the next call tries again.
+    /// Starts the task that balances the client, unless it runs already. If no thread can start, the next call tries again.
     fn start_balancing(&self) {
         if self.needs_balancing.load(Ordering::Relaxed) && self.needs_balancing.swap(false, Ordering::Relaxed) {
             let started = self.background.spawn(|pool| balance::run(self.background_dispatcher(pool).caller));
@@ -182,15 +182,13 @@ impl Client {
         }
         let has_credentials = list.iter().any(|endpoint| endpoint.own_credentials().is_some());
         self.cluster.connector.headers.get().refuse_second_login(has_credentials)?;
-        list.iter()
-            .filter_map(|endpoint| endpoint.own_credentials())
-            .for_each(|user| self.cluster.secrets.add_credentials(user));
+        for credentials in list.iter().filter_map(|endpoint| endpoint.own_credentials()) {
+            self.cluster.secrets.add_credentials(credentials);
+        }
         self.cluster.replace_endpoints(list)?;
         self.idle_watches.clear();
-        self.cluster
-            .config
-            .log
-            .write(Level::Info, &format!("endpoints are now {}", error::short_list(&self.endpoints(), ", ")));
+        let text = format!("endpoints are now {}", error::short_list(&self.endpoints(), ", "));
+        self.cluster.config.log.write(Level::Info, &text);
         Ok(())
     }
 
@@ -211,7 +209,11 @@ impl Client {
         self.ensure_open()?;
         let has_login = |endpoint: &Arc<Endpoint>| self.cluster.credentials_at(endpoint).is_some();
         let has_credentials = self.cluster.ring.current().list().iter().any(has_login);
-        value.filter(|_| !name.eq_ignore_ascii_case("host")).inspect(|value| self.cluster.secrets.add_temporary(value));
+        if let Some(value) = value
+            && !name.eq_ignore_ascii_case("host")
+        {
+            self.cluster.secrets.add_temporary(value);
+        }
         self.cluster.connector.headers.change(|headers| {
             match value {
                 Some(value) => headers.set(name, value)?,
@@ -225,8 +227,8 @@ impl Client {
 
     fn replace_credentials(&self, new: Option<Credentials>) -> Result<()> {
         self.cluster.connector.headers.get().refuse_second_login(new.is_some())?;
-        if let Some(former) =
-            self.cluster.replace_credentials(new.clone()).filter(|former| Some(former) != new.as_ref())
+        if let Some(former) = self.cluster.replace_credentials(new.clone())
+            && Some(&former) != new.as_ref()
         {
             self.state.v3.logins.forget(&former);
         }
@@ -250,10 +252,10 @@ impl Client {
     }
 
     pub fn ensure_open(&self) -> Result<()> {
-        match self.cluster.closed.is_closed() {
-            true => Err(Error::new(Status::Closed, "the client was closed")),
-            false => Ok(()),
+        if self.cluster.closed.is_closed() {
+            return Err(Error::new(Status::Closed, "the client was closed"));
         }
+        Ok(())
     }
 
     /// Ends every running call with CLOSED, refuses new ones and revokes the leases of sessions. Waits until all calls
@@ -266,18 +268,18 @@ impl Client {
         cleanup::release_all(self);
         self.cluster.closed.close();
         self.lanes.wake_all();
-        let left = self.running.wait_for_zero(until);
+        let calls_left = self.running.wait_for_zero(until);
         cleanup::wait(self, until);
         self.lanes.clear();
         // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
-        let has_stopped = left == 0 && self.background.stop(until) && self.callbacks.stop(until);
+        let has_stopped = calls_left == 0 && self.background.stop(until) && self.callbacks.stop(until);
         if has_stopped {
             return Ok(());
         }
-        let what = match left {
+        let what = match calls_left {
             0 => "a callback or a thread of its own".to_owned(),
             1 => "a call".to_owned(),
-            left => format!("{left} calls"),
+            _ => format!("{calls_left} calls"),
         };
         let text = format!("the client is closed, but {what} had not ended when the timeout expired");
         Err(Error::new(Status::DeadlineExceeded, text))

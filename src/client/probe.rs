@@ -24,7 +24,7 @@ use crate::types::maintenance::Release;
 use crate::v2::probe::ProbeKeys;
 use crate::{v2, v3};
 
-/// A request that a dying leader has accepted is never answered, so it is sent again after this time.
+/// The time after which a quorum read is sent again. One that a dying leader has accepted is never answered.
 const RESEND_AFTER: Duration = Duration::from_secs(2);
 
 pub struct MemberProbe {
@@ -55,7 +55,10 @@ impl MemberProbe {
     async fn read_once(&self, caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<Option<u64>> {
         if self.uses_v2(caller) {
             let read = v2::probe::read_with_quorum(caller, endpoint, &self.v2_keys, timeout).await;
-            let is_inconclusive = read.as_ref().map_or_else(may_lack_v2, |index| *index == Some(0));
+            let is_inconclusive = match &read {
+                Ok(index) => *index == Some(0),
+                Err(error) => may_lack_v2(error),
+            };
             if !(is_inconclusive && self.has_native_calls()) {
                 return read;
             }

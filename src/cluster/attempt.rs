@@ -79,7 +79,7 @@ pub trait Attempt: Sync {
     ) -> impl Future<Output = Result<Self::Response, Failed>> + Send + 'a;
 
     /// What the response proves about the endpoint's health.
-    fn proof(&self, _answer: &Self::Response) -> Proof {
+    fn proof(&self, _response: &Self::Response) -> Proof {
         Proof::Alive
     }
 
@@ -114,30 +114,34 @@ pub(super) async fn run_attempts<A: Attempt>(
         (next, result)
     };
     let is_one_shot = !failover.call_log.effect().may_resend();
-    let mut attempts = Attempts { first: (Label::default(), pin!(None)), more: Vec::new() };
+    let mut attempts = Attempts { first_label: Label::default(), first: pin!(None), more: Vec::new() };
     let mut alarm: Option<(Instant, Timeout)> = None;
     let check_alive = |number: VisitNumber, endpoint: Arc<Endpoint>, timeout: Duration| {
         boxed_cold(move || async move { (number, attempt.is_alive(&endpoint, timeout).await) })
     };
     let mut alive_check: Option<(VisitNumber, _)> = None;
     let caller = failover.caller;
-    let watch_first_contact = |next: NextAttempt, all| {
+    let watch_first_contact = |next: NextAttempt, endpoints| {
         let is_cheap_to_repeat = attempt.is_cheap_to_repeat(&next.endpoint);
-        (next.number, boxed_cold(move || until_overtaken(caller, next, all, is_cheap_to_repeat)))
+        (next.number, boxed_cold(move || until_overtaken(caller, next, endpoints, is_cheap_to_repeat)))
     };
     let mut first_contact = None;
     let mut next_attempt = failover.next_attempt();
     loop {
         if let Some(next) = next_attempt.take() {
-            let label = Label { number: next.number, progress: is_one_shot.then(|| next.progress.clone()) };
-            let watch = || watch_first_contact(next.clone(), failover.round.endpoints().clone());
-            first_contact = failover.is_first_contact(&next.endpoint).then(watch);
+            let progress = if is_one_shot { Some(next.progress.clone()) } else { None };
+            let label = Label { number: next.number, progress };
+            first_contact = if failover.is_first_contact(&next.endpoint) {
+                Some(watch_first_contact(next.clone(), failover.round.endpoints().clone()))
+            } else {
+                None
+            };
             attempts.begin(label, run_attempt(next, failover.budget()));
         }
-        failover.show();
-        let at = failover.alarm();
-        if alarm.as_ref().map(|(at, _)| *at) != at {
-            alarm = at.map(|at| (at, clock::start_timeout(at.saturating_duration_since(clock::now()))));
+        failover.show_to_batch();
+        let due_at = failover.alarm();
+        if alarm.as_ref().map(|(at, _)| *at) != due_at {
+            alarm = due_at.map(|at| (at, clock::start_timeout(at.saturating_duration_since(clock::now()))));
         }
         let event = std::future::poll_fn(|context| {
             if let Poll::Ready(event) = attempts.poll(context) {
@@ -154,7 +158,7 @@ pub(super) async fn run_attempts<A: Attempt>(
                 return checked.map(Event::AliveChecked);
             }
             match &mut alarm {
-                Some((_, alarm)) => Pin::new(alarm).poll(context).map(|()| Event::Alarm),
+                Some((_, timer)) => Pin::new(timer).poll(context).map(|()| Event::Alarm),
                 None => Poll::Pending,
             }
         });
@@ -191,11 +195,13 @@ pub(super) async fn run_attempts<A: Attempt>(
                 }
             }
             Event::AllFailed => {
-                (alive_check, first_contact) = (None, None);
-                match failover.on_all_failed() {
-                    error if attempt.has_fallback(&error) => return Err(error),
-                    error => next_attempt = boxed_cold(|| failover.next_round(error)).await?,
+                alive_check = None;
+                first_contact = None;
+                let error = failover.on_all_failed();
+                if attempt.has_fallback(&error) {
+                    return Err(error);
                 }
+                next_attempt = boxed_cold(|| failover.next_round(error)).await?;
             }
         }
     }
@@ -221,10 +227,12 @@ enum Event<T> {
 
 /// The running attempts. There is nearly always just one, which needs no allocation.
 struct Attempts<'a, F> {
-    first: (Label, Pin<&'a mut Option<F>>),
+    first_label: Label,
+    first: Pin<&'a mut Option<F>>,
     more: Vec<(Label, Pin<Box<F>>)>,
 }
 
+/// What `Attempts` knows about a running attempt.
 #[derive(Default)]
 struct Label {
     number: VisitNumber,
@@ -240,23 +248,23 @@ impl Label {
 
 impl<'a, T, F: Future<Output = T>> Attempts<'a, F> {
     fn begin(&mut self, label: Label, attempt: F) {
-        if self.first.1.is_none() {
-            self.first.0 = label;
-            self.first.1.set(Some(attempt));
+        if self.first.is_none() {
+            self.first_label = label;
+            self.first.set(Some(attempt));
         } else {
             self.more.push((label, Box::pin(attempt)));
         }
     }
 
     fn poll(&mut self, context: &mut Context<'_>) -> Poll<Event<T>> {
-        let are_several = self.more.len() + usize::from(self.first.1.is_some()) > 1;
-        if let Some(first) = self.first.1.as_mut().as_pin_mut() {
+        let are_several = self.more.len() + usize::from(self.first.is_some()) > 1;
+        if let Some(first) = self.first.as_mut().as_pin_mut() {
             if let Poll::Ready(output) = first.poll(context) {
-                self.first.1.set(None);
+                self.first.set(None);
                 return Poll::Ready(Event::Finished(output));
             }
-            if are_several && self.first.0.has_sent_one_shot() {
-                return Poll::Ready(Event::Sent(self.first.0.number));
+            if are_several && self.first_label.has_sent_one_shot() {
+                return Poll::Ready(Event::Sent(self.first_label.number));
             }
         } else if self.more.is_empty() {
             return Poll::Ready(Event::AllFailed);
@@ -274,8 +282,8 @@ impl<'a, T, F: Future<Output = T>> Attempts<'a, F> {
     }
 
     fn cancel(&mut self, is_cancelled: impl Fn(&Label) -> bool) {
-        if is_cancelled(&self.first.0) {
-            self.first.1.set(None);
+        if is_cancelled(&self.first_label) {
+            self.first.set(None);
         }
         self.more.retain(|(label, _)| !is_cancelled(label));
     }

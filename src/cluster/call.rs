@@ -50,15 +50,18 @@ pub async fn run<A: Attempt>(
     attempt: &A,
     endpoints: &Arc<Endpoints>,
 ) -> Result<Answered<A::Response>> {
+    let config = caller.config();
+    let context = caller.context.as_ref();
     // Refreshes the cached time, because building a large request can be slow.
-    let (config, context, started) = (caller.config(), caller.context.as_ref(), clock::refresh());
-    let (deadline, policy) = (caller.deadline(started), attempt.policy());
+    let started = clock::refresh();
+    let deadline = caller.deadline(started);
+    let policy = attempt.policy();
     let is_limited = policy.length != Length::Unlimited;
     let limits = Limits {
         deadline,
-        header_timeout: config.header_timeout.filter(|_| is_limited),
+        header_timeout: if is_limited { config.header_timeout } else { None },
         connect_timeout: config.connect_timeout,
-        max_share: is_limited.then_some(MAX_SHARE),
+        max_share: if is_limited { Some(MAX_SHARE) } else { None },
         // A call that names a member wants to know about that one now.
         waits_for_ready: caller.waits_for_ready() && Arc::ptr_eq(endpoints, &caller.cluster.ring.current()),
     };
@@ -66,20 +69,17 @@ pub async fn run<A: Attempt>(
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
-        return Err(interruption_error(
-            status,
-            describe_interruption(status, started, context),
-            &mut failover.call_log,
-        ));
+        let why = describe_interruption(status, started, context);
+        return Err(interruption_error(status, why, &mut failover.call_log));
     }
     faults::here(Site::Call, policy.subject);
     start_due_checks(caller, endpoints);
-    let race = (config.selection_mode == SelectionMode::Nearest).then(|| Race::start(caller, endpoints)).flatten();
+    let race = if config.selection_mode == SelectionMode::Nearest { Race::start(caller, endpoints) } else { None };
     // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
     let result = first(pin!(run_attempts(attempt, &mut failover)), interruption.as_mut()).await;
     let Failover { call_log, round, .. } = &mut failover;
-    let answered = if let First::Left(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
-    record(caller, call_log, started, answered.is_none());
+    let answered_by = if let First::Left(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
+    record(caller, call_log, started, answered_by.is_none());
     if let Some(batch) = &caller.batch_progress {
         let outcome = match &result {
             First::Left(Ok(_)) => policy.effect.outcome_if_unanswered(),
@@ -89,13 +89,14 @@ pub async fn run<A: Attempt>(
         batch.end_request(call_log, outcome.max(call_log.outcome()));
     }
     if let Some(race) = race {
-        race.finish(caller, endpoints, answered.filter(|_| call_log.attempts() == 1));
+        let answered_at_first_try = if call_log.attempts() == 1 { answered_by } else { None };
+        race.finish(caller, endpoints, answered_at_first_try);
     }
     match result {
-        First::Left(Ok((answer, endpoint))) => {
+        First::Left(Ok((response, endpoint))) => {
             let outcome = call_log.outcome();
             let errors = call_log.take_errors(Status::Timeout, "overtaken by another endpoint");
-            Ok(Answered { response: answer, endpoint: endpoint.shared_url().clone(), outcome, errors })
+            Ok(Answered { response, endpoint: endpoint.shared_url().clone(), outcome, errors })
         }
         // An interruption takes precedence over the errors of the attempts.
         First::Left(Err(error)) => match poll_once(interruption.as_mut()).await {
@@ -111,7 +112,9 @@ pub async fn run<A: Attempt>(
             if status == Status::DeadlineExceeded && !deadline.is_some_and(clock::detect_stall) {
                 call_log.report_silence(&caller.cluster, "the deadline passed", round.left() == 0);
                 // The endpoint used up the time of this call; the next call starts elsewhere.
-                call_log.newest_running().into_iter().for_each(|(endpoint, _)| round.pin_after(endpoint));
+                if let Some((endpoint, _)) = call_log.newest_running() {
+                    round.pin_after(endpoint);
+                }
             }
             Err(interruption_error(status, describe_interruption(status, started, context), call_log))
         }
@@ -183,9 +186,11 @@ pub fn describe_interruption(status: Status, started: Instant, context: Option<&
 pub(super) fn interruption_error(status: Status, why: String, call_log: &mut CallLog) -> Error {
     let outcome = call_log.outcome();
     let newest = call_log.newest_running().map(|(endpoint, activity)| (endpoint.clone(), activity));
-    let entry = if status == Status::DeadlineExceeded { Status::Timeout } else { status };
-    let list = call_log.take_errors(entry, &why);
-    if let Some(failure) = call_log.last_round.take().filter(|_| outcome == Outcome::NotApplied) {
+    let status_of_pending = if status == Status::DeadlineExceeded { Status::Timeout } else { status };
+    let list = call_log.take_errors(status_of_pending, &why);
+    if let Some(failure) = call_log.last_round.take()
+        && outcome == Outcome::NotApplied
+    {
         return interrupted_after_failure(status, &why, failure);
     }
     let Some((endpoint, activity)) = newest else {

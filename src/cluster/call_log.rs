@@ -25,7 +25,7 @@ pub struct CallLog {
     /// Counted apart from `visits`, which `take_errors` empties.
     endpoints_tried: u32,
     resends: u32,
-    /// The one that has answered, or else the last that was tried.
+    /// The endpoint that has answered, or else the last that was tried.
     pub last_endpoint: Option<Arc<Endpoint>>,
     /// Why all endpoints have failed, if the call has then waited for the cluster.
     pub last_round: Option<Error>,
@@ -48,7 +48,7 @@ struct Visit {
     /// The attempts that are running.
     running: SmallVec<[Arc<Progress>; 1]>,
     was_resent: bool,
-    /// Of the newest attempt, even if that has ended.
+    /// The progress of the newest attempt, even if that has ended.
     newest: Arc<Progress>,
     addresses_tried: usize,
     /// When it failed, if that was for a reason which can pass at any moment.
@@ -61,10 +61,21 @@ struct Visit {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct VisitNumber(usize);
 
+impl VisitNumber {
+    pub const FIRST: VisitNumber = VisitNumber(0);
+}
+
 impl CallLog {
     pub fn new(effect: Effect) -> CallLog {
-        let (visits, endpoints_tried, resends, last_endpoint, last_round) = Default::default();
-        CallLog { effect, visits, outcome: Outcome::NotApplied, endpoints_tried, resends, last_endpoint, last_round }
+        CallLog {
+            effect,
+            visits: SmallVec::new(),
+            outcome: Outcome::NotApplied,
+            endpoints_tried: 0,
+            resends: 0,
+            last_endpoint: None,
+            last_round: None,
+        }
     }
 
     pub fn effect(&self) -> Effect {
@@ -117,7 +128,8 @@ impl CallLog {
     pub fn begin_at_other_address(&mut self) -> Option<NextAttempt> {
         let number = self.visits.iter().position(Visit::has_other_address)?;
         let visit = self.visits.get_mut(number)?;
-        (visit.started, visit.addresses_tried) = (clock::now(), visit.addresses_tried + 1);
+        visit.started = clock::now();
+        visit.addresses_tried += 1;
         self.begin_again(number)
     }
 
@@ -126,13 +138,18 @@ impl CallLog {
     pub fn begin_return(&mut self) -> Option<NextAttempt> {
         let has_left_election = self.has_left_election();
         let is_due = |visit: &Visit| {
-            let is_old = |at| clock::since(at) >= MIN_RETRY_TIME;
-            visit.may_return()
-                && if has_left_election { visit.lacks_leader() } else { visit.failed_at.is_some_and(is_old) }
+            if !visit.may_return() {
+                return false;
+            }
+            if has_left_election {
+                return visit.lacks_leader();
+            }
+            visit.failed_at.is_some_and(|failed_at| clock::since(failed_at) >= MIN_RETRY_TIME)
         };
         let number = self.visits.iter().position(is_due)?;
         let visit = self.visits.get_mut(number)?;
-        (visit.started, visit.was_returned_to) = (clock::now(), true);
+        visit.started = clock::now();
+        visit.was_returned_to = true;
         self.begin_again(number)
     }
 
@@ -284,18 +301,19 @@ impl CallLog {
     /// Reports the endpoints that have been pending for a significant time. `why` says what has ended the wait, and
     /// `is_last` that the call has tried them all.
     pub fn report_silence(&self, cluster: &Cluster, why: &str, is_last: bool) {
-        let is_silent =
-            |visit: &&Visit| !visit.running.is_empty() && visit.due_at().is_none() && visit.waited() >= MIN_SILENCE;
-        for visit in self.visits.iter().filter(is_silent) {
-            cluster.report(visit.server(), Evidence::of_failure(Symptom::Silent, &visit.timeout_error(why), is_last));
+        for visit in &self.visits {
+            if !visit.running.is_empty() && visit.due_at().is_none() && visit.waited() >= MIN_SILENCE {
+                let error = visit.timeout_error(why);
+                cluster.report(visit.server(), Evidence::of_failure(Symptom::Silent, &error, is_last));
+            }
         }
     }
 
     /// Reports the endpoints at which call after call is cancelled before anything has arrived.
     pub fn report_cancellation(&self, cluster: &Cluster) {
-        let is_silent = |visit: &&Visit| visit.running.iter().map(|progress| progress.received()).max() == Some(0);
-        for visit in self.visits.iter().filter(is_silent) {
-            if visit.endpoint.health().count_cancelled(clock::wait_start(visit.started), clock::now()) {
+        for visit in &self.visits {
+            let is_silent = !visit.running.is_empty() && visit.running.iter().all(|progress| progress.received() == 0);
+            if is_silent && visit.endpoint.health().count_cancelled(clock::wait_start(visit.started), clock::now()) {
                 let error = visit.timeout_error("another call without an answer was cancelled");
                 cluster.report(visit.server(), Evidence::Failure(Symptom::Silent, &error));
             }
@@ -361,7 +379,7 @@ impl Visit {
 
     fn into_error(self, status: Status, why: &str, effect: Effect) -> Option<Error> {
         let outcome = if self.is_sent() && effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
-        let no_response_error = (!self.running.is_empty()).then(|| self.no_response_error(status, why));
+        let no_response_error = if self.running.is_empty() { None } else { Some(self.no_response_error(status, why)) };
         self.error.or(no_response_error).map(|error| error.with_outcome(outcome))
     }
 }

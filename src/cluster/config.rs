@@ -24,9 +24,11 @@ use crate::types::key_path;
 use crate::types::keys::KeysSettings;
 use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
-/// Keeps a broken server from exhausting memory. etcd's own responses are far smaller.
+/// The default limit on the size of a response, in bytes. It keeps a broken server from exhausting memory, and etcd's own
+/// responses are far smaller.
 pub const DEFAULT_MAX_BODY: usize = 256 << 20;
 
+/// The values that `Config::max_mirror_age` may have.
 pub const MIRROR_AGES: RangeInclusive<Duration> = Duration::from_secs(5)..=Duration::from_secs(3600);
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -81,14 +83,14 @@ impl Setting {
 #[derive(Clone)]
 pub struct Config {
     pub endpoints: Vec<Url>,
-    /// Applies if there is no other.
+    /// The endpoint of a client that was given none.
     pub default_endpoint: &'static str,
     /// The settings whose latest value was rejected.
     rejected: Vec<(Setting, Error)>,
     pub given: Given,
-    /// The cluster takes them, as it does the credentials.
+    /// How the user has given the settings. `Cluster::new` moves this out, as it does the credentials.
     pub origins: Origins,
-    /// The cluster takes them, because they can change later: see `Cluster::credentials`.
+    /// `Cluster::new` moves them out, because they can change later: see `Cluster::credentials`.
     pub credentials: Option<Credentials>,
     /// Applies to calls without a context. None means no limit.
     pub request_timeout: Option<Duration>,
@@ -170,7 +172,7 @@ impl Default for Config {
 }
 
 impl Config {
-    /// What carries HTTP/1.1 where both could.
+    /// Whether reqwest or hyper carries the HTTP/1.1 requests that either could.
     pub fn carrier(&self) -> Carrier {
         carrier::for_client(self.v2_transport, self.dialer.is_some())
     }
@@ -210,12 +212,12 @@ impl Config {
     /// Validates the configuration and adds the default endpoint if there is none. Fails if a `Setting` was rejected,
     /// so that an application that ignored the error does not get the wrong server or identity.
     pub fn complete(&mut self) -> Result<()> {
-        let has_another = |setting: &Setting| match setting {
+        let has_valid_value = |setting: &Setting| match setting {
             Setting::Endpoint => !self.endpoints.is_empty(),
             Setting::Authority => self.tls.has_authorities(),
             _ => false,
         };
-        if let Some((_, rejected)) = self.rejected.iter().find(|(setting, _)| !has_another(setting)) {
+        if let Some((_, rejected)) = self.rejected.iter().find(|(setting, _)| !has_valid_value(setting)) {
             return Err(rejected.clone());
         }
         if self.endpoints.is_empty() {
@@ -227,7 +229,7 @@ impl Config {
         self.headers.refuse_second_login(has_credentials)?;
         // With a client certificate, etcd takes the user from its name.
         let has_login = has_credentials || self.tls.has_identity() || self.headers.has_authorization();
-        if let Some(fallback) = self.given.fallback_token.take_if(|_| !has_login) {
+        if !has_login && let Some(fallback) = self.given.fallback_token.take() {
             self.credentials = token(&fallback)
                 .map(|token| token.map(Credentials::unless_needless))
                 .map_err(|error| error.with_message(error.message().replacen("token", "ETCDCTL_AUTH_JWT_TOKEN", 1)))?;
@@ -236,7 +238,9 @@ impl Config {
         if endpoints.iter().any(|endpoint| endpoint.origin().scheme.is_encrypted()) {
             self.tls.chosen_by("an endpoint with TLS");
         }
-        self.tls.chooser.take_if(|_| endpoints.iter().all(Url::has_scheme));
+        if endpoints.iter().all(Url::has_scheme) {
+            self.tls.chooser = None;
+        }
         self.endpoints =
             endpoints.into_iter().map(|endpoint| self.resolve_url("url", endpoint)).collect::<Result<_>>()?;
         Ok(())
@@ -281,7 +285,9 @@ impl Config {
     /// Applies the other settings to a URL. Without a scheme it uses TLS if TLS is configured. Its path must not repeat
     /// the API's path, which is appended to it.
     fn resolve_url(&self, argument: &str, endpoint: Url) -> Result<Url> {
-        if let Some(name) = self.tls.left_out.as_ref().filter(|_| !endpoint.has_scheme()) {
+        if let Some(name) = &self.tls.left_out
+            && !endpoint.has_scheme()
+        {
             let why = "is empty or false, which leaves open whether an endpoint without a scheme uses TLS; write http:// or https:// \
                        before each endpoint";
             return Err(Error::invalid_argument(name, why));
@@ -317,7 +323,8 @@ impl Config {
 
     pub fn set_credentials(&mut self, username: &str, password: &str) -> Result<()> {
         self.credentials = credentials(username, password)?;
-        (self.given.username, self.given.password) = (Some(username.to_owned()), Some(password.to_owned()));
+        self.given.username = Some(username.to_owned());
+        self.given.password = Some(password.to_owned());
         self.given.fallback_token = None;
         Ok(())
     }
@@ -325,14 +332,18 @@ impl Config {
     /// An empty name ends a login, but leaves a token.
     pub fn set_username(&mut self, username: &str) -> Result<()> {
         let login = credentials(username, self.given.password.as_deref().unwrap_or_default())?;
-        self.credentials = login.or(self.credentials.take().filter(|former| former.token().is_some()));
-        (self.given.username, self.given.fallback_token) = (Some(username.to_owned()), None);
+        let former_token = self.credentials.take().filter(|former| former.token().is_some());
+        self.credentials = login.or(former_token);
+        self.given.username = Some(username.to_owned());
+        self.given.fallback_token = None;
         Ok(())
     }
 
     pub fn set_password(&mut self, password: &str) -> Result<()> {
         self.given.password = Some(password.to_owned());
-        if let Some(login) = self.credentials.as_ref().filter(|login| login.token().is_none()) {
+        if let Some(login) = &self.credentials
+            && login.token().is_none()
+        {
             self.credentials = credentials(login.username(), password)?;
         }
         Ok(())
@@ -340,7 +351,8 @@ impl Config {
 
     /// An empty token means none.
     pub fn set_token(&mut self, text: &str) -> Result<()> {
-        (self.credentials, self.given.fallback_token) = (token(text)?, None);
+        self.credentials = token(text)?;
+        self.given.fallback_token = None;
         Ok(())
     }
 
@@ -376,7 +388,10 @@ pub fn credentials(username: &str, password: &str) -> Result<Option<Credentials>
     if username.contains(':') {
         return Err(Error::invalid_argument("username", "has a colon, which Basic authentication cannot carry"));
     }
-    Ok((!username.is_empty()).then(|| Credentials::new(username, password)))
+    if username.is_empty() {
+        return Ok(None);
+    }
+    Ok(Some(Credentials::new(username, password)))
 }
 
 /// An empty token means none.
@@ -385,7 +400,10 @@ pub fn token(token: &str) -> Result<Option<Credentials>> {
         let why = "has a space, a line break or a character outside ASCII; give the token alone";
         return Err(Error::invalid_argument("token", why));
     }
-    Ok((!token.is_empty()).then(|| Credentials::from_token(token)))
+    if token.is_empty() {
+        return Ok(None);
+    }
+    Ok(Some(Credentials::from_token(token)))
 }
 
 fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Url>> {
@@ -394,10 +412,11 @@ fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Url>> {
 
 /// 0 means no timeout. Negative values are rejected.
 pub fn timeout_from_ms(argument: &str, ms: i64) -> Result<Option<Duration>> {
-    let Ok(positive) = u64::try_from(ms) else {
-        return Err(Error::invalid_argument(argument, format_args!("{ms} is negative; 0 means none")));
-    };
-    Ok((positive > 0).then(|| Duration::from_millis(positive)))
+    match u64::try_from(ms) {
+        Ok(0) => Ok(None),
+        Ok(ms) => Ok(Some(Duration::from_millis(ms))),
+        Err(_) => Err(Error::invalid_argument(argument, format_args!("{ms} is negative; 0 means none"))),
+    }
 }
 
 #[cfg(test)]

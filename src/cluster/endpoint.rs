@@ -43,8 +43,14 @@ impl Endpoint {
     /// An endpoint about which nothing is known yet.
     pub fn new(url: Url) -> Endpoint {
         let is_name = matches!(&url.origin().address, Address::Tcp { host, .. } if host.parse::<IpAddr>().is_err());
-        let (addresses, health, last_checks) = (is_name.then(Arc::default), Arc::default(), Arc::default());
-        Endpoint { url, cluster: None, is_for_own_cluster: true, addresses, health, last_checks }
+        Endpoint {
+            url,
+            cluster: None,
+            is_for_own_cluster: true,
+            addresses: if is_name { Some(Arc::default()) } else { None },
+            health: Arc::default(),
+            last_checks: Arc::default(),
+        }
     }
 
     /// For a call that names its server, and wants its answer whichever cluster it belongs to.

@@ -65,12 +65,18 @@ pub struct Failover<'a> {
     /// The endpoint of `newest`, if its share was set before its name had been resolved.
     unresolved: Option<Arc<Endpoint>>,
     /// When the share of `newest` expires. After the last share, it is when the pending endpoints are looked at again.
-    share: Option<Instant>,
+    share_end: Option<Instant>,
     share_length: Duration,
     /// The liveness check of `newest`, scheduled to finish by the end of its share.
     scheduled_check: Option<ScheduledCheck>,
-    /// The endpoint that has passed the last check, the bytes received from it, and since when these are unchanged.
-    quiet: Option<(VisitNumber, u64, Instant)>,
+    quiet: Option<Quiet>,
+}
+
+/// The endpoint that has passed the last check, the bytes received from it, and since when these are unchanged.
+struct Quiet {
+    number: VisitNumber,
+    received: u64,
+    since: Instant,
 }
 
 #[derive(Clone, Copy)]
@@ -82,38 +88,42 @@ struct ScheduledCheck {
 
 impl<'a> Failover<'a> {
     pub fn new(caller: &'a Caller, round: Round, effect: Effect, limits: Limits) -> Failover<'a> {
-        let (retries, newest, unresolved, share, share_length, scheduled_check, quiet) = Default::default();
-        let call_log = CallLog::new(effect);
         Failover {
             caller,
             round,
             limits,
-            call_log,
-            retries,
-            newest,
-            unresolved,
-            share,
-            share_length,
-            scheduled_check,
-            quiet,
+            call_log: CallLog::new(effect),
+            retries: None,
+            newest: None,
+            unresolved: None,
+            share_end: None,
+            share_length: Duration::ZERO,
+            scheduled_check: None,
+            quiet: None,
         }
     }
 
     /// Lets the calls that share the request see the attempts as they are now.
-    pub fn show(&self) {
-        self.caller.batch_progress.iter().for_each(|batch| batch.show(self.call_log.clone()));
+    pub fn show_to_batch(&self) {
+        if let Some(batch) = &self.caller.batch_progress {
+            batch.show(self.call_log.clone());
+        }
     }
 
     /// When `on_timeout` is next due.
     pub fn alarm(&self) -> Option<Instant> {
-        self.scheduled_check.map(|check| check.at).or(self.share)
+        self.scheduled_check.map(|check| check.at).or(self.share_end)
     }
 
     /// Registers an attempt at the next untried endpoint, or else at another address of one that has failed.
     pub fn next_attempt(&mut self) -> Option<NextAttempt> {
         let next = match self.round.next() {
             Some(endpoint) => self.call_log.begin(endpoint),
-            None => self.call_log.begin_at_other_address().inspect(|_| reach(Branch::CallTriesOtherAddress))?,
+            None => {
+                let next = self.call_log.begin_at_other_address()?;
+                reach(Branch::CallTriesOtherAddress);
+                next
+            }
         };
         Some(self.with_share(next))
     }
@@ -126,7 +136,7 @@ impl<'a> Failover<'a> {
     }
 
     fn with_share(&mut self, next: NextAttempt) -> NextAttempt {
-        self.unresolved = Some(&next.endpoint).filter(|endpoint| endpoint.address_count() == 0).cloned();
+        self.unresolved = if next.endpoint.address_count() == 0 { Some(next.endpoint.clone()) } else { None };
         self.restart_share(next.number);
         next
     }
@@ -134,12 +144,18 @@ impl<'a> Failover<'a> {
     /// Divides the time anew if a name has turned out to have several addresses. Returns whether it has.
     pub fn notice_addresses(&mut self) -> bool {
         let resolved = self.unresolved.take_if(|endpoint| endpoint.address_count() > 1);
-        resolved.and(self.newest).map(|newest| self.restart_share(newest)).is_some()
+        if resolved.is_some()
+            && let Some(newest) = self.newest
+        {
+            self.restart_share(newest);
+            return true;
+        }
+        false
     }
 
     fn restart_share(&mut self, number: VisitNumber) {
-        let left = self.choices() + usize::from(self.call_log.has_left_election()) + 1;
-        self.start_share(number, clock::now(), left, self.call_log.effect().may_resend());
+        let shares = self.choices() + usize::from(self.call_log.has_left_election()) + 1;
+        self.start_share(number, clock::now(), shares, self.call_log.effect().may_resend());
     }
 
     /// How many endpoints, and further addresses of their names, the call has not tried.
@@ -151,7 +167,7 @@ impl<'a> Failover<'a> {
     fn resend(&mut self, from: VisitNumber) -> Option<NextAttempt> {
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
         // Without a deadline, the call can wait for etcd to report the lost request.
-        if remaining.is_none_or(|left| left < MIN_RETRY_TIME) {
+        if remaining.is_none_or(|remaining| remaining < MIN_RETRY_TIME) {
             return None;
         }
         let next = self.call_log.begin_resend(from)?;
@@ -160,31 +176,31 @@ impl<'a> Failover<'a> {
         Some(next)
     }
 
-    fn start_share(&mut self, number: VisitNumber, start: Instant, left: usize, spare: bool) {
+    fn start_share(&mut self, number: VisitNumber, start: Instant, shares: usize, with_spare: bool) {
         self.newest = Some(number);
-        self.set_share(start, self.share_end(start, left, spare));
+        self.set_share(start, self.end_of_fair_share(start, shares, with_spare));
     }
 
     fn set_share(&mut self, start: Instant, end: Option<Instant>) {
-        self.share = end;
+        self.share_end = end;
         self.share_length = end.map_or(Duration::ZERO, |end| end.saturating_duration_since(start));
-        let check_by = self.share.filter(|_| !self.call_log.effect().may_resend());
-        self.scheduled_check = check_by.and_then(|share| {
-            let timeout = share.saturating_duration_since(start) / 2;
-            start.checked_add(timeout).map(|at| ScheduledCheck { at, timeout })
-        });
+        self.scheduled_check = None;
+        if end.is_some() && !self.call_log.effect().may_resend() {
+            let timeout = self.share_length / 2;
+            self.scheduled_check = start.checked_add(timeout).map(|at| ScheduledCheck { at, timeout });
+        }
     }
 
-    fn share_end(&self, start: Instant, left: usize, spare: bool) -> Option<Instant> {
+    fn end_of_fair_share(&self, start: Instant, shares: usize, with_spare: bool) -> Option<Instant> {
         let max_share = self.limits.max_share?;
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(start));
-        start.checked_add(fair_share(remaining, left, spare).min(max_share))
+        start.checked_add(fair_share(remaining, shares, with_spare).min(max_share))
     }
 
     pub fn budget(&self) -> Budget {
         Budget {
             deadline: self.limits.deadline,
-            share_end: self.share,
+            share_end: self.share_end,
             header_timeout: self.limits.header_timeout,
             connect_timeout: self.limits.connect_timeout,
             may_resend: self.call_log.effect().may_resend(),
@@ -197,7 +213,8 @@ impl<'a> Failover<'a> {
         }
     }
 
-    pub fn on_response(&mut self, NextAttempt { number, endpoint, progress }: &NextAttempt, proof: Proof) {
+    pub fn on_response(&mut self, attempt: &NextAttempt, proof: Proof) {
+        let NextAttempt { number, endpoint, progress } = attempt;
         self.call_log.record_end(*number, progress);
         self.caller.cluster.report(endpoint.as_ref(), Evidence::Response(proof));
         self.round.endpoints().outage.on_response();
@@ -209,7 +226,8 @@ impl<'a> Failover<'a> {
 
     /// Decides between moving on, waiting for the other attempts (None) and giving up (an error).
     pub fn on_failure(&mut self, attempt: NextAttempt, failed: Failed) -> Result<Option<NextAttempt>> {
-        let (NextAttempt { number, endpoint, progress }, effect) = (attempt, self.call_log.effect());
+        let NextAttempt { number, endpoint, progress } = attempt;
+        let effect = self.call_log.effect();
         self.call_log.record_end(number, &progress);
         let (error, sent, may_move_on) = match failed {
             Failed::NotSent(error) => (error, progress.was_sent_before(), true),
@@ -230,20 +248,24 @@ impl<'a> Failover<'a> {
     fn after_failure(&mut self, number: VisitNumber) -> Option<NextAttempt> {
         if self.newest != Some(number) && self.call_log.running().next().is_some() {
             // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
-            self.share = self.share.or(self.recheck_at());
+            self.share_end = self.share_end.or(self.recheck_at());
             return None;
         }
-        (self.newest, self.scheduled_check) = (None, None);
+        self.newest = None;
+        self.scheduled_check = None;
         let is_alone = self.call_log.running().next().is_none();
-        if let Some(next) = self.next_attempt().or_else(|| is_alone.then(|| self.go_back())?) {
+        if let Some(next) = self.next_attempt() {
+            return Some(next);
+        }
+        if is_alone && let Some(next) = self.go_back() {
             return Some(next);
         }
         // An attempt at another address may still run, and is left in turn if it stays silent.
         self.newest = self.call_log.running().find(|running| *running == number);
         // The pending endpoints get more time before the request is resent to them.
-        self.share = match self.call_log.resendable_count() {
+        self.share_end = match self.call_log.resendable_count() {
             0 => None,
-            count => self.share_end(clock::now(), count.saturating_add(1), false),
+            count => self.end_of_fair_share(clock::now(), count.saturating_add(1), false),
         };
         None
     }
@@ -251,7 +273,9 @@ impl<'a> Failover<'a> {
     /// Decides what to do when the time given by `alarm` is reached.
     pub fn on_timeout(&mut self) -> OnTimeout {
         // A copy would take the link away from a transfer, and a check would wait behind it.
-        if let Some(newest) = self.newest.filter(|newest| self.call_log.take_advance(*newest)) {
+        if let Some(newest) = self.newest
+            && self.call_log.take_advance(newest)
+        {
             reach(Branch::TransferExtendsShare);
             self.restart_share(newest);
             return OnTimeout::Wait;
@@ -265,27 +289,35 @@ impl<'a> Failover<'a> {
     /// A write that was sent and must not be resent keeps waiting unless its endpoint is dead. The check determines
     /// that by the end of the share, unless that is too soon for a healthy member.
     fn on_check_due(&mut self, timeout: Duration) -> OnTimeout {
-        if self.share.zip(self.limits.deadline).is_some_and(|(share, deadline)| share >= deadline) {
+        if let Some(share_end) = self.share_end
+            && let Some(deadline) = self.limits.deadline
+            && share_end >= deadline
+        {
             // The deadline ends the wait. But a request that prepares the write may hang on a connection that has died.
-            let is_preparing =
-                |newest: &VisitNumber| self.call_log.is_unsent(*newest) && self.call_log.has_watchdog(*newest);
-            let second = self.newest.filter(is_preparing).and_then(|newest| self.resend(newest));
-            return second.map_or(OnTimeout::Wait, OnTimeout::Start);
-        }
-        match self.newest.filter(|newest| !self.call_log.is_unsent(*newest)) {
-            Some(newest) => self.check_alive(newest, timeout.max(MIN_CHECK_TIMEOUT)),
-            None => {
-                self.share = clock::now().checked_add(timeout);
-                OnTimeout::Wait
+            if let Some(newest) = self.newest
+                && self.call_log.is_unsent(newest)
+                && self.call_log.has_watchdog(newest)
+                && let Some(second) = self.resend(newest)
+            {
+                return OnTimeout::Start(second);
             }
+            return OnTimeout::Wait;
         }
+        if let Some(newest) = self.newest
+            && !self.call_log.is_unsent(newest)
+        {
+            return self.check_alive(newest, timeout.max(MIN_CHECK_TIMEOUT));
+        }
+        self.share_end = clock::now().checked_add(timeout);
+        OnTimeout::Wait
     }
 
     fn check_alive(&mut self, number: VisitNumber, timeout: Duration) -> OnTimeout {
-        self.share = None;
-        self.call_log
-            .endpoint(number)
-            .map_or(OnTimeout::Wait, |endpoint| OnTimeout::CheckAlive(number, endpoint.clone(), timeout))
+        self.share_end = None;
+        match self.call_log.endpoint(number) {
+            Some(endpoint) => OnTimeout::CheckAlive(number, endpoint.clone(), timeout),
+            None => OnTimeout::Wait,
+        }
     }
 
     fn on_share_expired(&mut self) -> OnTimeout {
@@ -299,11 +331,11 @@ impl<'a> Failover<'a> {
             }
             // Connecting may have taken most of the share.
             if let Some(due_at) = self.call_log.due_at(newest) {
-                self.share = Some(due_at);
+                self.share_end = Some(due_at);
                 return OnTimeout::Wait;
             }
         }
-        self.share = None;
+        self.share_end = None;
         let slow = self.newest.take();
         if slow.is_some() {
             self.call_log.report_silence(&self.caller.cluster, "the time for this endpoint ran out", false);
@@ -318,9 +350,7 @@ impl<'a> Failover<'a> {
                 None => self.check_alive_if_no_deadline(),
             };
         }
-        if let Some(next) =
-            self.next_attempt().or_else(|| self.resend(VisitNumber::default())).or_else(|| self.go_back())
-        {
+        if let Some(next) = self.next_attempt().or_else(|| self.resend(VisitNumber::FIRST)).or_else(|| self.go_back()) {
             reach(Branch::CallIsHedged);
             return OnTimeout::Start(next);
         }
@@ -339,7 +369,7 @@ impl<'a> Failover<'a> {
             return OnTimeout::Start(next);
         }
         // The connect timeout or the deadline ends the wait, but a write that is sent meanwhile needs its checks.
-        self.share = self.recheck_at();
+        self.share_end = self.recheck_at();
         self.newest = Some(slow);
         OnTimeout::Wait
     }
@@ -352,7 +382,10 @@ impl<'a> Failover<'a> {
     /// Ends the share of an endpoint that has shown no sign of life while another has. Its attempt goes on, and it has
     /// not failed: it may only be far away.
     pub fn on_overtaken(&mut self, number: VisitNumber) -> Option<NextAttempt> {
-        let slow = self.call_log.endpoint(self.newest.filter(|newest| *newest == number)?)?;
+        if self.newest != Some(number) {
+            return None;
+        }
+        let slow = self.call_log.endpoint(number)?;
         self.caller.cluster.config.log.debug(format_args!("another endpoint has answered before {}", slow.url()));
         self.round.endpoints().pin_after(slow);
         self.next_attempt()
@@ -375,24 +408,31 @@ impl<'a> Failover<'a> {
         }
     }
 
+    /// When a call without a deadline looks at its pending endpoints again.
     fn recheck_at(&self) -> Option<Instant> {
-        clock::now().checked_add(MAX_SHARE).filter(|_| self.limits.deadline.is_none())
+        if self.limits.deadline.is_some() {
+            return None;
+        }
+        clock::now().checked_add(MAX_SHARE)
     }
 
     fn check_alive_if_no_deadline(&mut self) -> OnTimeout {
         let oldest = self.call_log.running().next();
-        match oldest.filter(|_| self.limits.deadline.is_none()) {
-            Some(number) => self.check_alive(number, ALIVE_TIMEOUT),
-            None => OnTimeout::Wait,
+        match oldest {
+            Some(number) if self.limits.deadline.is_none() => self.check_alive(number, ALIVE_TIMEOUT),
+            _ => OnTimeout::Wait,
         }
     }
 
-    pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>, length: Length) -> Result<Alive> {
-        let alive = alive.or_else(|why| if self.is_worth_waiting_for(number) { Ok(()) } else { Err(why) });
-        let Err(why) = alive.and_then(|()| if length == Length::Long { Ok(()) } else { self.check_progress(number) })
-        else {
+    pub fn on_alive_check(&mut self, number: VisitNumber, checked: Result<()>, length: Length) -> Result<Alive> {
+        let verdict = match checked {
+            Err(why) if !self.is_worth_waiting_for(number) => Err(why),
+            _ if length == Length::Long => Ok(()),
+            _ => self.check_progress(number),
+        };
+        let Err(why) = verdict else {
             // Wait for a live endpoint until the deadline. Without a deadline, check it again later.
-            self.share = self.recheck_at();
+            self.share_end = self.recheck_at();
             return Ok(Alive::Yes);
         };
         reach(Branch::SilentMemberIsGivenUp);
@@ -404,7 +444,7 @@ impl<'a> Failover<'a> {
         if !self.call_log.effect().may_resend() {
             return Err(self.give_up_write(number));
         }
-        self.share = Some(clock::now());
+        self.share_end = Some(clock::now());
         Ok(Alive::No)
     }
 
@@ -418,11 +458,12 @@ impl<'a> Failover<'a> {
     /// A check may take another connection, or reach another member. So it does not excuse silence for ever.
     fn check_progress(&mut self, number: VisitNumber) -> Result<()> {
         let received = self.call_log.received(number);
-        self.quiet.take_if(|(checked, before, _)| (*checked, *before) != (number, received));
-        let (.., since) = *self.quiet.get_or_insert((number, received, clock::now()));
-        let silence = match self.call_log.is_unsent(number) && !self.call_log.effect().may_resend() {
-            true => self.call_log.waited(number),
-            false => clock::now().saturating_duration_since(clock::wait_start(since)),
+        self.quiet.take_if(|quiet| quiet.number != number || quiet.received != received);
+        let since = self.quiet.get_or_insert(Quiet { number, received, since: clock::now() }).since;
+        let silence = if self.call_log.is_unsent(number) && !self.call_log.effect().may_resend() {
+            self.call_log.waited(number)
+        } else {
+            clock::now().saturating_duration_since(clock::wait_start(since))
         };
         if silence < MAX_WAIT {
             return Ok(());
@@ -449,14 +490,17 @@ impl<'a> Failover<'a> {
         self.call_log.last_round = Some(error.clone());
         let retries = self.retries.get_or_insert_with(|| Box::new(Retries::for_call()));
         retries.pause(self.caller, error.clone()).await.or(Err(error))?;
-        (self.round, self.quiet) = (self.caller.cluster.ring.current().round(), None);
+        self.round = self.caller.cluster.ring.current().round();
+        self.quiet = None;
         start_due_checks(self.caller, self.round.endpoints());
         Ok(self.next_attempt())
     }
 
     /// The error for a write that must not be resent: that of the endpoint which has it, with all errors in its list.
     fn give_up_write(&mut self, number: VisitNumber) -> Error {
-        self.call_log.endpoint(number).into_iter().for_each(|endpoint| self.round.pin_after(endpoint));
+        if let Some(endpoint) = self.call_log.endpoint(number) {
+            self.round.pin_after(endpoint);
+        }
         let outcome = self.call_log.outcome();
         let Some(error) = self.call_log.error(number).cloned() else {
             return Error::new(Status::Internal, "an attempt left no error");
@@ -474,6 +518,8 @@ impl<'a> Failover<'a> {
     }
 
     fn report(&self, number: VisitNumber, evidence: Evidence<'_>) {
-        self.call_log.server(number).into_iter().for_each(|server| self.caller.cluster.report(server, evidence));
+        if let Some(server) = self.call_log.server(number) {
+            self.caller.cluster.report(server, evidence);
+        }
     }
 }

@@ -18,17 +18,16 @@ use crate::common::log::Level;
 use crate::common::mutex::Mutex;
 use crate::common::silence::Silence;
 use crate::common::status::Status;
-use crate::net::dns::addresses::Route;
 use crate::rt::clock;
 
 /// The shortest wait that counts against an endpoint. A shorter one only shows that the call had little time.
 pub const MIN_SILENCE: Duration = Duration::from_millis(200);
 
-/// A cancellation has many causes, so an endpoint is silent only when calls have been cancelled there for this long
-/// without any response.
+/// How long calls must have been cancelled at an endpoint, without any response, until it counts as silent. A single
+/// cancellation has many causes.
 const MIN_SILENCE_OF_CANCELLED: Duration = Duration::from_secs(1);
 
-/// A call that is cancelled sooner does not count towards that.
+/// The shortest wait after which a cancelled call counts towards `MIN_SILENCE_OF_CANCELLED`.
 const MIN_WAIT_OF_CANCELLED: Duration = Duration::from_millis(10);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -123,10 +122,10 @@ impl Down {
 
 impl Health {
     pub fn state(&self) -> State {
-        match self.is_up() {
-            true => State::Up,
-            false => self.down.lock().as_ref().map_or(State::Unknown, |down| State::Down(down.symptom)),
+        if self.is_up() {
+            return State::Up;
         }
+        self.down.lock().as_ref().map_or(State::Unknown, |down| State::Down(down.symptom))
     }
 
     fn is_up(&self) -> bool {
@@ -149,8 +148,17 @@ impl Health {
 
     /// Returns true if a check is due, and schedules the next one. The caller must then run the check.
     pub(super) fn claim_check(&self, now: Instant) -> bool {
-        let is_due = |down: &&mut Down| down.symptom != Symptom::Refusing && down.retry_at <= now;
-        !self.is_up() && self.down.lock().as_mut().filter(is_due).map(|down| down.postpone_retry(now)).is_some()
+        if self.is_up() {
+            return false;
+        }
+        if let Some(down) = self.down.lock().as_mut()
+            && down.symptom != Symptom::Refusing
+            && down.retry_at <= now
+        {
+            down.postpone_retry(now);
+            return true;
+        }
+        false
     }
 
     /// Counts a call that was cancelled after it had waited in vain since `started`. Returns whether such calls now
@@ -163,7 +171,9 @@ impl Health {
     fn on_failure(&self, symptom: Symptom, now: Instant) {
         let mut down = self.down.lock();
         let down = down.get_or_insert(Down { symptom, backoff: pauses::RECHECK, retry_at: now });
-        if std::mem::replace(&mut down.symptom, symptom) != symptom || down.retry_at <= now {
+        let has_changed = down.symptom != symptom;
+        down.symptom = symptom;
+        if has_changed || down.retry_at <= now {
             down.postpone_retry(now);
         }
         self.is_up.store(false, Ordering::Relaxed);
@@ -199,10 +209,18 @@ impl Cluster {
             }
             Evidence::Failure(symptom, error) | Evidence::LastFailure(symptom, error) => {
                 health.on_failure(symptom, clock::read());
-                route.filter(|_| !concerns_all_addresses(error)).iter().for_each(Route::leave);
+                if let Some(route) = route
+                    && !concerns_all_addresses(error)
+                {
+                    route.leave();
+                }
                 self.log_failure(endpoint.url(), error, matches!(evidence, Evidence::LastFailure(..)));
             }
-            Evidence::Doubt => route.iter().for_each(Route::leave),
+            Evidence::Doubt => {
+                if let Some(route) = route {
+                    route.leave();
+                }
+            }
             Evidence::Proxy { has_members } => health.is_proxy_without_members.store(!has_members, Ordering::Relaxed),
         }
     }
@@ -216,12 +234,13 @@ impl Cluster {
         // A server without the v2 API has not failed if the client goes on to speak v3 with it.
         let is_detection =
             error.status() == Status::ApiNotServed && error.http_status() != 0 && self.protocol.get() == Protocol::Auto;
-        let (own, now) = (self.own_endpoint(url).filter(|_| !is_detection), clock::read());
+        let own = if is_detection { None } else { self.own_endpoint(url) };
+        let now = clock::read();
         let of_endpoint = own.as_ref().and_then(|own| own.health().state_log.count_failure(Trouble::of(error), now));
-        let is_down = is_last
+        let is_cluster_down = is_last
             && own.is_some()
             && self.ring.current().list().iter().all(|endpoint| endpoint.health().state_log.is_failing());
-        let of_cluster = is_down.then(|| self.state_log.count_failure(Trouble::Outage, now)).flatten();
+        let of_cluster = if is_cluster_down { self.state_log.count_failure(Trouble::Outage, now) } else { None };
         let cause = without_url(error.message(), url);
         let line = match (of_endpoint, of_cluster) {
             (Some(repeats), None) => format!("endpoint {url} failed: {cause}{repeats}"),
@@ -238,8 +257,11 @@ impl Cluster {
 
     #[cold]
     fn log_recovery(&self, url: &str) {
-        let (Some(own), now) = (self.own_endpoint(url), clock::read()) else { return };
-        let line = match (own.health().state_log.count_recovery(now), self.state_log.count_recovery(now)) {
+        let Some(own) = self.own_endpoint(url) else { return };
+        let now = clock::read();
+        let of_endpoint = own.health().state_log.count_recovery(now);
+        let of_cluster = self.state_log.count_recovery(now);
+        let line = match (of_endpoint, of_cluster) {
             (Some(repeats), None) => format!("endpoint {url} is good again{repeats}"),
             (Some(repeats), Some(_)) => format!("endpoint {url} is good again{repeats}, so the cluster is available"),
             (None, Some(repeats)) => format!("the cluster is available again, at {url}{repeats}"),
@@ -254,7 +276,7 @@ impl Cluster {
     }
 }
 
-/// For a line that has named the endpoint already.
+/// Takes the URL out of a message, for a line that has named the endpoint already.
 fn without_url(message: &str, url: &str) -> String {
     let parts = message.split_once(url).filter(|(_, rest)| rest.starts_with(' ') || rest.starts_with(": "));
     match parts {

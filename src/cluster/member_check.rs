@@ -21,13 +21,13 @@ use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::rt;
 use crate::rt::clock;
 
-/// The usual time for a question that needs no other member.
+/// The usual timeout of a question that needs no other member.
 pub const ALIVE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The usual time for one that needs the quorum. It is longer than an election with etcd's default timers.
+/// The usual timeout of a question that needs the quorum. It is longer than an election with etcd's default timers.
 pub const QUORUM_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Enough for a round trip to a distant member plus its quorum read.
+/// The shortest timeout of a check. It is enough for a round trip to a distant member plus its quorum read.
 pub const MIN_CHECK_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// How long after a successful check a member's plain reads are trusted.
@@ -124,10 +124,11 @@ pub async fn shared_check(
     is_usable: impl FnOnce(&Check) -> bool,
     timeout: Duration,
 ) -> Check {
-    let (asked_at, unshared) = (clock::read(), Mutex::default());
+    let asked_at = clock::read();
+    let unshared = Mutex::default();
+    let last_check = endpoint.last_checks().of(question).unwrap_or(&unshared);
     // The other caller may have a longer timeout.
-    let Ok(mut last) = clock::timeout(timeout, endpoint.last_checks().of(question).unwrap_or(&unshared).lock()).await
-    else {
+    let Ok(mut last) = clock::timeout(timeout, last_check.lock()).await else {
         let text = format!("no answer to a check that was already running after {} ms", timeout.as_millis());
         return Check::new(asked_at, Err(Error::new(Status::Timeout, text).at(endpoint.url())));
     };
@@ -141,7 +142,9 @@ pub async fn shared_check(
 }
 
 async fn ask(caller: &Caller, endpoint: &Endpoint, question: Question, timeout: Duration) -> Check {
-    let (cluster, started_at, route) = (&caller.cluster, clock::read(), endpoint.route());
+    let cluster = &caller.cluster;
+    let started_at = clock::read();
+    let route = endpoint.route();
     // A check must not wait for a permit that the endpoint's unanswered requests may hold.
     let result = cluster.probe.ask(&caller.unbounded(), endpoint, question, timeout).await;
     if question == Question::Quorum {
@@ -157,20 +160,22 @@ pub fn no_answer(endpoint: &Endpoint, timeout: Duration) -> Error {
 
 /// `error` is None if the read has succeeded.
 pub fn evidence_of_quorum_read(started_at: Instant, error: Option<&Error>) -> Evidence<'_> {
-    error.map_or(Evidence::Response(Proof::Quorum), |error| {
-        Evidence::Failure(Symptom::of_quorum_read(error, clock::since(started_at)), error)
-    })
+    match error {
+        None => Evidence::Response(Proof::Quorum),
+        Some(error) => Evidence::Failure(Symptom::of_quorum_read(error, clock::since(started_at)), error),
+    }
 }
 
 /// Fails unless the member recently belonged to the majority. This limits how stale its plain reads can be.
 pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Budget) -> Result<(), Error> {
     // Finishes within the share, so that a cluster without a majority yields this error and not an expired deadline.
-    let share = budget.share_end.and_then(|share| share.checked_duration_since(clock::read()));
+    let share = budget.share_end.and_then(|end| end.checked_duration_since(clock::read()));
     let timeout = share.unwrap_or(MAX_SHARE).mul_f64(0.8);
     let is_recent = |check: &Check| check.is_younger_than(MAX_PROOF_AGE);
     let check = shared_check(caller, endpoint, Question::Quorum, is_recent, timeout).await;
     check.result.map(|_| ()).map_err(|error| {
-        let (url, why) = (endpoint.url(), error.message());
+        let url = endpoint.url();
+        let why = error.message();
         let text = format!(
             "{url} cannot show that it belongs to the majority of its cluster, so what it knows may be old: {why}"
         );

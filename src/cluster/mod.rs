@@ -117,13 +117,12 @@ impl Cluster {
         let proxies = Proxies::new(&config.proxy);
         let secrets = Arc::new(Secrets::default());
         let in_urls = config.endpoints.iter().filter_map(Url::own_credentials);
-        config
-            .credentials
-            .iter()
-            .chain(in_urls)
-            .chain(proxies.credentials())
-            .for_each(|user| secrets.add_credentials(user));
-        config.headers.secret().for_each(|(_, value)| secrets.add(value));
+        for credentials in config.credentials.iter().chain(in_urls).chain(proxies.credentials()) {
+            secrets.add_credentials(credentials);
+        }
+        for (_, value) in config.headers.secret() {
+            secrets.add(value);
+        }
         let origins = Arc::new(Mutex::new(std::mem::take(&mut config.origins)));
         let log_origins = origins.clone();
         let log = config.log.translated(config.log_language).reworded(move |text| log_origins.lock().reword(text));
@@ -160,7 +159,7 @@ impl Cluster {
         error.redacted(&self.secrets).reworded(&|message| self.origins.lock().reword(message))
     }
 
-    /// Those that the application has set last.
+    /// The credentials that the application has set last.
     pub fn credentials(&self) -> Option<Credentials> {
         self.credentials.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -170,13 +169,15 @@ impl Cluster {
         self.credentials().or_else(|| endpoint.own_credentials().cloned())
     }
 
-    /// Returns the former ones.
+    /// Returns the former credentials.
     pub fn replace_credentials(&self, new: Option<Credentials>) -> Option<Credentials> {
-        // Tokens are replaced again and again, so only the recent ones are remembered.
-        new.iter().for_each(|new| match new.token() {
-            Some(token) => self.secrets.add_temporary(token),
-            None => self.secrets.add_credentials(new),
-        });
+        if let Some(new) = &new {
+            match new.token() {
+                // Tokens are replaced again and again, so only the recent ones are remembered.
+                Some(token) => self.secrets.add_temporary(token),
+                None => self.secrets.add_credentials(new),
+            }
+        }
         self.origins.lock().forget(origins::LOGIN);
         let former = std::mem::replace(&mut *self.credentials.write().unwrap_or_else(PoisonError::into_inner), new);
         self.identity.changed.notify_waiters();

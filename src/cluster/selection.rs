@@ -17,7 +17,7 @@ use crate::common::mutex::Mutex;
 pub struct Endpoints {
     /// The preferred endpoints come first.
     list: Vec<Arc<Endpoint>>,
-    preferred: usize,
+    preferred_count: usize,
     pin: AtomicUsize,
     pub(super) ranking: Mutex<LatencyRanking>,
     pub(super) outage: Outage,
@@ -26,11 +26,16 @@ pub struct Endpoints {
 impl Endpoints {
     /// Keeps the given order and pins the first endpoint.
     pub fn in_order(preferred: Vec<Arc<Endpoint>>, last_resort: Vec<Arc<Endpoint>>) -> Endpoints {
-        let count = preferred.len();
+        let preferred_count = preferred.len();
         let mut list = preferred;
         list.extend(last_resort);
-        let (pin, ranking, outage) = Default::default();
-        Endpoints { list, preferred: count, pin, ranking, outage }
+        Endpoints {
+            list,
+            preferred_count,
+            pin: AtomicUsize::new(0),
+            ranking: Mutex::default(),
+            outage: Outage::default(),
+        }
     }
 
     pub fn list(&self) -> &[Arc<Endpoint>] {
@@ -49,7 +54,7 @@ impl Endpoints {
     }
 
     pub fn preferred(&self) -> &[Arc<Endpoint>] {
-        self.list.get(..self.preferred).unwrap_or_default()
+        self.list.get(..self.preferred_count).unwrap_or_default()
     }
 
     /// The endpoint at which the next call starts.
@@ -59,13 +64,14 @@ impl Endpoints {
 
     /// Pins the first endpoint that matches. Returns false if none does.
     pub fn pin_to(&self, predicate: impl Fn(&Endpoint) -> bool) -> bool {
-        let position = self.list.iter().position(|endpoint| predicate(endpoint));
-        position.inspect(|position| self.pin.store(*position, Ordering::Relaxed)).is_some()
+        let Some(position) = self.list.iter().position(|endpoint| predicate(endpoint)) else { return false };
+        self.pin.store(position, Ordering::Relaxed);
+        true
     }
 
     /// The endpoint that a call would try after those in `tried`, for work that has no round of its own.
     pub fn pick(self: &Arc<Self>, tried: &[Arc<Endpoint>]) -> Option<Arc<Endpoint>> {
-        self.round().find(|endpoint| !tried.iter().any(|tried| tried.is_same_endpoint(endpoint)))
+        self.round().find(|endpoint| !tried.iter().any(|earlier| earlier.is_same_endpoint(endpoint)))
     }
 
     /// Starts a round at the pin.
@@ -77,14 +83,15 @@ impl Endpoints {
     /// the other group. Last resorts therefore follow all preferred endpoints, unless one of them is pinned.
     fn position(&self, start: usize, step: usize) -> Option<usize> {
         let step = step.checked_rem(self.list.len())?;
-        let (first, count, other) = match start < self.preferred {
-            true => (0, self.preferred, self.preferred),
-            false => (self.preferred, self.list.len().saturating_sub(self.preferred), 0),
-        };
-        match step.checked_sub(count) {
-            Some(beyond) => Some(other.wrapping_add(beyond)),
-            None => Some(start.wrapping_sub(first).wrapping_add(step).checked_rem(count)?.wrapping_add(first)),
+        let preferred = 0..self.preferred_count;
+        let last_resorts = self.preferred_count..self.list.len();
+        let (own_group, other_group) =
+            if preferred.contains(&start) { (preferred, last_resorts) } else { (last_resorts, preferred) };
+        if let Some(beyond) = step.checked_sub(own_group.len()) {
+            return Some(other_group.start.wrapping_add(beyond));
         }
+        let offset = start.wrapping_sub(own_group.start).wrapping_add(step).checked_rem(own_group.len())?;
+        Some(own_group.start.wrapping_add(offset))
     }
 }
 

@@ -36,6 +36,7 @@ struct Way<'a> {
     target: &'a Target,
     carrier: Carrier,
     budget: &'a Budget,
+    /// When the request began.
     started: Instant,
 }
 
@@ -46,7 +47,7 @@ pub struct Sender<'a> {
     pub pool: &'a Pool,
     pub own_cluster: &'a dyn OwnCluster,
     pub max_body: usize,
-    /// What carries HTTP/1.1 where both could.
+    /// Whether reqwest or hyper carries the HTTP/1.1 requests that either could.
     pub carrier: Carrier,
 }
 
@@ -167,7 +168,7 @@ impl Sender<'_> {
     /// Takes an idle connection or opens a new one. In a bounded pool, waits for a permit first.
     async fn connection(&self, way: Way<'_>) -> Result<Box<Connection>, Error> {
         let Way { peer, target, carrier, budget, started } = way;
-        let began = clock::now();
+        let connect_started = clock::now();
         let mut permit = None;
         if self.pool.is_bounded() {
             permit = self.permit(peer, target, budget, started).await?;
@@ -177,7 +178,7 @@ impl Sender<'_> {
             connection.hold_permit(permit);
             return Ok(connection);
         }
-        let limit = budget.connect_limit(began, started);
+        let limit = budget.connect_limit(connect_started, started);
         self.pool.count_connect();
         let connecting = within(limit, self.connector.connect(target, carrier));
         let mut connection = connecting.await.map_err(|limit| timeout(target, limit, started, "connecting"))??;
@@ -206,7 +207,8 @@ impl Sender<'_> {
         outgoing: Outgoing<'_>,
         started: Instant,
     ) -> Error {
-        let (may_hide_refusal, byte_counts) = (connection.may_hide_refusal(), connection.byte_counts().clone());
+        let may_hide_refusal = connection.may_hide_refusal();
+        let byte_counts = connection.byte_counts().clone();
         drop(connection);
         // The second connection needs as many round trips as the first.
         let patience = clock::since(started).saturating_add(PROTOCOL_PROBE_TIMEOUT);
@@ -235,7 +237,7 @@ impl Sender<'_> {
             ConnectionError::Socket(error) => self.connector.tls_failure(&target.origin, error).is_some(),
             other => matches!(other, ConnectionError::Http2),
         };
-        (is_refusal && connection.byte_counts().written() == 0).then_some(cause)
+        if is_refusal && connection.byte_counts().written() == 0 { Some(cause) } else { None }
     }
 }
 
@@ -266,11 +268,10 @@ pub async fn within<T>(limit: Option<Limit>, future: impl Future<Output = T>) ->
 
 pub fn timeout(target: &Target, limit: Limit, started: Instant, activity: &str) -> Error {
     let waited = limit.at.saturating_duration_since(started).as_millis();
-    let (status, why) = match limit.reason {
-        Reason::ConnectTimeout => (Status::Connect, "the connect timeout passed"),
-        Reason::HeaderTimeout => (Status::Timeout, "the header timeout passed"),
+    let (status, finding, why) = match limit.reason {
+        Reason::ConnectTimeout => (Status::Connect, None, "the connect timeout passed"),
+        Reason::HeaderTimeout => (Status::Timeout, Some(Finding::HeaderTimeout), "the header timeout passed"),
     };
     let origin = target.origin.to_string();
-    let finding = (limit.reason == Reason::HeaderTimeout).then_some(Finding::HeaderTimeout);
     Error::new(status, format!("{origin}: {why} after {waited} ms while {activity}")).at(&origin).with_finding(finding)
 }

@@ -54,7 +54,7 @@ impl Request {
 
     /// A write that must not be sent twice, with an optional JSON body.
     pub fn write(method: http::Method, path: String, json: Option<String>) -> Request {
-        let content_type = json.is_some().then_some(JSON);
+        let content_type = if json.is_some() { Some(JSON) } else { None };
         let body = json.unwrap_or_default().into();
         Request { method, content_type, body, effect: Effect::OneShotWrite, ..Request::get(path) }
     }
@@ -88,20 +88,19 @@ pub struct Target {
 impl Target {
     /// A server of which nothing is known or expected.
     pub fn new(origin: Arc<Origin>, host_header: Arc<str>, path_and_query: String) -> Target {
-        let (credentials, cluster, addresses, traceparent) = Default::default();
         Target {
             origin,
             host_header,
             path_and_query,
-            credentials,
-            cluster,
+            credentials: None,
+            cluster: None,
             is_for_own_cluster: false,
-            addresses,
-            traceparent,
+            addresses: None,
+            traceparent: None,
         }
     }
 
-    /// Without the demand for the client's own cluster. That for an advertised address remains.
+    /// A copy that need not reach the client's own cluster. An advertised address must still belong to `cluster`.
     pub fn for_any_cluster(&self) -> Target {
         Target { is_for_own_cluster: false, ..self.clone() }
     }

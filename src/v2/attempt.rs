@@ -136,7 +136,7 @@ impl<'a> HttpAttempt<'a> {
             }
             Err(failed) => return Err(failed),
         };
-        let mut followed = 0;
+        let mut redirects_followed = 0;
         loop {
             self.log_request(self.request, &target);
             let streaming = match self.sender.send_streaming(self.request, &target, budget, progress).await {
@@ -150,15 +150,14 @@ impl<'a> HttpAttempt<'a> {
             }
             let completed = self.sender.read_body(streaming, &target, progress).await;
             let response = completed.map_err(|failure| Failed::classify(failure, self.request.effect))?;
+            let max_redirects = self.caller.config().max_redirects;
+            let credentials_for = |origin: &Origin| self.credentials_for_redirect(origin);
+            let next = redirect::next_target(&target, &response, redirects_followed, max_redirects, credentials_for);
             // A redirect means that this server did not act on the request.
-            let next =
-                redirect::next_target(&target, &response, followed, self.caller.config().max_redirects, |origin| {
-                    self.credentials_for(origin)
-                });
             let next = next.map_err(Failed::NotSent)?;
             let cluster = self.expected_cluster(&next.origin, &target, &response);
             target = Target { cluster, traceparent: target.traceparent, ..next };
-            followed += 1;
+            redirects_followed += 1;
         }
     }
 
@@ -208,7 +207,7 @@ impl<'a> HttpAttempt<'a> {
         self.credentials.as_ref().or(endpoint.own_credentials()).cloned()
     }
 
-    fn credentials_for(&self, origin: &Origin) -> Option<Credentials> {
+    fn credentials_for_redirect(&self, origin: &Origin) -> Option<Credentials> {
         let known = self.endpoints.list().iter().find(|endpoint| **endpoint.origin() == *origin)?;
         self.credentials_of(known)
     }
@@ -289,8 +288,8 @@ impl<'a> HttpAttempt<'a> {
         }
         if means_later_or_elsewhere(response.http_status) {
             let error = failure::server_failure(&response, target);
-            let pending = error.server().is_some_and(|server| server.code == RAFT_INTERNAL);
-            return Err(if pending { Failed::Pending(error) } else { Failed::Unknown(error) });
+            let is_pending = error.server().is_some_and(|server| server.code == RAFT_INTERNAL);
+            return Err(if is_pending { Failed::Pending(error) } else { Failed::Unknown(error) });
         }
         if tls::advice::is_plaintext_rejected(&response) {
             return Err(Failed::NotSent(
@@ -311,6 +310,7 @@ impl<'a> HttpAttempt<'a> {
         Ok(response)
     }
 
+    /// Explains and classifies a request that got no response.
     async fn failed(&self, failure: Failure, target: &Target, endpoint: &Endpoint, budget: &Budget) -> Failed {
         let failure = self.sender.connector.explain_failure(failure, &target.origin).await;
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
@@ -361,10 +361,7 @@ fn shown_body(request: &Request) -> String {
     const MAX_BYTES: usize = 8 << 10;
     let start = request.body.get(..MAX_BYTES).unwrap_or(&request.body);
     let body = String::from_utf8_lossy(start);
-    let shown = match request.path.starts_with(v2::auth::USERS) {
-        true => without_password(&body),
-        false => body.into_owned(),
-    };
+    let shown = if request.path.starts_with(v2::auth::USERS) { without_password(&body) } else { body.into_owned() };
     match request.body.len() {
         bytes if bytes > MAX_BYTES => format!("{shown}... ({bytes} bytes)"),
         _ => shown,

@@ -55,6 +55,7 @@ pub enum WatchReply {
     Pending(Box<(StreamingResponse, Target)>),
 }
 
+/// Sends a request to one member, without failover.
 pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, timeout: Duration) -> Result<HttpResponse> {
     let endpoints = caller.cluster.ring.current();
     let attempt = HttpAttempt::for_check(caller, request, &endpoints);
@@ -108,7 +109,8 @@ pub async fn send_for_head(
 ) -> Result<HttpResponse> {
     let endpoints = caller.cluster.ring.current();
     let attempt = HttpAttempt::for_check(caller, request, &endpoints);
-    let (budget, progress) = (Budget::for_one_member(timeout), Progress::default());
+    let budget = Budget::for_one_member(timeout);
+    let progress = Progress::default();
     let sending = async {
         let (mut streaming, target) = attempt.send_streaming(endpoint, &budget, &progress).await?;
         if streaming.http_status == 200 {

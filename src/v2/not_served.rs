@@ -76,12 +76,15 @@ pub async fn require_v2(sender: Sender<'_>, endpoint: &Endpoint, timeout: Durati
     // Separate progress: this request does not affect the call's outcome.
     let progress = Progress::default();
     let response = sender.send(&request, &target, &budget, &progress).await;
-    response.is_ok_and(|response| !is_not_served(&response) && !is_grpc_only(&response)).then_some(()).ok_or(())
+    match response {
+        Ok(response) if !is_not_served(&response) && !is_grpc_only(&response) => Ok(()),
+        _ => Err(()),
+    }
 }
 
+/// The path at which a peer port lists the members. Client ports do not serve it.
 const PEER_PATH: &str = "/members";
 
-/// Client ports do not serve this path.
 pub fn peer_port_request() -> Request {
     Request::get(PEER_PATH)
 }
@@ -98,18 +101,25 @@ const MAX_LISTED_URLS: usize = 10;
 
 /// Returns None if the response does not come from a peer port.
 pub fn peer_port_error(target: &Target, response: &HttpResponse) -> Option<Error> {
-    let members = json::parse(&response.body).filter(|_| response.http_status == 200)?;
+    if response.http_status != 200 {
+        return None;
+    }
+    let members = json::parse(&response.body)?;
     let mut urls = Vec::new();
     for member in members.entries()? {
-        member.get("peerURLs").filter(|urls| urls.entries().is_some())?;
+        let has_peer_urls = member.get("peerURLs").is_some_and(|list| list.entries().is_some());
+        if !has_peer_urls {
+            return None;
+        }
         if urls.len() < MAX_LISTED_URLS {
             urls.extend(json::list(member.get("clientURLs"), Value::text).ok()?);
         }
     }
     let origin = target.origin.to_string();
-    let advice = match urls.is_empty() {
-        true => "use its client port, which is mostly 2379".to_owned(),
-        false => format!("use its client URLs: {}", redacted_url::list(&urls)),
+    let advice = if urls.is_empty() {
+        "use its client port, which is mostly 2379".to_owned()
+    } else {
+        format!("use its client URLs: {}", redacted_url::list(&urls))
     };
     let text = format!("{origin} is etcd's peer port, where its members talk to each other; {advice}");
     Some(Error::new(Status::InvalidResponse, text).at(&origin))

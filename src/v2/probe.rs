@@ -24,7 +24,7 @@ use crate::types::maintenance::Release;
 /// What a client knows about the keys that its probes may read, as encoded paths.
 #[derive(Default)]
 pub struct ProbeKeys {
-    /// Is tried first, because a refusal costs etcd a password hash and a line in its log.
+    /// The path that is tried first, because a refusal costs etcd a password hash and a line in its log.
     preferred: Mutex<Option<String>>,
     offered: Mutex<Option<Arc<str>>>,
 }
@@ -57,7 +57,8 @@ pub async fn read_with_quorum(
     let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
     let operation = Operation::Get { key: ABSENT_KEY, options: &options };
     let mut request = keys::request::keys_request(&caller.config().keys, &operation, None)?;
-    let (started, mut remaining) = (clock::read(), timeout);
+    let started = clock::read();
+    let mut remaining = timeout;
     for path in known.candidates(&request.path) {
         // Before the read, so that a probe which runs out of time is continued by the next.
         *known.preferred.lock() = Some(path.clone());
@@ -73,10 +74,8 @@ pub async fn read_with_quorum(
 
 async fn read_index(caller: &Caller, endpoint: &Endpoint, request: &Request, timeout: Duration) -> Result<Option<u64>> {
     match call::send_for_head(caller, endpoint, request, timeout).await {
-        Ok(response) => {
-            let index = keys::response::index_of(&response).unwrap_or(0);
-            Ok((!matches!(response.http_status, 401 | 403)).then_some(index))
-        }
+        Ok(response) if matches!(response.http_status, 401 | 403) => Ok(None),
+        Ok(response) => Ok(Some(keys::response::index_of(&response).unwrap_or(0))),
         // A server that responds is alive, even if it serves no keys.
         Err(error) if (1..500).contains(&error.http_status()) => Ok(Some(0)),
         Err(error) => Err(error),
@@ -95,7 +94,7 @@ pub async fn check_health(caller: &Caller, endpoint: &Endpoint, timeout: Duratio
 
 /// Lists the top of the store, without credentials. Returns None without a clear answer. The caller limits the time.
 pub async fn look_into_store(sender: Sender<'_>, endpoint: &Endpoint) -> Option<V2Store> {
-    /// The listing of an empty store is far smaller, and so is a refusal.
+    /// The most bytes to read. The listing of an empty store is far smaller, and so is a refusal.
     const MAX_BODY: usize = 4096;
     let request = Request::get("/v2/keys/");
     let target = endpoint.request_target(endpoint.path_and_query(&request.path, "")).anonymous();

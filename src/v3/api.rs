@@ -47,7 +47,7 @@ pub struct State {
     pub locks: Arc<Locks>,
     pub receipts: Receipts,
     pub server_limits: ServerLimits,
-    /// As the last read of a list of keys has left it.
+    /// The sizer of requests for lists of keys, as the last such read has left it.
     pub list_sizer: Mutex<Option<Sizer>>,
     /// The watchers that share the client's watch stream.
     pub watches: Subscriptions,
@@ -136,14 +136,13 @@ impl Api {
     pub async fn run_at(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
         let attempt = GrpcAttempt { api: self, procedure, with_credentials: destination.with_credentials };
         let running = call::run(&self.caller, &attempt, &destination.endpoints);
-        let Answered { response: answer, endpoint, outcome, errors } = Box::pin(running).await?;
-        match answer {
-            Ok(answer) => Ok(Answered { response: answer, endpoint, outcome, errors }),
-            Err(error) => Err(self
-                .cluster()
-                .explain_denial(error, &|| procedure.describe())
-                .with_outcome(outcome)
-                .with_list(errors)),
+        let Answered { response, endpoint, outcome, errors } = Box::pin(running).await?;
+        match response {
+            Ok(value) => Ok(Answered { response: value, endpoint, outcome, errors }),
+            Err(error) => {
+                let error = self.cluster().explain_denial(error, &|| procedure.describe());
+                Err(error.with_outcome(outcome).with_list(errors))
+            }
         }
     }
 }
@@ -159,7 +158,8 @@ struct GrpcAttempt<'a> {
 impl GrpcAttempt<'_> {
     /// Returns the error that ends the call, or else the failure of this endpoint.
     fn explain(&self, attempt_error: AttemptError, endpoint: &Endpoint) -> Result<Error, Failed> {
-        let (status, is_numbered) = (self.procedure.refusal_status(), !self.procedure.has_v2_codes());
+        let status = self.procedure.refusal_status();
+        let is_numbered = !self.procedure.has_v2_codes();
         let convert = if is_numbered { refusal::numbered } else { refusal::refused };
         match attempt_error {
             AttemptError::Answered(error) => Ok(error),
@@ -195,7 +195,7 @@ impl Attempt for GrpcAttempt<'_> {
                 .await
                 .map_err(Failed::NotSent)?;
         }
-        let credentials = self.api.cluster().credentials_at(endpoint).filter(|_| self.with_credentials);
+        let credentials = if self.with_credentials { self.api.cluster().credentials_at(endpoint) } else { None };
         let attempt = EndpointAttempt { api: self.api, endpoint, credentials: credentials.as_ref(), budget, progress };
         if budget.deadline.is_none()
             && self.policy().length == Length::Unlimited

@@ -159,7 +159,7 @@ impl EndpointAttempt<'_> {
 
     /// Sends a request that precedes or follows the main one. It never counts as having applied the call.
     pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
-        // Here, so that the progress of the call shows the login.
+        // The login comes first, so that the progress of the call shows it.
         self.login(None).await?;
         let progress = self.progress.start_auxiliary();
         let auxiliary = EndpointAttempt { progress: &progress, ..*self };
@@ -206,13 +206,13 @@ impl EndpointAttempt<'_> {
         let login = self.login(None).await?;
         // A member without a leader then refuses at once. The last choice waits for one, so that writes outlast
         // elections.
-        let has_choice =
+        let has_other_choice =
             self.budget.has_next_endpoint || (self.budget.is_unresolved && self.endpoint.address_count() > 1);
         let request = GrpcRequest {
             effect,
             is_streaming: method == method::LEASE_KEEP_ALIVE,
             needs_leader: self.budget.needs_leader
-                || (effect.is_write() && has_choice && method != method::MEMBER_PROMOTE),
+                || (effect.is_write() && has_other_choice && method != method::MEMBER_PROMOTE),
             traceparent: self.api.caller.traceparent(),
             ..GrpcRequest::read(method, message, login.as_ref().and_then(|login| login.token()).cloned())
         };
@@ -234,6 +234,7 @@ impl EndpointAttempt<'_> {
         }
     }
 
+    /// Explains and classifies a request that got no response.
     async fn failed(&self, failure: Failure, effect: Effect) -> AttemptError {
         let explained = Box::pin(self.api.cluster().connector.explain_failure(failure, self.endpoint.origin())).await;
         let failed = Failed::classify(explained, effect);

@@ -84,7 +84,9 @@ impl EndpointAttempt<'_> {
             return Ok(());
         }
         let found = release.map_or("does not tell its release".to_owned(), |release| format!("is etcd {release}"));
-        let (what, since, url) = (feature.describe(), feature.since(), self.endpoint.url());
+        let what = feature.describe();
+        let since = feature.since();
+        let url = self.endpoint.url();
         let text = format!("{what} needs etcd {since} or newer, and {url} {found}; nothing was changed; upgrade etcd");
         Err(Error::new(Status::Unsupported, text).at(url).into())
     }
@@ -102,6 +104,7 @@ impl EndpointAttempt<'_> {
         Err(AttemptError::Failed(Failed::Final(Error::new(Status::Unsupported, text).at(url))))
     }
 
+    /// None if the server has not been asked yet, and Some(None) if it does not tell.
     fn known_release(&self) -> Option<Option<Release>> {
         self.api.cluster().releases.of(self.endpoint.origin())
     }

@@ -183,9 +183,11 @@ pub fn quorum_request() -> Result<GrpcRequest> {
 /// But etcd takes a request without a token for one of the user whom its certificate names, and logs an error if there
 /// is none. So a client with a certificate logs in again, without waiting for that.
 pub fn login_for_probes(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
+    let credentials = api.cluster().credentials_at(endpoint)?;
     // A server that only a call has named gets no credentials unless it asks for them.
-    let credentials =
-        api.cluster().credentials_at(endpoint).filter(|_| api.caller.cluster.has_endpoint(endpoint.origin()))?;
+    if !api.caller.cluster.has_endpoint(endpoint.origin()) {
+        return None;
+    }
     let login = api.state.logins.last(&credentials);
     if !has_certificate(api, endpoint) {
         return login.filter(|login| !login.is_rejected());
@@ -203,18 +205,22 @@ fn has_certificate(api: &Api, endpoint: &Endpoint) -> bool {
 async fn read(
     api: &Api,
     endpoint: &Endpoint,
-    read: &RangeRequest,
+    range: &RangeRequest,
     login: Option<Arc<Login>>,
     timeout: Duration,
 ) -> Result<Result<RangeResponse, Refusal>> {
-    let request = GrpcRequest::read(method::RANGE, encode(read)?, login.as_deref().and_then(Login::token).cloned());
+    let request = GrpcRequest::read(method::RANGE, encode(range)?, login.as_deref().and_then(Login::token).cloned());
     let budget = Budget::for_one_member(timeout);
     let sender = api.caller.sender();
-    let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
+    let target = grpc_target(endpoint, method::RANGE);
+    let progress = Progress::default();
+    let url = endpoint.url();
     match send_as_given(api.cluster(), endpoint, Exchange::new(sender, request, &target, &budget, &progress)).await {
         Ok(Ok(response)) => Ok(Ok(decode(url, method::RANGE, response, Effect::Read, api.config().max_body)?)),
         Ok(Err(refusal)) => {
-            login.iter().for_each(|login| login.on_refused_probe(&refusal));
+            if let Some(login) = &login {
+                login.on_refused_probe(&refusal);
+            }
             Ok(Err(refusal))
         }
         Err(Failure::NotSent(error) | Failure::Unknown(error)) => Err(error),
@@ -238,12 +244,16 @@ pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Reported, Connect
     }
 }
 
-/// Needs no login.
+/// Whether the member on this connection reaches its quorum. The question needs no login.
 pub async fn has_quorum(channel: Arc<Channel>) -> bool {
     let Ok(request) = quorum_request() else { return false };
     let mut call = Call::start(channel, GrpcRequest { needs_leader: true, ..request }, MIN_RESPONSE_LIMIT);
     let result = std::future::poll_fn(|context| call.poll_response(context)).await;
-    result.is_ok_and(|response| response.err().is_none_or(|refusal| proves_quorum(&refusal)))
+    match result {
+        Ok(Ok(_)) => true,
+        Ok(Err(refusal)) => proves_quorum(&refusal),
+        Err(_) => false,
+    }
 }
 
 /// etcd checks permissions after a linearizable read, so such a refusal also proves the quorum.

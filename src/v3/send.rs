@@ -44,7 +44,8 @@ pub async fn send(
 ) -> Result<Reply> {
     let mut sent_at = clock::now();
     let mut resends = Resends::new(user.as_ref().map_or(sent_at, |user| user.wanted_at));
-    let (mut pause, mut blocked) = (None, pin!(until_blocked(user.clone())));
+    let mut pause = None;
+    let mut blocked = pin!(until_blocked(user.clone()));
     let mut is_in_doubt = false;
     exchange.token_cluster = user.as_ref().and_then(|user| user.login.as_ref()?.cluster_of_log_index());
     loop {
@@ -56,14 +57,16 @@ pub async fn send(
         let (step, reply) = match ended {
             First::Left(Ok(result)) => {
                 let ending = ending_of(&result, &mut exchange);
-                match decide(&mut resends, (cluster, endpoint), &exchange, ending, token) {
+                match decide(&mut resends, cluster, endpoint, &exchange, ending, token) {
                     step @ (Step::Repeat(next_pause) | Step::RepeatInDoubt(next_pause)) => {
                         if matches!(step, Step::RepeatInDoubt(_)) {
                             exchange.progress.start_resend();
                             is_in_doubt = true;
                         }
                         // The steps do not tell whether the server has got a read, and a renewal counts as one.
-                        is_in_doubt |= !exchange.request.effect.is_write();
+                        if !exchange.request.effect.is_write() {
+                            is_in_doubt = true;
+                        }
                         exchange.discard_copy();
                         pause = next_pause;
                         continue;
@@ -72,7 +75,7 @@ pub async fn send(
                 }
             }
             First::Left(Err(reply)) if has_broken_while_opening(&reply) => {
-                match decide(&mut resends, (cluster, endpoint), &exchange, Ending::BrokenWhileOpening, token) {
+                match decide(&mut resends, cluster, endpoint, &exchange, Ending::BrokenWhileOpening, token) {
                     Step::Repeat(_) => continue,
                     _ => (Step::Stop, reply),
                 }
@@ -82,7 +85,8 @@ pub async fn send(
                 exchange.restart();
                 let refusal = attempt.give_up_blocked(&exchange.request).map_err(AttemptError::Failed)?;
                 is_in_doubt = true;
-                (decide(&mut resends, (cluster, endpoint), &exchange, Ending::Blocked, token), Ok(Err(refusal)))
+                let step = decide(&mut resends, cluster, endpoint, &exchange, Ending::Blocked, token);
+                (step, Ok(Err(refusal)))
             }
         };
         let is_token_served = is_token_served(&reply);
@@ -135,12 +139,13 @@ fn has_broken_while_opening(reply: &Reply) -> bool {
 
 fn decide(
     resends: &mut Resends,
-    (cluster, endpoint): (&Cluster, &Endpoint),
+    cluster: &Cluster,
+    endpoint: &Endpoint,
     exchange: &Exchange<'_>,
     ending: Ending<'_>,
     token: Token<'_>,
 ) -> Step {
-    // Only a break needs these two, and each takes a lock.
+    // Some facts of the situation take a lock, and only a break needs them.
     let is_broken = matches!(ending, Ending::Broken(..) | Ending::BrokenWhileOpening);
     let was_outage = endpoint.health().is_proxy_without_members();
     let mut situation = Situation {
@@ -162,7 +167,11 @@ fn decide(
 
 /// Whether etcd has got as far as the request's token.
 fn is_token_served(reply: &Reply) -> bool {
-    reply.as_ref().is_ok_and(|answer| answer.as_ref().err().is_none_or(|refusal| refusal::classify(refusal).is_final()))
+    match reply {
+        Ok(Ok(_)) => true,
+        Ok(Err(refusal)) => refusal::classify(refusal).is_final(),
+        Err(_) => false,
+    }
 }
 
 async fn until_blocked(user: Option<LoggedIn<'_>>) -> &EndpointAttempt<'_> {

@@ -92,7 +92,8 @@ impl Stream {
     pub async fn open(attempt: &EndpointAttempt<'_>, purpose: Purpose) -> Result<Stream> {
         attempt.api.cluster().warn_of_paths();
         let login = attempt.login(None).await?;
-        let (target, log) = (grpc_target(attempt.endpoint, purpose.method), &attempt.api.config().log);
+        let target = grpc_target(attempt.endpoint, purpose.method);
+        let log = &attempt.api.config().log;
         if log.is_enabled(Level::Debug) {
             log.write(Level::Debug, &format!("gRPC {}", target.url()));
         }
@@ -101,10 +102,9 @@ impl Stream {
         let channel = Box::pin(connecting).await.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))?;
         attempt.progress.start_sending(channel.byte_counts(), channel.route.as_ref());
         let blocked = login.clone().map(|login| until_token_proves_stale(attempt, login));
-        let (caller, admission) = (attempt.api.caller.clone(), Mutex::new(Admission::Due));
         Ok(Stream {
-            caller,
-            admission,
+            caller: attempt.api.caller.clone(),
+            admission: Mutex::new(Admission::Due),
             purpose,
             channel,
             endpoint: attempt.endpoint.clone(),
@@ -157,14 +157,18 @@ impl Stream {
     /// Completes when the client has left the stream's cluster or endpoint. With `follows_user`, also when it has logged in as
     /// another user. That login comes first, so that a password which etcd does not have yet ends nothing.
     pub fn until_outdated(&self, api: &Api, follows_user: bool) -> BoxFuture<'static, ()> {
-        let (api, endpoint, channel, former) =
-            (api.clone(), self.endpoint.clone(), self.channel.clone(), self.credentials.clone());
+        let api = api.clone();
+        let endpoint = self.endpoint.clone();
+        let channel = self.channel.clone();
+        let former = self.credentials.clone();
         Box::pin(async move {
             let cluster = &api.caller.cluster;
             loop {
                 let changed = pin!(cluster.identity.changed.notified());
-                let has_left =
-                    channel.cluster.get().zip(cluster.identity.id()).is_some_and(|(own, current)| own != current);
+                let has_left = match (channel.cluster.get(), cluster.identity.id()) {
+                    (Some(of_stream), Some(of_client)) => of_stream != of_client,
+                    _ => false,
+                };
                 if has_left || !cluster.has_endpoint(endpoint.origin()) {
                     break;
                 }
@@ -207,12 +211,16 @@ impl Stream {
 
     /// Leaves the connection. If that is shared, other calls could otherwise wait for a stream that nobody polls.
     pub fn close(&mut self) {
-        self.call.iter_mut().for_each(|call| _ = call.close());
+        if let Some(call) = &mut self.call {
+            _ = call.close();
+        }
     }
 
     /// Says that no request follows. The server then owes the rest of its responses.
     pub fn end_requests(&self) {
-        self.call.iter().for_each(Call::end_request);
+        if let Some(call) = &self.call {
+            call.end_request();
+        }
     }
 
     /// Returns the next response, or the final status. Nothing comes before the first request. Cancel-safe.
@@ -222,7 +230,9 @@ impl Stream {
                 let admitted = running.await;
                 *self.admission() = if admitted.is_ok() { Admission::Done } else { Admission::Due };
                 let response = admitted?;
-                probes::cluster_id_in(&response).into_iter().for_each(|id| self.channel.cluster.set(id));
+                if let Some(id) = probes::cluster_id_in(&response) {
+                    self.channel.cluster.set(id);
+                }
                 return Ok(Next::Message(response));
             }
             match self.receive().await? {
@@ -266,18 +276,21 @@ impl Stream {
     /// another member while this one is dead. If that connection takes no further request, it makes do with one for calls.
     /// A proxy may send it to any member anyway, so only its header says what it proves.
     pub fn ask(&self, request: GrpcRequest, max_response: usize) -> BoxFuture<'static, CallResult> {
-        let (caller, channel, target) = (self.caller.clone(), self.channel.clone(), self.target.clone());
+        let caller = self.caller.clone();
+        let channel = self.channel.clone();
+        let target = self.target.clone();
         let endpoint = self.endpoint.clone();
         Box::pin(async move {
-            let (mut elections, mut undelivered) = (Elections::default(), 0);
+            let mut elections = Elections::default();
+            let mut undelivered = 0;
             loop {
                 let mut call = Call::start(channel.clone(), request.clone(), max_response);
                 let mut result = std::future::poll_fn(|context| call.poll_response(context)).await;
                 let is_untaken = matches!(result, Err(ConnectionError::NotTaken(_)));
                 if is_untaken {
                     reach(Branch::CheckTakesOtherConnection);
-                    let (sender, budget) =
-                        (Sender { max_body: max_response, ..caller.sender() }, Budget::for_one_member(MAX_SHARE));
+                    let sender = Sender { max_body: max_response, ..caller.sender() };
+                    let budget = Budget::for_one_member(MAX_SHARE);
                     let progress = Progress::default();
                     let exchange = Exchange::new(sender, request.clone(), &target, &budget, &progress);
                     let sent = Box::pin(send_as_given(&caller.cluster, &endpoint, exchange)).await;
@@ -305,7 +318,9 @@ impl Stream {
 }
 
 fn until_token_proves_stale(attempt: &EndpointAttempt<'_>, login: Arc<Login>) -> Blocked {
-    let (api, endpoint, budget) = (attempt.api.clone(), attempt.endpoint.clone(), *attempt.budget);
+    let api = attempt.api.clone();
+    let endpoint = attempt.endpoint.clone();
+    let budget = *attempt.budget;
     Box::pin(async move {
         api.at_member(&endpoint, budget).attempt().until_token_proves_stale(Some(&login)).await;
     })

@@ -58,7 +58,10 @@ pub(crate) unsafe fn run<H: Subject, T: Send + 'static>(
         owner.call(|_| {
             let call = panics::catch(|| prepare(object)).map_err(after_panic)??;
             let finished = Finished { owner: &owner, is_write: call.is_write() };
-            finished.catch(|| put(owner.run(operation, call, context.as_ref())?, finished))
+            finished.catch(|| {
+                let value = owner.run(operation, call, context.as_ref())?;
+                put(value, finished)
+            })
         })
     })
 }
@@ -77,12 +80,14 @@ pub(crate) unsafe fn start<H: Subject, T: Output + 'static>(
 ) -> *mut etcd_future {
     new_future(T::KIND, subject, context, |owner, object, context| {
         let mut call = prepare(object)?;
-        let after = owner.client.trace(operation, &mut call);
+        let after_call = owner.client.trace(operation, &mut call);
         let pending = call.pending(&owner.client, context);
         match owner.client.start(call, &pending) {
-            Ok(()) => Ok((pending, after)),
+            Ok(()) => Ok((pending, after_call)),
             Err(error) => {
-                after.into_iter().for_each(|after| after(Some(owner.redact(error.clone()))));
+                if let Some(after_call) = after_call {
+                    after_call(Some(owner.redact(error.clone())));
+                }
                 Err(error)
             }
         }
@@ -98,7 +103,8 @@ pub(crate) unsafe fn start_wait<H: Subject, T: Output + 'static>(
     new_future(T::KIND, subject, context, |owner, object, context| {
         let call = prepare(object)?;
         let pending = call.pending(&owner.client, context);
-        owner.client.start(call, &pending).map(|()| (pending, None))
+        owner.client.start(call, &pending)?;
+        Ok((pending, None))
     })
 }
 
@@ -111,14 +117,15 @@ pub(crate) unsafe fn new_future<H: Subject>(
 ) -> *mut etcd_future {
     let started = || {
         let (owner, object, context) = arguments(subject, context)?;
-        let (pending, after) = owner.call(|_| start(&owner, object, context.as_ref()))?;
-        Ok(FutureHandle::new(kind, pending, after, owner))
+        let (pending, after_call) = owner.call(|_| start(&owner, object, context.as_ref()))?;
+        Ok(FutureHandle::new(kind, pending, after_call, owner))
     };
     let failed = |error| FutureHandle::failed(kind, after_panic(error));
     guard::infallible(ptr::null_mut(), || Counted::<etcd_future>::new(started().unwrap_or_else(failed)).give())
 }
 
-/// A panic may have happened after the call had started, and a release starts when it is prepared.
+/// Makes the outcome of a panic unknown. The call may have started by then, and the release of a lock starts as soon as
+/// it is prepared.
 fn after_panic(error: Error) -> Error {
     if error.status() == Status::Panic { error.with_outcome(Outcome::MaybeApplied) } else { error }
 }
@@ -128,5 +135,6 @@ unsafe fn arguments<H: Subject>(
     context: *const etcd_context,
 ) -> Result<(Arc<ClientHandle>, H::Object, Option<Context>)> {
     let (owner, object) = H::share(guard::required(H::ARGUMENT, subject.cast_const())?);
-    Ok((owner, object, guard::optional("context", context)?.cloned()))
+    let context = guard::optional("context", context)?.cloned();
+    Ok((owner, object, context))
 }

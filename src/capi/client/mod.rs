@@ -78,7 +78,8 @@ pub unsafe extern "C" fn etcd_client_new(
     out::put(client, ptr::null_mut());
     let make = || {
         guard::present("client", client)?;
-        put_client(client, guard::optional("config", config)?.map_or_else(Config::default, Config::clone))
+        let config = guard::optional("config", config)?.map_or_else(Config::default, Config::clone);
+        put_client(client, config)
     };
     guard::fallible(error, make)
 }
@@ -185,7 +186,8 @@ pub unsafe extern "C" fn etcd_client_set_credentials(
 ) -> etcd_status {
     call::with(client, ptr::null(), error, |owner, _| {
         let username = strings::optional_text("username", username)?.unwrap_or_default();
-        owner.client.set_credentials(username, strings::optional_text("password", password)?.unwrap_or_default())
+        let password = strings::optional_text("password", password)?.unwrap_or_default();
+        owner.client.set_credentials(username, password)
     })
 }
 
@@ -239,12 +241,12 @@ pub unsafe extern "C" fn etcd_client_request_timeout_ms(client: *const etcd_clie
 /// changes. Sends no request. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_protocol(client: *const etcd_client) -> etcd_protocol {
-    let client = handle::borrow(client);
-    client.map_or(ETCD_PROTOCOL_AUTO, |client| match client.client.protocol() {
+    let Some(owner) = handle::borrow(client) else { return ETCD_PROTOCOL_AUTO };
+    match owner.client.protocol() {
         Protocol::Auto => ETCD_PROTOCOL_AUTO,
         Protocol::V2 => ETCD_PROTOCOL_V2,
         Protocol::V3 => ETCD_PROTOCOL_V3,
-    })
+    }
 }
 
 /// Replaces the endpoints with the client URLs that the members advertise. Configured endpoints (or those of the last

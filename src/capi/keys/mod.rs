@@ -30,6 +30,7 @@ use crate::recipes::keep_alive::KeepAlive;
 use crate::types::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operation, PrevExist, SetOptions};
 use crate::types::value::{Kind, Value};
 
+/// Runs a blocking call of the keys API, and hands its response to C.
 unsafe fn run(
     operation: &'static CStr,
     client: *mut etcd_client,
@@ -103,7 +104,8 @@ unsafe fn set_with(
     value_len: usize,
     options: &SetOptions,
 ) -> Result<Call<KeysResult>> {
-    let (key, value) = (strings::text("key", key)?, strings::bytes("value", value, value_len)?);
+    let key = strings::text("key", key)?;
+    let value = strings::bytes("value", value, value_len)?;
     client.keys_call(&Operation::Set { key, value, options })
 }
 
@@ -258,7 +260,8 @@ unsafe fn create_in_order(
 ) -> Result<Call<KeysResult>> {
     let defaults = CreateInOrderOptions::default();
     let options = guard::optional("options", options)?.unwrap_or(&defaults);
-    let (dir, value) = (strings::text("dir", dir)?, strings::bytes("value", value, value_len)?);
+    let dir = strings::text("dir", dir)?;
+    let value = strings::bytes("value", value, value_len)?;
     client.keys_call(&Operation::CreateInOrder { dir, value, options })
 }
 
@@ -360,8 +363,9 @@ pub unsafe extern "C" fn etcd_future_take_response(
 }
 
 unsafe fn keep_alive(key: *const c_char, prev_value: *const c_char, len: usize, ttl_ms: i64) -> Result<Call<()>> {
-    KeepAlive::new(strings::text("key", key)?, strings::bytes("prev_value", prev_value, len)?, ttl_ms)
-        .map(KeepAlive::into_call)
+    let key = strings::text("key", key)?;
+    let prev_value = strings::bytes("prev_value", prev_value, len)?;
+    KeepAlive::new(key, prev_value, ttl_ms).map(KeepAlive::into_call)
 }
 
 /// Keeps an existing key alive, over v2 and v3: sets its TTL to `ttl_ms` milliseconds, rounded up to seconds, at once
