@@ -1,5 +1,6 @@
 //! The ways in which a gRPC call ends without a response, and their messages.
 
+use std::fmt;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -75,9 +76,20 @@ impl From<Violation> for ConnectionError {
 }
 
 /// An HTTP/2 server always sends its settings first. Go's HTTP/1.1 server closes without a response.
-pub const CLOSED_BEFORE_SETTINGS: &str = "the server closed it without a word of HTTP/2; if this port is for HTTP alone, gRPC is at the URLs of etcd's \
-                        --listen-client-urls";
+#[derive(Debug)]
+pub struct ClosedBeforeSettings;
+
+impl fmt::Display for ClosedBeforeSettings {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(
+            "the server closed it without a word of HTTP/2; if this port is for HTTP alone, gRPC is at the URLs of etcd's \
+             --listen-client-urls",
+        )
+    }
+}
+
+impl std::error::Error for ClosedBeforeSettings {}
 
 pub fn is_closed_at_once(cause: &io::Error) -> bool {
-    cause.kind() == io::ErrorKind::UnexpectedEof && cause.to_string() == CLOSED_BEFORE_SETTINGS
+    cause.get_ref().is_some_and(|inner| inner.is::<ClosedBeforeSettings>())
 }

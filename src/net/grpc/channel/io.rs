@@ -19,7 +19,7 @@ use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::ffi::thread::Blocked;
 use crate::net::grpc::connection::MAX_OUTPUT;
-use crate::net::grpc::error::{CLOSED_BEFORE_SETTINGS, ConnectionError};
+use crate::net::grpc::error::{ClosedBeforeSettings, ConnectionError};
 use crate::net::grpc::stream::Stream;
 use crate::net::socket::{IdleState, Socket};
 use crate::rt::clock;
@@ -355,7 +355,8 @@ impl BufferedSocket {
         let is_first = self.socket.byte_counts().read() == 0;
         match poll_read_buf(Pin::new(&mut self.socket), context, &mut self.incoming) {
             Poll::Pending => Ok(false),
-            Poll::Ready(Ok(0)) => Err(self.closed(if is_first { CLOSED_BEFORE_SETTINGS } else { CLOSED })),
+            Poll::Ready(Ok(0)) if is_first => Err(self.closed(ClosedBeforeSettings)),
+            Poll::Ready(Ok(0)) => Err(self.closed(CLOSED)),
             Poll::Ready(Ok(_)) if is_first && self.incoming.starts_with(b"HTTP/1.") => {
                 Err(ConnectionError::HttpOnly { is_not_found: false })
             }
@@ -392,7 +393,7 @@ impl BufferedSocket {
         }
     }
 
-    fn closed(&mut self, how: &'static str) -> ConnectionError {
+    fn closed(&mut self, how: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> ConnectionError {
         self.write_error.take().unwrap_or_else(|| io::Error::new(io::ErrorKind::UnexpectedEof, how)).into()
     }
 }
