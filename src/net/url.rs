@@ -108,12 +108,8 @@ impl Url {
             _ => Err("names several URLs".to_owned()),
         };
         parsed.map_err(|why| {
-            let hint = match why.contains("port must be") && text.contains('@') {
-                true => "; in a password '/' is written %2F, '?' %3F and '#' %23",
-                false => "",
-            };
             let may_be_several = text.contains(|character: char| character == ';' || character.is_whitespace());
-            format!("'{shown}': {why}{hint}{}", if may_be_several { "; endpoints have commas between" } else { "" })
+            format!("'{shown}': {why}{}", if may_be_several { "; endpoints have commas between" } else { "" })
         })
     }
 
@@ -186,7 +182,7 @@ impl Url {
         if authority.host().starts_with('[') && host.parse::<Ipv6Addr>().is_err() {
             return Err("has brackets around what is no IPv6 address".into());
         }
-        let port = port_of(authority, host_header, scheme)?;
+        let port = port_of(authority, host_header, scheme, rest.contains('@'))?;
         let (host, shown_host) = match zone {
             Some(zone) => (format!("{host}%{zone}"), host_header.replacen(']', &format!("%25{zone}]"), 1)),
             None => (host.to_owned(), host_header.to_owned()),
@@ -360,11 +356,15 @@ fn port_suffix(host_header: &str) -> &str {
     after_brackets.find(':').and_then(|colon| after_brackets.get(colon..)).unwrap_or_default()
 }
 
-fn port_of(authority: &Authority, host_header: &str, scheme: Scheme) -> Result<u16, String> {
+fn port_of(authority: &Authority, host_header: &str, scheme: Scheme, may_have_password: bool) -> Result<u16, String> {
     match (authority.port_u16(), !port_suffix(host_header).is_empty()) {
         (Some(0), _) => Err("port 0 cannot be connected to".into()),
         (Some(port), _) => Ok(port),
-        (None, true) => Err("the port must be a number from 1 to 65535".into()),
+        (None, true) => {
+            // These characters end the authority early, so that the start of a password is taken for the port.
+            let hint = if may_have_password { "; in a password '/' is written %2F, '?' %3F and '#' %23" } else { "" };
+            Err(format!("the port must be a number from 1 to 65535{hint}"))
+        }
         (None, false) => Ok(if scheme == Scheme::Https { 443 } else { 80 }),
     }
 }
