@@ -31,6 +31,9 @@ pub const DEFAULT_MAX_BODY: usize = 256 << 20;
 /// The values that `Config::max_mirror_age` may have.
 pub const MIRROR_AGES: RangeInclusive<Duration> = Duration::from_secs(5)..=Duration::from_secs(3600);
 
+/// The argument that an error about the client's certificate or key names.
+pub const CLIENT_CERTIFICATE: &str = "client certificate";
+
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum SelectionMode {
     #[default]
@@ -63,19 +66,19 @@ pub enum Setting {
 }
 
 impl Setting {
-    /// The prefix of an error about this setting. Some errors name their subject themselves.
-    fn error_prefix(self) -> &'static str {
+    /// The name with which an error about this setting begins. None if its errors name their subject themselves.
+    fn name_in_errors(self) -> Option<&'static str> {
         match self {
-            Setting::Endpoint | Setting::Environment | Setting::ClusterId | Setting::Headers => "",
-            Setting::Credentials | Setting::Password | Setting::Token => "credentials: ",
-            Setting::Authority => "certificate authority: ",
-            Setting::ClientCertificate | Setting::ClientKey => "client certificate: ",
-            Setting::ServerName => "server name: ",
-            Setting::Proxy => "proxy: ",
-            Setting::KeysPrefix => "keys prefix: ",
-            Setting::V3Root => "v3 root: ",
-            Setting::Namespace => "namespace: ",
-            Setting::Receipts => "receipts: ",
+            Setting::Endpoint | Setting::Environment | Setting::ClusterId | Setting::Headers => None,
+            Setting::Credentials | Setting::Password | Setting::Token => Some("credentials"),
+            Setting::Authority => Some("certificate authority"),
+            Setting::ClientCertificate | Setting::ClientKey => Some(CLIENT_CERTIFICATE),
+            Setting::ServerName => Some("server name"),
+            Setting::Proxy => Some("proxy"),
+            Setting::KeysPrefix => Some("keys prefix"),
+            Setting::V3Root => Some("v3 root"),
+            Setting::Namespace => Some("namespace"),
+            Setting::Receipts => Some("receipts"),
         }
     }
 }
@@ -187,8 +190,11 @@ impl Config {
         let changed = change(self);
         self.rejected.retain(|(rejected, _)| *rejected != setting);
         if let Err(error) = &changed {
-            let text = format!("{}{}", setting.error_prefix(), error.message());
-            self.rejected.push((setting, error.with_message(text)));
+            let named = match setting.name_in_errors() {
+                Some(name) => error.about(name),
+                None => error.clone(),
+            };
+            self.rejected.push((setting, named));
         }
         changed
     }
@@ -232,7 +238,7 @@ impl Config {
         if !has_login && let Some(fallback) = self.given.fallback_token.take() {
             self.credentials = token(&fallback)
                 .map(|token| token.map(Credentials::unless_needless))
-                .map_err(|error| error.with_message(error.message().replacen("token", "ETCDCTL_AUTH_JWT_TOKEN", 1)))?;
+                .map_err(|error| error.renamed("ETCDCTL_AUTH_JWT_TOKEN"))?;
         }
         let endpoints = std::mem::take(&mut self.endpoints);
         if endpoints.iter().any(|endpoint| endpoint.origin().scheme.is_encrypted()) {
@@ -249,9 +255,10 @@ impl Config {
     /// A certificate in memory waits until here, because its key and the key's password may be set after it.
     fn complete_certificate(&mut self) -> Result<()> {
         match (&self.given.cert_pem, &self.given.key_pem) {
-            (Some(cert), key) => self.tls.set_client_cert_pem(cert, key.as_ref().unwrap_or(cert)).map_err(|error| {
-                error.with_message(format!("{}{}", Setting::ClientCertificate.error_prefix(), error.message()))
-            }),
+            (Some(cert), key) => {
+                let key = key.as_ref().unwrap_or(cert);
+                self.tls.set_client_cert_pem(cert, key).map_err(|error| error.about(CLIENT_CERTIFICATE))
+            }
             (None, Some(_)) => Err(Error::invalid_argument("key_pem", "belongs to a certificate; set cert_pem too")),
             _ if self.given.key_file.is_some() && self.given.cert_file.is_none() => {
                 Err(Error::invalid_argument("key_file", "belongs to a certificate; set cert_file too"))

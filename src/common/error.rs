@@ -94,6 +94,8 @@ struct Parts {
     http_status: u16,
     grpc_code: u32,
     finding: Option<Finding>,
+    /// The argument or setting that the error is about.
+    argument: Option<Box<str>>,
     response_head: Box<[u8]>,
     /// Shared between clones, because a server's message can be large.
     server: Option<Arc<ServerError>>,
@@ -117,6 +119,7 @@ impl Error {
             http_status: 0,
             grpc_code: 0,
             finding: None,
+            argument: None,
             response_head: Box::default(),
             server: None,
             outcome: Outcome::NotApplied,
@@ -134,7 +137,21 @@ impl Error {
             text.truncate(pem);
             text.push_str("... is PEM, which has no place here");
         }
-        Error::new(Status::InvalidArgument, text)
+        let mut error = Error::new(Status::InvalidArgument, text);
+        error.0.argument = Some(argument.into());
+        error
+    }
+
+    /// Returns a copy that is about `argument`, with that name before the whole message.
+    pub fn about(&self, argument: &str) -> Error {
+        let mut error = self.with_message(format!("{}: {}", language::marked(argument), self.message()));
+        error.0.argument = Some(argument.into());
+        error
+    }
+
+    /// Like `about`, but the name takes the place of the former argument's.
+    pub fn renamed(&self, argument: &str) -> Error {
+        self.with_message(self.message_without_argument().to_owned()).about(argument)
     }
 
     /// Returns a copy with another message.
@@ -251,6 +268,17 @@ impl Error {
 
     pub fn message(&self) -> &str {
         &self.0.message
+    }
+
+    /// The name that was given to `invalid_argument`, `about` or `renamed`.
+    pub fn argument(&self) -> Option<&str> {
+        self.0.argument.as_deref()
+    }
+
+    pub fn message_without_argument(&self) -> &str {
+        let Some(argument) = self.argument() else { return self.message() };
+        let opening = format!("{}: ", language::marked(argument));
+        self.message().strip_prefix(&opening).unwrap_or(self.message())
     }
 
     pub fn endpoint(&self) -> Option<&str> {
@@ -383,6 +411,17 @@ mod tests {
     fn no_text_breaks_a_message() {
         let error = Error::new(Status::Io, "a\r\nb\u{85}c\u{2028}é");
         assert_eq!((error.message(), error.with_message("\x1b[2J".into()).message()), ("a  b c é", " [2J"));
+    }
+
+    #[test]
+    fn an_error_knows_its_argument_whatever_its_message_says() {
+        let error = Error::invalid_argument("ms", "is odd: 3");
+        assert_eq!((error.argument(), error.message_without_argument()), (Some("ms"), "is odd: 3"));
+        assert_eq!(error.about("outer").message(), "outer: «ms»: is odd: 3");
+        let renamed = error.renamed("limit");
+        assert_eq!((renamed.argument(), renamed.message()), (Some("limit"), "limit: is odd: 3"));
+        let other = Error::new(Status::Tls, "path: no such file");
+        assert_eq!((other.argument(), other.renamed("ca").message()), (None, "ca: path: no such file"));
     }
 
     #[test]

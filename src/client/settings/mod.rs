@@ -112,9 +112,10 @@ fn apply(config: &mut Config, row: &Row, change: &dyn Fn(&mut Config) -> Result<
 /// Puts the name of a setting, flag or variable in place of that of a C function's argument.
 pub fn renamed(error: &Error, name: &str) -> Error {
     const ARGUMENTS: [&str; 9] = ["url", "path", "cert_path", "key_path", "username", "name", "pem", "prefix", "root"];
-    let is_replaced = |(first, _): &(&str, &str)| ARGUMENTS.contains(first) || names().contains(first);
-    let why = error.message().split_once(": ").filter(is_replaced).map_or(error.message(), |(_, why)| why);
-    error.with_message(format!("{name}: {why}"))
+    match error.argument() {
+        Some(argument) if ARGUMENTS.contains(&argument) || names().contains(&argument) => error.renamed(name),
+        _ => error.about(name),
+    }
 }
 
 /// The NAME of "headers.NAME".
@@ -139,10 +140,20 @@ fn find(name: &str) -> Result<&'static Row> {
     if let Some(row) = row_named(name) {
         return Ok(row);
     }
-    // A line that was split in the wrong place may have a password after the name.
-    let shown: String = name.chars().take_while(|letter| is_of_name(*letter)).take(MAX_NAME_LEN).collect();
-    let advice = suggestion::nearest(&spelled(&shown))
-        .map_or_else(|| "«etcd_config_names» lists them".to_owned(), |nearest| format!("the nearest is '{nearest}'"));
+    let shown = shown_part(name);
+    let advice = advice_for_unknown(name);
     let rest = if shown.len() < name.len() { "..." } else { "" };
     Err(Error::invalid_argument("name", format_args!("there is no setting '{shown}{rest}'; {advice}")))
+}
+
+/// The start of an unknown name. A line that was split in the wrong place may have a password after it.
+fn shown_part(name: &str) -> String {
+    name.chars().take_while(|letter| is_of_name(*letter)).take(MAX_NAME_LEN).collect()
+}
+
+fn advice_for_unknown(name: &str) -> String {
+    match suggestion::nearest(&spelled(&shown_part(name))) {
+        Some(nearest) => format!("the nearest is '{nearest}'"),
+        None => "«etcd_config_names» lists them".to_owned(),
+    }
 }

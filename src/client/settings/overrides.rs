@@ -6,8 +6,8 @@ use super::meaning::{self, Meaning};
 use super::pairs::{self, Form, Pair};
 use super::table::{Kind, Row};
 use super::value::Value;
-use super::{find, header_in, is_of_name, row_named, set};
-use crate::cluster::config::Config;
+use super::{advice_for_unknown, find, header_in, is_of_name, row_named, set};
+use crate::cluster::config::{CLIENT_CERTIFICATE, Config};
 use crate::common::error::{Error, Result};
 use crate::common::text;
 
@@ -24,7 +24,7 @@ const GROUPS: [&[&str]; 3] = [
 /// Returns names and values in turn, each name once. `own` lists the settings that the program has set.
 pub fn select(text: &str, own: &str) -> Result<Vec<String>> {
     let own: Vec<&Row> = text::entries(own).map(row_of).collect::<Result<_>>()?;
-    let all = checked(text).map_err(|error| error.with_message(format!("{VARIABLE}: {}", error.message())))?;
+    let all = checked(text).map_err(|error| error.about(VARIABLE))?;
     let mut selected = Vec::new();
     for Override { row, name, value } in all {
         if !own.iter().any(|own| excludes(own, row)) {
@@ -54,7 +54,7 @@ fn checked(text: &str) -> Result<Vec<Override>> {
     pairs::split(text, &mut pairs);
     let mut open_secret = None;
     for pair in &pairs {
-        let row = row_of(pair.name).map_err(|error| unknown(&error, open_secret))?;
+        let row = row_of(pair.name).map_err(|error| unknown(&error, pair.name, open_secret))?;
         let may_be_secret = is_secret(row) || matches!(row.name, "endpoints" | "proxy" | "username");
         open_secret = Some(row.name).filter(|_| may_be_secret && pair.form != Form::Quoted);
         let value = tried(&mut trial, row, pair)?;
@@ -101,9 +101,9 @@ fn checked(text: &str) -> Result<Vec<Override>> {
     if trial.endpoints.iter().any(|url| url.own_credentials().is_some()) {
         return Err(refusal("endpoints", "has a login; give that as username and password"));
     }
-    trial.complete().map_err(|error| match error.message().split_once(": ") {
-        Some(("url", _)) => refusal("endpoints", "must not have the path of the API; remove that"),
-        Some(("client certificate", why)) => error.with_message(format!("cert_pem or key_pem: {why}")),
+    trial.complete().map_err(|error| match error.argument() {
+        Some("url") => refusal("endpoints", "must not have the path of the API; remove that"),
+        Some(CLIENT_CERTIFICATE) => error.renamed("cert_pem or key_pem"),
         _ => error,
     })?;
     // In this spelling the replacements can read a value without a parser of their own.
@@ -155,9 +155,9 @@ fn has_another_pair(mut value: &str) -> bool {
 }
 
 /// What follows a secret without quotes may be the rest of it, so only the nearest known name is shown.
-fn unknown(error: &Error, open_secret: Option<&str>) -> Error {
-    let why = error.message().split_once(": ").unwrap_or_default().1;
-    let nearest = why.split_once("; ").unwrap_or_default().1;
+fn unknown(error: &Error, name: &str, open_secret: Option<&str>) -> Error {
+    let why = error.message_without_argument();
+    let nearest = advice_for_unknown(text::word(name));
     error.with_message(match open_secret {
         Some(secret) => format!(
             "the pair after {secret} names no setting; {nearest}; put a value that has a semicolon or a line break in quotes"
