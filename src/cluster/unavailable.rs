@@ -131,7 +131,7 @@ mod tests {
 
     #[test]
     fn the_other_endpoints_are_counted_by_their_cause() {
-        let refused = |url| Error::new(Status::Connect, "Connection refused").at(url);
+        let refused = |url| Error::new(Status::Connect, "why").with_finding(Some(Finding::ConnectionRefused)).at(url);
         let silent = |url| Error::new(Status::Timeout, "late").at(url);
         assert_eq!(
             describe_others(&[refused("a"), silent("b"), refused("c"), silent("d")], "d"),
