@@ -715,7 +715,8 @@ ETCD_API etcd_status etcd_config_set_request_timeout_ms(struct etcd_config *conf
  * Sets how long one attempt at one endpoint may take until the response headers arrive, in milliseconds. It covers
  * connecting, sending and waiting, but not the response body, and restarts at each redirect. A slower attempt is
  * abandoned. This is the Go client's HeaderTimeoutPerRequest. When all endpoints have failed, a read or a plain set gets
- * one more attempt at each that has timed out, because etcd loses requests when its leader dies.
+ * one more attempt at each that has timed out, if the deadline leaves time for it, because
+ * etcd loses requests when its leader dies.
  *
  * 0, the default, means no timeout. In that case, when an attempt exceeds its fair share of the remaining deadline,
  * the next endpoint is tried in parallel and the first response wins. A write that has been sent waits instead, and

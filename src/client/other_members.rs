@@ -38,7 +38,7 @@ pub async fn list(api: Api) -> Result<OtherMembers> {
         if let Some(first) = usable.first() {
             description.push_str(&format!(" at {}", first.url()));
         }
-        members.push(OtherMember { description, endpoints: usable });
+        members.push(OtherMember { id: member.id, description, endpoints: usable });
     }
     Ok(OtherMembers { cluster, members })
 }

@@ -135,10 +135,13 @@ impl CallLog {
 
     /// Registers an attempt at an endpoint that failed a while ago, or that the call has left during an election. Each
     /// endpoint gets one such attempt.
-    pub fn begin_return(&mut self) -> Option<NextAttempt> {
+    ///
+    /// One that has let the header timeout pass gets it only if the call `affords_timeout` again. An outage would otherwise
+    /// end at the deadline, and not with a cluster error.
+    pub fn begin_return(&mut self, affords_timeout: bool) -> Option<NextAttempt> {
         let has_left_election = self.has_left_election();
         let is_due = |visit: &Visit| {
-            if !visit.may_return() {
+            if !visit.may_return() || (visit.has_passed_header_timeout() && !affords_timeout) {
                 return false;
             }
             if has_left_election {
@@ -358,6 +361,10 @@ impl Visit {
 
     fn may_return(&self) -> bool {
         self.running.is_empty() && !self.was_returned_to
+    }
+
+    fn has_passed_header_timeout(&self) -> bool {
+        self.error.as_ref().is_some_and(|error| error.finding() == Some(Finding::HeaderTimeout))
     }
 
     fn lacks_leader(&self) -> bool {

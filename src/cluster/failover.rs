@@ -130,7 +130,10 @@ impl<'a> Failover<'a> {
 
     /// Registers an attempt at an endpoint that has failed, and may have recovered.
     fn go_back(&mut self) -> Option<NextAttempt> {
-        let next = self.call_log.begin_return()?;
+        let needed = self.limits.header_timeout.unwrap_or_default().saturating_add(MIN_RETRY_TIME);
+        let affords_timeout =
+            self.limits.deadline.is_none_or(|deadline| deadline.saturating_duration_since(clock::now()) >= needed);
+        let next = self.call_log.begin_return(affords_timeout)?;
         reach(Branch::CallGoesBack);
         Some(self.with_share(next))
     }

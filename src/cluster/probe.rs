@@ -21,6 +21,7 @@ pub struct OtherMembers {
 }
 
 pub struct OtherMember {
+    pub id: u64,
     /// Names it in a message.
     pub description: String,
     /// Those of its advertised URLs that this client can use.

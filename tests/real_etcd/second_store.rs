@@ -1,10 +1,12 @@
 //! A member has lost `--enable-v2`, while others still serve the v2 store.
 
+use std::time::{Duration, Instant};
+
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Journal, Watch, skips_with_futures};
-use etcd_test_support::{EtcdCluster, EtcdServer, Place, Reply, ScriptedServer};
+use etcd_test_support::{EtcdCluster, EtcdServer, Place, Relay, Reply, ScriptedServer, wait_until};
 
 use crate::without_v2::NO_V2_ANYWHERE;
 
@@ -67,6 +69,33 @@ fn a_client_does_not_choose_v3_beside_a_v2_store_that_is_in_use() {
 
     let told = config().protocol(ETCD_PROTOCOL_V3);
     assert_eq!(warnings_of(told, |client| drop(client.create("/leader", "own").expect("a new key"))), [""; 0]);
+}
+
+#[test]
+fn a_crowd_of_calls_asks_once_and_a_store_that_was_seen_counts_while_its_member_is_silent() {
+    if NO_V2_ANYWHERE.skips() {
+        return;
+    }
+    let cluster = EtcdCluster::start(2);
+    Client::of(&cluster[1].endpoint()).set("/leader", "first").expect("a set over v2");
+    let relay = Relay::to(cluster[1].endpoint());
+    cluster[1].start_again_with(&[&format!("--advertise-client-urls={}", relay.endpoint())]);
+    take_v2_from(&cluster, 0);
+
+    let client = Config::new(&[cluster[0].endpoint()]).patient().build();
+    let gets: Vec<_> = (0..100).map(|_| client.get_async("/leader")).collect();
+    gets.iter().for_each(|get| assert_names_both_protocols(&get.finish().expect_err("another store")));
+    let questions = String::from_utf8_lossy(&relay.sent()).matches("GET /v2/keys/").count();
+    assert!((1..20).contains(&questions), "{questions}");
+
+    relay.block();
+    let began = Instant::now();
+    while began.elapsed() < Duration::from_millis(1500) {
+        assert_names_both_protocols(&client.create("/leader", "second").expect_err("the store was seen"));
+    }
+
+    take_v2_from(&cluster, 1);
+    wait_until("the member has said that it serves v2 no more", || client.set("/k", "v").is_ok());
 }
 
 #[test]

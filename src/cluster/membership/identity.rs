@@ -1,8 +1,12 @@
 //! Which cluster a client is for, and how sure it is. A member that has lost its data can come back as a cluster of its
 //! own, so one response decides only for the moment. `vote.rs` asks all endpoints.
 //!
-//! The choice is *settled* when most servers have had that id, or the application has named it. A settled
-//! client leaves its cluster only when no endpoint answers with its id. An unsettled one asks again from time to time.
+//! Three things are tracked:
+//!
+//! - The `Stage` says which requests no longer wait for a first vote, whatever that has found.
+//! - The choice is *settled* when most servers have had that id, or the application has named it. A settled client leaves
+//!   its cluster only when no endpoint answers with its id. An unsettled one asks again from time to time.
+//! - The first write is *guarded* until it has been sent, or the choice has settled on the cluster of the first read.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -14,7 +18,8 @@ use crate::common::mutex::Mutex;
 use crate::net::cluster_id::{ClusterId, SharedClusterId};
 use crate::rt::clock;
 
-/// A vote on a lane stands still between calls. After so long without a sign of it, another may start.
+/// After so long without a sign of a vote, another may start. A vote that a blocking call has started runs on that call's
+/// lane (`rt/lane`), and so stands still between calls.
 pub const MAX_STANDSTILL: Duration = Duration::from_millis(500);
 
 pub struct Identity {

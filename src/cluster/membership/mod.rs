@@ -6,8 +6,8 @@
 //! Start reading at `requests.rs`, which both protocols call before and after each request.
 //!
 //! **The cluster** is the one that the application has named, or else that of most endpoints. `vote.rs` asks them all,
-//! `tally.rs` chooses by their answers, and `identity.rs` keeps the choice. `own_cluster.rs` then judges each new
-//! connection, and calls another vote when a server reports another id.
+//! `tally.rs` chooses by their answers, and `identity.rs` keeps the choice. `first_vote.rs` runs the first vote beside the
+//! first request. `own_cluster.rs` then judges each new connection, and calls another vote when it meets another id.
 //!
 //! **The protocol** is the one that the application has set, or else v2 if an endpoint serves it, or else v3.
 //! `protocol_choice.rs` decides that at the first call, and `protocol.rs` keeps it. Before it takes v3 on an etcd that
@@ -18,6 +18,7 @@
 //!
 //! The requests for all this come from `cluster/probe.rs`.
 
+mod first_vote;
 pub mod identity;
 mod own_cluster;
 pub mod protocol;

@@ -28,7 +28,7 @@ impl OwnCluster for Arc<Cluster> {
     }
 
     fn needs_check(&self, target: &Target) -> bool {
-        target.cluster.is_some() || (self.expected_id(target).is_some() && !self.must_follow(target))
+        target.cluster.is_some() || (self.expected_id(target).is_some() && !self.knows_no_other_server(target))
     }
 
     fn learn(&self, target: &Target, reported: ClusterId) -> bool {
@@ -36,7 +36,7 @@ impl OwnCluster for Arc<Cluster> {
             return false;
         }
         let own = self.identity.id_or(reported);
-        let is_replaced = own != reported && self.must_follow(target) && self.has_endpoint(&target.origin);
+        let is_replaced = own != reported && self.knows_no_other_server(target) && self.has_endpoint(&target.origin);
         if is_replaced && self.identity.replace(own, reported) {
             self.log_replacement(&target.origin, own, reported, false);
         }
@@ -87,14 +87,15 @@ impl OwnCluster for Arc<Cluster> {
 }
 
 impl Cluster {
-    /// A client with one server has no choice.
-    pub(super) fn must_follow(&self, target: &Target) -> bool {
+    /// Such a client has no choice, and follows that server. Its endpoint may still be a name with several addresses.
+    pub(super) fn knows_no_other_server(&self, target: &Target) -> bool {
         self.ring.current().list().len() == 1 && target.address_count() <= 1 && !self.identity.is_named()
     }
 
-    pub(super) fn has_one_server(self: &Arc<Self>, target: &Target) -> bool {
+    /// Like `knows_no_other_server`, once the name has been looked up or the server has answered.
+    pub(super) fn has_surely_one_server(self: &Arc<Self>, target: &Target) -> bool {
         // A name has no address before its first lookup, and never if a proxy resolves it.
-        self.must_follow(target)
+        self.knows_no_other_server(target)
             && (target.address_count() == 1 || self.identity.id().is_some())
             && self.has_endpoint(&target.origin)
     }
@@ -137,10 +138,10 @@ impl Cluster {
         if self.identity.is_settled() || !target.is_for_own_cluster {
             return false;
         }
-        if self.has_one_server(target) {
+        if self.has_surely_one_server(target) {
             self.identity.settle();
         }
-        self.identity.is_vote_due() && !self.must_follow(target) && self.start_vote(None, asking)
+        self.identity.is_vote_due() && !self.knows_no_other_server(target) && self.start_vote(None, asking)
     }
 
     /// Returns false if a vote is running.

@@ -2,6 +2,7 @@
 //! lose sight of its data.
 
 use std::sync::atomic::{AtomicU8, Ordering};
+use std::time::Instant;
 
 use tokio::sync::Mutex;
 
@@ -17,13 +18,22 @@ pub enum Protocol {
 #[derive(Debug)]
 pub struct ChosenProtocol {
     number: AtomicU8,
-    /// Held by the first call that asks the other members about v2, so that the others need not.
-    pub(super) asking_members: Mutex<()>,
+    /// Locked by the call that asks the other members about v2, so that the others need not.
+    pub(super) second_store: Mutex<Option<SeenStore>>,
+}
+
+/// A v2 store in use, at a member that is no endpoint or did not answer as one.
+#[derive(Debug, Clone)]
+pub(super) struct SeenStore {
+    pub member_id: u64,
+    /// Names the member in a message.
+    pub description: String,
+    pub at: Instant,
 }
 
 impl ChosenProtocol {
     pub fn new(configured: Protocol) -> ChosenProtocol {
-        ChosenProtocol { number: AtomicU8::new(configured as u8), asking_members: Mutex::new(()) }
+        ChosenProtocol { number: AtomicU8::new(configured as u8), second_store: Mutex::new(None) }
     }
 
     /// Returns `Auto` until the protocol is decided.

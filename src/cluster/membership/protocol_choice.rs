@@ -95,19 +95,21 @@ impl Caller {
         }
         let was_v2_removed = not_served.finding() == Some(Finding::V2WasRemoved);
         let needs_release = effect.is_write() || !was_v2_removed;
+        let began = clock::read();
         if let Err(error) = self.cluster.probe.require_v3(self, needs_release).await
             && !is_v3_refusal(&error)
         {
             return Err(neither_api_served(not_served, error));
         }
+        let round_trip = clock::since(began);
         self.restore_health(not_served);
         if was_v2_removed || self.cluster.releases.has_any_from(FIRST_WITHOUT_V2) {
             return Ok(self.take_v3(not_served));
         }
         let asking = async {
-            let _alone = protocol.asking_members.lock().await;
+            let mut seen = protocol.second_store.lock().await;
             if protocol.get() == Protocol::Auto {
-                self.refuse_second_store(not_served).await?;
+                self.refuse_second_store(&mut seen, not_served, round_trip).await?;
             }
             Ok(self.take_v3(not_served))
         };

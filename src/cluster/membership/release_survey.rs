@@ -2,16 +2,18 @@
 //!
 //! A survey is a task of its own, and no call waits for it, because a member may be down. Every endpoint has to answer.
 //! The other members are asked at the URLs that they advertise, which a balancer's clients often cannot reach, so those
-//! count only if they answer.
+//! count only if they answer. The survey is repeated, with growing pauses, until they have.
 
 use std::sync::Arc;
 
-use super::releases::{IsNewEnough, Verdict};
+use super::releases::{Coverage, IsNewEnough, Verdict};
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::ALIVE_TIMEOUT;
+use crate::cluster::probe::OtherMember;
 use crate::cluster::retry::Cause;
 use crate::common::error::{Error, Result};
+use crate::common::log::Level;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::{join, join_all};
@@ -25,7 +27,7 @@ impl Caller {
     /// Whether the members have been asked, and none is too old. The first call starts asking them.
     pub fn are_all_members_new_enough(&self, is_new_enough: IsNewEnough<'_>) -> bool {
         let verdict = self.judge_releases(is_new_enough, true);
-        verdict.is_complete && !verdict.is_any_too_old
+        verdict.coverage >= Coverage::Endpoints && !verdict.is_any_too_old
     }
 
     fn judge_releases(&self, is_new_enough: IsNewEnough<'_>, needs_all: bool) -> Verdict {
@@ -41,32 +43,46 @@ impl Caller {
         let current = cluster.ring.current();
         let endpoints = current.list();
         let asking = endpoints.iter().map(|endpoint| cluster.probe.ask_for_release(&self, endpoint, ALIVE_TIMEOUT));
-        let (_, advertised) = join(join_all(asking.collect()), self.ask_other_members(endpoints)).await;
-        let Ok(advertised) = advertised else { return };
+        let (_, others) = join(join_all(asking.collect()), self.ask_other_members(endpoints)).await;
+        let Ok(others) = others else { return };
         if !Arc::ptr_eq(&current, &cluster.ring.current()) {
             return;
         }
-        let is_complete = endpoints.iter().all(|endpoint| cluster.releases.of(endpoint.origin()).is_some());
-        let servers: Vec<_> = endpoints.iter().chain(&advertised).map(|server| server.origin().clone()).collect();
-        cluster.releases.end_survey(&servers, is_complete);
+        let has_answered = |server: &Arc<Endpoint>| cluster.releases.of(server.origin()).is_some();
+        let silent = others.iter().find(|member| !member.endpoints.iter().any(has_answered));
+        let coverage = match silent {
+            _ if !endpoints.iter().all(has_answered) => Coverage::Incomplete,
+            Some(_) => Coverage::Endpoints,
+            None => Coverage::Members,
+        };
+        let advertised = others.iter().flat_map(|member| &member.endpoints);
+        let servers: Vec<_> = endpoints.iter().chain(advertised).map(|server| server.origin().clone()).collect();
+        let before = cluster.releases.end_survey(&servers, coverage);
+        if let Some(member) = silent
+            && coverage == Coverage::Endpoints
+            && before == Coverage::Incomplete
+        {
+            let text = format!(
+                "{} cannot be asked for its release, and an old member would apply a batch of transactions that the others \
+                 refuse; turn batch_transactions off unless you know that every member is new enough",
+                member.description
+            );
+            self.config().log.write(Level::Warn, &text);
+        }
     }
 
-    /// Returns the URLs of the members that are no endpoints. Fails if another try may find them.
-    async fn ask_other_members(&self, endpoints: &[Arc<Endpoint>]) -> Result<Vec<Arc<Endpoint>>> {
-        let members = match self.cluster.probe.list_other_members(self).await {
+    /// Asks the members that are no endpoints, and returns them. Fails if another try may find them.
+    async fn ask_other_members(&self, endpoints: &[Arc<Endpoint>]) -> Result<Vec<OtherMember>> {
+        let mut members = match self.cluster.probe.list_other_members(self).await {
             Ok(listed) => listed.members,
             Err(error) if may_pass(&error) => return Err(error),
             Err(_) => Vec::new(),
         };
         let is_endpoint = |url: &Arc<Endpoint>| endpoints.iter().any(|endpoint| endpoint.origin() == url.origin());
-        let mut advertised = Vec::new();
-        for member in members {
-            if !member.endpoints.iter().any(is_endpoint) {
-                advertised.extend(member.endpoints);
-            }
-        }
-        join_all(advertised.iter().map(|url| self.ask_advertised(url)).collect()).await;
-        Ok(advertised)
+        members.retain(|member| !member.endpoints.iter().any(is_endpoint));
+        let advertised = members.iter().flat_map(|member| &member.endpoints);
+        join_all(advertised.map(|url| self.ask_advertised(url)).collect()).await;
+        Ok(members)
     }
 
     async fn ask_advertised(&self, url: &Endpoint) {

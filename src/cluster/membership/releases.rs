@@ -22,11 +22,19 @@ pub struct Releases(Mutex<State>);
 
 struct State {
     reports: Vec<Report>,
-    /// Whether a survey has heard from every endpoint, and has tried the other members.
-    is_complete: bool,
+    coverage: Coverage,
     /// When an incomplete survey is repeated, as an uptime.
     retry_at: Duration,
     pauses: Backoff,
+}
+
+/// Whose releases the last survey has found.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Coverage {
+    Incomplete,
+    /// Those of all endpoints. The other members have been tried.
+    Endpoints,
+    Members,
 }
 
 struct Report {
@@ -40,15 +48,19 @@ struct Report {
 /// What is known about the servers together.
 pub(super) struct Verdict {
     pub is_any_too_old: bool,
-    pub is_complete: bool,
+    pub coverage: Coverage,
     /// The caller must start it.
     pub needs_survey: bool,
 }
 
 impl Default for Releases {
     fn default() -> Releases {
-        let state =
-            State { reports: Vec::new(), is_complete: false, retry_at: Duration::ZERO, pauses: pauses::RECHECK };
+        let state = State {
+            reports: Vec::new(),
+            coverage: Coverage::Incomplete,
+            retry_at: Duration::ZERO,
+            pauses: pauses::RECHECK,
+        };
         Releases(Mutex::new(state))
     }
 }
@@ -71,10 +83,10 @@ impl Releases {
         self.0.lock().reports.iter().any(|report| report.release >= Some(release))
     }
 
-    /// With `needs_all`, a survey is also due until one has been complete.
+    /// With `needs_all`, a survey is also due until one has heard from all members.
     pub(super) fn judge(&self, is_new_enough: IsNewEnough<'_>, needs_all: bool) -> Verdict {
         let state = &mut *self.0.lock();
-        let mut verdict = Verdict { is_any_too_old: false, is_complete: state.is_complete, needs_survey: false };
+        let mut verdict = Verdict { is_any_too_old: false, coverage: state.coverage, needs_survey: false };
         for report in &mut state.reports {
             if is_new_enough(report.release) {
                 continue;
@@ -85,24 +97,29 @@ impl Releases {
                 verdict.needs_survey = true;
             }
         }
-        if needs_all && !state.is_complete && !verdict.is_any_too_old && clock::uptime() >= state.retry_at {
+        if needs_all
+            && state.coverage < Coverage::Members
+            && !verdict.is_any_too_old
+            && clock::uptime() >= state.retry_at
+        {
             state.retry_at = clock::uptime() + state.pauses.next_pause();
             verdict.needs_survey = true;
         }
         verdict
     }
 
-    /// Forgets the servers that are not among those of a survey, because they have been removed.
-    pub(super) fn end_survey(&self, servers: &[Arc<Origin>], is_complete: bool) {
+    /// Forgets the servers that are not among those of a survey, because they have been removed. Returns the
+    /// coverage of the survey before.
+    pub(super) fn end_survey(&self, servers: &[Arc<Origin>], coverage: Coverage) -> Coverage {
         let mut state = self.0.lock();
         state.reports.retain(|report| servers.contains(&report.server));
-        state.is_complete = is_complete;
+        std::mem::replace(&mut state.coverage, coverage)
     }
 
     /// For new endpoints, which may be those of another cluster.
     pub fn ask_anew(&self) {
         let mut state = self.0.lock();
-        state.is_complete = false;
+        state.coverage = Coverage::Incomplete;
         state.retry_at = Duration::ZERO;
         state.pauses.reset();
     }

@@ -83,14 +83,26 @@ impl Tally {
         if is_missing && has_voted && self.busy > 0 && !self.has_majority(self.leading()) {
             return own;
         }
+        // The cluster has been replaced, or the id was only that of a first response.
         if is_missing && (self.foreign_server.is_some() || !has_voted) {
-            return self.leading().or(self.foreign_server.as_ref().or(self.ids.first()).map(|(_, id)| *id));
+            let any_server = self.foreign_server.as_ref().or(self.ids.first());
+            return self.leading().or(any_server.map(|(_, id)| *id));
         }
         if is_settled || self.has_majority(own) {
             return own;
         }
-        let leading = self.leading().filter(|id| !is_missing || self.has_majority(Some(*id)));
-        former.filter(has_quorum).or(leading.filter(|id| !has_voted || has_quorum(id))).or(own)
+        // The cluster that the client had to leave is back.
+        if former.as_ref().is_some_and(has_quorum) {
+            return former;
+        }
+        // After its first vote, a client moves only to a cluster that works.
+        if let Some(leading) = self.leading()
+            && (!is_missing || self.has_majority(Some(leading)))
+            && (!has_voted || has_quorum(&leading))
+        {
+            return Some(leading);
+        }
+        own
     }
 }
 

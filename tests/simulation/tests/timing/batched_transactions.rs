@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
+use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
 use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Future, KvDelete, KvGet, KvPut, Txn};
+use etcd_test_harness::{Client, Config, Future, Journal, KvDelete, KvGet, KvPut, Txn};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::messages::request_op::Request::{RequestPut, RequestRange, RequestTxn};
 use etcd_test_simulation::etcd::messages::{RangeRequest, TxnRequest};
 use etcd_test_simulation::etcd::{Refusal, Request, Version};
 use etcd_test_simulation::machine::now;
-use etcd_test_simulation::network::{self, Condition};
+use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::batches::{ALONE, exists, succeed, verdict};
@@ -228,6 +229,29 @@ fn a_client_with_a_user_nests_nothing_until_every_endpoint_has_told_its_release(
             }
         });
     }
+}
+
+#[test]
+fn a_member_that_is_no_endpoint_is_asked_until_it_answers_and_named_once_meanwhile() {
+    simulate(Setup { version: Version::V3_7_4, has_users: true, ..Setup::default() }, |world| {
+        let journal = Journal::new();
+        let client = client_with(world, &[1], |config| journal.on(batching(config), ETCD_LOG_WARN));
+        let connects_at = |second: u64| {
+            sleep_until(Duration::from_secs(second));
+            let before = network::traffic(CLIENT).connects;
+            succeed(creates(&client, &format!("{second}/"), 8));
+            sleep(ms(3000));
+            network::traffic(CLIENT).connects - before
+        };
+        let cut = Condition::OneWay { from: CLIENT, to: Host::Member(2) }.impose();
+        connects_at(0);
+        connects_at(10);
+        cut.lift();
+        assert!(connects_at(20) > 0);
+        assert_eq!(connects_at(30), 0);
+        let warnings = journal.texts(ETCD_LOG_WARN);
+        assert!(matches!(&warnings[..], [line] if line.contains(&world.endpoints[2])), "{warnings:?}");
+    });
 }
 
 #[test]

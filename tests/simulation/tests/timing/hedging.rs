@@ -90,3 +90,15 @@ fn members_that_are_down_or_silent_do_not_keep_a_client_from_v3() {
         }
     }
 }
+
+#[test]
+fn an_outage_ends_with_a_cluster_error_although_header_timeouts_earn_another_try() {
+    for (deadline_ms, tries) in [(5000, 4), (20_000, 6)] {
+        on_cluster(move |world| {
+            let client = client_with(world, &[0, 1, 2], |config| config.header_timeout_ms(1000));
+            treat(world, |_, asked| if asked == Read { Ignore } else { Serve });
+            assert_eq!(get(&client, deadline_ms).expect_err("an outage").status, ETCD_ERR_CLUSTER, "{deadline_ms}");
+            assert_eq!(asked_for(world, Read).len(), tries, "{deadline_ms}");
+        });
+    }
+}
