@@ -15,9 +15,10 @@ use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::cluster_id::{ClusterId, Reported};
 use crate::net::deadline::Budget;
+use crate::net::exchange::Sender;
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
-use crate::net::message::Request;
+use crate::net::message::{Request, Target};
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 use crate::types::maintenance::Release;
@@ -201,12 +202,8 @@ impl Probe for MemberProbe {
         })
     }
 
-    fn fetch_public_release<'a>(
-        &'a self,
-        caller: &'a Caller,
-        endpoint: &'a Endpoint,
-    ) -> BoxFuture<'a, Option<Release>> {
-        Box::pin(v2::probe::fetch_release(caller.sender(), endpoint))
+    fn fetch_public_release<'a>(&'a self, sender: Sender<'a>, target: &'a Target) -> BoxFuture<'a, Option<Release>> {
+        Box::pin(v2::probe::fetch_release(sender, target))
     }
 }
 

@@ -10,7 +10,8 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::cluster_id::ClusterId;
-use crate::net::message::HttpResponse;
+use crate::net::exchange::Sender;
+use crate::net::message::{HttpResponse, Target};
 use crate::rt::future::BoxFuture;
 use crate::types::maintenance::Release;
 
@@ -79,8 +80,7 @@ pub trait Probe: ClusterIdQuery + Send {
     ) -> BoxFuture<'a, ()>;
 
     /// Asks any server for its release, without credentials. The caller limits the time.
-    fn fetch_public_release<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint)
-    -> BoxFuture<'a, Option<Release>>;
+    fn fetch_public_release<'a>(&'a self, sender: Sender<'a>, target: &'a Target) -> BoxFuture<'a, Option<Release>>;
 }
 
 /// Whether a port that serves only gRPC can cause this error of an HTTP/1.1 request.

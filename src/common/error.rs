@@ -26,7 +26,7 @@ pub enum Finding {
     TlsHangup,
     /// The server supports none of the protocols that the TLS handshake has offered.
     AlpnRejected,
-    /// The server is too new to serve v2.
+    /// The server, or another member of its cluster, is too new for v2.
     V2WasRemoved,
     /// The endpoint does not serve v2, but another member holds a v2 store.
     SecondStore,

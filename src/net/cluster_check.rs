@@ -163,7 +163,8 @@ impl Sender<'_> {
         self.ask(request, target, &Budget::default()).await.is_ok_and(|response| response.http_status == 200)
     }
 
-    fn ask<'a>(
+    /// Sends a request of the client's own without credentials, to whichever cluster is there.
+    pub fn ask<'a>(
         &'a self,
         request: Request,
         target: &'a Target,

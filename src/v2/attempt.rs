@@ -183,7 +183,9 @@ impl<'a> HttpAttempt<'a> {
         if self.is_check {
             RequestKind::Check
         } else if self.request.effect.is_write() {
-            RequestKind::Write
+            if path.starts_with(v2::members::PATH) { RequestKind::Upkeep } else { RequestKind::Write }
+        } else if self.request.is_quorum_read() {
+            RequestKind::LoggedRead
         } else if path.starts_with(&*self.caller.config().keys.prefix) && !path.ends_with(ABSENT_KEY) {
             RequestKind::Read
         } else {

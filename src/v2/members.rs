@@ -12,7 +12,7 @@ use crate::net::message::{HttpResponse, Request};
 use crate::types::member::Member;
 use crate::types::{api_code, member};
 
-const PATH: &str = "/v2/members";
+pub const PATH: &str = "/v2/members";
 
 pub fn list_request() -> Request {
     Request::get(PATH)

@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::json::Value;
 use super::{json, members};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::membership::protocol_choice::FIRST_WITHOUT_V2;
+use crate::cluster::membership::protocol::FIRST_WITHOUT_V2;
 use crate::common::error::{Error, Finding};
 use crate::common::redacted_url;
 use crate::common::status::Status;

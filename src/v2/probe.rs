@@ -14,7 +14,7 @@ use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
-use crate::net::message::Request;
+use crate::net::message::{Request, Target};
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::types::key_path::ABSENT_KEY;
@@ -123,9 +123,7 @@ fn has_children(listing: &[u8]) -> bool {
 }
 
 /// Reads `/version`, which needs no credentials, and gets none. The caller limits the time.
-pub async fn fetch_release(sender: Sender<'_>, endpoint: &Endpoint) -> Option<Release> {
-    let request = monitoring::version_request();
-    let target = endpoint.request_target(endpoint.path_and_query(&request.path, "")).anonymous();
-    let response = sender.send(&request, &target, &Budget::default(), &Progress::default()).await.ok()?;
-    Release::parse(&monitoring::decode_version(&response, endpoint.url()).ok()?.server)
+pub async fn fetch_release(sender: Sender<'_>, target: &Target) -> Option<Release> {
+    let response = sender.ask(monitoring::version_request(), target, &Budget::default()).await.ok()?;
+    Release::parse(&monitoring::decode_version(&response, "").ok()?.server)
 }

@@ -297,9 +297,9 @@ impl EndpointAttempt<'_> {
 
 fn request_kind(method: &str, message: &[u8], effect: Effect) -> RequestKind {
     match method {
-        method::LEASE_REVOKE if effect.is_write() => RequestKind::Lease,
+        method::LEASE_REVOKE if effect.is_write() => RequestKind::Upkeep,
         _ if effect.is_write() => RequestKind::Write,
-        method::LEASE_GRANT | method::LEASE_KEEP_ALIVE => RequestKind::Lease,
+        method::LEASE_GRANT | method::LEASE_KEEP_ALIVE => RequestKind::Upkeep,
         method::RANGE | method::TXN if !probes::is_probe_read(message) => RequestKind::Read,
         _ => RequestKind::Inquiry,
     }

@@ -2,9 +2,17 @@
 //! lose sight of its data.
 
 use std::sync::atomic::{AtomicU8, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 use tokio::sync::Mutex;
+
+use crate::net::url::Origin;
+use crate::types::maintenance::Release;
+
+/// The first release of etcd that cannot serve v2. It does not start in a cluster whose v2 store has keys, and
+/// crashes for good at a write or a quorum read that another member takes over v2.
+pub const FIRST_WITHOUT_V2: Release = Release([3, 6, 0]);
 
 /// The values match the C API.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -18,6 +26,8 @@ pub enum Protocol {
 #[derive(Debug)]
 pub struct ChosenProtocol {
     number: AtomicU8,
+    /// An endpoint of the client's cluster that v2 would crash.
+    too_new_for_v2: OnceLock<Arc<Origin>>,
     /// Locked by the call that asks the other members about v2, so that the others need not.
     pub(super) second_store: Mutex<Option<SeenStore>>,
 }
@@ -33,7 +43,11 @@ pub(super) struct SeenStore {
 
 impl ChosenProtocol {
     pub fn new(configured: Protocol) -> ChosenProtocol {
-        ChosenProtocol { number: AtomicU8::new(configured as u8), second_store: Mutex::new(None) }
+        ChosenProtocol {
+            number: AtomicU8::new(configured as u8),
+            too_new_for_v2: OnceLock::new(),
+            second_store: Mutex::new(None),
+        }
     }
 
     /// Returns `Auto` until the protocol is decided.
@@ -48,6 +62,14 @@ impl ChosenProtocol {
     /// Records that a server has answered over v2. Returns the protocol in effect.
     pub fn on_v2_answer(&self) -> Protocol {
         self.decide(Protocol::V2)
+    }
+
+    pub(super) fn rule_out_v2(&self, too_new: &Arc<Origin>) {
+        _ = self.too_new_for_v2.set(too_new.clone());
+    }
+
+    pub(super) fn too_new_for_v2(&self) -> Option<&Arc<Origin>> {
+        self.too_new_for_v2.get()
     }
 
     /// Sets the protocol unless it is already decided. Returns the protocol in effect.

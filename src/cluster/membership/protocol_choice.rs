@@ -2,10 +2,11 @@
 //!
 //! The first call goes straight to v2, which a server without it refuses without changing anything. If an endpoint
 //! serves both, v2 is chosen, because an operator enables it for the data stored there. If none serves v2 and one
-//! serves v3, that is chosen, unless another member holds a v2 store.
+//! serves v3, that is chosen, unless another member holds a v2 store. It is also chosen if an endpoint is too new for v2.
 
 use std::time::Duration;
 
+use super::protocol::FIRST_WITHOUT_V2;
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::caller::Caller;
@@ -20,10 +21,6 @@ use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::rt::clock;
 use crate::rt::future::{first_success, join};
-use crate::types::maintenance::Release;
-
-/// The first release of etcd that cannot serve v2. It does not start in a cluster whose v2 store has keys.
-pub const FIRST_WITHOUT_V2: Release = Release([3, 6, 0]);
 
 /// How long a silent endpoint gets to say that it serves v2.
 const MAX_WAIT_FOR_ENDPOINT: Duration = Duration::from_secs(1);
@@ -55,6 +52,19 @@ impl Caller {
             return Failed::Final(error);
         }
         Failed::NotSent(error)
+    }
+
+    /// Fails if the vote has found a member that v2 would crash. Its cluster has no v2 keys, so an undecided client then
+    /// chooses v3.
+    pub(super) fn require_v2_is_safe(&self, endpoint: &Endpoint) -> Result<(), Failed> {
+        let Some(member) = self.cluster.protocol.too_new_for_v2() else { return Ok(()) };
+        let text = format!(
+            "the v2 API of {} is not used, because a write or a quorum read there would crash {member}, which is etcd 3.6 or \
+             newer; let the client speak v3 («etcd_config_set_protocol»), and start every member without --enable-v2",
+            endpoint.url()
+        );
+        let error = Error::new(Status::ApiNotServed, text).at(endpoint.url());
+        Err(Failed::Final(error.with_finding(Some(Finding::V2WasRemoved))))
     }
 
     async fn is_v2_served_beside(&self, endpoint: &Endpoint, endpoints: &Endpoints, budget: &Budget) -> bool {

@@ -86,7 +86,8 @@ impl Caller {
     }
 
     async fn ask_advertised(&self, url: &Endpoint) {
-        let asking = self.cluster.probe.fetch_public_release(self, url);
+        let target = url.request_target(String::new());
+        let asking = self.cluster.probe.fetch_public_release(self.sender(), &target);
         if let Ok(Some(release)) = clock::timeout(ALIVE_TIMEOUT, asking).await {
             self.cluster.releases.record(url.origin(), Some(release));
         }

@@ -9,6 +9,7 @@ use super::first_vote::half_until;
 use super::identity::Stage;
 use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
+use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, Finding, Result};
 use crate::common::status::Status;
@@ -27,11 +28,20 @@ pub enum RequestKind {
     /// A read that returns none of the application's keys, such as the list of members.
     Inquiry,
     Read,
-    /// It keeps or ends a lease, and cannot have been derived from a read.
-    Lease,
+    /// A read over v2 that passes through Raft's log, so that every member applies it.
+    LoggedRead,
+    /// It keeps or ends a lease, or changes the members over v2. It cannot have been derived from a read of keys.
+    Upkeep,
     Write,
     /// A write that checks its reads itself. After a change of cluster it has a conflict, and need not fail.
     CheckedWrite,
+}
+
+impl RequestKind {
+    /// Whether it can do no harm at any server, so that only its response has to wait for the vote.
+    fn is_plain_read(self) -> bool {
+        matches!(self, RequestKind::Inquiry | RequestKind::Read)
+    }
 }
 
 /// A request that is about to be sent.
@@ -66,8 +76,7 @@ impl Caller {
         let mut awaits_vote = false;
         if !identity.is_settled() {
             boxed_cold(|| self.vote_if_due(request)).await.map_err(Failed::NotSent)?;
-            let is_answer_used = matches!(request.kind, RequestKind::Inquiry | RequestKind::Read);
-            awaits_vote = is_answer_used && self.cluster.needs_first_vote(&request.target(), Stage::Read);
+            awaits_vote = request.kind.is_plain_read() && self.cluster.needs_first_vote(&request.target(), Stage::Read);
         }
         if request.kind == RequestKind::CheckedWrite {
             identity.end_guard();
@@ -76,7 +85,11 @@ impl Caller {
             identity.end_guard();
             return Err(Failed::Final(read_from_stray_member(request.endpoint)));
         }
-        let may_read_from_stray = request.kind == RequestKind::Read && !identity.is_settled();
+        if request.asking == Asking::OverHttp && matches!(request.kind, RequestKind::LoggedRead | RequestKind::Write) {
+            self.require_v2_is_safe(request.endpoint)?;
+        }
+        let reads_keys = matches!(request.kind, RequestKind::Read | RequestKind::LoggedRead);
+        let may_read_from_stray = reads_keys && !identity.is_settled();
         Ok(Ticket { request, awaits_vote, may_read_from_stray })
     }
 
@@ -93,6 +106,10 @@ impl Caller {
             && let Some(id) = reported()
         {
             boxed_cold(|| cluster.confirm_first_read(request, id)).await.map_err(Failed::NotSent)?;
+        }
+        let would_choose_v2 = request.asking == Asking::OverHttp && cluster.protocol.get() == Protocol::Auto;
+        if would_choose_v2 && request.kind.is_plain_read() && reported().is_some() {
+            self.require_v2_is_safe(request.endpoint)?;
         }
         if request.kind == RequestKind::Write {
             cluster.identity.end_guard();
@@ -122,9 +139,11 @@ impl Caller {
         if request.asking == Asking::OverHttp && request.kind != RequestKind::Check {
             self.settle_if_alone(&target, request.budget).await?;
         }
-        let is_binding = matches!(request.kind, RequestKind::Lease | RequestKind::Write | RequestKind::CheckedWrite);
+        let is_binding = request.kind != RequestKind::Check && !request.kind.is_plain_read();
         // Connecting can lead the client to another cluster, which a first write has to know before it leaves.
-        let is_guarded = target.is_for_own_cluster && cluster.identity.cluster_of_first_write().is_some();
+        let is_guarded = request.kind != RequestKind::LoggedRead
+            && target.is_for_own_cluster
+            && cluster.identity.cluster_of_first_write().is_some();
         if is_binding && (is_guarded || cluster.needs_first_vote(&target, Stage::Bound)) {
             match request.asking {
                 _ if cluster.has_surely_one_server(&target) => {}

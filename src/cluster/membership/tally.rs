@@ -27,6 +27,12 @@ pub struct Tally {
     /// The clusters that have proven a quorum.
     pub with_quorum: Vec<ClusterId>,
     pub open_proofs: usize,
+    /// Whether a server has told its id over v2.
+    pub is_v2_served: bool,
+    /// The servers that do not serve v2 and are being asked for their release.
+    pub open_releases: usize,
+    /// The servers that a write over v2 would crash.
+    pub too_new_for_v2: Vec<ServerId>,
 }
 
 impl Tally {
@@ -54,7 +60,7 @@ impl Tally {
         self.agrees() && (self.ids.is_empty() || self.busy <= self.ids.len())
     }
 
-    /// Whether no further answer is worth waiting for. Servers that refuse are, if they could change the result.
+    /// Whether no further answer is worth waiting for, to choose the cluster. Servers that refuse are, if they could change the result.
     pub fn is_decided(&self) -> bool {
         let Knowledge { own, is_settled, has_voted, .. } = self.known;
         if is_settled {
@@ -63,6 +69,12 @@ impl Tally {
         let is_chosen = |id| id == own || !has_voted || self.open_proofs == 0;
         (self.has_majority(self.leading()) && is_chosen(self.leading()))
             || (self.silent == 0 && self.agrees() && (2 * self.ids.len() >= self.servers || self.ids.is_empty()))
+    }
+
+    /// Like `is_decided`, but the first vote of a cluster that serves v2 also wants to hear whether anybody is too new for it.
+    pub fn is_complete(&self) -> bool {
+        let needs_everybody = self.is_v2_served && !self.known.has_voted && !self.known.is_settled;
+        self.is_decided() && (!needs_everybody || self.silent == 0)
     }
 
     pub fn decision(&self) -> Decision {

@@ -8,6 +8,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use super::identity::Knowledge;
+use super::protocol::FIRST_WITHOUT_V2;
 use super::tally::{ServerId, Tally};
 use crate::cluster::Cluster;
 use crate::cluster::caller::Caller;
@@ -26,7 +27,7 @@ use crate::net::grpc::channel::{Channel, Sharing};
 use crate::net::message::Target;
 use crate::net::pool::Pool;
 use crate::rt::clock;
-use crate::rt::future::join_all;
+use crate::rt::future::{join, join_all};
 use crate::rt::resources::Resources;
 
 /// Time is counted in ticks. A task on a lane stands still between calls, and such a pause counts as one, however long.
@@ -35,6 +36,8 @@ const TICK: Duration = Duration::from_millis(100);
 const TICKS_IN_DOUBT: u32 = 15;
 /// They have so many if all answers agree, so that an endpoint that is down holds up a new client only briefly.
 const TICKS_IN_AGREEMENT: u32 = 3;
+/// They have so many if only their releases are still of interest.
+const TICKS_AFTER_DECISION: u32 = 1;
 pub const PATIENCE_IN_AGREEMENT: Duration = TICK.saturating_mul(TICKS_IN_AGREEMENT);
 /// The limit for the size of an answer. A list of members is far smaller.
 const MAX_RESPONSE: usize = 1 << 20;
@@ -44,6 +47,7 @@ struct Answer {
     id: Option<ClusterId>,
     /// The connection, if the server was asked over gRPC.
     channel: Option<Arc<Channel>>,
+    is_too_new_for_v2: bool,
 }
 
 pub struct Vote {
@@ -70,7 +74,7 @@ impl Vote {
         let mut asking = pin!(join_all(asking));
         let mut waiting = pin!(self.wait());
         std::future::poll_fn(|context| {
-            match asking.as_mut().poll(context).is_ready() || self.tally.lock().is_decided() {
+            match asking.as_mut().poll(context).is_ready() || self.tally.lock().is_complete() {
                 true => Poll::Ready(()),
                 false => waiting.as_mut().poll(context),
             }
@@ -92,7 +96,13 @@ impl Vote {
             } else {
                 before_first += 1;
             }
-            let allowed = if tally.is_clear() { TICKS_IN_AGREEMENT + before_first } else { TICKS_IN_DOUBT };
+            let allowed = if tally.is_decided() && tally.open_releases == 0 {
+                TICKS_AFTER_DECISION + before_first
+            } else if tally.is_clear() {
+                TICKS_IN_AGREEMENT + before_first
+            } else {
+                TICKS_IN_DOUBT
+            };
             if since_first >= allowed || before_first >= 2 * TICKS_IN_DOUBT {
                 return;
             }
@@ -110,6 +120,9 @@ impl Vote {
                 short_list(&list, ", ")
             );
             cluster.config.log.write(Level::Warn, &text);
+        }
+        if let Some((origin, _)) = tally.too_new_for_v2.iter().find(|(_, id)| Some(*id) == decision.id) {
+            cluster.protocol.rule_out_v2(origin);
         }
         if let Some(old) = cluster.identity.conclude(self.known.round, &decision)
             && let Some((origin, new)) =
@@ -154,7 +167,7 @@ impl Vote {
         let tally = &self.tally;
         let mut answer = self.ask_for_id(target).await;
         tally.lock().silent -= 1;
-        let Answer { id, channel } = loop {
+        let Answer { id, channel, is_too_new_for_v2 } = loop {
             if let Some(answer) = answer {
                 break answer;
             }
@@ -172,6 +185,12 @@ impl Vote {
             return;
         };
         tally.lock().ids.push((target.origin.clone(), id));
+        if is_too_new_for_v2 {
+            tally.lock().too_new_for_v2.push((target.origin.clone(), id));
+        }
+        if channel.is_none() {
+            tally.lock().is_v2_served = true;
+        }
         if self.known.has_voted && !self.known.is_settled && Some(id) != self.known.own {
             tally.lock().open_proofs += 1;
             let has_quorum = match channel {
@@ -199,15 +218,32 @@ impl Vote {
             Err(error) if may_use_v3 && may_lack_v2(&error) => return self.ask_over_grpc(target).await,
             Err(_) => return None,
         };
-        let answer = Answer { id: ClusterId::from_headers(&response.headers), channel: None };
-        if may_use_v3 && suggests_no_v2(&response) {
-            return self.ask_over_grpc(target).await.or(Some(answer));
+        let answer = Answer { id: ClusterId::from_headers(&response.headers), channel: None, is_too_new_for_v2: false };
+        if suggests_no_v2(&response) {
+            self.tally.lock().open_releases += 1;
+            let over_grpc = self.ask_server_without_v2(target, may_use_v3).await;
+            self.tally.lock().open_releases -= 1;
+            return over_grpc.or(Some(answer));
         }
         // A proxy answers like this while its member is down.
         if answer.id.is_none() && response.http_status >= 500 {
             return None;
         }
         Some(answer)
+    }
+
+    /// Also asks for its release. A client that keeps to v2 needs the id only of a server that v2 would harm.
+    async fn ask_server_without_v2(&self, target: &Target, may_use_v3: bool) -> Option<Answer> {
+        let asking_for_release = self.caller.cluster.probe.fetch_public_release(self.sender(), target);
+        let is_too_new = async { asking_for_release.await >= Some(FIRST_WITHOUT_V2) };
+        if may_use_v3 {
+            let (answer, is_too_new_for_v2) = join(self.ask_over_grpc(target), is_too_new).await;
+            return Some(Answer { is_too_new_for_v2, ..answer? });
+        }
+        if !is_too_new.await {
+            return None;
+        }
+        Some(Answer { is_too_new_for_v2: true, ..self.ask_over_grpc(target).await? })
     }
 
     async fn ask_over_grpc(&self, target: &Target) -> Option<Answer> {
@@ -217,7 +253,7 @@ impl Vote {
         self.tally.lock().busy -= 1;
         match reported {
             Ok(Reported::NotYet) | Err(_) => None,
-            Ok(reported) => Some(Answer { id: reported.id(), channel: Some(channel) }),
+            Ok(reported) => Some(Answer { id: reported.id(), channel: Some(channel), is_too_new_for_v2: false }),
         }
     }
 }

@@ -2,8 +2,9 @@
 
 use std::time::{Duration, Instant};
 
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Watch};
+use etcd_test_harness::{Client, Config, Failure, Get, Response, Watch};
 use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, wait_until};
 
@@ -100,4 +101,40 @@ fn a_client_of_the_v2_store_is_told_that_it_is_gone_and_never_goes_over_to_the_o
     assert_eq!(server.oracle().value("/a"), None, "nothing went to the store of v3");
     Client::of(&server.endpoint()).set("/a", "three").expect("a new client finds v3");
     assert_eq!(server.oracle().value("/a").as_deref(), Some("three"));
+}
+
+/// etcd 3.6 cannot apply a write or a quorum read over v2, and crashes at it again after each start.
+#[test]
+fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let cluster = EtcdCluster::start_with(3, EtcdServer::builder().version("3.5").enable_v2(false));
+    cluster[2].upgrade("3.6");
+    let endpoints = cluster.endpoints();
+    // With v2, even `/health` is such a read.
+    let wait_for = |member: &EtcdServer| {
+        wait_until("the member has a quorum", || Client::of(&member.endpoint()).kv().get("k").is_ok());
+    };
+    for member in &cluster.members()[..2] {
+        member.start_again_with(&["--enable-v2=true"]);
+        wait_for(member);
+    }
+    let set = |client: &Client| client.set("/k", "v");
+    let quorum_get = |client: &Client| client.get_with(None, "/k", &Get { quorum: true, ..Get::default() });
+    let calls: [fn(&Client) -> Result<Response, Failure>; 3] = [set, quorum_get, |client| client.get("/k")];
+    for first in &endpoints {
+        for call in calls {
+            let client = Client::starting_at_first(|| Config::new(&endpoints), first);
+            assert_eq!(call(&client).expect("a call over v3").value(), "v");
+            assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+        }
+        for call in &calls[..2] {
+            let told = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), first);
+            let failure = call(&told).expect_err("no v2");
+            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
+            assert!(failure.message.contains("would crash"), "{failure:?}");
+        }
+    }
+    wait_for(&cluster[2]);
 }
