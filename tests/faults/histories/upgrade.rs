@@ -16,6 +16,8 @@ use crate::watch_check::{self, assert_seen};
 use crate::watchers::{Target, busy_key, quiet_key};
 use crate::workload::{PlainSets, Workload};
 
+type Call = fn(&Client) -> Result<Response, Failure>;
+
 const VERSIONS: [&str; 3] = ["3.5", "3.6", "3.7"];
 /// After so many writes a member saves its whole state.
 const SNAPSHOT: usize = 10;
@@ -122,7 +124,7 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
     }
     let set = |client: &Client| client.set("/k", "v");
     let quorum_get = |client: &Client| client.get_with(None, "/k", &Get { quorum: true, ..Get::default() });
-    let calls: [fn(&Client) -> Result<Response, Failure>; 3] = [set, quorum_get, |client| client.get("/k")];
+    let calls: [Call; 3] = [set, quorum_get, |client| client.get("/k")];
     for first in &endpoints {
         for call in calls {
             let client = Client::starting_at_first(|| Config::new(&endpoints), first);
