@@ -93,7 +93,12 @@ fn classify(api: &Api, request: &KvRequest) -> Option<(KeyCall, Option<Arc<Footp
     if !config.batches_transactions || !api.may_nest_calls() {
         return None;
     }
-    Footprint::of(request).map(|footprint| (footprint.kind(), Some(Arc::new(footprint))))
+    let footprint = Footprint::of(request)?;
+    // Before 3.4.44, 3.5.30 and 3.6.11, a member overlooks the right to read that value. A lone call shows it.
+    if footprint.has_put_that_reads && api.has_user() {
+        return None;
+    }
+    Some((footprint.kind(), Some(Arc::new(footprint))))
 }
 
 impl Turn<'_> {

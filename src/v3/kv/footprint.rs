@@ -29,6 +29,8 @@ pub struct Footprint {
     pub operations: usize,
     /// In bytes.
     pub max_response: usize,
+    /// Whether a put asks for the previous value.
+    pub has_put_that_reads: bool,
 }
 
 impl Footprint {
@@ -61,6 +63,7 @@ impl Footprint {
                 }
                 RequestPut(put) => {
                     self.put.push(put.key.clone());
+                    self.has_put_that_reads |= put.prev_kv;
                     put.prev_kv
                 }
                 RequestDeleteRange(delete) if delete.range_end.is_empty() && !self.deleted.contains(&delete.key) => {

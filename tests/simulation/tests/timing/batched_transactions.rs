@@ -232,6 +232,24 @@ fn a_client_with_a_user_nests_nothing_until_every_endpoint_has_told_its_release(
 }
 
 #[test]
+fn a_put_that_returns_the_previous_value_goes_alone_if_the_client_has_a_user() {
+    for has_users in [false, true] {
+        simulate(Setup { version: Version::V3_7_4, has_users, ..Setup::default() }, move |world| {
+            let client = client(world, |config| config);
+            let is_batched = |prev_kv| {
+                let options = KvPut { prev_kv, ..KvPut::default() };
+                let commit =
+                    |number: usize| client.kv().commit_async(&Txn::new().put_with(number.to_string(), "v", &options));
+                let load = || (0..20).for_each(|_| succeed((0..8).map(commit).collect()));
+                !batches_of(world, load).is_empty()
+            };
+            assert!(is_batched(false));
+            assert_eq!(is_batched(true), !has_users);
+        });
+    }
+}
+
+#[test]
 fn a_member_that_is_no_endpoint_is_asked_until_it_answers_and_named_once_meanwhile() {
     simulate(Setup { version: Version::V3_7_4, has_users: true, ..Setup::default() }, |world| {
         let journal = Journal::new();
