@@ -4,19 +4,21 @@
 //! differently has other keys from then on, and no client is told. `txn_survey.rs` finds what some members would overlook.
 //! That is shown in an *addition* to the transaction, which changes neither its effect nor its result. For the rights that no
 //! addition can show cheaply, `rights.rs` asks beforehand. That takes a round trip, and misses a right that is revoked in
-//! between. The keys API needs neither, because it builds its transactions with `compat/txn.rs`.
+//! between. `shown_put.rs` is for puts that are all nested. The keys API needs none of this, because it builds its
+//! transactions with `compat/txn.rs`.
 
 use bytes::Bytes;
 use prost::Message;
 
-use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, decode_error};
 use super::features::Feature;
 use super::read_set::ReadSet;
 use super::refusal_code::RefusalCode;
 use super::rights::{Right, comparison_that_reads, copy};
+use super::shown_put::{ShownPut, put_of};
 use super::txn_survey::{Keys, PastRead, Survey};
 use super::wire::messages::request_op::Request::{RequestRange, RequestTxn};
-use super::wire::messages::{RangeRequest, RequestOp, TxnRequest};
+use super::wire::messages::{RangeRequest, RequestOp, TxnRequest, TxnResponse};
 use super::wire::method;
 use super::wire::reader::{Field, Reader};
 use crate::common::error::{self, Effect};
@@ -29,8 +31,23 @@ impl EndpointAttempt<'_> {
     /// Like `send_if`, for a transaction that writes. `txn` has its gRPC prefix.
     pub async fn send_agreed_txn(&self, read_set: Option<&ReadSet>, txn: &Bytes, effect: Effect) -> Result<Bytes> {
         let send = |message| self.send_if(read_set, method::TXN, message, effect);
-        let survey = Survey::of(txn.get(PREFIX_LEN..).unwrap_or_default())?;
+        let fields = txn.get(PREFIX_LEN..).unwrap_or_default();
+        let survey = Survey::of(fields)?;
         let compared = self.ask_for_rights_or_compare(&survey).await?;
+        if let Some(key) = survey.hidden_put() {
+            let shown = ShownPut::new(fields, &survey, key, compared)?;
+            match send(joined(&shown.then_branch, &shown.rest)?).await {
+                Ok(response) => {
+                    let max_body = self.api.config().max_body;
+                    let unusable = |why| decode_error(self.endpoint.url(), method::TXN, why, effect, max_body);
+                    return Ok(shown.as_asked(response).map_err(unusable)?);
+                }
+                Err(AttemptError::Refused(refusal)) if may_be_due_to_shown_put(RefusalCode::of(&refusal)) => {
+                    self.require_room(key).await?;
+                }
+                Err(attempt_error) => return Err(attempt_error),
+            }
+        }
         let addition = self.addition(&survey, compared).await?;
         if addition == TxnRequest::default() {
             return send(txn.clone()).await;
@@ -79,12 +96,24 @@ impl EndpointAttempt<'_> {
         Ok(addition)
     }
 
+    /// Fails if the store is full. It writes nothing, and misses an alarm that is raised afterwards.
+    async fn require_room(&self, key: &[u8]) -> Result<()> {
+        let check = TxnRequest { failure: vec![put_of(key)?], ..TxnRequest::default() };
+        self.send_auxiliary::<TxnResponse>(method::TXN, &check).await?;
+        Ok(())
+    }
+
     async fn can_nest(&self) -> Result<bool> {
         match self.require(Feature::NestedTransaction).await {
             Err(AttemptError::Answered(error)) if error.status() == Status::Unsupported => Ok(false),
             result => result.map(|()| true),
         }
     }
+}
+
+/// The put takes room. And etcd finds it in a delete that begins at its key, even if that range has no keys.
+fn may_be_due_to_shown_put(code: Option<RefusalCode>) -> bool {
+    matches!(code, Some(RefusalCode::TooManyOps | RefusalCode::RequestTooLarge | RefusalCode::DuplicateKey))
 }
 
 /// A get at a compacted or future revision fails its transaction, but only at the members that have not dropped it. None

@@ -46,6 +46,7 @@ mod rights;
 pub mod scan;
 mod send;
 mod server_limits;
+mod shown_put;
 pub mod sizer;
 pub mod snapshot;
 pub mod stream;

@@ -4,6 +4,7 @@
 //! - Before 3.7, the members that do not answer the client drop the gets at the top level unseen.
 //! - Before 3.4.42, 3.5.28 and 3.6.9, no member checks the rights for a nested transaction.
 //! - Before 3.4.44, 3.5.30 and 3.6.11, none checks the right to read the previous value of a put.
+//! - Before 3.5.36, 3.6.17 and 3.7.3, a full store overlooks nested puts.
 
 use super::kv::decode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
 use super::wire::reader::{Field, Reader};
@@ -15,7 +16,7 @@ use crate::types::kv::txn::MAX_OPERATIONS;
 
 /// The first two fields of `TxnRequest`.
 const COMPARE: u64 = 1;
-const SUCCESS: u64 = 2;
+pub const SUCCESS: u64 = 2;
 
 /// A key and a range end, as etcd takes them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,6 +28,10 @@ pub struct Keys<'a> {
 impl Keys<'_> {
     pub fn is_single(&self) -> bool {
         self.end.is_empty()
+    }
+
+    pub fn has(&self, key: &[u8]) -> bool {
+        if self.is_single() { self.key == key } else { self.contains(&Keys { key, end: b"" }) }
     }
 
     /// `self` is a range.
@@ -51,6 +56,14 @@ pub struct PastRead<'a> {
     pub key: &'a [u8],
 }
 
+/// A delete at the top level.
+pub struct Delete<'a> {
+    pub keys: Keys<'a>,
+    pub returns_previous: bool,
+    /// The field of `TxnRequest` that has it.
+    pub branch: u64,
+}
+
 #[derive(Default)]
 pub struct Survey<'a> {
     /// The right to read these is hidden. They are single keys, or ranges of which a get reads every key anyway.
@@ -63,6 +76,12 @@ pub struct Survey<'a> {
     pub any_written_key: Option<Keys<'a>>,
     pub past_reads_of_then: Vec<PastRead<'a>>,
     pub past_reads_of_else: Vec<PastRead<'a>>,
+    /// These three are about the top level.
+    pub comparisons: Vec<Keys<'a>>,
+    pub deletes: Vec<Delete<'a>>,
+    pub else_has_more_than_deletes: bool,
+    shows_a_put: bool,
+    nested_put: Option<&'a [u8]>,
     shown_reads: Vec<Keys<'a>>,
     shown_writes: Vec<Keys<'a>>,
 }
@@ -97,16 +116,25 @@ impl<'a> Survey<'a> {
         !self.shown_reads.is_empty() || !self.shown_writes.is_empty()
     }
 
+    /// The key of one put, if there are puts and all are nested.
+    pub fn hidden_put(&self) -> Option<&'a [u8]> {
+        if self.shows_a_put { None } else { self.nested_put }
+    }
+
     fn read_txn(&mut self, txn: &'a [u8], level: Level, unread: &mut Vec<&'a [u8]>) -> Result<()> {
         for (list, element) in messages_in(txn) {
             if list == COMPARE {
                 self.read_comparison(element, level)?;
                 continue;
             }
-            match messages_in(element).next() {
+            let operation = messages_in(element).next();
+            if level == Level::Top && list != SUCCESS && !matches!(operation, Some((OP_DELETE_RANGE, _))) {
+                self.else_has_more_than_deletes = true;
+            }
+            match operation {
                 Some((OP_RANGE, get)) => self.read_get(get, level, list)?,
                 Some((OP_PUT, put)) => self.read_put(put, level)?,
-                Some((OP_DELETE_RANGE, delete)) => self.read_delete(delete, level)?,
+                Some((OP_DELETE_RANGE, delete)) => self.read_delete(delete, level, list)?,
                 Some((OP_TXN, nested)) => push(unread, nested)?,
                 _ => return Err(Error::new(Status::Internal, "a transaction has an operation of no known kind")),
             }
@@ -119,7 +147,10 @@ impl<'a> Survey<'a> {
         const RANGE_END: u64 = 64;
         let keys = Keys { key: bytes_in(comparison, KEY), end: bytes_in(comparison, RANGE_END) };
         match level {
-            Level::Top => push(&mut self.shown_reads, keys),
+            Level::Top => {
+                push(&mut self.comparisons, keys)?;
+                push(&mut self.shown_reads, keys)
+            }
             Level::Nested => self.hide_read(keys),
         }
     }
@@ -144,16 +175,24 @@ impl<'a> Survey<'a> {
     fn read_put(&mut self, put: &'a [u8], level: Level) -> Result<()> {
         const PREV_KV: u64 = 4;
         let keys = Keys { end: b"", ..keys_of(put) };
+        match level {
+            Level::Top => self.shows_a_put = true,
+            Level::Nested => self.nested_put = Some(keys.key),
+        }
         if number_in(put, PREV_KV) != 0 {
             self.hide_read(keys)?;
         }
         push(if level == Level::Top { &mut self.shown_writes } else { &mut self.writes }, keys)
     }
 
-    fn read_delete(&mut self, delete: &'a [u8], level: Level) -> Result<()> {
+    fn read_delete(&mut self, delete: &'a [u8], level: Level, branch: u64) -> Result<()> {
         const PREV_KV: u64 = 3;
         let keys = keys_of(delete);
-        if number_in(delete, PREV_KV) != 0 {
+        let returns_previous = number_in(delete, PREV_KV) != 0;
+        if level == Level::Top {
+            push(&mut self.deletes, Delete { keys, returns_previous, branch })?;
+        }
+        if returns_previous {
             match level {
                 Level::Top => push(&mut self.shown_reads, keys)?,
                 Level::Nested => self.hide_read(keys)?,
@@ -197,7 +236,7 @@ fn fields_in(message: &[u8]) -> impl Iterator<Item = (u64, Field<'_>)> {
 }
 
 /// The fields that hold bytes or a message.
-fn messages_in(message: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
+pub fn messages_in(message: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
     fields_in(message).filter_map(|(number, field)| match field {
         Field::Delimited(content) => Some((number, content.span().of(message))),
         _ => None,

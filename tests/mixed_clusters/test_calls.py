@@ -10,7 +10,7 @@ import urllib.request
 
 import libetcd_client as etcd
 import pytest
-from key_calls import CALLS, TTL, in_threads
+from key_calls import CALLS, TTL, if_exists, if_missing, in_threads
 from libetcd_client import Txn
 from libetcd_client._invoke import invoke
 from libetcd_client._library import lib
@@ -242,6 +242,50 @@ def test_a_full_store(cluster):
                     write()
     finally:
         cluster.root.maintenance.disarm()
+
+
+def at_the_limit_of_operations(own):
+    inner = Txn()
+    for _ in range(127):
+        inner.if_(f"{own}/a", "version", ">", 0)
+    return if_exists(f"{own}/a").txn(inner.put(f"{own}/a", "new"))
+
+
+# Each gets a directory with the keys "a" and "b", and has no put at its top level.
+NESTED_PUTS = {
+    "alone": lambda own: Txn().txn(Txn().put(f"{own}/a", "new")),
+    "in_then": lambda own: if_exists(f"{own}/a").get(f"{own}/b").txn(Txn().put(f"{own}/a", "new")),
+    "in_else": lambda own: if_missing(f"{own}/a").delete(f"{own}/", prefix=True).else_().txn(Txn().put(f"{own}/a", "new")),
+    "like_migrate": lambda own: Txn().txn(Txn().put(f"{own}/a", "new")).else_().delete(f"{own}/", prefix=True, prev_kv=True),
+}
+
+
+@pytest.mark.parametrize("settings", [{}, {"receipts": RECEIPTS}], ids=["plain", "receipts"])
+def test_nested_puts_in_a_full_store(cluster, settings):
+    for user, url in itertools.product(["root", "narrow"], both_members(cluster)):
+        client, own = cluster.client(user, url, **settings), cluster.new_directory("/own")
+        results = [client.kv.commit(build(own)) for build in NESTED_PUTS.values()]
+        assert [(result.succeeded, len(result.parts)) for result in results] == [(True, 1), (True, 2), (False, 1), (True, 1)]
+        assert results[1].parts[0].kvs[0].value == b"old"
+        assert results[-1].revision == client.kv.get(f"{own}/", prefix=True).kvs[1].mod_revision
+        # A receipt has no room beside it.
+        large = [] if settings else [at_the_limit_of_operations]
+        for build in large:
+            assert client.kv.commit(build(own)).succeeded
+        with client.lock(f"{own}-lock", ttl=TTL) as lock:
+            raise_alarm_of_space(cluster)
+            try:
+                for build in [*NESTED_PUTS.values(), *large]:
+                    with pytest.raises(etcd.Error, match="space exceeded"):
+                        client.kv.commit(build(own))
+                with pytest.raises(etcd.Error, match="space exceeded"):
+                    client.kv.commit(if_missing(f"{own}/a").else_().put(f"{own}/a", "new"), lock=lock)
+                cluster.require_agreement()
+                assert client.kv.commit(if_exists(f"{own}/a").txn(Txn().get(f"{own}/a"))).succeeded
+                assert client.kv.commit(Txn().txn(Txn().delete(f"{own}/a"))).parts[0].parts[0].count == 1
+                assert client.kv.commit(if_missing(f"{own}/b").else_().delete(f"{own}/b"), lock=lock).parts[0].count == 1
+            finally:
+                cluster.root.maintenance.disarm()
 
 
 def raise_alarm_of_space(cluster):
