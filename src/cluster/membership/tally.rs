@@ -142,6 +142,9 @@ mod tests {
             ids: answers.chars().filter(char::is_ascii_alphabetic).filter_map(server).collect(),
             with_quorum: answers.chars().filter(char::is_ascii_uppercase).filter_map(id).collect(),
             open_proofs: 0,
+            is_v2_served: false,
+            open_releases: 0,
+            too_new_for_v2: Vec::new(),
         }
     }
 
