@@ -12,6 +12,20 @@ class KVTest < V3Test
     assert_equal "東京", client(request_timeout: PATIENCE).kv["#{key}é"]
   end
 
+  def test_a_large_response_reads_like_a_small_one
+    values = (10..49).to_h { |number| ["é#{number}\xff", "東京\0" * (number - 10)] }
+    kv.put_many(values)
+    small = values.keys.flat_map { |name| kv.get(name).kvs }
+    [:itself, ->(one) { Marshal.load(Marshal.dump(one)) }, Ractor.method(:make_shareable)].each do |treat|
+      large = treat.to_proc.call(kv.get("", prefix: true))
+      assert_equal values.to_a, large.to_h.to_a
+      assert_equal small, large.kvs
+      assert_same large.kvs, large.kvs
+      assert_equal values.to_a, large.to_h.to_a
+    end
+    assert_includes kv.get("", prefix: true).inspect, small.inspect
+  end
+
   def test_options_of_a_get
     first, second, third = fill
     assert_equal %w[c b a], keys(sort: %i[value desc])
