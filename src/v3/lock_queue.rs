@@ -214,7 +214,10 @@ impl EntryKey {
         read: &Operation<'_>,
     ) -> Result<Txn> {
         let mut txn = Txn::default();
-        txn.add(&is_created_at(KeyRange::single(self.bytes())?, revision))?;
+        // Each comparison costs etcd a read. For an entry that was never changed, the mod revision implies this one.
+        if mod_revision != revision {
+            txn.add(&is_created_at(KeyRange::single(self.bytes())?, revision))?;
+        }
         txn.add(&write.on_same_key(Action::Compare(Relation::Equal, Operand::ModRevision(mod_revision))))?;
         txn.add(write)?;
         txn.start_else()?;
