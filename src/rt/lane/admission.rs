@@ -66,9 +66,13 @@ impl Admissions {
     /// files.
     pub fn count_processors(&mut self) {
         if self.member.processors.is_none() {
-            self.member.processors = std::thread::available_parallelism().ok().map(usize::from);
-            self.cluster.processors = self.member.processors;
+            self.set_processors(std::thread::available_parallelism().ok().map(usize::from));
         }
+    }
+
+    pub fn set_processors(&mut self, processors: Option<usize>) {
+        self.member.processors = processors;
+        self.cluster.processors = processors;
     }
 
     pub fn of(&mut self, answered_by: AnsweredBy) -> &mut Admission {
@@ -101,6 +105,11 @@ impl Admission {
         let Some(processors) = self.processors else { return usize::MAX };
         let per_processor = self.min_latency.as_nanos() / CPU_PER_CALL.as_nanos();
         processors.saturating_mul(usize::try_from(per_processor).unwrap_or(usize::MAX).max(MIN_CALLS_PER_PROCESSOR))
+    }
+
+    /// Whether so many calls at once would have to wait.
+    pub fn would_limit(&self, calls: usize) -> bool {
+        self.limit() < calls
     }
 
     /// Admits the caller and returns `None`, or queues it and returns its waiter.

@@ -142,6 +142,13 @@ struct LanePool<R: Resources> {
 const MAX_LANES_WITHOUT_ADMISSION: usize = 2;
 
 impl<R: Resources> LanePool<R> {
+    /// A call that has a permit is woken when it becomes slow. That costs a runtime a tenth of the call's processor time, so
+    /// there a call takes none while the limit is above the number of lanes anyway.
+    fn needed_permit(&mut self, answered_by: Option<AnsweredBy>, wants_runtime: bool) -> Option<AnsweredBy> {
+        let is_limited = self.admissions.of(answered_by?).would_limit(MAX_LANES);
+        if is_limited || !wants_runtime { answered_by } else { None }
+    }
+
     /// Removes the lanes that have been idle too long. `idle` is a stack, so they are at its start.
     fn take_expired(&mut self, now: Instant) -> Vec<Box<Lane<R>>> {
         let is_fresh = |since: Instant| now.saturating_duration_since(since) < MAX_IDLE;
@@ -182,24 +189,28 @@ impl<R: Resources> Lanes<R> {
         deadline: Deadline<'_>,
         call: C,
     ) -> Result<F::Output, C> {
-        let Some(mut lane) = self.enter(answered_by, deadline) else {
-            self.release_permit(answered_by, clock::read());
+        let mut state = self.0.lock();
+        let mut permit = state.needed_permit(answered_by, wants_runtime);
+        let Some(mut lane) = self.enter(state, permit, deadline) else {
+            self.release_permit(permit, clock::read());
             return Err(call);
         };
-        let (resources, mut holds_permit) = (lane.resources.clone(), true);
-        let on_slow: &mut dyn FnMut(Instant) = &mut |now| {
-            self.release_permit(answered_by, now);
-            holds_permit = false;
-        };
-        let output = lane.driver.run(|| call(resources), wants_runtime, answered_by.and(Some(on_slow)));
-        self.put(lane, answered_by, holds_permit);
+        let resources = lane.resources.clone();
+        let reports_slow = permit.is_some();
+        let on_slow: &mut dyn FnMut(Instant) = &mut |now| self.release_permit(permit.take(), now);
+        let output = lane.driver.run(|| call(resources), wants_runtime, reports_slow.then_some(on_slow));
+        self.put(lane, answered_by, permit.is_some());
         Ok(output)
     }
 
     /// Waits for admission, then takes a lane. Locks only once if there is no wait, because a thread that blocks on a
     /// lock loses its time slice.
-    fn enter(&self, answered_by: Option<AnsweredBy>, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
-        let mut state = self.0.lock();
+    fn enter<'a>(
+        &'a self,
+        mut state: MutexGuard<'a, LanePool<R>>,
+        answered_by: Option<AnsweredBy>,
+        deadline: Deadline<'_>,
+    ) -> Option<Box<Lane<R>>> {
         if let Some(answered_by) = answered_by
             && let Some(waiter) = state.admissions.of(answered_by).enter(deadline)
         {
@@ -349,6 +360,19 @@ mod tests {
         let called = lanes.run(Some(AnsweredBy::Member), false, &|| None, |_| async { clock::refresh() });
         assert!(called.is_ok());
         assert_eq!(format!("{:?}", lanes.0.lock().admissions), before);
+    }
+
+    #[test]
+    fn a_call_in_a_runtime_takes_a_permit_only_if_responses_are_quick() {
+        let lanes = Lanes::<()>::new(&Arc::default());
+        let mut state = lanes.0.lock();
+        let member = Some(AnsweredBy::Member);
+        state.admissions.set_processors(Some(2));
+        state.admissions.of(AnsweredBy::Member).record_latency(Duration::from_millis(2));
+        assert_eq!(state.needed_permit(member, true), None);
+        assert_eq!(state.needed_permit(member, false), member);
+        state.admissions.of(AnsweredBy::Member).record_latency(Duration::from_micros(100));
+        assert_eq!(state.needed_permit(member, true), member);
     }
 
     #[test]
