@@ -9,14 +9,13 @@ use super::admission::{Admitted, AsyncAdmission, Queue};
 use super::dispatcher::Dispatcher;
 use crate::cluster::Cluster;
 use crate::cluster::call::unless_interrupted;
-use crate::cluster::caller::{Boxed, Caller};
+use crate::cluster::caller::{Boxed, Caller, PendingResult};
 use crate::cluster::config::Protocol;
 use crate::cluster::trace::{AfterCall, Trace};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::panics;
 use crate::net::http::carrier::Carrier;
-use crate::rt::completion::Completion;
 use crate::rt::context::Context;
 use crate::rt::future::boxed_cold;
 use crate::rt::lane::admission::AnsweredBy;
@@ -139,8 +138,6 @@ impl<T> Call<T> {
     }
 }
 
-pub type PendingResult = Completion<Result<Value>>;
-
 /// An asynchronous call, as its future sees it.
 pub struct PendingCall {
     /// The call's own, so that cancelling it ends nothing else.
@@ -211,6 +208,7 @@ impl Client {
         let context = pending.context.clone();
         let outcome_if_lost = pending.outcome_if_lost();
         let guard = CompleteOnDrop { result: pending.result.clone(), outcome_if_lost };
+        let pending_result = Arc::downgrade(&pending.result);
         self.spawn(|pool| {
             let cluster = self.cluster.clone();
             let state = self.state.clone();
@@ -220,7 +218,8 @@ impl Client {
                     Admission::Later(_) | Admission::Background => None,
                 };
                 let needs_permit = matches!(call.admission, Admission::Queued(Queue::General(_)));
-                let caller = Caller::new(cluster, if needs_permit { pool } else { pool.unbounded() }, Some(context));
+                let pool = if needs_permit { pool } else { pool.unbounded() };
+                let caller = Caller { pending_result, ..Caller::new(cluster, pool, Some(context)) };
                 call.begin(Dispatcher { caller, state: state.clone() }).await.map(Into::into)
             };
             panics::then(admitted_call, move |result| {

@@ -2,7 +2,7 @@
 //! is the same for blocking and asynchronous calls.
 
 use std::pin::{Pin, pin};
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::task::Poll;
 use std::time::Instant;
 
@@ -16,11 +16,15 @@ use crate::common::status::Status;
 use crate::net::exchange::Sender;
 use crate::net::pool::Pool;
 use crate::rt::clock;
+use crate::rt::completion::Completion;
 use crate::rt::context::{Closing, Context, within};
 use crate::rt::future::boxed_cold;
+use crate::types::value::Value;
 
 /// A boxed call, so that the failover code is compiled once instead of into every operation.
 pub type Boxed<T> = Pin<Box<dyn Future<Output = Result<T>> + Send>>;
+
+pub type PendingResult = Completion<Result<Value>>;
 
 /// Must be used on the runtime that owns the connections of `pool`.
 #[derive(Clone)]
@@ -36,12 +40,23 @@ pub struct Caller {
     pub trace: Option<Arc<Trace>>,
     /// Set for the request of a batch, which is no call itself.
     pub batch_progress: Option<Arc<BatchProgress>>,
+    /// Where the result of an asynchronous call goes. It is weak, because a task may outlive the application's future.
+    pub pending_result: Weak<PendingResult>,
 }
 
 impl Caller {
     /// For a call of the application.
     pub fn new(cluster: Arc<Cluster>, pool: Arc<Pool>, context: Option<Context>) -> Caller {
-        Caller { cluster, pool, context, is_background: false, is_retried: false, trace: None, batch_progress: None }
+        Caller {
+            cluster,
+            pool,
+            context,
+            is_background: false,
+            is_retried: false,
+            trace: None,
+            batch_progress: None,
+            pending_result: Weak::new(),
+        }
     }
 
     pub fn config(&self) -> &Config {

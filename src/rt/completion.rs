@@ -1,13 +1,19 @@
 //! The result of an asynchronous call. It is set once and taken once. Any number of threads can wait for it, and one
 //! callback can be notified.
 
+use std::sync::Arc;
+use std::task::Wake;
 use std::time::Instant;
 
+use super::callback::deferred;
 use super::sync::{Condvar, Mutex};
 use super::waiting::wait_while;
 
 /// Schedules the application's callback. Called with no lock held.
 pub type Notifier = Box<dyn FnOnce() + Send>;
+
+/// Tells its owner, by being dropped, that a result is no longer waiting.
+pub type Guard = Arc<dyn Send + Sync>;
 
 pub struct Completion<T> {
     state: Mutex<CompletionState<T>>,
@@ -19,6 +25,8 @@ struct CompletionState<T> {
     notifier: NotifierState,
     /// The number of waiting threads. Notifying when there are none would cost a system call per call.
     waiting: usize,
+    /// Dropped when the result is taken.
+    guard: Option<Guard>,
 }
 
 enum ResultState<T> {
@@ -46,24 +54,33 @@ pub struct AlreadyRegistered;
 
 impl<T> Default for Completion<T> {
     fn default() -> Completion<T> {
-        let state = CompletionState { result: ResultState::Pending, notifier: NotifierState::None, waiting: 0 };
+        let state =
+            CompletionState { result: ResultState::Pending, notifier: NotifierState::None, waiting: 0, guard: None };
         Completion { state: Mutex::new(state), completed: Condvar::new() }
     }
 }
 
-impl<T> Completion<T> {
+/// Wakes the threads that wait.
+impl<T> Wake for Completion<T> {
+    fn wake(self: Arc<Self>) {
+        self.completed.notify_all();
+    }
+}
+
+impl<T: Send + 'static> Completion<T> {
     /// Stores the first result. A later one is returned to the caller.
-    pub fn complete(&self, result: T) -> Option<T> {
+    pub fn complete(self: &Arc<Self>, result: T) -> Option<T> {
         let mut state = self.state.lock();
         if !matches!(state.result, ResultState::Pending) {
             return Some(result);
         }
         state.result = ResultState::Ready(result);
         let notifier = state.take_notifier();
-        if state.waiting > 0 {
-            self.completed.notify_all();
-        }
+        let has_waiters = state.waiting > 0;
         drop(state);
+        if has_waiters {
+            deferred::wake_after_ready_tasks(self.clone().into());
+        }
         if let Some(notifier) = notifier {
             notifier();
         }
@@ -101,10 +118,21 @@ impl<T> Completion<T> {
         !state.is_pending()
     }
 
+    /// Keeps `guard` until the result is taken, or nobody can take it any more.
+    pub fn keep_until_taken(&self, guard: Guard) {
+        let replaced = self.state.lock().guard.replace(guard);
+        drop(replaced);
+    }
+
     pub fn take(&self) -> Taken<T> {
         let mut state = self.state.lock();
         match std::mem::replace(&mut state.result, ResultState::Taken) {
-            ResultState::Ready(result) => Taken::Result(result),
+            ResultState::Ready(result) => {
+                let guard = state.guard.take();
+                drop(state);
+                drop(guard);
+                Taken::Result(result)
+            }
             ResultState::Taken => Taken::Already,
             ResultState::Pending => {
                 state.result = ResultState::Pending;
@@ -149,7 +177,7 @@ mod tests {
 
     #[test]
     fn the_first_result_counts_and_is_taken_once() {
-        let completion = Completion::default();
+        let completion = Arc::new(Completion::default());
         assert_eq!(completion.take(), Taken::NotReady);
         assert!(!completion.is_ready());
         assert_eq!(completion.complete(1), None);
@@ -161,8 +189,20 @@ mod tests {
     }
 
     #[test]
+    fn a_guard_is_kept_until_the_result_is_taken() {
+        let completion = Arc::new(Completion::default());
+        let guard = Arc::new(());
+        completion.keep_until_taken(guard.clone());
+        assert_eq!(completion.take(), Taken::NotReady);
+        completion.complete(1);
+        assert_eq!(Arc::strong_count(&guard), 2);
+        assert_eq!(completion.take(), Taken::Result(1));
+        assert_eq!(Arc::strong_count(&guard), 1);
+    }
+
+    #[test]
     fn one_callback_is_told_once_before_or_after() {
-        let before = Completion::default();
+        let before = Arc::new(Completion::default());
         let (count, notifier) = counting();
         assert_eq!(before.on_ready(notifier), Ok(()));
         assert_eq!(count.load(Ordering::Relaxed), 0);
@@ -172,7 +212,7 @@ mod tests {
         assert_eq!(before.on_ready(notifier), Err(AlreadyRegistered));
         assert_eq!(other.load(Ordering::Relaxed), 0);
 
-        let after = Completion::default();
+        let after = Arc::new(Completion::default());
         after.complete(1);
         let (count, notifier) = counting();
         assert_eq!(after.on_ready(notifier), Ok(()));

@@ -2,22 +2,21 @@
 
 use std::sync::{Arc, Weak};
 
+use crate::cluster::caller::PendingResult;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::rt::completion::Completion;
 use crate::rt::context::Context;
-use crate::types::value::Value;
 
 pub enum Reader {
     Thread,
     Callback,
-    Future { cancel: Context, pending: Weak<Completion<Result<Value>>> },
+    Future { cancel: Context, pending: Weak<PendingResult> },
 }
 
 impl Reader {
     /// Until the call's task has its own reference to the result, the caller must hold a second one. Otherwise the
     /// future would look freed.
-    pub fn future(context: &Context, result: &Arc<Completion<Result<Value>>>) -> Reader {
+    pub fn future(context: &Context, result: &Arc<PendingResult>) -> Reader {
         Reader::Future { cancel: context.clone(), pending: Arc::downgrade(result) }
     }
 }

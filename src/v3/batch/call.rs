@@ -128,9 +128,16 @@ impl Turn<'_> {
         Cow::Owned(self.api.with_context(Some(Context::since(self.started, self.candidate.deadline))))
     }
 
-    /// Records a call that has sent no request of its own.
+    /// Records a call that has sent no request of its own. If it is a future, its batch counts until the result is taken.
     pub fn end_in_batch(&self, has_failed: bool) {
-        self.seat.iter().for_each(|seat| seat.progress().record_call(&self.api.caller, self.started, has_failed));
+        let Some(seat) = &self.seat else { return };
+        seat.progress().record_call(&self.api.caller, self.started, has_failed);
+        if !has_failed
+            && let Some(result) = self.api.caller.pending_result.upgrade()
+            && let Some(guard) = seat.until_taken()
+        {
+            result.keep_until_taken(guard);
+        }
     }
 
     /// `result` has the size of the response. Returns who has answered the last batch.

@@ -1,13 +1,17 @@
 //! Decides whether a call goes at once or joins a batch, and when that batch leaves.
 //!
 //! Calls wait only in a crowd: while several others of their kind are under way, the last of which has just left. Their
-//! batch leaves when those have returned, or take longer than `latency.rs` allows. So its size follows the load, and nobody
-//! waits for calls that may yet come.
+//! batch leaves when those have returned, or take longer than `latency.rs` allows. So its size follows the load.
+//!
+//! A future has returned only when its result is taken. If it stopped counting earlier, the next batch would leave before
+//! the callers of this one are back, and they would form two groups that take turns.
 
 use std::hash::{DefaultHasher, Hasher};
 use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
+
+use tokio::sync::oneshot;
 
 use super::backoff::{BatchBackoff, LARGE_VALUE};
 use super::latency::Latency;
@@ -15,8 +19,9 @@ use super::load::Load;
 use super::seats::{Batch, Seat};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::{Mutex, MutexGuard};
-use crate::rt::clock;
+use crate::rt::completion::Guard;
 use crate::rt::context::Context;
+use crate::rt::{self, clock};
 use crate::types::kv::response::{KvResponse, Responder};
 use crate::v3::Api;
 use crate::v3::kv::{Footprint, KeyCall, KvRequest};
@@ -26,6 +31,10 @@ const MIN_CROWD: usize = 2;
 
 /// A call waits only if it has this many times the longest wait left.
 const MIN_DELAYS_LEFT: u32 = 8;
+
+/// The thread that takes the last result of a batch needs a few microseconds to start its next call, which is less than a
+/// timer can wait. With one yield, a tenth of the callers miss the next batch.
+const YIELDS_FOR_LAST_CALLER: usize = 8;
 
 /// Who runs a call. A request can pass from one lane to another, but not to the background thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -78,6 +87,8 @@ struct Line {
     id: LineId,
     /// Those that wait, and those that are under way.
     calls: usize,
+    /// The answered batches whose results the application has not all taken yet.
+    untaken_batches: usize,
     last_departure: Instant,
     latency: Latency,
     open: Vec<Open>,
@@ -142,6 +153,34 @@ impl Batches {
         }
     }
 
+    /// Counts an answered batch as a crowd until the guard is dropped. A result may never be taken, so that also ends when
+    /// the next batch has to leave.
+    pub(super) fn count_until_taken(self: &Arc<Self>, number: usize) -> Option<Guard> {
+        let mut state = self.0.lock();
+        let line = state.lines.get_mut(number)?;
+        let leaves_by = line.last_departure + line.latency.delay();
+        let left = leaves_by.checked_duration_since(clock::now())?;
+        line.untaken_batches += 1;
+        drop(state);
+        let (guard, taken) = oneshot::channel::<()>();
+        let batches = self.clone();
+        rt::spawn(async move {
+            _ = clock::timeout(left, taken).await;
+            for _ in 0..YIELDS_FOR_LAST_CALLER {
+                tokio::task::yield_now().await;
+            }
+            batches.stop_counting(number);
+        });
+        Some(Arc::new(guard))
+    }
+
+    fn stop_counting(&self, number: usize) {
+        let mut state = self.0.lock();
+        let Some(line) = state.lines.get_mut(number) else { return };
+        line.untaken_batches -= 1;
+        wake_leaders_if_due(state, number);
+    }
+
     pub(super) fn max_response(&self) -> usize {
         self.0.lock().backoff.max_response()
     }
@@ -154,7 +193,14 @@ impl Batches {
 impl State {
     fn find_line(&mut self, id: LineId, now: Instant) -> usize {
         self.lines.iter().position(|line| line.id == id).unwrap_or_else(|| {
-            self.lines.push(Line { id, calls: 0, last_departure: now, latency: Latency::default(), open: Vec::new() });
+            self.lines.push(Line {
+                id,
+                calls: 0,
+                untaken_batches: 0,
+                last_departure: now,
+                latency: Latency::default(),
+                open: Vec::new(),
+            });
             self.lines.len() - 1
         })
     }
@@ -205,7 +251,8 @@ impl Line {
     }
 
     fn is_crowded(&self) -> bool {
-        self.calls >= MIN_CROWD + self.open.iter().map(|open| open.batch.len()).sum::<usize>()
+        let waiting: usize = self.open.iter().map(|open| open.batch.len()).sum();
+        self.calls >= MIN_CROWD + waiting || self.untaken_batches > 0
     }
 
     fn close(&mut self, position: usize, now: Instant) {
@@ -247,6 +294,11 @@ impl Drop for Ticket<'_> {
 fn leave_line(mut state: MutexGuard<'_, State>, number: usize) {
     let Some(line) = state.lines.get_mut(number) else { return };
     line.calls -= 1;
+    wake_leaders_if_due(state, number);
+}
+
+fn wake_leaders_if_due(mut state: MutexGuard<'_, State>, number: usize) {
+    let Some(line) = state.lines.get_mut(number) else { return };
     line.open.retain(|open| open.batch.len() > 0);
     if !line.open.is_empty() && !line.is_crowded() {
         let leaders: Vec<Waker> = line.open.iter().filter_map(|open| open.batch.leader()).collect();

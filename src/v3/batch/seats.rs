@@ -22,6 +22,7 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::ffi::thread::Blocked;
 use crate::rt::clock::Sleep;
+use crate::rt::completion::Guard;
 use crate::rt::context::Context;
 use crate::rt::future::BoxFuture;
 use crate::rt::{clock, lane};
@@ -53,6 +54,8 @@ pub struct Batch {
     parts: OnceLock<Vec<Option<usize>>>,
     ending: OnceLock<Ending>,
     progress: Arc<BatchProgress>,
+    /// The futures of its calls share this until their results are taken.
+    until_taken: OnceLock<Option<Guard>>,
 }
 
 #[derive(Default)]
@@ -118,6 +121,7 @@ impl Batch {
             parts,
             ending,
             progress,
+            until_taken: OnceLock::new(),
         })
     }
 
@@ -372,6 +376,11 @@ impl Seat<'_> {
     /// How the batch has ended, and the position of this call's operation if the request had it.
     pub fn ending(&self) -> Option<(&Ending, Option<usize>)> {
         Some((self.batch.ending.get()?, self.part()))
+    }
+
+    /// See `Batches::count_until_taken`.
+    pub fn until_taken(&self) -> Option<Guard> {
+        self.batch.until_taken.get_or_init(|| self.batches.count_until_taken(self.batch.line)).clone()
     }
 
     pub fn progress(&self) -> &BatchProgress {

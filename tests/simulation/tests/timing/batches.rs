@@ -97,6 +97,36 @@ fn calls_that_go_alone_all_the_time_do_not_hold_a_batch_back() {
 }
 
 #[test]
+fn the_callers_of_futures_come_to_share_one_batch() {
+    const CALLERS: usize = 16;
+    on_cluster(|world| {
+        let client = client(world, &[1], |config| config);
+        treat(world, |_, _| ServeAfter(Duration::from_micros(300)));
+        let mut futures = gets(&client, None, CALLERS);
+        for _ in 0..10 {
+            for future in &mut futures {
+                future.finish_kv().expect("a response");
+                *future = client.kv().get_async("k", &KvGet::default());
+                sleep(Duration::from_micros(10));
+            }
+        }
+        succeed(futures);
+        assert_eq!(batches_since(world, now() - ms(1)).iter().min(), Some(&CALLERS));
+    });
+}
+
+#[test]
+fn results_that_are_never_taken_delay_no_call_for_long() {
+    on_cluster(|world| {
+        let client = client(world, &[1], |config| config);
+        let _untaken = gets(&client, None, 16);
+        let times: Vec<_> = (0..20).map(|_| timed(|| succeed(gets(&client, None, 1))).1).collect();
+        assert!(times.iter().sum::<Duration>() <= ms(25), "{times:?}");
+        assert_eq!(times.last(), Some(&ms(0)));
+    });
+}
+
+#[test]
 fn a_read_does_not_join_a_request_that_has_left() {
     on_cluster(|world| {
         let client = client(world, &[1], |config| config);
