@@ -18,6 +18,9 @@ add_executable(app_static ../../use.c)
 target_link_libraries(app PRIVATE EtcdClient::shared)
 target_link_libraries(app_static PRIVATE EtcdClient::static)
 target_link_options(app_static PRIVATE ${STATIC_OPTIONS})
+if(ONLY_LANGUAGE STREQUAL CXX)
+    target_compile_features(app PRIVATE cxx_std_17)
+endif()
 
 if(WIN32)
     add_custom_command(TARGET app POST_BUILD VERBATIM
