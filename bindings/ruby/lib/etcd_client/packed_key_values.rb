@@ -34,15 +34,10 @@ module EtcdClient
       packed = @contents
       return if packed.is_a?(Array)
 
-      sizes = packed.unpack(SIZES * @count)
-      offset = @count * WIDTH * 8
       values = {}
-      @count.times do |index|
-        key_size = sizes[2 * index]
-        value_size = sizes[(2 * index) + 1]
+      each_entry(packed) do |offset, key_size, value_size|
         # A Hash would copy a key that is not frozen.
         values[packed.byteslice(offset, key_size).freeze] = packed.byteslice(offset + key_size, value_size)
-        offset += key_size + value_size
       end
       values
     end
@@ -53,6 +48,20 @@ module EtcdClient
     def freeze
       to_a
       super
+    end
+
+    private
+
+    # Yields where each key begins, its size, and that of its value.
+    def each_entry(packed)
+      sizes = packed.unpack(SIZES * @count)
+      offset = @count * WIDTH * 8
+      until sizes.empty?
+        key_size = sizes.shift
+        value_size = sizes.shift
+        yield offset, key_size, value_size
+        offset += key_size + value_size
+      end
     end
   end
   private_constant :PackedKeyValues
