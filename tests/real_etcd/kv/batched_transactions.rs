@@ -191,14 +191,20 @@ fn a_refusal_fails_only_its_own_call() {
         (overwrite("/own/bad").put("/own/bad", ""), ETCD_API_DUPLICATE_KEY),
     ] {
         let bob = batching(&server).credentials("bob", auth::PASSWORD).build();
-        until_combined(&bob, || {
+        let round = || {
             let mut results = at_once(|number| match number {
                 20 => bob.kv().commit_async(&bad),
                 _ => bob.kv().commit_async(&overwrite(&key(number))),
             });
             refused(results.remove(20), code);
             assert_all_ok(&results);
-        });
+        };
+        if takes_batches(&root) {
+            until_combined(&bob, round);
+        } else {
+            round();
+            assert_eq!(bob.metric("batches_total"), 0.0, "a user's transactions go alone on an old release");
+        }
     }
 }
 
