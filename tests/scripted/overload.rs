@@ -360,7 +360,13 @@ mod slow {
             let mut requests: Vec<Request> = Vec::new();
             let count =
                 |requests: &[Request], what: &dyn Fn(&Request) -> bool| requests.iter().filter(|r| what(r)).count();
-            while count(&requests, &live) < WATCHES || count(&requests, &check) == 0 {
+            // Opening so many streams can take a second too, and cause such a question before any read has begun.
+            let is_checked_after_reads =
+                |requests: &[Request]| requests.iter().skip_while(|request| !is_history(request)).any(check);
+            while count(&requests, &live) < WATCHES
+                || count(&requests, &is_history) < 64
+                || !is_checked_after_reads(&requests)
+            {
                 requests = server.wait_for_requests(requests.len() + 1);
             }
             let at_once = count(&requests, &is_history);

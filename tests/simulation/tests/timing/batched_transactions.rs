@@ -58,6 +58,8 @@ fn calls_in(batch: &TxnRequest) -> usize {
 
 /// The number of calls in each batch that `act` causes.
 fn batches_of(world: &World, act: impl FnOnce()) -> Vec<usize> {
+    // The last batch counts as a crowd until the background thread has seen that its results are taken.
+    sleep(Duration::from_micros(1));
     let began = now();
     act();
     batches_since(world, began).iter().map(calls_in).collect()
