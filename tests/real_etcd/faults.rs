@@ -5,8 +5,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Failure, Get, Response, Set};
-use etcd_test_support::{EtcdCluster, Oracle, transport};
+use etcd_test_harness::{Client, Config, Context, Failure, Get, Set};
+use etcd_test_support::{EtcdCluster, Oracle};
 
 use crate::without_v2::{in_order_begins_with_a_read, let_it_find_out};
 
@@ -76,15 +76,6 @@ fn assert_is_given_up(failure: &Failure) {
     assert_eq!(failure.statuses(), [ETCD_ERR_TIMEOUT], "{failure:?}");
 }
 
-/// A frozen member lets a plain connection be made and never answers a handshake, and before that nothing is sent.
-fn assert_is_given_up_or_goes_on(result: Result<Response, Failure>) {
-    if transport::encrypted().is_some() {
-        result.expect("nothing was sent, so another member takes it");
-    } else {
-        assert_is_given_up(&result.expect_err("the member does not answer"));
-    }
-}
-
 #[test]
 fn a_frozen_follower_fails_no_set_and_what_must_not_be_sent_twice_waits_for_it() {
     let guard = cluster();
@@ -93,9 +84,15 @@ fn a_frozen_follower_fails_no_set_and_what_must_not_be_sent_twice_waits_for_it()
     let (plain, one_shot) = (client_from(cluster, frozen), client_from(cluster, frozen));
     let impatient = || Config::new(&cluster.endpoints()).request_timeout_ms(1500);
     let in_order = Client::starting_at_first(impatient, &cluster[frozen].endpoint());
-    let_it_find_out(&in_order);
+    for client in [&one_shot, &in_order] {
+        client.set("/first-write", "").expect("before the fault");
+    }
+    let new = Client::starting_at_first(|| Config::new(&cluster.endpoints()), &cluster[frozen].endpoint());
     cluster[frozen].stop_process();
     thread::scope(|scope| {
+        scope.spawn(|| {
+            new.create("/created-first", "one").expect("a first write is not sent before the member has answered")
+        });
         scope.spawn(|| {
             let (set, took) =
                 timed(|| plain.set_with(Some(&Context::with_timeout_ms(3000)), "/set", "one", &Set::default()));
@@ -103,18 +100,15 @@ fn a_frozen_follower_fails_no_set_and_what_must_not_be_sent_twice_waits_for_it()
             assert!(took < Duration::from_millis(1600), "the set took {took:?}");
         });
         scope.spawn(|| {
-            assert_is_given_up_or_goes_on(one_shot.create_with(
-                Some(&Context::with_timeout_ms(1500)),
-                "/created",
-                "one",
-            ));
+            let created = one_shot.create_with(Some(&Context::with_timeout_ms(1500)), "/created", "one");
+            assert_is_given_up(&created.expect_err("the member does not answer"));
         });
         scope.spawn(|| {
             let created = in_order.create_in_order("/frozen-queue", "one", None);
             if in_order_begins_with_a_read() {
                 created.expect("another member takes it");
             } else {
-                assert_is_given_up_or_goes_on(created);
+                assert_is_given_up(&created.expect_err("the member does not answer"));
             }
         });
     });

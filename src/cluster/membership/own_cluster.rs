@@ -89,7 +89,10 @@ impl OwnCluster for Arc<Cluster> {
 impl Cluster {
     /// Such a client has no choice, and follows that server. Its endpoint may still be a name with several addresses.
     pub(super) fn knows_no_other_server(&self, target: &Target) -> bool {
-        self.ring.current().list().len() == 1 && target.address_count() <= 1 && !self.identity.is_named()
+        let endpoints = self.ring.current();
+        let has_one_endpoint =
+            endpoints.list().windows(2).all(|pair| matches!(pair, [one, other] if one.is_same_endpoint(other)));
+        has_one_endpoint && target.address_count() <= 1 && !self.identity.is_named()
     }
 
     /// Like `knows_no_other_server`, once the name has been looked up or the server has answered.

@@ -27,8 +27,8 @@ pub struct Tally {
     /// The clusters that have proven a quorum.
     pub with_quorum: Vec<ClusterId>,
     pub open_proofs: usize,
-    /// Whether a server has told its id over v2.
-    pub is_v2_served: bool,
+    /// The ids that servers have told over v2.
+    pub serving_v2: Vec<ClusterId>,
     /// The servers that do not serve v2 and are being asked for their release.
     pub open_releases: usize,
     /// The servers that a write over v2 would crash.
@@ -73,7 +73,7 @@ impl Tally {
 
     /// Like `is_decided`, but the first vote of a cluster that serves v2 also wants to hear whether anybody is too new for it.
     pub fn is_complete(&self) -> bool {
-        let needs_everybody = self.is_v2_served && !self.known.has_voted && !self.known.is_settled;
+        let needs_everybody = !self.serving_v2.is_empty() && !self.known.has_voted && !self.known.is_settled;
         self.is_decided() && (!needs_everybody || self.silent == 0)
     }
 
@@ -114,7 +114,16 @@ impl Tally {
         {
             return Some(leading);
         }
-        own
+        if has_voted { own } else { self.break_tie() }
+    }
+
+    /// A cluster that serves v2 wins over one that does not, because an operator enables v2 for the data stored there.
+    fn break_tie(&self) -> Option<ClusterId> {
+        let own = self.known.own;
+        if own.is_some_and(|own| self.serving_v2.contains(&own)) {
+            return own;
+        }
+        self.serving_v2.iter().copied().find(|id| self.count(Some(*id)) >= self.count(own)).or(own)
     }
 }
 
@@ -142,7 +151,7 @@ mod tests {
             ids: answers.chars().filter(char::is_ascii_alphabetic).filter_map(server).collect(),
             with_quorum: answers.chars().filter(char::is_ascii_uppercase).filter_map(id).collect(),
             open_proofs: 0,
-            is_v2_served: false,
+            serving_v2: Vec::new(),
             open_releases: 0,
             too_new_for_v2: Vec::new(),
         }

@@ -189,7 +189,7 @@ impl Vote {
             tally.lock().too_new_for_v2.push((target.origin.clone(), id));
         }
         if channel.is_none() {
-            tally.lock().is_v2_served = true;
+            tally.lock().serving_v2.push(id);
         }
         if self.known.has_voted && !self.known.is_settled && Some(id) != self.known.own {
             tally.lock().open_proofs += 1;
