@@ -17,19 +17,34 @@ etcdc set /k v; expect_code 0
 etcdc --protocol v3 set /leased/k v --ttl 3600; expect_code 0
 etcdc --protocol v3 ls --long --quorum /leased; expect_code 0; expect_err ""
 
-# A frozen one: a set that met it was sent to another one too, and its first copy is still on the way.
-freeze_etcd 1
-was_sent_twice() { etcdc set /k v "$@"; expect_code 0; [[ $err == *"sent twice"* ]]; }
+# A follower passes a set on to its frozen leader, so it is sent to another member too, and its first copy is still on the way.
+was_sent_twice() {
+    local leader followers
+    wait_until is_healthy
+    etcdc members; expect_code 0
+    leader=$(sed -n 's/.* m\([0-2]\) .*  leader$/\1/p' "$SCRATCH/out")
+    [ -n "$leader" ] || return 1
+    followers=${client_urls[(leader + 1) % 3]},${client_urls[(leader + 2) % 3]}
+    freeze_etcd "$leader"
+    etcdc --endpoints "$followers" set /k v "$@"
+    thaw_etcd "$leader"
+    expect_code 0
+    [[ $err == *"sent twice"* ]]
+}
 wait_until was_sent_twice
 wait_until was_sent_twice --json
 expect_json "$SCRATCH/err"
-etcdc health --timeout 1; expect_code 8; expect_out_has "m1  UNREACHABLE"
+
+wait_until is_healthy
+freeze_etcd 1
+# The others need a moment to elect, if it was the leader.
+has_two() { etcdc health --timeout 1; [[ $out == *"2 of 3 members are healthy"* ]]; }
+wait_until has_two
+expect_code 8; expect_out_has "m1  UNREACHABLE"
 thaw_etcd 1
 
 kill_etcd 1
 dead=${client_urls[1]}
-# The survivors need a moment to elect, if it was the leader.
-has_two() { etcdc health; [[ $out == *"2 of 3 members are healthy"* ]]; }
 wait_until has_two
 expect_code 8; expect_out_has "m1  UNREACHABLE  $dead  cannot connect to $dead: Connection refused"
 expect_out_has "2 of 3 members are healthy: a majority, reads and writes go on"
