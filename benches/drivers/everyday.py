@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 import building
+import distances
 import servers
 import tiny
 from running import Runner
@@ -20,6 +21,7 @@ SIZES = tiny.choose((1000, 100000), (10, 100))
 READERS = 64
 # Few enough that the smaller directory keeps about its size.
 CREATES = SIZES[0] // 10
+PRODUCERS, CLIENTS, ROUND_TRIP_MS = tiny.choose((64, 8, 10), (4, 2, 1))
 # The label of each workload's row.
 EVERYDAY = {
     "own": f"get, {READERS} threads",
@@ -29,6 +31,9 @@ EVERYDAY = {
     "ttl-set": "set with a TTL",
     "ttl-listing": f"repeated listing of {LISTED_KEYS:,} keys with TTLs",
     "queue": "in-order create",
+    "busy-queue": f"in-order create, {PRODUCERS} threads of one client",
+    "distant-queue": f"the same at a round trip of {ROUND_TRIP_MS} ms",
+    "shared-queue": f"in-order create, {PRODUCERS} threads of {CLIENTS} clients",
     "new-watcher": f"{EVENTS} past events, each read by a new watcher",
 }
 GROWTH = {
@@ -41,7 +46,7 @@ GROWTH = {
 }
 TURNS, FIRST_WARM_SECONDS, WARM_SECONDS = 3, 0.1, 0.02
 # A turn lasts for several calls of the slowest client.
-LONGER = {"ttl-listing": 3}
+LONGER = {"ttl-listing": 3, "distant-queue": 3}
 MAX_TXN_OPERATIONS = 128
 COLUMNS = ("calls_per_second", "server_us")
 
@@ -139,7 +144,14 @@ class Subjects:
         if workload == "in-order":
             return self.runner.undisturbed(lambda: list(map(self.create_in_registry, sides)))[0]
         turn = (WARM_SECONDS, self.seconds / TURNS * LONGER.get(workload, 1))
-        return self.runner.run_in_turns([self.command(side, workload) for side in sides], FIRST_WARM_SECONDS, [turn] * TURNS)
+        with ExitStack() as stack:
+            commands = []
+            for side in sides:
+                url = side.store.url
+                if workload == "distant-queue":
+                    (url,) = stack.enter_context(distances.relays(url, [ROUND_TRIP_MS]))
+                commands.append(self.command(side, workload, url))
+            return self.runner.run_in_turns(commands, FIRST_WARM_SECONDS, [turn] * TURNS)
 
     def read_events(self, side: Side) -> Figures:
         """Each pass is a new process, so that no client has seen the events before."""
@@ -161,11 +173,15 @@ class Subjects:
 
     def count(self, side: Side, workload: str, calls: int, *more: str) -> Figures:
         """Makes that many calls in a new process."""
-        figures: Figures = self.runner.run_once([*self.command(side, workload), f"calls={calls}", *more], None, False)[0]
+        figures: Figures = self.runner.run_once([*self.command(side, workload, side.store.url), f"calls={calls}", *more], None, False)[0]
         return figures
 
-    def command(self, side: Side, workload: str) -> list[str]:
+    def command(self, side: Side, workload: str, url: str) -> list[str]:
         ours, threads = ("etcd_client", READERS) if workload == "own" else ("everyday", 1)
+        clients = CLIENTS if workload == "shared-queue" else 1
+        if workload.endswith("-queue"):
+            workload = "queue"
+            threads = PRODUCERS
         program, *more = {"go_wide": ["go", "pool=wide"], "etcd_client": [ours], "etcd_client_older": [f"{ours}_older"]}[side.name]
-        return [self.programs[program], workload, str(threads), "0", side.store.url, f"server={side.store.pid}",
-                f"children={LISTED_KEYS}", *more]
+        return [self.programs[program], workload, str(threads), "0", url, f"server={side.store.pid}",
+                f"children={LISTED_KEYS}", f"clients={clients}", *more]

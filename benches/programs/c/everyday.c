@@ -1,11 +1,19 @@
-/* What registries, elections and queues do with the keys API, on one thread. benches/drivers/everyday.py writes their keys. */
+/* What registries, elections and queues do with the keys API. benches/drivers/everyday.py writes their keys.
+ *
+ * clients=N   the threads are divided among N clients (1) */
 #include "measure.h"
 
 #include "connect.h"
 
 #define TTL_SECONDS INT64_C(3600)
 
-static etcd_client *client;
+typedef struct caller {
+    etcd_client *client;
+    char last_name[KEY_SIZE]; /* of its in-order creates */
+} caller;
+
+static etcd_client **clients;
+static size_t client_count;
 static etcd_set_options *with_ttl, *refreshing, *with_other_value;
 static etcd_create_in_order_options *in_order_with_ttl;
 
@@ -21,23 +29,27 @@ static void client_open(const setting *setting)
     in_order_with_ttl = etcd_create_in_order_options_new();
     etcd_create_in_order_options_set_ttl_ms(in_order_with_ttl, TTL_SECONDS * 1000);
 
-    etcd_error *error = NULL;
-    client = connect_client(setting->url, setting->argc, setting->argv);
-    /* This also keeps connecting and detecting the protocol out of the measured time. */
-    must(etcd_keys_set(client, NULL, workloads[REFRESH].key, put_value(), ETCD_STRLEN, with_ttl, NULL, &error), "register", &error);
+    client_count = (size_t)number_argument(setting->argc, setting->argv, "clients", 1);
+    clients = calloc(client_count, sizeof *clients);
+    for (size_t i = 0; i < client_count; i++) {
+        etcd_error *error = NULL;
+        clients[i] = connect_client(setting->url, setting->argc, setting->argv);
+        /* This also keeps connecting and detecting the protocol out of the measured time. */
+        must(etcd_keys_set(clients[i], NULL, workloads[REFRESH].key, put_value(), ETCD_STRLEN, with_ttl, NULL, &error), "register", &error);
+    }
 }
 
-/* A thread's state is the name that its last in-order create got. */
 static void *client_connect(const setting *setting, unsigned thread)
 {
     (void)setting;
-    (void)thread;
-    return calloc(1, KEY_SIZE);
+    caller *caller = calloc(1, sizeof *caller);
+    caller->client = clients[thread % client_count];
+    return caller;
 }
 
-static void client_disconnect(void *last_name) { free(last_name); }
+static void client_disconnect(void *caller) { free(caller); }
 
-static etcd_status watch_once(const char *key, uint64_t event, etcd_response **response, etcd_error **error)
+static etcd_status watch_once(etcd_client *client, const char *key, uint64_t event, etcd_response **response, etcd_error **error)
 {
     etcd_watcher *watcher = NULL;
     etcd_watcher_options *options = etcd_watcher_options_new();
@@ -50,7 +62,7 @@ static etcd_status watch_once(const char *key, uint64_t event, etcd_response **r
     return status;
 }
 
-static etcd_status make_call(workload workload, uint64_t event, etcd_response **response, etcd_error **error)
+static etcd_status make_call(etcd_client *client, workload workload, uint64_t event, etcd_response **response, etcd_error **error)
 {
     const char *key = workloads[workload].key, *value = put_value();
     switch (workload) {
@@ -62,7 +74,7 @@ static etcd_status make_call(workload workload, uint64_t event, etcd_response **
     case TTL_FILL: return etcd_keys_create_in_order(client, NULL, key, value, ETCD_STRLEN, in_order_with_ttl, response, error);
     case QUEUE:
     case IN_ORDER: return etcd_keys_create_in_order(client, NULL, key, value, ETCD_STRLEN, NULL, response, error);
-    case NEW_WATCHER: return watch_once(key, event, response, error);
+    case NEW_WATCHER: return watch_once(client, key, event, response, error);
     default: return etcd_keys_get(client, NULL, key, NULL, response, error);
     }
 }
@@ -109,18 +121,19 @@ static bool is_right(const etcd_node *node, const setting *setting, uint64_t eve
     }
 }
 
-static bool client_call(void *last_name, const setting *setting, uint64_t event)
+static bool client_call(void *connection, const setting *setting, uint64_t event)
 {
+    caller *caller = connection;
     etcd_response *response = NULL;
     etcd_error *error = NULL;
     int32_t code = expected_code(setting->workload);
-    etcd_status status = make_call(setting->workload, event, &response, &error);
+    etcd_status status = make_call(caller->client, setting->workload, event, &response, &error);
     if (code != 0 && status == ETCD_ERR_API && etcd_error_api_code(error) == code) {
         etcd_error_free(error);
         return true;
     }
     must(status, workloads[setting->workload].name, &error);
-    bool right = code == 0 && is_right(etcd_response_node(response), setting, event, last_name);
+    bool right = code == 0 && is_right(etcd_response_node(response), setting, event, caller->last_name);
     etcd_response_free(response);
     return right;
 }
