@@ -4,7 +4,7 @@ use std::ops::Deref;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use etcd_test_support::{EtcdServer, Fault as Broken, Laboratory, Node, Skipped};
+use etcd_test_support::{EtcdServer, Fault as Broken, Laboratory, Node, Skipped, wait_until};
 
 use crate::faults::Faulty;
 use crate::schedule::{Fault, Kind, Victim};
@@ -48,13 +48,21 @@ impl Faulty for Laboratory {
         let members = self.cluster().members().iter();
         // One whose disk was full is dead, and one of a test that failed may be frozen.
         members.for_each(|member| if member.has_ended() { revive(member) } else { member.continue_process() });
-        self.cluster().wait_healthy();
+        // A full disk can also end a member just after it has got its space back.
+        wait_until("every member is healthy", || self.cluster().members().iter().all(is_healthy_or_revive));
     }
 
     fn tell_the_dead(&self) {
         let dead = self.cluster().members().iter().filter(|member| member.has_ended());
         dead.for_each(|member| println!("{} is dead: {}", member.name(), last_words(&member.log())));
     }
+}
+
+fn is_healthy_or_revive(member: &EtcdServer) -> bool {
+    if member.has_ended() {
+        revive(member);
+    }
+    member.is_healthy()
 }
 
 fn revive(member: &EtcdServer) {
