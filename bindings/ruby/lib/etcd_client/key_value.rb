@@ -33,6 +33,8 @@ module EtcdClient
   class KVResponse
     include Enumerable
 
+    # The KeyValues that were found, or with prev_kv: the previous ones.
+    attr_reader :kvs
     # The store's revision; after a write, the mod_revision that it gave.
     attr_reader :revision
     # A KVResponse for each operation of a transaction that ran.
@@ -51,7 +53,7 @@ module EtcdClient
                                  Native.etcd_kv_response_raft_term(pointer)].freeze
       length = Native.place
       packed = Output.copy(Native.etcd_kv_response_packed(pointer, length), length)
-      @kvs = PackedKeyValues.of(packed, Native.etcd_kv_response_len(pointer))
+      @kvs = KeyValue.unpack(packed, Native.etcd_kv_response_len(pointer), 6) { |kv| kv }
       @revision = Native.etcd_kv_response_revision(pointer)
       @count = Native.etcd_kv_response_count(pointer)
       @more = Native.etcd_kv_response_more(pointer)
@@ -61,9 +63,6 @@ module EtcdClient
       end.freeze
       freeze
     end
-
-    # The KeyValues that were found, or with prev_kv: the previous ones.
-    def kvs = @kvs.to_a
 
     def each(&block) = kvs.each(&block)
     def empty? = kvs.empty?
@@ -87,12 +86,9 @@ module EtcdClient
       item.empty? && !block_given? ? @count : super
     end
 
-    # Maps keys to values. For a large range this is much faster than a loop.
+    # Maps keys to values.
     def to_h
-      return super if block_given?
-
-      values = @kvs.values_by_key if @kvs.is_a?(PackedKeyValues)
-      values || kvs.to_h { |kv| [kv.key, kv.value] }
+      block_given? ? super : kvs.to_h { |kv| [kv.key, kv.value] }
     end
   end
 end
