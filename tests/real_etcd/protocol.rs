@@ -29,6 +29,23 @@ fn v2_is_spoken_where_it_is_served_and_v3_everywhere_else() {
 }
 
 #[test]
+fn v3_is_not_chosen_while_a_cluster_that_serves_v2_has_as_many_endpoints() {
+    if crate::without_v2::NO_V2_ANYWHERE.skips() {
+        return;
+    }
+    let off = EtcdServer::builder().enable_v2(false).start();
+    let on = EtcdServer::builder().enable_v2(true).start();
+    let both = [off.endpoint(), on.endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&both), &both[0]);
+    on.stop_process();
+    client.kv().get("binds the client to the only cluster that answers").expect("a response");
+    on.continue_process();
+    let failure = client.create("/leader", "one").expect_err("the keys may be in either cluster");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
+    assert!(failure.message.contains("different clusters"), "{}", failure.message);
+}
+
+#[test]
 fn the_port_at_which_members_talk_to_each_other_is_no_endpoint_whatever_it_answers() {
     let server = EtcdServer::builder().enable_v2(false).start();
     let peer_port = server.peer_url().to_owned();

@@ -60,6 +60,9 @@ impl OwnCluster for Arc<Cluster> {
                 return Ok(());
             }
             if !self.identity.is_named() && self.has_endpoint(&target.origin) {
+                if asking == Asking::OverHttp {
+                    self.protocol.on_disputed_v2(&target.origin);
+                }
                 self.vote(Some((target.origin.clone(), reported)), asking).await;
             }
             self.require_own_id(&target.origin, reported)

@@ -28,6 +28,8 @@ pub struct ChosenProtocol {
     number: AtomicU8,
     /// An endpoint of the client's cluster that v2 would crash.
     too_new_for_v2: OnceLock<Arc<Origin>>,
+    /// An endpoint that serves v2, and whose cluster is not that of all endpoints.
+    disputed_v2: OnceLock<Arc<Origin>>,
     /// Locked by the call that asks the other members about v2, so that the others need not.
     pub(super) second_store: Mutex<Option<SeenStore>>,
 }
@@ -46,6 +48,7 @@ impl ChosenProtocol {
         ChosenProtocol {
             number: AtomicU8::new(configured as u8),
             too_new_for_v2: OnceLock::new(),
+            disputed_v2: OnceLock::new(),
             second_store: Mutex::new(None),
         }
     }
@@ -70,6 +73,14 @@ impl ChosenProtocol {
 
     pub(super) fn too_new_for_v2(&self) -> Option<&Arc<Origin>> {
         self.too_new_for_v2.get()
+    }
+
+    pub(super) fn on_disputed_v2(&self, endpoint: &Arc<Origin>) {
+        _ = self.disputed_v2.set(endpoint.clone());
+    }
+
+    pub(super) fn disputed_v2(&self) -> Option<&Arc<Origin>> {
+        self.disputed_v2.get()
     }
 
     /// Sets the protocol unless it is already decided. Returns the protocol in effect.

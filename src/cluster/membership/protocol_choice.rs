@@ -19,6 +19,7 @@ use crate::common::error::{Effect, Error, Finding, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
+use crate::net::url::Origin;
 use crate::rt::clock;
 use crate::rt::future::{first_success, join};
 
@@ -113,6 +114,12 @@ impl Caller {
         }
         let round_trip = clock::since(began);
         self.restore_health(not_served);
+        // The refusal may have come from a stray member, while the keys are at that endpoint.
+        if let Some(endpoint) = protocol.disputed_v2()
+            && !self.cluster.identity.is_settled()
+        {
+            return Err(v2_in_another_cluster(not_served, endpoint));
+        }
         if was_v2_removed || self.cluster.releases.has_any_from(FIRST_WITHOUT_V2) {
             return Ok(self.take_v3(not_served));
         }
@@ -172,6 +179,15 @@ fn with_protocol_advice(error: &Error) -> Error {
         "{}. This request used etcd's v2 API; behind a proxy that serves only gRPC, choose v3 with «etcd_config_set_protocol»",
         error.message()
     ))
+}
+
+fn v2_in_another_cluster(not_served: &Error, endpoint: &Origin) -> Error {
+    let text = format!(
+        "{}; but {endpoint} serves v2, and the endpoints belong to different clusters, of which none has most of them; remove \
+         the wrong ones, or choose the API with «etcd_config_set_protocol»",
+        not_served.message()
+    );
+    not_served.with_message(text).with_finding(Some(Finding::SecondStore))
 }
 
 fn no_longer_served(error: &Error) -> Error {

@@ -120,6 +120,9 @@ impl Vote {
                 short_list(&list, ", ")
             );
             cluster.config.log.write(Level::Warn, &text);
+            if let Some((origin, _)) = tally.ids.iter().find(|(_, id)| tally.serving_v2.contains(id)) {
+                cluster.protocol.on_disputed_v2(origin);
+            }
         }
         if let Some((origin, _)) = tally.too_new_for_v2.iter().find(|(_, id)| Some(*id) == decision.id) {
             cluster.protocol.rule_out_v2(origin);
