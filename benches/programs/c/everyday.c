@@ -30,7 +30,7 @@ static void client_open(const setting *setting)
     etcd_create_in_order_options_set_ttl_ms(in_order_with_ttl, TTL_SECONDS * 1000);
 
     client_count = (size_t)number_argument(setting->argc, setting->argv, "clients", 1);
-    clients = calloc(client_count, sizeof *clients);
+    clients = calloc(client_count, sizeof(etcd_client *));
     for (size_t i = 0; i < client_count; i++) {
         etcd_error *error = NULL;
         clients[i] = connect_client(setting->url, setting->argc, setting->argv);
