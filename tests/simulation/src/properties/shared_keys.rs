@@ -42,12 +42,12 @@ impl SharedKeys {
         self.0.borrow_mut().watchers.push(watched);
     }
 
-    /// An operator who revokes a lease deletes its key.
+    /// An operator who revokes a lease deletes its keys. The marker of a directory stands for that directory.
     pub fn take_away(&self, cluster: &Cluster, lease: i64) {
         let store = &cluster.state.store;
         for stored in store.range(&KeyRange::prefix(DIRECTORY), store.revision) {
             if stored.lease == lease {
-                let key = String::from_utf8_lossy(&stored.key).into_owned();
+                let key = String::from_utf8_lossy(&stored.key).trim_end_matches('/').to_owned();
                 self.0.borrow_mut().calls.push(in_doubt(key, Request::Delete, "an operator has revoked its lease"));
             }
         }
