@@ -66,15 +66,29 @@ static etcd_strings *given_flags(void)
     return flags;
 }
 
-/* The library's message begins with the flag or the variable. */
-static int exit_code_of(const etcd_error *error)
+/* Whether `flags` would be valid without the files and the endpoints. It adds to the list. */
+static bool are_other_flags_valid(etcd_strings *flags)
 {
-    const char *message = message_of(error);
+    add_flag(flags, CACERT, "");
+    add_flag(flags, CERT, "");
+    add_flag(flags, KEY, "");
+    add_flag(flags, ENDPOINTS, default_endpoint);
+    /* A lookup that finds no endpoint with TLS counts as bad endpoints. */
+    if (settings->flags[DISCOVERY_SRV] && is_off(settings, INSECURE_DISCOVERY)) add_flag(flags, INSECURE_DISCOVERY, "true");
 
-    if (!message || strstr(message, "gives no endpoint")) return CTL_BAD_ARGUMENTS;
-    for (size_t i = 0; i < LIBRARY_FLAG_COUNT; i++)
-        if (starts_with(message, flag_source(settings, library_flags[i].flag))) return library_flags[i].code;
-    return CTL_BAD_ARGUMENTS;
+    etcd_config *scratch = allocated(etcd_config_new());
+    etcd_status status = etcd_config_read_env(scratch, flags, NULL);
+    etcd_config_free(scratch);
+    return status != ETCD_ERR_INVALID_ARGUMENT;
+}
+
+/* For `flags` that the library has refused with `status`. */
+static int exit_code_of(etcd_status status, etcd_strings *flags)
+{
+    if (status == ETCD_ERR_TLS) return CTL_BAD_ARGUMENTS;
+    /* The other statuses are those of a failed lookup. */
+    if (status != ETCD_ERR_INVALID_ARGUMENT) return CTL_ERROR;
+    return are_other_flags_valid(flags) ? CTL_BAD_ARGUMENTS : CTL_ERROR;
 }
 
 /* Applies `flags`, and the variables of those that it lacks. Frees the list. */
@@ -83,7 +97,7 @@ static void read_flags(etcd_strings *flags)
     etcd_error *error = NULL;
     etcd_status status = etcd_config_read_env(config, flags, &error);
 
-    check_as(exit_code_of(error), status, &error);
+    if (status != ETCD_OK) check_as(exit_code_of(status, flags), status, &error);
     etcd_strings_free(flags);
 }
 

@@ -42,6 +42,20 @@ for case in DIAL_TIMEOUT=5/1 INSECURE_TRANSPORT=perhaps/1 HEX=perhaps/1 MAX_RECV
         [[ $err != *secret* ]] || fail "the message has the password")
 done
 
+# The exit code depends on the kind of flag. These names are refused before any lookup.
+etcdc ctl get a --discovery-srv .; expect_code 1; expect_err_has "Error: --discovery-srv"
+etcdc ctl get a --discovery-srv a.invalid --discovery-srv-name b.c; expect_code 1; expect_err_has "has a dot"
+etcdc ctl get a --command-timeout 5 --endpoints bad:port; expect_code 1; expect_err_has "Error: --command-timeout"
+etcdc ctl get a --command-timeout 5s --endpoints bad:port; expect_code 128; expect_err_has "Error: --endpoints"
+etcdc ctl get a --endpoints ,; expect_code 128; expect_err_has "gives no endpoint"
+etcdc ctl get a --cacert <(echo junk) --dial-timeout 1s; expect_code 128; expect_err_has "Error: --cacert"
+etcdc ctl get a --cacert $'ca.pem\n'; expect_code 128; expect_err_has "Error: --cacert"
+
+# The library refuses an empty name by itself, and scripts know etcd's words for that.
+etcdc ctl put '' 1; expect_code 1; expect_err_has "Error: etcdserver: key is not provided"
+etcdc ctl user delete ''; expect_code 1; expect_err_has "Error: etcdserver: user name is empty"
+etcdc ctl role add ''; expect_code 1; expect_err_has "Error: etcdserver: role name is empty"
+
 # Flags may have the same marks, and a switch takes the words of the library.
 ETCDCTL_INSECURE_SKIP_TLS_VERIFY=no ETCDCTL_HEX='Off,' etcdc ctl get a --print-value-only=$' YES\r'; expect_code 0; expect_out 1
 etcdc ctl get a -w $'"JSON",\r' --limit $'1\r' --max-recv-bytes '1 MiB'; expect_code 0; expect_out_has '"count":1'
