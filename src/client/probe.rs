@@ -10,7 +10,7 @@ use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::Question;
 use crate::cluster::probe::{OtherMembers, Probe, V2Store, may_lack_v2};
-use crate::common::error::{Error, Result};
+use crate::common::error::{Error, Finding, Result};
 use crate::common::status::Status;
 use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::cluster_id::{ClusterId, Reported};
@@ -118,6 +118,25 @@ impl MemberProbe {
         v3::probes::ask(&self.api(caller), endpoint, question, timeout).await
     }
 
+    /// Turns to v3 if the question was held back because it would crash a member.
+    async fn ask_over_v2_if_safe(
+        &self,
+        caller: &Caller,
+        endpoint: &Endpoint,
+        question: Question,
+        timeout: Duration,
+    ) -> Result<u64> {
+        let began = clock::read();
+        match self.ask_over_v2(caller, endpoint, question, timeout).await {
+            Err(error) if error.finding() == Some(Finding::V2WasRemoved) && error.http_status() == 0 => {
+                self.ask_over_v3(caller, endpoint, question, timeout.saturating_sub(clock::since(began))).await?;
+                // A v2 watch would take the revision for an index of its own store.
+                Ok(0)
+            }
+            result => result,
+        }
+    }
+
     async fn ask_over_v2(
         &self,
         caller: &Caller,
@@ -158,7 +177,7 @@ impl Probe for MemberProbe {
         timeout: Duration,
     ) -> BoxFuture<'a, Result<u64>> {
         match question {
-            _ if self.uses_v2(caller) => Box::pin(self.ask_over_v2(caller, endpoint, question, timeout)),
+            _ if self.uses_v2(caller) => Box::pin(self.ask_over_v2_if_safe(caller, endpoint, question, timeout)),
             Question::Quorum => Box::pin(self.read_repeatedly(caller, endpoint, timeout, RESEND_AFTER)),
             _ => Box::pin(self.ask_over_v3(caller, endpoint, question, timeout)),
         }

@@ -181,7 +181,8 @@ impl<'a> HttpAttempt<'a> {
     fn kind(&self) -> RequestKind {
         let path = &self.request.path;
         if self.is_check {
-            RequestKind::Check
+            let is_logged = self.request.is_quorum_read() || *path == v2::monitoring::HEALTH_PATH;
+            if is_logged { RequestKind::LoggedCheck } else { RequestKind::Check }
         } else if self.request.effect.is_write() {
             if path.starts_with(v2::members::PATH) { RequestKind::Upkeep } else { RequestKind::Write }
         } else if self.request.is_quorum_read() {

@@ -42,7 +42,7 @@ fn read(body: Value<'_>) -> ReadResult<ServerVersion> {
     Ok(ServerVersion { server: text("etcdserver")?, cluster: text("etcdcluster")? })
 }
 
-const HEALTH_PATH: &str = "/health";
+pub const HEALTH_PATH: &str = "/health";
 
 pub fn health_request() -> Request {
     Request::get(HEALTH_PATH)

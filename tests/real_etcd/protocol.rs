@@ -3,7 +3,7 @@
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
-use etcd_test_support::EtcdServer;
+use etcd_test_support::{EtcdServer, Relay, Reply, ScriptedServer, wait_until};
 
 /// Writes and reads over whatever API it is, and gives which one it was.
 fn spoken(client: &Client) -> i32 {
@@ -43,6 +43,28 @@ fn v3_is_not_chosen_while_a_cluster_that_serves_v2_has_as_many_endpoints() {
     let failure = client.create("/leader", "one").expect_err("the keys may be in either cluster");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
     assert!(failure.message.contains("different clusters"), "{}", failure.message);
+
+    let down = Relay::to(off.endpoint());
+    down.block();
+    client.set_endpoints(&[off.endpoint(), down.endpoint()]).expect("valid");
+    client.create("/leader", "one").expect("the endpoint that serves v2 has been removed");
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+}
+
+#[test]
+fn servers_without_v2_that_answer_no_grpc_yet_do_not_make_a_stray_one_the_majority() {
+    let [stray, own] = [(); 2].map(|()| EtcdServer::builder().enable_v2(false).start());
+    Client::of(&own.endpoint()).set("/cluster", "own").expect("a set");
+    let starting = ScriptedServer::always(Reply::v2_off()).hearing_id_queries();
+    let members = [(); 2].map(|()| Relay::to(starting.endpoint()));
+    let endpoints = [stray.endpoint(), members[0].endpoint(), members[1].endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+    client.set("/cluster", "stray").expect("the only server that works");
+    for member in &members {
+        member.route_to(own.endpoint());
+        member.cut();
+    }
+    wait_until("the client has moved to the majority", || client.get("/cluster").is_ok_and(|got| got.value() == "own"));
 }
 
 #[test]

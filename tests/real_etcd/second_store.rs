@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure, Journal, Watch, skips_with_futures};
+use etcd_test_harness::{Client, Config, Failure, Journal, KvGet, Watch, skips_with_futures};
+use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::{EtcdCluster, EtcdServer, Place, Relay, Reply, ScriptedServer, wait_until};
 
 use crate::without_v2::NO_V2_ANYWHERE;
@@ -96,6 +97,33 @@ fn a_crowd_of_calls_asks_once_and_a_store_that_was_seen_counts_while_its_member_
 
     take_v2_from(&cluster, 1);
     wait_until("the member has said that it serves v2 no more", || client.set("/k", "v").is_ok());
+}
+
+#[test]
+fn former_endpoints_that_were_too_new_for_v2_do_not_decide_about_the_new_ones() {
+    if NO_V2_ANYWHERE.skips() || skips_without(&["3.7"]) {
+        return;
+    }
+    let newest = EtcdServer::builder().version("3.7").enable_v2(false).start();
+    let relay = Relay::to(newest.endpoint());
+    let former = [newest.endpoint(), relay.endpoint()];
+    let cluster = EtcdCluster::start(2);
+    Client::of(&cluster[1].endpoint()).set("/leader", "first").expect("a set over v2");
+    take_v2_from(&cluster, 0);
+
+    let told = Config::new(&former).protocol(ETCD_PROTOCOL_V2).build();
+    told.set("/k", "v").expect_err("no v2");
+    let undecided = Config::new(&former).build();
+    undecided.version().expect("a version");
+    for client in [told, undecided] {
+        client.set_endpoints(&[cluster[1].endpoint()]).expect("valid");
+        assert_eq!(client.create("/leader", "second").expect_err("it is taken").api_code, 105);
+    }
+
+    let native = Config::new(&[newest.endpoint()]).build();
+    native.kv().get_many(&["a", "b"], &KvGet::default()).expect("a call that asks for the release");
+    native.set_endpoints(&[cluster[0].endpoint()]).expect("valid");
+    assert_names_both_protocols(&native.create("/leader", "second").expect_err("two leaders"));
 }
 
 #[test]

@@ -42,15 +42,16 @@ impl Caller {
     pub(super) async fn settle_if_alone(&self, target: &Target, budget: &Budget) -> Result<()> {
         let cluster = &self.cluster;
         let Some(addresses) = &target.addresses else { return Ok(()) };
-        let is_only_endpoint = cluster.knows_no_other_server(target) && cluster.has_endpoint(&target.origin);
-        if !target.is_for_own_cluster || !is_only_endpoint || addresses.count() > 0 {
+        let is_only_endpoint = || cluster.knows_no_other_server(target) && cluster.has_endpoint(&target.origin);
+        if !target.is_for_own_cluster || !is_only_endpoint() || addresses.count() > 0 {
             return Ok(());
         }
         let started = clock::now();
         let counting =
             within(budget.connect_limit(started, started), cluster.connector.count_servers(&target.origin, addresses));
         if counting.await.map_err(|limit| timeout(target, limit, started, "connecting"))?? == 1 {
-            cluster.identity.settle();
+            // The application may have replaced the endpoints during the lookup.
+            cluster.identity.settle_if(is_only_endpoint);
         }
         Ok(())
     }
@@ -118,7 +119,12 @@ impl Cluster {
 
     /// Like `finish_first_vote`, for at most `patience`. The server has answered, so the wait
     /// for the others does not count against it.
-    async fn hold_request_for_vote(self: &Arc<Self>, request: NextRequest<'_>, stage: Stage, patience: Duration) {
+    pub(super) async fn hold_request_for_vote(
+        self: &Arc<Self>,
+        request: NextRequest<'_>,
+        stage: Stage,
+        patience: Duration,
+    ) {
         request.progress.set_due_at(clock::now() + patience.min(MAX_SHARE));
         _ = clock::timeout(patience, self.finish_first_vote(&request.target(), stage, request.asking)).await;
         request.progress.set_due_at(clock::now());

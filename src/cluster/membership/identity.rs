@@ -7,7 +7,10 @@
 //! - The choice is *settled* when most servers have had that id, or the application has named it. A settled client leaves
 //!   its cluster only when no endpoint answers with its id. An unsettled one asks again from time to time.
 //! - The first write is *guarded* until it has been sent, or the choice has settled on the cluster of the first read.
+//!
+//! All of it begins anew when the application replaces the endpoints. So does what the votes have found out about v2.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -16,6 +19,7 @@ use tokio::sync::Notify;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::mutex::Mutex;
 use crate::net::cluster_id::{ClusterId, SharedClusterId};
+use crate::net::url::Origin;
 use crate::rt::clock;
 
 /// After so long without a sign of a vote, another may start. A vote that a blocking call has started runs on that call's
@@ -50,6 +54,10 @@ struct State {
     read_from: Option<ClusterId>,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,
+    /// An endpoint of the client's cluster that v2 would crash.
+    too_new_for_v2: Option<Arc<Origin>>,
+    /// An endpoint that serves v2, and whose cluster is not that of all endpoints.
+    disputed_v2: Option<Arc<Origin>>,
     /// Rises when a vote ends or the endpoints are replaced, which makes the running votes void.
     round: u64,
     concluded: u64,
@@ -65,6 +73,8 @@ impl State {
             stage: Stage::New,
             read_from: None,
             former: None,
+            too_new_for_v2: None,
+            disputed_v2: None,
             round: 0,
             concluded: 0,
             ticked_at: None,
@@ -92,6 +102,10 @@ pub struct Decision {
     pub has_answers: bool,
     /// The client's cluster, if none of its servers has answered.
     pub missing: Option<ClusterId>,
+    /// A server of the chosen cluster that v2 would crash.
+    pub too_new_for_v2: Option<Arc<Origin>>,
+    /// A server with v2, if no cluster has most of the servers.
+    pub disputed_v2: Option<Arc<Origin>>,
 }
 
 impl Identity {
@@ -141,6 +155,18 @@ impl Identity {
         self.state.lock().concluded
     }
 
+    pub(super) fn too_new_for_v2(&self) -> Option<Arc<Origin>> {
+        self.state.lock().too_new_for_v2.clone()
+    }
+
+    pub(super) fn disputed_v2(&self) -> Option<Arc<Origin>> {
+        self.state.lock().disputed_v2.clone()
+    }
+
+    pub(super) fn on_disputed_v2(&self, endpoint: &Arc<Origin>) {
+        self.state.lock().disputed_v2 = Some(endpoint.clone());
+    }
+
     pub(super) fn on_read(&self, from: ClusterId) {
         self.state.lock().read_from.get_or_insert(from);
     }
@@ -158,10 +184,13 @@ impl Identity {
         }
     }
 
-    /// For a client with one server, which has nothing to compare.
-    pub(super) fn settle(&self) {
-        self.end_guard();
-        self.is_settled.store(true, Ordering::Relaxed);
+    /// A client with one server has nothing to compare. The lock keeps `decide_anew` from coming between question and answer.
+    pub(super) fn settle_if(&self, has_one_server: impl FnOnce() -> bool) {
+        let _state = self.state.lock();
+        if has_one_server() {
+            self.end_guard();
+            self.is_settled.store(true, Ordering::Relaxed);
+        }
     }
 
     /// Follows the only server. Returns false if the client's cluster is no longer `old`.
@@ -225,6 +254,12 @@ impl Identity {
                 left = self.id();
             }
             self.id.set(chosen);
+        }
+        if left.is_some() || decision.too_new_for_v2.is_some() {
+            state.too_new_for_v2 = decision.too_new_for_v2.clone();
+        }
+        if decision.disputed_v2.is_some() {
+            state.disputed_v2 = decision.disputed_v2.clone();
         }
         let is_settled = decision.is_settled || (left.is_none() && self.is_settled());
         if left.is_some() || is_settled {

@@ -61,7 +61,7 @@ impl OwnCluster for Arc<Cluster> {
             }
             if !self.identity.is_named() && self.has_endpoint(&target.origin) {
                 if asking == Asking::OverHttp {
-                    self.protocol.on_disputed_v2(&target.origin);
+                    self.identity.on_disputed_v2(&target.origin);
                 }
                 self.vote(Some((target.origin.clone(), reported)), asking).await;
             }
@@ -144,9 +144,7 @@ impl Cluster {
         if self.identity.is_settled() || !target.is_for_own_cluster {
             return false;
         }
-        if self.has_surely_one_server(target) {
-            self.identity.settle();
-        }
+        self.identity.settle_if(|| self.has_surely_one_server(target));
         self.identity.is_vote_due() && !self.knows_no_other_server(target) && self.start_vote(None, asking)
     }
 

@@ -2,12 +2,10 @@
 //! lose sight of its data.
 
 use std::sync::atomic::{AtomicU8, Ordering};
-use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 use tokio::sync::Mutex;
 
-use crate::net::url::Origin;
 use crate::types::maintenance::Release;
 
 /// The first release of etcd that cannot serve v2. It does not start in a cluster whose v2 store has keys, and
@@ -26,10 +24,6 @@ pub enum Protocol {
 #[derive(Debug)]
 pub struct ChosenProtocol {
     number: AtomicU8,
-    /// An endpoint of the client's cluster that v2 would crash.
-    too_new_for_v2: OnceLock<Arc<Origin>>,
-    /// An endpoint that serves v2, and whose cluster is not that of all endpoints.
-    disputed_v2: OnceLock<Arc<Origin>>,
     /// Locked by the call that asks the other members about v2, so that the others need not.
     pub(super) second_store: Mutex<Option<SeenStore>>,
 }
@@ -45,12 +39,7 @@ pub(super) struct SeenStore {
 
 impl ChosenProtocol {
     pub fn new(configured: Protocol) -> ChosenProtocol {
-        ChosenProtocol {
-            number: AtomicU8::new(configured as u8),
-            too_new_for_v2: OnceLock::new(),
-            disputed_v2: OnceLock::new(),
-            second_store: Mutex::new(None),
-        }
+        ChosenProtocol { number: AtomicU8::new(configured as u8), second_store: Mutex::new(None) }
     }
 
     /// Returns `Auto` until the protocol is decided.
@@ -65,22 +54,6 @@ impl ChosenProtocol {
     /// Records that a server has answered over v2. Returns the protocol in effect.
     pub fn on_v2_answer(&self) -> Protocol {
         self.decide(Protocol::V2)
-    }
-
-    pub(super) fn rule_out_v2(&self, too_new: &Arc<Origin>) {
-        _ = self.too_new_for_v2.set(too_new.clone());
-    }
-
-    pub(super) fn too_new_for_v2(&self) -> Option<&Arc<Origin>> {
-        self.too_new_for_v2.get()
-    }
-
-    pub(super) fn on_disputed_v2(&self, endpoint: &Arc<Origin>) {
-        _ = self.disputed_v2.set(endpoint.clone());
-    }
-
-    pub(super) fn disputed_v2(&self) -> Option<&Arc<Origin>> {
-        self.disputed_v2.get()
     }
 
     /// Sets the protocol unless it is already decided. Returns the protocol in effect.

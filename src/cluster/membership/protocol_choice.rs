@@ -58,7 +58,7 @@ impl Caller {
     /// Fails if the vote has found a member that v2 would crash. Its cluster has no v2 keys, so an undecided client then
     /// chooses v3.
     pub(super) fn require_v2_is_safe(&self, endpoint: &Endpoint) -> Result<(), Failed> {
-        let Some(member) = self.cluster.protocol.too_new_for_v2() else { return Ok(()) };
+        let Some(member) = self.cluster.identity.too_new_for_v2() else { return Ok(()) };
         let text = format!(
             "the v2 API of {} is not used, because a write or a quorum read there would crash {member}, which is etcd 3.6 or \
              newer; let the client speak v3 («etcd_config_set_protocol»), and start every member without --enable-v2",
@@ -115,12 +115,12 @@ impl Caller {
         let round_trip = clock::since(began);
         self.restore_health(not_served);
         // The refusal may have come from a stray member, while the keys are at that endpoint.
-        if let Some(endpoint) = protocol.disputed_v2()
+        if let Some(endpoint) = self.cluster.identity.disputed_v2()
             && !self.cluster.identity.is_settled()
         {
-            return Err(v2_in_another_cluster(not_served, endpoint));
+            return Err(v2_in_another_cluster(not_served, &endpoint));
         }
-        if was_v2_removed || self.cluster.releases.has_any_from(FIRST_WITHOUT_V2) {
+        if was_v2_removed || self.has_endpoint_that_cannot_serve_v2() {
             return Ok(self.take_v3(not_served));
         }
         let asking = async {
@@ -131,6 +131,12 @@ impl Caller {
             Ok(self.take_v3(not_served))
         };
         unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
+    }
+
+    /// The releases of former endpoints do not count, because those may belong to another cluster.
+    fn has_endpoint_that_cannot_serve_v2(&self) -> bool {
+        let release_of = |endpoint: &Endpoint| self.cluster.releases.of(endpoint.origin()).flatten();
+        self.cluster.ring.current().list().iter().any(|endpoint| release_of(endpoint) >= Some(FIRST_WITHOUT_V2))
     }
 
     fn take_v3(&self, not_served: &Error) -> Protocol {

@@ -78,11 +78,6 @@ impl Releases {
         reports.insert(0, Report { server: server.clone(), release, asked_at: clock::uptime() });
     }
 
-    /// Whether a server has reported this release or a newer one.
-    pub(super) fn has_any_from(&self, release: Release) -> bool {
-        self.0.lock().reports.iter().any(|report| report.release >= Some(release))
-    }
-
     /// With `needs_all`, a survey is also due until one has heard from all members.
     pub(super) fn judge(&self, is_new_enough: IsNewEnough<'_>, needs_all: bool) -> Verdict {
         let state = &mut *self.0.lock();

@@ -25,6 +25,8 @@ use crate::rt::future::boxed_cold;
 pub enum RequestKind {
     /// The client's own check of one member. It has little time, so it does not wait for the first vote.
     Check,
+    /// A check over v2 that passes through Raft's log. It waits for the first vote, which may find a member that it would crash.
+    LoggedCheck,
     /// A read that returns none of the application's keys, such as the list of members.
     Inquiry,
     Read,
@@ -41,6 +43,14 @@ impl RequestKind {
     /// Whether it can do no harm at any server, so that only its response has to wait for the vote.
     fn is_plain_read(self) -> bool {
         matches!(self, RequestKind::Inquiry | RequestKind::Read)
+    }
+
+    fn is_check(self) -> bool {
+        matches!(self, RequestKind::Check | RequestKind::LoggedCheck)
+    }
+
+    fn is_applied_by_every_member(self) -> bool {
+        matches!(self, RequestKind::LoggedCheck | RequestKind::LoggedRead | RequestKind::Write)
     }
 }
 
@@ -85,7 +95,7 @@ impl Caller {
             identity.end_guard();
             return Err(Failed::Final(read_from_stray_member(request.endpoint)));
         }
-        if request.asking == Asking::OverHttp && matches!(request.kind, RequestKind::LoggedRead | RequestKind::Write) {
+        if request.asking == Asking::OverHttp && request.kind.is_applied_by_every_member() {
             self.require_v2_is_safe(request.endpoint)?;
         }
         let reads_keys = matches!(request.kind, RequestKind::Read | RequestKind::LoggedRead);
@@ -139,7 +149,10 @@ impl Caller {
         if request.asking == Asking::OverHttp && request.kind != RequestKind::Check {
             self.settle_if_alone(&target, request.budget).await?;
         }
-        let is_binding = request.kind != RequestKind::Check && !request.kind.is_plain_read();
+        if request.kind == RequestKind::LoggedCheck {
+            cluster.hold_request_for_vote(request, Stage::Read, half_until(request.budget.deadline)).await;
+        }
+        let is_binding = !request.kind.is_check() && !request.kind.is_plain_read();
         // Connecting can lead the client to another cluster, which a first write has to know before it leaves.
         let is_guarded = request.kind != RequestKind::LoggedRead
             && target.is_for_own_cluster

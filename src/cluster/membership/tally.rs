@@ -51,6 +51,11 @@ impl Tally {
         most.filter(|_| ids().all(|id| id == most || self.count(id) < self.count(most)))
     }
 
+    /// Whether an unsettled client has found several clusters, and none with more servers than the others.
+    pub fn is_tied(&self) -> bool {
+        !self.ids.is_empty() && self.leading().is_none() && !self.known.is_settled
+    }
+
     fn agrees(&self) -> bool {
         self.foreign_server.is_none() && self.count(self.known.own.or(self.leading())) == self.ids.len()
     }
@@ -79,11 +84,15 @@ impl Tally {
 
     pub fn decision(&self) -> Decision {
         let id = self.choose();
+        let too_new = self.too_new_for_v2.iter().find(|(_, other)| Some(*other) == id);
+        let with_v2 = self.ids.iter().find(|(_, id)| self.serving_v2.contains(id));
         Decision {
             id,
             missing: self.known.own.filter(|own| self.count(Some(*own)) == 0),
             is_settled: self.has_majority(id) || self.servers == 0,
             has_answers: self.has_answers,
+            too_new_for_v2: too_new.map(|(origin, _)| origin.clone()),
+            disputed_v2: if self.is_tied() { with_v2.map(|(origin, _)| origin.clone()) } else { None },
         }
     }
 

@@ -112,7 +112,7 @@ impl Vote {
     fn conclude(&self, tally: &Tally) {
         let cluster = &self.caller.cluster;
         let decision = tally.decision();
-        if !tally.ids.is_empty() && tally.leading().is_none() && !self.known.is_settled {
+        if tally.is_tied() {
             let list: Vec<_> = tally.ids.iter().map(|(origin, id)| format!("{origin} has {id}")).collect();
             let text = format!(
                 "the endpoints belong to different clusters, and none has most of them: {}; remove the wrong ones, or \
@@ -120,12 +120,6 @@ impl Vote {
                 short_list(&list, ", ")
             );
             cluster.config.log.write(Level::Warn, &text);
-            if let Some((origin, _)) = tally.ids.iter().find(|(_, id)| tally.serving_v2.contains(id)) {
-                cluster.protocol.on_disputed_v2(origin);
-            }
-        }
-        if let Some((origin, _)) = tally.too_new_for_v2.iter().find(|(_, id)| Some(*id) == decision.id) {
-            cluster.protocol.rule_out_v2(origin);
         }
         if let Some(old) = cluster.identity.conclude(self.known.round, &decision)
             && let Some((origin, new)) =
@@ -221,18 +215,19 @@ impl Vote {
             Err(error) if may_use_v3 && may_lack_v2(&error) => return self.ask_over_grpc(target).await,
             Err(_) => return None,
         };
-        let answer = Answer { id: ClusterId::from_headers(&response.headers), channel: None, is_too_new_for_v2: false };
         if suggests_no_v2(&response) {
+            self.tally.lock().has_answers = true;
             self.tally.lock().open_releases += 1;
-            let over_grpc = self.ask_server_without_v2(target, may_use_v3).await;
+            let answer = self.ask_server_without_v2(target, may_use_v3).await;
             self.tally.lock().open_releases -= 1;
-            return over_grpc.or(Some(answer));
+            return answer;
         }
+        let id = ClusterId::from_headers(&response.headers);
         // A proxy answers like this while its member is down.
-        if answer.id.is_none() && response.http_status >= 500 {
+        if id.is_none() && response.http_status >= 500 {
             return None;
         }
-        Some(answer)
+        Some(Answer { id, channel: None, is_too_new_for_v2: false })
     }
 
     /// Also asks for its release. A client that keeps to v2 needs the id only of a server that v2 would harm.
@@ -244,7 +239,7 @@ impl Vote {
             return Some(Answer { is_too_new_for_v2, ..answer? });
         }
         if !is_too_new.await {
-            return None;
+            return Some(Answer { id: None, channel: None, is_too_new_for_v2: false });
         }
         Some(Answer { is_too_new_for_v2: true, ..self.ask_over_grpc(target).await? })
     }

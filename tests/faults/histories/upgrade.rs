@@ -137,6 +137,11 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
             assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
             assert!(failure.message.contains("would crash"), "{failure:?}");
         }
+        // Before the get, these check the member's quorum.
+        let careful = || Config::new(&endpoints).refuse_isolated(true);
+        assert_eq!(Client::starting_at_first(careful, first).get("/k").expect("a get over v3").value(), "v");
+        let told = Client::starting_at_first(|| careful().protocol(ETCD_PROTOCOL_V2), first);
+        assert_eq!(told.get("/k").expect_err("the v2 store is empty").api_code, 100);
     }
     wait_for(&cluster[2]);
 }
