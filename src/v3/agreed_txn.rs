@@ -49,19 +49,38 @@ impl EndpointAttempt<'_> {
             }
         }
         let addition = self.addition(&survey, compared).await?;
-        if addition == TxnRequest::default() {
-            return send(txn.clone()).await;
+        if let Some(response) = self.send_with_addition(read_set, txn, &addition, effect).await? {
+            return Ok(response);
         }
-        match send(joined(txn, &addition)?).await {
-            Ok(response) => Ok(without_added_part(response, &addition)),
+        if !compared.is_empty() {
+            // Without the comparisons, the check of revisions may still fit.
+            self.require_right(Right::Read, compared).await?;
+            let addition = self.addition(&survey, &[]).await?;
+            if let Some(response) = self.send_with_addition(read_set, txn, &addition, effect).await? {
+                return Ok(response);
+            }
+        }
+        send(txn.clone()).await
+    }
+
+    /// Returns None if etcd has no room for the addition.
+    async fn send_with_addition(
+        &self,
+        read_set: Option<&ReadSet>,
+        txn: &Bytes,
+        addition: &TxnRequest,
+        effect: Effect,
+    ) -> Result<Option<Bytes>> {
+        let send = |message| self.send_if(read_set, method::TXN, message, effect);
+        if *addition == TxnRequest::default() {
+            return send(txn.clone()).await.map(Some);
+        }
+        match send(joined(txn, addition)?).await {
+            Ok(response) => Ok(Some(without_added_part(response, addition))),
             Err(AttemptError::Refused(refusal)) => match RefusalCode::of(&refusal) {
-                // etcd has no room for the addition.
-                Some(RefusalCode::TooManyOps | RefusalCode::RequestTooLarge) => {
-                    self.require_right(Right::Read, compared).await?;
-                    send(txn.clone()).await
-                }
+                Some(RefusalCode::TooManyOps | RefusalCode::RequestTooLarge) => Ok(None),
                 // kine takes only a few forms of transactions, and has neither members nor users.
-                None => send(txn.clone()).await,
+                None => send(txn.clone()).await.map(Some),
                 Some(_) => Err(AttemptError::Refused(refusal)),
             },
             Err(attempt_error) => Err(attempt_error),

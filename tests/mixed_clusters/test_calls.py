@@ -76,6 +76,14 @@ def test_a_write_beside_a_get_at_a_revision(cluster, settings):
                 kv.commit(Txn().put(key, "new").get(key, revision=kept).get(key, revision=revision))
             with pytest.raises(refusal):
                 kv.commit(Txn().if_value(key, "==", "other").else_().get(key, revision=revision).delete(key))
+            # The checks of its rights find no room beside these comparisons, but that of its revision does.
+            crowded = Txn()
+            for number in range(70):
+                crowded.if_(f"{own}/compared-{number}", "version", "==", 0)
+            for number in range(60):
+                crowded.get(f"{own}/read-{number}")
+            with pytest.raises(refusal):
+                kv.commit(crowded.put(key, "new").get(key, revision=revision))
         # The writes below would hide a difference in this key.
         cluster.require_agreement()
         response = kv.commit(Txn().if_value(key, "==", "kept").put(key, "new").get(key, revision=kept).else_().get(key, revision=1))
