@@ -6,8 +6,10 @@ use super::wire::messages::downgrade_request::DowngradeAction;
 use super::wire::messages::{DowngradeRequest, DowngradeResponse};
 use super::wire::method;
 use crate::cluster::attempt::Failed;
+use crate::cluster::member_check::ALIVE_TIMEOUT;
 use crate::common::error::Error;
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::types::maintenance::Release;
 
 /// What a request does to a member on 3.4 if one on 3.5 takes it.
@@ -39,9 +41,21 @@ impl EndpointAttempt<'_> {
         })
     }
 
+    /// Over gRPC, etcd 3.7 tells its release only to a user, although some of these calls need none.
+    async fn release_for_anybody(&self) -> Result<Option<Release>> {
+        match self.release().await {
+            Err(AttemptError::Refused(refusal)) if RefusalCode::UserEmpty.is(&refusal) => {
+                let target = self.endpoint.request_target(String::new());
+                let asking = self.api.cluster().probe.fetch_public_release(self.api.caller.sender(), &target);
+                Ok(clock::timeout(ALIVE_TIMEOUT, asking).await.ok().flatten())
+            }
+            result => result,
+        }
+    }
+
     async fn is_3_5_beside_3_4(&self) -> Result<bool> {
         // Some releases of 3.5 tell only root which they are.
-        if self.release().await?.is_some_and(|Release([major, minor, _])| (major, minor) != (3, 5)) {
+        if self.release_for_anybody().await?.is_some_and(|Release([major, minor, _])| (major, minor) != (3, 5)) {
             return Ok(false);
         }
         // Over gRPC, 3.5 shows the cluster's version only by the one downgrade that it would allow. This changes nothing.

@@ -6,6 +6,7 @@ use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::refusal_codes::{ETCD_API_INVALID_AUTH_TOKEN, ETCD_API_PERMISSION_DENIED};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Delete, Failure, KvWatch, Watch, Watcher};
+use etcd_test_support::etcd_program::skips_without;
 use etcd_test_support::{EtcdServer, TlsFiles, wait_until};
 
 /// Of v3 alone, with the user root, who may do everything.
@@ -235,4 +236,14 @@ fn calls_and_streams_with_the_token_of_a_former_cluster_go_on() {
     assert_eq!(reader.kv_with(Some(&context)).get("k").expect("a get").count, 0);
     locker.lock(Some(&context), "job", "", 60_000).expect("a lock");
     watcher.kv().watch("k", &KvWatch::prefix()).expect("a watcher").ready_with(Some(&context)).expect("ready");
+}
+
+/// That etcd tells its release over gRPC only to a user.
+#[test]
+fn etcd_3_7_tells_the_revision_of_its_users_without_a_login() {
+    if skips_without(&["3.7"]) {
+        return;
+    }
+    let server = EtcdServer::builder().version("3.7").enable_v2(false).auth("root", "secret").start();
+    assert!(Client::of(&server.endpoint()).auth().revision().expect("a revision") > 0);
 }
