@@ -30,7 +30,7 @@ impl<'a> From<&'a Endpoint> for Server<'a> {
 /// Clones share their addresses, their health and their last checks.
 #[derive(Debug, Clone)]
 pub struct Endpoint {
-    url: Url,
+    url: Arc<Url>,
     cluster: Option<ClusterId>,
     is_for_own_cluster: bool,
     /// None unless its host is a name.
@@ -44,7 +44,7 @@ impl Endpoint {
     pub fn new(url: Url) -> Endpoint {
         let is_name = matches!(&url.origin().address, Address::Tcp { host, .. } if host.parse::<IpAddr>().is_err());
         Endpoint {
-            url,
+            url: Arc::new(url),
             cluster: None,
             is_for_own_cluster: true,
             addresses: if is_name { Some(Arc::default()) } else { None },
@@ -96,6 +96,7 @@ impl Endpoint {
             origin: self.origin().clone(),
             host_header: self.host_header().clone(),
             path_and_query,
+            base: if self.has_path_or_query() { Some(self.url.clone()) } else { None },
             credentials: None,
             cluster: self.cluster,
             is_for_own_cluster: self.is_for_own_cluster,

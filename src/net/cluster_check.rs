@@ -54,9 +54,6 @@ pub trait OwnCluster: Sync {
     /// A call that is running may still use an endpoint that has been removed.
     fn has_endpoint(&self, origin: &Origin) -> bool;
 
-    /// Puts the path of the endpoint at `origin` before `path`, since a proxy may serve etcd below one.
-    fn path_at(&self, origin: &Origin, path: &str) -> String;
-
     fn query(&self) -> &dyn ClusterIdQuery;
 }
 
@@ -125,8 +122,7 @@ impl Sender<'_> {
         patience: Duration,
     ) -> Result<Option<HttpResponse>> {
         let request = self.own_cluster.query().http_request();
-        let path_and_query = self.own_cluster.path_at(&target.origin, &request.path);
-        let target = Target { path_and_query, ..target.clone() };
+        let target = target.with_path(&request.path);
         let mut asking = pin!(self.send(&request, &target, budget, progress));
         // Connecting has the limits of the attempt, so the patience counts only once the request has left.
         loop {
@@ -171,8 +167,7 @@ impl Sender<'_> {
         budget: &'a Budget,
     ) -> BoxFuture<'a, Result<HttpResponse>> {
         Box::pin(async move {
-            let path_and_query = self.own_cluster.path_at(&target.origin, &request.path);
-            let target = Target { path_and_query, ..target.anonymous() };
+            let target = target.anonymous().with_path(&request.path);
             let sent = self.send(&request, &target, budget, &Progress::default()).await;
             sent.map_err(|(Failure::NotSent(error) | Failure::Unknown(error))| error)
         })

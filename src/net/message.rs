@@ -9,7 +9,7 @@ use bytes::Bytes;
 use super::cluster_id::ClusterId;
 use super::dns::addresses::Addresses;
 use super::http::headers::Headers;
-use super::url::Origin;
+use super::url::{Origin, Url};
 use crate::common::error::{Effect, Error};
 use crate::common::memory;
 use crate::common::secrets::Credentials;
@@ -75,6 +75,8 @@ pub struct Target {
     pub origin: Arc<Origin>,
     pub host_header: Arc<str>,
     pub path_and_query: String,
+    /// The endpoint's URL, if that has a path or a query. A proxy may serve each member below a path of its own.
+    pub base: Option<Arc<Url>>,
     pub credentials: Option<Credentials>,
     /// The cluster that the server must belong to. Set for addresses that the application did not configure.
     pub cluster: Option<ClusterId>,
@@ -92,12 +94,22 @@ impl Target {
             origin,
             host_header,
             path_and_query,
+            base: None,
             credentials: None,
             cluster: None,
             is_for_own_cluster: false,
             addresses: None,
             traceparent: None,
         }
+    }
+
+    /// A copy for another request to the same member.
+    pub fn with_path(&self, path: &str) -> Target {
+        let path_and_query = match &self.base {
+            Some(base) => base.path_and_query(path, ""),
+            None => path.to_owned(),
+        };
+        Target { path_and_query, ..self.clone() }
     }
 
     /// A copy that need not reach the client's own cluster. An advertised address must still belong to `cluster`.

@@ -114,6 +114,14 @@ fn the_vote_asks_below_the_path_of_an_endpoint() {
 }
 
 #[test]
+fn members_below_different_paths_of_one_proxy_are_each_asked() {
+    let script = |request: &Request| of_cluster(if request.path().starts_with("/stray/") { "beef" } else { "cafe" });
+    let proxy = ScriptedServer::by(script).hearing_id_queries();
+    let client = Protocol::V2.client(&["stray", "one", "two"].map(|path| format!("{}/{path}", proxy.endpoint())));
+    assert_eq!(client.set("/k", "v").expect("the majority").value(), "cafe");
+}
+
+#[test]
 fn proxies_whose_members_are_down_do_not_make_a_stray_one_the_majority() {
     let is_down = Arc::new(AtomicBool::new(true));
     let proxy = || {

@@ -16,7 +16,7 @@ use crate::net::cluster_check::{Asking, ID_QUERY_TIMEOUT, OwnCluster};
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME};
 use crate::net::exchange::{timeout, within};
-use crate::net::message::Target;
+use crate::net::message::{HttpResponse, Target};
 use crate::rt;
 use crate::rt::clock;
 
@@ -60,9 +60,7 @@ impl Caller {
     pub(super) async fn vote_beside_http_query(&self, request: NextRequest<'_>, target: &Target) -> Result<()> {
         let cluster = &self.cluster;
         cluster.begin_first_vote(target, Stage::Bound, request.asking);
-        let patience = ID_QUERY_TIMEOUT.min(half_until(request.budget.share_end)).max(MIN_RETRY_TIME);
-        let progress = request.progress.start_auxiliary();
-        let response = self.sender().learn_from_http_query(target, request.budget, &progress, patience).await?;
+        let response = self.ask_own_server(request, target).await?;
         if cluster.protocol.get() == Protocol::Auto && response.as_ref().is_some_and(suggests_no_v2) {
             // The server will probably refuse the write, so the vote goes on beside the choice of v3.
             self.connect_ahead(request.endpoint, *request.budget);
@@ -71,6 +69,25 @@ impl Caller {
         cluster.hold_request_for_vote(request, Stage::Bound, half_until(request.budget.deadline)).await;
         cluster.identity.reach(Stage::Bound);
         Ok(())
+    }
+
+    /// The same for a check. That has little time, so later requests still wait for a vote that has not ended.
+    pub(super) async fn vote_beside_check(&self, request: NextRequest<'_>, target: &Target) -> Result<()> {
+        let cluster = &self.cluster;
+        cluster.begin_first_vote(target, Stage::Read, request.asking);
+        let response = self.ask_own_server(request, target).await?;
+        let serves_v2 = response.is_some_and(|response| ClusterId::from_headers(&response.headers).is_some());
+        if serves_v2 && cluster.needs_first_vote(target, Stage::Read) {
+            _ = clock::timeout(half_until(request.budget.share_end), cluster.vote(None, request.asking)).await;
+        }
+        Ok(())
+    }
+
+    /// Asks for the cluster's id on the connection that the request will take.
+    async fn ask_own_server(&self, request: NextRequest<'_>, target: &Target) -> Result<Option<HttpResponse>> {
+        let patience = ID_QUERY_TIMEOUT.min(half_until(request.budget.share_end)).max(MIN_RETRY_TIME);
+        let progress = request.progress.start_auxiliary();
+        self.sender().learn_from_http_query(target, request.budget, &progress, patience).await
     }
 
     /// Lets the endpoints vote while it prepares a gRPC connection, so that a first write takes one round trip more.
@@ -119,12 +136,7 @@ impl Cluster {
 
     /// Like `finish_first_vote`, for at most `patience`. The server has answered, so the wait
     /// for the others does not count against it.
-    pub(super) async fn hold_request_for_vote(
-        self: &Arc<Self>,
-        request: NextRequest<'_>,
-        stage: Stage,
-        patience: Duration,
-    ) {
+    async fn hold_request_for_vote(self: &Arc<Self>, request: NextRequest<'_>, stage: Stage, patience: Duration) {
         request.progress.set_due_at(clock::now() + patience.min(MAX_SHARE));
         _ = clock::timeout(patience, self.finish_first_vote(&request.target(), stage, request.asking)).await;
         request.progress.set_due_at(clock::now());

@@ -30,6 +30,8 @@ pub struct Identity {
     /// Unknown until a server has reported it.
     id: SharedClusterId,
     is_named: bool,
+    /// Whether a server has reported its id since the endpoints were set.
+    has_heard_id: AtomicBool,
     /// Lets the usual request skip the lock.
     is_settled: AtomicBool,
     /// Until the first write at these endpoints, or until the choice settles on the cluster of the first read.
@@ -118,6 +120,7 @@ impl Identity {
         Identity {
             id,
             is_named,
+            has_heard_id: AtomicBool::new(false),
             is_settled: is_named.into(),
             is_first_write_guarded: (!is_named).into(),
             state: Mutex::new(State::new()),
@@ -131,7 +134,12 @@ impl Identity {
 
     /// Takes the first id that a server reports. Returns the client's.
     pub(super) fn id_or(&self, reported: ClusterId) -> ClusterId {
+        self.has_heard_id.store(true, Ordering::Relaxed);
         self.id.get_or_set(reported)
+    }
+
+    pub(super) fn has_heard_id(&self) -> bool {
+        self.has_heard_id.load(Ordering::Relaxed)
     }
 
     pub(super) fn is_named(&self) -> bool {
@@ -210,6 +218,7 @@ impl Identity {
     pub fn decide_anew(&self) {
         let mut state = self.state.lock();
         *state = State { round: state.round + 1, concluded: state.concluded, ..State::new() };
+        self.has_heard_id.store(false, Ordering::Relaxed);
         self.is_first_write_guarded.store(!self.is_named, Ordering::Relaxed);
         self.is_settled.store(self.is_named, Ordering::Relaxed);
     }

@@ -77,13 +77,6 @@ impl OwnCluster for Arc<Cluster> {
         self.ring.current().list().iter().any(|endpoint| **endpoint.origin() == *origin)
     }
 
-    fn path_at(&self, origin: &Origin, path: &str) -> String {
-        match self.ring.current().list().iter().find(|endpoint| **endpoint.origin() == *origin) {
-            Some(endpoint) => endpoint.path_and_query(path, ""),
-            None => path.to_owned(),
-        }
-    }
-
     fn query(&self) -> &dyn ClusterIdQuery {
         self.probe.as_ref()
     }
@@ -102,7 +95,7 @@ impl Cluster {
     pub(super) fn has_surely_one_server(self: &Arc<Self>, target: &Target) -> bool {
         // A name has no address before its first lookup, and never if a proxy resolves it.
         self.knows_no_other_server(target)
-            && (target.address_count() == 1 || self.identity.id().is_some())
+            && (target.address_count() == 1 || self.identity.has_heard_id())
             && self.has_endpoint(&target.origin)
     }
 

@@ -149,8 +149,11 @@ impl Caller {
         if request.asking == Asking::OverHttp && request.kind != RequestKind::Check {
             self.settle_if_alone(&target, request.budget).await?;
         }
-        if request.kind == RequestKind::LoggedCheck {
-            cluster.hold_request_for_vote(request, Stage::Read, half_until(request.budget.deadline)).await;
+        if request.kind == RequestKind::LoggedCheck
+            && cluster.needs_first_vote(&target, Stage::Read)
+            && !cluster.knows_no_other_server(&target)
+        {
+            self.vote_beside_check(request, &target).await?;
         }
         let is_binding = !request.kind.is_check() && !request.kind.is_plain_read();
         // Connecting can lead the client to another cluster, which a first write has to know before it leaves.

@@ -249,6 +249,17 @@ fn a_stray_member_is_not_followed_because_the_others_of_its_name_are_slower() {
 }
 
 #[test]
+fn a_client_of_a_stray_member_leaves_it_when_it_is_given_the_name_of_all() {
+    on_cluster(|world| {
+        make_stray(world, 1);
+        let client = client_of(world, &[1]);
+        client.kv().put("stray", "v").expect("the only server");
+        client.set_endpoints(&[network::add_name("etcd.test", [1, 2, 0].map(Host::Member).into())]).expect("a name");
+        assert_eq!(client.kv().get("stray").expect("a get").kvs.len(), 0);
+    });
+}
+
+#[test]
 fn a_cluster_that_was_replaced_as_a_whole_is_followed() {
     for (members, wait) in [(&[1][..], 0), (&[1, 0], 1500), (&[1, 2], 1500)] {
         on_cluster(move |world| {
