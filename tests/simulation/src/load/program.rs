@@ -188,6 +188,8 @@ impl Program {
                 let is_excused = limit == Limit::Deadline(LONG_DEADLINE_MS) || self.trouble().has_silent_connections();
                 if is_failure && message.contains("lost to conflicts") {
                     self.judge().except(Exception::UpdateWasOutrun);
+                } else if is_failure && message.contains("others have written in that directory") {
+                    self.judge().except(Exception::DirectoryWasBusy);
                 } else if message.contains("token of a former cluster") && self.may_have_missed_replacement() {
                     self.judge().except(Exception::TokenWasHeld);
                 } else if is_failure && !is_excused && self.has_stayed(calm) {

@@ -121,4 +121,6 @@ pub enum Exception {
     TokenWasHeld,
     /// An update has lost to other writers until its deadline.
     UpdateWasOutrun,
+    /// The change of a directory's TTL has lost to writers inside it. The checker of shared keys requires that there were some.
+    DirectoryWasBusy,
 }
