@@ -90,8 +90,8 @@ pub fn too_deep(call: KeysCall<'_>) -> AttemptError {
 
 pub fn keeps_changing(call: KeysCall<'_>, tries: u32) -> AttemptError {
     let text = format!(
-        "the TTL of {} is unchanged, because others have written in that directory during each of {tries} tries; repeat the \
-         call when it is less busy, or give a directory its TTL when you create it",
+        "the TTL of {} is unchanged, because others have written in that directory during every try ({tries} in all); \
+         repeat the call when it is less busy, or give a directory its TTL when you create it",
         own_name(call)
     );
     Error::new(Status::Timeout, text).at(call.attempt.endpoint.url()).into()

@@ -60,7 +60,9 @@ pub async fn run(call: KeysCall<'_>, target: Option<Lease>) -> Result<Option<Val
 fn on_lost_try(call: KeysCall<'_>) -> Result<()> {
     let tries = call.notes.conflicts.fetch_add(1, Ordering::Relaxed) + 1;
     let time_of_try = clock::since(call.notes.started) / tries;
-    if tries >= MAX_LOST_TRIES || call.time_left().is_some_and(|left| left < 2 * time_of_try) {
+    // One write by another client does not make a directory busy, so the second try needs no time to spare.
+    let needed = if tries == 1 { time_of_try } else { 2 * time_of_try };
+    if tries >= MAX_LOST_TRIES || call.time_left().is_some_and(|left| left < needed) {
         return Err(refusals::keeps_changing(call, tries));
     }
     Ok(())

@@ -147,7 +147,7 @@ schedules! {
     a_resent_set_uses_a_lease_that_another_client_revokes: "calls and events of shared keys",
     a_read_during_an_election_invents_a_ttl: "calls and events of shared keys",
     a_slow_login_brings_a_third_expired_token,
-    a_distant_change_of_a_directory_ttl_loses_to_a_writer: "calls and events of shared keys",
+    a_distant_change_of_a_directory_ttl_gives_up_after_one_write: "calls and events of shared keys",
     a_tenant_cannot_create_a_key_in_its_directory: "calls and events of shared keys",
 }
 
