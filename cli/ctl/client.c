@@ -66,8 +66,8 @@ static etcd_strings *given_flags(void)
     return flags;
 }
 
-/* Whether `flags` would be valid without the files and the endpoints. It adds to the list. */
-static bool are_other_flags_valid(etcd_strings *flags)
+/* Whether `flags` still give this error without the files and the endpoints. It adds to the list. */
+static bool is_due_to_other_flags(const etcd_error *error, etcd_strings *flags)
 {
     add_flag(flags, CACERT, "");
     add_flag(flags, CERT, "");
@@ -77,18 +77,21 @@ static bool are_other_flags_valid(etcd_strings *flags)
     if (settings->flags[DISCOVERY_SRV] && is_off(settings, INSECURE_DISCOVERY)) add_flag(flags, INSECURE_DISCOVERY, "true");
 
     etcd_config *scratch = allocated(etcd_config_new());
-    etcd_status status = etcd_config_read_env(scratch, flags, NULL);
+    etcd_error *remaining = NULL;
+    etcd_config_read_env(scratch, flags, &remaining);
+    bool is_same = error && remaining && strcmp(etcd_error_message(error), etcd_error_message(remaining)) == 0;
+    etcd_error_free(remaining);
     etcd_config_free(scratch);
-    return status != ETCD_ERR_INVALID_ARGUMENT;
+    return is_same;
 }
 
 /* For `flags` that the library has refused with `status`. */
-static int exit_code_of(etcd_status status, etcd_strings *flags)
+static int exit_code_of(etcd_status status, const etcd_error *error, etcd_strings *flags)
 {
     if (status == ETCD_ERR_TLS) return CTL_BAD_ARGUMENTS;
     /* The other statuses are those of a failed lookup. */
     if (status != ETCD_ERR_INVALID_ARGUMENT) return CTL_ERROR;
-    return are_other_flags_valid(flags) ? CTL_BAD_ARGUMENTS : CTL_ERROR;
+    return is_due_to_other_flags(error, flags) ? CTL_ERROR : CTL_BAD_ARGUMENTS;
 }
 
 /* Applies `flags`, and the variables of those that it lacks. Frees the list. */
@@ -97,7 +100,7 @@ static void read_flags(etcd_strings *flags)
     etcd_error *error = NULL;
     etcd_status status = etcd_config_read_env(config, flags, &error);
 
-    if (status != ETCD_OK) check_as(exit_code_of(status, flags), status, &error);
+    if (status != ETCD_OK) check_as(exit_code_of(status, error, flags), status, &error);
     etcd_strings_free(flags);
 }
 

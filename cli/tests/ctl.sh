@@ -47,6 +47,7 @@ etcdc ctl get a --discovery-srv .; expect_code 1; expect_err_has "Error: --disco
 etcdc ctl get a --discovery-srv a.invalid --discovery-srv-name b.c; expect_code 1; expect_err_has "has a dot"
 etcdc ctl get a --command-timeout 5 --endpoints bad:port; expect_code 1; expect_err_has "Error: --command-timeout"
 etcdc ctl get a --command-timeout 5s --endpoints bad:port; expect_code 128; expect_err_has "Error: --endpoints"
+etcdc ctl get a --key key.pem --dial-timeout 5; expect_code 128; expect_err_has "Error: --key"
 etcdc ctl get a --endpoints ,; expect_code 128; expect_err_has "gives no endpoint"
 etcdc ctl get a --cacert <(echo junk) --dial-timeout 1s; expect_code 128; expect_err_has "Error: --cacert"
 etcdc ctl get a --cacert $'ca.pem\n'; expect_code 128; expect_err_has "Error: --cacert"
