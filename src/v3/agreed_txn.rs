@@ -4,21 +4,21 @@
 //! differently has other keys from then on, and no client is told. `txn_survey.rs` finds what some members would overlook.
 //! That is shown in an *addition* to the transaction, which changes neither its effect nor its result. For the rights that no
 //! addition can show cheaply, `rights.rs` asks beforehand. That takes a round trip, and misses a right that is revoked in
-//! between. `shown_put.rs` is for puts that are all nested. The keys API needs none of this, because it builds its
-//! transactions with `compat/txn.rs`.
+//! between. `past_reads.rs` does the same for revisions if there is no room for an addition. `shown_put.rs` is for puts
+//! that are all nested. The keys API needs none of this, because it builds its transactions with `compat/txn.rs`.
 
 use bytes::Bytes;
 use prost::Message;
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, decode_error};
 use super::features::Feature;
+use super::past_reads::nested_check;
 use super::read_set::ReadSet;
 use super::refusal_code::RefusalCode;
-use super::rights::{Right, comparison_that_reads, copy};
+use super::rights::{Right, comparison_that_reads};
 use super::shown_put::{ShownPut, put_of};
-use super::txn_survey::{Keys, PastRead, Survey};
-use super::wire::messages::request_op::Request::{RequestRange, RequestTxn};
-use super::wire::messages::{RangeRequest, RequestOp, TxnRequest, TxnResponse};
+use super::txn_survey::{Keys, Survey};
+use super::wire::messages::{TxnRequest, TxnResponse};
 use super::wire::method;
 use super::wire::reader::{Field, Reader};
 use crate::common::error::{self, Effect};
@@ -48,17 +48,29 @@ impl EndpointAttempt<'_> {
                 Err(attempt_error) => return Err(attempt_error),
             }
         }
-        let addition = self.addition(&survey, compared).await?;
-        if let Some(response) = self.send_with_addition(read_set, txn, &addition, effect).await? {
-            return Ok(response);
+        let nests_check = survey.has_past_reads() && self.can_nest().await?;
+        let mut addition = TxnRequest::default();
+        if nests_check {
+            addition.success.extend(nested_check(&survey.past_reads_of_then)?);
+            addition.failure.extend(nested_check(&survey.past_reads_of_else)?);
+        } else if survey.has_past_reads() {
+            self.require_revisions(txn, &survey).await?;
         }
         if !compared.is_empty() {
-            // Without the comparisons, the check of revisions may still fit.
-            self.require_right(Right::Read, compared).await?;
-            let addition = self.addition(&survey, &[]).await?;
+            for keys in compared {
+                addition.compare.push(comparison_that_reads(keys)?);
+            }
             if let Some(response) = self.send_with_addition(read_set, txn, &addition, effect).await? {
                 return Ok(response);
             }
+            self.require_right(Right::Read, compared).await?;
+            addition.compare.clear();
+        }
+        if nests_check {
+            if let Some(response) = self.send_with_addition(read_set, txn, &addition, effect).await? {
+                return Ok(response);
+            }
+            self.require_revisions(txn, &survey).await?;
         }
         send(txn.clone()).await
     }
@@ -72,9 +84,6 @@ impl EndpointAttempt<'_> {
         effect: Effect,
     ) -> Result<Option<Bytes>> {
         let send = |message| self.send_if(read_set, method::TXN, message, effect);
-        if *addition == TxnRequest::default() {
-            return send(txn.clone()).await.map(Some);
-        }
         match send(joined(txn, addition)?).await {
             Ok(response) => Ok(Some(without_added_part(response, addition))),
             Err(AttemptError::Refused(refusal)) => match RefusalCode::of(&refusal) {
@@ -102,19 +111,6 @@ impl EndpointAttempt<'_> {
         Ok(&survey.small_reads)
     }
 
-    async fn addition(&self, survey: &Survey<'_>, compared: &[Keys<'_>]) -> Result<TxnRequest> {
-        let mut addition = TxnRequest::default();
-        for keys in compared {
-            addition.compare.push(comparison_that_reads(keys)?);
-        }
-        let has_past_reads = !survey.past_reads_of_then.is_empty() || !survey.past_reads_of_else.is_empty();
-        if has_past_reads && self.can_nest().await? {
-            addition.success.extend(check_of_revisions(&survey.past_reads_of_then)?);
-            addition.failure.extend(check_of_revisions(&survey.past_reads_of_else)?);
-        }
-        Ok(addition)
-    }
-
     /// Fails if the store is full. It writes nothing, and misses an alarm that is raised afterwards.
     async fn require_room(&self, key: &[u8]) -> Result<()> {
         let check = TxnRequest { failure: vec![put_of(key)?], ..TxnRequest::default() };
@@ -133,20 +129,6 @@ impl EndpointAttempt<'_> {
 /// The put takes room. And etcd finds it in a delete that begins at its key, even if that range has no keys.
 fn may_be_due_to_shown_put(code: Option<RefusalCode>) -> bool {
     matches!(code, Some(RefusalCode::TooManyOps | RefusalCode::RequestTooLarge | RefusalCode::DuplicateKey))
-}
-
-/// A get at a compacted or future revision fails its transaction, but only at the members that have not dropped it. None
-/// drops a nested get.
-fn check_of_revisions(reads: &[PastRead<'_>]) -> error::Result<Option<RequestOp>> {
-    let Some(oldest) = reads.iter().min_by_key(|read| read.revision) else { return Ok(None) };
-    let newest = reads.iter().max_by_key(|read| read.revision).unwrap_or(oldest);
-    let mut check = TxnRequest::default();
-    for read in [oldest, newest] {
-        let get =
-            RangeRequest { key: copy(read.key)?, revision: read.revision, count_only: true, ..Default::default() };
-        check.success.push(RequestOp { request: Some(RequestRange(get)) });
-    }
-    Ok(Some(RequestOp { request: Some(RequestTxn(check)) }))
 }
 
 /// In protobuf, the lists of two messages are joined by joining their bytes.

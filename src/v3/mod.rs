@@ -34,6 +34,7 @@ mod login;
 mod login_exchange;
 mod logins;
 pub mod maintenance;
+mod past_reads;
 pub mod probes;
 pub mod procedure;
 pub mod read_set;

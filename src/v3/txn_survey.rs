@@ -15,7 +15,7 @@ use crate::types::kv::range::UNBOUNDED;
 use crate::types::kv::txn::MAX_OPERATIONS;
 
 /// The first two fields of `TxnRequest`.
-const COMPARE: u64 = 1;
+pub const COMPARE: u64 = 1;
 pub const SUCCESS: u64 = 2;
 
 /// A key and a range end, as etcd takes them.
@@ -114,6 +114,10 @@ impl<'a> Survey<'a> {
     /// Whether every member refuses the transaction to a client that has no rights at all.
     pub fn shows_a_right(&self) -> bool {
         !self.shown_reads.is_empty() || !self.shown_writes.is_empty()
+    }
+
+    pub fn has_past_reads(&self) -> bool {
+        !self.past_reads_of_then.is_empty() || !self.past_reads_of_else.is_empty()
     }
 
     /// The key of one put, if there are puts and all are nested.
