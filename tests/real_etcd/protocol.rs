@@ -52,6 +52,25 @@ fn v3_is_not_chosen_while_a_cluster_that_serves_v2_has_as_many_endpoints() {
 }
 
 #[test]
+fn a_first_read_still_has_its_vote_after_no_server_has_answered_grpc() {
+    let [stray, own] = [(); 2].map(|()| EtcdServer::builder().enable_v2(false).start());
+    Client::of(&own.endpoint()).set("/cluster", "own").expect("a set");
+    Client::of(&stray.endpoint()).set("/cluster", "stray").expect("a set");
+    let starting = ScriptedServer::always(Reply::v2_off()).hearing_id_queries();
+    for stray_member in 0..3 {
+        let members = [(); 3].map(|()| Relay::to(starting.endpoint()));
+        let endpoints = members.each_ref().map(Relay::endpoint);
+        let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+        client.get("/cluster").expect_err("no server works");
+        for (number, member) in members.iter().enumerate() {
+            member.route_to(if number == stray_member { stray.endpoint() } else { own.endpoint() });
+            member.cut();
+        }
+        assert_eq!(client.get("/cluster").expect("a get").value(), "own", "the stray one is member {stray_member}");
+    }
+}
+
+#[test]
 fn servers_without_v2_that_answer_no_grpc_yet_do_not_make_a_stray_one_the_majority() {
     let [stray, own] = [(); 2].map(|()| EtcdServer::builder().enable_v2(false).start());
     Client::of(&own.endpoint()).set("/cluster", "own").expect("a set");

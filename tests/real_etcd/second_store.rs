@@ -100,6 +100,23 @@ fn a_crowd_of_calls_asks_once_and_a_store_that_was_seen_counts_while_its_member_
 }
 
 #[test]
+fn a_store_that_was_seen_does_not_count_at_the_endpoints_of_another_cluster() {
+    if NO_V2_ANYWHERE.skips() {
+        return;
+    }
+    let other = EtcdServer::builder().enable_v2(false).start();
+    let cluster = EtcdCluster::start(2);
+    Client::of(&cluster[1].endpoint()).set("/leader", "first").expect("a set over v2");
+    take_v2_from(&cluster, 0);
+
+    let client = Client::of(&cluster[0].endpoint());
+    assert_names_both_protocols(&client.create("/leader", "second").expect_err("two leaders"));
+    client.set_endpoints(&[other.endpoint()]).expect("valid");
+    client.create("/leader", "own").expect("this cluster has no v2 store");
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+}
+
+#[test]
 fn former_endpoints_that_were_too_new_for_v2_do_not_decide_about_the_new_ones() {
     if NO_V2_ANYWHERE.skips() || skips_without(&["3.7"]) {
         return;

@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use tokio::sync::Mutex;
 
+use crate::net::cluster_id::ClusterId;
 use crate::types::maintenance::Release;
 
 /// The first release of etcd that cannot serve v2. It does not start in a cluster whose v2 store has keys, and
@@ -31,6 +32,7 @@ pub struct ChosenProtocol {
 /// A v2 store in use, at a member that is no endpoint or did not answer as one.
 #[derive(Debug, Clone)]
 pub(super) struct SeenStore {
+    pub cluster: Option<ClusterId>,
     pub member_id: u64,
     /// Names the member in a message.
     pub description: String,

@@ -34,6 +34,10 @@ impl Caller {
         not_served: &Error,
         round_trip: Duration,
     ) -> Result<()> {
+        // The application may have replaced the endpoints.
+        if seen.as_ref().is_some_and(|store| store.cluster != self.cluster.identity.id()) {
+            *seen = None;
+        }
         if seen.as_ref().is_none_or(|store| clock::since(store.at) >= MAX_AGE_OF_SIGHTING) {
             *seen = self.find_store_in_use(seen.as_ref(), round_trip).await?;
         }
@@ -73,7 +77,12 @@ impl Caller {
             Ok(doubts) => doubts.into_iter().flatten().collect(),
             Err(member) => {
                 let description = member.description.clone();
-                return Ok(Some(SeenStore { member_id: member.id, description, at: clock::read() }));
+                return Ok(Some(SeenStore {
+                    cluster: listed.cluster,
+                    member_id: member.id,
+                    description,
+                    at: clock::read(),
+                }));
             }
         };
         if !doubts.is_empty() {

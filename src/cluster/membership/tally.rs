@@ -23,6 +23,8 @@ pub struct Tally {
     pub busy: usize,
     /// Whether a server has answered, with an id or without.
     pub has_answers: bool,
+    /// That is no answer yet, but it shows how long a round trip takes.
+    pub has_refusal_of_v2: bool,
     pub ids: Vec<ServerId>,
     /// The clusters that have proven a quorum.
     pub with_quorum: Vec<ClusterId>,
@@ -157,6 +159,7 @@ mod tests {
             silent: answers.matches(['-', '?']).count(),
             busy: answers.matches('?').count(),
             has_answers: true,
+            has_refusal_of_v2: false,
             ids: answers.chars().filter(char::is_ascii_alphabetic).filter_map(server).collect(),
             with_quorum: answers.chars().filter(char::is_ascii_uppercase).filter_map(id).collect(),
             open_proofs: 0,

@@ -91,7 +91,7 @@ impl Vote {
         while self.caller.cluster.identity.tick(self.known.round) {
             clock::sleep(TICK).await;
             let tally = self.tally.lock();
-            if tally.has_answers {
+            if tally.has_answers || tally.has_refusal_of_v2 {
                 since_first += 1;
             } else {
                 before_first += 1;
@@ -216,7 +216,7 @@ impl Vote {
             Err(_) => return None,
         };
         if suggests_no_v2(&response) {
-            self.tally.lock().has_answers = true;
+            self.tally.lock().has_refusal_of_v2 = true;
             self.tally.lock().open_releases += 1;
             let answer = self.ask_server_without_v2(target, may_use_v3).await;
             self.tally.lock().open_releases -= 1;
