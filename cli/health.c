@@ -52,6 +52,7 @@ static const char *state_of_writes(enum writes writes)
     case WRITES_NO_SPACE:
         return "the alarm NOSPACE is on, writes fail and reads go on; compact and defragment, then 'etcdctl alarm disarm'";
     case WRITES_CORRUPT: return "the alarm CORRUPT is on, the members' data differ, and all requests fail";
+    case WRITES_UNSAFE: return "no write was tried, because over v2 it would crash the members on etcd 3.6";
     default: return "NO MAJORITY, writes and quorum reads fail";
     }
 }

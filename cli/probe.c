@@ -46,16 +46,31 @@ static void ask_leader(struct probe *probe, etcd_client *client)
     etcd_error_free(error);
 }
 
+/* Takes the place of /health. etcd waits for a quorum before it refuses a read. */
+static bool has_quorum_over_v3(struct probe *probe, etcd_client *client)
+{
+    etcd_status status = etcd_kv_get(client, probe->limit, "/_etcdc_health", ETCD_STRLEN, NULL, NULL, &probe->error);
+    int32_t code = etcd_error_api_code(probe->error);
+
+    if (code != ETCD_API_USER_EMPTY && code != ETCD_API_PERMISSION_DENIED) return status == ETCD_OK;
+    etcd_error_free(probe->error);
+    probe->error = NULL;
+    return true;
+}
+
 void *run_probe(void *argument)
 {
     struct probe *probe = argument;
     etcd_client *client = connect_to_member(probe->urls);
 
-    if (client && etcd_client_version(client, probe->limit, &probe->version, &probe->error) == ETCD_OK) {
-        probe->is_reachable = true;
+    probe->is_reachable = client && etcd_client_version(client, probe->limit, &probe->version, &probe->error) == ETCD_OK;
+    report_release(probe->releases, probe->version);
+    if (probe->is_reachable) {
         ask_leader(probe, client);
+        bool may_crash_another = !is_too_new_for_v2(probe->version) && is_any_too_new_for_v2(probe->releases);
         double start = now_seconds();
-        etcd_client_health(client, probe->limit, NULL, &probe->is_healthy, &probe->error);
+        if (may_crash_another) probe->is_healthy = has_quorum_over_v3(probe, client);
+        else etcd_client_health(client, probe->limit, NULL, &probe->is_healthy, &probe->error);
         probe->latency_ms = (now_seconds() - start) * 1000;
         probe->leads_elsewhere = is_of_another_cluster(probe);
         if (probe->leads_elsewhere) probe->is_reachable = probe->is_healthy = false;

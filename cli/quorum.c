@@ -17,6 +17,12 @@ static enum writes meaning_of(const etcd_error *error)
 void *ask_quorum(void *argument)
 {
     struct quorum *quorum = argument;
+
+    if (etcd_client_protocol(quorum->client) == ETCD_PROTOCOL_V2 && is_any_too_new_for_v2(quorum->releases)) {
+        quorum->writes = WRITES_UNSAFE;
+        return NULL;
+    }
+
     etcd_set_options *never = etcd_set_options_new();
     etcd_error *error = NULL;
 

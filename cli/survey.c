@@ -139,12 +139,18 @@ void take_survey(struct survey *survey, etcd_client *client, int64_t timeout_ms,
 
     survey->count = survey->members ? etcd_members_len(survey->members) : etcd_strings_len(survey->endpoints);
     survey->probes = must_have(calloc(survey->count + 1, sizeof *survey->probes));
+    size_t started = 0;
     for (size_t i = 0; i < survey->count; i++) {
         survey->probes[i] = survey->members ? probe_of_member(limit, survey->members, i)
                                             : probe_of_endpoint(limit, etcd_strings_get(survey->endpoints, i));
         survey->probes[i].leader_limit = three_quarters;
+        survey->probes[i].releases = &survey->releases;
+        if (has_started(&survey->probes[i])) started++;
     }
+    survey->quorum.releases = &survey->releases;
+    expect_releases(&survey->releases, started, timeout_ms);
     ask_all(survey, wants_details);
+    clear_releases(&survey->releases);
     sum_up(survey);
     etcd_context_free(half);
     etcd_context_free(three_quarters);

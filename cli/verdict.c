@@ -60,6 +60,8 @@ const char *verdict_of(const struct survey *survey)
         return "The members' data differ, so requests over v3 fail: replace the corrupt member, then run 'etcdc ctl alarm disarm'.";
     if (writes == WRITES_NO_SPACE || has_alarm(survey, ETCD_ALARM_NOSPACE))
         return "The database is full, so writes over v3 fail: compact and defragment it, then run 'etcdc ctl alarm disarm'.";
+    if (writes == WRITES_UNSAFE)
+        return "No write was tried, because over v2 it would crash the members on etcd 3.6: start every member without --enable-v2.";
     if (!is_majority_proven(survey)) return "Whether writes work is unknown: ask again with a --user who may write.";
     return verdict_with_majority(survey);
 }

@@ -185,6 +185,8 @@ impl<'a> HttpAttempt<'a> {
             if is_logged { RequestKind::LoggedCheck } else { RequestKind::Check }
         } else if self.request.effect.is_write() {
             if path.starts_with(v2::members::PATH) { RequestKind::Upkeep } else { RequestKind::Write }
+        } else if *path == v2::monitoring::HEALTH_PATH {
+            RequestKind::Health
         } else if self.request.is_quorum_read() {
             RequestKind::LoggedRead
         } else if path.starts_with(&*self.caller.config().keys.prefix) && !path.ends_with(ABSENT_KEY) {

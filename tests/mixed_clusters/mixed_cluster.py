@@ -38,6 +38,19 @@ class Members:
         print(member, version, file=self._script.stdin, flush=True)
         assert self._script.stdout.readline() == "healthy\n"
 
+    def restart_with_v2(self, member, version):
+        """Waits with a read over v3, because /health would now crash a member on 3.6."""
+        print(member, version, "--enable-v2=true", file=self._script.stdin, flush=True)
+        assert self._script.stdout.readline() == "started\n"
+        deadline = time.monotonic() + TIMEOUT
+        with etcd.Client(self.urls[member], protocol="v3") as client:
+            while True:
+                try:
+                    return client.kv.get("/any")
+                except etcd.Error:
+                    assert time.monotonic() < deadline, "the member has no quorum"
+                    time.sleep(0.05)
+
     def close(self):
         self._script.communicate()
 

@@ -92,6 +92,28 @@ def test_a_write_beside_a_get_at_a_revision(cluster, settings):
         assert [part.count for part in response.parts] == [1]
 
 
+@pytest.mark.parametrize("operations", [126, 128])
+def test_a_get_at_a_revision_in_a_transaction_without_room(cluster, operations):
+    def filled(txn, key, revision):
+        for number in range(operations - 1):
+            txn.put(f"{key}-{number}", "new")
+        return txn.get(key, revision=revision)
+
+    for user, url in itertools.product(["root", "narrow"], both_members(cluster)):
+        kv, key = cluster.client(user, url).kv, cluster.new_directory("/own") + "/a"
+        compacted, kept = kv.put(key, "compacted").revision, kv.put(key, "kept").revision
+        cluster.client("root", url).kv.compact(kept)
+        for revision, refusal in (compacted, etcd.Compacted), (kept + 1000, etcd.FutureRevision):
+            with pytest.raises(refusal):
+                kv.commit(filled(Txn(), key, revision))
+            with pytest.raises(refusal):
+                kv.commit(filled(Txn().if_value(key, "==", "other").else_(), key, revision))
+        # The write below would hide a difference in these keys.
+        cluster.require_agreement()
+        response = kv.commit(filled(Txn().if_value(key, "==", "kept"), key, kept).else_().get(key, revision=compacted))
+        assert [len(response.parts), response.parts[-1].kvs[0].value] == [operations, b"kept"]
+
+
 def test_a_lease_with_a_foreign_key(cluster):
     lease = cluster.root.leases.grant(TTL)
     cluster.root.kv.put(cluster.new_directory("/none") + "/a", "new", lease=lease)
@@ -348,6 +370,21 @@ def test_migrate(cluster, tmp_path):
                 v2.keys.set(f"{tree}/expiring", "", directory=True, prev_exist=True, ttl=2 * TTL)
                 with contextlib.suppress(etcd.KeyNotFound):
                     v2.keys.delete(f"{tree}/a")
+
+
+def test_etcdc_health_beside_a_member_that_still_serves_v2(pair, tmp_path):
+    """At such a member, /health is a quorum read over v2, which etcd 3.6 cannot apply."""
+    if pair != ("3.5", "3.6"):
+        return
+    with Members(tmp_path, "3.5") as members:
+        members.restart(2, "3.6")
+        members.restart_with_v2(0, "3.5")
+        for protocol, url in itertools.product(["auto", "v3"], members.urls):
+            command = ["etcdc", "--endpoints", url, "--protocol", protocol, "health"]
+            ended = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT, check=False)
+            assert "3 of 3 members are healthy" in ended.stdout, ended.stdout + ended.stderr
+        with etcd.Client(members.urls[2], protocol="v3", request_timeout=TIMEOUT) as upgraded:
+            assert upgraded.kv.get("/any").count == 0
 
 
 def test_members_restart(cluster):

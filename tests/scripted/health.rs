@@ -3,7 +3,7 @@
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
+use etcd_test_support::{Reply, Request, ScriptedServer, refused_endpoint};
 
 use crate::member::Does::*;
 use crate::member::{Asked, Protocol};
@@ -36,6 +36,22 @@ fn both_words_of_every_version_are_understood() {
         assert_eq!(client.health(None), Ok(healthy), "{reply:?}");
         assert_eq!(server.requests()[0].target, "/health");
     }
+}
+
+#[test]
+fn a_server_without_v2_is_asked_about_that_before_the_first_health_only() {
+    let reply = |request: &Request| match request.path() {
+        "/health" => Reply::json(200, r#"{"health":"true"}"#),
+        _ => Reply::v2_off(),
+    };
+    let servers = [(); 2].map(|()| ScriptedServer::by(reply).hearing_id_queries());
+    let client = Client::of_all(&servers.each_ref().map(ScriptedServer::endpoint));
+    for _ in 0..20 {
+        assert_eq!(client.health(Some(&servers[0].endpoint())), Ok(true));
+    }
+    // A vote may ask too.
+    let questions = servers[0].requests().iter().filter(|request| request.path() == "/v2/members").count();
+    assert!((1..10).contains(&questions), "{questions}");
 }
 
 #[test]

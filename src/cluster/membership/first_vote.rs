@@ -84,7 +84,11 @@ impl Caller {
     }
 
     /// Asks for the cluster's id on the connection that the request will take.
-    async fn ask_own_server(&self, request: NextRequest<'_>, target: &Target) -> Result<Option<HttpResponse>> {
+    pub(super) async fn ask_own_server(
+        &self,
+        request: NextRequest<'_>,
+        target: &Target,
+    ) -> Result<Option<HttpResponse>> {
         let patience = ID_QUERY_TIMEOUT.min(half_until(request.budget.share_end)).max(MIN_RETRY_TIME);
         let progress = request.progress.start_auxiliary();
         self.sender().learn_from_http_query(target, request.budget, &progress, patience).await

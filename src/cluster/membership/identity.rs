@@ -58,6 +58,8 @@ struct State {
     former: Option<ClusterId>,
     /// An endpoint of the client's cluster that v2 would crash.
     too_new_for_v2: Option<Arc<Origin>>,
+    /// The endpoints that have given no sign of v2 when they were asked before a `/health`.
+    without_v2: Vec<Arc<Origin>>,
     /// An endpoint that serves v2, and whose cluster is not that of all endpoints.
     disputed_v2: Option<Arc<Origin>>,
     /// Rises when a vote ends or the endpoints are replaced, which makes the running votes void.
@@ -76,6 +78,7 @@ impl State {
             read_from: None,
             former: None,
             too_new_for_v2: None,
+            without_v2: Vec::new(),
             disputed_v2: None,
             round: 0,
             concluded: 0,
@@ -165,6 +168,17 @@ impl Identity {
 
     pub(super) fn too_new_for_v2(&self) -> Option<Arc<Origin>> {
         self.state.lock().too_new_for_v2.clone()
+    }
+
+    pub(super) fn is_without_v2(&self, endpoint: &Arc<Origin>) -> bool {
+        self.state.lock().without_v2.contains(endpoint)
+    }
+
+    pub(super) fn on_no_sign_of_v2(&self, endpoint: &Arc<Origin>) {
+        let mut state = self.state.lock();
+        if !state.without_v2.contains(endpoint) {
+            state.without_v2.push(endpoint.clone());
+        }
     }
 
     pub(super) fn disputed_v2(&self) -> Option<Arc<Origin>> {

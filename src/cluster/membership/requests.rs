@@ -29,6 +29,8 @@ pub enum RequestKind {
     LoggedCheck,
     /// A read that returns none of the application's keys, such as the list of members.
     Inquiry,
+    /// The application's `/health`. At a member that serves v2, it passes through Raft's log.
+    Health,
     Read,
     /// A read over v2 that passes through Raft's log, so that every member applies it.
     LoggedRead,
@@ -42,7 +44,7 @@ pub enum RequestKind {
 impl RequestKind {
     /// Whether it can do no harm at any server, so that only its response has to wait for the vote.
     fn is_plain_read(self) -> bool {
-        matches!(self, RequestKind::Inquiry | RequestKind::Read)
+        matches!(self, RequestKind::Inquiry | RequestKind::Health | RequestKind::Read)
     }
 
     fn is_check(self) -> bool {
@@ -97,6 +99,9 @@ impl Caller {
         }
         if request.asking == Asking::OverHttp && request.kind.is_applied_by_every_member() {
             self.require_v2_is_safe(request.endpoint)?;
+        }
+        if request.kind == RequestKind::Health {
+            boxed_cold(|| self.require_health_is_safe(request)).await?;
         }
         let reads_keys = matches!(request.kind, RequestKind::Read | RequestKind::LoggedRead);
         let may_read_from_stray = reads_keys && !identity.is_settled();

@@ -142,6 +142,15 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
         assert_eq!(Client::starting_at_first(careful, first).get("/k").expect("a get over v3").value(), "v");
         let told = Client::starting_at_first(|| careful().protocol(ETCD_PROTOCOL_V2), first);
         assert_eq!(told.get("/k").expect_err("the v2 store is empty").api_code, 100);
+
+        let asked_by_url = Client::of_all(&endpoints);
+        for member in [first].into_iter().chain(&endpoints) {
+            assert_eq!(asked_by_url.health(Some(member)), Ok(true));
+        }
+        assert_eq!(Client::starting_at_first(|| Config::new(&endpoints), first).health(None), Ok(true));
+        let failure = told.health(Some(&endpoints[0])).expect_err("it keeps to v2");
+        assert!(failure.message.contains("would crash"), "{failure:?}");
+        assert_eq!(told.health(Some(&endpoints[2])), Ok(true));
     }
     wait_for(&cluster[2]);
 }

@@ -1,0 +1,48 @@
+//! Keeps the application's `/health` from crashing a member on 3.6. At a member that serves v2, it is a quorum read over
+//! v2. At any other it is harmless, so the server is first asked which kind it is.
+
+use super::first_vote::half_until;
+use super::identity::Stage;
+use super::requests::NextRequest;
+use crate::cluster::attempt::Failed;
+use crate::cluster::caller::Caller;
+use crate::net::cluster_check::OwnCluster;
+use crate::net::cluster_id::ClusterId;
+use crate::net::message::Target;
+use crate::rt::clock;
+
+impl Caller {
+    /// Fails if the server serves the v2 API of the client's cluster, and that has an endpoint which is too new for it.
+    pub(super) async fn require_health_is_safe(&self, request: NextRequest<'_>) -> Result<(), Failed> {
+        let cluster = &self.cluster;
+        let identity = &cluster.identity;
+        let server = request.endpoint.origin();
+        if identity.is_without_v2(server) {
+            return Ok(());
+        }
+        // A URL that the application has passed may lead to any cluster, but the endpoints vote if it is one of them.
+        let is_endpoint = cluster.has_endpoint(server);
+        let voter = Target { is_for_own_cluster: is_endpoint, ..request.target() };
+        let needs_vote = || cluster.needs_first_vote(&voter, Stage::Read) && !cluster.knows_no_other_server(&voter);
+        if needs_vote() {
+            cluster.begin_first_vote(&voter, Stage::Read, request.asking);
+        } else if identity.too_new_for_v2().is_none() {
+            return Ok(());
+        }
+        // A proxy may drop this question and pass on `/health`, so silence counts as no v2.
+        let response = self.ask_own_server(request, &request.target()).await.map_err(Failed::NotSent)?;
+        let Some(served_cluster) = response.and_then(|response| ClusterId::from_headers(&response.headers)) else {
+            if is_endpoint {
+                identity.on_no_sign_of_v2(server);
+            }
+            return Ok(());
+        };
+        if needs_vote() {
+            _ = clock::timeout(half_until(request.budget.share_end), cluster.vote(None, request.asking)).await;
+        }
+        if identity.id() != Some(served_cluster) {
+            return Ok(());
+        }
+        self.require_v2_is_safe(request.endpoint)
+    }
+}
