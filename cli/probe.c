@@ -46,7 +46,7 @@ static void ask_leader(struct probe *probe, etcd_client *client)
     etcd_error_free(error);
 }
 
-/* Takes the place of /health. etcd waits for a quorum before it refuses a read. */
+/* etcd waits for a quorum before it refuses a read. */
 static bool has_quorum_over_v3(struct probe *probe, etcd_client *client)
 {
     etcd_status status = etcd_kv_get(client, probe->limit, "/_etcdc_health", ETCD_STRLEN, NULL, NULL, &probe->error);
@@ -58,18 +58,33 @@ static bool has_quorum_over_v3(struct probe *probe, etcd_client *client)
     return true;
 }
 
+/* Checks what /health checks, but a member may tell its alarms only to a user. */
+static bool is_healthy_over_v3(struct probe *probe, etcd_client *client)
+{
+    etcd_alarms *alarms = NULL;
+
+    if (!has_quorum_over_v3(probe, client)) return false;
+    etcd_maintenance_alarms(client, probe->limit, &alarms, NULL);
+    bool has_alarm = etcd_alarms_len(alarms) > 0;
+    etcd_alarms_free(alarms);
+    return !has_alarm;
+}
+
 void *run_probe(void *argument)
 {
     struct probe *probe = argument;
     etcd_client *client = connect_to_member(probe->urls);
+    bool chooses_protocol = etcd_client_protocol(client) == ETCD_PROTOCOL_AUTO;
 
     probe->is_reachable = client && etcd_client_version(client, probe->limit, &probe->version, &probe->error) == ETCD_OK;
     report_release(probe->releases, probe->version);
     if (probe->is_reachable) {
         ask_leader(probe, client);
-        bool may_crash_another = !is_too_new_for_v2(probe->version) && is_any_too_new_for_v2(probe->releases);
+        bool has_found_no_v2 = chooses_protocol && etcd_client_protocol(client) == ETCD_PROTOCOL_V3;
+        bool may_serve_v2 = !has_found_no_v2 && !is_too_new_for_v2(probe->version);
+        bool may_crash_another = may_serve_v2 && is_any_too_new_for_v2(probe->releases);
         double start = now_seconds();
-        if (may_crash_another) probe->is_healthy = has_quorum_over_v3(probe, client);
+        if (may_crash_another) probe->is_healthy = is_healthy_over_v3(probe, client);
         else etcd_client_health(client, probe->limit, NULL, &probe->is_healthy, &probe->error);
         probe->latency_ms = (now_seconds() - start) * 1000;
         probe->leads_elsewhere = is_of_another_cluster(probe);

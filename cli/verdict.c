@@ -18,7 +18,7 @@ static bool is_majority_proven(const struct survey *survey)
 bool is_majority_lost(const struct survey *survey)
 {
     if (is_majority_proven(survey)) return false;
-    if (survey->members) return survey->quorum.writes == WRITES_FAIL;
+    if (survey->members) return survey->quorum.writes == WRITES_FAIL || survey->quorum.writes == WRITES_UNSAFE;
 
     /* The list needs a login, and a login needs a majority. Any other obstacle would have caused a refusal. */
     int code = exit_code_of(survey->list_status, survey->list_error);

@@ -3,7 +3,7 @@
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Reply, Request, ScriptedServer, refused_endpoint};
+use etcd_test_support::{Place, Reply, Request, ScriptedServer, refused_endpoint};
 
 use crate::member::Does::*;
 use crate::member::{Asked, Protocol};
@@ -52,6 +52,17 @@ fn a_server_without_v2_is_asked_about_that_before_the_first_health_only() {
     // A vote may ask too.
     let questions = servers[0].requests().iter().filter(|request| request.path() == "/v2/members").count();
     assert!((1..10).contains(&questions), "{questions}");
+}
+
+#[test]
+fn a_proxy_that_passes_on_only_health_leaves_a_short_call_its_time() {
+    let reply = |request: &Request| match request.path() {
+        "/health" => Reply::json(200, r#"{"health":"true"}"#),
+        _ => Reply::new(200).stall_at(Place::Start),
+    };
+    let servers = [(); 2].map(|()| ScriptedServer::by(reply).hearing_id_queries());
+    let client = Config::new(&servers.each_ref().map(ScriptedServer::endpoint)).request_timeout_ms(500).build();
+    assert_eq!(client.health(Some(&servers[0].endpoint())), Ok(true));
 }
 
 #[test]

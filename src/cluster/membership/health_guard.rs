@@ -6,6 +6,7 @@ use super::identity::Stage;
 use super::requests::NextRequest;
 use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
+use crate::cluster::probe::suggests_no_v2;
 use crate::net::cluster_check::OwnCluster;
 use crate::net::cluster_id::ClusterId;
 use crate::net::message::Target;
@@ -21,22 +22,14 @@ impl Caller {
             return Ok(());
         }
         // A URL that the application has passed may lead to any cluster, but the endpoints vote if it is one of them.
-        let is_endpoint = cluster.has_endpoint(server);
-        let voter = Target { is_for_own_cluster: is_endpoint, ..request.target() };
+        let voter = Target { is_for_own_cluster: cluster.has_endpoint(server), ..request.target() };
         let needs_vote = || cluster.needs_first_vote(&voter, Stage::Read) && !cluster.knows_no_other_server(&voter);
         if needs_vote() {
             cluster.begin_first_vote(&voter, Stage::Read, request.asking);
         } else if identity.too_new_for_v2().is_none() {
             return Ok(());
         }
-        // A proxy may drop this question and pass on `/health`, so silence counts as no v2.
-        let response = self.ask_own_server(request, &request.target()).await.map_err(Failed::NotSent)?;
-        let Some(served_cluster) = response.and_then(|response| ClusterId::from_headers(&response.headers)) else {
-            if is_endpoint {
-                identity.on_no_sign_of_v2(server);
-            }
-            return Ok(());
-        };
+        let Some(served_cluster) = self.ask_for_v2_cluster(request).await? else { return Ok(()) };
         if needs_vote() {
             _ = clock::timeout(half_until(request.budget.share_end), cluster.vote(None, request.asking)).await;
         }
@@ -44,5 +37,22 @@ impl Caller {
             return Ok(());
         }
         self.require_v2_is_safe(request.endpoint)
+    }
+
+    /// The cluster whose v2 API the server serves. A proxy may drop this question and pass on `/health`, so silence
+    /// counts as none, and leaves `/health` half of the time.
+    async fn ask_for_v2_cluster(&self, request: NextRequest<'_>) -> Result<Option<ClusterId>, Failed> {
+        let target = request.target();
+        let asking = clock::timeout(half_until(request.budget.share_end), self.ask_own_server(request, &target));
+        let response = asking.await.unwrap_or(Ok(None)).map_err(Failed::NotSent)?;
+        if let Some(id) = response.as_ref().and_then(|response| ClusterId::from_headers(&response.headers)) {
+            return Ok(Some(id));
+        }
+        let identity = &self.cluster.identity;
+        let needs_no_second_look = response.as_ref().is_some_and(suggests_no_v2) || identity.too_new_for_v2().is_none();
+        if needs_no_second_look && self.cluster.has_endpoint(&target.origin) {
+            identity.on_no_sign_of_v2(&target.origin);
+        }
+        Ok(None)
     }
 }
