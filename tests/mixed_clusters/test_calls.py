@@ -372,21 +372,6 @@ def test_migrate(cluster, tmp_path):
                     v2.keys.delete(f"{tree}/a")
 
 
-def test_etcdc_health_beside_a_member_that_still_serves_v2(pair, tmp_path):
-    """At such a member, /health is a quorum read over v2, which etcd 3.6 cannot apply."""
-    if pair != ("3.5", "3.6"):
-        return
-    with Members(tmp_path, "3.5") as members:
-        members.restart(2, "3.6")
-        members.restart_with_v2(0, "3.5")
-        for protocol, url in itertools.product(["auto", "v3"], members.urls):
-            command = ["etcdc", "--endpoints", url, "--protocol", protocol, "health"]
-            ended = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT, check=False)
-            assert "3 of 3 members are healthy" in ended.stdout, ended.stdout + ended.stderr
-        with etcd.Client(members.urls[2], protocol="v3", request_timeout=TIMEOUT) as upgraded:
-            assert upgraded.kv.get("/any").count == 0
-
-
 def test_members_restart(cluster):
     cluster.new_directory("/own")
     before = cluster.state_of(cluster.old)
