@@ -72,7 +72,7 @@ impl Directory<'_> {
         self.updates.iter().copied().find(|update| {
             let Some(ttl) = update.request.ttl() else { return false };
             // A file that is written after the expiry makes a new directory, without a TTL.
-            let is_written_in_time = version.known_at < update.start + ttl * SECOND
+            let is_written_in_time = version.known_at < self.earliest_end_since(update)
                 && !leadership.has_changed_between(update.start.saturating_sub(ttl * SECOND), version.known_at);
             let is_inside = version.known_at < update.start || is_written_in_time;
             update.index().is_some()
@@ -80,6 +80,13 @@ impl Directory<'_> {
                 && is_inside
                 && self.gone_at(update, call, leadership).is_some_and(|gone_at| gone_at < call.start)
         })
+    }
+
+    /// A later update can shorten the TTL of this one.
+    fn earliest_end_since(&self, update: &Call) -> u64 {
+        let later = self.updates.iter().filter(|other| other.end >= update.start);
+        let ends = later.filter_map(|other| Some(other.start + other.request.ttl()? * SECOND));
+        ends.min().unwrap_or(0)
     }
 
     /// The latest end after an update, by the writes up to a call. None if it need not end.

@@ -239,6 +239,16 @@ fn then_it_goes_unless_a_key_with_a_ttl_has_renewed_the_directory() {
 }
 
 #[test]
+fn a_file_that_comes_after_a_shortened_ttl_has_passed_makes_a_lasting_directory() {
+    let written_at = |at| {
+        let file = call(at, KEY, Request::Set { value: "1".to_owned(), ttl: None }, 3);
+        history(&[directory(0, 1, Some(4)), directory(400, 2, Some(3)), file, plain_listing(60_000, 3)])
+    };
+    assert_eq!(broken(written_at(3500)), []);
+    assert_eq!(broken(written_at(3300)), [KeyGoes]);
+}
+
+#[test]
 fn a_plain_file_shows_no_ttl_and_has_no_removal_of_its_own() {
     assert_eq!(broken(registered(&[listing(1000, 2)])), [TrueTtl]);
     let removal = |key| Call { listed_at: Some(2), ..call(3500, key, Request::Event, 2) };
