@@ -4,6 +4,7 @@ use std::pin::pin;
 use std::sync::atomic::{AtomicBool, AtomicU32};
 use std::time::{Duration, Instant};
 
+use super::held_lease::HeldLease;
 use super::lease::{Lease, Reason};
 use super::lifetimes::Lifetimes;
 use super::nodes;
@@ -139,11 +140,12 @@ impl<'a> KeysCall<'a> {
         self.within(limit, work).await
     }
 
-    /// Runs `apply`, with an empty lease if there is a TTL, and builds the response.
+    /// Runs `apply`, with an empty lease if there is a TTL, and builds the response. `apply` may replace that in `held`.
     pub async fn write<F: Future<Output = Result<Written>>>(
         self,
         ttl: Option<Ttl>,
         reason: Reason,
+        held: &HeldLease,
         apply: impl Fn(KeysCall<'a>) -> F,
     ) -> Result<Value> {
         let Some(ttl) = ttl else {
@@ -158,7 +160,10 @@ impl<'a> KeysCall<'a> {
             let lease = Box::pin(self.state.lease_pool.take(self, ttl, reason)).await?;
             let was_in_doubt = progress.was_sent_before();
             let is_to_be_resent = || progress.was_sent_before() && !was_in_doubt;
-            match apply(KeysCall { lease: lease.id, ..self }).await {
+            held.set(lease);
+            let result = apply(KeysCall { lease: lease.id, ..self }).await;
+            let lease = held.get().unwrap_or(lease);
+            match result {
                 Ok(Written::Change(change)) => return self.report(change, Some(lease)).await,
                 Ok(Written::WithoutLease(response)) => {
                     self.state.lease_pool.on_unneeded(self.attempt, lease);

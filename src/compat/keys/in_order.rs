@@ -15,6 +15,7 @@ use bytes::Bytes;
 use http::StatusCode;
 
 use super::call::{Change, KeysCall, Written};
+use super::held_lease::HeldLease;
 use super::inheritance::Inheritance;
 use super::lease::Reason;
 use super::reach::{Found, Reach, marker};
@@ -66,7 +67,8 @@ impl Snapshot {
 
 pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
     call.refuse_too_deep_to_create().await?;
-    call.write(options.ttl, Reason::Value, |call| Append::new(call, value).run()).await
+    let held = HeldLease::default();
+    call.write(options.ttl, Reason::Value, &held, |call| Append::new(call, value).run(&held)).await
 }
 
 struct Append<'a> {
@@ -94,7 +96,7 @@ impl<'a> Append<'a> {
         Append { call, value, inheritance: Inheritance::new(call.tree_key.directory()) }
     }
 
-    async fn run(mut self) -> Result<Written> {
+    async fn run(mut self, held: &HeldLease) -> Result<Written> {
         let call = self.call;
         // This can take a round trip, which would make the snapshot older.
         call.require_current_server().await?;
@@ -107,7 +109,7 @@ impl<'a> Append<'a> {
         loop {
             let likely = forecast.likely_revisions(snapshot.revision);
             let result = if !snapshot.has_marker {
-                Box::pin(self.create_with_directory(snapshot.revision)).await
+                Box::pin(self.create_with_directory(snapshot.revision, held)).await
             } else if likely.is_empty() {
                 self.offer_one(&snapshot).await
             } else {
@@ -158,10 +160,10 @@ impl<'a> Append<'a> {
         *self.call.state.last_in_order.lock() = (marker_lease == 0).then(|| (snapshot, clock::now()));
     }
 
-    async fn create_with_directory(&self, mut after: i64) -> Result<Try> {
-        let call = self.call;
-        let mut reach = Reach::above_parent(call, &self.child(after));
+    async fn create_with_directory(&mut self, mut after: i64, held: &HeldLease) -> Result<Try> {
+        let mut reach = Reach::above_parent(self.call, &self.child(after));
         loop {
+            let call = self.call;
             reach.rename(self.child(after));
             let (header, response) = reach.send(call, |reach| self.txn_with_directory(after, reach)).await?;
             if response.succeeded {
@@ -177,6 +179,7 @@ impl<'a> Append<'a> {
                 Some(Found::File(_) | Found::Directory(_)) => return Ok(Try::Missed { header, marker }),
                 None => after = header.revision,
             }
+            self.call = held.replace_if_aged(call).await?;
         }
     }
 

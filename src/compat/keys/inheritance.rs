@@ -21,13 +21,13 @@ use crate::v3::wire::method;
 pub struct Inheritance {
     source: Bytes,
     source_lease: i64,
-    /// Whether the directory has been found to outlast the write's own TTL.
-    is_prepared: bool,
+    /// The write's own lease that the directory has been found to outlast, or 0.
+    outlasted_lease: i64,
 }
 
 impl Inheritance {
     pub fn new(source: Bytes) -> Inheritance {
-        Inheritance { source, source_lease: 0, is_prepared: false }
+        Inheritance { source, source_lease: 0, outlasted_lease: 0 }
     }
 
     pub fn source(&self) -> &Bytes {
@@ -49,7 +49,7 @@ impl Inheritance {
             return false;
         }
         self.source_lease = found;
-        self.is_prepared = false;
+        self.outlasted_lease = 0;
         true
     }
 
@@ -101,10 +101,10 @@ impl Inheritance {
         }
         if let Some(ttl) = call.ttl()
             && call.lease != 0
-            && !self.is_prepared
+            && call.lease != self.outlasted_lease
         {
             self.outlast(call, directory, ttl).await?;
-            self.is_prepared = true;
+            self.outlasted_lease = call.lease;
         }
         Ok(())
     }

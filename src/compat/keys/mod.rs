@@ -7,8 +7,8 @@
 //! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `listing.rs`, `set.rs`,
 //! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `reach.rs` and `ancestors.rs` decide which keys
 //! a write names, and `refused.rs` has the error codes and advice. `lease_pool.rs` owns the leases that give keys their TTLs,
-//! `lease_query.rs` asks what they have left, and `lifetimes.rs` shows it. `batched_get.rs` and `known_leases.rs` only save
-//! requests.
+//! `held_lease.rs` keeps that of a slow write fresh, `lease_query.rs` asks what they have left, and `lifetimes.rs` shows it.
+//! `batched_get.rs` and `known_leases.rs` only save requests.
 //!
 //! For the TTL of a directory, `inheritance.rs` has the writes inside it, and `directory.rs` and `tree_move.rs` its update.
 
@@ -22,6 +22,7 @@ mod directory_refusals;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 mod get;
+mod held_lease;
 pub mod in_order;
 mod inheritance;
 mod known_leases;

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use super::call::{Change, KeysCall, Written};
 use super::conditions::{SetKind, comparisons, expected_value, is_met, mismatch, no_directory};
 use super::directory::{self, DirectoryUpdate};
+use super::held_lease::HeldLease;
 use super::lease::Reason;
 use super::reach::{Found, Goal, Reach, Subject, marker};
 use super::refused::StoreError;
@@ -42,7 +43,8 @@ pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions) -> Resu
     } else {
         Reason::Value
     };
-    call.write(options.ttl, reason, |call| set.apply(call)).await
+    let held = HeldLease::default();
+    call.write(options.ttl, reason, &held, |call| set.apply(call, &held)).await
 }
 
 struct Set<'a> {
@@ -78,7 +80,7 @@ impl Set<'_> {
         }
     }
 
-    async fn apply(&self, call: KeysCall<'_>) -> Result<Written> {
+    async fn apply(&self, mut call: KeysCall<'_>, held: &HeldLease) -> Result<Written> {
         let key = call.tree_key;
         let hint = &call.state.overwrite_hint;
         let mut reach = if self.is_plain() && hint.is_likely() {
@@ -96,7 +98,10 @@ impl Set<'_> {
                 }
                 return Ok(Written::Change(change));
             }
-            let Some(found) = reach.examine(&mut Responses::new(response))? else { continue };
+            let Some(found) = reach.examine(&mut Responses::new(response))? else {
+                call = held.replace_if_aged(call).await?;
+                continue;
+            };
             let store_error = match (self.kind, found) {
                 (_, Found::Nothing(store_error)) => store_error,
                 (SetKind::Create, _) => StoreError::exists(key),
