@@ -124,8 +124,11 @@ impl Progress {
     }
 
     /// Whether more of a large request has reached the server, or of a large response has come from it, since the last
-    /// call of this.
+    /// call of this. That also goes for a request before or after the main one.
     pub fn take_advance(&self) -> bool {
+        if let Some(auxiliary) = self.0.lock().running_auxiliary() {
+            return auxiliary.take_advance();
+        }
         let (received, mut state) = (self.received(), self.0.lock());
         let uploaded = match &state.mark {
             Some(Mark::Exclusive { byte_counts, written, .. }) if byte_counts.written() > written + LARGE_UPLOAD => {
@@ -236,5 +239,18 @@ impl Progress {
             route: state.route.take(),
             ..AttemptState::default()
         };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_response_to_a_request_before_the_main_one_is_an_advance() {
+        let progress = Progress::default();
+        progress.start_auxiliary().set_received(1 << 20, 1 << 21);
+        assert!(progress.take_advance());
+        assert!(!progress.take_advance());
     }
 }

@@ -4,8 +4,8 @@
 //! differently has other keys from then on, and no client is told. `txn_survey.rs` finds what some members would overlook.
 //! That is shown in an *addition* to the transaction, which changes neither its effect nor its result. For the rights that no
 //! addition can show cheaply, `rights.rs` asks beforehand. That takes a round trip, and misses a right that is revoked in
-//! between. `past_reads.rs` does the same for revisions if there is no room for an addition. `shown_put.rs` is for puts
-//! that are all nested. The keys API needs none of this, because it builds its transactions with `compat/txn.rs`.
+//! between. `past_reads.rs` is for gets at a revision, and `shown_put.rs` for puts that are all nested. The keys API needs
+//! none of this, because it builds its transactions with `compat/txn.rs`.
 
 use bytes::Bytes;
 use prost::Message;
@@ -48,14 +48,12 @@ impl EndpointAttempt<'_> {
                 Err(attempt_error) => return Err(attempt_error),
             }
         }
-        let nests_check = survey.has_past_reads() && self.can_nest().await?;
-        let mut addition = TxnRequest::default();
-        if nests_check {
-            addition.success.extend(nested_check(&survey.past_reads_of_then)?);
-            addition.failure.extend(nested_check(&survey.past_reads_of_else)?);
-        } else if survey.has_past_reads() {
-            self.require_revisions(txn, &survey).await?;
+        if survey.has_past_reads() && !self.can_nest().await? {
+            return self.send_with_detached_reads(read_set, txn, &survey, effect).await;
         }
+        let mut addition = TxnRequest::default();
+        addition.success.extend(nested_check(&survey.past_reads_of_then)?);
+        addition.failure.extend(nested_check(&survey.past_reads_of_else)?);
         if !compared.is_empty() {
             for keys in compared {
                 addition.compare.push(comparison_that_reads(keys)?);
@@ -66,13 +64,13 @@ impl EndpointAttempt<'_> {
             self.require_right(Right::Read, compared).await?;
             addition.compare.clear();
         }
-        if nests_check {
-            if let Some(response) = self.send_with_addition(read_set, txn, &addition, effect).await? {
-                return Ok(response);
-            }
-            self.require_revisions(txn, &survey).await?;
+        if !survey.has_past_reads() {
+            return send(txn.clone()).await;
         }
-        send(txn.clone()).await
+        match self.send_with_addition(read_set, txn, &addition, effect).await? {
+            Some(response) => Ok(response),
+            None => self.send_with_detached_reads(read_set, txn, &survey, effect).await,
+        }
     }
 
     /// Returns None if etcd has no room for the addition.

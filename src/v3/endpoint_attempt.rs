@@ -159,13 +159,19 @@ impl EndpointAttempt<'_> {
 
     /// Sends a request that precedes or follows the main one. It never counts as having applied the call.
     pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
+        let response = self.send_auxiliary_encoded(method, encode(request)?).await?;
+        self.decode(method, response, Effect::Read)
+    }
+
+    /// Like `send_auxiliary`, but takes and returns encoded messages.
+    pub async fn send_auxiliary_encoded(&self, method: &'static str, message: Bytes) -> Result<Bytes> {
         // The login comes first, so that the progress of the call shows it.
         self.login(None).await?;
         let progress = self.progress.start_auxiliary();
         let auxiliary = EndpointAttempt { progress: &progress, ..*self };
-        let response = auxiliary.send_encoded(method, encode(request)?, Effect::Read).await.map_err(as_not_sent)?;
+        let response = auxiliary.send_encoded(method, message, Effect::Read).await.map_err(as_not_sent)?;
         self.progress.mark_prepared(clock::now());
-        self.decode(method, response, Effect::Read)
+        Ok(response)
     }
 
     /// Like `send_auxiliary`, but with the given token or none. Never logs in.

@@ -22,6 +22,7 @@ mod agreed_txn;
 mod api;
 pub mod batch;
 pub mod beside_3_4;
+mod detached_reads;
 pub mod endpoint_attempt;
 pub mod features;
 #[cfg(any(test, feature = "test-fuzz"))]

@@ -12,7 +12,7 @@ use super::txn_survey::{Delete, Keys, SUCCESS, Survey, messages_in};
 use super::wire::decode::DecodeError;
 use super::wire::messages::request_op::Request::{RequestDeleteRange, RequestPut};
 use super::wire::messages::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
-use super::wire::reader::Reader;
+use super::wire::reader::copy_fields;
 use super::wire::writer::Writer;
 use crate::common::error::Result;
 use crate::common::memory;
@@ -126,19 +126,4 @@ fn only_then_branch(txn: &[u8]) -> Result<Bytes> {
 
 fn field_of(message: &[u8], wanted: u64) -> Option<&[u8]> {
     messages_in(message).find(|(number, _)| *number == wanted).map(|(_, content)| content)
-}
-
-/// Returns None if the message is malformed.
-fn copy_fields(message: &[u8], is_wanted: fn(u64) -> bool, target: &mut Vec<u8>) -> Option<()> {
-    let mut reader = Reader::new(message)?;
-    let mut start = 0;
-    while start < message.len() {
-        let (number, _) = reader.field()?;
-        let end = reader.span().start as usize;
-        if is_wanted(number) {
-            target.extend_from_slice(message.get(start..end)?);
-        }
-        start = end;
-    }
-    Some(())
 }

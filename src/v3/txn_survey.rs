@@ -14,9 +14,10 @@ use crate::common::status::Status;
 use crate::types::kv::range::UNBOUNDED;
 use crate::types::kv::txn::MAX_OPERATIONS;
 
-/// The first two fields of `TxnRequest`.
+/// The fields of `TxnRequest`.
 pub const COMPARE: u64 = 1;
 pub const SUCCESS: u64 = 2;
+pub const FAILURE: u64 = 3;
 
 /// A key and a range end, as etcd takes them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,6 +55,10 @@ impl Keys<'_> {
 pub struct PastRead<'a> {
     pub revision: i64,
     pub key: &'a [u8],
+    /// The whole `RangeRequest`.
+    pub get: &'a [u8],
+    /// Its index among the operations of its branch.
+    pub position: usize,
 }
 
 /// A delete at the top level.
@@ -80,6 +85,9 @@ pub struct Survey<'a> {
     pub comparisons: Vec<Keys<'a>>,
     pub deletes: Vec<Delete<'a>>,
     pub else_has_more_than_deletes: bool,
+    /// The operations that have been read so far at the top level.
+    then_len: usize,
+    else_len: usize,
     shows_a_put: bool,
     nested_put: Option<&'a [u8]>,
     shown_reads: Vec<Keys<'a>>,
@@ -142,6 +150,11 @@ impl<'a> Survey<'a> {
                 Some((OP_TXN, nested)) => push(unread, nested)?,
                 _ => return Err(Error::new(Status::Internal, "a transaction has an operation of no known kind")),
             }
+            match level {
+                Level::Top if list == SUCCESS => self.then_len += 1,
+                Level::Top => self.else_len += 1,
+                Level::Nested => {}
+            }
         }
         Ok(())
     }
@@ -167,7 +180,8 @@ impl<'a> Survey<'a> {
         if level == Level::Top && revision > 0 {
             let past_reads =
                 if branch == SUCCESS { &mut self.past_reads_of_then } else { &mut self.past_reads_of_else };
-            push(past_reads, PastRead { revision, key: keys.key })?;
+            let position = if branch == SUCCESS { self.then_len } else { self.else_len };
+            push(past_reads, PastRead { revision, key: keys.key, get, position })?;
         }
         // To sort a range, as for the queue of a lock, etcd reads all of it whatever the limit.
         if level == Level::Top && number_in(get, SORT_ORDER) != 0 {
@@ -247,7 +261,8 @@ pub fn messages_in(message: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
     })
 }
 
-fn bytes_in(message: &[u8], wanted: u64) -> &[u8] {
+/// Empty if the message lacks that field.
+pub fn bytes_in(message: &[u8], wanted: u64) -> &[u8] {
     messages_in(message).find(|(number, _)| *number == wanted).map_or(b"", |(_, bytes)| bytes)
 }
 

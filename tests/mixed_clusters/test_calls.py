@@ -6,7 +6,9 @@ import itertools
 import json
 import socket
 import subprocess
+import threading
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 
 import libetcd_client as etcd
 import pytest
@@ -92,12 +94,16 @@ def test_a_write_beside_a_get_at_a_revision(cluster, settings):
         assert [part.count for part in response.parts] == [1]
 
 
+def with_puts(txn, key, count):
+    for number in range(count):
+        txn.put(f"{key}-{number}", "new")
+    return txn
+
+
 @pytest.mark.parametrize("operations", [126, 128])
 def test_a_get_at_a_revision_in_a_transaction_without_room(cluster, operations):
     def filled(txn, key, revision):
-        for number in range(operations - 1):
-            txn.put(f"{key}-{number}", "new")
-        return txn.get(key, revision=revision)
+        return with_puts(txn, key, operations - 1).get(key, revision=revision)
 
     for user, url in itertools.product(["root", "narrow"], both_members(cluster)):
         kv, key = cluster.client(user, url).kv, cluster.new_directory("/own") + "/a"
@@ -112,6 +118,62 @@ def test_a_get_at_a_revision_in_a_transaction_without_room(cluster, operations):
         cluster.require_agreement()
         response = kv.commit(filled(Txn().if_value(key, "==", "kept"), key, kept).else_().get(key, revision=compacted))
         assert [len(response.parts), response.parts[-1].kvs[0].value] == [operations, b"kept"]
+
+
+def test_the_parts_of_a_transaction_without_room(cluster):
+    for user, settings in itertools.product(["root", "narrow"], [{}, {"receipts": RECEIPTS}]):
+        kv, own = cluster.client(user, cluster.old, **settings).kv, cluster.new_directory("/own")
+        key = f"{own}/a"
+        first, second = kv.put(key, "first").revision, kv.put(key, "second").revision
+        txn = Txn().get(key, revision=first).put(key, "third").get(key).get(f"{own}/", prefix=True, revision=second)
+        response = kv.commit(with_puts(txn.get(f"{own}/none", revision=first), f"{own}-put", 122))
+        values = [[found.value for found in part.kvs] for part in response.parts[:5]]
+        assert values == [[b"first"], [], [b"third"], [b"", b"second", b"old"], []]
+        assert [part.count for part in response.parts[3:5]] == [3, 0]
+        assert [len(response.parts), response.parts[3].revision] == [127, response.revision]
+
+
+@contextlib.contextmanager
+def repeating(function):
+    done = threading.Event()
+
+    def repeat():
+        while not done.is_set():
+            function()
+
+    with ThreadPoolExecutor(1) as thread:
+        repeated = thread.submit(repeat)
+        try:
+            yield
+        finally:
+            done.set()
+        repeated.result()
+
+
+def test_a_neighbour_changes_the_branch_of_a_transaction_without_room(cluster):
+    kv, neighbour, own = cluster.client("narrow", cluster.old).kv, cluster.client("root", cluster.new).kv, cluster.new_directory("/own")
+    key, values = f"{own}/a", itertools.cycle(["good", "bad"])
+    compacted = neighbour.put(key, "old").revision
+    neighbour.compact(neighbour.put(key, "good").revision)
+    with repeating(lambda: neighbour.put(key, next(values))):
+        for number in range(20):
+            txn = Txn().if_value(key, "==", "good").put(f"{own}/then-{number}", "new").else_()
+            with contextlib.suppress(etcd.Compacted):
+                assert kv.commit(with_puts(txn, f"{own}/else", 127).get(key, revision=compacted)).succeeded
+    assert neighbour.get(f"{own}/else", prefix=True).count == 0
+
+
+def test_a_neighbour_compacts_during_a_transaction_without_room(cluster):
+    kv, neighbour, own = cluster.client("narrow", cluster.old).kv, cluster.client("root", cluster.new).kv, cluster.new_directory("/own")
+    key = f"{own}/a"
+    with repeating(lambda: neighbour.compact(neighbour.put(f"{own}/b", "new").revision)):
+        for number in range(20):
+            txn = with_puts(Txn(), f"{own}/put", 127)
+            try:
+                response = kv.commit(txn.get(key, revision=kv.put(key, str(number)).revision))
+            except etcd.Compacted:
+                continue
+            assert response.parts[-1].kvs[0].value == str(number).encode()
 
 
 def test_a_lease_with_a_foreign_key(cluster):

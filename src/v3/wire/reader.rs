@@ -85,6 +85,21 @@ impl<'a> Reader<'a> {
     }
 }
 
+/// Appends the fields with the wanted numbers to `target`. Returns None if the message is malformed.
+pub fn copy_fields(message: &[u8], is_wanted: fn(u64) -> bool, target: &mut Vec<u8>) -> Option<()> {
+    let mut reader = Reader::new(message)?;
+    let mut start = 0;
+    while start < message.len() {
+        let (number, _) = reader.field()?;
+        let end = reader.span().start as usize;
+        if is_wanted(number) {
+            target.extend_from_slice(message.get(start..end)?);
+        }
+        start = end;
+    }
+    Some(())
+}
+
 /// Returns the value of a varint and its length in bytes.
 #[inline(never)]
 fn long_varint(bytes: &[u8]) -> Option<(u64, usize)> {
