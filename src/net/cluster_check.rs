@@ -112,8 +112,8 @@ impl Sender<'_> {
     }
 
     /// Asks for the id over HTTP/1.1, on the connection that the next request will take. Returns None if no answer
-    /// comes within `patience`: a proxy may drop this request and pass on the others. Fails if the
-    /// server cannot be reached, or belongs to another cluster.
+    /// comes within `patience`, or longer on a slow link: a proxy may drop this request and pass on the others. Fails if
+    /// the server cannot be reached, or belongs to another cluster.
     pub async fn learn_from_http_query(
         &self,
         target: &Target,
@@ -125,9 +125,13 @@ impl Sender<'_> {
         let target = target.with_path(&request.path);
         let mut asking = pin!(self.send(&request, &target, budget, progress));
         // Connecting has the limits of the attempt, so the patience counts only once the request has left.
+        let mut waited = Duration::ZERO;
         loop {
             let was_sent = progress.is_sent();
-            match clock::timeout(patience, asking.as_mut()).await {
+            // The answer may take as long as connecting has taken, and giving up would cost another connection.
+            let limit = if was_sent { patience.max(waited) } else { patience };
+            waited = waited.saturating_add(limit);
+            match clock::timeout(limit, asking.as_mut()).await {
                 Ok(Ok(response)) => return Ok(Some(response)),
                 Ok(Err(Failure::NotSent(error))) => return Err(error),
                 Ok(Err(Failure::Unknown(_))) => return Ok(None),

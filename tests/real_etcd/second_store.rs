@@ -144,6 +144,23 @@ fn former_endpoints_that_were_too_new_for_v2_do_not_decide_about_the_new_ones() 
 }
 
 #[test]
+fn health_does_not_ask_an_endpoint_about_v2_that_has_refused_it_before() {
+    if skips_without(&["3.7"]) {
+        return;
+    }
+    let newest = EtcdServer::builder().version("3.7").enable_v2(false).start();
+    let [first, second] = [(); 2].map(|()| Relay::to(newest.endpoint()));
+    let questions_at = |relay: &Relay| String::from_utf8_lossy(&relay.sent()).matches("GET /v2/members").count();
+    let client = Client::of_all(&[first.endpoint(), second.endpoint()]);
+    client.set("/k", "v").expect("a set over v3");
+    for relay in [&first, &second] {
+        let before = questions_at(relay);
+        assert_eq!(client.health(Some(&relay.endpoint())), Ok(true));
+        assert_eq!(questions_at(relay), before);
+    }
+}
+
+#[test]
 fn a_v2_store_that_asks_for_a_login_is_in_use() {
     if NO_V2_ANYWHERE.skips() {
         return;

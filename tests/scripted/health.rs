@@ -1,9 +1,15 @@
 //! Health: what a member says about itself, and what is said of one that says nothing.
 
+use std::thread;
+use std::time::Duration;
+
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Place, Reply, Request, ScriptedServer, refused_endpoint};
+use etcd_test_support::certificates::LOCAL_NAMES;
+use etcd_test_support::{
+    Authority, Gate, Place, RawServer, Relay, Reply, Request, ScriptedServer, TlsFront, refused_endpoint,
+};
 
 use crate::member::Does::*;
 use crate::member::{Asked, Protocol};
@@ -63,6 +69,42 @@ fn a_proxy_that_passes_on_only_health_leaves_a_short_call_its_time() {
     let servers = [(); 2].map(|()| ScriptedServer::by(reply).hearing_id_queries());
     let client = Config::new(&servers.each_ref().map(ScriptedServer::endpoint)).request_timeout_ms(500).build();
     assert_eq!(client.health(Some(&servers[0].endpoint())), Ok(true));
+}
+
+/// A first call has four seconds, on a link where a handshake takes so long that a second one would not fit.
+fn assert_health_on_slow_link(handshake: Duration, round_trip: Duration) {
+    let reply = move |request: &Request| match request.path() {
+        "/health" => Reply::json(200, r#"{"health":"true"}"#),
+        _ => {
+            let arrived = Gate::new();
+            let reply = Reply::v2_off().wait_at(Place::Start, &arrived);
+            thread::spawn(move || {
+                thread::sleep(round_trip);
+                arrived.open();
+            });
+            reply
+        }
+    };
+    let server = ScriptedServer::by(reply).hearing_id_queries();
+    let authority = Authority::new("tests");
+    let front = TlsFront::start(server.address(), authority.server(&LOCAL_NAMES).server_config(None), true);
+    let relay = Relay::to(front.endpoint());
+    let link = RawServer::start(move |_, connection| {
+        thread::sleep(handshake);
+        relay.adopt(connection);
+    });
+    let client = Protocol::V2.trusting(&authority, &[link.https(), front.endpoint()]).request_timeout_ms(4000).build();
+    assert_eq!(client.health(Some(&link.https())), Ok(true));
+}
+
+#[test]
+fn the_question_before_health_waits_for_a_slow_handshake() {
+    assert_health_on_slow_link(Duration::from_millis(3100), Duration::ZERO);
+}
+
+#[test]
+fn after_a_slow_handshake_it_also_waits_longer_for_its_answer() {
+    assert_health_on_slow_link(Duration::from_millis(1800), Duration::from_millis(900));
 }
 
 #[test]

@@ -60,7 +60,7 @@ impl Caller {
     pub(super) async fn vote_beside_http_query(&self, request: NextRequest<'_>, target: &Target) -> Result<()> {
         let cluster = &self.cluster;
         cluster.begin_first_vote(target, Stage::Bound, request.asking);
-        let response = self.ask_own_server(request, target).await?;
+        let response = self.ask_own_server(request, target, patience_for_id(request)).await?;
         if cluster.protocol.get() == Protocol::Auto && response.as_ref().is_some_and(suggests_no_v2) {
             // The server will probably refuse the write, so the vote goes on beside the choice of v3.
             self.connect_ahead(request.endpoint, *request.budget);
@@ -75,7 +75,7 @@ impl Caller {
     pub(super) async fn vote_beside_check(&self, request: NextRequest<'_>, target: &Target) -> Result<()> {
         let cluster = &self.cluster;
         cluster.begin_first_vote(target, Stage::Read, request.asking);
-        let response = self.ask_own_server(request, target).await?;
+        let response = self.ask_own_server(request, target, patience_for_id(request)).await?;
         let serves_v2 = response.is_some_and(|response| ClusterId::from_headers(&response.headers).is_some());
         if serves_v2 && cluster.needs_first_vote(target, Stage::Read) {
             _ = clock::timeout(half_until(request.budget.share_end), cluster.vote(None, request.asking)).await;
@@ -88,8 +88,8 @@ impl Caller {
         &self,
         request: NextRequest<'_>,
         target: &Target,
+        patience: Duration,
     ) -> Result<Option<HttpResponse>> {
-        let patience = ID_QUERY_TIMEOUT.min(half_until(request.budget.share_end)).max(MIN_RETRY_TIME);
         let progress = request.progress.start_auxiliary();
         self.sender().learn_from_http_query(target, request.budget, &progress, patience).await
     }
@@ -160,6 +160,10 @@ impl Cluster {
         }
         self.require_own_id(request.endpoint.origin(), reported)
     }
+}
+
+fn patience_for_id(request: NextRequest<'_>) -> Duration {
+    ID_QUERY_TIMEOUT.min(half_until(request.budget.share_end)).max(MIN_RETRY_TIME)
 }
 
 pub(super) fn half_until(end: Option<Instant>) -> Duration {

@@ -58,7 +58,7 @@ struct State {
     former: Option<ClusterId>,
     /// An endpoint of the client's cluster that v2 would crash.
     too_new_for_v2: Option<Arc<Origin>>,
-    /// The endpoints that have given no sign of v2 when they were asked before a `/health`.
+    /// The endpoints that have given no sign of v2, and so are not asked about it before a `/health`.
     without_v2: Vec<Arc<Origin>>,
     /// An endpoint that serves v2, and whose cluster is not that of all endpoints.
     disputed_v2: Option<Arc<Origin>>,
@@ -109,6 +109,8 @@ pub struct Decision {
     pub missing: Option<ClusterId>,
     /// A server of the chosen cluster that v2 would crash.
     pub too_new_for_v2: Option<Arc<Origin>>,
+    /// The endpoints that need no question about v2 before a `/health`.
+    pub without_v2: Vec<Arc<Origin>>,
     /// A server with v2, if no cluster has most of the servers.
     pub disputed_v2: Option<Arc<Origin>>,
 }
@@ -277,6 +279,10 @@ impl Identity {
                 left = self.id();
             }
             self.id.set(chosen);
+        }
+        if state.too_new_for_v2.is_none() && decision.too_new_for_v2.is_some() {
+            // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
+            state.without_v2 = decision.without_v2.clone();
         }
         if left.is_some() || decision.too_new_for_v2.is_some() {
             state.too_new_for_v2 = decision.too_new_for_v2.clone();

@@ -42,7 +42,7 @@ pub enum RequestKind {
 }
 
 impl RequestKind {
-    /// Whether it can do no harm at any server, so that only its response has to wait for the vote.
+    /// Whether only its response has to wait for the vote. Where `/health` could do harm, `health_guard.rs` holds it back.
     fn is_plain_read(self) -> bool {
         matches!(self, RequestKind::Inquiry | RequestKind::Health | RequestKind::Read)
     }

@@ -23,8 +23,10 @@ pub struct Tally {
     pub busy: usize,
     /// Whether a server has answered, with an id or without.
     pub has_answers: bool,
-    /// That is no answer yet, but it shows how long a round trip takes.
-    pub has_refusal_of_v2: bool,
+    /// The endpoints that have refused v2. That is no answer yet, but it shows how long a round trip takes.
+    pub refusing_v2: Vec<Arc<Origin>>,
+    /// The endpoints whose name has several addresses of one family.
+    pub with_several_servers: Vec<Arc<Origin>>,
     pub ids: Vec<ServerId>,
     /// The clusters that have proven a quorum.
     pub with_quorum: Vec<ClusterId>,
@@ -94,8 +96,17 @@ impl Tally {
             is_settled: self.has_majority(id) || self.servers == 0,
             has_answers: self.has_answers,
             too_new_for_v2: too_new.map(|(origin, _)| origin.clone()),
+            without_v2: self.without_v2(),
             disputed_v2: if self.is_tied() { with_v2.map(|(origin, _)| origin.clone()) } else { None },
         }
+    }
+
+    /// A load balancer or a name may lead to servers of both kinds, and the vote does not wait for all of them.
+    fn without_v2(&self) -> Vec<Arc<Origin>> {
+        if !self.serving_v2.is_empty() {
+            return Vec::new();
+        }
+        self.refusing_v2.iter().filter(|endpoint| !self.with_several_servers.contains(endpoint)).cloned().collect()
     }
 
     fn choose(&self) -> Option<ClusterId> {
@@ -159,7 +170,8 @@ mod tests {
             silent: answers.matches(['-', '?']).count(),
             busy: answers.matches('?').count(),
             has_answers: true,
-            has_refusal_of_v2: false,
+            refusing_v2: Vec::new(),
+            with_several_servers: Vec::new(),
             ids: answers.chars().filter(char::is_ascii_alphabetic).filter_map(server).collect(),
             with_quorum: answers.chars().filter(char::is_ascii_uppercase).filter_map(id).collect(),
             open_proofs: 0,
@@ -167,6 +179,15 @@ mod tests {
             open_releases: 0,
             too_new_for_v2: Vec::new(),
         }
+    }
+
+    #[test]
+    fn a_refusal_of_v2_speaks_for_an_endpoint_only_without_a_sign_of_other_servers_behind_it() {
+        let origins = vec![Url::parse("http://h:1").expect("valid").origin().clone()];
+        let refused = || Tally { refusing_v2: origins.clone(), ..Tally::default() };
+        assert_eq!(refused().decision().without_v2, origins);
+        assert_eq!(Tally { with_several_servers: origins.clone(), ..refused() }.decision().without_v2, []);
+        assert_eq!(Tally { serving_v2: id('a').into_iter().collect(), ..refused() }.decision().without_v2, []);
     }
 
     #[test]

@@ -91,7 +91,7 @@ impl Vote {
         while self.caller.cluster.identity.tick(self.known.round) {
             clock::sleep(TICK).await;
             let tally = self.tally.lock();
-            if tally.has_answers || tally.has_refusal_of_v2 {
+            if tally.has_answers || !tally.refusing_v2.is_empty() {
                 since_first += 1;
             } else {
                 before_first += 1;
@@ -143,7 +143,11 @@ impl Vote {
         if families.is_empty() {
             families.push(vec![target.clone()]);
         }
-        self.tally.lock().servers += families.iter().map(Vec::len).max().unwrap_or(1) - 1;
+        let servers = families.iter().map(Vec::len).max().unwrap_or(1);
+        if servers > 1 {
+            self.tally.lock().with_several_servers.push(target.origin.clone());
+        }
+        self.tally.lock().servers += servers - 1;
         self.tally.lock().silent += families.iter().map(Vec::len).sum::<usize>() - 1;
         // A server can have an address of each family and listen on one, so only the family that answers first is
         // counted.
@@ -216,7 +220,7 @@ impl Vote {
             Err(_) => return None,
         };
         if suggests_no_v2(&response) {
-            self.tally.lock().has_refusal_of_v2 = true;
+            self.tally.lock().refusing_v2.push(target.origin.clone());
             self.tally.lock().open_releases += 1;
             let answer = self.ask_server_without_v2(target, may_use_v3).await;
             self.tally.lock().open_releases -= 1;
