@@ -55,6 +55,7 @@ schedules! {
     a_burst_keeps_opening_connections_to_a_member_out_of_reach,
     tokens_expire_while_a_partition_holds_their_logins,
     a_login_that_an_outage_has_slowed_is_trusted_after_a_rebuild,
+    an_idle_client_with_one_server_writes_with_the_token_of_a_former_cluster,
     a_commit_waits_behind_the_page_of_a_mirror,
     a_burst_reaches_only_one_address_of_a_name_that_takes_one_stream,
     a_write_is_prepared_on_a_silent_connection_to_its_only_endpoint,

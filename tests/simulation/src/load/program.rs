@@ -11,6 +11,7 @@ use etcd_test_harness::{Client, Context, Failure, KeyValue};
 
 use super::shared::Shared;
 use crate::etcd::Etcd;
+use crate::front::Front;
 use crate::network::Host;
 use crate::properties::trouble::{Calm, Trouble};
 use crate::properties::{Check, Exception, Judge, receipts};
@@ -146,10 +147,18 @@ impl Program {
         }
     }
 
-    /// Only the clients that share keys are idle for long, and only a cluster with a known id looks like the former one.
+    /// Only the clients that share keys are idle for long.
     fn may_have_missed_replacement(&self) -> bool {
         let id = self.etcd().cluster().id;
-        self.load.work.shares_keys() && self.etcd().clusters().iter().filter(|cluster| cluster.id == id).count() > 1
+        let has_kept_id = self.etcd().clusters().iter().filter(|cluster| cluster.id == id).count() > 1;
+        self.load.work.shares_keys() && (has_kept_id || !self.asks_for_cluster_id())
+    }
+
+    /// A client with one server has no choice, so it spends no round trip on that question.
+    fn asks_for_cluster_id(&self) -> bool {
+        let setup = &self.shared.world.setup;
+        let has_several_servers = matches!(setup.front, Front::Nothing | Front::Name) && setup.members > 1;
+        has_several_servers || self.shared.schedule.settings.names_cluster
     }
 
     /// Makes a call, and checks that it returns in time, and with no error that a fault cannot cause.

@@ -117,7 +117,7 @@ pub enum Exception {
     WriteWasInFlight,
     /// A new client knows no address without a name server, and cannot tell a stray member that is alone from its cluster.
     NewClientHasNoWay,
-    /// A cluster that was replaced and has kept its id holds the first write of an idle client, for its token.
+    /// A replaced cluster holds the first write of an idle client for its token, if it has kept its id or is not asked for it.
     TokenWasHeld,
     /// An update has lost to other writers until its deadline.
     UpdateWasOutrun,
