@@ -46,6 +46,8 @@ valgrind: staged-debug ## test-more: The C tests under valgrind: any leak or err
 test-mixed-clusters: MIXED_PROGRAMS = $(DEBUG_STAGE)-mixed-clusters
 test-mixed-clusters: staged-debug ## test-more: Every call leaves the members alike while 3.4 is upgraded to 3.5 (and for three more pairs)
 	@scripts/install-missing gcc python3-venv
+	@# use_stage forbids downloads.
+	@$(call GET_ETCDS,3.5 $(if $(IS_LONG),3.5.5 3.6 3.7))
 	@mkdir -p "$(MIXED_PROGRAMS)"
 	@. scripts/use-stage.sh; use_stage "$(DEBUG_STAGE)"; \
 		$(CC) -std=c11 cli/*.c cli/ctl/*.c cli/migrate/*.c $$(pkg-config --cflags --libs etcd_client) -lm -pthread -o "$(MIXED_PROGRAMS)/etcdc"
