@@ -77,6 +77,10 @@ impl Exchange {
         self.is_overdue.load(Ordering::Relaxed)
     }
 
+    fn follows_overdue(&self) -> bool {
+        self.limit > FIRST_LIMIT
+    }
+
     pub fn failure(&self) -> Option<&AttemptError> {
         self.failure.get()
     }
@@ -90,6 +94,10 @@ impl Exchange {
     pub fn start(self: Arc<Exchange>, caller: &EndpointAttempt<'_>) {
         let (mut api, endpoint) = (caller.api.clone(), caller.endpoint.clone());
         api.caller = api.caller.unbounded();
+        if self.follows_overdue() {
+            // A dead connection would use up the longer limit. It can look alive because it has delivered a late response.
+            api.caller.pool.channels().forget_idle(endpoint.origin());
+        }
         let budget = Budget { connect_timeout: caller.budget.connect_timeout, ..Budget::for_one_member(self.limit) };
         rt::spawn(caller.api.cluster().poison.guard(async move {
             let member = api.at_member(&endpoint, budget);

@@ -163,6 +163,11 @@ impl Channels {
         self.state.lock().open.forget(origin);
     }
 
+    /// Like `forget`, for the channels that have no call. The others show by their silence whether they are dead.
+    pub fn forget_idle(&self, origin: &Origin) {
+        self.state.lock().open.0.retain(|entry| *entry.origin != *origin || !entry.is_idle());
+    }
+
     /// Drops the channels for which `keep` returns false. Running calls keep theirs. `keep` only borrows a channel, because
     /// another reference would make it look busy.
     pub fn retain(&self, mut keep: impl FnMut(&Channel) -> bool) {

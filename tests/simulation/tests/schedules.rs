@@ -54,6 +54,7 @@ schedules! {
     a_write_on_a_long_link_leaves_each_address_while_it_connects,
     a_burst_keeps_opening_connections_to_a_member_out_of_reach,
     tokens_expire_while_a_partition_holds_their_logins,
+    the_third_login_takes_a_connection_that_loses_requests,
     a_login_that_an_outage_has_slowed_is_trusted_after_a_rebuild,
     an_idle_client_with_one_server_writes_with_the_token_of_a_former_cluster,
     a_commit_waits_behind_the_page_of_a_mirror,

@@ -132,6 +132,24 @@ fn a_login_on_a_silent_connection_is_repeated_on_another() {
 }
 
 #[test]
+fn a_repeated_login_avoids_a_connection_that_has_only_delivered_a_late_response() {
+    with_users(|world| {
+        treat_next_login(world, ServeAfter(ms(13_000)));
+        let client = client_of(world, &[0]);
+        let get = client.kv_with(Some(&Context::with_timeout_ms(60_000))).get_async("k", &Default::default());
+        sleep(ms(1000));
+        network::silence_connections(CLIENT, Direction::Requests);
+        treat_next_login(world, Ignore);
+        // The first login is refused, shortly before the second is overdue.
+        set_password(world, "another");
+        sleep_until(ms(14_000));
+        set_password(world, PASSWORD);
+        get.finish_kv().expect("a get");
+        assert_eq!(times_of(world, Login), [0, 5000, 15_000].map(ms));
+    });
+}
+
+#[test]
 fn a_call_without_a_deadline_does_not_wait_for_ever_for_a_login() {
     with_users(|world| {
         treat_at(world, &[0], Login, Ignore);
