@@ -76,7 +76,8 @@ expect test "$bytes" -lt 12000000
 migrate 0 /large --dry-run --json
 expect_out_has "\"bytes\":$bytes}"
 kill_etcd 0
-start_etcd 0 --quota-backend-bytes 3000000
+# etcd counts what it has stored only at its next commit, so a quick run can exceed any quota that has room for one value.
+start_etcd 0 --quota-backend-bytes 400000
 wait_until cluster_is_healthy
 etcdc migrate --endpoints "$endpoints" /large
 expect_code 9
