@@ -102,6 +102,36 @@ fn short_calls_with_pauses_reach_the_new_cluster_while_an_endpoint_is_frozen() {
 }
 
 #[test]
+fn a_call_reaches_the_new_cluster_although_a_review_of_the_old_choice_is_due() {
+    let calls: [Call; 2] = [|client| client.get("/k"), |client| client.set("/k", "v")];
+    for call in calls {
+        let frozen = ScriptedServer::always(of_cluster("cafe").stall_at(Place::Start)).hearing_id_queries();
+        let (replaced, lose_data) = member_of("cafe");
+        let client = Protocol::V2.client(&[replaced.endpoint(), frozen.endpoint()]);
+        client.set("/k", "v").expect("the old cluster");
+        lose_data();
+        // One of two servers is no majority, so the client asks again at its first call after this pause.
+        thread::sleep(Duration::from_millis(1500));
+        assert_eq!(call(&client).expect("the new cluster").value(), "beef");
+    }
+}
+
+#[test]
+fn a_review_that_has_replaced_the_vote_of_a_short_call_gives_way_too() {
+    let frozen = ScriptedServer::always(of_cluster("cafe").stall_at(Place::Start)).hearing_id_queries();
+    let (replaced, lose_data) = member_of("cafe");
+    let journal = Journal::new();
+    let endpoints = [replaced.endpoint(), frozen.endpoint()];
+    let client = Protocol::V2.client_with(&endpoints, |config| journal.on(config, ETCD_LOG_WARN));
+    client.get("/k").expect("the old cluster");
+    lose_data();
+    get_and_idle(&client, 200, 2500).expect_err("a call that is shorter than its vote");
+    // This call runs on the background thread, and so does not let that vote go on.
+    assert_eq!(client.get_async("/k").finish().expect("the new cluster").value(), "beef");
+    assert!(journal.lines().iter().all(|(_, line)| !line.contains("is left alone")), "{:?}", journal.lines());
+}
+
+#[test]
 fn the_vote_asks_below_the_path_of_an_endpoint() {
     let behind_proxy = |id: &'static str| {
         let script =

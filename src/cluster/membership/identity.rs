@@ -64,6 +64,10 @@ struct State {
     disputed_v2: Option<Arc<Origin>>,
     /// Rises when a vote ends or the endpoints are replaced, which makes the running votes void.
     round: u64,
+    /// Rises when a review gives way, which makes only the running reviews void. A review is a vote after the first that no
+    /// server of another cluster has caused.
+    review_round: u64,
+    is_latest_vote_a_review: bool,
     concluded: u64,
     /// When the running vote has last shown that it runs.
     ticked_at: Option<Instant>,
@@ -81,11 +85,17 @@ impl State {
             without_v2: Vec::new(),
             disputed_v2: None,
             round: 0,
+            review_round: 0,
+            is_latest_vote_a_review: false,
             concluded: 0,
             ticked_at: None,
             review_at: None,
             pauses: pauses::RECHECK,
         }
+    }
+
+    fn is_void(&self, vote: &Knowledge) -> bool {
+        vote.round != self.round || vote.review_round.is_some_and(|round| round != self.review_round)
     }
 }
 
@@ -93,6 +103,8 @@ impl State {
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Knowledge {
     pub round: u64,
+    /// None unless the vote is a review.
+    pub review_round: Option<u64>,
     pub own: Option<ClusterId>,
     pub former: Option<ClusterId>,
     pub has_voted: bool,
@@ -245,32 +257,49 @@ impl Identity {
     }
 
     /// Returns None if a vote is running. Otherwise the caller must start one.
-    pub(super) fn claim_vote(&self) -> Option<Knowledge> {
+    pub(super) fn claim_vote(&self, has_foreign_server: bool) -> Option<Knowledge> {
         let now = clock::read();
         let mut state = self.state.lock();
-        if state.ticked_at.is_some_and(|at| now.saturating_duration_since(at) < MAX_STANDSTILL) {
+        if has_foreign_server && state.is_latest_vote_a_review {
+            // A review gives way, because it does not follow a minority, and its answers may be older than the change.
+            state.review_round += 1;
+        } else if state.ticked_at.is_some_and(|at| now.saturating_duration_since(at) < MAX_STANDSTILL) {
             return None;
         }
+        let has_voted = state.stage > Stage::New;
+        let is_review = has_voted && !has_foreign_server;
+        state.is_latest_vote_a_review = is_review;
         state.ticked_at = Some(now);
         // A vote that stands still is replaced when somebody waits for it, and not at each call.
         state.review_at = Some(now + state.pauses.next_pause());
-        let State { round, former, stage, .. } = *state;
-        Some(Knowledge { round, own: self.id(), former, has_voted: stage > Stage::New, is_settled: self.is_settled() })
+        Some(Knowledge {
+            round: state.round,
+            review_round: is_review.then_some(state.review_round),
+            own: self.id(),
+            former: state.former,
+            has_voted,
+            is_settled: self.is_settled(),
+        })
+    }
+
+    pub(super) fn is_void(&self, vote: &Knowledge) -> bool {
+        self.state.lock().is_void(vote)
     }
 
     /// Records that a vote runs. Returns false if it is void.
-    pub(super) fn tick(&self, round: u64) -> bool {
+    pub(super) fn tick(&self, vote: &Knowledge) -> bool {
         let mut state = self.state.lock();
-        if state.round == round {
-            state.ticked_at = Some(clock::read());
+        if state.is_void(vote) {
+            return false;
         }
-        state.round == round
+        state.ticked_at = Some(clock::read());
+        true
     }
 
     /// Ends a vote. Returns the cluster that the client has left, if any.
-    pub(super) fn conclude(&self, round: u64, decision: &Decision) -> Option<ClusterId> {
+    pub(super) fn conclude(&self, vote: &Knowledge, decision: &Decision) -> Option<ClusterId> {
         let mut state = self.state.lock();
-        if state.round != round {
+        if state.is_void(vote) {
             return None;
         }
         let mut left = None;
@@ -301,7 +330,7 @@ impl Identity {
             self.end_guard();
         }
         self.is_settled.store(is_settled, Ordering::Relaxed);
-        state.round = round + 1;
+        state.round += 1;
         state.ticked_at = None;
         state.concluded += 1;
         if decision.has_answers {

@@ -143,7 +143,7 @@ impl Cluster {
 
     /// Returns false if a vote is running.
     pub(super) fn start_vote(self: &Arc<Self>, foreign_server: Option<ServerId>, asking: Asking) -> bool {
-        let Some(known) = self.identity.claim_vote() else { return false };
+        let Some(known) = self.identity.claim_vote(foreign_server.is_some()) else { return false };
         rt::spawn(self.poison.guard(Vote::new(self.clone(), known, foreign_server, asking).run()));
         true
     }

@@ -88,7 +88,7 @@ impl Vote {
     async fn wait(&self) {
         let mut before_first = 0;
         let mut since_first = 0;
-        while self.caller.cluster.identity.tick(self.known.round) {
+        while self.caller.cluster.identity.tick(&self.known) {
             clock::sleep(TICK).await;
             let tally = self.tally.lock();
             if tally.has_answers || !tally.refusing_v2.is_empty() {
@@ -112,7 +112,8 @@ impl Vote {
     fn conclude(&self, tally: &Tally) {
         let cluster = &self.caller.cluster;
         let decision = tally.decision();
-        if tally.is_tied() {
+        // A void vote was cut short, so its answers may only seem to be tied.
+        if tally.is_tied() && !cluster.identity.is_void(&self.known) {
             let list: Vec<_> = tally.ids.iter().map(|(origin, id)| format!("{origin} has {id}")).collect();
             let text = format!(
                 "the endpoints belong to different clusters, and none has most of them: {}; remove the wrong ones, or \
@@ -121,7 +122,7 @@ impl Vote {
             );
             cluster.config.log.write(Level::Warn, &text);
         }
-        if let Some(old) = cluster.identity.conclude(self.known.round, &decision)
+        if let Some(old) = cluster.identity.conclude(&self.known, &decision)
             && let Some((origin, new)) =
                 tally.foreign_server.iter().chain(&tally.ids).find(|(_, id)| Some(*id) == decision.id)
         {

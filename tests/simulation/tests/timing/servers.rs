@@ -273,3 +273,16 @@ fn a_cluster_that_was_replaced_as_a_whole_is_followed() {
         });
     }
 }
+
+#[test]
+fn a_client_that_has_never_found_a_majority_follows_a_replaced_cluster_after_one_vote() {
+    on_cluster(|world| {
+        Outage::Unreachable.strike(world, 2);
+        let client = client_of(world, &[1, 2]);
+        client.kv().put("k", "v").expect("the old cluster");
+        make_stray(world, 1);
+        let before = now();
+        assert_eq!(client.kv().put("k", "v").expect("the new cluster").revision, 2);
+        assert_eq!(now() - before, ms(1500));
+    });
+}
