@@ -1,6 +1,6 @@
 //! A watcher gets each new value once. A refresh that it gets shows as a value that nobody has written at that index.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use super::file::File;
 use super::history::{Call, History, Outcome, Request};
@@ -14,15 +14,15 @@ pub(super) fn check(history: &History, leadership: &Leadership) -> Vec<Violation
     let nodes = history.calls.iter().flat_map(Call::all_nodes);
     let keys_of_values: HashMap<_, _> = nodes.map(|node| (node.value.as_str(), &node.key)).collect();
     let events = history.calls.iter().filter(|call| call.request == Request::Event).flat_map(|event| &event.nodes);
-    let indexes_of_events: HashMap<_, _> = events.map(|node| (node.value.as_str(), node.modified_index)).collect();
+    let indexes_of_events: BTreeSet<_> = events.map(|node| (node.value.as_str(), node.modified_index)).collect();
     let mut writes = Vec::new();
     for call in &history.calls {
         if let Some(value) = call.request.value() {
             let key = keys_of_values.get(value).copied().unwrap_or(&call.key);
             // A write that meets an election moves its key to a new lease, and returns the index of that refresh.
-            let moved_from = indexes_of_events.get(value).filter(|_| leadership.can_have_moved(call));
-            let write =
-                Write { key: key.clone(), value: Some(value.to_owned()), outcome: outcome(call, moved_from.copied()) };
+            let moved_from =
+                if leadership.can_have_moved(call) { last_event_of(call, &indexes_of_events) } else { None };
+            let write = Write { key: key.clone(), value: Some(value.to_owned()), outcome: outcome(call, moved_from) };
             let copy = Write { outcome: watch_events::Outcome::Maybe, ..write.clone() };
             writes.push(write);
             writes.extend(std::iter::repeat_n(copy, call.further_copies));
@@ -43,10 +43,17 @@ pub(super) fn check_removals(file: &File) -> Vec<Violation> {
     own_events.map(|event| violation(file.key, "it has gone without its directory", [event])).collect()
 }
 
+/// Up to the index that the write has returned. A copy that was held up can give another event after it.
+fn last_event_of(write: &Call, indexes_of_events: &BTreeSet<(&str, u64)>) -> Option<u64> {
+    let value = write.request.value()?;
+    let (_, index) = indexes_of_events.range((value, 0)..=(value, write.index()?)).next_back()?;
+    Some(*index)
+}
+
 fn outcome(call: &Call, moved_from: Option<u64>) -> watch_events::Outcome {
     match call.outcome {
         Outcome::Done { index } => {
-            watch_events::Outcome::Acknowledged { index: index.min(moved_from.unwrap_or(index)), repeated: false }
+            watch_events::Outcome::Acknowledged { index: moved_from.unwrap_or(index), repeated: false }
         }
         Outcome::Failed { may_be_applied: true, .. } => watch_events::Outcome::Maybe,
         Outcome::Failed { .. } | Outcome::Refused => watch_events::Outcome::NotApplied,

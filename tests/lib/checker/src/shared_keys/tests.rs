@@ -201,6 +201,26 @@ fn a_watcher_gets_a_set_and_no_refresh() {
     assert_eq!(broken(watching(&[1, 2])), [Events]);
 }
 
+#[test]
+fn a_set_that_has_moved_to_a_new_lease_is_seen_before_its_index_even_if_a_copy_arrives_later() {
+    let watching = |indexes: &[u64]| {
+        let moved = Call { further_copies: 5, was_calm: false, ..set(2000, 3, 60) };
+        let mut calls = vec![moved];
+        let mut seen = Vec::new();
+        for &index in indexes {
+            let nodes = vec![Node { modified_index: index, ..node(KEY, 3, None) }];
+            calls.push(Call { nodes, ..call(2000, KEY, Request::Event, index) });
+            seen.push(Seen::Event { key: KEY.to_owned(), value: Some("3".to_owned()), index });
+        }
+        let watched = Watched { name: String::new(), after_index: 0, seen, until: 4 };
+        History { watchers: vec![watched], ..with_gap(2, &calls) }
+    };
+    let loses_an_event = |indexes: &[u64]| broken(watching(indexes)).contains(&Events);
+    assert!(!loses_an_event(&[2]));
+    assert!(!loses_an_event(&[2, 4]));
+    assert!(loses_an_event(&[4]));
+}
+
 fn directory(at: u64, index: u64, ttl: Option<u64>) -> Call {
     call(at, "/dir", Request::Directory { ttl }, index)
 }
