@@ -12,7 +12,11 @@ use crate::common::fuzz::{FuzzTarget, texts};
 
 pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "proxy_tunnel", seeds: || texts(RESPONSES), check }];
 
-const RESPONSES: &[&str] = &["HTTP/1.1 200 Connection established\r\nVia: a\r\n\r\n\0\0\0\x04", "HTTP/1.0 207\r\n\r\n"];
+const RESPONSES: &[&str] = &[
+    "HTTP/1.1 200 Connection established\r\nVia: a\r\n\r\n\0\0\0\x04",
+    "HTTP/1.0 207\r\n\r\n",
+    "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n\r\n",
+];
 
 /// Returns the number of unread bytes if the tunnel opens.
 fn open((mut first, mut second): (&[u8], &[u8])) -> Option<usize> {
@@ -23,12 +27,20 @@ fn open((mut first, mut second): (&[u8], &[u8])) -> Option<usize> {
     (polled == Poll::Ready(Ok(()))).then_some(first.len() + second.len())
 }
 
-/// A tunnel opens only after a 2xx status, and exactly at the end of the head.
+fn head_length(response: &[u8]) -> usize {
+    response.windows(4).position(|bytes| bytes == b"\r\n\r\n").expect("a whole head") + 4
+}
+
+/// A tunnel opens only after a 2xx status, which may follow interim responses, and exactly at the end of its head.
 fn check(input: &[u8]) -> bool {
     let unread = open((input, &[]));
     assert_eq!(open(input.split_at(input.len() * 3 / 4)), unread);
     let Some(unread) = unread else { return false };
-    assert!(matches!(input[9..12], [b'2', b'0'..=b'9', b'0'..=b'9']));
-    assert_eq!(input.windows(4).position(|bytes| bytes == b"\r\n\r\n"), Some(input.len() - unread - 4));
+    let mut response = input;
+    while response[9] == b'1' {
+        response = &response[head_length(response)..];
+    }
+    assert!(matches!(response[9..12], [b'2', b'0'..=b'9', b'0'..=b'9']));
+    assert_eq!(head_length(response), response.len() - unread);
     true
 }
