@@ -41,7 +41,7 @@ impl Caller {
             let patience = half_until(request.budget.deadline).min(MAX_SHARE);
             _ = clock::timeout(patience, cluster.vote(None, request.asking)).await;
         }
-        if identity.id() != Some(served_cluster) {
+        if identity.id().is_some_and(|own| own != served_cluster) {
             return Ok(());
         }
         self.require_v2_is_safe(request.endpoint)

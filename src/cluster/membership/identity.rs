@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::Notify;
 
+use super::tally::ServerId;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::mutex::Mutex;
 use crate::net::cluster_id::{ClusterId, SharedClusterId};
@@ -56,8 +57,8 @@ struct State {
     read_from: Option<ClusterId>,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,
-    /// An endpoint of the client's cluster that v2 would crash.
-    too_new_for_v2: Option<Arc<Origin>>,
+    /// An endpoint that v2 would crash. It counts unless the client has another id.
+    too_new_for_v2: Option<ServerId>,
     /// The endpoints that have given no sign of v2, and so are not asked about it before a `/health`.
     without_v2: Vec<Arc<Origin>>,
     /// An endpoint that serves v2, and whose cluster is not that of all endpoints.
@@ -94,6 +95,11 @@ impl State {
         }
     }
 
+    fn too_new_in(&self, cluster: Option<ClusterId>) -> Option<&Arc<Origin>> {
+        let (endpoint, id) = self.too_new_for_v2.as_ref()?;
+        cluster.is_none_or(|cluster| cluster == *id).then_some(endpoint)
+    }
+
     fn is_void(&self, vote: &Knowledge) -> bool {
         vote.round != self.round || vote.review_round.is_some_and(|round| round != self.review_round)
     }
@@ -120,7 +126,7 @@ pub struct Decision {
     /// The client's cluster, if none of its servers has answered.
     pub missing: Option<ClusterId>,
     /// A server of the chosen cluster that v2 would crash.
-    pub too_new_for_v2: Option<Arc<Origin>>,
+    pub too_new_for_v2: Option<ServerId>,
     /// The endpoints that need no question about v2 before a `/health`.
     pub without_v2: Vec<Arc<Origin>>,
     /// A server with v2, if no cluster has most of the servers.
@@ -181,7 +187,17 @@ impl Identity {
     }
 
     pub(super) fn too_new_for_v2(&self) -> Option<Arc<Origin>> {
-        self.state.lock().too_new_for_v2.clone()
+        self.state.lock().too_new_in(self.id()).cloned()
+    }
+
+    /// For a vote that is still running, because a call with a near deadline does not wait for its end.
+    pub(super) fn on_too_new_beside_v2(&self, vote: &Knowledge, server: ServerId) {
+        let mut state = self.state.lock();
+        if state.round == vote.round && state.too_new_in(self.id()).is_none() {
+            state.too_new_for_v2 = Some(server);
+            // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
+            state.without_v2.clear();
+        }
     }
 
     pub(super) fn is_without_v2(&self, endpoint: &Arc<Origin>) -> bool {
@@ -309,11 +325,11 @@ impl Identity {
             }
             self.id.set(chosen);
         }
-        if state.too_new_for_v2.is_none() && decision.too_new_for_v2.is_some() {
-            // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
-            state.without_v2 = decision.without_v2.clone();
-        }
-        if left.is_some() || decision.too_new_for_v2.is_some() {
+        if decision.too_new_for_v2.is_some() {
+            if state.too_new_in(decision.id).is_none() {
+                // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
+                state.without_v2 = decision.without_v2.clone();
+            }
             state.too_new_for_v2 = decision.too_new_for_v2.clone();
         }
         if decision.disputed_v2.is_some() {

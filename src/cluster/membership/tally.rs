@@ -86,6 +86,14 @@ impl Tally {
         self.is_decided() && (!needs_everybody || self.silent == 0)
     }
 
+    /// A server of this cluster that v2 would crash, if another of them serves v2.
+    pub fn too_new_beside_v2(&self, cluster: ClusterId) -> Option<ServerId> {
+        if !self.serving_v2.contains(&cluster) {
+            return None;
+        }
+        self.too_new_for_v2.iter().find(|(_, id)| *id == cluster).cloned()
+    }
+
     pub fn decision(&self) -> Decision {
         let id = self.choose();
         let too_new = self.too_new_for_v2.iter().find(|(_, other)| Some(*other) == id);
@@ -95,7 +103,7 @@ impl Tally {
             missing: self.known.own.filter(|own| self.count(Some(*own)) == 0),
             is_settled: self.has_majority(id) || self.servers == 0,
             has_answers: self.has_answers,
-            too_new_for_v2: too_new.map(|(origin, _)| origin.clone()),
+            too_new_for_v2: too_new.cloned(),
             without_v2: self.without_v2(),
             disputed_v2: if self.is_tied() { with_v2.map(|(origin, _)| origin.clone()) } else { None },
         }

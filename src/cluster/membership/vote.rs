@@ -193,6 +193,10 @@ impl Vote {
         if channel.is_none() {
             tally.lock().serving_v2.push(id);
         }
+        let too_new = tally.lock().too_new_beside_v2(id);
+        if let Some(server) = too_new {
+            self.caller.cluster.identity.on_too_new_beside_v2(&self.known, server);
+        }
         if self.known.has_voted && !self.known.is_settled && Some(id) != self.known.own {
             tally.lock().open_proofs += 1;
             let has_quorum = match channel {

@@ -105,23 +105,30 @@ fn a_client_of_the_v2_store_is_told_that_it_is_gone_and_never_goes_over_to_the_o
     assert_eq!(server.oracle().value("/a").as_deref(), Some("three"));
 }
 
+/// With v2, even `/health` would be a quorum read there, so this asks over v3.
+fn wait_for_quorum(member: &EtcdServer) {
+    wait_until("the member has a quorum", || Client::of(&member.endpoint()).kv().get("k").is_ok());
+}
+
+/// Two members on 3.5 serve v2, and the last is on 3.6.
+fn start_cluster_with_v2_beside_3_6() -> EtcdCluster {
+    let cluster = EtcdCluster::start_with(3, EtcdServer::builder().version("3.5").enable_v2(false));
+    cluster[2].upgrade("3.6");
+    for member in &cluster.members()[..2] {
+        member.start_again_with(&["--enable-v2=true"]);
+        wait_for_quorum(member);
+    }
+    cluster
+}
+
 /// etcd 3.6 cannot apply a write or a quorum read over v2, and crashes at it again after each start.
 #[test]
 fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
     if skips_without(&VERSIONS[..2]) {
         return;
     }
-    let cluster = EtcdCluster::start_with(3, EtcdServer::builder().version("3.5").enable_v2(false));
-    cluster[2].upgrade("3.6");
+    let cluster = start_cluster_with_v2_beside_3_6();
     let endpoints = cluster.endpoints();
-    // With v2, even `/health` is such a read.
-    let wait_for = |member: &EtcdServer| {
-        wait_until("the member has a quorum", || Client::of(&member.endpoint()).kv().get("k").is_ok());
-    };
-    for member in &cluster.members()[..2] {
-        member.start_again_with(&["--enable-v2=true"]);
-        wait_for(member);
-    }
     let set = |client: &Client| client.set("/k", "v");
     let quorum_get = |client: &Client| client.get_with(None, "/k", &Get { quorum: true, ..Get::default() });
     let calls: [Call; 3] = [set, quorum_get, |client| client.get("/k")];
@@ -152,5 +159,34 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
         assert!(failure.message.contains("would crash"), "{failure:?}");
         assert_eq!(told.health(Some(&endpoints[2])), Ok(true));
     }
-    wait_for(&cluster[2]);
+    wait_for_quorum(&cluster[2]);
+}
+
+/// A stray member and a frozen one keep the vote open for 1.5 s, and a call waits for at most half of its time.
+#[test]
+fn a_member_on_3_6_is_also_spared_by_a_call_that_cannot_wait_for_the_end_of_the_vote() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let cluster = start_cluster_with_v2_beside_3_6();
+    let stray = EtcdServer::start();
+    let frozen = EtcdServer::start();
+    frozen.stop_process();
+    let endpoints = [cluster[0].endpoint(), cluster[2].endpoint(), stray.endpoint(), frozen.endpoint()];
+    let hurried = || Config::new(&endpoints).request_timeout_ms(2000);
+    let keeping_to_v2 = || Client::starting_at_first(|| hurried().protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
+
+    let quorum = Get { quorum: true, ..Get::default() };
+    let failures = [
+        keeping_to_v2().set("/k", "v").expect_err("no write over v2"),
+        keeping_to_v2().get_with(None, "/k", &quorum).expect_err("no quorum read over v2"),
+        keeping_to_v2().health(Some(&endpoints[0])).expect_err("no /health"),
+    ];
+    for failure in failures {
+        assert!(failure.message.contains("would crash"), "{failure:?}");
+    }
+    let undecided = Client::starting_at_first(hurried, &endpoints[0]);
+    undecided.set("/k", "v").expect("a set over v3");
+    assert_eq!(undecided.protocol(), ETCD_PROTOCOL_V3);
+    wait_for_quorum(&cluster[2]);
 }
