@@ -16,7 +16,6 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::Notify;
 
-use super::tally::ServerId;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::mutex::Mutex;
 use crate::net::cluster_id::{ClusterId, SharedClusterId};
@@ -57,8 +56,10 @@ struct State {
     read_from: Option<ClusterId>,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,
-    /// An endpoint that v2 would crash. It counts unless the client has another id.
-    too_new_for_v2: Option<ServerId>,
+    /// An endpoint of the client's cluster that v2 would crash.
+    too_new_for_v2: Option<Arc<Origin>>,
+    /// The latest that a vote has found, whether or not it is the client's.
+    mixed: Option<MixedCluster>,
     /// The endpoints that have given no sign of v2, and so are not asked about it before a `/health`.
     without_v2: Vec<Arc<Origin>>,
     /// An endpoint that serves v2, and whose cluster is not that of all endpoints.
@@ -83,6 +84,7 @@ impl State {
             read_from: None,
             former: None,
             too_new_for_v2: None,
+            mixed: None,
             without_v2: Vec::new(),
             disputed_v2: None,
             round: 0,
@@ -93,11 +95,6 @@ impl State {
             review_at: None,
             pauses: pauses::RECHECK,
         }
-    }
-
-    fn too_new_in(&self, cluster: Option<ClusterId>) -> Option<&Arc<Origin>> {
-        let (endpoint, id) = self.too_new_for_v2.as_ref()?;
-        cluster.is_none_or(|cluster| cluster == *id).then_some(endpoint)
     }
 
     fn is_void(&self, vote: &Knowledge) -> bool {
@@ -117,6 +114,14 @@ pub struct Knowledge {
     pub is_settled: bool,
 }
 
+/// A cluster in which some members serve v2, and another would crash at it.
+pub struct MixedCluster {
+    pub id: ClusterId,
+    pub too_new_for_v2: Arc<Origin>,
+    /// All that have answered with that id.
+    pub endpoints: Vec<Arc<Origin>>,
+}
+
 /// What a vote has decided.
 pub struct Decision {
     /// None leaves the choice as it is.
@@ -126,7 +131,7 @@ pub struct Decision {
     /// The client's cluster, if none of its servers has answered.
     pub missing: Option<ClusterId>,
     /// A server of the chosen cluster that v2 would crash.
-    pub too_new_for_v2: Option<ServerId>,
+    pub too_new_for_v2: Option<Arc<Origin>>,
     /// The endpoints that need no question about v2 before a `/health`.
     pub without_v2: Vec<Arc<Origin>>,
     /// A server with v2, if no cluster has most of the servers.
@@ -186,18 +191,43 @@ impl Identity {
         self.state.lock().concluded
     }
 
+    /// An endpoint of the client's cluster that v2 would crash. Any mixed cluster counts while the client has no id.
     pub(super) fn too_new_for_v2(&self) -> Option<Arc<Origin>> {
-        self.state.lock().too_new_in(self.id()).cloned()
+        let state = self.state.lock();
+        if let Some(mixed) = &state.mixed
+            && self.id().is_none_or(|own| own == mixed.id)
+        {
+            return Some(mixed.too_new_for_v2.clone());
+        }
+        state.too_new_for_v2.clone()
     }
 
-    /// For a vote that is still running, because a call with a near deadline does not wait for its end.
-    pub(super) fn on_too_new_beside_v2(&self, vote: &Knowledge, server: ServerId) {
+    pub(super) fn mixed_cluster_of(&self, endpoint: &Arc<Origin>) -> Option<ClusterId> {
+        let state = self.state.lock();
+        let mixed = state.mixed.as_ref()?;
+        mixed.endpoints.contains(endpoint).then_some(mixed.id)
+    }
+
+    /// An endpoint with another id is no longer in the mixed cluster, which may have been rebuilt at the same addresses.
+    pub(super) fn on_id_at(&self, endpoint: &Arc<Origin>, id: ClusterId) {
+        if let Some(mixed) = &mut self.state.lock().mixed
+            && mixed.id != id
+        {
+            mixed.endpoints.retain(|other| other != endpoint);
+        }
+    }
+
+    /// A vote tells this while it is still running, because a call with a near deadline does not wait for its end.
+    pub(super) fn on_mixed_cluster(&self, vote: &Knowledge, mixed: MixedCluster) {
         let mut state = self.state.lock();
-        if state.round == vote.round && state.too_new_in(self.id()).is_none() {
-            state.too_new_for_v2 = Some(server);
+        if state.is_void(vote) {
+            return;
+        }
+        if state.mixed.is_none() {
             // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
             state.without_v2.clear();
         }
+        state.mixed = Some(mixed);
     }
 
     pub(super) fn is_without_v2(&self, endpoint: &Arc<Origin>) -> bool {
@@ -325,11 +355,11 @@ impl Identity {
             }
             self.id.set(chosen);
         }
-        if decision.too_new_for_v2.is_some() {
-            if state.too_new_in(decision.id).is_none() {
-                // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
-                state.without_v2 = decision.without_v2.clone();
-            }
+        if state.too_new_for_v2.is_none() && decision.too_new_for_v2.is_some() {
+            // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
+            state.without_v2 = decision.without_v2.clone();
+        }
+        if left.is_some() || decision.too_new_for_v2.is_some() {
             state.too_new_for_v2 = decision.too_new_for_v2.clone();
         }
         if decision.disputed_v2.is_some() {

@@ -7,6 +7,7 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use super::identity::MAX_STANDSTILL;
+use super::protocol_choice::would_crash;
 use super::tally::ServerId;
 use super::vote::Vote;
 use crate::cluster::Cluster;
@@ -35,6 +36,7 @@ impl OwnCluster for Arc<Cluster> {
         if target.cluster.is_some() || !target.is_for_own_cluster {
             return false;
         }
+        self.identity.on_id_at(&target.origin, reported);
         let own = self.identity.id_or(reported);
         let is_replaced = own != reported && self.knows_no_other_server(target) && self.has_endpoint(&target.origin);
         if is_replaced && self.identity.replace(own, reported) {
@@ -64,6 +66,13 @@ impl OwnCluster for Arc<Cluster> {
                     self.identity.on_disputed_v2(&target.origin);
                 }
                 self.vote(Some((target.origin.clone(), reported)), asking).await;
+                // The request was judged for the former cluster. This cannot tell its kind, so a plain read fails once too.
+                if asking == Asking::OverHttp
+                    && self.identity.id() == Some(reported)
+                    && let Some(member) = self.identity.too_new_for_v2()
+                {
+                    return Err(would_crash(&target.origin.to_string(), &member));
+                }
             }
             self.require_own_id(&target.origin, reported)
         })

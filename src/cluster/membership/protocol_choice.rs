@@ -59,13 +59,13 @@ impl Caller {
     /// chooses v3.
     pub(super) fn require_v2_is_safe(&self, endpoint: &Endpoint) -> Result<(), Failed> {
         let Some(member) = self.cluster.identity.too_new_for_v2() else { return Ok(()) };
-        let text = format!(
-            "the v2 API of {} is not used, because a write or a quorum read there would crash {member}, which is etcd 3.6 or \
-             newer; let the client speak v3 («etcd_config_set_protocol»), and start every member without --enable-v2",
-            endpoint.url()
-        );
-        let error = Error::new(Status::ApiNotServed, text).at(endpoint.url());
-        Err(Failed::Final(error.with_finding(Some(Finding::V2WasRemoved))))
+        Err(Failed::Final(would_crash(endpoint.url(), &member)))
+    }
+
+    /// Keeps a request from crashing a member of another cluster. The connection's check would not, because reads skip it.
+    pub(super) fn require_no_other_mixed_cluster(&self, endpoint: &Endpoint) -> Result<(), Failed> {
+        let Some(id) = self.cluster.identity.mixed_cluster_of(endpoint.origin()) else { return Ok(()) };
+        self.cluster.require_own_id(endpoint.origin(), id).map_err(Failed::NotSent)
     }
 
     async fn is_v2_served_beside(&self, endpoint: &Endpoint, endpoints: &Endpoints, budget: &Budget) -> bool {
@@ -161,6 +161,14 @@ impl Caller {
             }
         }
     }
+}
+
+pub(super) fn would_crash(url: &str, member: &Origin) -> Error {
+    let text = format!(
+        "the v2 API of {url} is not used, because a write or a quorum read there would crash {member}, which is etcd 3.6 or \
+         newer; let the client speak v3 («etcd_config_set_protocol»), and start every member without --enable-v2"
+    );
+    Error::new(Status::ApiNotServed, text).at(url).with_finding(Some(Finding::V2WasRemoved))
 }
 
 /// Whether a proxy for gRPC could be the cause: some close the connection, and some make a 502 of etcd's refusal. A proxy

@@ -98,10 +98,12 @@ impl Caller {
             return Err(Failed::Final(read_from_stray_member(request.endpoint)));
         }
         if request.asking == Asking::OverHttp && request.kind.is_applied_by_every_member() {
+            self.require_no_other_mixed_cluster(request.endpoint)?;
             self.require_v2_is_safe(request.endpoint)?;
         }
         if request.kind == RequestKind::Health {
             boxed_cold(|| self.require_health_is_safe(request)).await?;
+            self.require_no_other_mixed_cluster(request.endpoint)?;
         }
         let reads_keys = matches!(request.kind, RequestKind::Read | RequestKind::LoggedRead);
         let may_read_from_stray = reads_keys && !identity.is_settled();

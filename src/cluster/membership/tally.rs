@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::identity::{Decision, Knowledge};
+use super::identity::{Decision, Knowledge, MixedCluster};
 use crate::net::cluster_id::ClusterId;
 use crate::net::url::Origin;
 
@@ -86,12 +86,14 @@ impl Tally {
         self.is_decided() && (!needs_everybody || self.silent == 0)
     }
 
-    /// A server of this cluster that v2 would crash, if another of them serves v2.
-    pub fn too_new_beside_v2(&self, cluster: ClusterId) -> Option<ServerId> {
-        if !self.serving_v2.contains(&cluster) {
+    /// A server that is too new proves less on its own: it may be a stray member beside a cluster that serves v2.
+    pub fn mixed_cluster(&self, id: ClusterId) -> Option<MixedCluster> {
+        if !self.serving_v2.contains(&id) {
             return None;
         }
-        self.too_new_for_v2.iter().find(|(_, id)| *id == cluster).cloned()
+        let (too_new, _) = self.too_new_for_v2.iter().find(|(_, other)| *other == id)?;
+        let endpoints = self.ids.iter().filter(|(_, other)| *other == id).map(|(origin, _)| origin.clone()).collect();
+        Some(MixedCluster { id, too_new_for_v2: too_new.clone(), endpoints })
     }
 
     pub fn decision(&self) -> Decision {
@@ -103,7 +105,7 @@ impl Tally {
             missing: self.known.own.filter(|own| self.count(Some(*own)) == 0),
             is_settled: self.has_majority(id) || self.servers == 0,
             has_answers: self.has_answers,
-            too_new_for_v2: too_new.cloned(),
+            too_new_for_v2: too_new.map(|(origin, _)| origin.clone()),
             without_v2: self.without_v2(),
             disputed_v2: if self.is_tied() { with_v2.map(|(origin, _)| origin.clone()) } else { None },
         }

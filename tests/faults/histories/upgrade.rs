@@ -6,7 +6,7 @@ use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get, Response, Watch};
 use etcd_test_support::etcd_program::skips_without;
-use etcd_test_support::{Api, EtcdCluster, EtcdServer, wait_until};
+use etcd_test_support::{Api, EtcdCluster, EtcdServer, Relay, wait_until};
 
 use crate::faults::Progress;
 use crate::linearizable::{self, assert_in_order, assert_linearizable};
@@ -189,4 +189,86 @@ fn a_member_on_3_6_is_also_spared_by_a_call_that_cannot_wait_for_the_end_of_the_
     undecided.set("/k", "v").expect("a set over v3");
     assert_eq!(undecided.protocol(), ETCD_PROTOCOL_V3);
     wait_for_quorum(&cluster[2]);
+}
+
+/// The client follows the stray member, because the cluster is down at its first call.
+fn client_of_stray_member(cluster: &EtcdCluster, stray: &EtcdServer) -> Client {
+    for member in cluster.members() {
+        member.kill();
+    }
+    let endpoints = [stray.endpoint(), cluster[0].endpoint(), cluster[2].endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
+    client.set("/k", "v").expect("a set at the stray member");
+    for member in &cluster.members()[..2] {
+        member.start_again_with(&["--enable-v2=true"]);
+    }
+    cluster[2].start_again();
+    for member in cluster.members() {
+        wait_for_quorum(member);
+    }
+    client
+}
+
+#[test]
+fn a_member_on_3_6_is_also_spared_by_the_review_that_finds_its_cluster() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let cluster = start_cluster_with_v2_beside_3_6();
+    let stray = EtcdServer::start();
+    let client = client_of_stray_member(&cluster, &stray);
+    wait_until("the client has left the stray member", || client.get("/k").is_err());
+    wait_for_quorum(&cluster[2]);
+}
+
+#[test]
+fn a_member_on_3_6_is_also_spared_by_the_write_that_finds_its_cluster() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let cluster = start_cluster_with_v2_beside_3_6();
+    let stray = EtcdServer::start();
+    let client = client_of_stray_member(&cluster, &stray);
+    stray.kill();
+    client.set("/k", "v").expect_err("no write over v2");
+    wait_for_quorum(&cluster[2]);
+}
+
+/// The frozen member keeps the vote open, so the client still has the id of its first response.
+#[test]
+fn a_member_on_3_6_is_also_spared_by_a_client_that_has_yet_to_leave_a_stray_member() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let cluster = start_cluster_with_v2_beside_3_6();
+    let stray = EtcdServer::start();
+    let frozen = EtcdServer::start();
+    frozen.stop_process();
+    let endpoints = [stray.endpoint(), cluster[0].endpoint(), cluster[2].endpoint(), frozen.endpoint()];
+    let hurried = || Config::new(&endpoints).request_timeout_ms(1000).protocol(ETCD_PROTOCOL_V2);
+    let client = Client::starting_at_first(hurried, &endpoints[0]);
+    client.get("/k").expect_err("no such key");
+    client.health(Some(&endpoints[1])).expect_err("no /health");
+    wait_for_quorum(&cluster[2]);
+}
+
+#[test]
+fn a_cluster_that_is_rebuilt_without_3_6_at_the_same_addresses_gets_writes_over_v2() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let mixed = start_cluster_with_v2_beside_3_6();
+    let relays = [Relay::to(mixed[0].endpoint()), Relay::to(mixed[2].endpoint())];
+    let endpoints = [relays[0].endpoint(), relays[1].endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
+    let failure = client.set("/k", "v").expect_err("no write over v2");
+    assert!(failure.message.contains("would crash"), "{failure:?}");
+
+    let rebuilt = EtcdServer::start();
+    for relay in &relays {
+        relay.route_to(rebuilt.endpoint());
+        relay.cut();
+    }
+    assert_eq!(client.get("/k").expect_err("the new store is empty").api_code, 100);
+    client.set("/k", "v").expect("a set in the new cluster");
 }
