@@ -30,10 +30,22 @@ func TestADeadlineEndsACall(t *testing.T) {
 	if !os.IsTimeout(err) {
 		t.Errorf("os.IsTimeout does not know %v", err)
 	}
-	var failure *etcd.Error
-	if !errors.As(err, &failure) || failure.Outcome != etcd.MaybeApplied {
-		t.Errorf("a write that was sent and not answered: %+v", failure)
+}
+
+// On a busy machine a short timeout can pass before anything is sent, so it grows until the request arrives.
+func TestAWriteThatArrivesAndTimesOutIsMaybeApplied(t *testing.T) {
+	for timeout := 50 * time.Millisecond; timeout <= 5*time.Second; timeout *= 10 {
+		url, connections := silentServer(t)
+		client := clientOf(t, url)
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
+		failure := try(client.Set(ctx, "/a", "1", nil)).fails(t, context.DeadlineExceeded)
+		cancel()
+		if hasReceivedRequest(connections) {
+			wantEqual(t, failure.Outcome, etcd.MaybeApplied)
+			return
+		}
 	}
+	t.Error("no request has arrived")
 }
 
 func TestTheLongestDeadlineIsALongOne(t *testing.T) {

@@ -38,7 +38,17 @@ class Calls(ClusterTest):
             client.set("/a", "1", timeout=0.05)
         self.assertTrue(0.045 <= time.monotonic() - began < 5)
         self.assertIsInstance(raised.exception, TimeoutError)
-        self.assertEqual(Outcome.MAYBE_APPLIED, raised.exception.outcome)
+
+    def test_a_write_that_arrives_and_times_out_is_maybe_applied(self):
+        """On a busy machine a short timeout can pass before anything is sent, so it grows until the request arrives."""
+        for timeout in 0.05, 0.5, 5:
+            server = self.silent_server()
+            with Client(server.url) as client, self.assertRaises(libetcd_client.DeadlineExceeded) as raised:
+                client.set("/a", "1", timeout=timeout)
+            if server.has_received_request():
+                self.assertEqual(Outcome.MAYBE_APPLIED, raised.exception.outcome)
+                return
+        self.fail("no request has arrived")
 
     def test_other_threads_run_while_a_call_waits(self):
         """Were the interpreter's lock held, this thread would not even reach accept before the call has ended."""

@@ -28,9 +28,18 @@ class CallsTest < ClusterTest
   def test_a_timeout_ends_a_call
     waiting = client_of(silent_server)
     began = Process.clock_gettime(Process::CLOCK_MONOTONIC)
-    error = assert_raises(EtcdClient::DeadlineExceeded) { waiting.set("/a", "1", timeout: 0.05) }
+    assert_raises(EtcdClient::DeadlineExceeded) { waiting.set("/a", "1", timeout: 0.05) }
     assert_includes 0.045..5, Process.clock_gettime(Process::CLOCK_MONOTONIC) - began
-    assert_equal :maybe_applied, error.outcome
+  end
+
+  # On a busy machine a short timeout can pass before anything is sent, so it grows until the request arrives.
+  def test_a_write_that_arrives_and_times_out_is_maybe_applied
+    [0.05, 0.5, 5].each do |timeout|
+      server = silent_server
+      error = assert_raises(EtcdClient::DeadlineExceeded) { client_of(server).set("/a", "1", timeout: timeout) }
+      return assert_equal(:maybe_applied, error.outcome) if received_request?(server)
+    end
+    flunk "no request has arrived"
   end
 
   # During a single call of C: were the interpreter's lock held, no other thread would run.
