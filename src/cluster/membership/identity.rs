@@ -26,6 +26,9 @@ use crate::rt::clock;
 /// lane (`rt/lane`), and so stands still between calls.
 pub const MAX_STANDSTILL: Duration = Duration::from_millis(500);
 
+/// A server's endpoint, and the id that it has reported.
+pub type ServerId = (Arc<Origin>, ClusterId);
+
 pub struct Identity {
     /// Unknown until a server has reported it.
     id: SharedClusterId,
@@ -62,8 +65,11 @@ struct State {
     mixed: Option<MixedCluster>,
     /// The endpoints that have given no sign of v2, and so are not asked about it before a `/health`.
     without_v2: Vec<Arc<Origin>>,
-    /// An endpoint that serves v2, and whose cluster is not that of all endpoints.
-    disputed_v2: Option<Arc<Origin>>,
+    /// The servers that have told their id over v2, and whose endpoint has not refused v2 since.
+    with_v2: Vec<ServerId>,
+    /// The first id that any server has reported.
+    first_id: Option<ClusterId>,
+    has_met_several_clusters: bool,
     /// Rises when a vote ends or the endpoints are replaced, which makes the running votes void.
     round: u64,
     /// Rises when a review gives way, which makes only the running reviews void. A review is a vote after the first that no
@@ -86,7 +92,9 @@ impl State {
             too_new_for_v2: None,
             mixed: None,
             without_v2: Vec::new(),
-            disputed_v2: None,
+            with_v2: Vec::new(),
+            first_id: None,
+            has_met_several_clusters: false,
             round: 0,
             review_round: 0,
             is_latest_vote_a_review: false,
@@ -134,8 +142,6 @@ pub struct Decision {
     pub too_new_for_v2: Option<Arc<Origin>>,
     /// The endpoints that need no question about v2 before a `/health`.
     pub without_v2: Vec<Arc<Origin>>,
-    /// A server with v2, if no cluster has most of the servers.
-    pub disputed_v2: Option<Arc<Origin>>,
 }
 
 impl Identity {
@@ -208,9 +214,18 @@ impl Identity {
         mixed.endpoints.contains(endpoint).then_some(mixed.id)
     }
 
-    /// An endpoint with another id is no longer in the mixed cluster, which may have been rebuilt at the same addresses.
+    pub(super) fn has_met_several_clusters(&self) -> bool {
+        self.state.lock().has_met_several_clusters
+    }
+
     pub(super) fn on_id_at(&self, endpoint: &Arc<Origin>, id: ClusterId) {
-        if let Some(mixed) = &mut self.state.lock().mixed
+        let mut state = self.state.lock();
+        let first_id = *state.first_id.get_or_insert(id);
+        if id != first_id {
+            state.has_met_several_clusters = true;
+        }
+        // The mixed cluster may have been rebuilt at the same addresses.
+        if let Some(mixed) = &mut state.mixed
             && mixed.id != id
         {
             mixed.endpoints.retain(|other| other != endpoint);
@@ -241,12 +256,32 @@ impl Identity {
         }
     }
 
-    pub(super) fn disputed_v2(&self) -> Option<Arc<Origin>> {
-        self.state.lock().disputed_v2.clone()
+    /// The endpoints whose v2 store may hold the application's keys. Until the choice is settled, the client can still move
+    /// to any cluster. One with a member that is too new for v2 has no such keys.
+    pub(super) fn endpoints_with_v2(&self) -> Vec<Arc<Origin>> {
+        let state = self.state.lock();
+        let mut endpoints = Vec::new();
+        for (endpoint, id) in &state.with_v2 {
+            let is_own = self.id() == Some(*id);
+            let is_mixed = state.mixed.as_ref().is_some_and(|mixed| mixed.id == *id);
+            let is_too_new = is_mixed || (is_own && state.too_new_for_v2.is_some());
+            if !is_too_new && (is_own || !self.is_settled()) {
+                endpoints.push(endpoint.clone());
+            }
+        }
+        endpoints
     }
 
-    pub(super) fn on_disputed_v2(&self, endpoint: &Arc<Origin>) {
-        self.state.lock().disputed_v2 = Some(endpoint.clone());
+    pub(super) fn on_v2_served(&self, endpoint: &Arc<Origin>, id: ClusterId) {
+        let server = (endpoint.clone(), id);
+        let mut state = self.state.lock();
+        if !state.with_v2.contains(&server) {
+            state.with_v2.push(server);
+        }
+    }
+
+    pub(super) fn on_v2_refused(&self, endpoint: &Arc<Origin>) {
+        self.state.lock().with_v2.retain(|(other, _)| other != endpoint);
     }
 
     pub(super) fn on_read(&self, from: ClusterId) {
@@ -361,9 +396,6 @@ impl Identity {
         }
         if left.is_some() || decision.too_new_for_v2.is_some() {
             state.too_new_for_v2 = decision.too_new_for_v2.clone();
-        }
-        if decision.disputed_v2.is_some() {
-            state.disputed_v2 = decision.disputed_v2.clone();
         }
         let is_settled = decision.is_settled || (left.is_none() && self.is_settled());
         if left.is_some() || is_settled {

@@ -6,9 +6,8 @@
 use std::pin::pin;
 use std::sync::Arc;
 
-use super::identity::MAX_STANDSTILL;
+use super::identity::{MAX_STANDSTILL, ServerId};
 use super::protocol_choice::would_crash;
-use super::tally::ServerId;
 use super::vote::Vote;
 use crate::cluster::Cluster;
 use crate::common::error::{Error, Result};
@@ -63,7 +62,7 @@ impl OwnCluster for Arc<Cluster> {
             }
             if !self.identity.is_named() && self.has_endpoint(&target.origin) {
                 if asking == Asking::OverHttp {
-                    self.identity.on_disputed_v2(&target.origin);
+                    self.identity.on_v2_served(&target.origin, reported);
                 }
                 self.vote(Some((target.origin.clone(), reported)), asking).await;
                 // The request was judged for the former cluster. This cannot tell its kind, so a plain read fails once too.

@@ -3,7 +3,11 @@
 //! The first call goes straight to v2, which a server without it refuses without changing anything. If an endpoint
 //! serves both, v2 is chosen, because an operator enables it for the data stored there. If none serves v2 and one
 //! serves v3, that is chosen, unless another member holds a v2 store. It is also chosen if an endpoint is too new for v2.
+//!
+//! A refusal may come from another cluster than the client ends up with. So v3 is never chosen while an endpoint is known
+//! to serve a v2 store that may hold the application's keys.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::protocol::FIRST_WITHOUT_V2;
@@ -18,6 +22,7 @@ use crate::cluster::selection::Endpoints;
 use crate::common::error::{Effect, Error, Finding, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
+use crate::net::cluster_check::OwnCluster;
 use crate::net::deadline::Budget;
 use crate::net::url::Origin;
 use crate::rt::clock;
@@ -49,14 +54,23 @@ impl Caller {
         }
         self.connect_ahead(endpoint, *budget);
         let (error, is_served_elsewhere) = join(diagnosis, self.is_v2_served_beside(endpoint, endpoints, budget)).await;
-        if error.status() == Status::ApiNotServed && !is_served_elsewhere {
-            return Failed::Final(error);
+        if error.status() != Status::ApiNotServed {
+            return Failed::NotSent(error);
         }
-        Failed::NotSent(error)
+        self.cluster.identity.on_v2_refused(endpoint.origin());
+        if is_served_elsewhere || self.endpoint_with_v2().is_some() {
+            return Failed::NotSent(error);
+        }
+        Failed::Final(error)
     }
 
-    /// Fails if the vote has found a member that v2 would crash. Its cluster has no v2 keys, so an undecided client then
-    /// chooses v3.
+    /// One that a sync has removed no longer counts.
+    fn endpoint_with_v2(&self) -> Option<Arc<Origin>> {
+        self.cluster.identity.endpoints_with_v2().into_iter().find(|endpoint| self.cluster.has_endpoint(endpoint))
+    }
+
+    /// Fails if the vote has found a member that v2 would crash. Its cluster has no v2 keys, so an undecided client can
+    /// then choose v3.
     pub(super) fn require_v2_is_safe(&self, endpoint: &Endpoint) -> Result<(), Failed> {
         let Some(member) = self.cluster.identity.too_new_for_v2() else { return Ok(()) };
         Err(Failed::Final(would_crash(endpoint.url(), &member)))
@@ -114,23 +128,39 @@ impl Caller {
         }
         let round_trip = clock::since(began);
         self.restore_health(not_served);
-        // The refusal may have come from a stray member, while the keys are at that endpoint.
-        if let Some(endpoint) = self.cluster.identity.disputed_v2()
-            && !self.cluster.identity.is_settled()
-        {
-            return Err(v2_in_another_cluster(not_served, &endpoint));
-        }
-        if was_v2_removed || self.has_endpoint_that_cannot_serve_v2() {
+        self.refuse_endpoint_with_v2(not_served)?;
+        if self.is_own_cluster_too_new_for_v2(was_v2_removed) {
             return Ok(self.take_v3(not_served));
         }
         let asking = async {
             let mut seen = protocol.second_store.lock().await;
             if protocol.get() == Protocol::Auto {
                 self.refuse_second_store(&mut seen, not_served, round_trip).await?;
+                // The vote may have heard of one meanwhile.
+                self.refuse_endpoint_with_v2(not_served)?;
             }
             Ok(self.take_v3(not_served))
         };
         unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
+    }
+
+    fn refuse_endpoint_with_v2(&self, not_served: &Error) -> Result<()> {
+        let identity = &self.cluster.identity;
+        let Some(endpoint) = self.endpoint_with_v2() else { return Ok(()) };
+        if identity.has_met_several_clusters() && !identity.is_settled() {
+            return Err(v2_in_another_cluster(not_served, &endpoint));
+        }
+        Err(v2_in_own_cluster(not_served, &endpoint))
+    }
+
+    /// Such a cluster has no v2 keys. `was_v2_removed` is what the server that refused v2 has said about itself.
+    fn is_own_cluster_too_new_for_v2(&self, was_v2_removed: bool) -> bool {
+        let identity = &self.cluster.identity;
+        if identity.has_met_several_clusters() {
+            // Only a vote tells to which of them a server belongs.
+            return identity.too_new_for_v2().is_some();
+        }
+        was_v2_removed || self.has_endpoint_that_cannot_serve_v2()
     }
 
     /// The releases of former endpoints do not count, because those may belong to another cluster.
@@ -199,6 +229,15 @@ fn v2_in_another_cluster(not_served: &Error, endpoint: &Origin) -> Error {
     let text = format!(
         "{}; but {endpoint} serves v2, and the endpoints belong to different clusters, of which none has most of them; remove \
          the wrong ones, or choose the API with «etcd_config_set_protocol»",
+        not_served.message()
+    );
+    not_served.with_message(text).with_finding(Some(Finding::SecondStore))
+}
+
+fn v2_in_own_cluster(not_served: &Error, endpoint: &Origin) -> Error {
+    let text = format!(
+        "{}; but {endpoint} has answered over v2, and v3 has other keys; repeat the call, or choose the API with \
+         «etcd_config_set_protocol»",
         not_served.message()
     );
     not_served.with_message(text).with_finding(Some(Finding::SecondStore))

@@ -3,12 +3,9 @@
 
 use std::sync::Arc;
 
-use super::identity::{Decision, Knowledge, MixedCluster};
+use super::identity::{Decision, Knowledge, MixedCluster, ServerId};
 use crate::net::cluster_id::ClusterId;
 use crate::net::url::Origin;
-
-/// A server's endpoint, and the id that it has reported.
-pub type ServerId = (Arc<Origin>, ClusterId);
 
 #[derive(Default)]
 pub struct Tally {
@@ -99,7 +96,6 @@ impl Tally {
     pub fn decision(&self) -> Decision {
         let id = self.choose();
         let too_new = self.too_new_for_v2.iter().find(|(_, other)| Some(*other) == id);
-        let with_v2 = self.ids.iter().find(|(_, id)| self.serving_v2.contains(id));
         Decision {
             id,
             missing: self.known.own.filter(|own| self.count(Some(*own)) == 0),
@@ -107,7 +103,6 @@ impl Tally {
             has_answers: self.has_answers,
             too_new_for_v2: too_new.map(|(origin, _)| origin.clone()),
             without_v2: self.without_v2(),
-            disputed_v2: if self.is_tied() { with_v2.map(|(origin, _)| origin.clone()) } else { None },
         }
     }
 

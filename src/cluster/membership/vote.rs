@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use tokio::sync::Notify;
 
-use super::identity::Knowledge;
+use super::identity::{Knowledge, ServerId};
 use super::protocol::FIRST_WITHOUT_V2;
-use super::tally::{ServerId, Tally};
+use super::tally::Tally;
 use crate::cluster::Cluster;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
@@ -202,6 +202,7 @@ impl Vote {
         }
         if channel.is_none() {
             tally.lock().serving_v2.push(id);
+            self.caller.cluster.identity.on_v2_served(&target.origin, id);
         }
         let mixed = tally.lock().mixed_cluster(id);
         if let Some(mixed) = mixed {

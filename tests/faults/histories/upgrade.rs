@@ -2,10 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get, Response, Watch};
 use etcd_test_support::etcd_program::skips_without;
+use etcd_test_support::relay::Fault;
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, Relay, wait_until};
 
 use crate::faults::Progress;
@@ -162,6 +163,12 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
     wait_for_quorum(&cluster[2]);
 }
 
+fn start_frozen_server() -> EtcdServer {
+    let server = EtcdServer::start();
+    server.stop_process();
+    server
+}
+
 /// A stray member and a frozen one keep the vote open for 1.5 s, and a call waits for at most half of its time.
 #[test]
 fn a_member_on_3_6_is_also_spared_by_a_call_that_cannot_wait_for_the_end_of_the_vote() {
@@ -170,8 +177,7 @@ fn a_member_on_3_6_is_also_spared_by_a_call_that_cannot_wait_for_the_end_of_the_
     }
     let cluster = start_cluster_with_v2_beside_3_6();
     let stray = EtcdServer::start();
-    let frozen = EtcdServer::start();
-    frozen.stop_process();
+    let frozen = start_frozen_server();
     let endpoints = [cluster[0].endpoint(), cluster[2].endpoint(), stray.endpoint(), frozen.endpoint()];
     let hurried = || Config::new(&endpoints).request_timeout_ms(2000);
     let keeping_to_v2 = || Client::starting_at_first(|| hurried().protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
@@ -186,9 +192,79 @@ fn a_member_on_3_6_is_also_spared_by_a_call_that_cannot_wait_for_the_end_of_the_
         assert!(failure.message.contains("would crash"), "{failure:?}");
     }
     let undecided = Client::starting_at_first(hurried, &endpoints[0]);
-    undecided.set("/k", "v").expect("a set over v3");
-    assert_eq!(undecided.protocol(), ETCD_PROTOCOL_V3);
+    undecided.set("/k", "v").expect_err("the stray member serves v2, and the frozen one may belong to it");
+    assert_eq!(undecided.protocol(), ETCD_PROTOCOL_AUTO);
     wait_for_quorum(&cluster[2]);
+}
+
+/// The frozen member keeps the vote open, and then gives its cluster the majority.
+#[test]
+fn a_member_on_3_6_in_another_cluster_does_not_turn_a_client_to_v3() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let other = start_cluster_with_v2_beside_3_6();
+    let own = EtcdCluster::start(3);
+    let endpoints = [own[0].endpoint(), own[1].endpoint(), other[0].endpoint(), other[2].endpoint(), own[2].endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints).request_timeout_ms(2000), &endpoints[2]);
+    own[2].stop_process();
+    let _may_fail = client.set("/k", "early");
+    assert_ne!(client.protocol(), ETCD_PROTOCOL_V3);
+
+    own[2].continue_process();
+    wait_until("a set succeeds", || client.set("/k", "late").is_ok());
+    assert_eq!(own[0].oracle().over(Api::V2).value("/k").as_deref(), Some("late"));
+    wait_for_quorum(&other[2]);
+}
+
+/// All members are on 3.5, and only the last serves v2.
+fn start_cluster_with_v2_at_one_member() -> EtcdCluster {
+    let cluster = EtcdCluster::start_with(3, EtcdServer::builder().version("3.5").enable_v2(false));
+    cluster[2].start_again_with(&["--enable-v2=true"]);
+    wait_for_quorum(&cluster[2]);
+    cluster
+}
+
+#[test]
+fn an_endpoint_that_has_served_v2_keeps_a_client_from_v3_until_it_refuses_v2() {
+    if skips_without(&VERSIONS[..1]) {
+        return;
+    }
+    let cluster = start_cluster_with_v2_at_one_member();
+    let with_v2 = Relay::to(cluster[2].endpoint());
+    let endpoints = [with_v2.endpoint(), cluster[0].endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+    with_v2.break_next("POST /v2/keys", Fault::CutResponse(0));
+    client.create_in_order("/queue", "lost", None).expect_err("no response");
+    cluster[2].kill();
+    let failure = client.set("/k", "v").expect_err("the keys are in the v2 store");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
+    assert!(failure.message.contains(&format!("{} has answered over v2", endpoints[0])), "{failure:?}");
+
+    cluster[2].start_again();
+    wait_for_quorum(&cluster[2]);
+    client.set("/k", "v").expect("no member serves v2");
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+}
+
+#[test]
+fn a_stray_member_on_3_6_does_not_hide_the_v2_store_of_a_member_that_is_no_endpoint() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let cluster = start_cluster_with_v2_at_one_member();
+    Client::of(&cluster[2].endpoint()).set("/k", "of v2").expect("a set over v2");
+    let stray = EtcdServer::builder().version("3.6").start();
+    let endpoints = [stray.endpoint(), cluster[0].endpoint(), cluster[1].endpoint()];
+    let calls: [Call; 2] = [|client| client.get("/k"), |client| client.set("/k", "v")];
+    for first in &endpoints {
+        for call in calls {
+            let client = Client::starting_at_first(|| Config::new(&endpoints), first);
+            let failure = call(&client).expect_err("the keys are in the v2 store");
+            assert!(failure.message.contains("serves a v2 store that is in use"), "{failure:?}");
+            assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
+        }
+    }
 }
 
 /// The client follows the stray member, because the cluster is down at its first call.
@@ -242,8 +318,7 @@ fn a_member_on_3_6_is_also_spared_by_a_client_that_has_yet_to_leave_a_stray_memb
     }
     let cluster = start_cluster_with_v2_beside_3_6();
     let stray = EtcdServer::start();
-    let frozen = EtcdServer::start();
-    frozen.stop_process();
+    let frozen = start_frozen_server();
     let endpoints = [stray.endpoint(), cluster[0].endpoint(), cluster[2].endpoint(), frozen.endpoint()];
     let hurried = || Config::new(&endpoints).request_timeout_ms(1000).protocol(ETCD_PROTOCOL_V2);
     let client = Client::starting_at_first(hurried, &endpoints[0]);
