@@ -236,7 +236,7 @@ impl ClusterIdQuery for MemberProbe {
         v2::monitoring::health_request()
     }
 
-    fn has_quorum(&self, channel: Arc<Channel>) -> BoxFuture<'static, bool> {
+    fn has_quorum(&self, channel: Arc<Channel>) -> BoxFuture<'static, Option<bool>> {
         Box::pin(v3::probes::has_quorum(channel))
     }
 

@@ -48,6 +48,9 @@ pub trait OwnCluster: Sync {
         asking: Asking,
     ) -> BoxFuture<'a, Result<()>>;
 
+    /// Fails if the client's cluster has a member that a write over v2 at `server` would crash.
+    fn require_v2_is_safe(&self, server: &Origin) -> Result<()>;
+
     /// Whether the application has set the id.
     fn is_named(&self) -> bool;
 
@@ -218,8 +221,8 @@ pub trait ClusterIdQuery: Sync {
     /// A request that is answered with 200 only by a member that has a quorum.
     fn health_request(&self) -> Request;
 
-    /// The same question over gRPC.
-    fn has_quorum(&self, channel: Arc<Channel>) -> BoxFuture<'static, bool>;
+    /// The same question over gRPC. None means that it cannot be asked there.
+    fn has_quorum(&self, channel: Arc<Channel>) -> BoxFuture<'static, Option<bool>>;
 
     /// The id in the header of any gRPC response.
     fn in_response(&self, message: &[u8]) -> Option<ClusterId>;

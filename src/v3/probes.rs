@@ -244,15 +244,17 @@ pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Reported, Connect
     }
 }
 
-/// Whether the member on this connection reaches its quorum. The question needs no login.
-pub async fn has_quorum(channel: Arc<Channel>) -> bool {
-    let Ok(request) = quorum_request() else { return false };
+/// Whether the member on this connection reaches its quorum. The question needs no login. Returns None if it
+/// does not reach etcd's v3 API.
+pub async fn has_quorum(channel: Arc<Channel>) -> Option<bool> {
+    let request = quorum_request().ok()?;
     let mut call = Call::start(channel, GrpcRequest { needs_leader: true, ..request }, MIN_RESPONSE_LIMIT);
     let result = std::future::poll_fn(|context| call.poll_response(context)).await;
     match result {
-        Ok(Ok(_)) => true,
-        Ok(Err(refusal)) => proves_quorum(&refusal),
-        Err(_) => false,
+        Ok(Ok(_)) => Some(true),
+        Ok(Err(refusal)) if refusal.code == Code::UNIMPLEMENTED => None,
+        Ok(Err(refusal)) => Some(proves_quorum(&refusal)),
+        Err(_) => None,
     }
 }
 

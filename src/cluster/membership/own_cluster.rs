@@ -65,16 +65,14 @@ impl OwnCluster for Arc<Cluster> {
                     self.identity.on_v2_served(&target.origin, reported);
                 }
                 self.vote(Some((target.origin.clone(), reported)), asking).await;
-                // The request was judged for the former cluster. This cannot tell its kind, so a plain read fails once too.
-                if asking == Asking::OverHttp
-                    && self.identity.id() == Some(reported)
-                    && let Some(member) = self.identity.too_new_for_v2()
-                {
-                    return Err(would_crash(&target.origin.to_string(), &member));
-                }
             }
             self.require_own_id(&target.origin, reported)
         })
+    }
+
+    fn require_v2_is_safe(&self, server: &Origin) -> Result<()> {
+        let Some(member) = self.identity.too_new_for_v2() else { return Ok(()) };
+        Err(would_crash(&server.to_string(), &member))
     }
 
     fn is_named(&self) -> bool {

@@ -7,8 +7,6 @@ use std::sync::{Arc, OnceLock};
 use std::task::Poll;
 use std::time::Duration;
 
-use tokio::sync::Notify;
-
 use super::identity::{Knowledge, ServerId};
 use super::protocol::FIRST_WITHOUT_V2;
 use super::tally::Tally;
@@ -29,7 +27,7 @@ use crate::net::grpc::channel::{Channel, Sharing};
 use crate::net::message::Target;
 use crate::net::pool::Pool;
 use crate::rt::clock;
-use crate::rt::future::{first, join, join_all};
+use crate::rt::future::{join, join_all};
 use crate::rt::resources::Resources;
 
 /// Time is counted in ticks. A task on a lane stands still between calls, and such a pause counts as one, however long.
@@ -40,8 +38,6 @@ const TICKS_IN_DOUBT: u32 = 15;
 const TICKS_IN_AGREEMENT: u32 = 3;
 /// They have so many if only their releases are still of interest.
 const TICKS_AFTER_DECISION: u32 = 1;
-/// A proof of a quorum waits at most so many for the release of a server that has refused v2.
-const TICKS_FOR_RELEASE: u32 = 8;
 pub const PATIENCE_IN_AGREEMENT: Duration = TICK.saturating_mul(TICKS_IN_AGREEMENT);
 /// The limit for the size of an answer. A list of members is far smaller.
 const MAX_RESPONSE: usize = 1 << 20;
@@ -60,8 +56,6 @@ pub struct Vote {
     known: Knowledge,
     asking: Asking,
     tally: Mutex<Tally>,
-    /// Notified when every server has answered or failed.
-    all_heard: Notify,
 }
 
 impl Vote {
@@ -72,7 +66,7 @@ impl Vote {
         // New connections, because an old one may be silent, and the calls that wait may hold all permits of their
         // pool.
         let caller = Caller::new(cluster, Arc::new(Pool::for_lane(Arc::default())), None);
-        Vote { caller, endpoints, known, asking, tally: Mutex::new(tally), all_heard: Notify::new() }
+        Vote { caller, endpoints, known, asking, tally: Mutex::new(tally) }
     }
 
     pub async fn run(self) {
@@ -175,9 +169,6 @@ impl Vote {
         let tally = &self.tally;
         let mut answer = self.ask_for_id(target).await;
         tally.lock().silent -= 1;
-        if tally.lock().silent == 0 {
-            self.all_heard.notify_waiters();
-        }
         let Answer { id, channel, is_too_new_for_v2 } = loop {
             if let Some(answer) = answer {
                 break answer;
@@ -211,8 +202,8 @@ impl Vote {
         if self.known.has_voted && !self.known.is_settled && Some(id) != self.known.own {
             tally.lock().open_proofs += 1;
             let has_quorum = match channel {
-                Some(channel) => self.caller.cluster.probe.has_quorum(channel).await,
-                None => self.proves_quorum_over_http(target, id).await,
+                Some(channel) => self.caller.cluster.probe.has_quorum(channel).await == Some(true),
+                None => self.server_with_v2_proves_quorum(target, id).await,
             };
             let mut tally = tally.lock();
             tally.open_proofs -= 1;
@@ -222,25 +213,16 @@ impl Vote {
         }
     }
 
-    /// `/health` would crash a member that is too new for v2, so the others first get time to answer. Such a member
-    /// proves the quorum itself, over gRPC.
-    async fn proves_quorum_over_http(&self, target: &Target, id: ClusterId) -> bool {
-        self.wait_for_releases().await;
+    /// `/health` is a quorum read over v2, which would crash a member on 3.6, even one that has not answered or is no
+    /// endpoint. So it is only for a server that cannot be asked over gRPC, such as etcd 2.3 or one behind an HTTP proxy.
+    async fn server_with_v2_proves_quorum(&self, target: &Target, id: ClusterId) -> bool {
+        if let Ok(channel) = self.sender().connect_grpc(target, Sharing::OneTask).await
+            && let Some(has_quorum) = self.caller.cluster.probe.has_quorum(channel).await
+        {
+            return has_quorum;
+        }
         let is_mixed = self.tally.lock().mixed_cluster(id).is_some();
         !is_mixed && self.sender().is_healthy_over_http(target).await
-    }
-
-    async fn wait_for_releases(&self) {
-        for ticks_waited in 0..TICKS_FOR_RELEASE {
-            let all_heard = pin!(self.all_heard.notified());
-            if self.tally.lock().silent == 0 {
-                return;
-            }
-            if ticks_waited >= TICKS_AFTER_DECISION && self.tally.lock().open_releases == 0 {
-                return;
-            }
-            first(all_heard, pin!(clock::sleep(TICK))).await;
-        }
     }
 
     /// Returns None without an answer.

@@ -267,12 +267,13 @@ fn a_stray_member_on_3_6_does_not_hide_the_v2_store_of_a_member_that_is_no_endpo
     }
 }
 
-/// The client follows the stray member, because the cluster is down at its first call.
-fn client_of_stray_member(cluster: &EtcdCluster, stray: &EtcdServer) -> Client {
+/// The client follows the stray member, because the cluster is down at its first call. Its endpoints are the stray member
+/// and two of the cluster.
+fn client_of_stray_member(cluster: &EtcdCluster, members: [usize; 2], stray: &EtcdServer) -> Client {
     for member in cluster.members() {
         member.kill();
     }
-    let endpoints = [stray.endpoint(), cluster[0].endpoint(), cluster[2].endpoint()];
+    let endpoints = [stray.endpoint(), cluster[members[0]].endpoint(), cluster[members[1]].endpoint()];
     let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
     client.set("/k", "v").expect("a set at the stray member");
     for member in &cluster.members()[..2] {
@@ -292,9 +293,12 @@ fn a_member_on_3_6_is_also_spared_by_the_review_that_finds_its_cluster() {
     }
     let cluster = start_cluster_with_v2_beside_3_6();
     let stray = EtcdServer::start();
-    let client = client_of_stray_member(&cluster, &stray);
-    wait_until("the client has left the stray member", || client.get("/k").is_err());
-    wait_for_quorum(&cluster[2]);
+    // The second client never hears from the member on 3.6.
+    for members in [[0, 2], [0, 1]] {
+        let client = client_of_stray_member(&cluster, members, &stray);
+        wait_until("the client has left the stray member", || client.get("/k").is_err());
+        wait_for_quorum(&cluster[2]);
+    }
 }
 
 #[test]
@@ -304,7 +308,7 @@ fn a_member_on_3_6_is_also_spared_by_the_write_that_finds_its_cluster() {
     }
     let cluster = start_cluster_with_v2_beside_3_6();
     let stray = EtcdServer::start();
-    let client = client_of_stray_member(&cluster, &stray);
+    let client = client_of_stray_member(&cluster, [0, 2], &stray);
     stray.kill();
     client.set("/k", "v").expect_err("no write over v2");
     wait_for_quorum(&cluster[2]);
