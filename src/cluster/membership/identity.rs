@@ -65,7 +65,7 @@ struct State {
     mixed: Option<MixedCluster>,
     /// The endpoints that have given no sign of v2, and so are not asked about it before a `/health`.
     without_v2: Vec<Arc<Origin>>,
-    /// The servers that have told their id over v2, and whose endpoint has not refused v2 since.
+    /// The servers that have told their id over v2, and whose endpoint has not refused a call over v2 since.
     with_v2: Vec<ServerId>,
     /// The first id that any server has reported.
     first_id: Option<ClusterId>,
@@ -221,7 +221,7 @@ impl Identity {
     pub(super) fn on_id_at(&self, endpoint: &Arc<Origin>, id: ClusterId) {
         let mut state = self.state.lock();
         let first_id = *state.first_id.get_or_insert(id);
-        if id != first_id {
+        if id != first_id || self.id().is_some_and(|own| own != id) {
             state.has_met_several_clusters = true;
         }
         // The mixed cluster may have been rebuilt at the same addresses.

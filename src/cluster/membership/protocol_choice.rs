@@ -4,11 +4,11 @@
 //! serves both, v2 is chosen, because an operator enables it for the data stored there. If none serves v2 and one
 //! serves v3, that is chosen, unless another member holds a v2 store. It is also chosen if an endpoint is too new for v2.
 //!
-//! A refusal may come from another cluster than the client ends up with. So v3 is never chosen while an endpoint is known
-//! to serve a v2 store that may hold the application's keys.
+//! If the endpoints belong to several clusters, a refusal may come from another one than the client ends up with. Then
+//! all endpoints are asked again, and v3 is not chosen while one is known to serve a v2 store that may be the client's.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::protocol::FIRST_WITHOUT_V2;
 use crate::cluster::attempt::Failed;
@@ -53,20 +53,25 @@ impl Caller {
             return Failed::NotSent(error);
         }
         self.connect_ahead(endpoint, *budget);
-        let (error, is_served_elsewhere) = join(diagnosis, self.is_v2_served_beside(endpoint, endpoints, budget)).await;
+        let others = endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint));
+        let (error, other_with_v2) = join(diagnosis, self.ask_for_v2(others, budget.deadline)).await;
         if error.status() != Status::ApiNotServed {
             return Failed::NotSent(error);
         }
         self.cluster.identity.on_v2_refused(endpoint.origin());
-        if is_served_elsewhere || self.endpoint_with_v2().is_some() {
+        if other_with_v2.is_some() || self.known_endpoint_with_v2().is_some() {
             return Failed::NotSent(error);
         }
         Failed::Final(error)
     }
 
-    /// One that a sync has removed no longer counts.
-    fn endpoint_with_v2(&self) -> Option<Arc<Origin>> {
-        self.cluster.identity.endpoints_with_v2().into_iter().find(|endpoint| self.cluster.has_endpoint(endpoint))
+    /// Within one cluster, a refusal is newer than what a vote has heard. An endpoint that a sync has removed does not count.
+    fn known_endpoint_with_v2(&self) -> Option<Arc<Origin>> {
+        let identity = &self.cluster.identity;
+        if !identity.has_met_several_clusters() {
+            return None;
+        }
+        identity.endpoints_with_v2().into_iter().find(|endpoint| self.cluster.has_endpoint(endpoint))
     }
 
     /// Fails if the vote has found a member that v2 would crash. Its cluster has no v2 keys, so an undecided client can
@@ -82,14 +87,23 @@ impl Caller {
         self.cluster.require_own_id(endpoint.origin(), id).map_err(Failed::NotSent)
     }
 
-    async fn is_v2_served_beside(&self, endpoint: &Endpoint, endpoints: &Endpoints, budget: &Budget) -> bool {
+    /// Returns the first of these endpoints that answers over v2.
+    async fn ask_for_v2(
+        &self,
+        endpoints: impl Iterator<Item = &Arc<Endpoint>>,
+        deadline: Option<Instant>,
+    ) -> Option<Arc<Origin>> {
         let mut timeout = MAX_WAIT_FOR_ENDPOINT;
-        if let Some(deadline) = budget.deadline {
+        if let Some(deadline) = deadline {
             timeout = timeout.min(deadline.saturating_duration_since(clock::read()) / 4);
         }
-        let others = endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint));
-        let asking = others.map(|other| self.cluster.probe.require_v2(self, other, timeout)).collect();
-        matches!(clock::timeout(timeout, first_success(asking)).await, Ok(Ok(())))
+        let mut asking = Vec::new();
+        for endpoint in endpoints {
+            asking.push(async move {
+                self.cluster.probe.require_v2(self, endpoint, timeout).await.map(|()| endpoint.origin().clone())
+            });
+        }
+        clock::timeout(timeout, first_success(asking)).await.ok()?.ok()
     }
 
     /// Decides the protocol from the result of a first call over v2, whose `error` is None after a success. Returns
@@ -128,29 +142,40 @@ impl Caller {
         }
         let round_trip = clock::since(began);
         self.restore_health(not_served);
-        self.refuse_endpoint_with_v2(not_served)?;
+        self.refuse_known_endpoint_with_v2(not_served)?;
         if self.is_own_cluster_too_new_for_v2(was_v2_removed) {
             return Ok(self.take_v3(not_served));
         }
         let asking = async {
+            if self.cluster.identity.has_met_several_clusters() {
+                self.refuse_late_endpoint_with_v2(not_served).await?;
+            }
             let mut seen = protocol.second_store.lock().await;
             if protocol.get() == Protocol::Auto {
                 self.refuse_second_store(&mut seen, not_served, round_trip).await?;
                 // The vote may have heard of one meanwhile.
-                self.refuse_endpoint_with_v2(not_served)?;
+                self.refuse_known_endpoint_with_v2(not_served)?;
             }
             Ok(self.take_v3(not_served))
         };
         unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
     }
 
-    fn refuse_endpoint_with_v2(&self, not_served: &Error) -> Result<()> {
-        let identity = &self.cluster.identity;
-        let Some(endpoint) = self.endpoint_with_v2() else { return Ok(()) };
-        if identity.has_met_several_clusters() && !identity.is_settled() {
-            return Err(v2_in_another_cluster(not_served, &endpoint));
+    fn refuse_known_endpoint_with_v2(&self, not_served: &Error) -> Result<()> {
+        let Some(endpoint) = self.known_endpoint_with_v2() else { return Ok(()) };
+        if self.cluster.identity.is_settled() {
+            return Err(v2_in_own_cluster(not_served, &endpoint));
         }
-        Err(v2_in_own_cluster(not_served, &endpoint))
+        Err(v2_in_another_cluster(not_served, &endpoint))
+    }
+
+    /// The server that has just answered over v3 may have been silent when it was asked for v2.
+    async fn refuse_late_endpoint_with_v2(&self, not_served: &Error) -> Result<()> {
+        let endpoints = self.cluster.ring.current();
+        match self.ask_for_v2(endpoints.list().iter(), self.deadline(clock::read())).await {
+            Some(endpoint) => Err(v2_in_own_cluster(not_served, &endpoint)),
+            None => Ok(()),
+        }
     }
 
     /// Such a cluster has no v2 keys. `was_v2_removed` is what the server that refused v2 has said about itself.
@@ -236,8 +261,8 @@ fn v2_in_another_cluster(not_served: &Error, endpoint: &Origin) -> Error {
 
 fn v2_in_own_cluster(not_served: &Error, endpoint: &Origin) -> Error {
     let text = format!(
-        "{}; but {endpoint} has answered over v2, and v3 has other keys; repeat the call, or choose the API with \
-         «etcd_config_set_protocol»",
+        "{}; but {endpoint} has answered over v2, and v3 has other keys; repeat the call, remove the endpoints that are no \
+         members any more, or choose the API with «etcd_config_set_protocol»",
         not_served.message()
     );
     not_served.with_message(text).with_finding(Some(Finding::SecondStore))

@@ -7,6 +7,8 @@ use std::sync::{Arc, OnceLock};
 use std::task::Poll;
 use std::time::Duration;
 
+use tokio::sync::Notify;
+
 use super::identity::{Knowledge, ServerId};
 use super::protocol::FIRST_WITHOUT_V2;
 use super::tally::Tally;
@@ -27,7 +29,7 @@ use crate::net::grpc::channel::{Channel, Sharing};
 use crate::net::message::Target;
 use crate::net::pool::Pool;
 use crate::rt::clock;
-use crate::rt::future::{join, join_all};
+use crate::rt::future::{first, join, join_all};
 use crate::rt::resources::Resources;
 
 /// Time is counted in ticks. A task on a lane stands still between calls, and such a pause counts as one, however long.
@@ -38,6 +40,8 @@ const TICKS_IN_DOUBT: u32 = 15;
 const TICKS_IN_AGREEMENT: u32 = 3;
 /// They have so many if only their releases are still of interest.
 const TICKS_AFTER_DECISION: u32 = 1;
+/// A proof of a quorum waits at most so many for the release of a server that has refused v2.
+const TICKS_FOR_RELEASE: u32 = 8;
 pub const PATIENCE_IN_AGREEMENT: Duration = TICK.saturating_mul(TICKS_IN_AGREEMENT);
 /// The limit for the size of an answer. A list of members is far smaller.
 const MAX_RESPONSE: usize = 1 << 20;
@@ -56,6 +60,8 @@ pub struct Vote {
     known: Knowledge,
     asking: Asking,
     tally: Mutex<Tally>,
+    /// Notified when every server has answered or failed.
+    all_heard: Notify,
 }
 
 impl Vote {
@@ -66,7 +72,7 @@ impl Vote {
         // New connections, because an old one may be silent, and the calls that wait may hold all permits of their
         // pool.
         let caller = Caller::new(cluster, Arc::new(Pool::for_lane(Arc::default())), None);
-        Vote { caller, endpoints, known, asking, tally: Mutex::new(tally) }
+        Vote { caller, endpoints, known, asking, tally: Mutex::new(tally), all_heard: Notify::new() }
     }
 
     pub async fn run(self) {
@@ -169,6 +175,9 @@ impl Vote {
         let tally = &self.tally;
         let mut answer = self.ask_for_id(target).await;
         tally.lock().silent -= 1;
+        if tally.lock().silent == 0 {
+            self.all_heard.notify_waiters();
+        }
         let Answer { id, channel, is_too_new_for_v2 } = loop {
             if let Some(answer) = answer {
                 break answer;
@@ -221,8 +230,28 @@ impl Vote {
         {
             return has_quorum;
         }
-        let is_mixed = self.tally.lock().mixed_cluster(id).is_some();
+        self.proves_quorum_by_health(target, id).await
+    }
+
+    /// The others first get time to answer. One that is too new for v2 proves the quorum itself, over gRPC.
+    async fn proves_quorum_by_health(&self, target: &Target, id: ClusterId) -> bool {
+        self.wait_for_releases().await;
+        let was_mixed = self.caller.cluster.identity.mixed_cluster_of(&target.origin) == Some(id);
+        let is_mixed = was_mixed || self.tally.lock().mixed_cluster(id).is_some();
         !is_mixed && self.sender().is_healthy_over_http(target).await
+    }
+
+    async fn wait_for_releases(&self) {
+        for ticks_waited in 0..TICKS_FOR_RELEASE {
+            let all_heard = pin!(self.all_heard.notified());
+            if self.tally.lock().silent == 0 {
+                return;
+            }
+            if ticks_waited >= TICKS_AFTER_DECISION && self.tally.lock().open_releases == 0 {
+                return;
+            }
+            first(all_heard, pin!(clock::sleep(TICK))).await;
+        }
     }
 
     /// Returns None without an answer.

@@ -226,14 +226,15 @@ fn start_cluster_with_v2_at_one_member() -> EtcdCluster {
 }
 
 #[test]
-fn an_endpoint_that_has_served_v2_keeps_a_client_from_v3_until_it_refuses_v2() {
-    if skips_without(&VERSIONS[..1]) {
+fn beside_a_stray_member_an_endpoint_that_has_served_v2_rules_out_v3_until_it_refuses_v2() {
+    if skips_without(&VERSIONS[..2]) {
         return;
     }
     let cluster = start_cluster_with_v2_at_one_member();
     let with_v2 = Relay::to(cluster[2].endpoint());
-    let endpoints = [with_v2.endpoint(), cluster[0].endpoint()];
-    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+    let stray = EtcdServer::builder().version("3.6").start();
+    let endpoints = [with_v2.endpoint(), cluster[0].endpoint(), stray.endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[2]);
     with_v2.break_next("POST /v2/keys", Fault::CutResponse(0));
     client.create_in_order("/queue", "lost", None).expect_err("no response");
     cluster[2].kill();
@@ -245,6 +246,39 @@ fn an_endpoint_that_has_served_v2_keeps_a_client_from_v3_until_it_refuses_v2() {
     wait_for_quorum(&cluster[2]);
     client.set("/k", "v").expect("no member serves v2");
     assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+}
+
+#[test]
+fn a_member_that_has_served_v2_and_is_gone_does_not_keep_a_client_from_v3() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let cluster = start_cluster_with_v2_at_one_member();
+    let endpoints = cluster.endpoints();
+    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[2]);
+    assert_eq!(client.health(None), Ok(true));
+    cluster[2].kill();
+    wait_for_quorum(&cluster[0]);
+    client.set("/k", "v").expect("no member serves v2");
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+}
+
+#[test]
+fn a_stray_member_does_not_hide_the_v2_store_of_an_endpoint_that_has_failed_once() {
+    if skips_without(&VERSIONS[1..2]) {
+        return;
+    }
+    let own = EtcdServer::builder().enable_v2(true).start();
+    let id = Client::of(&own.endpoint()).set("/leader", "one").expect("a set over v2").cluster_id;
+    let id = u64::from_str_radix(&id, 16).expect("an id");
+    let stray = EtcdServer::builder().version("3.6").start();
+    let relay = Relay::to(own.endpoint());
+    let endpoints = [stray.endpoint(), relay.endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints).cluster_id(id), &endpoints[0]);
+    relay.break_next("GET /v2/members", Fault::CutResponse(0));
+    let failure = client.create("/leader", "two").expect_err("there is a leader");
+    assert!(failure.message.contains("has answered over v2"), "{failure:?}");
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_AUTO);
 }
 
 #[test]
