@@ -33,6 +33,8 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_long_handshake_hides_a_silent_connection,
+    a_lost_response_has_a_read_between_two_writes,
     one_call_meets_ten_idle_connections_that_were_reset,
     an_update_that_only_reads_waits_for_the_commit_of_others: "combined updates",
     an_update_that_is_too_late_for_its_chain_commits_alone: "combined updates",

@@ -39,6 +39,10 @@ const _: () = assert!(MAX_SILENCE.as_millis() < MIN_RETRY_TIME.as_millis());
 /// A call that gives up after a round trip and this much silence retires the connection.
 const MAX_SILENCE_AT_CANCEL: Duration = Duration::from_millis(20);
 
+/// A longer handshake has waited for a frozen member or a stopped process. Taken as the round trip, it would hide the
+/// silence of a dead connection for as long.
+const MAX_FIRST_ROUND_TRIP: Duration = Duration::from_secs(1);
+
 /// One slow response raises the estimate of the round trip by this much, beyond doubling it.
 const ROUND_TRIP_STEP: Duration = Duration::from_millis(10);
 
@@ -162,8 +166,11 @@ impl Channel {
             Poll::Ready(Ok::<(), ConnectionError>(()))
         })
         .await?;
-        let (now, mut state) = (clock::read(), self.lock());
-        (state.used_at, state.heard_at, state.round_trip) = (now, now, now.saturating_duration_since(started));
+        let now = clock::read();
+        let mut state = self.lock();
+        state.used_at = now;
+        state.heard_at = now;
+        state.round_trip = now.saturating_duration_since(started).min(MAX_FIRST_ROUND_TRIP);
         Ok(())
     }
 

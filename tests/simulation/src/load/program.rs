@@ -199,6 +199,8 @@ impl Program {
                     self.judge().except(Exception::UpdateWasOutrun);
                 } else if is_failure && message.contains("others have written in that directory") {
                     self.judge().except(Exception::DirectoryWasBusy);
+                } else if is_failure && message.contains("half changed by the transaction") {
+                    self.judge().except(Exception::NoRevisionShowsTheRead);
                 } else if message.contains("token of a former cluster") && self.may_have_missed_replacement() {
                     self.judge().except(Exception::TokenWasHeld);
                 } else if is_failure && !is_excused && self.has_stayed(calm) {

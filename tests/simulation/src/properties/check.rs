@@ -123,4 +123,6 @@ pub enum Exception {
     UpdateWasOutrun,
     /// The change of a directory's TTL has lost to writers inside it. The checker of shared keys requires that there were some.
     DirectoryWasBusy,
+    /// The response to a transaction was lost, and it has read a range between two of its own writes to that range.
+    NoRevisionShowsTheRead,
 }
