@@ -59,7 +59,9 @@ impl Caller {
             return Failed::NotSent(error);
         }
         self.cluster.identity.on_v2_refused(endpoint.origin());
-        if other_with_v2.is_some() || self.known_endpoint_with_v2().is_some() {
+        // Until the choice is settled, such an endpoint may be another cluster's, which gets no requests.
+        let has_own_with_v2 = self.cluster.identity.is_settled() && self.known_endpoint_with_v2().is_some();
+        if other_with_v2.is_some() || has_own_with_v2 {
             return Failed::NotSent(error);
         }
         Failed::Final(error)
