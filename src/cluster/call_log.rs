@@ -54,6 +54,8 @@ struct Visit {
     /// When it failed, if that was for a reason which can pass at any moment.
     failed_at: Option<Instant>,
     was_returned_to: bool,
+    /// When it refused the connection, if that is how it failed last.
+    refused_at: Option<Instant>,
     error: Option<Error>,
 }
 
@@ -112,6 +114,7 @@ impl CallLog {
             addresses_tried: 1,
             failed_at: None,
             was_returned_to: false,
+            refused_at: None,
             error: None,
         });
         NextAttempt { number: VisitNumber(self.visits.len().saturating_sub(1)), endpoint, progress }
@@ -150,6 +153,19 @@ impl CallLog {
             visit.failed_at.is_some_and(|failed_at| clock::since(failed_at) >= MIN_RETRY_TIME)
         };
         let number = self.visits.iter().position(is_due)?;
+        self.return_to(number)
+    }
+
+    /// Registers an attempt at an endpoint that refused the connection a while ago, however often it has.
+    pub fn begin_return_after_refusal(&mut self) -> Option<NextAttempt> {
+        let is_due = |visit: &Visit| {
+            visit.running.is_empty() && visit.refused_at.is_some_and(|at| clock::since(at) >= MIN_RETRY_TIME)
+        };
+        let number = self.visits.iter().position(is_due)?;
+        self.return_to(number)
+    }
+
+    fn return_to(&mut self, number: usize) -> Option<NextAttempt> {
         let visit = self.visits.get_mut(number)?;
         visit.started = clock::now();
         visit.was_returned_to = true;
@@ -190,6 +206,16 @@ impl CallLog {
     /// How many endpoints qualify for `begin_resend`.
     pub fn resendable_count(&self) -> usize {
         self.visits.iter().filter(|visit| visit.can_resend()).count()
+    }
+
+    /// How many endpoints qualify for either kind of return, now or after a while.
+    pub fn returnable_count(&self) -> usize {
+        self.visits.iter().filter(|visit| visit.is_returnable()).count()
+    }
+
+    /// Whether a write that must not be sent twice is under way.
+    pub fn has_sent_one_shot(&self) -> bool {
+        !self.effect.may_resend() && self.visits.iter().any(Visit::is_sent)
     }
 
     /// Records the end of an attempt. If it sent a write more than once, the outcome of the earlier copy is unknown.
@@ -238,6 +264,8 @@ impl CallLog {
                 Cause::Unreachable if visit.waited() < MIN_RETRY_TIME => Some(clock::now()),
                 _ => None,
             };
+            let is_refused = error.finding() == Some(Finding::ConnectionRefused);
+            visit.refused_at = is_refused.then(clock::now);
             // The first attempt may have been applied, however the second one failed.
             let before = visit.error.as_ref().map_or(Outcome::NotApplied, Error::outcome);
             visit.error = Some(with_configured_url(error, &visit.endpoint).with_outcome(outcome.max(before)));
@@ -361,6 +389,11 @@ impl Visit {
 
     fn may_return(&self) -> bool {
         self.running.is_empty() && !self.was_returned_to
+    }
+
+    fn is_returnable(&self) -> bool {
+        let has_refused = self.running.is_empty() && self.refused_at.is_some();
+        has_refused || (self.may_return() && self.failed_at.is_some())
     }
 
     fn has_passed_header_timeout(&self) -> bool {

@@ -133,9 +133,36 @@ impl<'a> Failover<'a> {
         let needed = self.limits.header_timeout.unwrap_or_default().saturating_add(MIN_RETRY_TIME);
         let affords_timeout =
             self.limits.deadline.is_none_or(|deadline| deadline.saturating_duration_since(clock::now()) >= needed);
-        let next = self.call_log.begin_return(affords_timeout)?;
+        let mut next = self.call_log.begin_return(affords_timeout);
+        if next.is_none() && self.may_return_beside_pending() {
+            next = self.call_log.begin_return_after_refusal();
+        }
+        let next = next?;
         reach(Branch::CallGoesBack);
         Some(self.with_share(next))
+    }
+
+    /// In a rolling restart, the pending request may be lost while the other members come back. A call without a deadline
+    /// can wait for etcd to report that.
+    fn may_return_beside_pending(&self) -> bool {
+        let has_pending = self.call_log.running().next().is_some();
+        has_pending && self.limits.deadline.is_some() && !self.call_log.has_sent_one_shot()
+    }
+
+    /// How many failed endpoints the call can still go back to while it waits for the pending ones.
+    fn returns_left(&self) -> usize {
+        if self.may_return_beside_pending() { self.call_log.returnable_count() } else { 0 }
+    }
+
+    /// When a call that has nothing else to try goes back to one of those.
+    fn return_at(&self) -> Option<Instant> {
+        let returns = self.returns_left();
+        if returns == 0 {
+            return None;
+        }
+        let now = clock::now();
+        let share_end = self.end_of_fair_share(now, returns.saturating_add(1), false)?;
+        Some(share_end.max(now + MIN_RETRY_TIME))
     }
 
     fn with_share(&mut self, next: NextAttempt) -> NextAttempt {
@@ -175,7 +202,8 @@ impl<'a> Failover<'a> {
         }
         let next = self.call_log.begin_resend(from)?;
         reach(Branch::CallIsResentToSlowMember);
-        self.start_share(next.number, clock::now(), self.call_log.resendable_count().saturating_add(1), false);
+        let shares = self.call_log.resendable_count() + self.returns_left() + 1;
+        self.start_share(next.number, clock::now(), shares, false);
         Some(next)
     }
 
@@ -251,7 +279,7 @@ impl<'a> Failover<'a> {
     fn after_failure(&mut self, number: VisitNumber) -> Option<NextAttempt> {
         if self.newest != Some(number) && self.call_log.running().next().is_some() {
             // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
-            self.share_end = self.share_end.or(self.recheck_at());
+            self.share_end = self.share_end.or(self.recheck_at()).or(self.return_at());
             return None;
         }
         self.newest = None;
@@ -260,14 +288,17 @@ impl<'a> Failover<'a> {
         if let Some(next) = self.next_attempt() {
             return Some(next);
         }
-        if is_alone && let Some(next) = self.go_back() {
+        let has_only_returns_left = self.call_log.resendable_count() == 0 && self.may_return_beside_pending();
+        if (is_alone || has_only_returns_left)
+            && let Some(next) = self.go_back()
+        {
             return Some(next);
         }
         // An attempt at another address may still run, and is left in turn if it stays silent.
         self.newest = self.call_log.running().find(|running| *running == number);
         // The pending endpoints get more time before the request is resent to them.
         self.share_end = match self.call_log.resendable_count() {
-            0 => None,
+            0 => self.return_at(),
             count => self.end_of_fair_share(clock::now(), count.saturating_add(1), false),
         };
         None
@@ -303,6 +334,9 @@ impl<'a> Failover<'a> {
                 && let Some(second) = self.resend(newest)
             {
                 return OnTimeout::Start(second);
+            }
+            if self.returns_left() > 0 {
+                return self.go_back_or_wait();
             }
             return OnTimeout::Wait;
         }
@@ -350,6 +384,7 @@ impl<'a> Failover<'a> {
         if !self.call_log.effect().may_resend() {
             return match slow {
                 Some(slow) => self.on_one_shot_share_expired(slow),
+                None if self.may_return_beside_pending() => self.go_back_or_wait(),
                 None => self.check_alive_if_no_deadline(),
             };
         }
@@ -357,7 +392,17 @@ impl<'a> Failover<'a> {
             reach(Branch::CallIsHedged);
             return OnTimeout::Start(next);
         }
+        self.share_end = self.return_at();
         self.check_alive_if_no_deadline()
+    }
+
+    fn go_back_or_wait(&mut self) -> OnTimeout {
+        if let Some(next) = self.go_back() {
+            reach(Branch::UnsentWriteMovesOn);
+            return OnTimeout::Start(next);
+        }
+        self.share_end = self.return_at();
+        OnTimeout::Wait
     }
 
     /// A write that must not be sent twice is offered to another endpoint only while it is unsent. The slow attempt
@@ -372,7 +417,7 @@ impl<'a> Failover<'a> {
             return OnTimeout::Start(next);
         }
         // The connect timeout or the deadline ends the wait, but a write that is sent meanwhile needs its checks.
-        self.share_end = self.recheck_at();
+        self.share_end = self.recheck_at().or(self.return_at());
         self.newest = Some(slow);
         OnTimeout::Wait
     }

@@ -1,11 +1,14 @@
 //! A member that keeps a read waiting: when another one is asked as well, and whose answer counts.
 
+use std::time::Duration;
+
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, Get};
 use etcd_test_simulation::etcd::Treatment::*;
-use etcd_test_simulation::machine::now;
+use etcd_test_simulation::machine::{self, Process, now};
 use etcd_test_simulation::network::{Condition, Host};
+use etcd_test_simulation::world::{Setup, World, simulate};
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -101,4 +104,79 @@ fn an_outage_ends_with_a_cluster_error_although_header_timeouts_earn_another_try
             assert_eq!(asked_for(world, Read).len(), tries, "{deadline_ms}");
         });
     }
+}
+
+/// Members 1 to 3 are the endpoints. Two of them can be down while the cluster keeps its leader.
+fn on_five_members(test: impl FnOnce(&World) + 'static) {
+    simulate(Setup { members: 5, ..Setup::default() }, |world| {
+        write(world, "v");
+        test(world);
+    });
+}
+
+fn restart_at(world: &World, member: usize, at: Duration) {
+    let etcd = world.etcd.clone();
+    Process::WORLD.spawn(async move {
+        machine::sleep_until(at).await;
+        etcd.start_again(member);
+    });
+}
+
+// In a rolling restart, a member that stops waits for the requests that it has lost, while the others come back.
+#[test]
+fn a_call_whose_request_is_lost_goes_back_to_a_member_that_has_refused_it() {
+    for members in [[1, 2, 3], [2, 1, 3], [2, 3, 1]] {
+        for back_at in [1500, 2500, 3500, 4000] {
+            on_five_members(move |world| {
+                let client = client_of(world, &members);
+                client.kv().get("k").expect("a first call");
+                treat(world, |member, _| if member == 1 { Ignore } else { Serve });
+                Outage::Down.strike(world, 2);
+                Outage::Down.strike(world, 3);
+                restart_at(world, 3, ms(back_at));
+                let result = get(&client, 5000);
+                assert!(result.is_ok(), "{members:?}, back at {back_at} ms: {result:?}");
+            });
+        }
+    }
+}
+
+#[test]
+fn a_write_that_cannot_be_sent_to_a_frozen_member_goes_back_to_one_that_has_refused_it() {
+    for members in [[1, 2], [2, 1]] {
+        on_five_members(move |world| {
+            let client = familiar_client_of(world, &members);
+            Outage::Frozen.strike(world, 1);
+            Outage::Down.strike(world, 2);
+            restart_at(world, 2, ms(3000));
+            let result = update(&client, &Context::with_timeout_ms(5000));
+            assert!(result.is_ok(), "{members:?}: {result:?}");
+            assert_eq!(asked_for(world, Write).len(), 1);
+        });
+    }
+}
+
+// The set opens a connection to the first member, over which a second copy could leave at once.
+#[test]
+fn a_write_that_was_sent_late_does_not_go_back_to_another_member() {
+    on_five_members(|world| {
+        let client = familiar_client_of(world, &[1, 2, 3]);
+        treat_at(world, &[2], Write, Ignore);
+        Outage::Frozen.strike(world, 1);
+        Outage::Frozen.strike(world, 2);
+        Outage::Down.strike(world, 3);
+        let creating = client.create_async_with(Some(&Context::with_timeout_ms(6000)), "/new", "v");
+        sleep_until(ms(2500));
+        world.etcd.kill(1);
+        world.etcd.process(1).resume();
+        sleep_until(ms(4100));
+        world.etcd.start_again(1);
+        client.set_async("/other", "v").finish().expect("the first member is back");
+        world.etcd.forget_requests();
+        world.etcd.process(2).resume();
+
+        let failure = creating.failure();
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{failure:?}");
+        assert_eq!(asked_for(world, Write), [(ms(4100), 2)]);
+    });
 }
