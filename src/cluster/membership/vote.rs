@@ -29,7 +29,7 @@ use crate::net::grpc::channel::{Channel, Sharing};
 use crate::net::message::Target;
 use crate::net::pool::Pool;
 use crate::rt::clock;
-use crate::rt::future::{first, join, join_all};
+use crate::rt::future::{First, first, join, join_all};
 use crate::rt::resources::Resources;
 
 /// Time is counted in ticks. A task on a lane stands still between calls, and such a pause counts as one, however long.
@@ -42,6 +42,8 @@ const TICKS_IN_AGREEMENT: u32 = 3;
 const TICKS_AFTER_DECISION: u32 = 1;
 /// A proof of a quorum waits at most so many for the release of a server that has refused v2.
 const TICKS_FOR_RELEASE: u32 = 8;
+/// A server that has answered over v2 has so many to answer over gRPC, which a proxy may hold for ever.
+const TICKS_FOR_GRPC: u32 = 8;
 pub const PATIENCE_IN_AGREEMENT: Duration = TICK.saturating_mul(TICKS_IN_AGREEMENT);
 /// The limit for the size of an answer. A list of members is far smaller.
 const MAX_RESPONSE: usize = 1 << 20;
@@ -225,17 +227,31 @@ impl Vote {
     /// `/health` is a quorum read over v2, which would crash a member on 3.6, even one that has not answered or is no
     /// endpoint. So it is only for a server that cannot be asked over gRPC, such as etcd 2.3 or one behind an HTTP proxy.
     async fn server_with_v2_proves_quorum(&self, target: &Target, id: ClusterId) -> bool {
-        if let Ok(channel) = self.sender().connect_grpc(target, Sharing::OneTask).await
+        let connected = first(pin!(self.connect_to_member(target)), pin!(sleep_for_ticks(TICKS_FOR_GRPC))).await;
+        let First::Left(channel) = connected else {
+            // The others have had their time meanwhile.
+            return self.proves_quorum_by_health(target, id).await;
+        };
+        if let Some(channel) = channel
             && let Some(has_quorum) = self.caller.cluster.probe.has_quorum(channel).await
         {
             return has_quorum;
         }
+        self.wait_for_releases().await;
         self.proves_quorum_by_health(target, id).await
     }
 
-    /// The others first get time to answer. One that is too new for v2 proves the quorum itself, over gRPC.
+    /// Returns None if gRPC ends at a proxy. The question for the id shows that, because it needs no quorum.
+    async fn connect_to_member(&self, target: &Target) -> Option<Arc<Channel>> {
+        let channel = self.sender().connect_grpc(target, Sharing::OneTask).await.ok()?;
+        match self.caller.cluster.probe.send_grpc(channel.clone()).await {
+            Ok(Reported::NotYet) | Err(_) => None,
+            Ok(_) => Some(channel),
+        }
+    }
+
+    /// The others must have had time to answer. One that is too new for v2 proves the quorum itself, over gRPC.
     async fn proves_quorum_by_health(&self, target: &Target, id: ClusterId) -> bool {
-        self.wait_for_releases().await;
         let was_mixed = self.caller.cluster.identity.mixed_cluster_of(&target.origin) == Some(id);
         let is_mixed = was_mixed || self.tally.lock().mixed_cluster(id).is_some();
         !is_mixed && self.sender().is_healthy_over_http(target).await
@@ -305,5 +321,11 @@ impl Vote {
             Ok(Reported::NotYet) | Err(_) => None,
             Ok(reported) => Some(Answer { id: reported.id(), channel: Some(channel), is_too_new_for_v2: false }),
         }
+    }
+}
+
+async fn sleep_for_ticks(ticks: u32) {
+    for _ in 0..ticks {
+        clock::sleep(TICK).await;
     }
 }

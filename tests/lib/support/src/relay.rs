@@ -46,6 +46,8 @@ pub enum Mode {
     StallBodies,
     /// HTTP/1.1 connections close between calls, as with a short keep-alive timeout. Those of watches stay.
     CloseIdle,
+    /// HTTP/1.1 passes. An HTTP/2 connection stays open, and gets no answer.
+    HoldHttp2,
     /// Bytes pass after once to twice the delay, and at this rate, in each direction of each connection.
     Slow { delay: Duration, bytes_per_second: u32 },
 }
@@ -292,6 +294,9 @@ impl Shared {
         let mut buffer = [0; BUFFER_SIZE];
         while let Ok(count @ 1..) = client.read(&mut buffer) {
             let bytes = &buffer[..count];
+            if self.mode() == Mode::HoldHttp2 && bytes.starts_with(b"PRI * HTTP/2.0") {
+                connection.is_forgotten.store(true, SeqCst);
+            }
             let is_watch = find(bytes, "wait=true").is_some();
             *locked(&connection.activity) = if is_watch { Activity::Watching } else { Activity::Calling };
             locked(&self.recording).chunks.push(Chunk { connection: number, backend, bytes: bytes.into() });
