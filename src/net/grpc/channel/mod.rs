@@ -39,8 +39,8 @@ const _: () = assert!(MAX_SILENCE.as_millis() < MIN_RETRY_TIME.as_millis());
 /// A call that gives up after a round trip and this much silence retires the connection.
 const MAX_SILENCE_AT_CANCEL: Duration = Duration::from_millis(20);
 
-/// A longer handshake has waited for a frozen member or a stopped process. Taken as the round trip, it would hide the
-/// silence of a dead connection for as long.
+/// A longer handshake has probably waited for a frozen member or a stopped process. Taken as the round trip, it would hide
+/// the silence of a dead connection for as long. On a link that is really slower, the first response raises the estimate.
 const MAX_FIRST_ROUND_TRIP: Duration = Duration::from_secs(1);
 
 /// One slow response raises the estimate of the round trip by this much, beyond doubling it.
