@@ -187,13 +187,13 @@ impl Probe for MemberProbe {
         self.v2_keys.offer(path);
     }
 
-    fn require_v2<'a>(
+    fn serves_v2<'a>(
         &'a self,
         caller: &'a Caller,
         endpoint: &'a Endpoint,
         timeout: Duration,
-    ) -> BoxFuture<'a, Result<(), ()>> {
-        Box::pin(v2::not_served::require_v2(caller.sender(), endpoint, timeout))
+    ) -> BoxFuture<'a, Option<bool>> {
+        Box::pin(v2::not_served::serves_v2(caller.sender(), endpoint, timeout))
     }
 
     fn require_v3<'a>(&'a self, caller: &'a Caller, needs_release: bool) -> BoxFuture<'a, Result<()>> {

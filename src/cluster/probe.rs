@@ -54,13 +54,13 @@ pub trait Probe: ClusterIdQuery + Send {
     /// Returns the error that says so if the endpoint is a member's peer port.
     fn find_peer_port<'a>(&'a self, caller: &'a Caller, endpoint: &'a Endpoint) -> BoxFuture<'a, Option<Error>>;
 
-    /// Succeeds on any response, except that of a server without the v2 API.
-    fn require_v2<'a>(
+    /// Any response counts, except that of a server without the v2 API. Returns None without one.
+    fn serves_v2<'a>(
         &'a self,
         caller: &'a Caller,
         endpoint: &'a Endpoint,
         timeout: Duration,
-    ) -> BoxFuture<'a, Result<(), ()>>;
+    ) -> BoxFuture<'a, Option<bool>>;
 
     /// Succeeds if an endpoint serves v3. With `needs_release`, it also asks for that one's release, and records it.
     fn require_v3<'a>(&'a self, caller: &'a Caller, needs_release: bool) -> BoxFuture<'a, Result<()>>;

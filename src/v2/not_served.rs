@@ -67,19 +67,16 @@ pub fn major_and_minor(version: &str) -> Option<(u32, u32)> {
     Some((parts.next()?.ok()?, parts.next()?.ok()?))
 }
 
-/// Succeeds on any response, except that of a server without the API.
-pub async fn require_v2(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) -> Result<(), ()> {
+/// Any response counts, except that of a server without the API. Returns None without one.
+pub async fn serves_v2(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) -> Option<bool> {
     let request = members::list_request();
     let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
     let limit = Some(timeout);
     let budget = Budget { header_timeout: limit, connect_timeout: limit, may_resend: true, ..Budget::default() };
     // Separate progress: this request does not affect the call's outcome.
     let progress = Progress::default();
-    let response = sender.send(&request, &target, &budget, &progress).await;
-    match response {
-        Ok(response) if !is_not_served(&response) && !is_grpc_only(&response) => Ok(()),
-        _ => Err(()),
-    }
+    let response = sender.send(&request, &target, &budget, &progress).await.ok()?;
+    Some(!is_not_served(&response) && !is_grpc_only(&response))
 }
 
 /// The path at which a peer port lists the members. Client ports do not serve it.

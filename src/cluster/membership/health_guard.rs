@@ -44,7 +44,7 @@ impl Caller {
         if identity.id().is_some_and(|own| own != served_cluster) {
             return Ok(());
         }
-        self.require_v2_is_safe(request.endpoint)
+        self.cluster.require_v2_is_safe(request.endpoint.origin()).map_err(Failed::Final)
     }
 
     /// The cluster whose v2 API the server serves. A proxy may drop this question and pass on `/health`, so silence

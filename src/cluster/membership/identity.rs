@@ -8,7 +8,7 @@
 //!   its cluster only when no endpoint answers with its id. An unsettled one asks again from time to time.
 //! - The first write is *guarded* until it has been sent, or the choice has settled on the cluster of the first read.
 //!
-//! All of it begins anew when the application replaces the endpoints. So does what the votes have found out about v2.
+//! All of it begins anew when the application replaces the endpoints. So does `v2_knowledge.rs`, which shares the lock.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::Notify;
 
+use super::v2_knowledge::V2Knowledge;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::mutex::Mutex;
 use crate::net::cluster_id::{ClusterId, SharedClusterId};
@@ -39,7 +40,7 @@ pub struct Identity {
     is_settled: AtomicBool,
     /// Until the first write at these endpoints, or until the choice settles on the cluster of the first read.
     is_first_write_guarded: AtomicBool,
-    state: Mutex<State>,
+    pub(super) state: Mutex<State>,
     /// Notified when a vote has ended, and when the cluster, the endpoints or the credentials have changed.
     pub changed: Notify,
 }
@@ -53,20 +54,13 @@ pub enum Stage {
     Bound,
 }
 
-struct State {
+pub(super) struct State {
     stage: Stage,
     /// The cluster that answered the first read of keys. A probe does not count.
     read_from: Option<ClusterId>,
     /// The cluster that the client has left for one that has no majority of the servers.
     former: Option<ClusterId>,
-    /// An endpoint of the client's cluster that v2 would crash.
-    too_new_for_v2: Option<Arc<Origin>>,
-    /// The latest that a vote has found, whether or not it is the client's.
-    mixed: Option<MixedCluster>,
-    /// The endpoints that have given no sign of v2, and so are not asked about it before a `/health`.
-    without_v2: Vec<Arc<Origin>>,
-    /// The servers that have told their id over v2, and whose endpoint has not refused a call over v2 since.
-    with_v2: Vec<ServerId>,
+    pub v2: V2Knowledge,
     /// The first id that any server has reported.
     first_id: Option<ClusterId>,
     has_met_several_clusters: bool,
@@ -89,10 +83,7 @@ impl State {
             stage: Stage::New,
             read_from: None,
             former: None,
-            too_new_for_v2: None,
-            mixed: None,
-            without_v2: Vec::new(),
-            with_v2: Vec::new(),
+            v2: V2Knowledge::default(),
             first_id: None,
             has_met_several_clusters: false,
             round: 0,
@@ -105,7 +96,7 @@ impl State {
         }
     }
 
-    fn is_void(&self, vote: &Knowledge) -> bool {
+    pub fn is_void(&self, vote: &Knowledge) -> bool {
         vote.round != self.round || vote.review_round.is_some_and(|round| round != self.review_round)
     }
 }
@@ -120,14 +111,6 @@ pub struct Knowledge {
     pub former: Option<ClusterId>,
     pub has_voted: bool,
     pub is_settled: bool,
-}
-
-/// A cluster in which some members serve v2, and another would crash at it.
-pub struct MixedCluster {
-    pub id: ClusterId,
-    pub too_new_for_v2: Arc<Origin>,
-    /// All that have answered with that id.
-    pub endpoints: Vec<Arc<Origin>>,
 }
 
 /// What a vote has decided.
@@ -197,23 +180,6 @@ impl Identity {
         self.state.lock().concluded
     }
 
-    /// An endpoint of the client's cluster that v2 would crash. Any mixed cluster counts while the client has no id.
-    pub(super) fn too_new_for_v2(&self) -> Option<Arc<Origin>> {
-        let state = self.state.lock();
-        if let Some(mixed) = &state.mixed
-            && self.id().is_none_or(|own| own == mixed.id)
-        {
-            return Some(mixed.too_new_for_v2.clone());
-        }
-        state.too_new_for_v2.clone()
-    }
-
-    pub(super) fn mixed_cluster_of(&self, endpoint: &Arc<Origin>) -> Option<ClusterId> {
-        let state = self.state.lock();
-        let mixed = state.mixed.as_ref()?;
-        mixed.endpoints.contains(endpoint).then_some(mixed.id)
-    }
-
     pub(super) fn has_met_several_clusters(&self) -> bool {
         self.state.lock().has_met_several_clusters
     }
@@ -224,64 +190,7 @@ impl Identity {
         if id != first_id || self.id().is_some_and(|own| own != id) {
             state.has_met_several_clusters = true;
         }
-        // The mixed cluster may have been rebuilt at the same addresses.
-        if let Some(mixed) = &mut state.mixed
-            && mixed.id != id
-        {
-            mixed.endpoints.retain(|other| other != endpoint);
-        }
-    }
-
-    /// A vote tells this while it is still running, because a call with a near deadline does not wait for its end.
-    pub(super) fn on_mixed_cluster(&self, vote: &Knowledge, mixed: MixedCluster) {
-        let mut state = self.state.lock();
-        if state.is_void(vote) {
-            return;
-        }
-        if state.mixed.is_none() {
-            // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
-            state.without_v2.clear();
-        }
-        state.mixed = Some(mixed);
-    }
-
-    pub(super) fn is_without_v2(&self, endpoint: &Arc<Origin>) -> bool {
-        self.state.lock().without_v2.contains(endpoint)
-    }
-
-    pub(super) fn on_no_sign_of_v2(&self, endpoint: &Arc<Origin>) {
-        let mut state = self.state.lock();
-        if !state.without_v2.contains(endpoint) {
-            state.without_v2.push(endpoint.clone());
-        }
-    }
-
-    /// The endpoints whose v2 store may hold the application's keys. Until the choice is settled, the client can still move
-    /// to any cluster. One with a member that is too new for v2 has no such keys.
-    pub(super) fn endpoints_with_v2(&self) -> Vec<Arc<Origin>> {
-        let state = self.state.lock();
-        let mut endpoints = Vec::new();
-        for (endpoint, id) in &state.with_v2 {
-            let is_own = self.id() == Some(*id);
-            let is_mixed = state.mixed.as_ref().is_some_and(|mixed| mixed.id == *id);
-            let is_too_new = is_mixed || (is_own && state.too_new_for_v2.is_some());
-            if !is_too_new && (is_own || !self.is_settled()) {
-                endpoints.push(endpoint.clone());
-            }
-        }
-        endpoints
-    }
-
-    pub(super) fn on_v2_served(&self, endpoint: &Arc<Origin>, id: ClusterId) {
-        let server = (endpoint.clone(), id);
-        let mut state = self.state.lock();
-        if !state.with_v2.contains(&server) {
-            state.with_v2.push(server);
-        }
-    }
-
-    pub(super) fn on_v2_refused(&self, endpoint: &Arc<Origin>) {
-        self.state.lock().with_v2.retain(|(other, _)| other != endpoint);
+        state.v2.on_id_at(endpoint, id);
     }
 
     pub(super) fn on_read(&self, from: ClusterId) {
@@ -390,13 +299,7 @@ impl Identity {
             }
             self.id.set(chosen);
         }
-        if state.too_new_for_v2.is_none() && decision.too_new_for_v2.is_some() {
-            // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
-            state.without_v2 = decision.without_v2.clone();
-        }
-        if left.is_some() || decision.too_new_for_v2.is_some() {
-            state.too_new_for_v2 = decision.too_new_for_v2.clone();
-        }
+        state.v2.on_decision(decision, left.is_some());
         let is_settled = decision.is_settled || (left.is_none() && self.is_settled());
         if left.is_some() || is_settled {
             let former = state.former.or(decision.missing);

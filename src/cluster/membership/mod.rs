@@ -12,7 +12,7 @@
 //! **The protocol** is the one that the application has set, or else v2 if an endpoint serves it, or else v3.
 //! `protocol_choice.rs` decides that at the first call, and `protocol.rs` keeps it. Before it takes v3 on an etcd that
 //! could serve v2, `second_store.rs` asks the other members. The vote rules v2 out if it meets a member that v2 would crash,
-//! and `health_guard.rs` extends that to `/health`.
+//! and `health_guard.rs` extends that to `/health`. `v2_knowledge.rs` keeps what is known of each endpoint.
 //!
 //! **The releases** decide which requests are safe, because every member applies a write. `releases.rs` keeps what each
 //! server has reported, and `release_survey.rs` asks those that no call goes to.
@@ -30,4 +30,5 @@ pub mod releases;
 pub mod requests;
 mod second_store;
 mod tally;
+mod v2_knowledge;
 mod vote;

@@ -76,20 +76,13 @@ impl Caller {
         identity.endpoints_with_v2().into_iter().find(|endpoint| self.cluster.has_endpoint(endpoint))
     }
 
-    /// Fails if the vote has found a member that v2 would crash. Its cluster has no v2 keys, so an undecided client can
-    /// then choose v3.
-    pub(super) fn require_v2_is_safe(&self, endpoint: &Endpoint) -> Result<(), Failed> {
-        let Some(member) = self.cluster.identity.too_new_for_v2() else { return Ok(()) };
-        Err(Failed::Final(would_crash(endpoint.url(), &member)))
-    }
-
     /// Keeps a request from crashing a member of another cluster. The connection's check would not, because reads skip it.
     pub(super) fn require_no_other_mixed_cluster(&self, endpoint: &Endpoint) -> Result<(), Failed> {
         let Some(id) = self.cluster.identity.mixed_cluster_of(endpoint.origin()) else { return Ok(()) };
         self.cluster.require_own_id(endpoint.origin(), id).map_err(Failed::NotSent)
     }
 
-    /// Returns the first of these endpoints that answers over v2.
+    /// Returns the first of these endpoints that answers over v2, and records the refusals until then.
     async fn ask_for_v2(
         &self,
         endpoints: impl Iterator<Item = &Arc<Endpoint>>,
@@ -102,7 +95,12 @@ impl Caller {
         let mut asking = Vec::new();
         for endpoint in endpoints {
             asking.push(async move {
-                self.cluster.probe.require_v2(self, endpoint, timeout).await.map(|()| endpoint.origin().clone())
+                match self.cluster.probe.serves_v2(self, endpoint, timeout).await {
+                    Some(true) => return Ok(endpoint.origin().clone()),
+                    Some(false) => self.cluster.identity.on_v2_refused(endpoint.origin()),
+                    None => {}
+                }
+                Err(())
             });
         }
         clock::timeout(timeout, first_success(asking)).await.ok()?.ok()
@@ -144,6 +142,10 @@ impl Caller {
         }
         let round_trip = clock::since(began);
         self.restore_health(not_served);
+        if self.known_endpoint_with_v2().is_some() {
+            let asking = Box::pin(self.ask_known_endpoints_for_v2());
+            unless_interrupted(self.context.as_ref(), &self.cluster.closed, asking).await?;
+        }
         self.refuse_known_endpoint_with_v2(not_served)?;
         if self.is_own_cluster_too_new_for_v2(was_v2_removed) {
             return Ok(self.take_v3(not_served));
@@ -161,6 +163,14 @@ impl Caller {
             Ok(self.take_v3(not_served))
         };
         unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
+    }
+
+    /// They may have lost v2. No call would notice that at an endpoint of another cluster.
+    async fn ask_known_endpoints_for_v2(&self) {
+        let known = self.cluster.identity.endpoints_with_v2();
+        let endpoints = self.cluster.ring.current();
+        let to_ask = endpoints.list().iter().filter(|endpoint| known.contains(endpoint.origin()));
+        self.ask_for_v2(to_ask, self.deadline(clock::read())).await;
     }
 
     fn refuse_known_endpoint_with_v2(&self, not_served: &Error) -> Result<()> {
@@ -220,6 +230,7 @@ impl Caller {
     }
 }
 
+/// Such a cluster has no v2 keys, so this error lets an undecided client choose v3.
 pub(super) fn would_crash(url: &str, member: &Origin) -> Error {
     let text = format!(
         "the v2 API of {url} is not used, because a write or a quorum read there would crash {member}, which is etcd 3.6 or \

@@ -99,7 +99,7 @@ impl Caller {
         }
         if request.asking == Asking::OverHttp && request.kind.is_applied_by_every_member() {
             self.require_no_other_mixed_cluster(request.endpoint)?;
-            self.require_v2_is_safe(request.endpoint)?;
+            self.cluster.require_v2_is_safe(request.endpoint.origin()).map_err(Failed::Final)?;
         }
         if request.kind == RequestKind::Health {
             boxed_cold(|| self.require_health_is_safe(request)).await?;
@@ -126,7 +126,7 @@ impl Caller {
         }
         let would_choose_v2 = request.asking == Asking::OverHttp && cluster.protocol.get() == Protocol::Auto;
         if would_choose_v2 && request.kind.is_plain_read() && reported().is_some() {
-            self.require_v2_is_safe(request.endpoint)?;
+            self.cluster.require_v2_is_safe(request.endpoint.origin()).map_err(Failed::Final)?;
         }
         if request.kind == RequestKind::Write {
             cluster.identity.end_guard();

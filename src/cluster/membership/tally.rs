@@ -3,7 +3,8 @@
 
 use std::sync::Arc;
 
-use super::identity::{Decision, Knowledge, MixedCluster, ServerId};
+use super::identity::{Decision, Knowledge, ServerId};
+use super::v2_knowledge::MixedCluster;
 use crate::net::cluster_id::ClusterId;
 use crate::net::url::Origin;
 

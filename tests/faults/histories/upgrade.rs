@@ -6,7 +6,7 @@ use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get, Response, Watch};
 use etcd_test_support::etcd_program::skips_without;
-use etcd_test_support::relay::Fault;
+use etcd_test_support::relay::{Fault, Mode};
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, Relay, wait_until};
 
 use crate::faults::Progress;
@@ -249,6 +249,30 @@ fn beside_a_stray_member_an_endpoint_that_has_served_v2_rules_out_v3_until_it_re
 }
 
 #[test]
+fn in_a_tie_an_endpoint_that_has_served_v2_rules_out_v3_only_until_it_loses_v2() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let own = EtcdServer::builder().version("3.6").start();
+    let other = EtcdServer::builder().version("3.5").enable_v2(false).start();
+    other.start_again_with(&["--enable-v2=true"]);
+    wait_for_quorum(&other);
+    let relay = Relay::to(other.endpoint());
+    relay.block();
+    let endpoints = [own.endpoint(), relay.endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
+    client.kv().put("k", "v").expect("a put at the only server in reach");
+    relay.route_to(other.endpoint());
+    let failure = client.set("/k", "v").expect_err("a tie");
+    assert!(failure.message.contains("serves v2, and the endpoints belong to different clusters"), "{failure:?}");
+
+    other.start_again();
+    wait_for_quorum(&other);
+    client.set("/k", "v").expect("no server serves v2");
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+}
+
+#[test]
 fn a_member_that_has_served_v2_and_is_gone_does_not_keep_a_client_from_v3() {
     if skips_without(&VERSIONS[..2]) {
         return;
@@ -333,6 +357,26 @@ fn a_member_on_3_6_is_also_spared_by_the_review_that_finds_its_cluster() {
         wait_until("the client has left the stray member", || client.get("/k").is_err());
         wait_for_quorum(&cluster[2]);
     }
+}
+
+#[test]
+fn a_client_leaves_a_stray_member_although_a_proxy_gives_grpc_no_answer() {
+    let cluster = EtcdCluster::start(3);
+    let stray = EtcdServer::start();
+    let proxies = [Relay::to(cluster[0].endpoint()), Relay::to(cluster[1].endpoint())];
+    for proxy in &proxies {
+        proxy.set_mode(Mode::HoldHttp2);
+        proxy.block();
+    }
+    let endpoints = [stray.endpoint(), proxies[0].endpoint(), proxies[1].endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
+    client.set("/k", "v").expect("a set at the stray member");
+
+    proxies[0].route_to(cluster[0].endpoint());
+    proxies[1].route_to(cluster[1].endpoint());
+    wait_until("the client has left the stray member", || {
+        client.get("/k").is_err_and(|failure| failure.api_code == 100)
+    });
 }
 
 #[test]
