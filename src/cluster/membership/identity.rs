@@ -125,6 +125,8 @@ pub struct Decision {
     pub too_new_for_v2: Option<Arc<Origin>>,
     /// The endpoints that need no question about v2 before a `/health`.
     pub without_v2: Vec<Arc<Origin>>,
+    /// The endpoints with v2 that were asked over gRPC in vain.
+    pub silent_over_grpc: Vec<Arc<Origin>>,
 }
 
 impl Identity {

@@ -35,6 +35,8 @@ pub struct Tally {
     pub open_releases: usize,
     /// The servers that a write over v2 would crash.
     pub too_new_for_v2: Vec<ServerId>,
+    /// The endpoints that have answered over v2, and not yet over gRPC, where they are to prove their quorum.
+    pub silent_over_grpc: Vec<Arc<Origin>>,
 }
 
 impl Tally {
@@ -104,6 +106,7 @@ impl Tally {
             has_answers: self.has_answers,
             too_new_for_v2: too_new.map(|(origin, _)| origin.clone()),
             without_v2: self.without_v2(),
+            silent_over_grpc: self.silent_over_grpc.clone(),
         }
     }
 
@@ -184,6 +187,7 @@ mod tests {
             serving_v2: Vec::new(),
             open_releases: 0,
             too_new_for_v2: Vec::new(),
+            silent_over_grpc: Vec::new(),
         }
     }
 

@@ -17,6 +17,8 @@ pub struct V2Knowledge {
     without_v2: Vec<Arc<Origin>>,
     /// The servers that have told their id over v2, and whose endpoint has not refused v2 since.
     with_v2: Vec<ServerId>,
+    /// The endpoints with v2 that the last vote has asked over gRPC in vain.
+    silent_over_grpc: Vec<Arc<Origin>>,
 }
 
 /// A cluster in which some members serve v2, and another would crash at it.
@@ -38,6 +40,7 @@ impl V2Knowledge {
     }
 
     pub fn on_decision(&mut self, decision: &Decision, has_left_cluster: bool) {
+        self.silent_over_grpc = decision.silent_over_grpc.clone();
         if self.too_new_for_v2.is_none() && decision.too_new_for_v2.is_some() {
             // From now on a mistake crashes a member, so an endpoint that was only silent is asked again.
             self.without_v2 = decision.without_v2.clone();
@@ -77,6 +80,10 @@ impl Identity {
             state.v2.without_v2.clear();
         }
         state.v2.mixed = Some(mixed);
+    }
+
+    pub(super) fn was_silent_over_grpc(&self, endpoint: &Arc<Origin>) -> bool {
+        self.state.lock().v2.silent_over_grpc.contains(endpoint)
     }
 
     pub(super) fn is_without_v2(&self, endpoint: &Arc<Origin>) -> bool {

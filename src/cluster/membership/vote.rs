@@ -42,7 +42,7 @@ const TICKS_IN_AGREEMENT: u32 = 3;
 const TICKS_AFTER_DECISION: u32 = 1;
 /// A proof of a quorum waits at most so many for the release of a server that has refused v2.
 const TICKS_FOR_RELEASE: u32 = 8;
-/// A server that has answered over v2 has so many to answer over gRPC, which a proxy may hold for ever.
+/// A server with v2 that has given the last vote no answer over gRPC has so many for it in this one.
 const TICKS_FOR_GRPC: u32 = 8;
 pub const PATIENCE_IN_AGREEMENT: Duration = TICK.saturating_mul(TICKS_IN_AGREEMENT);
 /// The limit for the size of an answer. A list of members is far smaller.
@@ -227,8 +227,8 @@ impl Vote {
     /// `/health` is a quorum read over v2, which would crash a member on 3.6, even one that has not answered or is no
     /// endpoint. So it is only for a server that cannot be asked over gRPC, such as etcd 2.3 or one behind an HTTP proxy.
     async fn server_with_v2_proves_quorum(&self, target: &Target, id: ClusterId) -> bool {
-        let connected = first(pin!(self.connect_to_member(target)), pin!(sleep_for_ticks(TICKS_FOR_GRPC))).await;
-        let First::Left(channel) = connected else {
+        let connecting = pin!(self.connect_to_member(target));
+        let First::Left(channel) = first(connecting, pin!(self.give_up_grpc(target))).await else {
             // The others have had their time meanwhile.
             return self.proves_quorum_by_health(target, id).await;
         };
@@ -241,12 +241,24 @@ impl Vote {
         self.proves_quorum_by_health(target, id).await
     }
 
-    /// Returns None if gRPC ends at a proxy. The question for the id shows that, because it needs no quorum.
+    /// Waits until gRPC reaches the member, and returns None if the connection fails. It asks for the id, which needs no quorum.
     async fn connect_to_member(&self, target: &Target) -> Option<Arc<Channel>> {
+        self.tally.lock().silent_over_grpc.push(target.origin.clone());
         let channel = self.sender().connect_grpc(target, Sharing::OneTask).await.ok()?;
-        match self.caller.cluster.probe.send_grpc(channel.clone()).await {
-            Ok(Reported::NotYet) | Err(_) => None,
-            Ok(_) => Some(channel),
+        while self.caller.cluster.probe.send_grpc(channel.clone()).await.ok()? == Reported::NotYet {
+            clock::sleep(MIN_RETRY_TIME).await;
+        }
+        self.tally.lock().silent_over_grpc.retain(|endpoint| *endpoint != target.origin);
+        Some(channel)
+    }
+
+    /// A member may pause once, but a proxy that holds gRPC does so each time. So this completes only in a second vote.
+    async fn give_up_grpc(&self, target: &Target) {
+        if !self.caller.cluster.identity.was_silent_over_grpc(&target.origin) {
+            return std::future::pending().await;
+        }
+        for _ in 0..TICKS_FOR_GRPC {
+            clock::sleep(TICK).await;
         }
     }
 
@@ -321,11 +333,5 @@ impl Vote {
             Ok(Reported::NotYet) | Err(_) => None,
             Ok(reported) => Some(Answer { id: reported.id(), channel: Some(channel), is_too_new_for_v2: false }),
         }
-    }
-}
-
-async fn sleep_for_ticks(ticks: u32) {
-    for _ in 0..ticks {
-        clock::sleep(TICK).await;
     }
 }

@@ -6,7 +6,7 @@ use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get, Response, Watch};
 use etcd_test_support::etcd_program::skips_without;
-use etcd_test_support::relay::{Fault, Mode};
+use etcd_test_support::relay::{Fault, HTTP2_PREFACE, Mode};
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, Relay, wait_until};
 
 use crate::faults::Progress;
@@ -377,6 +377,27 @@ fn a_client_leaves_a_stray_member_although_a_proxy_gives_grpc_no_answer() {
     wait_until("the client has left the stray member", || {
         client.get("/k").is_err_and(|failure| failure.api_code == 100)
     });
+}
+
+#[test]
+fn a_member_on_3_6_is_also_spared_by_a_review_that_meets_one_silent_grpc_connection() {
+    if skips_without(&VERSIONS[..2]) {
+        return;
+    }
+    let cluster = start_cluster_with_v2_beside_3_6();
+    let stray = EtcdServer::start();
+    let relay = Relay::to(cluster[0].endpoint());
+    relay.block();
+    let endpoints = [stray.endpoint(), relay.endpoint()];
+    let client = Client::starting_at_first(|| Config::new(&endpoints).protocol(ETCD_PROTOCOL_V2), &endpoints[0]);
+    client.set("/k", "v").expect("a set at the stray member");
+
+    relay.break_next(HTTP2_PREFACE, Fault::HoldConnection);
+    relay.route_to(cluster[0].endpoint());
+    let count = |text: &str| String::from_utf8_lossy(&relay.sent()).matches(text).count();
+    wait_until("a second review has begun", || client.get("/k").is_ok() && count(HTTP2_PREFACE) >= 2);
+    assert_eq!(count("GET /health"), 0);
+    wait_for_quorum(&cluster[2]);
 }
 
 #[test]

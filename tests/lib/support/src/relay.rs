@@ -22,6 +22,9 @@ const BUFFER_SIZE: usize = 64 << 10;
 /// What [`Mode::Slow`] passes at once.
 const PACKET_SIZE: usize = 1400;
 
+/// The first line that a client sends on an HTTP/2 connection.
+pub const HTTP2_PREFACE: &str = "PRI * HTTP/2.0";
+
 /// What happens to the request that [`Relay::break_next`] waits for.
 #[derive(Debug)]
 pub enum Fault {
@@ -33,6 +36,8 @@ pub enum Fault {
     Delay(Gate),
     /// The request passes, but no response on any connection does until [`Relay::cut`].
     LoseResponses,
+    /// Its connection stays open, and nothing passes on it any more.
+    HoldConnection,
 }
 
 /// How the relay treats all connections.
@@ -294,7 +299,7 @@ impl Shared {
         let mut buffer = [0; BUFFER_SIZE];
         while let Ok(count @ 1..) = client.read(&mut buffer) {
             let bytes = &buffer[..count];
-            if self.mode() == Mode::HoldHttp2 && bytes.starts_with(b"PRI * HTTP/2.0") {
+            if self.mode() == Mode::HoldHttp2 && bytes.starts_with(HTTP2_PREFACE.as_bytes()) {
                 connection.is_forgotten.store(true, SeqCst);
             }
             let is_watch = find(bytes, "wait=true").is_some();
@@ -315,6 +320,7 @@ impl Shared {
                     return server.write_all(bytes).expect("the backend reads");
                 }
                 Some(Fault::LoseResponses) => self.loses_responses.store(true, SeqCst),
+                Some(Fault::HoldConnection) => connection.is_forgotten.store(true, SeqCst),
                 Some(Fault::CutRequest(_)) | None => {}
             }
             self.send_paced(connection, server, bytes);
