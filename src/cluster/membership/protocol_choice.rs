@@ -10,6 +10,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::first_vote::half_until;
+use super::identity::Stage;
 use super::protocol::FIRST_WITHOUT_V2;
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::unless_interrupted;
@@ -22,7 +24,7 @@ use crate::cluster::selection::Endpoints;
 use crate::common::error::{Effect, Error, Finding, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::net::cluster_check::OwnCluster;
+use crate::net::cluster_check::{Asking, OwnCluster};
 use crate::net::deadline::Budget;
 use crate::net::url::Origin;
 use crate::rt::clock;
@@ -58,7 +60,7 @@ impl Caller {
         if error.status() != Status::ApiNotServed {
             return Failed::NotSent(error);
         }
-        self.cluster.identity.on_v2_refused(endpoint.origin());
+        self.cluster.identity.on_v2_refused(endpoint);
         // Until the choice is settled, such an endpoint may be another cluster's, which gets no requests.
         let has_own_with_v2 = self.cluster.identity.is_settled() && self.known_endpoint_with_v2().is_some();
         if other_with_v2.is_some() || has_own_with_v2 {
@@ -97,7 +99,7 @@ impl Caller {
             asking.push(async move {
                 match self.cluster.probe.serves_v2(self, endpoint, timeout).await {
                     Some(true) => return Ok(endpoint.origin().clone()),
-                    Some(false) => self.cluster.identity.on_v2_refused(endpoint.origin()),
+                    Some(false) => self.cluster.identity.on_v2_refused(endpoint),
                     None => {}
                 }
                 Err(())
@@ -142,6 +144,12 @@ impl Caller {
         }
         let round_trip = clock::since(began);
         self.restore_health(not_served);
+        if self.may_have_missed_address_with_v2() {
+            let patience = half_until(self.deadline(clock::read()));
+            let voting =
+                Box::pin(async { _ = clock::timeout(patience, self.cluster.vote(None, Asking::OverHttp)).await });
+            unless_interrupted(self.context.as_ref(), &self.cluster.closed, voting).await?;
+        }
         if self.known_endpoint_with_v2().is_some() {
             let asking = Box::pin(self.ask_known_endpoints_for_v2());
             unless_interrupted(self.context.as_ref(), &self.cluster.closed, asking).await?;
@@ -163,6 +171,13 @@ impl Caller {
             Ok(self.take_v3(not_served))
         };
         unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
+    }
+
+    /// A client whose vote has found no majority may be with a stray member. Only a vote asks every address of a name.
+    fn may_have_missed_address_with_v2(&self) -> bool {
+        let identity = &self.cluster.identity;
+        let is_in_doubt = identity.stage() > Stage::New && !identity.is_settled();
+        is_in_doubt && self.cluster.ring.current().list().iter().any(|endpoint| endpoint.address_count() > 1)
     }
 
     /// They may have lost v2. No call would notice that at an endpoint of another cluster.
