@@ -8,11 +8,12 @@ mod receipts;
 mod stray_member;
 mod updates;
 
-/// These wait for minutes, or start many clients.
+/// These wait for minutes, start many clients, or need root.
 #[path = "."]
 mod long {
     mod balance;
     mod crowds;
     mod idle_streams;
     mod restarts;
+    mod several_addresses;
 }

@@ -1,5 +1,8 @@
 //! A Python process with the package on the installed library. `interpreter.py` has the functions that its code can use.
 
+use std::path::Path;
+use std::process::Command;
+
 use etcd_test_deployments::dialogue::Dialogue;
 use etcd_test_deployments::installed;
 use etcd_test_deployments::servers::PASSWORD;
@@ -12,16 +15,22 @@ pub struct Python(Dialogue);
 impl Python {
     /// The code finds these in the variable `endpoints`.
     pub fn with(endpoints: &[String]) -> Self {
-        Self::start(endpoints, None)
+        Self::start(command_without_settings("python3"), endpoints, None)
+    }
+
+    /// Sees this file as `/etc/hosts`, which needs root.
+    pub fn with_hosts(endpoints: &[String], hosts: &Path) -> Self {
+        let mut command = command_without_settings("unshare");
+        command.args(["--mount", "sh", "-c", r#"mount --bind "$0" /etc/hosts && exec python3 "$@""#]).arg(hosts);
+        Self::start(command, endpoints, None)
     }
 
     /// Runs on the client's machine, with the endpoints of all members.
     pub fn inside(lab: &Laboratory) -> Self {
-        Self::start(&lab.endpoints(), Some(lab))
+        Self::start(command_without_settings("python3"), &lab.endpoints(), Some(lab))
     }
 
-    fn start(endpoints: &[String], lab: Option<&Laboratory>) -> Self {
-        let mut command = command_without_settings("python3");
+    fn start(mut command: Command, endpoints: &[String], lab: Option<&Laboratory>) -> Self {
         command.arg("-B").arg(repository().join("tests/faults/deployments/availability/interpreter.py"));
         command.arg(PASSWORD).args(endpoints);
         command
