@@ -154,14 +154,14 @@ impl<'a> Failover<'a> {
         if self.may_return_beside_pending() { self.call_log.returnable_count() } else { 0 }
     }
 
-    /// When a call that has nothing else to try goes back to one of those.
-    fn return_at(&self) -> Option<Instant> {
-        let returns = self.returns_left();
-        if returns == 0 {
+    /// When a call with a deadline, whose pending attempts have had their shares, looks for another endpoint again.
+    fn look_again_at(&self) -> Option<Instant> {
+        let others = self.choices() + self.call_log.returnable_count();
+        if others == 0 || self.limits.deadline.is_none() {
             return None;
         }
         let now = clock::now();
-        let share_end = self.end_of_fair_share(now, returns.saturating_add(1), false)?;
+        let share_end = self.end_of_fair_share(now, others + 1, false)?;
         Some(share_end.max(now + MIN_RETRY_TIME))
     }
 
@@ -279,7 +279,7 @@ impl<'a> Failover<'a> {
     fn after_failure(&mut self, number: VisitNumber) -> Option<NextAttempt> {
         if self.newest != Some(number) && self.call_log.running().next().is_some() {
             // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
-            self.share_end = self.share_end.or(self.recheck_at()).or(self.return_at());
+            self.share_end = self.share_end.or(self.recheck_at()).or(self.look_again_at());
             return None;
         }
         self.newest = None;
@@ -298,7 +298,7 @@ impl<'a> Failover<'a> {
         self.newest = self.call_log.running().find(|running| *running == number);
         // The pending endpoints get more time before the request is resent to them.
         self.share_end = match self.call_log.resendable_count() {
-            0 => self.return_at(),
+            0 => self.look_again_at(),
             count => self.end_of_fair_share(clock::now(), count.saturating_add(1), false),
         };
         None
@@ -336,7 +336,7 @@ impl<'a> Failover<'a> {
                 return OnTimeout::Start(second);
             }
             if self.returns_left() > 0 {
-                return self.go_back_or_wait();
+                return self.move_on_if_unsent();
             }
             return OnTimeout::Wait;
         }
@@ -384,7 +384,7 @@ impl<'a> Failover<'a> {
         if !self.call_log.effect().may_resend() {
             return match slow {
                 Some(slow) => self.on_one_shot_share_expired(slow),
-                None if self.may_return_beside_pending() => self.go_back_or_wait(),
+                None if self.limits.deadline.is_some() => self.move_on_if_unsent(),
                 None => self.check_alive_if_no_deadline(),
             };
         }
@@ -392,16 +392,19 @@ impl<'a> Failover<'a> {
             reach(Branch::CallIsHedged);
             return OnTimeout::Start(next);
         }
-        self.share_end = self.return_at();
+        self.share_end = self.look_again_at();
         self.check_alive_if_no_deadline()
     }
 
-    fn go_back_or_wait(&mut self) -> OnTimeout {
-        if let Some(next) = self.go_back() {
+    /// A write that takes several requests is unsent again when etcd has refused one.
+    fn move_on_if_unsent(&mut self) -> OnTimeout {
+        if !self.call_log.has_sent_one_shot()
+            && let Some(next) = self.next_attempt().or_else(|| self.go_back())
+        {
             reach(Branch::UnsentWriteMovesOn);
             return OnTimeout::Start(next);
         }
-        self.share_end = self.return_at();
+        self.share_end = self.look_again_at();
         OnTimeout::Wait
     }
 
@@ -417,7 +420,7 @@ impl<'a> Failover<'a> {
             return OnTimeout::Start(next);
         }
         // The connect timeout or the deadline ends the wait, but a write that is sent meanwhile needs its checks.
-        self.share_end = self.recheck_at().or(self.return_at());
+        self.share_end = self.recheck_at().or(self.look_again_at());
         self.newest = Some(slow);
         OnTimeout::Wait
     }
@@ -479,8 +482,11 @@ impl<'a> Failover<'a> {
             _ => self.check_progress(number),
         };
         let Err(why) = verdict else {
-            // Wait for a live endpoint until the deadline. Without a deadline, check it again later.
-            self.share_end = self.recheck_at();
+            // With a deadline, a live endpoint needs no further share or check. Without one, it is checked again later.
+            if self.limits.deadline.is_some() {
+                self.newest = None;
+            }
+            self.share_end = self.recheck_at().or(self.look_again_at());
             return Ok(Alive::Yes);
         };
         reach(Branch::SilentMemberIsGivenUp);

@@ -33,6 +33,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_write_of_several_requests_stays_at_a_lagging_member,
     a_long_handshake_hides_a_silent_connection,
     a_lost_response_has_a_read_between_two_writes,
     one_call_meets_ten_idle_connections_that_were_reset,
