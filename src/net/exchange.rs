@@ -181,7 +181,7 @@ impl Sender<'_> {
             permit = self.permit(peer, target, budget, started).await?;
         }
         suspend_if_expired(budget.deadline).await;
-        if let Some(mut connection) = self.pool.take(&target.origin, carrier) {
+        if let Some(mut connection) = self.pool.take(target, carrier) {
             connection.hold_permit(permit);
             return Ok(connection);
         }

@@ -6,6 +6,7 @@
 //! The client's `Caretaker` does both, for the lanes too. It needs the background thread. Without that, nothing is read
 //! between calls, and a lane calls `close_expired` after its call. So a call still checks a connection before it writes.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -78,13 +79,22 @@ impl IdleHttp1 {
         caretaker.adopt(IdleHttp1 { state: Mutex::default(), caretaker: caretaker.clone() })
     }
 
-    /// Takes the most recently used connection, which is the least likely to have been closed.
-    pub fn take(&self, origin: &Arc<Origin>, carrier: Carrier) -> Option<Box<Connection>> {
+    /// Takes the most recently used connection, which is the least likely to have been closed. A request for one
+    /// `fixed_address` of a name gets only a connection that was opened for that.
+    pub fn take(
+        &self,
+        origin: &Arc<Origin>,
+        carrier: Carrier,
+        fixed_address: Option<SocketAddr>,
+    ) -> Option<Box<Connection>> {
         let mut state = self.state.lock();
         let connections = state.connections_to(origin)?;
-        let position = connections
-            .iter()
-            .rposition(|connection| connection.carrier == carrier && connection.route().is_none_or(Route::is_in_use))?;
+        let position = connections.iter().rposition(|connection| {
+            let route = connection.route();
+            connection.carrier == carrier
+                && route.is_none_or(Route::is_in_use)
+                && route.and_then(Route::fixed_address) == fixed_address
+        })?;
         Some(connections.remove(position))
     }
 
@@ -187,7 +197,7 @@ mod tests {
         let connecting = || Connection::on_hyper(stream, Carrier::Hyper);
         idle.put(&origin(), Driver::new().expect("a driver").block_on(connecting, None));
 
-        let in_use = idle.take(&origin(), Carrier::Hyper).expect("the connection");
+        let in_use = idle.take(&origin(), Carrier::Hyper, None).expect("the connection");
         assert_eq!(
             idle.tend(clock::read()),
             Some(in_use.idle_since() + IDLE_TIMEOUT),

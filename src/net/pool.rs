@@ -9,6 +9,7 @@ use super::grpc::channels::Channels;
 use super::http::carrier::Carrier;
 use super::http::connection::Connection;
 use super::idle::{self, IdleHttp1};
+use super::message::Target;
 use super::permits::{Permit, PermitShare, Permits};
 use super::url::Origin;
 use crate::rt::caretaker::Caretaker;
@@ -106,8 +107,9 @@ impl Pool {
     }
 
     /// Takes an idle HTTP/1.1 connection.
-    pub fn take(&self, origin: &Arc<Origin>, carrier: Carrier) -> Option<Box<Connection>> {
-        self.inner.http1.take(origin, carrier)
+    pub fn take(&self, target: &Target, carrier: Carrier) -> Option<Box<Connection>> {
+        let fixed_address = target.addresses.as_ref().and_then(|addresses| addresses.fixed);
+        self.inner.http1.take(&target.origin, carrier, fixed_address)
     }
 
     pub fn put(&self, origin: &Arc<Origin>, connection: Box<Connection>) {

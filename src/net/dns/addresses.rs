@@ -98,6 +98,11 @@ impl Route {
         Route { address: Some(address), ..self.clone() }
     }
 
+    /// See `Addresses::only`.
+    pub fn fixed_address(&self) -> Option<SocketAddr> {
+        self.addresses.fixed
+    }
+
     /// Makes requests go to the next address. A hundred calls that fail together move on by one. Only `Cluster::report`
     /// calls this.
     pub fn leave(&self) {
