@@ -10,8 +10,6 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::first_vote::half_until;
-use super::identity::Stage;
 use super::protocol::FIRST_WITHOUT_V2;
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::unless_interrupted;
@@ -24,7 +22,7 @@ use crate::cluster::selection::Endpoints;
 use crate::common::error::{Effect, Error, Finding, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::net::cluster_check::{Asking, OwnCluster};
+use crate::net::cluster_check::OwnCluster;
 use crate::net::deadline::Budget;
 use crate::net::url::Origin;
 use crate::rt::clock;
@@ -90,10 +88,7 @@ impl Caller {
         endpoints: impl Iterator<Item = &Arc<Endpoint>>,
         deadline: Option<Instant>,
     ) -> Option<Arc<Origin>> {
-        let mut timeout = MAX_WAIT_FOR_ENDPOINT;
-        if let Some(deadline) = deadline {
-            timeout = timeout.min(deadline.saturating_duration_since(clock::read()) / 4);
-        }
+        let timeout = patience_for_endpoint(deadline);
         let mut asking = Vec::new();
         for endpoint in endpoints {
             asking.push(async move {
@@ -145,10 +140,8 @@ impl Caller {
         let round_trip = clock::since(began);
         self.restore_health(not_served);
         if self.may_have_missed_address_with_v2() {
-            let patience = half_until(self.deadline(clock::read()));
-            let voting =
-                Box::pin(async { _ = clock::timeout(patience, self.cluster.vote(None, Asking::OverHttp)).await });
-            unless_interrupted(self.context.as_ref(), &self.cluster.closed, voting).await?;
+            let asking = Box::pin(self.ask_addresses_for_v2(patience_for_endpoint(self.deadline(clock::read()))));
+            unless_interrupted(self.context.as_ref(), &self.cluster.closed, asking).await?;
         }
         if self.known_endpoint_with_v2().is_some() {
             let asking = Box::pin(self.ask_known_endpoints_for_v2());
@@ -171,13 +164,6 @@ impl Caller {
             Ok(self.take_v3(not_served))
         };
         unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
-    }
-
-    /// A client whose vote has found no majority may be with a stray member. Only a vote asks every address of a name.
-    fn may_have_missed_address_with_v2(&self) -> bool {
-        let identity = &self.cluster.identity;
-        let is_in_doubt = identity.stage() > Stage::New && !identity.is_settled();
-        is_in_doubt && self.cluster.ring.current().list().iter().any(|endpoint| endpoint.address_count() > 1)
     }
 
     /// They may have lost v2. No call would notice that at an endpoint of another cluster.
@@ -243,6 +229,11 @@ impl Caller {
             }
         }
     }
+}
+
+fn patience_for_endpoint(deadline: Option<Instant>) -> Duration {
+    let Some(deadline) = deadline else { return MAX_WAIT_FOR_ENDPOINT };
+    MAX_WAIT_FOR_ENDPOINT.min(deadline.saturating_duration_since(clock::read()) / 4)
 }
 
 /// Such a cluster has no v2 keys, so this error lets an undecided client choose v3.

@@ -36,17 +36,29 @@ fn an_address_that_was_down_at_the_first_vote_keeps_its_v2_store_from_being_over
     let python = Python::with_hosts(&[format!("http://etcd.test:{port}")], &hosts);
     python.run(
         "
-        client = Client(endpoints)
-        client.kv.put('key', 'at the only server in reach')
+        clients = [Client(endpoints) for _ in range(16)]
+        for client in clients:
+            client.kv.put('key', 'at the only server in reach')
         ",
     );
 
     relay_to(&with_v2, TcpListener::bind(("127.0.0.3", port)).expect("the same port"));
     python.run(
         "
-        with raises(Error) as raised:
-            client.keys.set('/leader', 'me')
-        assert 'serves v2, and the endpoints belong to different clusters' in str(raised.exception), raised.exception
+        def is_tied(client):
+            with raises(Error) as raised:
+                client.keys.set('/leader', 'me')
+            return 'serves v2, and the endpoints belong to different clusters' in str(raised.exception)
+
+        # The calls go on through a review, in which the third address must not get the answer of another.
+        def stays_tied(client):
+            end = time.monotonic() + 3
+            while time.monotonic() < end:
+                assert is_tied(client)
+                time.sleep(0.1)
+
+        for staying in [background(stays_tied, client) for client in clients]:
+            staying.result()
         ",
     );
 }
