@@ -33,7 +33,7 @@ fn exchange(body: Bytes) -> (HttpResponse, Option<Box<Connection>>) {
     };
     let response = Driver::new().expect("a driver").block_on(|| sending, None);
     serving.join().expect("no panic");
-    (response, pool.take(&target, Carrier::Hyper))
+    (response, pool.take(target, Carrier::Hyper))
 }
 
 /// Idle connections are kept for a minute, and there may be many.
