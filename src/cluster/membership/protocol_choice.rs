@@ -58,13 +58,20 @@ impl Caller {
         if error.status() != Status::ApiNotServed {
             return Failed::NotSent(error);
         }
-        self.cluster.identity.on_v2_refused(endpoint);
+        self.record_refusal_of_v2(endpoint);
         // Until the choice is settled, such an endpoint may be another cluster's, which gets no requests.
         let has_own_with_v2 = self.cluster.identity.is_settled() && self.known_endpoint_with_v2().is_some();
         if other_with_v2.is_some() || has_own_with_v2 {
             return Failed::NotSent(error);
         }
         Failed::Final(error)
+    }
+
+    /// At a name with several addresses, the member that has refused does not speak for the others.
+    fn record_refusal_of_v2(&self, endpoint: &Endpoint) {
+        if endpoint.address_count() <= 1 {
+            self.cluster.identity.on_v2_refused(endpoint.origin());
+        }
     }
 
     /// Within one cluster, a refusal is newer than what a vote has heard. An endpoint that a sync has removed does not count.
@@ -94,7 +101,7 @@ impl Caller {
             asking.push(async move {
                 match self.cluster.probe.serves_v2(self, endpoint, timeout).await {
                     Some(true) => return Ok(endpoint.origin().clone()),
-                    Some(false) => self.cluster.identity.on_v2_refused(endpoint),
+                    Some(false) => self.record_refusal_of_v2(endpoint),
                     None => {}
                 }
                 Err(())

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 
 use super::identity::{Decision, Identity, Knowledge, ServerId};
-use crate::cluster::endpoint::Endpoint;
 use crate::net::cluster_id::ClusterId;
 use crate::net::url::Origin;
 
@@ -122,10 +121,7 @@ impl Identity {
         }
     }
 
-    /// At a name with several addresses, the member that has refused does not speak for the others.
-    pub(super) fn on_v2_refused(&self, endpoint: &Endpoint) {
-        if endpoint.address_count() <= 1 {
-            self.state.lock().v2.with_v2.retain(|(other, _)| other != endpoint.origin());
-        }
+    pub(super) fn on_v2_refused(&self, endpoint: &Arc<Origin>) {
+        self.state.lock().v2.with_v2.retain(|(other, _)| other != endpoint);
     }
 }
