@@ -155,7 +155,7 @@ impl<'a> Failover<'a> {
     }
 
     /// When a call with a deadline, whose pending attempts have had their shares, looks for another endpoint again.
-    fn look_again_at(&self) -> Option<Instant> {
+    fn next_hedge_at(&self) -> Option<Instant> {
         let others = self.choices() + self.call_log.returnable_count();
         if others == 0 || self.limits.deadline.is_none() {
             return None;
@@ -279,7 +279,7 @@ impl<'a> Failover<'a> {
     fn after_failure(&mut self, number: VisitNumber) -> Option<NextAttempt> {
         if self.newest != Some(number) && self.call_log.running().next().is_some() {
             // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
-            self.share_end = self.share_end.or(self.recheck_at()).or(self.look_again_at());
+            self.share_end = self.share_end.or(self.next_alive_check_at()).or(self.next_hedge_at());
             return None;
         }
         self.newest = None;
@@ -298,7 +298,7 @@ impl<'a> Failover<'a> {
         self.newest = self.call_log.running().find(|running| *running == number);
         // The pending endpoints get more time before the request is resent to them.
         self.share_end = match self.call_log.resendable_count() {
-            0 => self.look_again_at(),
+            0 => self.next_hedge_at(),
             count => self.end_of_fair_share(clock::now(), count.saturating_add(1), false),
         };
         None
@@ -392,7 +392,7 @@ impl<'a> Failover<'a> {
             reach(Branch::CallIsHedged);
             return OnTimeout::Start(next);
         }
-        self.share_end = self.look_again_at();
+        self.share_end = self.next_hedge_at();
         self.check_alive_if_no_deadline()
     }
 
@@ -404,7 +404,7 @@ impl<'a> Failover<'a> {
             reach(Branch::UnsentWriteMovesOn);
             return OnTimeout::Start(next);
         }
-        self.share_end = self.look_again_at();
+        self.share_end = self.next_hedge_at();
         OnTimeout::Wait
     }
 
@@ -420,7 +420,7 @@ impl<'a> Failover<'a> {
             return OnTimeout::Start(next);
         }
         // The connect timeout or the deadline ends the wait, but a write that is sent meanwhile needs its checks.
-        self.share_end = self.recheck_at().or(self.look_again_at());
+        self.share_end = self.next_alive_check_at().or(self.next_hedge_at());
         self.newest = Some(slow);
         OnTimeout::Wait
     }
@@ -460,7 +460,7 @@ impl<'a> Failover<'a> {
     }
 
     /// When a call without a deadline looks at its pending endpoints again.
-    fn recheck_at(&self) -> Option<Instant> {
+    fn next_alive_check_at(&self) -> Option<Instant> {
         if self.limits.deadline.is_some() {
             return None;
         }
@@ -486,7 +486,7 @@ impl<'a> Failover<'a> {
             if self.limits.deadline.is_some() {
                 self.newest = None;
             }
-            self.share_end = self.recheck_at().or(self.look_again_at());
+            self.share_end = self.next_alive_check_at().or(self.next_hedge_at());
             return Ok(Alive::Yes);
         };
         reach(Branch::SilentMemberIsGivenUp);
