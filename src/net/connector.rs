@@ -158,10 +158,10 @@ impl Connector {
 
     /// Whether the server negotiates only HTTP/2 over TLS. Some such servers refuse a handshake that offers HTTP/1.1.
     /// Go's gRPC servers accept it and then close the connection silently.
-    pub async fn speaks_only_http2(&self, origin: &Origin) -> bool {
+    pub async fn speaks_only_http2(&self, origin: &Origin, addresses: Option<&Arc<Addresses>>) -> bool {
         let negotiates = async |alpn| {
             let transport =
-                self.tunnel(origin, None, alpn, &unchanged).await.ok().filter(|opened| !opened.is_secured)?;
+                self.tunnel(origin, addresses, alpn, &unchanged).await.ok().filter(|opened| !opened.is_secured)?;
             let stream = self.tls.connect(origin, transport, alpn).await.ok()?;
             Some(stream.get_ref().1.alpn_protocol().is_some())
         };

@@ -321,7 +321,7 @@ impl<'a> HttpAttempt<'a> {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
         let is_cut_off = error.status() == Status::Io || error.finding() == Some(Finding::AlpnRejected);
         let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
-        if may_be_grpc && self.sender.connector.speaks_only_http2(&target.origin).await {
+        if may_be_grpc && self.sender.connector.speaks_only_http2(&target.origin, None).await {
             return self.not_served(ready(grpc_only_error(target)), endpoint, budget).await;
         }
         match Failed::classify(failure, self.request.effect) {

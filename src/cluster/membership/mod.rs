@@ -11,15 +11,16 @@
 //!
 //! **The protocol** is the one that the application has set, or else v2 if an endpoint serves it, or else v3.
 //! `protocol_choice.rs` decides that at the first call, and `protocol.rs` keeps it. Before it takes v3 on an etcd that
-//! could serve v2, `second_store.rs` asks the other members, and `address_survey.rs` the other addresses of a name if the
-//! cluster is in doubt. The vote rules v2 out if it meets a member that v2 would crash, and `health_guard.rs` extends
-//! that to `/health`. `v2_knowledge.rs` keeps what is known of each endpoint.
+//! could serve v2, `second_store.rs` asks the other members. Beside a stray member, `address_survey.rs` also asks the
+//! addresses of the endpoints. The vote rules v2 out if it meets a member that v2 would crash, and `health_guard.rs`
+//! extends that to `/health`. `v2_knowledge.rs` keeps what is known of each endpoint.
 //!
 //! **The releases** decide which requests are safe, because every member applies a write. `releases.rs` keeps what each
 //! server has reported, and `release_survey.rs` asks those that no call goes to.
 //!
-//! The requests for all this come from `cluster/probe.rs`.
+//! The requests for all this come from `cluster/probe.rs`, and `address_families.rs` aims them at each server of a name.
 
+mod address_families;
 mod address_survey;
 mod first_vote;
 mod health_guard;

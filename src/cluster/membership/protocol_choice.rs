@@ -59,28 +59,33 @@ impl Caller {
             return Failed::NotSent(error);
         }
         self.record_refusal_of_v2(endpoint);
-        // Until the choice is settled, such an endpoint may be another cluster's, which gets no requests.
-        let has_own_with_v2 = self.cluster.identity.is_settled() && self.known_endpoint_with_v2().is_some();
-        if other_with_v2.is_some() || has_own_with_v2 {
+        if other_with_v2.is_some() || self.has_own_endpoint_with_v2(budget.deadline).await {
             return Failed::NotSent(error);
         }
         Failed::Final(error)
     }
 
-    /// At a name with several addresses, the member that has refused does not speak for the others.
+    /// At a name with several addresses, the member that has refused does not speak for the others. `address_survey.rs`
+    /// asks them all.
     fn record_refusal_of_v2(&self, endpoint: &Endpoint) {
         if endpoint.address_count() <= 1 {
-            self.cluster.identity.on_v2_refused(endpoint.origin());
+            self.cluster.identity.on_v2_served_only_by(endpoint.origin(), &[]);
         }
     }
 
-    /// Within one cluster, a refusal is newer than what a vote has heard. An endpoint that a sync has removed does not count.
-    fn known_endpoint_with_v2(&self) -> Option<Arc<Origin>> {
-        let identity = &self.cluster.identity;
-        if !identity.has_met_several_clusters() {
-            return None;
+    /// Whether a server of the client's cluster has served v2, and does not refuse it now.
+    async fn has_own_endpoint_with_v2(&self, deadline: Option<Instant>) -> bool {
+        // Until the choice is settled, such an endpoint may be another cluster's, which gets no requests.
+        if !self.cluster.identity.is_settled() || self.known_endpoint_with_v2().is_none() {
+            return false;
         }
-        identity.endpoints_with_v2().into_iter().find(|endpoint| self.cluster.has_endpoint(endpoint))
+        Box::pin(self.survey_addresses(&self.endpoints_to_survey(), patience_for_endpoint(deadline))).await;
+        self.known_endpoint_with_v2().is_some()
+    }
+
+    /// An endpoint that a sync has removed does not count.
+    fn known_endpoint_with_v2(&self) -> Option<Arc<Origin>> {
+        self.cluster.identity.endpoints_with_v2().into_iter().find(|endpoint| self.cluster.has_endpoint(endpoint))
     }
 
     /// Keeps a request from crashing a member of another cluster. The connection's check would not, because reads skip it.
@@ -146,13 +151,11 @@ impl Caller {
         }
         let round_trip = clock::since(began);
         self.restore_health(not_served);
-        if self.may_have_missed_address_with_v2() {
-            let asking = Box::pin(self.ask_addresses_for_v2(patience_for_endpoint(self.deadline(clock::read()))));
-            unless_interrupted(self.context.as_ref(), &self.cluster.closed, asking).await?;
-        }
-        if self.known_endpoint_with_v2().is_some() {
-            let asking = Box::pin(self.ask_known_endpoints_for_v2());
-            unless_interrupted(self.context.as_ref(), &self.cluster.closed, asking).await?;
+        let to_survey = self.endpoints_to_survey();
+        if !to_survey.is_empty() {
+            let timeout = patience_for_endpoint(self.deadline(clock::read()));
+            let surveying = Box::pin(self.survey_addresses(&to_survey, timeout));
+            unless_interrupted(self.context.as_ref(), &self.cluster.closed, surveying).await?;
         }
         self.refuse_known_endpoint_with_v2(not_served)?;
         if self.is_own_cluster_too_new_for_v2(was_v2_removed) {
@@ -171,14 +174,6 @@ impl Caller {
             Ok(self.take_v3(not_served))
         };
         unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
-    }
-
-    /// They may have lost v2. No call would notice that at an endpoint of another cluster.
-    async fn ask_known_endpoints_for_v2(&self) {
-        let known = self.cluster.identity.endpoints_with_v2();
-        let endpoints = self.cluster.ring.current();
-        let to_ask = endpoints.list().iter().filter(|endpoint| known.contains(endpoint.origin()));
-        self.ask_for_v2(to_ask, self.deadline(clock::read())).await;
     }
 
     fn refuse_known_endpoint_with_v2(&self, not_served: &Error) -> Result<()> {

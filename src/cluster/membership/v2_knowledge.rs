@@ -15,7 +15,7 @@ pub struct V2Knowledge {
     mixed: Option<MixedCluster>,
     /// The endpoints that have given no sign of v2, and so are not asked about it before a `/health`.
     without_v2: Vec<Arc<Origin>>,
-    /// The servers that have told their id over v2, and whose endpoint has not refused v2 since.
+    /// The servers that have told their id over v2, and are not known to have lost it since.
     with_v2: Vec<ServerId>,
     /// The endpoints with v2 that the last vote has asked over gRPC in vain.
     silent_over_grpc: Vec<Arc<Origin>>,
@@ -100,6 +100,10 @@ impl Identity {
     /// The endpoints whose v2 store may hold the application's keys. Until the choice is settled, the client can still move
     /// to any cluster. One with a member that is too new for v2 has no such keys.
     pub(super) fn endpoints_with_v2(&self) -> Vec<Arc<Origin>> {
+        // Within one cluster, a refusal is newer than what a vote has heard.
+        if !self.has_met_several_clusters() {
+            return Vec::new();
+        }
         let state = self.state.lock();
         let mut endpoints = Vec::new();
         for (endpoint, id) in &state.v2.with_v2 {
@@ -121,7 +125,8 @@ impl Identity {
         }
     }
 
-    pub(super) fn on_v2_refused(&self, endpoint: &Arc<Origin>) {
-        self.state.lock().v2.with_v2.retain(|(other, _)| other != endpoint);
+    /// All servers of the endpoint have answered, and those with v2 belong to these `clusters`.
+    pub(super) fn on_v2_served_only_by(&self, endpoint: &Arc<Origin>, clusters: &[ClusterId]) {
+        self.state.lock().v2.with_v2.retain(|(other, id)| other != endpoint || clusters.contains(id));
     }
 }

@@ -1,7 +1,6 @@
 //! A vote asks every address of every endpoint for the id of its cluster, and `tally.rs` says which one the client then
 //! follows. It is a task of its own, because it can take longer than the calls that wait for it.
 
-use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::task::Poll;
@@ -23,7 +22,6 @@ use crate::common::mutex::Mutex;
 use crate::net::cluster_check::Asking;
 use crate::net::cluster_id::{ClusterId, Reported};
 use crate::net::deadline::{Budget, MIN_RETRY_TIME};
-use crate::net::dns::addresses::Addresses;
 use crate::net::exchange::Sender;
 use crate::net::grpc::channel::{Channel, Sharing};
 use crate::net::message::Target;
@@ -144,14 +142,7 @@ impl Vote {
 
     async fn ask_endpoint(&self, endpoint: &Endpoint) {
         let target = endpoint.request_target(String::new());
-        let at = |address| Target { addresses: Some(Addresses::only(address)), ..target.clone() };
-        let addresses = self.caller.cluster.connector.addresses_of(&target.origin).await.unwrap_or_default();
-        let (v4, v6): (Vec<_>, Vec<_>) = addresses.into_iter().partition(SocketAddr::is_ipv4);
-        let mut families: Vec<Vec<Target>> = [v4, v6].map(|family| family.into_iter().map(at).collect()).into();
-        families.retain(|family| !family.is_empty());
-        if families.is_empty() {
-            families.push(vec![target.clone()]);
-        }
+        let families = self.caller.cluster.targets_by_family(&target).await;
         let servers = families.iter().map(Vec::len).max().unwrap_or(1);
         if servers > 1 {
             self.tally.lock().with_several_servers.push(target.origin.clone());

@@ -1,4 +1,4 @@
-//! The only endpoint is a name that leads to a stray member and to a server with v2.
+//! An endpoint is a name with several addresses, and the client also meets a stray member. Only some servers serve v2.
 
 use std::fs;
 use std::net::TcpListener;
@@ -6,9 +6,24 @@ use std::process::Command;
 use std::thread;
 
 use etcd_test_deployments::servers::{etcd, etcd_with_v2};
-use etcd_test_support::{EtcdServer, PrivateDir, Relay, report_skip};
+use etcd_test_support::{EtcdCluster, EtcdServer, EtcdServerBuilder, PrivateDir, Relay, report_skip};
 
 use crate::python::Python;
+
+const IS_TIED: &str = "
+    def is_tied(client):
+        with raises(Error) as raised:
+            client.keys.set('/leader', 'me')
+        return 'serves v2, and the endpoints belong to different clusters' in str(raised.exception)
+";
+
+fn skips_without_mount_namespace() -> bool {
+    let has_one = Command::new("unshare").args(["--mount", "true"]).status().is_ok_and(|status| status.success());
+    if !has_one {
+        report_skip(format_args!("a name with several addresses: it needs a mount namespace"));
+    }
+    !has_one
+}
 
 fn relay_to(server: &EtcdServer, listener: TcpListener) {
     let relay = Relay::to(server.endpoint());
@@ -19,21 +34,48 @@ fn relay_to(server: &EtcdServer, listener: TcpListener) {
     });
 }
 
+/// Makes the servers reachable on one port, from 127.0.0.2 on, and returns the port.
+fn relay_to_all(servers: &[&EtcdServer]) -> u16 {
+    let mut port = 0;
+    for (last_byte, server) in (2..).zip(servers) {
+        let listener = TcpListener::bind((format!("127.0.0.{last_byte}"), port)).expect("a free port");
+        port = listener.local_addr().expect("an address").port();
+        relay_to(server, listener);
+    }
+    port
+}
+
+/// In this process, the name `etcd.test` has these addresses.
+fn python_with_name(dir: &PrivateDir, addresses: &[&str], endpoints: &[String]) -> Python {
+    let hosts = dir.path().join("hosts");
+    let lines: Vec<_> = addresses.iter().map(|address| format!("{address} etcd.test\n")).collect();
+    fs::write(&hosts, lines.concat()).expect("written");
+    let python = Python::with_hosts(endpoints, &hosts);
+    python.run(IS_TIED);
+    python
+}
+
+fn etcd_that_can_serve_v2() -> EtcdServerBuilder {
+    etcd_with_v2().enable_v2(false)
+}
+
+/// Its next start is without v2 again.
+fn restart_with_v2(server: &EtcdServer) {
+    server.start_again_with(&["--enable-v2=true"]);
+    server.wait_healthy();
+}
+
 #[test]
 fn an_address_that_was_down_at_the_first_vote_keeps_its_v2_store_from_being_overlooked() {
-    if !Command::new("unshare").args(["--mount", "true"]).status().is_ok_and(|status| status.success()) {
-        report_skip(format_args!("a name with several addresses: it needs a mount namespace"));
+    if skips_without_mount_namespace() {
         return;
     }
     let stray = etcd().start();
     let with_v2 = etcd_with_v2().start();
-    let first_address = TcpListener::bind("127.0.0.2:0").expect("a free port");
-    let port = first_address.local_addr().expect("an address").port();
-    relay_to(&stray, first_address);
+    let port = relay_to_all(&[&stray]);
     let dir = PrivateDir::in_memory();
-    let hosts = dir.path().join("hosts");
-    fs::write(&hosts, "127.0.0.2 etcd.test\n127.0.0.3 etcd.test\n127.0.0.4 etcd.test\n").expect("written");
-    let python = Python::with_hosts(&[format!("http://etcd.test:{port}")], &hosts);
+    let python =
+        python_with_name(&dir, &["127.0.0.2", "127.0.0.3", "127.0.0.4"], &[format!("http://etcd.test:{port}")]);
     python.run(
         "
         clients = [Client(endpoints) for _ in range(16)]
@@ -45,11 +87,6 @@ fn an_address_that_was_down_at_the_first_vote_keeps_its_v2_store_from_being_over
     relay_to(&with_v2, TcpListener::bind(("127.0.0.3", port)).expect("the same port"));
     python.run(
         "
-        def is_tied(client):
-            with raises(Error) as raised:
-                client.keys.set('/leader', 'me')
-            return 'serves v2, and the endpoints belong to different clusters' in str(raised.exception)
-
         # The calls go on through a review, in which the third address must not get the answer of another.
         def stays_tied(client):
             end = time.monotonic() + 3
@@ -61,4 +98,66 @@ fn an_address_that_was_down_at_the_first_vote_keeps_its_v2_store_from_being_over
             staying.result()
         ",
     );
+}
+
+#[test]
+fn a_name_rules_out_v3_until_all_its_addresses_refuse_v2() {
+    if skips_without_mount_namespace() {
+        return;
+    }
+    let stray = etcd().start();
+    let with_v2 = etcd_that_can_serve_v2().start();
+    restart_with_v2(&with_v2);
+    let port = relay_to_all(&[&stray]);
+    let dir = PrivateDir::in_memory();
+    let python = python_with_name(&dir, &["127.0.0.2", "127.0.0.3"], &[format!("http://etcd.test:{port}")]);
+    python.run("client = Client(endpoints); client.kv.put('key', 'at the only server in reach')");
+    relay_to(&with_v2, TcpListener::bind(("127.0.0.3", port)).expect("the same port"));
+    python.run("assert is_tied(client)");
+
+    with_v2.kill();
+    python.run("assert is_tied(client) and is_tied(client)");
+
+    with_v2.restart();
+    python.run("client.keys.set('/leader', 'me'); equal(client.protocol, 3)");
+}
+
+#[test]
+fn a_server_that_listens_on_one_family_of_addresses_speaks_for_its_name() {
+    if skips_without_mount_namespace() {
+        return;
+    }
+    let stray = etcd().start();
+    let with_v2 = etcd_that_can_serve_v2().start();
+    let port = relay_to_all(&[&with_v2]);
+    with_v2.kill();
+    let dir = PrivateDir::in_memory();
+    let python = python_with_name(&dir, &["::1", "127.0.0.2"], &[stray.endpoint(), format!("http://etcd.test:{port}")]);
+    python.run("client = Client(endpoints); client.kv.put('key', 'at the only server in reach')");
+    restart_with_v2(&with_v2);
+    python.run("assert is_tied(client)");
+
+    with_v2.restart();
+    python.run("client.keys.set('/leader', 'me'); equal(client.protocol, 3)");
+}
+
+#[test]
+fn a_client_with_a_majority_takes_v3_once_its_name_has_lost_v2_although_a_stray_member_serves_it() {
+    if skips_without_mount_namespace() {
+        return;
+    }
+    let stray = etcd_with_v2().start();
+    let cluster = EtcdCluster::start_with(3, etcd_that_can_serve_v2());
+    restart_with_v2(&cluster[2]);
+    let port = relay_to_all(&[&cluster[0], &cluster[1], &cluster[2]]);
+    let dir = PrivateDir::in_memory();
+    let endpoints = [format!("http://etcd.test:{port}"), stray.endpoint()];
+    let python = python_with_name(&dir, &["127.0.0.2", "127.0.0.3", "127.0.0.4"], &endpoints);
+    python.run("client = Client(endpoints); client.is_healthy(); equal(client.protocol, 0)");
+
+    cluster[2].kill();
+    python.run("raises(Error, client.keys.set, '/leader', 'me'); equal(client.protocol, 0)");
+
+    cluster[2].restart();
+    python.run("client.keys.set('/leader', 'me'); equal(client.protocol, 3)");
 }
