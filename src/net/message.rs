@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::fmt;
+use std::net::SocketAddr;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -120,6 +121,11 @@ impl Target {
     /// For a question that whichever cluster is there may answer. It must not see the credentials.
     pub fn anonymous(&self) -> Target {
         Target { credentials: None, cluster: None, ..self.for_any_cluster() }
+    }
+
+    /// Which address of the origin's name it leads to now, if that is known.
+    pub fn address_in_use(&self) -> Option<SocketAddr> {
+        self.addresses.as_ref()?.in_use()
     }
 
     /// How many addresses the origin's name had at the last lookup.

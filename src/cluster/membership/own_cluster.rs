@@ -62,7 +62,7 @@ impl OwnCluster for Arc<Cluster> {
             }
             if !self.identity.is_named() && self.has_endpoint(&target.origin) {
                 if asking == Asking::OverHttp {
-                    self.identity.on_v2_served(&target.origin, reported);
+                    self.identity.on_v2_served(target, reported);
                 }
                 self.vote(Some((target.origin.clone(), reported)), asking).await;
             }

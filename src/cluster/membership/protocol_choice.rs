@@ -69,7 +69,7 @@ impl Caller {
     /// asks them all.
     fn record_refusal_of_v2(&self, endpoint: &Endpoint) {
         if endpoint.address_count() <= 1 {
-            self.cluster.identity.on_v2_served_only_by(endpoint.origin(), &[]);
+            self.cluster.identity.forget_v2_if(endpoint.origin(), |_| true);
         }
     }
 
@@ -79,7 +79,10 @@ impl Caller {
         if !self.cluster.identity.is_settled() || self.known_endpoint_with_v2().is_none() {
             return false;
         }
-        Box::pin(self.survey_addresses(&self.endpoints_to_survey(), patience_for_endpoint(deadline))).await;
+        let mut names = self.endpoints_to_survey();
+        // The call itself finds out about an endpoint with one address.
+        names.retain(|endpoint| endpoint.address_count() > 1);
+        Box::pin(self.survey_addresses(&names, patience_for_known_endpoint(deadline))).await;
         self.known_endpoint_with_v2().is_some()
     }
 
@@ -151,12 +154,7 @@ impl Caller {
         }
         let round_trip = clock::since(began);
         self.restore_health(not_served);
-        let to_survey = self.endpoints_to_survey();
-        if !to_survey.is_empty() {
-            let timeout = patience_for_endpoint(self.deadline(clock::read()));
-            let surveying = Box::pin(self.survey_addresses(&to_survey, timeout));
-            unless_interrupted(self.context.as_ref(), &self.cluster.closed, surveying).await?;
-        }
+        self.survey_before_v3().await?;
         self.refuse_known_endpoint_with_v2(not_served)?;
         if self.is_own_cluster_too_new_for_v2(was_v2_removed) {
             return Ok(self.take_v3(not_served));
@@ -174,6 +172,20 @@ impl Caller {
             Ok(self.take_v3(not_served))
         };
         unless_interrupted(self.context.as_ref(), &self.cluster.closed, Box::pin(asking)).await?
+    }
+
+    async fn survey_before_v3(&self) -> Result<()> {
+        let endpoints = self.endpoints_to_survey();
+        if endpoints.is_empty() {
+            return Ok(());
+        }
+        let deadline = self.deadline(clock::read());
+        let timeout = match self.known_endpoint_with_v2() {
+            Some(_) => patience_for_known_endpoint(deadline),
+            None => patience_for_endpoint(deadline),
+        };
+        let surveying = Box::pin(self.survey_addresses(&endpoints, timeout));
+        unless_interrupted(self.context.as_ref(), &self.cluster.closed, surveying).await
     }
 
     fn refuse_known_endpoint_with_v2(&self, not_served: &Error) -> Result<()> {
@@ -234,8 +246,16 @@ impl Caller {
 }
 
 fn patience_for_endpoint(deadline: Option<Instant>) -> Duration {
-    let Some(deadline) = deadline else { return MAX_WAIT_FOR_ENDPOINT };
-    MAX_WAIT_FOR_ENDPOINT.min(deadline.saturating_duration_since(clock::read()) / 4)
+    MAX_WAIT_FOR_ENDPOINT.min(quarter_until(deadline))
+}
+
+/// Unless an endpoint that has served v2 answers, the call fails. So it gets most of the time.
+fn patience_for_known_endpoint(deadline: Option<Instant>) -> Duration {
+    MAX_WAIT_FOR_ENDPOINT.min(quarter_until(deadline).saturating_mul(3))
+}
+
+fn quarter_until(deadline: Option<Instant>) -> Duration {
+    deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(clock::read()) / 4)
 }
 
 /// Such a cluster has no v2 keys, so this error lets an undecided client choose v3.

@@ -1,10 +1,12 @@
 //! What the client has found out about v2 at its endpoints: which of them serve it, and which it would crash. Each finding
 //! holds for one cluster, so it is kept with the `Identity`. `protocol_choice.rs` and `health_guard.rs` act on it.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 
-use super::identity::{Decision, Identity, Knowledge, ServerId};
+use super::identity::{Decision, Identity, Knowledge};
 use crate::net::cluster_id::ClusterId;
+use crate::net::message::Target;
 use crate::net::url::Origin;
 
 #[derive(Default)]
@@ -16,9 +18,17 @@ pub struct V2Knowledge {
     /// The endpoints that have given no sign of v2, and so are not asked about it before a `/health`.
     without_v2: Vec<Arc<Origin>>,
     /// The servers that have told their id over v2, and are not known to have lost it since.
-    with_v2: Vec<ServerId>,
+    with_v2: Vec<ServerWithV2>,
     /// The endpoints with v2 that the last vote has asked over gRPC in vain.
     silent_over_grpc: Vec<Arc<Origin>>,
+}
+
+#[derive(PartialEq, Eq)]
+pub struct ServerWithV2 {
+    pub endpoint: Arc<Origin>,
+    /// Where it has answered. None if that is unknown, as behind a proxy.
+    pub address: Option<SocketAddr>,
+    pub id: ClusterId,
 }
 
 /// A cluster in which some members serve v2, and another would crash at it.
@@ -106,7 +116,7 @@ impl Identity {
         }
         let state = self.state.lock();
         let mut endpoints = Vec::new();
-        for (endpoint, id) in &state.v2.with_v2 {
+        for ServerWithV2 { endpoint, id, .. } in &state.v2.with_v2 {
             let is_own = self.id() == Some(*id);
             let is_mixed = state.v2.mixed.as_ref().is_some_and(|mixed| mixed.id == *id);
             let is_too_new = is_mixed || (is_own && state.v2.too_new_for_v2.is_some());
@@ -117,16 +127,16 @@ impl Identity {
         endpoints
     }
 
-    pub(super) fn on_v2_served(&self, endpoint: &Arc<Origin>, id: ClusterId) {
-        let server = (endpoint.clone(), id);
+    pub(super) fn on_v2_served(&self, target: &Target, id: ClusterId) {
+        let server = ServerWithV2 { endpoint: target.origin.clone(), address: target.address_in_use(), id };
         let mut state = self.state.lock();
         if !state.v2.with_v2.contains(&server) {
             state.v2.with_v2.push(server);
         }
     }
 
-    /// All servers of the endpoint have answered, and those with v2 belong to these `clusters`.
-    pub(super) fn on_v2_served_only_by(&self, endpoint: &Arc<Origin>, clusters: &[ClusterId]) {
-        self.state.lock().v2.with_v2.retain(|(other, id)| other != endpoint || clusters.contains(id));
+    /// Forgets the servers at this endpoint that have lost v2.
+    pub(super) fn forget_v2_if(&self, endpoint: &Arc<Origin>, has_lost_v2: impl Fn(&ServerWithV2) -> bool) {
+        self.state.lock().v2.with_v2.retain(|server| server.endpoint != *endpoint || !has_lost_v2(server));
     }
 }

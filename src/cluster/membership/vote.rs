@@ -195,7 +195,7 @@ impl Vote {
         }
         if channel.is_none() {
             tally.lock().serving_v2.push(id);
-            self.caller.cluster.identity.on_v2_served(&target.origin, id);
+            self.caller.cluster.identity.on_v2_served(target, id);
         }
         let mixed = tally.lock().mixed_cluster(id);
         if let Some(mixed) = mixed {

@@ -58,6 +58,11 @@ impl Addresses {
         self.order.lock().len()
     }
 
+    /// Where requests go now. None before the first lookup.
+    pub fn in_use(&self) -> Option<SocketAddr> {
+        self.fixed.or_else(|| self.order.lock().first().copied())
+    }
+
     /// Tells the addresses apart, as the client leaves one after the other. A login keeps its position while it connects.
     pub fn position(&self) -> u64 {
         self.leaves.load(Ordering::Relaxed).checked_rem(self.count() as u64).unwrap_or(0)

@@ -4,8 +4,10 @@ use std::fs;
 use std::net::TcpListener;
 use std::process::Command;
 use std::thread;
+use std::time::Duration;
 
 use etcd_test_deployments::servers::{etcd, etcd_with_v2};
+use etcd_test_support::relay::Mode;
 use etcd_test_support::{EtcdCluster, EtcdServer, EtcdServerBuilder, PrivateDir, Relay, report_skip};
 
 use crate::python::Python;
@@ -25,8 +27,7 @@ fn skips_without_mount_namespace() -> bool {
     !has_one
 }
 
-fn relay_to(server: &EtcdServer, listener: TcpListener) {
-    let relay = Relay::to(server.endpoint());
+fn listen_for(relay: Relay, listener: TcpListener) {
     thread::spawn(move || {
         for connection in listener.incoming() {
             relay.adopt(connection.expect("a connection"));
@@ -40,7 +41,7 @@ fn relay_to_all(servers: &[&EtcdServer]) -> u16 {
     for (last_byte, server) in (2..).zip(servers) {
         let listener = TcpListener::bind((format!("127.0.0.{last_byte}"), port)).expect("a free port");
         port = listener.local_addr().expect("an address").port();
-        relay_to(server, listener);
+        listen_for(Relay::to(server.endpoint()), listener);
     }
     port
 }
@@ -84,7 +85,7 @@ fn an_address_that_was_down_at_the_first_vote_keeps_its_v2_store_from_being_over
         ",
     );
 
-    relay_to(&with_v2, TcpListener::bind(("127.0.0.3", port)).expect("the same port"));
+    listen_for(Relay::to(with_v2.endpoint()), TcpListener::bind(("127.0.0.3", port)).expect("the same port"));
     python.run(
         "
         # The calls go on through a review, in which the third address must not get the answer of another.
@@ -101,7 +102,7 @@ fn an_address_that_was_down_at_the_first_vote_keeps_its_v2_store_from_being_over
 }
 
 #[test]
-fn a_name_rules_out_v3_until_all_its_addresses_refuse_v2() {
+fn a_name_rules_out_v3_until_the_address_that_has_served_v2_refuses_it() {
     if skips_without_mount_namespace() {
         return;
     }
@@ -110,9 +111,10 @@ fn a_name_rules_out_v3_until_all_its_addresses_refuse_v2() {
     restart_with_v2(&with_v2);
     let port = relay_to_all(&[&stray]);
     let dir = PrivateDir::in_memory();
-    let python = python_with_name(&dir, &["127.0.0.2", "127.0.0.3"], &[format!("http://etcd.test:{port}")]);
+    let python =
+        python_with_name(&dir, &["127.0.0.2", "127.0.0.3", "127.0.0.4"], &[format!("http://etcd.test:{port}")]);
     python.run("client = Client(endpoints); client.kv.put('key', 'at the only server in reach')");
-    relay_to(&with_v2, TcpListener::bind(("127.0.0.3", port)).expect("the same port"));
+    listen_for(Relay::to(with_v2.endpoint()), TcpListener::bind(("127.0.0.3", port)).expect("the same port"));
     python.run("assert is_tied(client)");
 
     with_v2.kill();
@@ -160,4 +162,32 @@ fn a_client_with_a_majority_takes_v3_once_its_name_has_lost_v2_although_a_stray_
 
     cluster[2].restart();
     python.run("client.keys.set('/leader', 'me'); equal(client.protocol, 3)");
+}
+
+#[test]
+fn a_near_deadline_leaves_a_distant_server_the_time_to_say_that_it_has_lost_v2() {
+    if skips_without_mount_namespace() {
+        return;
+    }
+    let stray = etcd().start();
+    let with_v2 = etcd_that_can_serve_v2().start();
+    let slow_link = Relay::to(with_v2.endpoint());
+    slow_link.set_mode(Mode::Slow { delay: Duration::from_millis(150), bytes_per_second: 1_000_000 });
+    let listener = TcpListener::bind("127.0.0.2:0").expect("a free port");
+    let port = listener.local_addr().expect("an address").port();
+    listen_for(slow_link, listener);
+    with_v2.kill();
+    let dir = PrivateDir::in_memory();
+    let python = python_with_name(&dir, &["::1", "127.0.0.2"], &[stray.endpoint(), format!("http://etcd.test:{port}")]);
+    python.run("client = Client(endpoints); client.kv.put('key', 'at the only server in reach')");
+    restart_with_v2(&with_v2);
+    python.run("assert is_tied(client)");
+
+    with_v2.restart();
+    python.run(
+        "
+        Loop(lambda: client.keys.set('/leader', 'me', timeout=1)).wait_for_success()
+        equal(client.protocol, 3)
+        ",
+    );
 }
