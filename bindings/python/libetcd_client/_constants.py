@@ -3,7 +3,7 @@
 
 from ctypes import c_size_t
 
-VERSION = "0.6.0"
+VERSION = "0.7.0"
 SIZE_MAX = c_size_t(-1).value
 
 # etcd_outcome

@@ -3,7 +3,7 @@
 
 module EtcdClient
   # Of this gem. That of the loaded library is EtcdClient.library_version.
-  VERSION = "0.6.0"
+  VERSION = "0.7.0"
 
   # The constants of the C API, without ETCD_. etcd's own error codes are in Code.
   module Constants # rubocop:disable Metrics/ModuleLength
