@@ -332,7 +332,8 @@ ETCD_API etcd_status etcd_error_status(const struct etcd_error *error);
 
 /**
  * Returns one line that says what happened, where, and what to do next, or NULL if error is NULL. If many endpoints
- * failed, it names a few of them and each reason once; etcd_error_detail lists them all.
+ * failed, it names a few of them and each reason once; etcd_error_detail lists them all. It ends by saying so if the
+ * write was applied, or may have been: see etcd_error_outcome.
  */
 ETCD_API const char *etcd_error_message(const struct etcd_error *error);
 
@@ -462,6 +463,17 @@ ETCD_API bool etcd_error_is_deadline(const struct etcd_error *error);
  * Returns true if no endpoint returned a usable response. The error's list gives the reason for each endpoint.
  */
 ETCD_API bool etcd_error_is_cluster(const struct etcd_error *error);
+
+/**
+ * Returns true if waiting can cure this error of a watcher, so that the caller should read again: no member is in reach
+ * or has a leader, etcd is overloaded, or memory is scarce. The watcher pauses by itself, and loses no event.
+ *
+ * Returns false if somebody has to act, as after a wrong certificate, a refused login or a lost history. It also does if
+ * the call's context has ended, and if error is NULL. It does not tell whether a write may be repeated: see
+ * etcd_error_outcome.
+ */
+ETCD_API
+bool etcd_error_is_transient(const struct etcd_error *error);
 
 /**
  * Frees an error. NULL and entries of an error's list are ignored. Needs no client. May be called from any thread.
@@ -925,16 +937,18 @@ ETCD_API etcd_status etcd_config_set_proxy(struct etcd_config *config, const cha
 ETCD_API etcd_status etcd_config_set_protocol(struct etcd_config *config, etcd_protocol protocol);
 
 /**
- * If `on` is non-zero, gets are quorum reads unless their options override it (etcd_get_options_set_quorum). A quorum
- * read sees every previously acknowledged write, and costs the cluster about as much as a write. Default: 0, as in the
- * Go client.
+ * If `on` is non-zero, the default, gets of the keys API are quorum reads, which see every acknowledged write. Over v2,
+ * such a read costs the cluster about as much as a write. If `on` is zero, a member answers from its own copy, which can
+ * be old, also while the cluster has no quorum. etcd_get_options_set_quorum overrides this setting for one get.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
-ETCD_API etcd_status etcd_config_set_quorum_reads(struct etcd_config *config, int on);
+ETCD_API
+etcd_status etcd_config_set_quorum_reads(struct etcd_config *config,
+                                         int on);
 
 /**
- * If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
+ * If `on` is non-zero, a get without a quorum is served only by a member that has proved within the last 3 seconds that it
  * belongs to the cluster's majority. The response therefore includes every write acknowledged more than 3 seconds ago.
  * One get every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A member that
  * is cut off is skipped. If all members are cut off, the get fails with ETCD_ERR_CLUSTER, and the error's list
@@ -944,21 +958,23 @@ ETCD_API etcd_status etcd_config_set_quorum_reads(struct etcd_config *config, in
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
-ETCD_API etcd_status etcd_config_set_refuse_isolated(struct etcd_config *config, int on);
+ETCD_API
+etcd_status etcd_config_set_refuse_isolated(struct etcd_config *config,
+                                            int on);
 
 /**
- * Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
+ * Sets whether a plain set (no condition, dir or refresh) may be applied twice. With the default, 0, every write is
+ * applied at most once: see etcd_keys_set.
  *
- * With the default, 1, it is retried on another endpoint and once more on the same one, as in the Go client. The first
- * copy may still be applied later and overwrite newer values, even if only that endpoint's leader froze.
- * etcd_response_was_resent reports when this is possible.
- *
- * If `on` is zero, such a set is never retried. When the endpoint does not respond, it fails with the outcome
- * ETCD_MAYBE_APPLIED, like every other write. etcd_set_options_set_resend overrides this setting for one set.
+ * If `on` is non-zero, a plain set that gets no answer is sent to another endpoint, and once more to the same one, as in
+ * the Go client. The first copy may still be applied later and overwrite newer values. etcd_response_was_resent reports
+ * when this is possible. etcd_set_options_set_resend overrides this setting for one set.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
-ETCD_API etcd_status etcd_config_set_resend_sets(struct etcd_config *config, int on);
+ETCD_API
+etcd_status etcd_config_set_resend_sets(struct etcd_config *config,
+                                        int on);
 
 /**
  * Sets a setting by its name, from text, as a configuration file has it: "request_timeout" and "3s". value_len may be
@@ -2696,9 +2712,13 @@ extern "C" {
 #endif // __cplusplus
 
 /**
- * Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Sends
- * nothing: the watch starts with etcd_kv_watcher_ready, the first etcd_kv_watcher_next or etcd_kv_watcher_start. The
- * caller frees the watcher with etcd_kv_watcher_free. May be called from any thread and inside callbacks.
+ * Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Returns
+ * at once, also while etcd is down. The caller frees the watcher with etcd_kv_watcher_free. May be called from any thread
+ * and inside callbacks.
+ *
+ * Without a revision or a state in its options, the watch begins now, on the background thread. It misses no later write
+ * of this client, and no write of another client that follows etcd_kv_watcher_ready. Otherwise it sends nothing until
+ * the first etcd_kv_watcher_ready, etcd_kv_watcher_next or etcd_kv_watcher_start.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or watcher is NULL, the key is empty without a range, the options contradict each
  * other, the range is empty, or one of their setters has failed.
@@ -2713,8 +2733,8 @@ etcd_status etcd_kv_watcher_new(struct etcd_client *client,
                                 struct etcd_error **error);
 
 /**
- * Starts the watch, and waits until etcd has accepted it. After ETCD_OK no later change is missed, so call it before
- * asking somebody for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no batch, and
+ * Waits until etcd has accepted the watch. After ETCD_OK no later change is missed, so call it before
+ * asking somebody else for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no batch, and
  * may be called again, beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's
  * request timeout.
  *
@@ -2748,8 +2768,8 @@ struct etcd_future *etcd_kv_watcher_ready_async(struct etcd_kv_watcher *watcher,
  * that follows that of etcd_kv_watcher_options_set_after_revision.
  *
  * ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
- * later call returns the same error. After any other error, call again. The watcher continues at the same position,
- * after a pause of up to 3 seconds.
+ * later call returns the same error. After any other error, the next call continues at the same position,
+ * after a pause of up to 3 seconds. etcd_error_is_transient tells whether waiting can cure the error.
  *
  * ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no
  * etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost,
@@ -3214,10 +3234,12 @@ extern "C" {
  * Grants a lease, which expires after `ttl_ms` milliseconds unless it is renewed. Keys that are put with the lease
  * disappear with it. For a lease that renews itself, use etcd_session_new.
  *
- * `id_or_0` is the id that the lease gets; 0 lets etcd choose. `*lease` receives the id, and `*granted_ttl_ms` the TTL,
+ * `id_or_0` is the id that the lease gets; 0 lets the client choose. `*lease` receives the id, and `*granted_ttl_ms` the TTL,
  * which is rounded up to seconds and to the server's minimum. Either output may be NULL, and is 0 after a failure. A
- * NULL context means the client's request timeout. May be called from any thread. A request that may have reached etcd
- * is not sent again: see etcd_error_outcome.
+ * NULL context means the client's request timeout. May be called from any thread.
+ *
+ * Without an id, the call outlasts an election or the death of a member, and grants one lease. With one, a request that
+ * may have reached etcd is not sent again: see etcd_error_outcome.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or ttl_ms is not positive.
  * ETCD_ERR_API: etcd refused the request, for example with ETCD_API_LEASE_EXISTS or ETCD_API_LEASE_TTL_TOO_LARGE.
@@ -3247,6 +3269,9 @@ struct etcd_future *etcd_lease_grant_async(struct etcd_client *client,
 
 /**
  * Ends a lease and deletes its keys. The context, threads and other statuses are as for etcd_lease_grant.
+ *
+ * A request that gets no answer is sent again, and the call then succeeds if the lease is gone. The first copy can still
+ * arrive later, so do not grant the same id again.
  *
  * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
  */
@@ -4121,7 +4146,8 @@ extern "C" {
  * Reads a key or lists a directory. `options` and `response` may be NULL. The caller frees the response with
  * etcd_response_free. A NULL context means the client's request timeout. Any number of threads may call it at once.
  *
- * A read may be retried on each endpoint until one responds.
+ * The get sees every acknowledged write, unless you ask for a local read with etcd_get_options_set_quorum or
+ * etcd_config_set_quorum_reads. It may be retried on each endpoint until one responds.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or key is NULL, or the key is not UTF-8, exceeds 60000 bytes when encoded with its
  * prefix, or escapes the key space with "..".
@@ -4166,11 +4192,10 @@ struct etcd_future *etcd_keys_get_async(struct etcd_client *client,
  * contain any bytes. Over v2 it must be UTF-8, because etcd would silently replace invalid bytes; otherwise the call
  * writes nothing and fails with ETCD_ERR_INVALID_ARGUMENT.
  *
- * An unconditional set is retried on each endpoint until one responds, unless etcd_config_set_resend_sets or
- * etcd_set_options_set_resend disables that. An endpoint that froze or disconnected after receiving the request may
- * have applied its copy, or may apply it later and overwrite newer values: see etcd_response_was_resent. A set with a
- * condition (prev_value, prev_index, prev_exist), dir or refresh is retried on another endpoint only if the first
- * endpoint cannot have applied it. After a failure, etcd_error_outcome reports whether the write was applied.
+ * Like every write of the keys API, it is applied at most once, unless you allow more with etcd_config_set_resend_sets.
+ * It goes only to a member that has proved a quorum within the last 50 ms, so after a pause a read comes first. That read
+ * fails over, and outlasts an election. If the member or the leader dies while the write is in flight, the call can fail
+ * with the outcome ETCD_MAYBE_APPLIED. Over v3, a plain set of an existing key usually outlasts that too.
  *
  * Statuses as for etcd_keys_get. A write that must not be retried returns the failure of its one endpoint, with the
  * outcome ETCD_MAYBE_APPLIED: ETCD_ERR_IO, ETCD_ERR_TLS (plain text was sent to a TLS port), ETCD_ERR_TIMEOUT,
@@ -4463,8 +4488,8 @@ ETCD_API const char *etcd_response_action_name(const struct etcd_response *respo
 /**
  * Returns true if the set was sent to several endpoints, or twice to one. Another copy may then still be applied
  * and overwrite newer values. This happens when an endpoint freezes or disconnects after receiving the request and
- * another one responds. Returns false otherwise and if response is NULL. To prevent such retries, use
- * etcd_config_set_resend_sets or etcd_set_options_set_resend.
+ * another one responds. Returns false otherwise and if response is NULL. It is true only after
+ * etcd_config_set_resend_sets or etcd_set_options_set_resend has allowed such retries.
  */
 ETCD_API bool etcd_response_was_resent(const struct etcd_response *response);
 
@@ -4664,8 +4689,8 @@ ETCD_API etcd_status etcd_get_options_set_sort(struct etcd_get_options *options,
 
 /**
  * If `on` is non-zero, the get is a quorum read, which sees every previously acknowledged write. Otherwise the member
- * serves its local data, which is stale if it is cut off from the majority. Default: the value of
- * etcd_config_set_quorum_reads, which defaults to 0.
+ * serves its own copy, which can lack a write that has just succeeded. Default: the value of
+ * etcd_config_set_quorum_reads, which defaults to 1.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
@@ -4714,14 +4739,16 @@ ETCD_API etcd_status etcd_set_options_set_prev_exist(struct etcd_set_options *op
 ETCD_API etcd_status etcd_set_options_set_ttl_ms(struct etcd_set_options *options, int64_t ms);
 
 /**
- * Sets whether an unconditional set is retried after it may have reached an endpoint that does not respond. If `on` is
- * non-zero, it is retried on another endpoint. If zero, it fails with the outcome ETCD_MAYBE_APPLIED. Default: the
- * value of etcd_config_set_resend_sets, which defaults to 1. Has no effect on sets with prev_value, prev_index,
+ * If `on` is non-zero, an unconditional set that gets no answer is sent again, although it may then be applied twice, and
+ * over a newer value. If zero, it is applied at most once. Default: the
+ * value of etcd_config_set_resend_sets, which defaults to 0. Has no effect on sets with prev_value, prev_index,
  * prev_exist, dir or refresh, which are never applied twice.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
-ETCD_API etcd_status etcd_set_options_set_resend(struct etcd_set_options *options, int on);
+ETCD_API
+etcd_status etcd_set_options_set_resend(struct etcd_set_options *options,
+                                        int on);
 
 /**
  * If `on` is non-zero, the set renews the TTL of an existing key, keeps its value and does not notify watchers. The
@@ -4857,8 +4884,8 @@ ETCD_API void etcd_watcher_options_free(struct etcd_watcher_options *options);
 
 /**
  * Starts the watch with the first event after `index`. Pass the etcd_response_index of the get that read the state, or
- * the etcd_error_api_index of its error if the key did not exist. With 0, the default, the watch starts when etcd
- * responds to its first request, so it can miss a write made just after etcd_watcher_start.
+ * the etcd_error_api_index of its error if the key did not exist. With 0, the default, the watch begins now: see
+ * etcd_watcher_new.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
@@ -4919,8 +4946,12 @@ ETCD_API etcd_status etcd_watcher_options_set_stream(struct etcd_watcher_options
 ETCD_API etcd_status etcd_watcher_options_set_idle_timeout_ms(struct etcd_watcher_options *options, int64_t ms);
 
 /**
- * Creates a watcher for `key`. `options` are copied and may be NULL. Sends no request: the watch starts with the first
- * etcd_watcher_next or with etcd_watcher_start. The caller frees the watcher with etcd_watcher_free.
+ * Creates a watcher for `key`. `options` are copied and may be NULL. Returns at once, also while etcd is down. The caller
+ * frees the watcher with etcd_watcher_free. May be called from any thread and inside callbacks.
+ *
+ * Without etcd_watcher_options_set_after_index, the watch begins now, on the background thread. It misses no later write
+ * of this client, and no write of another client that follows etcd_watcher_ready. With an index, it sends nothing until
+ * the first etcd_watcher_ready, etcd_watcher_next or etcd_watcher_start.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client, key or watcher is NULL, or the key is invalid (see etcd_keys_get).
  * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
@@ -4931,6 +4962,25 @@ etcd_status etcd_watcher_new(struct etcd_client *client,
                              const struct etcd_watcher_options *options,
                              struct etcd_watcher **watcher,
                              struct etcd_error **error);
+
+/**
+ * Waits until etcd has accepted the watch. After ETCD_OK no later change is missed, so call it before asking somebody
+ * else for a change. It takes no event, and may be called again, from any thread, beside etcd_watcher_next, and after
+ * etcd_watcher_start. A NULL context means the client's request timeout.
+ *
+ * Returns the statuses of etcd_watcher_next, except ETCD_ERR_BUSY. Over v3, etcd reports a lost history only after it has
+ * accepted the watch, so ETCD_API_EVENT_INDEX_CLEARED can follow ETCD_OK.
+ */
+ETCD_API
+etcd_status etcd_watcher_ready(struct etcd_watcher *watcher,
+                               const struct etcd_context *context,
+                               struct etcd_error **error);
+
+/**
+ * Starts etcd_watcher_ready asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take. The caller
+ * frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
+ */
+ETCD_API struct etcd_future *etcd_watcher_ready_async(struct etcd_watcher *watcher, const struct etcd_context *context);
 
 /**
  * Waits for the next event. `response` may be NULL; otherwise the caller frees it with etcd_response_free. A NULL
@@ -4947,7 +4997,8 @@ etcd_status etcd_watcher_new(struct etcd_client *client,
  * 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
  * and ETCD_ERR_INTERNAL if it reports that the watch has ended. Some errors recur on every call, because the watch
  * cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from
- * another cluster. In those cases, create a new watcher that starts after the position.
+ * another cluster. In those cases, create a new watcher that starts after the position. etcd_error_is_transient tells
+ * whether waiting can cure an error.
  *
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. An event that arrived
  * meanwhile is kept for the next call.
@@ -5010,12 +5061,12 @@ ETCD_API void etcd_watcher_free(struct etcd_watcher *watcher);
  * etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this call starts
  * if necessary. From then on, events can be read only through the callback.
  *
- * The watch is established only when etcd responds. To miss no change, read first and watch after the index of that
+ * To miss no change of other clients, call etcd_watcher_ready, or read first and watch after the index of that
  * response (etcd_watcher_options_set_after_index). While the callback runs or the queue is not polled, events are
  * buffered up to a limit, as between calls of etcd_watcher_next.
  *
  * An error does not end the watch. As with etcd_watcher_next, it resumes at the same position after a delay of up to 3
- * seconds. A persistent error is reported every time; stop the watcher in that case. A final callback reports
+ * seconds. An error is reported every time; stop the watcher unless etcd_error_is_transient. A final callback reports
  * ETCD_ERR_CLOSED if the client was closed, or ETCD_ERR_INTERNAL or ETCD_ERR_PANIC if the watch failed permanently.
  * There is no final callback after etcd_watcher_stop or etcd_watcher_free.
  *

@@ -2500,21 +2500,22 @@ public:
     }
     config&& new_keys_as_set(bool on = true) && { return std::move(new_keys_as_set(on)); }
 
-    /// A get sees every acknowledged write. Default: false.
+    /// A get sees every acknowledged write. Otherwise a member answers from its own copy, which can be old. Default: true.
     config& quorum_reads(bool on = true) &
     {
         return set_as("etcd_config_set_quorum_reads", "quorum_reads", on ? "true" : "false");
     }
     config&& quorum_reads(bool on = true) && { return std::move(quorum_reads(on)); }
 
-    /// A get skips a member that has been cut off from the majority for 3 s. Default: false.
+    /// A get without a quorum skips a member that has been cut off from the majority for 3 s. Default: false.
     config& refuse_isolated(bool on = true) &
     {
         return set_as("etcd_config_set_refuse_isolated", "refuse_isolated", on ? "true" : "false");
     }
     config&& refuse_isolated(bool on = true) && { return std::move(refuse_isolated(on)); }
 
-    /// A plain set is retried after it may have reached a member, so it can be applied twice. Default: true.
+    /// A plain set is retried after it may have reached a member, so it can be applied twice, or over a newer value. Default:
+    /// false.
     config& resend_sets(bool on = true) &
     {
         return set_as("etcd_config_set_resend_sets", "resend_sets", on ? "true" : "false");

@@ -132,7 +132,7 @@ fn revoke_once(api: Api, lease: Arc<Lease>) -> Boxed<()> {
 
 /// Revokes a lease that may be gone already.
 pub async fn discard(api: &Api, lease: &Lease) -> Result<()> {
-    match api.lease(LeaseCall::Discard(lease.id)).await {
+    match api.lease(LeaseCall::Revoke(lease.id)).await {
         Err(error) if !is_not_found(&error) => return Err(error),
         _ => lease.set_gone(),
     }

@@ -19,6 +19,7 @@ use crate::common::status::Status;
 use crate::rt::clock::UptimeTimers;
 use crate::rt::context::Context;
 use crate::rt::future::join;
+use crate::v2::keys::call::ReadRefusal;
 use crate::v2::watch::state::WatchState;
 use crate::v3::Api;
 use crate::v3::batch::Batches;
@@ -42,6 +43,7 @@ pub struct CallState {
     pub update_chains: Arc<Chains>,
     pub update_turns: Arc<Turns>,
     pub uptime_timers: UptimeTimers,
+    pub v2_read_refusal: ReadRefusal,
     pub v2_watches: Arc<WatchState>,
     pub v3: Arc<v3::State>,
     pub compat: Arc<compat::State>,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::Client;
 use super::admission::Queue;
 use super::call::Call;
-use super::dispatcher::Dispatcher;
+use super::dispatcher::{CallState, Dispatcher};
 use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Protocol;
@@ -17,7 +17,6 @@ use crate::types::key_path::ABSENT_KEY;
 use crate::types::keys::{GetOptions, KeysSettings, Operation, OwnedOperation};
 use crate::types::response::Response;
 use crate::types::value::{Kind, Output, Value};
-use crate::v2::keys::response::{DENIED, denial};
 use crate::{compat, v2};
 
 /// The longest key in a call that detects the protocol. A plain etcd resets requests whose first line exceeds 4096
@@ -66,11 +65,8 @@ impl Client {
         let is_write = operation.is_write();
         let call = if self.protocol() == Protocol::V2 {
             let request = v2::keys::request::for_cluster(&self.cluster, operation)?;
-            Call::new(is_write, |Dispatcher { caller, .. }| async move {
-                let answered = v2::call::run_at(&caller, caller.all_endpoints(), &request).await?;
-                if answered.response.http_status == DENIED {
-                    return Err(denial(&caller.cluster, &request, answered));
-                }
+            Call::new(is_write, |Dispatcher { caller, state }| async move {
+                let answered = v2::keys::call::run(&caller, &state.v2_read_refusal, &request).await?;
                 Ok(KeysResult::Unparsed(answered, request.effect))
             })
         } else {
@@ -101,7 +97,8 @@ impl Dispatcher {
             // This operation is invalid on v2 or too large to waste, so a small read detects the protocol. Both share
             // one deadline.
             let dispatcher = self.with_shared_deadline();
-            let probe = OwnedOperation::Get { key: ABSENT_KEY.to_owned(), options: GetOptions::default() };
+            let options = GetOptions { quorum: Some(false), ..GetOptions::default() };
+            let probe = OwnedOperation::Get { key: ABSENT_KEY.to_owned(), options };
             return match dispatcher.clone().dispatch_keys(probe).await {
                 // Detection failed, and the operation would fail in the same way.
                 Err(error) if dispatcher.cluster().protocol.get() == Protocol::Auto => Err(error),
@@ -117,6 +114,7 @@ impl Dispatcher {
             let effect = operation.borrowed().effect(&self.cluster().config.keys);
             let operation = Arc::new(operation);
             let state = self.state.clone();
+            let v2_state = self.state.clone();
             let v3_operation = operation.clone();
             // A call that detects the protocol runs other requests beside this one.
             let may_batch = self.cluster().protocol.get() == Protocol::V3;
@@ -125,7 +123,8 @@ impl Dispatcher {
                     compat::keys::run(api, &state.compat, may_batch.then_some(&state.batches), v3_operation).await
                 })
             };
-            let call = self.dispatch_with_effect(effect, |caller| run_over_v2(caller, operation), run_over_v3);
+            let call =
+                self.dispatch_with_effect(effect, |caller| run_over_v2(caller, v2_state, operation), run_over_v3);
             match call.await? {
                 (Value::Response(response), Outcome::MaybeApplied) => {
                     Ok(Value::Response(Box::new(response.with_resent(true))))
@@ -136,14 +135,11 @@ impl Dispatcher {
     }
 }
 
-fn run_over_v2(caller: Caller, operation: Arc<OwnedOperation>) -> Boxed<Value> {
+fn run_over_v2(caller: Caller, state: Arc<CallState>, operation: Arc<OwnedOperation>) -> Boxed<Value> {
     Box::pin(async move {
         let request = v2::keys::request::for_cluster(&caller.cluster, &operation.borrowed())?;
         let effect = request.effect;
-        let answered = v2::call::run_at(&caller, caller.all_endpoints(), &request).await?;
-        if answered.response.http_status == DENIED {
-            return Err(denial(&caller.cluster, &request, answered));
-        }
+        let answered = v2::keys::call::run(&caller, &state.v2_read_refusal, &request).await?;
         // Decoded immediately, because the response decides the client's protocol.
         Ok(Value::Response(Box::new(v2::keys::response::decode_call(answered, effect)?)))
     })

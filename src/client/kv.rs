@@ -18,9 +18,9 @@ use crate::types::kv::KvCall;
 use crate::types::kv::many::{ManyGets, ManyPuts};
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::response::{KvResponse, PageClaim, Pages};
-use crate::types::lease::LeaseCall;
+use crate::types::lease::{LeaseCall, Term};
 use crate::types::value::Value;
-use crate::v3::kv::KvRequest;
+use crate::v3::kv::{KvRequest, NewLease};
 use crate::v3::procedure::Procedure;
 use crate::v3::scan::Cursor;
 use crate::v3::{Api, batch, scan};
@@ -40,7 +40,7 @@ impl Client {
     }
 
     pub fn kv_call(&self, call: &KvCall<'_>) -> Result<Call<Box<KvResponse>>> {
-        let request = self.request_with_receipt(call)?;
+        let request = self.request_with_receipt(call)?.resent_if_guarded(call);
         let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
         let call = Call::new(request.effect.is_write(), |Dispatcher { caller, state }| async move {
             batch::run(&state.batches, &Api { state: state.v3.clone(), caller }, &request).await
@@ -62,7 +62,20 @@ pub fn put_many(puts: ManyPuts) -> Call<Box<KvResponse>> {
 /// `convert` turns the call's value into its result.
 pub fn lease_call<T: 'static>(call: LeaseCall, convert: fn(Value) -> Result<T>) -> Call<T> {
     let is_write = call.policy().effect.is_write();
-    Call::new(is_write, move |dispatcher| async move { convert(dispatcher.into_v3().lease(call).await?) }).native()
+    Call::new(
+        is_write,
+        move |dispatcher| async move { convert(dispatcher.into_v3().lease_for_application(call).await?) },
+    )
+    .native()
+}
+
+/// With the id 0, the client chooses one.
+pub fn lease_grant(id: i64, ttl_seconds: i64) -> Result<Call<Term>> {
+    let call = match id {
+        0 => LeaseCall::GrantRandom { id: NewLease::new(ttl_seconds)?.id, ttl_seconds },
+        _ => LeaseCall::Grant { id, ttl_seconds },
+    };
+    Ok(lease_call(call, Value::into_object))
 }
 
 pub struct Scan {

@@ -123,17 +123,21 @@ pub async fn run<A: Attempt>(
 
 /// Adds a call to its trace and to the metrics. The request of a batch is no call.
 pub(super) fn record(caller: &Caller, call_log: &CallLog, started: Instant, has_failed: bool) {
-    if let Some(trace) = &caller.trace {
-        trace.record(call_log.attempts(), call_log.last_endpoint.as_ref().map(|endpoint| endpoint.shared_url()));
-    }
-    if call_log.attempts() > 0 && caller.batch_progress.is_none() {
+    let mut attempts = call_log.attempts();
+    if attempts > 0 && caller.batch_progress.is_none() {
         let call = CallRecord {
             duration: clock::now().saturating_duration_since(started),
-            attempts: call_log.attempts().into(),
+            attempts: attempts.into(),
             failovers: call_log.failovers(),
             has_failed,
         };
-        caller.cluster.metrics.record_call(caller.trace.as_ref().map(|trace| trace.operation), &call);
+        match &caller.tally {
+            Some(tally) => attempts = u32::try_from(tally.add(call)).unwrap_or(attempts),
+            None => caller.cluster.metrics.record_call(caller.operation(), &call),
+        }
+    }
+    if let Some(trace) = &caller.trace {
+        trace.record(attempts, call_log.last_endpoint.as_ref().map(|endpoint| endpoint.shared_url()));
     }
 }
 

@@ -1,6 +1,7 @@
 //! `Caller`: the cluster, connections and context that a call needs to send requests, and what ends it from outside. It
 //! is the same for blocking and asynchronous calls.
 
+use std::ffi::CStr;
 use std::pin::{Pin, pin};
 use std::sync::{Arc, Weak};
 use std::task::Poll;
@@ -10,6 +11,7 @@ use super::Cluster;
 use super::batch_progress::BatchProgress;
 use super::config::Config;
 use super::selection::Endpoints;
+use super::steps::Tally;
 use super::trace::Trace;
 use crate::common::error::Result;
 use crate::common::status::Status;
@@ -37,7 +39,11 @@ pub struct Caller {
     pub is_background: bool,
     /// Whether this is one try of `Retries`.
     pub is_retried: bool,
+    /// Whether it reads for a write that follows, so that the application never sees the result.
+    pub prepares_write: bool,
     pub trace: Option<Arc<Trace>>,
+    /// Set for the steps of a call that has several.
+    pub tally: Option<Arc<Tally>>,
     /// Set for the request of a batch, which is no call itself.
     pub batch_progress: Option<Arc<BatchProgress>>,
     /// Where the result of an asynchronous call goes. It is weak, because a task may outlive the application's future.
@@ -53,7 +59,9 @@ impl Caller {
             context,
             is_background: false,
             is_retried: false,
+            prepares_write: false,
             trace: None,
+            tally: None,
             batch_progress: None,
             pending_result: Weak::new(),
         }
@@ -66,6 +74,11 @@ impl Caller {
     /// Background work and `Retries` repeat their requests by themselves.
     pub fn waits_for_ready(&self) -> bool {
         self.config().waits_for_ready && !self.is_background && !self.is_retried
+    }
+
+    /// The name of the call in the metrics.
+    pub fn operation(&self) -> Option<&'static CStr> {
+        self.trace.as_ref().map(|trace| trace.operation)
     }
 
     pub fn traceparent(&self) -> Option<Arc<String>> {

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use super::Cluster;
 use super::config::Protocol;
 use super::endpoint::{Endpoint, Server};
+use super::last_quorum::LastQuorum;
 use super::state_log::{StateLog, Trouble};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::Error;
@@ -104,6 +105,7 @@ pub struct Health {
     of_cancelled_calls: Silence,
     state_log: StateLog,
     is_proxy_without_members: AtomicBool,
+    pub last_quorum: LastQuorum,
 }
 
 #[derive(Debug)]
@@ -169,6 +171,7 @@ impl Health {
     }
 
     fn on_failure(&self, symptom: Symptom, now: Instant) {
+        self.last_quorum.forget();
         let mut down = self.down.lock();
         let down = down.get_or_insert(Down { symptom, backoff: pauses::RECHECK, retry_at: now });
         let has_changed = down.symptom != symptom;

@@ -7,7 +7,8 @@
 //! Start reading at `call.rs`: it applies the deadline and wakes a call that is cancelled. By the call's `policy.rs`,
 //! `failover.rs` decides whether it moves on, hedges, waits or gives up; `attempt.rs` runs those decisions.
 //! `call_log.rs` tracks whether a write may have been applied. `retry.rs` repeats the calls of recipes, and `outage.rs`
-//! lets those that wait take turns.
+//! lets those that wait take turns. `last_quorum.rs` says whether a write needs a read before it, and `steps.rs` makes one
+//! call of the two.
 //!
 //! Three files say which server is good. `health.rs` records what is reported about each one, `selection.rs` picks the
 //! next endpoint by that, and `member_check.rs` asks one that no call has told about. `ring.rs` has the current list.
@@ -37,6 +38,7 @@ mod failover;
 mod first_contact;
 pub mod given;
 pub mod health;
+pub mod last_quorum;
 mod latency_ranking;
 pub mod member_check;
 pub mod membership;
@@ -51,6 +53,7 @@ pub mod retry;
 pub mod ring;
 pub mod selection;
 pub mod state_log;
+pub mod steps;
 pub mod trace;
 pub mod unavailable;
 pub mod watch;
@@ -69,6 +72,7 @@ use self::origins::Origins;
 use self::probe::Probe;
 use self::ring::{Order, Ring};
 use self::state_log::StateLog;
+use self::watch::start::Starts;
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::metrics::Metrics;
@@ -97,6 +101,8 @@ pub struct Cluster {
     has_unreported_path: AtomicBool,
     pub ring: Ring,
     pub streams: Streams,
+    pub starts_over_v2: Starts,
+    pub starts_over_v3: Starts,
     /// Whether the log has said that every endpoint has failed.
     state_log: StateLog,
     pub identity: Identity,
@@ -141,6 +147,8 @@ impl Cluster {
             has_unreported_path: AtomicBool::new(config.endpoints.iter().any(Url::has_path_or_query)),
             ring,
             streams: Streams::default(),
+            starts_over_v2: Starts::default(),
+            starts_over_v3: Starts::default(),
             state_log: StateLog::default(),
             identity: Identity::new(config.cluster_id),
             connector: Connector::new(proxies, config.dialer.clone(), config.headers.clone(), tls, metrics.clone()),

@@ -65,6 +65,11 @@ pub fn is_outage(error: &Error) -> bool {
     Cause::of(error) < Cause::Refused
 }
 
+/// Whether it can pass although nobody changes a setting, a permission or the request.
+pub fn is_transient(error: &Error) -> bool {
+    Cause::of(error) <= Cause::Unreachable || error.status() == Status::NoMemory
+}
+
 /// Whether a client with `wait_for_ready` waits: no endpoint has taken the request, and one of them may yet come up.
 pub fn may_be_starting(error: &Error) -> bool {
     error.status() == Status::Cluster
@@ -159,7 +164,8 @@ impl Retries {
         }
     }
 
-    fn expect_cluster(&mut self) {
+    /// From now on it also outlasts a time in which no endpoint accepts a connection.
+    pub fn expect_cluster(&mut self) {
         self.outlasts = self.outlasts.max(Cause::Unreachable);
     }
 

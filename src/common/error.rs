@@ -33,6 +33,8 @@ pub enum Finding {
     /// A first write was refused, because the client has read from another cluster. This comes only once, so sending
     /// the write again in parts would hide it.
     ReadFromStrayMember,
+    /// A guarded overwrite has found its key missing, or newer than its guard allows. The application never gets this.
+    GuardFailed,
 }
 
 /// How far a list of keys was written: so many from its start, and perhaps so many after those.
@@ -270,6 +272,16 @@ impl Error {
         &self.0.message
     }
 
+    /// The message for the application. Many programs log nothing else, so it tells of a write that may have happened.
+    pub fn message_with_outcome(&self) -> String {
+        let outcome = match self.outcome() {
+            Outcome::NotApplied => "",
+            Outcome::MaybeApplied => "; the write may have been applied",
+            Outcome::Applied => "; the write was applied",
+        };
+        format!("{}{outcome}", self.message())
+    }
+
     /// The name that was given to `invalid_argument`, `about` or `renamed`.
     pub fn argument(&self) -> Option<&str> {
         self.0.argument.as_deref()
@@ -321,10 +333,10 @@ impl Error {
     /// Go's `ClusterError.Detail()`: one line per endpoint, or the message if the list is empty.
     pub fn detail(&self) -> String {
         if self.0.list.is_empty() {
-            return self.0.message.clone();
+            return self.message_with_outcome();
         }
         let lines = self.0.list.iter().enumerate();
-        lines.map(|(number, error)| format!("error #{number}: {}\n", error.message())).collect()
+        lines.map(|(number, error)| format!("error #{number}: {}\n", error.message_with_outcome())).collect()
     }
 
     pub fn is_key_not_found(&self) -> bool {
@@ -363,7 +375,7 @@ impl std::error::Error for Error {}
 pub enum Effect {
     /// Changes nothing.
     Read,
-    /// A plain unconditional set. Sending it twice leaves the same value.
+    /// A write that may be sent twice: at most one copy can pass, or the application has accepted that both do.
     IdempotentWrite,
     /// Any other write. Sending it again may fail or apply it twice.
     OneShotWrite,

@@ -138,6 +138,7 @@ branches! {
     RenewalRacesMembers,
     RenewalIsOfFormerTerm,
     GrantFindsItsOwnLease,
+    OverwriteFindsItsCopy,
     LockEntryMayArriveLate,
     LockEntryIsTakenOver,
     LockEntryIsRestored,

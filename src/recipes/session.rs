@@ -220,7 +220,7 @@ pub struct Closing(Arc<Session>);
 
 impl Closing {
     pub async fn revoke(self, api: Api) -> Result<()> {
-        let result = match request::repeat(&api, &LeaseCall::Discard(self.0.lease())).await {
+        let result = match request::repeat(&api, &LeaseCall::Revoke(self.0.lease())).await {
             Ok(_) => Ok(()),
             // An earlier copy has revoked it.
             Err(error) if is_not_found(&error) && error.outcome() != Outcome::NotApplied => Ok(()),
@@ -327,7 +327,7 @@ fn revoke_later(client: &Client, id: i64, is_unused: impl FnOnce() -> bool + Sen
         let api = client.background_api(pool);
         async move {
             if unless_interrupted(None, &api.cluster().closed, clock::sleep(LATE_GRANT)).await.is_ok() && is_unused() {
-                drop(api.lease(LeaseCall::Discard(id)).await);
+                drop(api.lease(LeaseCall::Revoke(id)).await);
             }
         }
     });

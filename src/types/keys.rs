@@ -41,8 +41,8 @@ impl Default for KeysSettings {
         KeysSettings {
             prefix: "/v2/keys".into(),
             root: String::new(),
-            quorum_reads: false,
-            resend_sets: true,
+            quorum_reads: true,
+            resend_sets: false,
             new_keys_as_set: false,
             is_for_old_python_package: false,
         }
@@ -224,8 +224,8 @@ impl Operation<'_> {
         !matches!(self, Operation::Get { .. })
     }
 
-    /// The only write that may be sent twice is a plain unconditional set. Go also resends compare-and-swap, update and
-    /// in-order create, which causes false 101 errors and duplicate queue entries.
+    /// The only write that may be applied twice is a plain set, if the application asks for that. Go also resends
+    /// compare-and-swap, update and in-order create, which causes false 101 errors and duplicate queue entries.
     pub fn effect(&self, settings: &KeysSettings) -> Effect {
         match self {
             Operation::Get { .. } => Effect::Read,
@@ -238,7 +238,8 @@ impl Operation<'_> {
 }
 
 impl SetOptions {
-    fn is_plain(&self) -> bool {
+    /// Whether it sets a file whatever is there.
+    pub fn is_plain(&self) -> bool {
         let unconditional = self.prev_value.is_none() && self.prev_index == 0 && self.prev_exist == PrevExist::Ignore;
         unconditional && !self.dir && !self.refresh
     }
@@ -283,7 +284,7 @@ mod tests {
 
     #[test]
     fn only_the_plain_set_may_be_sent_twice() {
-        let settings = KeysSettings::default();
+        let settings = KeysSettings { resend_sets: true, ..KeysSettings::default() };
         let effect =
             |options: SetOptions| Operation::Set { key: "k", value: b"v", options: &options }.effect(&settings);
         let ttl = Ttl::from_ms(1000).ok();
@@ -306,7 +307,7 @@ mod tests {
 
     #[test]
     fn the_settings_decide_for_a_set_that_does_not_say_whether_it_may_be_sent_twice() {
-        let settings = KeysSettings { resend_sets: false, ..KeysSettings::default() };
+        let settings = KeysSettings::default();
         let effect = |resend| {
             let options = SetOptions { resend, ..SetOptions::default() };
             Operation::Set { key: "k", value: b"v", options: &options }.effect(&settings)

@@ -27,26 +27,18 @@ pub fn to_ms(time: Duration) -> i64 {
 /// A call about a lease.
 #[derive(Clone, Copy)]
 pub enum LeaseCall {
-    /// Gives a `Term`. With the id 0, etcd chooses one.
-    Grant {
-        id: i64,
-        ttl_seconds: i64,
-    },
+    /// Gives a `Term`. The id is the application's, so a second copy could not tell its own lease from another client's.
+    Grant { id: i64, ttl_seconds: i64 },
     /// Like `Grant`, with a random id that nobody else knows. So the request can be repeated.
-    GrantOwn {
-        id: i64,
-        ttl_seconds: i64,
-    },
+    GrantRandom { id: i64, ttl_seconds: i64 },
+    /// Like `GrantRandom`, for a session. It counts as a read, because the session takes care of a lease that is in doubt.
+    GrantOwn { id: i64, ttl_seconds: i64 },
+    /// It can be repeated, because a second copy finds nothing to do.
     Revoke(i64),
-    /// Like `Revoke`, but can be repeated, because nobody needs to know which request was applied.
-    Discard(i64),
     /// Gives a `Term`.
     KeepAlive(i64),
     /// Gives a `LeaseInfo`.
-    Get {
-        id: i64,
-        with_keys: bool,
-    },
+    Get { id: i64, with_keys: bool },
     /// Gives a `Vec<i64>`.
     List,
 }

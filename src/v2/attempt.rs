@@ -5,7 +5,7 @@ use std::future::ready;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use super::{failure, keys, monitoring, not_served, redirect};
+use super::{failure, keys, monitoring, not_served, redirect, watch};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Protocol;
@@ -74,8 +74,16 @@ impl Attempt for HttpAttempt<'_> {
         if keys::request::is_refresh(self.request) && !self.caller.cluster.supports_refresh.load(Ordering::Relaxed) {
             boxed_cold(|| self.require_refresh_support(endpoint, budget)).await?;
         }
+        if self.request.effect.is_write() && self.caller.cluster.starts_over_v2.has_any() {
+            watch::start::fix_before(self.caller, self.request, endpoint).await.map_err(Failed::NotSent)?;
+        }
         let (streaming, target) = self.send_streaming(endpoint, budget, progress).await?;
-        self.read_body(streaming, &target, endpoint, budget, progress).await
+        let arrived_at = clock::now();
+        let response = self.read_body(streaming, &target, endpoint, budget, progress).await?;
+        if self.proof(&response) == Proof::Quorum {
+            endpoint.health().last_quorum.record(arrived_at, 0);
+        }
+        Ok(response)
     }
 
     /// A write or a quorum read proves that there is a quorum if the response carries the store index.

@@ -72,7 +72,13 @@ pub async fn read_with_quorum(
     Ok(None)
 }
 
-async fn read_index(caller: &Caller, endpoint: &Endpoint, request: &Request, timeout: Duration) -> Result<Option<u64>> {
+/// Returns None if the user may not read the key, and 0 if the member reports no index.
+pub async fn read_index(
+    caller: &Caller,
+    endpoint: &Endpoint,
+    request: &Request,
+    timeout: Duration,
+) -> Result<Option<u64>> {
     match call::send_for_head(caller, endpoint, request, timeout).await {
         Ok(response) if matches!(response.http_status, 401 | 403) => Ok(None),
         Ok(response) => Ok(Some(keys::response::index_of(&response).unwrap_or(0))),

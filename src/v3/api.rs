@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::endpoint_attempt::{AttemptError, EndpointAttempt};
 use super::features::Feature;
@@ -26,7 +26,7 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::{Evidence, Proof, Symptom};
 use crate::cluster::member_check::Question;
 use crate::cluster::policy::{Length, Policy, Source};
-use crate::cluster::retry::Retries;
+use crate::cluster::retry::{Cause, Retries};
 use crate::cluster::{Cluster, call, member_check};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::mutex::Mutex;
@@ -34,8 +34,9 @@ use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::grpc::status::Code;
 use crate::net::progress::Progress;
+use crate::rt::clock;
 use crate::rt::context::Context;
-use crate::rt::future::{BoxFuture, hedge};
+use crate::rt::future::{BoxFuture, boxed_cold, hedge};
 use crate::types::value::Value;
 
 /// A client's v3 state. It has no pointer to the cluster, which would form a cycle through the cluster's probe.
@@ -111,6 +112,37 @@ impl Api {
         })
     }
 
+    /// Runs a write of which at most one copy can pass. It fails as quickly as any other while it is unsent. Once it is in
+    /// doubt, it is sent again until etcd answers, and the outcome tells of the earlier copies.
+    pub async fn run_guarded(&self, procedure: &dyn Procedure) -> Result<Answered<Value>> {
+        let started = clock::now();
+        let error = match self.run_at(&self.caller.all_endpoints(), procedure).await {
+            Err(error) if error.outcome() == Outcome::MaybeApplied && Cause::of(&error) <= Cause::Unreachable => error,
+            result => return result,
+        };
+        let again = boxed_cold(|| self.run_until_answered(procedure, started, error)).await;
+        match again {
+            Ok(answered) => Ok(Answered { outcome: Outcome::MaybeApplied, ..answered }),
+            Err(error) => Err(error.with_outcome(Outcome::MaybeApplied)),
+        }
+    }
+
+    /// Goes on with a call that began at `started`, and whose first try has ended with `error`.
+    async fn run_until_answered(
+        &self,
+        procedure: &dyn Procedure,
+        started: Instant,
+        error: Error,
+    ) -> Result<Answered<Value>> {
+        let deadline = self.caller.deadline(started);
+        let context = self.caller.context.clone().unwrap_or_else(|| Context::since(started, deadline));
+        let api = self.with_context(Some(context));
+        let mut retries = Retries::for_call();
+        retries.expect_cluster();
+        retries.pause(&api.caller, error).await?;
+        api.run_with_retries(procedure, Some(&mut retries)).await
+    }
+
     /// Sends a single request as `run_with_retries` does, and decodes its response.
     pub async fn send<T: Decode>(&self, request: &Request<'_>, retries: Option<&mut Retries>) -> Result<Answered<T>> {
         request.decode(self, self.run_with_retries(request, retries).await?)
@@ -173,9 +205,7 @@ impl GrpcAttempt<'_> {
             }
             AttemptError::Refused(refusal) => Ok(convert(refusal, endpoint, status)),
             AttemptError::MaybeApplied(refusal) => {
-                let error = convert(refusal, endpoint, status);
-                let text = format!("{}; this write may be in the store all the same", error.message());
-                Ok(error.with_message(text).with_outcome(Outcome::MaybeApplied))
+                Ok(convert(refusal, endpoint, status).with_outcome(Outcome::MaybeApplied))
             }
             AttemptError::Failed(Failed::NotSent(error)) if is_numbered => {
                 Err(Failed::NotSent(refusal::numbered_failure(error, endpoint, status)))

@@ -10,7 +10,7 @@ use super::refusal_code::{RefusalCode, RefusalKind};
 use super::send::{LoggedIn, send};
 use super::wire::decode::{Decode, DecodeError};
 use super::wire::{decode, method};
-use super::{Api, probes, refusal};
+use super::{Api, probes, refusal, watch_starts};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::explain_missing_grpc;
@@ -206,6 +206,9 @@ impl EndpointAttempt<'_> {
         if log.is_enabled(Level::Debug) {
             let bytes = message.len();
             log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
+        }
+        if effect.is_write() && self.api.cluster().starts_over_v3.has_any() {
+            watch_starts::fix_before(*self, method, &message).await?;
         }
         let ticket = self.before_request(request_kind(method, &message, effect)).await?;
         let wanted_at = clock::now();

@@ -54,6 +54,7 @@ pub mod snapshot;
 pub mod stream;
 mod txn_survey;
 pub mod watch;
+mod watch_starts;
 pub mod wire;
 
 pub use self::api::{Api, State};

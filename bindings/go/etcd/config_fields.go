@@ -37,8 +37,8 @@ type Config struct {
 	// The prefix below which the keys are stored over v3. Default: none.
 	V3Root string
 
-	// A get sees every acknowledged write. Default: false.
-	QuorumReads bool
+	// A get of the keys API needs no quorum. A member answers from its own copy, which can be old.
+	LocalReads bool
 
 	// Calls go to the leader, after a sync of the endpoints.
 	SelectLeader bool
@@ -85,11 +85,12 @@ type Config struct {
 	// How many redirects to follow at each endpoint. Default: 10. Negative: none.
 	MaxRedirects int
 
-	// A get skips a member that has been cut off from the majority for 3 s. Default: false.
+	// A get without a quorum skips a member that has been cut off from the majority for 3 s. Default: false.
 	RefuseIsolated bool
 
-	// It turns this off: A plain set is retried after it may have reached a member, so it can be applied twice.
-	NoResendSets bool
+	// A plain set is retried after it may have reached a member, so it can be applied twice, or over a newer value. Default:
+	// false.
+	ResendSets bool
 
 	// Over v3, a watcher reports a new key as set, and not as create. Default: false.
 	NewKeysAsSet bool
@@ -203,9 +204,9 @@ func (config *Config) regularSettings(list *settingList) {
 	list.text("v3_root", config.V3Root)
 	list.text("keys_prefix", config.KeysPrefix)
 	list.flag("new_keys_as_set", config.NewKeysAsSet)
-	list.flag("quorum_reads", config.QuorumReads)
+	list.off("quorum_reads", config.LocalReads)
 	list.flag("refuse_isolated", config.RefuseIsolated)
-	list.off("resend_sets", config.NoResendSets)
+	list.flag("resend_sets", config.ResendSets)
 	list.flag("operation_label", config.OperationLabel)
 }
 

@@ -13,7 +13,7 @@ import (
 func TestEverySettingIsTaken(t *testing.T) {
 	client, err := etcd.New(etcd.Config{
 		Endpoints: []string{"http://127.0.0.1:2379"}, Username: "root", Password: "secret", ConnectTimeout: time.Second,
-		HeaderTimeout: time.Second, KeysPrefix: "/v2/keys", V3Root: "/team", QuorumReads: true, SelectLeader: true,
+		HeaderTimeout: time.Second, KeysPrefix: "/v2/keys", V3Root: "/team", LocalReads: true, SelectLeader: true,
 		Proxy: "http://127.0.0.1:3128", ServerName: "etcd.example.com", MaxMirrorAge: time.Minute,
 	})
 	if err != nil {

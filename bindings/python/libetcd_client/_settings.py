@@ -69,9 +69,11 @@ class Settings(TypedDict, total=False):
     v3_root               The prefix below which the keys are stored over v3. Default: none.
     keys_prefix           The URL path before every key over v2. Default: /v2/keys.
     new_keys_as_set       Over v3, a watcher reports a new key as set, and not as create. Default: false.
-    quorum_reads          A get sees every acknowledged write. Default: false.
-    refuse_isolated       A get skips a member that has been cut off from the majority for 3 s. Default: false.
-    resend_sets           A plain set is retried after it may have reached a member, so it can be applied twice. Default: true.
+    quorum_reads          A get sees every acknowledged write. Otherwise a member answers from its own copy, which can be old.
+                          Default: true.
+    refuse_isolated       A get without a quorum skips a member that has been cut off from the majority for 3 s. Default: false.
+    resend_sets           A plain set is retried after it may have reached a member, so it can be applied twice, or over a newer
+                          value. Default: false.
     operation_label       The metrics of calls get a label with the name of their operation. Default: false.
     decode                Keys and values of the v3 API come out as str, not as bytes. Default: false.
     logger                A logging.Logger, whose level is read when the client is made.

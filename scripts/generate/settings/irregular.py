@@ -65,14 +65,16 @@ GO_BY_HAND = {
 GO_COMMENTS = {
     "request_timeout": "The limit of a call whose context has no deadline. Waiting for a lock or a change has none. Default: none.",
     "system_roots": "The system's CAs are trusted beside CAFile and CAPEM.",
+    "quorum_reads": "A get of the keys API needs no quorum. A member answers from its own copy, which can be old.",
 }
+GO_NAMES = {"quorum_reads": "LocalReads"}
 GO_SPELLINGS = {"ca": "CA", "pem": "PEM", "id": "ID", "tls": "TLS", "url": "URL", "dns": "DNS", "ttl": "TTL", "http": "HTTP"}
 
 # A literal without names depends on this order. Fields that are not listed follow in the order of the table.
 GO_ORDER = """
-    Endpoints Username Password ConnectTimeout HeaderTimeout MaxMirrorAge KeysPrefix V3Root QuorumReads SelectLeader Proxy CAFile
+    Endpoints Username Password ConnectTimeout HeaderTimeout MaxMirrorAge KeysPrefix V3Root LocalReads SelectLeader Proxy CAFile
     CertFile KeyFile ServerName CAPEM CertPEM KeyPEM SystemRoots InsecureSkipVerify Namespace Protocol MaxResponseBytes MaxRedirects
-    RefuseIsolated NoResendSets NewKeysAsSet CloseTimeout Log LogLevel Receipts WaitForReady SelectNearest OperationLabel Hook Token
+    RefuseIsolated ResendSets NewKeysAsSet CloseTimeout Log LogLevel Receipts WaitForReady SelectNearest OperationLabel Hook Token
     ClusterID Dialer Settings RequestTimeout Headers KeyPassword SelectBalanced NoBatchReads BatchWrites BatchTransactions CombineUpdates
     V2Transport
 """
@@ -173,7 +175,7 @@ REMARKS = {
     "batch_reads": "See [Batching](key-value.md#batching). In Go, `NoBatchReads` turns it off.",
     "batch_writes": "See [Batching](key-value.md#batching).",
     "max_mirror_age": "See [Mirrors](mirror.md).",
-    "resend_sets": "In Go, `NoResendSets` turns it off.",
+    "quorum_reads": "See [Fresh and local reads](failover.md#fresh-and-local-reads). In Go, `LocalReads` turns it off.",
     "operation_label": "See [Prometheus metrics](operations.md#prometheus-metrics).",
 }
 
@@ -188,6 +190,8 @@ OTHER_VARIABLES = {
 
 def go_name(row: Row) -> str:
     """A flag that is on by default gets a field that turns it off, because Go's zero value must keep the default."""
+    if row.name in GO_NAMES:
+        return GO_NAMES[row.name]
     name = "".join(GO_SPELLINGS.get(word, word.capitalize()) for word in row.name.split("_"))
     return f"No{name}" if (row.kind, row.default) == ("Flag", "true") else name
 

@@ -8,6 +8,7 @@ use once_cell::race::OnceBox;
 use super::key_value::{EntryView, etcd_kv};
 use super::{guard, key_value};
 use crate::capi::status::{etcd_outcome, etcd_status};
+use crate::cluster::retry::is_transient;
 use crate::common::error::{Error, Outcome};
 use crate::common::language::Language;
 use crate::common::status::Status;
@@ -43,7 +44,7 @@ struct Wording {
 impl Wording {
     fn new(error: &Error, language: Language) -> Wording {
         let translated = |text: &str| c_string(&language.translate(text));
-        Wording { message: translated(error.message()), detail: translated(&error.detail()) }
+        Wording { message: translated(&error.message_with_outcome()), detail: translated(&error.detail()) }
     }
 }
 
@@ -121,7 +122,8 @@ pub unsafe extern "C" fn etcd_error_status(error: *const etcd_error) -> etcd_sta
 }
 
 /// Returns one line that says what happened, where, and what to do next, or NULL if error is NULL. If many endpoints
-/// failed, it names a few of them and each reason once; etcd_error_detail lists them all.
+/// failed, it names a few of them and each reason once; etcd_error_detail lists them all. It ends by saying so if the
+/// write was applied, or may have been: see etcd_error_outcome.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_message(error: *const etcd_error) -> *const c_char {
     read(error, ptr::null(), |text| Some(text.wording.message.as_ptr()))
@@ -271,6 +273,17 @@ pub unsafe extern "C" fn etcd_error_is_deadline(error: *const etcd_error) -> boo
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_cluster(error: *const etcd_error) -> bool {
     read(error, false, |text| Some(text.error.status() == Status::Cluster))
+}
+
+/// Returns true if waiting can cure this error of a watcher, so that the caller should read again: no member is in reach
+/// or has a leader, etcd is overloaded, or memory is scarce. The watcher pauses by itself, and loses no event.
+///
+/// Returns false if somebody has to act, as after a wrong certificate, a refused login or a lost history. It also does if
+/// the call's context has ended, and if error is NULL. It does not tell whether a write may be repeated: see
+/// etcd_error_outcome.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_error_is_transient(error: *const etcd_error) -> bool {
+    read(error, false, |text| Some(is_transient(&text.error)))
 }
 
 /// Frees an error. NULL and entries of an error's list are ignored. Needs no client. May be called from any thread.

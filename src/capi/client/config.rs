@@ -418,9 +418,9 @@ pub unsafe extern "C" fn etcd_config_set_protocol(config: *mut etcd_config, prot
     change(config, body)
 }
 
-/// If `on` is non-zero, gets are quorum reads unless their options override it (etcd_get_options_set_quorum). A quorum
-/// read sees every previously acknowledged write, and costs the cluster about as much as a write. Default: 0, as in the
-/// Go client.
+/// If `on` is non-zero, the default, gets of the keys API are quorum reads, which see every acknowledged write. Over v2,
+/// such a read costs the cluster about as much as a write. If `on` is zero, a member answers from its own copy, which can
+/// be old, also while the cluster has no quorum. etcd_get_options_set_quorum overrides this setting for one get.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
@@ -428,7 +428,7 @@ pub unsafe extern "C" fn etcd_config_set_quorum_reads(config: *mut etcd_config, 
     guard::set(config, |config| config.keys.quorum_reads = on != 0)
 }
 
-/// If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
+/// If `on` is non-zero, a get without a quorum is served only by a member that has proved within the last 3 seconds that it
 /// belongs to the cluster's majority. The response therefore includes every write acknowledged more than 3 seconds ago.
 /// One get every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A member that
 /// is cut off is skipped. If all members are cut off, the get fails with ETCD_ERR_CLUSTER, and the error's list
@@ -442,14 +442,12 @@ pub unsafe extern "C" fn etcd_config_set_refuse_isolated(config: *mut etcd_confi
     guard::set(config, |config| config.refuse_isolated = on != 0)
 }
 
-/// Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
+/// Sets whether a plain set (no condition, dir or refresh) may be applied twice. With the default, 0, every write is
+/// applied at most once: see etcd_keys_set.
 ///
-/// With the default, 1, it is retried on another endpoint and once more on the same one, as in the Go client. The first
-/// copy may still be applied later and overwrite newer values, even if only that endpoint's leader froze.
-/// etcd_response_was_resent reports when this is possible.
-///
-/// If `on` is zero, such a set is never retried. When the endpoint does not respond, it fails with the outcome
-/// ETCD_MAYBE_APPLIED, like every other write. etcd_set_options_set_resend overrides this setting for one set.
+/// If `on` is non-zero, a plain set that gets no answer is sent to another endpoint, and once more to the same one, as in
+/// the Go client. The first copy may still be applied later and overwrite newer values. etcd_response_was_resent reports
+/// when this is possible. etcd_set_options_set_resend overrides this setting for one set.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]

@@ -53,7 +53,8 @@ unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_opti
 /// Reads a key or lists a directory. `options` and `response` may be NULL. The caller frees the response with
 /// etcd_response_free. A NULL context means the client's request timeout. Any number of threads may call it at once.
 ///
-/// A read may be retried on each endpoint until one responds.
+/// The get sees every acknowledged write, unless you ask for a local read with etcd_get_options_set_quorum or
+/// etcd_config_set_quorum_reads. It may be retried on each endpoint until one responds.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client or key is NULL, or the key is not UTF-8, exceeds 60000 bytes when encoded with its
 /// prefix, or escapes the key space with "..".
@@ -126,11 +127,10 @@ unsafe fn set(
 /// contain any bytes. Over v2 it must be UTF-8, because etcd would silently replace invalid bytes; otherwise the call
 /// writes nothing and fails with ETCD_ERR_INVALID_ARGUMENT.
 ///
-/// An unconditional set is retried on each endpoint until one responds, unless etcd_config_set_resend_sets or
-/// etcd_set_options_set_resend disables that. An endpoint that froze or disconnected after receiving the request may
-/// have applied its copy, or may apply it later and overwrite newer values: see etcd_response_was_resent. A set with a
-/// condition (prev_value, prev_index, prev_exist), dir or refresh is retried on another endpoint only if the first
-/// endpoint cannot have applied it. After a failure, etcd_error_outcome reports whether the write was applied.
+/// Like every write of the keys API, it is applied at most once, unless you allow more with etcd_config_set_resend_sets.
+/// It goes only to a member that has proved a quorum within the last 50 ms, so after a pause a read comes first. That read
+/// fails over, and outlasts an election. If the member or the leader dies while the write is in flight, the call can fail
+/// with the outcome ETCD_MAYBE_APPLIED. Over v3, a plain set of an existing key usually outlasts that too.
 ///
 /// Statuses as for etcd_keys_get. A write that must not be retried returns the failure of its one endpoint, with the
 /// outcome ETCD_MAYBE_APPLIED: ETCD_ERR_IO, ETCD_ERR_TLS (plain text was sent to a TLS port), ETCD_ERR_TIMEOUT,

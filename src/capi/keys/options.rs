@@ -107,8 +107,8 @@ pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_option
 }
 
 /// If `on` is non-zero, the get is a quorum read, which sees every previously acknowledged write. Otherwise the member
-/// serves its local data, which is stale if it is cut off from the majority. Default: the value of
-/// etcd_config_set_quorum_reads, which defaults to 0.
+/// serves its own copy, which can lack a write that has just succeeded. Default: the value of
+/// etcd_config_set_quorum_reads, which defaults to 1.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
@@ -191,9 +191,9 @@ pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_opti
     })
 }
 
-/// Sets whether an unconditional set is retried after it may have reached an endpoint that does not respond. If `on` is
-/// non-zero, it is retried on another endpoint. If zero, it fails with the outcome ETCD_MAYBE_APPLIED. Default: the
-/// value of etcd_config_set_resend_sets, which defaults to 1. Has no effect on sets with prev_value, prev_index,
+/// If `on` is non-zero, an unconditional set that gets no answer is sent again, although it may then be applied twice, and
+/// over a newer value. If zero, it is applied at most once. Default: the
+/// value of etcd_config_set_resend_sets, which defaults to 0. Has no effect on sets with prev_value, prev_index,
 /// prev_exist, dir or refresh, which are never applied twice.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.

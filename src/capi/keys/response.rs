@@ -170,8 +170,8 @@ pub unsafe extern "C" fn etcd_response_action_name(response: *const etcd_respons
 
 /// Returns true if the set was sent to several endpoints, or twice to one. Another copy may then still be applied
 /// and overwrite newer values. This happens when an endpoint freezes or disconnects after receiving the request and
-/// another one responds. Returns false otherwise and if response is NULL. To prevent such retries, use
-/// etcd_config_set_resend_sets or etcd_set_options_set_resend.
+/// another one responds. Returns false otherwise and if response is NULL. It is true only after
+/// etcd_config_set_resend_sets or etcd_set_options_set_resend has allowed such retries.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_was_resent(response: *const etcd_response) -> bool {
     read(response, false, |object| Some(object.response.was_resent()))

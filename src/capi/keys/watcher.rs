@@ -78,8 +78,8 @@ pub unsafe extern "C" fn etcd_watcher_options_free(options: *mut etcd_watcher_op
 }
 
 /// Starts the watch with the first event after `index`. Pass the etcd_response_index of the get that read the state, or
-/// the etcd_error_api_index of its error if the key did not exist. With 0, the default, the watch starts when etcd
-/// responds to its first request, so it can miss a write made just after etcd_watcher_start.
+/// the etcd_error_api_index of its error if the key did not exist. With 0, the default, the watch begins now: see
+/// etcd_watcher_new.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
@@ -157,8 +157,12 @@ pub unsafe extern "C" fn etcd_watcher_options_set_idle_timeout_ms(
     })
 }
 
-/// Creates a watcher for `key`. `options` are copied and may be NULL. Sends no request: the watch starts with the first
-/// etcd_watcher_next or with etcd_watcher_start. The caller frees the watcher with etcd_watcher_free.
+/// Creates a watcher for `key`. `options` are copied and may be NULL. Returns at once, also while etcd is down. The caller
+/// frees the watcher with etcd_watcher_free. May be called from any thread and inside callbacks.
+///
+/// Without etcd_watcher_options_set_after_index, the watch begins now, on the background thread. It misses no later write
+/// of this client, and no write of another client that follows etcd_watcher_ready. With an index, it sends nothing until
+/// the first etcd_watcher_ready, etcd_watcher_next or etcd_watcher_start.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client, key or watcher is NULL, or the key is invalid (see etcd_keys_get).
 /// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
@@ -186,6 +190,31 @@ pub unsafe extern "C" fn etcd_watcher_new(
     guard::fallible(error, make)
 }
 
+/// Waits until etcd has accepted the watch. After ETCD_OK no later change is missed, so call it before asking somebody
+/// else for a change. It takes no event, and may be called again, from any thread, beside etcd_watcher_next, and after
+/// etcd_watcher_start. A NULL context means the client's request timeout.
+///
+/// Returns the statuses of etcd_watcher_next, except ETCD_ERR_BUSY. Over v3, etcd reports a lost history only after it has
+/// accepted the watch, so ETCD_API_EVENT_INDEX_CLEARED can follow ETCD_OK.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_ready(
+    watcher: *mut etcd_watcher,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(watcher, context, error, |watcher, context| watcher.ready(context))
+}
+
+/// Starts etcd_watcher_ready asynchronously; see etcd_keys_get_async. Take the status with etcd_future_take. The caller
+/// frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_ready_async(
+    watcher: *mut etcd_watcher,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start_wait(watcher, context, |watcher| Ok(watcher.ready_call()))
+}
+
 /// Waits for the next event. `response` may be NULL; otherwise the caller frees it with etcd_response_free. A NULL
 /// context waits indefinitely: the client's request timeout and header timeout do not apply to watches.
 ///
@@ -200,7 +229,8 @@ pub unsafe extern "C" fn etcd_watcher_new(
 /// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
 /// and ETCD_ERR_INTERNAL if it reports that the watch has ended. Some errors recur on every call, because the watch
 /// cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from
-/// another cluster. In those cases, create a new watcher that starts after the position.
+/// another cluster. In those cases, create a new watcher that starts after the position. etcd_error_is_transient tells
+/// whether waiting can cure an error.
 ///
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. An event that arrived
 /// meanwhile is kept for the next call.
@@ -296,12 +326,12 @@ type WatchFunction =
 /// etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this call starts
 /// if necessary. From then on, events can be read only through the callback.
 ///
-/// The watch is established only when etcd responds. To miss no change, read first and watch after the index of that
+/// To miss no change of other clients, call etcd_watcher_ready, or read first and watch after the index of that
 /// response (etcd_watcher_options_set_after_index). While the callback runs or the queue is not polled, events are
 /// buffered up to a limit, as between calls of etcd_watcher_next.
 ///
 /// An error does not end the watch. As with etcd_watcher_next, it resumes at the same position after a delay of up to 3
-/// seconds. A persistent error is reported every time; stop the watcher in that case. A final callback reports
+/// seconds. An error is reported every time; stop the watcher unless etcd_error_is_transient. A final callback reports
 /// ETCD_ERR_CLOSED if the client was closed, or ETCD_ERR_INTERNAL or ETCD_ERR_PANIC if the watch failed permanently.
 /// There is no final callback after etcd_watcher_stop or etcd_watcher_free.
 ///

@@ -10,7 +10,7 @@ use crate::capi::border::{call, future, guard};
 use crate::capi::client::etcd_client;
 use crate::capi::status::etcd_status;
 use crate::client::call::Call;
-use crate::client::kv::lease_call;
+use crate::client::kv::{lease_call, lease_grant};
 use crate::common::error::Result;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out};
@@ -24,16 +24,18 @@ unsafe fn put_term(term: Term, lease: *mut i64, ttl_ms: *mut i64) -> Result<()> 
 }
 
 fn grant(ttl_ms: i64, id: i64) -> Result<Call<Term>> {
-    Ok(lease_call(LeaseCall::Grant { id, ttl_seconds: ttl_seconds(ttl_ms)? }, Value::into_object))
+    lease_grant(id, ttl_seconds(ttl_ms)?)
 }
 
 /// Grants a lease, which expires after `ttl_ms` milliseconds unless it is renewed. Keys that are put with the lease
 /// disappear with it. For a lease that renews itself, use etcd_session_new.
 ///
-/// `id_or_0` is the id that the lease gets; 0 lets etcd choose. `*lease` receives the id, and `*granted_ttl_ms` the TTL,
+/// `id_or_0` is the id that the lease gets; 0 lets the client choose. `*lease` receives the id, and `*granted_ttl_ms` the TTL,
 /// which is rounded up to seconds and to the server's minimum. Either output may be NULL, and is 0 after a failure. A
-/// NULL context means the client's request timeout. May be called from any thread. A request that may have reached etcd
-/// is not sent again: see etcd_error_outcome.
+/// NULL context means the client's request timeout. May be called from any thread.
+///
+/// Without an id, the call outlasts an election or the death of a member, and grants one lease. With one, a request that
+/// may have reached etcd is not sent again: see etcd_error_outcome.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or ttl_ms is not positive.
 /// ETCD_ERR_API: etcd refused the request, for example with ETCD_API_LEASE_EXISTS or ETCD_API_LEASE_TTL_TOO_LARGE.
@@ -80,6 +82,9 @@ fn revoke(lease: i64) -> Call<()> {
 }
 
 /// Ends a lease and deletes its keys. The context, threads and other statuses are as for etcd_lease_grant.
+///
+/// A request that gets no answer is sent again, and the call then succeeds if the lease is gone. The first copy can still
+/// arrive later, so do not grant the same id again.
 ///
 /// ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
 #[unsafe(no_mangle)]

@@ -64,9 +64,13 @@ impl Subject for etcd_kv_watcher {
 pub type etcd_kv_watch_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, events: *const etcd_kv_events, error: *const etcd_error)>;
 
-/// Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Sends
-/// nothing: the watch starts with etcd_kv_watcher_ready, the first etcd_kv_watcher_next or etcd_kv_watcher_start. The
-/// caller frees the watcher with etcd_kv_watcher_free. May be called from any thread and inside callbacks.
+/// Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Returns
+/// at once, also while etcd is down. The caller frees the watcher with etcd_kv_watcher_free. May be called from any thread
+/// and inside callbacks.
+///
+/// Without a revision or a state in its options, the watch begins now, on the background thread. It misses no later write
+/// of this client, and no write of another client that follows etcd_kv_watcher_ready. Otherwise it sends nothing until
+/// the first etcd_kv_watcher_ready, etcd_kv_watcher_next or etcd_kv_watcher_start.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client or watcher is NULL, the key is empty without a range, the options contradict each
 /// other, the range is empty, or one of their setters has failed.
@@ -90,8 +94,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_new(
     })
 }
 
-/// Starts the watch, and waits until etcd has accepted it. After ETCD_OK no later change is missed, so call it before
-/// asking somebody for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no batch, and
+/// Waits until etcd has accepted the watch. After ETCD_OK no later change is missed, so call it before
+/// asking somebody else for a change. With etcd_kv_watcher_options_set_state it also reads the state. It takes no batch, and
 /// may be called again, beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's
 /// request timeout.
 ///
@@ -129,8 +133,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready_async(
 /// that follows that of etcd_kv_watcher_options_set_after_revision.
 ///
 /// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
-/// later call returns the same error. After any other error, call again. The watcher continues at the same position,
-/// after a pause of up to 3 seconds.
+/// later call returns the same error. After any other error, the next call continues at the same position,
+/// after a pause of up to 3 seconds. etcd_error_is_transient tells whether waiting can cure the error.
 ///
 /// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no
 /// etcd_kv_watcher_options_set_state. After ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost,

@@ -12,6 +12,7 @@ use crate::client::idle_watches::IdleWatch;
 use crate::client::{Client, idle_watches};
 use crate::cluster::config::Protocol;
 use crate::cluster::watch::inbox::Contents;
+use crate::cluster::watch::start::Start;
 use crate::cluster::watch::{Events, report};
 use crate::common::backoff::pauses;
 use crate::common::error::{Effect, Error, Result};
@@ -24,6 +25,7 @@ use crate::types::response::{Action, Response};
 use crate::types::value::{Claim, Receive, Value};
 use crate::v2::watch::follower::HttpWatch;
 use crate::v2::watch::opening::WatchedKey;
+use crate::{compat, v2};
 
 pub type KeysWatcher = Watcher<KeysSource>;
 
@@ -48,14 +50,27 @@ struct Subject {
     key: String,
     watched: WatchedKey,
     options: WatchOptions,
+    /// A watch from now on has one for each protocol that its client may speak.
+    start_over_v2: Option<Arc<Start>>,
+    start_over_v3: Option<Arc<Start>>,
 }
 
 impl Watcher<KeysSource> {
-    /// Sends nothing until the first call.
+    /// A watcher from now on begins at once. Any other sends nothing until the first call.
     pub fn new(client: Arc<Client>, key: &str, options: WatchOptions) -> Result<KeysWatcher> {
         let lifecycle = Lifecycle::new(client)?;
-        let watched = WatchedKey::new(&lifecycle.client.cluster().config.keys.prefix, key, options.recursive)?;
-        let subject = Subject { key: key.to_owned(), watched, options };
+        let cluster = lifecycle.client.cluster();
+        let watched = WatchedKey::new(&cluster.config.keys.prefix, key, options.recursive)?;
+        let mut subject = Subject { key: key.to_owned(), watched, options, start_over_v2: None, start_over_v3: None };
+        if subject.options.after_index == 0 {
+            let protocol = cluster.protocol.get();
+            if protocol != Protocol::V3 {
+                subject.start_over_v2 = Some(v2::watch::start::add(cluster, &subject.watched));
+            }
+            if protocol != Protocol::V2 {
+                subject.start_over_v3 = compat::watch::add_start(cluster, key, subject.options.recursive);
+            }
+        }
         let source = KeysSource { subject, read: Mutex::new(Read::Nothing), generation: AtomicU64::default() };
         Ok(Watcher::of(lifecycle, source))
     }
@@ -69,6 +84,10 @@ impl Source for KeysSource {
 
     fn key(&self) -> Option<&str> {
         Some(&self.subject.key)
+    }
+
+    fn is_from_now(&self) -> bool {
+        self.subject.options.after_index == 0
     }
 
     fn task(&self, dispatcher: Dispatcher, inbox: Arc<Events>) -> BoxFuture<'static, ()> {
@@ -114,10 +133,11 @@ impl Source for KeysSource {
 
 /// Runs until it is dropped, or until the keeper of the v3 stream is gone. Each API's future is boxed separately, so
 /// that a watch allocates only what it needs.
-async fn follow(Subject { key, watched, options }: Subject, dispatcher: Dispatcher, events: Arc<Events>) {
+async fn follow(subject: Subject, dispatcher: Dispatcher, events: Arc<Events>) {
+    let Subject { key, watched, options, start_over_v2, start_over_v3 } = subject;
     if dispatcher.cluster().protocol.get() != Protocol::V3 {
         let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
-        let mut follower = HttpWatch::new(caller, state, &key, watched, options.clone(), events.clone());
+        let mut follower = HttpWatch::new(caller, state, &key, watched, options.clone(), start_over_v2, events.clone());
         let dispatcher = &dispatcher;
         Box::pin(async move {
             while let Some(error) = follower.run_until_error().await {
@@ -129,7 +149,7 @@ async fn follow(Subject { key, watched, options }: Subject, dispatcher: Dispatch
         .await;
     }
     let state = dispatcher.state.compat.clone();
-    match CompatWatch::new(dispatcher.into_v3(), state, key, options, events.clone()) {
+    match CompatWatch::new(dispatcher.into_v3(), state, key, options, start_over_v3, events.clone()) {
         Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
         // The keys prefix is valid only on v2.
         Err(error) => {

@@ -1,22 +1,22 @@
-//! The watcher of the native API. Beside reading, it can wait until etcd has accepted the watch, and it knows the
-//! revision up to which the application has got all changes. Reconnects and states are in `v3/watch/kv_watch.rs`.
+//! The watcher of the native API. It knows the revision up to which the application has got all changes.
+//! Reconnects and states are in `v3/watch/kv_watch.rs`.
 
 use std::sync::Arc;
 
 use super::lifecycle::Lifecycle;
 use super::{Source, Watcher};
 use crate::client::Client;
-use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
+use crate::cluster::Cluster;
 use crate::cluster::watch::inbox::{Contents, Inbox, Queued};
+use crate::cluster::watch::start::Start;
 use crate::common::error::{Error, Result};
+use crate::common::memory;
 use crate::common::metrics::Metrics;
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::context::{Context, within};
 use crate::rt::future::BoxFuture;
-use crate::rt::waiter::Waiter;
 use crate::types::kv::events::Events;
 use crate::types::kv::options::{Reports, WatchSettings, WatcherOptions, conflict};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
@@ -31,6 +31,7 @@ pub type KvWatcher = Watcher<KvSource>;
 pub struct KvSource {
     range: KeyRange<'static>,
     settings: WatchSettings,
+    start: Option<Arc<Start>>,
     /// Locked after the inbox, if both are.
     revisions: Arc<Mutex<Revisions>>,
     metrics: Arc<Metrics>,
@@ -55,7 +56,7 @@ impl Revisions {
 }
 
 impl Watcher<KvSource> {
-    /// Sends nothing until the first call.
+    /// A watcher from now on begins at once. Any other sends nothing until the first call.
     pub fn new(client: Arc<Client>, key: &[u8], options: &WatcherOptions) -> Result<KvWatcher> {
         let range = KeyRange::new(key, options.range.end()?)?.try_to_owned()?;
         if !matches!(&*range.end, [] | UNBOUNDED) && range.end <= range.key {
@@ -68,28 +69,12 @@ impl Watcher<KvSource> {
             return Err(conflict("«_set_after_revision»", "«_set_start_revision»"));
         }
         let settings = WatchSettings { reports: Reports::Progress, ..options.settings };
-        let start = settings.after_revision.max(settings.start_revision - 1);
-        let revisions = Arc::new(Mutex::new(Revisions { received: start, delivered: start, before_callback: None }));
+        let after = settings.after_revision.max(settings.start_revision - 1);
+        let revisions = Arc::new(Mutex::new(Revisions { received: after, delivered: after, before_callback: None }));
         let metrics = client.cluster.metrics.clone();
-        Ok(Watcher::of(Lifecycle::new(client)?, KvSource { range, settings, revisions, metrics }))
-    }
-
-    /// Waits until etcd has the watch.
-    pub fn ready(&self, context: Option<&Context>) -> Result<()> {
-        let _entered = self.lifecycle.enter();
-        let context = context.cloned().or_else(|| within(None, self.lifecycle.client.cluster.config.request_timeout));
-        Waiter::block(|waiter| self.wait_until_created(waiter, context.as_ref()))
-    }
-
-    /// The asynchronous form of `ready`.
-    pub fn ready_call(self: Arc<Self>) -> Call<()> {
-        Call::wait(|context| async move { self.wait_until_created(Waiter::Task, context.as_ref()).await })
-            .with_default_timeout()
-    }
-
-    async fn wait_until_created(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
-        let known_failures = self.inbox().lock().known_failures();
-        self.wait(waiter, context, &|contents| contents.poll_created(known_failures)).await
+        let is_from_now = settings.after_revision == 0 && settings.start_revision == 0 && !settings.state;
+        let start = if is_from_now { Some(add_start(&client.cluster, &range)?) } else { None };
+        Ok(Watcher::of(Lifecycle::new(client)?, KvSource { range, settings, start, revisions, metrics }))
     }
 
     /// Other threads do not count the batch of a running callback, because they may save the result.
@@ -98,6 +83,12 @@ impl Watcher<KvSource> {
         let revisions = self.source.revisions.lock();
         revisions.before_callback.filter(|_| !is_in_callback).unwrap_or(revisions.delivered)
     }
+}
+
+fn add_start(cluster: &Cluster, range: &KeyRange<'_>) -> Result<Arc<Start>> {
+    let (key, end) = cluster.config.namespace.in_store(range)?;
+    let readable_key = memory::copy_bytes(&key, "a key")?;
+    Ok(cluster.starts_over_v3.add(KeyRange { key: key.into(), end: end.into() }, readable_key))
 }
 
 impl Source for KvSource {
@@ -110,8 +101,15 @@ impl Source for KvSource {
         None
     }
 
+    fn is_from_now(&self) -> bool {
+        self.start.is_some()
+    }
+
     fn task(&self, dispatcher: Dispatcher, inbox: Arc<Inbox<Events>>) -> BoxFuture<'static, ()> {
-        let follower = KvWatch::new(&dispatcher.into_v3(), &self.range, self.settings).map(Box::new);
+        let mut follower = KvWatch::new(&dispatcher.into_v3(), &self.range, self.settings).map(Box::new);
+        if let Ok(follower) = &mut follower {
+            follower.start = self.start.clone();
+        }
         Box::pin(follow(follower, inbox, self.revisions.clone()))
     }
 

@@ -21,7 +21,7 @@ pub struct Lifecycle {
     pub client: Arc<Client>,
     /// Cancelled when the watcher is stopped or freed, or the client is closed.
     pub(super) stopped: CancellationToken,
-    /// Ends the task when it is dropped. None before the first read, and after the end.
+    /// Ends the task when it is dropped. None before the watch begins, and after the end.
     pub(super) task: Mutex<Option<DropGuard>>,
     /// Set if the application ended this watcher itself, rather than by closing the client.
     is_ended: AtomicBool,
@@ -77,7 +77,7 @@ impl Lifecycle {
         }
     }
 
-    /// Starts the task on the first read. If that fails, the next read tries again.
+    /// Starts the task, unless it runs. If that fails, the next read tries again.
     pub fn start_task(&self, make_task: &dyn Fn(Dispatcher) -> (BoxFuture<'static, ()>, OnEnd)) -> Result<()> {
         let mut running = self.task.lock();
         if running.is_some() || self.is_stopped() {

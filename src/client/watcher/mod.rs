@@ -28,7 +28,7 @@ use crate::cluster::watch::readers::Reader;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::callback::target::CallbackTarget;
-use crate::rt::context::Context;
+use crate::rt::context::{Context, within};
 use crate::rt::future::{BoxFuture, First, first};
 use crate::rt::waiter::Waiter;
 use crate::rt::{callback, clock};
@@ -45,6 +45,9 @@ pub trait Source: Send + Sync + 'static {
 
     /// The key that errors name.
     fn key(&self) -> Option<&str>;
+
+    /// Whether the application has named no position, so that the watch must not wait for the first read.
+    fn is_from_now(&self) -> bool;
 
     /// The inbox and task of a former watcher that this one continues.
     fn take_over(&self, _client: &Client) -> Option<(Arc<Inbox<Self::Item>>, DropGuard)> {
@@ -68,13 +71,18 @@ pub trait Source: Send + Sync + 'static {
 pub struct Watcher<S: Source> {
     lifecycle: Lifecycle,
     source: S,
-    /// From the first read on.
+    /// Set when the watch begins.
     inbox: OnceLock<Arc<Inbox<S::Item>>>,
 }
 
 impl<S: Source> Watcher<S> {
     fn of(lifecycle: Lifecycle, source: S) -> Watcher<S> {
-        Watcher { lifecycle, source, inbox: OnceLock::new() }
+        let watcher = Watcher { lifecycle, source, inbox: OnceLock::new() };
+        if watcher.source.is_from_now() {
+            // The first read tries again, and reports why no thread can start.
+            drop(watcher.start_task());
+        }
+        watcher
     }
 
     fn inbox(&self) -> &Arc<Inbox<S::Item>> {
@@ -119,6 +127,25 @@ impl<S: Source> Watcher<S> {
         };
         client.start(Call::wait(wait), &pending)?;
         Ok(pending)
+    }
+
+    /// Waits until etcd has the watch.
+    pub fn ready(&self, context: Option<&Context>) -> Result<()> {
+        let _entered = self.lifecycle.enter();
+        let context = context.cloned().or_else(|| within(None, self.lifecycle.client.cluster.config.request_timeout));
+        Waiter::block(|waiter| self.wait_until_created(waiter, context.as_ref()))
+    }
+
+    /// The asynchronous form of `ready`.
+    pub fn ready_call(self: Arc<Self>) -> Call<()> {
+        Call::wait(|context| async move { self.wait_until_created(Waiter::Task, context.as_ref()).await })
+            .with_default_timeout()
+    }
+
+    async fn wait_until_created(&self, waiter: Waiter, context: Option<&Context>) -> Result<()> {
+        let known_failures = self.inbox().lock().known_failures();
+        let _counted = ReadyGuard::new(self.inbox());
+        self.wait(waiter, context, &|contents| contents.poll_created(known_failures)).await
     }
 
     /// Starts calling `callback` for each error, and with Ok for each item, which it gets from `take`. No other reader
@@ -246,6 +273,22 @@ struct ReadGuard<T> {
 impl<T> Drop for ReadGuard<T> {
     fn drop(&mut self) {
         self.inbox.lock().leave(self.call);
+    }
+}
+
+/// Counts a call of `ready` while it lasts, so that the task reports an outage to it.
+struct ReadyGuard<'a, T>(&'a Inbox<T>);
+
+impl<T> ReadyGuard<'_, T> {
+    fn new(inbox: &Inbox<T>) -> ReadyGuard<'_, T> {
+        inbox.lock().ready_calls += 1;
+        ReadyGuard(inbox)
+    }
+}
+
+impl<T> Drop for ReadyGuard<'_, T> {
+    fn drop(&mut self) {
+        self.0.lock().ready_calls -= 1;
     }
 }
 

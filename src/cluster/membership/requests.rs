@@ -105,7 +105,7 @@ impl Caller {
             boxed_cold(|| self.require_health_is_safe(request)).await?;
             self.require_no_other_mixed_cluster(request.endpoint)?;
         }
-        let reads_keys = matches!(request.kind, RequestKind::Read | RequestKind::LoggedRead);
+        let reads_keys = matches!(request.kind, RequestKind::Read | RequestKind::LoggedRead) && !self.prepares_write;
         let may_read_from_stray = reads_keys && !identity.is_settled();
         Ok(Ticket { request, awaits_vote, may_read_from_stray })
     }

@@ -33,6 +33,7 @@ impl<T> Inbox<T> {
             failures: 0,
             readers: Readers::default(),
             is_awaited: false,
+            ready_calls: 0,
             claims: 0,
             first_valid_claim: 0,
             waits_for_ready,
@@ -81,7 +82,7 @@ impl<T> Inbox<T> {
 pub struct Contents<T> {
     items: VecDeque<Queued<T>>,
     weight: usize,
-    /// Whether etcd has accepted the watch at least once. Only a native watch says so.
+    /// Whether etcd has accepted the watch at least once.
     pub is_created: bool,
     /// The last failure since the watch last worked. It comes after the items.
     failure: Option<Failure>,
@@ -89,6 +90,8 @@ pub struct Contents<T> {
     failures: u64,
     pub readers: Readers,
     is_awaited: bool,
+    /// The number of calls that wait for `is_created`.
+    pub ready_calls: usize,
     /// The number of futures that are ready and have not been taken.
     claims: usize,
     /// The claims of earlier calls are void.
@@ -147,7 +150,7 @@ impl<T> Contents<T> {
 
     /// Whether a call is in progress, or a callback has nothing to do.
     pub fn is_awaited(&self) -> bool {
-        self.is_awaited
+        self.is_awaited || self.ready_calls > 0
     }
 }
 

@@ -3,10 +3,12 @@
 //!
 //! Main types: `Inbox` (what a watcher of either API has received).
 //!
-//! Start reading at `inbox.rs`. `readers.rs` admits one reader at a time.
+//! Start reading at `inbox.rs`. `readers.rs` admits one reader at a time. `start.rs` keeps a new watch from missing the
+//! next write of its client.
 
 pub mod inbox;
 pub mod readers;
+pub mod start;
 
 use std::pin::pin;
 use std::time::Duration;

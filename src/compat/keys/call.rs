@@ -1,10 +1,10 @@
 //! The steps that all keys calls share at an endpoint: sending the transaction and building the response.
 
 use std::pin::pin;
-use std::sync::atomic::{AtomicBool, AtomicU32};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
-use super::held_lease::HeldLease;
+use super::held_lease::{HeldLease, is_aged};
 use super::lease::{Lease, Reason};
 use super::lifetimes::Lifetimes;
 use super::nodes;
@@ -16,8 +16,9 @@ use crate::cluster::attempt::Failed;
 use crate::cluster::caller::interruption;
 use crate::cluster::config::DEFAULT_MAX_BODY;
 use crate::common::error;
-use crate::common::error::{Effect, Outcome};
+use crate::common::error::{Effect, Finding, Outcome};
 use crate::common::faults;
+use crate::common::mutex::Mutex;
 use crate::net::deadline::Budget;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
@@ -62,6 +63,12 @@ pub struct Notes {
     pub has_outdated_key: AtomicBool,
     /// How often the update of a directory may have renewed its lease, which the failover does not count as a write.
     pub renewals: AtomicU32,
+    /// The leases that the copies of a guarded overwrite have named.
+    pub leases_sent: Mutex<Vec<Lease>>,
+    /// The lease of an overwrite whose guard has failed, for the set that follows.
+    spare_lease: Mutex<Option<Lease>>,
+    /// The mod revision of the node that the write has replaced, or 0.
+    pub replaced_revision: AtomicI64,
 }
 
 impl Notes {
@@ -72,6 +79,9 @@ impl Notes {
             is_name_taken: AtomicBool::new(false),
             has_outdated_key: AtomicBool::new(false),
             renewals: AtomicU32::new(0),
+            leases_sent: Mutex::default(),
+            spare_lease: Mutex::default(),
+            replaced_revision: AtomicI64::new(0),
         }
     }
 }
@@ -157,7 +167,11 @@ impl<'a> KeysCall<'a> {
         let progress = self.attempt.progress;
         let mut lost_leases = 0;
         loop {
-            let lease = Box::pin(self.state.lease_pool.take(self, ttl, reason)).await?;
+            let spare = self.notes.spare_lease.lock().take();
+            let lease = match spare {
+                Some(spare) if !is_aged(&spare) => spare,
+                _ => Box::pin(self.state.lease_pool.take(self, ttl, reason)).await?,
+            };
             let was_in_doubt = progress.was_sent_before();
             let is_to_be_resent = || progress.was_sent_before() && !was_in_doubt;
             held.set(lease);
@@ -168,6 +182,10 @@ impl<'a> KeysCall<'a> {
                 Ok(Written::WithoutLease(response)) => {
                     self.state.lease_pool.on_unneeded(self.attempt, lease);
                     return Ok(response);
+                }
+                Err(AttemptError::Answered(error)) if error.finding() == Some(Finding::GuardFailed) => {
+                    *self.notes.spare_lease.lock() = Some(lease);
+                    return Err(error.into());
                 }
                 // If its first copy was applied, another client may be revoking that lease.
                 Err(AttemptError::Failed(Failed::Unknown(_))) if is_to_be_resent() => {}
@@ -207,7 +225,16 @@ impl<'a> KeysCall<'a> {
             // The next try gets a share of its own.
             attempt.progress.mark_prepared(clock::now());
         }
-        Ok((response.header.take().unwrap_or_default(), response))
+        let header = response.header.take().unwrap_or_default();
+        if self.effect.is_write() {
+            self.record_quorum(&header);
+        }
+        Ok((header, response))
+    }
+
+    /// For a response that has just arrived, and has needed the quorum.
+    pub fn record_quorum(&self, header: &ResponseHeader) {
+        self.attempt.endpoint.health().last_quorum.record(clock::now(), header.revision);
     }
 
     pub fn refuse(&self, store_error: StoreError, header: &ResponseHeader) -> AttemptError {
@@ -225,13 +252,20 @@ impl<'a> KeysCall<'a> {
 
     /// Builds the response to an applied write. `lease` is that of the new node.
     pub async fn report(&self, mut change: Change, lease: Option<Lease>) -> Result<Value> {
-        self.on_applied(&change);
-        let lifetimes = self.state.lease_pool.on_written(*self, &mut change, lease).await.map_err(as_applied)?;
+        let lifetimes = self.settle(&mut change, lease).await?;
         self.respond(&change, &lifetimes, &lifetimes)
+    }
+
+    /// Records an applied write, and returns the lifetimes of its nodes.
+    pub async fn settle(&self, change: &mut Change, lease: Option<Lease>) -> Result<Lifetimes> {
+        self.on_applied(change);
+        self.state.lease_pool.on_written(*self, change, lease).await.map_err(as_applied)
     }
 
     pub fn on_applied(&self, change: &Change) {
         self.attempt.progress.mark_applied();
+        let replaced_revision = change.previous.as_ref().map_or(0, |previous| previous.mod_revision);
+        self.notes.replaced_revision.store(replaced_revision, Ordering::Relaxed);
         if let Some((last, _)) = &mut *self.state.last_in_order.lock() {
             last.advance(change.header.revision);
         }

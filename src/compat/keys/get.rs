@@ -64,6 +64,9 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions<'_>, batched: Option<
         },
     };
     let mut header = response.header.unwrap_or_default();
+    if batched.is_none() && !options.serializable {
+        call.record_quorum(&header);
+    }
     // grpc-proxy also caches the parts of a batch, which name no cluster.
     if header.cluster_id == 0 {
         header.cluster_id = call.attempt.api.cluster().identity.id().map_or(0, |id| id.number());

@@ -23,11 +23,10 @@ impl HeldLease {
         *self.0.lock() = Some(lease);
     }
 
-    /// Call this between two transactions of a write. Returns the call with a new lease, if a third of the TTL has passed.
+    /// Call this between two transactions of a write. Returns the call with a new lease, if its own `is_aged`.
     pub async fn replace_if_aged<'a>(&self, call: KeysCall<'a>) -> Result<KeysCall<'a>> {
         let Some(old) = self.get() else { return Ok(call) };
-        let ttl = Duration::from_secs(u64::try_from(old.time_left.seconds()).unwrap_or(0));
-        if old.time_left.remainder() >= ttl - ttl / 3 {
+        if !is_aged(&old) {
             return Ok(call);
         }
         // A renewal could arrive late, and prolong a key that has the lease by then.
@@ -37,4 +36,10 @@ impl HeldLease {
         pool.give_back(call.attempt, old);
         Ok(KeysCall { lease: new.id, ..call })
     }
+}
+
+/// Whether a third of its TTL has passed.
+pub fn is_aged(lease: &Lease) -> bool {
+    let ttl = Duration::from_secs(u64::try_from(lease.time_left.seconds()).unwrap_or(0));
+    lease.time_left.remainder() < ttl - ttl / 3
 }

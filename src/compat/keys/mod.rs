@@ -4,7 +4,8 @@
 //! Main types: `KeysProcedure` (a keys call as a `Procedure`), `KeysCall` (that call at one endpoint) and `TreeKey` (a
 //! v2 key and its flat keys).
 //!
-//! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `listing.rs`, `set.rs`,
+//! Start reading at `tree_key.rs`, which defines how the tree is stored. `write.rs` and `overwrite.rs` lead a write past a
+//! dead member, and apply it at most once. The operations are in `get.rs`, `listing.rs`, `set.rs`,
 //! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `reach.rs` and `ancestors.rs` decide which keys
 //! a write names, and `refused.rs` has the error codes and advice. `lease_pool.rs` owns the leases that give keys their TTLs,
 //! `held_lease.rs` keeps that of a slow write fresh, `lease_query.rs` asks what they have left, and `lifetimes.rs` shows it.
@@ -32,6 +33,7 @@ pub mod lease_query;
 pub mod lifetimes;
 mod listing;
 pub mod nodes;
+mod overwrite;
 mod reach;
 pub mod refused;
 mod set;
@@ -39,6 +41,7 @@ pub mod state;
 pub mod tree_key;
 mod tree_move;
 mod tree_pages;
+mod write;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -49,6 +52,7 @@ use self::tree_key::TreeKey;
 use super::State;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::config::Config;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::policy::{Policy, Source};
 use crate::common::error::{Effect, Error, Outcome, Quoted, Result};
 use crate::common::status::Status;
@@ -74,9 +78,11 @@ pub async fn run(
     }
     match *procedure.operation {
         OwnedOperation::Get { .. } => listing::run(&api, &mut procedure).await,
-        OwnedOperation::CreateInOrder { .. } => create_in_turn(api, &procedure).await,
-        OwnedOperation::Set { .. } => api.run(&procedure).await.map_err(|error| with_renewal(error, &procedure.notes)),
-        OwnedOperation::Delete { .. } => api.run(&procedure).await,
+        OwnedOperation::CreateInOrder { .. } => create_in_turn(api, &mut procedure).await,
+        OwnedOperation::Set { .. } => {
+            write::run(api, &mut procedure).await.map_err(|error| with_renewal(error, &procedure.notes))
+        }
+        OwnedOperation::Delete { .. } => write::run(api, &mut procedure).await,
     }
 }
 
@@ -87,14 +93,14 @@ fn with_renewal(error: Error, notes: &Notes) -> Error {
     error
 }
 
-async fn create_in_turn(api: Api, procedure: &KeysProcedure<'_>) -> Result<Value> {
+async fn create_in_turn(api: Api, procedure: &mut KeysProcedure<'_>) -> Result<Value> {
     // The wait for the lock counts against the call's deadline.
     let api = api.with_shared_deadline();
     let locking = procedure.state.directory_locks.lock(&procedure.tree_key);
     let locked = unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, locking).await;
     let _lock =
         locked.map_err(|error| explain_deadline(error, "this client's in-order creates in a directory take turns"))?;
-    api.run(procedure).await.map_err(|error| match procedure.notes.conflicts.load(Ordering::Relaxed) {
+    write::run(api, procedure).await.map_err(|error| match procedure.notes.conflicts.load(Ordering::Relaxed) {
         0 if procedure.notes.is_name_taken.load(Ordering::Relaxed) => {
             explain_deadline(error, "another key has taken the next name; any write to the store brings a new one")
         }
@@ -115,13 +121,23 @@ fn explain_deadline(error: Error, cause: &str) -> Error {
     error.with_message(format!("{}; {cause}", error.message()))
 }
 
+/// What the next run of a procedure does. `overwrite.rs` explains the guard.
+#[derive(Clone, Copy)]
+enum Step {
+    Whole,
+    Overwrite { guard: i64 },
+    FindCopy { guard: i64 },
+}
+
 struct KeysProcedure<'s> {
     state: &'s State,
     operation: Arc<OwnedOperation>,
     tree_key: TreeKey,
     /// The prefix of all flat keys.
     root: String,
+    /// That of the whole operation.
     effect: Effect,
+    step: Step,
     /// Whether this is a get that needs the quorum.
     is_quorum_read: bool,
     /// What a batch has read for a get.
@@ -143,12 +159,25 @@ impl<'s> KeysProcedure<'s> {
             tree_key: TreeKey::new(argument, settings, operation.key())?,
             root: settings.root.clone(),
             effect: operation.borrowed().effect(settings),
+            step: Step::Whole,
             is_quorum_read,
             batched: None,
             paging: Paging::new(Sizer::for_listing(config.max_body)),
             notes: Notes::new(),
             operation,
         })
+    }
+
+    fn is_plain_set(&self) -> bool {
+        matches!(&*self.operation, OwnedOperation::Set { options, .. } if options.is_plain())
+    }
+
+    fn effect_of_step(&self) -> Effect {
+        match self.step {
+            Step::Whole => self.effect,
+            Step::Overwrite { .. } => Effect::IdempotentWrite,
+            Step::FindCopy { .. } => Effect::Read,
+        }
     }
 
     fn at<'a>(&'a self, attempt: EndpointAttempt<'a>) -> KeysCall<'a> {
@@ -159,7 +188,7 @@ impl<'s> KeysProcedure<'s> {
             operation: &self.operation,
             tree_key: &self.tree_key,
             root: &self.root,
-            effect: self.effect,
+            effect: self.effect_of_step(),
             lease: 0,
         }
     }
@@ -176,9 +205,31 @@ impl<'s> KeysProcedure<'s> {
                 };
                 get::get(call, &read_options, self.batched.as_ref()).await
             }
-            Operation::Set { options, .. } => set::set(call, self.operation.value(), options).await,
+            Operation::Set { options, .. } => match self.step {
+                Step::Whole => set::set(call, self.operation.value(), options, None).await,
+                Step::Overwrite { guard } => set::set(call, self.operation.value(), options, Some(guard)).await,
+                Step::FindCopy { guard } => Box::pin(overwrite::find_copy(call, self.operation.value(), guard)).await,
+            },
             Operation::CreateInOrder { options, .. } => in_order::create(call, &self.operation.value(), options).await,
             Operation::Delete { options, .. } => delete::run(call, options).await,
+        }
+    }
+
+    /// Turns a refusal into the error that v2 would give.
+    fn with_v2_code(&self, attempt_error: AttemptError, endpoint: &Endpoint) -> AttemptError {
+        match attempt_error {
+            AttemptError::Refused(refusal) => AttemptError::Answered(match refused::unauthorized(&refusal) {
+                // v2 reports this error without an index.
+                Some(store_error) => {
+                    refused::with_permission_hint(store_error.at(endpoint, 0), &refusal, &self.tree_key, self.effect)
+                }
+                None => refused::with_limit_advice(refusal, endpoint, &self.tree_key),
+            }),
+            AttemptError::MaybeApplied(refusal) => {
+                let error = refused::with_limit_advice(refusal, endpoint, &self.tree_key);
+                AttemptError::Answered(error.with_outcome(Outcome::MaybeApplied))
+            }
+            other => other,
         }
     }
 }
@@ -196,7 +247,7 @@ impl Procedure for KeysProcedure<'_> {
 
     fn policy(&self) -> Policy<'_> {
         let source = if self.effect.is_write() || self.is_quorum_read { Source::Quorum } else { Source::LocalKeys };
-        Policy { source, subject: self.tree_key.key().as_bytes(), ..Policy::of(self.effect) }
+        Policy { source, subject: self.tree_key.key().as_bytes(), ..Policy::of(self.effect_of_step()) }
     }
 
     fn has_fallback(&self) -> bool {
@@ -210,30 +261,13 @@ impl Procedure for KeysProcedure<'_> {
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             match self.run_operation(self.at(attempt)).await {
-                Err(AttemptError::Refused(refusal)) => {
-                    Err(AttemptError::Answered(match refused::unauthorized(&refusal) {
-                        // v2 reports this error without an index.
-                        Some(store_error) => refused::with_permission_hint(
-                            store_error.at(attempt.endpoint, 0),
-                            &refusal,
-                            &self.tree_key,
-                            self.effect,
-                        ),
-                        None => refused::with_limit_advice(refusal, attempt.endpoint, &self.tree_key),
-                    }))
-                }
-                Err(AttemptError::MaybeApplied(refusal)) => {
-                    let error = refused::with_limit_advice(refusal, attempt.endpoint, &self.tree_key);
-                    let text = format!("{}; this write may be in the store all the same", error.message());
-                    Err(AttemptError::Answered(error.with_message(text).with_outcome(Outcome::MaybeApplied)))
-                }
                 // A malformed response may not be from etcd, so the outcome of the write is unknown.
                 Err(AttemptError::Answered(error))
                     if self.effect.is_write() && error.status() == Status::InvalidResponse =>
                 {
                     Err(AttemptError::Answered(error.with_outcome(Outcome::MaybeApplied)))
                 }
-                other => other,
+                result => result.map_err(|attempt_error| self.with_v2_code(attempt_error, attempt.endpoint)),
             }
         })
     }

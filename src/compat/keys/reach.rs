@@ -120,7 +120,7 @@ impl Reach {
         }
     }
 
-    /// For a set that will probably overwrite a file, which costs etcd less to check.
+    /// For a set that only overwrites a file.
     pub fn expecting_file(call: KeysCall<'_>) -> Reach {
         Reach { extent: Extent::ExistingFile, ..Reach::new(call, Goal::Create, Subject::File) }
     }

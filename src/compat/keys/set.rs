@@ -9,15 +9,17 @@ use super::conditions::{SetKind, comparisons, expected_value, is_met, mismatch, 
 use super::directory::{self, DirectoryUpdate};
 use super::held_lease::HeldLease;
 use super::lease::Reason;
+use super::overwrite::guard_failed;
 use super::reach::{Found, Goal, Reach, Subject, marker};
 use super::refused::StoreError;
-use crate::compat::txn::{Responses, delete, is_missing, put};
+use crate::compat::txn::{Responses, delete, is_missing, put, was_changed_before};
 use crate::types::keys::SetOptions;
 use crate::types::value::Value;
 use crate::v3::endpoint_attempt::Result;
 use crate::v3::wire::messages::{PutRequest, ResponseHeader, TxnRequest};
 
-pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions) -> Result<Value> {
+/// With a `guard`, a plain set passes only as `overwrite.rs` describes.
+pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions, guard: Option<i64>) -> Result<Value> {
     let value = if options.dir { Bytes::new() } else { value };
     if options.refresh && !value.is_empty() {
         return Err(call.refuse(StoreError::refresh_with_a_value(), &ResponseHeader::default()));
@@ -44,7 +46,10 @@ pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions) -> Resu
         Reason::Value
     };
     let held = HeldLease::default();
-    call.write(options.ttl, reason, &held, |call| set.apply(call, &held)).await
+    match guard {
+        Some(guard) => call.write(options.ttl, reason, &held, |call| set.overwrite(call, &held, guard)).await,
+        None => call.write(options.ttl, reason, &held, |call| set.apply(call, &held)).await,
+    }
 }
 
 struct Set<'a> {
@@ -59,10 +64,6 @@ impl Set<'_> {
     /// v2 ignores the option in a create.
     fn is_refresh(&self) -> bool {
         self.options.refresh && self.kind != SetKind::Create
-    }
-
-    fn is_plain(&self) -> bool {
-        self.kind == SetKind::Set && !self.options.dir && !self.options.refresh
     }
 
     fn makes_a_directory(&self) -> bool {
@@ -82,21 +83,12 @@ impl Set<'_> {
 
     async fn apply(&self, mut call: KeysCall<'_>, held: &HeldLease) -> Result<Written> {
         let key = call.tree_key;
-        let hint = &call.state.overwrite_hint;
-        let mut reach = if self.is_plain() && hint.is_likely() {
-            Reach::expecting_file(call)
-        } else {
-            let is_directory = self.makes_a_directory() || (self.may_update_a_directory() && call.has_final_slash());
-            Reach::new(call, self.goal(), Subject::of(call, is_directory))
-        };
+        let is_directory = self.makes_a_directory() || (self.may_update_a_directory() && call.has_final_slash());
+        let mut reach = Reach::new(call, self.goal(), Subject::of(call, is_directory));
         loop {
             let (header, response) = reach.send(call, |reach| self.txn(call, reach)).await?;
             if response.succeeded {
-                let change = self.change(call, &reach, header, Responses::new(response))?;
-                if self.is_plain() {
-                    hint.record(change.previous.is_some());
-                }
-                return Ok(Written::Change(change));
+                return self.change(call, &reach, header, Responses::new(response)).map(Written::Change);
             }
             let Some(found) = reach.examine(&mut Responses::new(response))? else {
                 call = held.replace_if_aged(call).await?;
@@ -126,6 +118,27 @@ impl Set<'_> {
                 (_, Found::Directory(_)) => StoreError::not_a_file(key),
             };
             return Err(call.refuse(store_error, &header));
+        }
+    }
+
+    async fn overwrite(&self, call: KeysCall<'_>, held: &HeldLease, guard: i64) -> Result<Written> {
+        call.notes.leases_sent.lock().extend(held.get());
+        let guarded_txn = |reach: &Reach| {
+            let mut txn = self.txn(call, reach);
+            txn.compare.push(was_changed_before(call.tree_key.file(), guard.saturating_add(1)));
+            txn
+        };
+        let mut reach = Reach::expecting_file(call);
+        loop {
+            let (header, response) = reach.send(call, guarded_txn).await?;
+            if response.succeeded {
+                return self.change(call, &reach, header, Responses::new(response)).map(Written::Change);
+            }
+            match reach.examine(&mut Responses::new(response))? {
+                // Only the lease of its directory was another than expected.
+                Some(Found::File(file)) if file.mod_revision <= guard && reach.adapt_to_file() => {}
+                _ => return Err(guard_failed()),
+            }
         }
     }
 

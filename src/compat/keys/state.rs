@@ -1,7 +1,7 @@
 //! The state that a client keeps between keys calls on v3.
 //!
 //! In-order creates take turns in each directory, because concurrent ones conflict and all but one would have to retry.
-//! Recent plain sets predict whether the next one overwrites a key, and recent gets whether the next one finds no file.
+//! Recent plain sets predict whether the next one would fail its guard, and recent gets whether the next one finds no file.
 
 use std::collections::HashMap;
 use std::pin::pin;
@@ -23,8 +23,11 @@ use crate::rt::clock;
 pub struct State {
     pub directory_locks: DirectoryLocks,
     pub last_in_order: Mutex<Option<(Snapshot, Instant)>>,
-    pub overwrite_hint: Hint,
-    pub no_file_hint: Hint,
+    /// A failed guard costs a second proposal, which would halve the speed of a bulk load. But a set without a guard can end
+    /// in doubt, so this takes a long run of new or contended keys.
+    pub guard_misses: Hint<100>,
+    /// A wrong prediction can cost several times what a right one saves.
+    pub no_file_hint: Hint<8>,
     pub lease_pool: LeasePool,
     pub known_leases: KnownLeases,
     pub lease_queries: Queries,
@@ -76,14 +79,11 @@ impl DirectoryLocks {
     }
 }
 
-/// A wrong prediction can cost several times what a right one saves.
-const THRESHOLD: u32 = 8;
-
 /// The number of consecutive calls that went the same way, capped at about `THRESHOLD`.
 #[derive(Debug, Default)]
-pub struct Hint(AtomicU32);
+pub struct Hint<const THRESHOLD: u32>(AtomicU32);
 
-impl Hint {
+impl<const THRESHOLD: u32> Hint<THRESHOLD> {
     /// Whether the next one probably will.
     pub fn is_likely(&self) -> bool {
         self.0.load(Ordering::Relaxed) >= THRESHOLD
@@ -125,8 +125,8 @@ mod tests {
 
     #[test]
     fn a_key_is_expected_after_several_that_were_there_and_not_after_one_that_was_not() {
-        let hint = Hint::default();
-        (1..THRESHOLD).for_each(|_| hint.record(true));
+        let hint = Hint::<8>::default();
+        (1..8).for_each(|_| hint.record(true));
         assert!(!hint.is_likely());
         (0..2).for_each(|_| hint.record(true));
         assert!(hint.is_likely());

@@ -19,8 +19,10 @@ use super::keys::refused;
 use super::keys::refused::StoreError;
 use super::keys::tree_key::TreeKey;
 use super::{State, keys};
+use crate::cluster::Cluster;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::watch::inbox::Contents;
+use crate::cluster::watch::start::Start;
 use crate::cluster::watch::{Events, deliver, report};
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Quoted, Result};
@@ -60,6 +62,7 @@ impl CompatWatch {
         state: Arc<State>,
         key: String,
         options: WatchOptions,
+        start: Option<Arc<Start>>,
         events: Arc<Events>,
     ) -> Result<CompatWatch> {
         let tree_key = TreeKey::new("key", &api.config().keys, &key)?;
@@ -71,7 +74,8 @@ impl CompatWatch {
             front: Front::Keys,
             ..WatchSettings::default()
         };
-        let watch = KvWatch::new(&api, &range(&tree_key, false, options.recursive), settings)?;
+        let mut watch = KvWatch::new(&api, &range(&tree_key, false, options.recursive), settings)?;
+        watch.start = start;
         Ok(CompatWatch {
             api,
             state,
@@ -91,9 +95,7 @@ impl CompatWatch {
         loop {
             let mut delivered = self.watch.position();
             let update = if std::mem::take(&mut begins_now) {
-                let narrow = range(&self.tree_key, true, self.options.recursive);
-                let key = if narrow.key.is_empty() { self.tree_key.directory() } else { narrow.key.to_vec().into() };
-                Box::pin(self.watch.next_from_now(&key)).await
+                Box::pin(self.watch.next_from_now()).await
             } else {
                 self.watch.next().await
             };
@@ -102,6 +104,10 @@ impl CompatWatch {
                 Ok(Update::TooSlow) => {
                     // Wait for the reader, or the new subscription would overflow at once.
                     self.events.until(Contents::is_empty).await;
+                    Ok(())
+                }
+                Ok(Update::Created(_)) => {
+                    self.events.fill(Contents::on_created);
                     Ok(())
                 }
                 Ok(_) => Ok(()),
@@ -214,6 +220,14 @@ impl CompatWatch {
         deliver(&self.events, state).await;
         Ok(())
     }
+}
+
+/// For a watch from now on. Returns None if the key has no place over v3, which the watch reports.
+pub fn add_start(cluster: &Cluster, key: &str, is_recursive: bool) -> Option<Arc<Start>> {
+    let tree_key = TreeKey::new("key", &cluster.config.keys, key).ok()?;
+    // The user may be permitted to see only the watched keys themselves.
+    let readable = if is_recursive || tree_key.is_root() { tree_key.directory() } else { tree_key.file() };
+    Some(cluster.starts_over_v3.add(range(&tree_key, false, is_recursive), readable.to_vec()))
 }
 
 /// The range to watch. If permitted, even a non-recursive watch includes the keys below a directory: their events show

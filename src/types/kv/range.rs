@@ -57,6 +57,18 @@ impl<'a> KeyRange<'a> {
         self.end.is_empty()
     }
 
+    pub fn overlaps(&self, other: &KeyRange<'_>) -> bool {
+        self.contains(&other.key) || other.contains(&self.key)
+    }
+
+    fn contains(&self, key: &[u8]) -> bool {
+        match &*self.end {
+            [] => *key == *self.key,
+            UNBOUNDED => *key >= *self.key,
+            end => (&*self.key..end).contains(&key),
+        }
+    }
+
     /// Removes `key` and all smaller keys from the range.
     pub fn start_after(&mut self, key: &[u8]) -> Result<()> {
         if *key >= *self.key {

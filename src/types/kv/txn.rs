@@ -135,14 +135,23 @@ impl Txn {
         }
     }
 
-    pub fn visit(&self, visitor: Visitor<'_>) -> Result<()> {
+    pub fn steps(&self) -> impl Iterator<Item = Step<Operation<'_>>> {
         let mut bytes = self.bytes.as_slice();
-        self.steps.iter().try_for_each(|step| match *step {
+        self.steps.iter().map(move |step| match *step {
             Step::Operation(Stored { action, lengths }) => {
                 let [key, end, value] = lengths.map(|length| bytes.split_off(..length).unwrap_or_default());
                 let range = KeyRange { key: key.into(), end: end.into() };
-                visitor(Step::Operation(&Operation { action, range, value }))
+                Step::Operation(Operation { action, range, value })
             }
+            Step::Else => Step::Else,
+            Step::Begin => Step::Begin,
+            Step::End => Step::End,
+        })
+    }
+
+    pub fn visit(&self, visitor: Visitor<'_>) -> Result<()> {
+        self.steps().try_for_each(|step| match step {
+            Step::Operation(operation) => visitor(Step::Operation(&operation)),
             Step::Else => visitor(Step::Else),
             Step::Begin => visitor(Step::Begin),
             Step::End => visitor(Step::End),

@@ -16,6 +16,8 @@ use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::reconnector;
 use crate::cluster::reconnector::Reconnector;
+use crate::cluster::watch::inbox::Contents;
+use crate::cluster::watch::start::Start;
 use crate::cluster::watch::{Events, deliver, report};
 use crate::common::backoff::pauses;
 use crate::common::error::{Effect, Error, Quoted, Result};
@@ -44,6 +46,8 @@ pub struct HttpWatch {
     pub(super) options: WatchOptions,
     pub(super) events: Arc<Events>,
     pub(super) position: Position,
+    /// Set for a watch from now on, until it has a position.
+    start: Option<Arc<Start>>,
     /// How many consecutive events came from the history, each needing its own request.
     history_streak: u32,
     stream_support: StreamSupport,
@@ -89,6 +93,7 @@ impl HttpWatch {
         key: &str,
         watched: WatchedKey,
         options: WatchOptions,
+        start: Option<Arc<Start>>,
         events: Arc<Events>,
     ) -> HttpWatch {
         let position = Position::after(options.after_index);
@@ -100,6 +105,7 @@ impl HttpWatch {
             options,
             events,
             position,
+            start,
             history_streak: 0,
             stream_support: StreamSupport::default(),
             events_delivered: 0,
@@ -179,6 +185,9 @@ impl HttpWatch {
             Ok(Some(error)) => return Err(error),
             Err(error) => return self.fail_over(error, endpoint).map(|()| false),
         }
+        if self.goes_back_to_start(head) {
+            return Ok(true);
+        }
         let mut schedule = self.register(head, endpoint)?;
         let before = self.events_delivered;
         if mode == RequestMode::CatchUp {
@@ -246,15 +255,26 @@ impl HttpWatch {
             http: HttpAttempt::new(&self.caller, &request, &endpoints),
             monitor: self.monitor(),
             position: &self.position,
+            start: self.start.as_deref(),
+            events: &self.events,
             is_stream: mode != RequestMode::Single,
         };
         reconnector::open(&self.caller, &attempt, self.options.idle_timeout, None).await
+    }
+
+    /// Whether the client has written before etcd got this watch from now on. The position is then before that write.
+    fn goes_back_to_start(&mut self, head: &HttpResponse) -> bool {
+        let Some(start) = self.start.take().filter(|_| self.position.wait_index() == 0) else { return false };
+        let Some(index) = start.earlier_than(keys::response::index_of(head).unwrap_or(0)) else { return false };
+        self.position = Position::after(index);
+        true
     }
 
     fn register(&mut self, head: &HttpResponse, endpoint: &Endpoint) -> Result<CheckSchedule> {
         let index = keys::response::index_of(head)
             .map_err(|header| invalid_response(endpoint, &format!("a watch with the X-Etcd-Index '{header}'")))?;
         self.position.on_registered(index);
+        self.events.fill(Contents::on_created);
         let mut schedule = CheckSchedule::new(index);
         schedule.move_signal = self.caller.cluster.streams.arrive_at(endpoint);
         Ok(schedule)

@@ -7,7 +7,7 @@
 //!
 //! Start reading at `follower.rs`, which opens, reads and reconnects. `silence.rs` detects a dead member or connection
 //! and limits the size of an event. `catch_up.rs` reads a backlog from the history, and `opening.rs` decides when to
-//! fall back to one request per event. `position.rs` knows where to resume. `schedule.rs` says when a watch needs a
+//! fall back to one request per event. `start.rs` knows where to begin, and `position.rs` where to resume. `schedule.rs` says when a watch needs a
 //! check, and `turns.rs` when it gets one.
 
 mod catch_up;
@@ -19,5 +19,6 @@ pub mod opening;
 mod position;
 mod schedule;
 mod silence;
+pub mod start;
 pub mod state;
 mod turns;

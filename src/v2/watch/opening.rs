@@ -11,6 +11,10 @@ use super::schedule::CheckSchedule;
 use super::silence::{Missed, SilenceMonitor};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::member_check::Check;
+use crate::cluster::watch::Events;
+use crate::cluster::watch::inbox::Contents;
+use crate::cluster::watch::start::Start;
 use crate::common::error::Result;
 use crate::common::percent;
 use crate::net::body::StreamingResponse;
@@ -45,6 +49,8 @@ pub struct WatchAttempt<'a> {
     pub http: HttpAttempt<'a>,
     pub monitor: SilenceMonitor<'a>,
     pub position: &'a Position,
+    pub start: Option<&'a Start>,
+    pub events: &'a Events,
     pub is_stream: bool,
 }
 
@@ -56,7 +62,7 @@ impl Attempt for WatchAttempt<'_> {
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenResult, Failed> {
         let mut opening = pin!(self.open(endpoint, budget, progress));
         let mut position = self.position.clone();
-        if self.is_stream && position.wait_index() == 0 && self.monitor.idle_timeout.is_some() {
+        if !self.events.lock().is_created && self.monitor.idle_timeout.is_some() {
             if let Ok(opened) = clock::timeout(HEAD_WAIT, opening.as_mut()).await {
                 return opened;
             }
@@ -65,7 +71,13 @@ impl Attempt for WatchAttempt<'_> {
             match first(opening.as_mut(), check.as_mut()).await {
                 First::Left(opened) => return opened,
                 // A failure is ignored here, because the member is checked again below.
-                First::Right(check) => position.on_registered(check.result.unwrap_or(0)),
+                First::Right(Check { result: Err(_) | Ok(0), .. }) => {}
+                First::Right(Check { result: Ok(index), .. }) => {
+                    if let Some(start) = self.start {
+                        position.on_registered(start.earlier_than(index).unwrap_or(index));
+                    }
+                    self.events.fill(Contents::on_created);
+                }
             }
         }
         let mut schedule = CheckSchedule::new(0);

@@ -8,7 +8,7 @@ use super::decode::{Decoder, malformed};
 use super::encode::Layout;
 use super::replacement::Replacement;
 use super::request::{KvRequest, Rewrite};
-use super::{leases, receipt};
+use super::{guarded, leases, receipt};
 use crate::cluster::config::Config;
 use crate::cluster::policy::{Length, Policy, Source};
 use crate::common::error::{Error, Outcome, Result, ServerError};
@@ -42,7 +42,7 @@ async fn run_as_is(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     if request.receipt_write.is_some() {
         return boxed_cold(|| async { receipt::send(&api.clone().with_shared_deadline(), request).await }).await;
     }
-    api.run(request).await?.try_into()
+    guarded::send(api, request, request).await
 }
 
 /// The call succeeds whenever the caller's own transaction would, so that one is sent if the split one cannot be.

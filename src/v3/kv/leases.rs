@@ -8,8 +8,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use tokio_util::sync::CancellationToken;
 
-use super::receipt;
 use super::request::{KvRequest, Rewrite};
+use super::{guarded, receipt};
 use crate::cluster::policy::{Policy, Source};
 use crate::cluster::retry::Retries;
 use crate::common::error::{Effect, Error, Outcome, Result};
@@ -92,7 +92,9 @@ async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) 
     }
     match renamed {
         // kine refuses the transaction of a receipt anyway.
-        Some(message) if request.receipt_write.is_none() => api.run(&Renamed { request, message }).await?.try_into(),
+        Some(message) if request.receipt_write.is_none() => {
+            guarded::send(api, request, &Renamed { request, message }).await
+        }
         _ => receipt::send(api, request).await,
     }
 }

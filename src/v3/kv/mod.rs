@@ -7,13 +7,14 @@
 //! argument and count a reference for each key and value. `leases.rs` grants and revokes the leases of puts with a TTL.
 //! `receipt.rs` sends a write through `v3/receipts`. `combined.rs` makes the transactions of `v3/batch`, and
 //! `footprint.rs` tells which transactions can be nested in one. `replacement.rs` splits a delete that would make etcd
-//! lose a key.
+//! lose a key. `guarded.rs` has the writes that can be sent again without a receipt.
 
 mod call;
 mod combined;
 pub mod decode;
 mod encode;
 mod footprint;
+mod guarded;
 mod leases;
 mod receipt;
 mod replacement;

@@ -1,6 +1,7 @@
 //! Sends a write with a receipt if the application has asked for that. `v3/receipts` has the mechanism.
 
 use super::combined::BatchAnswer;
+use super::guarded;
 use super::request::KvRequest;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::log::Level;
@@ -39,7 +40,7 @@ impl KvRequest {
 
 /// `api` must have the deadline of the whole call.
 pub async fn send(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
-    let Some(write) = &request.receipt_write else { return api.run(request).await?.try_into() };
+    let Some(write) = &request.receipt_write else { return guarded::send(api, request, request).await };
     match send_as_is(api, request).await {
         Err(error)
             if RefusalCode::NoSpace.is_in(&error) && error.outcome() == Outcome::NotApplied && !write.has_put() =>

@@ -41,8 +41,11 @@ pub(super) enum Rewrite {
 pub struct KvRequest {
     /// With its gRPC prefix.
     pub message: Bytes,
-    /// `IdempotentWrite` only after `repeatable`: a second copy of a put could undo another client's write.
+    /// `IdempotentWrite` only after `repeatable`, or if it `is_guarded`: a second copy of a put could undo another
+    /// client's write.
     pub effect: Effect,
+    /// See `guarded.rs`.
+    pub(super) is_guarded: bool,
     /// Whether a member answers without asking the others.
     pub is_serializable: bool,
     /// Whether its keys lie in the client's namespace. Those of the keys API do not.
@@ -82,6 +85,7 @@ impl KvRequest {
         KvRequest {
             message: Bytes::new(),
             effect: Effect::Read,
+            is_guarded: false,
             is_serializable: true,
             has_namespace: !namespace.prefix().is_empty(),
             kind: PartKind::Txn,

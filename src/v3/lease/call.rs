@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::proof;
 use crate::cluster::caller::Boxed;
 use crate::cluster::policy::{Policy, Source};
-use crate::common::error::{Effect, Error};
+use crate::common::error::{Effect, Error, Outcome};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::common::simulation::{Branch, reach};
@@ -44,6 +44,25 @@ impl Api {
         kv::record_native_call(self);
         let api = self.clone();
         Box::pin(async move { api.run(&call).await })
+    }
+
+    /// Like `lease`, for the application, which has no loop of its own. A write that can be repeated outlasts an election.
+    pub fn lease_for_application(&self, call: LeaseCall) -> Boxed<Value> {
+        if call.policy().effect != Effect::IdempotentWrite {
+            return self.lease(call);
+        }
+        kv::record_native_call(self);
+        let api = self.clone();
+        Box::pin(async move {
+            let is_revoke = matches!(call, LeaseCall::Revoke(_));
+            match api.run_guarded(&call).await {
+                // An earlier copy may have revoked it, and it is gone either way.
+                Err(error) if is_revoke && is_not_found(&error) && error.outcome() == Outcome::MaybeApplied => {
+                    Ok(Value::Nothing)
+                }
+                result => result.map(|answered| answered.response),
+            }
+        })
     }
 }
 
@@ -92,8 +111,10 @@ pub(super) fn ttl(seconds: i64) -> Duration {
 impl Procedure for LeaseCall {
     fn describe(&self) -> String {
         match self {
-            LeaseCall::Grant { .. } | LeaseCall::GrantOwn { .. } => "grant a lease".to_owned(),
-            LeaseCall::Revoke(id) | LeaseCall::Discard(id) => format!("revoke lease {id:x}"),
+            LeaseCall::Grant { .. } | LeaseCall::GrantRandom { .. } | LeaseCall::GrantOwn { .. } => {
+                "grant a lease".to_owned()
+            }
+            LeaseCall::Revoke(id) => format!("revoke lease {id:x}"),
             LeaseCall::KeepAlive(id) => format!("renew lease {id:x}"),
             LeaseCall::Get { id, .. } => format!("read lease {id:x}"),
             LeaseCall::List => "list the leases".to_owned(),
@@ -102,8 +123,8 @@ impl Procedure for LeaseCall {
 
     fn policy(&self) -> Policy<'_> {
         match self {
-            LeaseCall::Grant { .. } | LeaseCall::Revoke(_) => Policy::of(Effect::OneShotWrite),
-            LeaseCall::Discard(_) => Policy::of(Effect::IdempotentWrite),
+            LeaseCall::Grant { .. } => Policy::of(Effect::OneShotWrite),
+            LeaseCall::GrantRandom { .. } | LeaseCall::Revoke(_) => Policy::of(Effect::IdempotentWrite),
             LeaseCall::GrantOwn { .. } | LeaseCall::KeepAlive(_) => {
                 Policy { source: Source::Quorum, ..Policy::of(Effect::Read) }
             }
@@ -120,9 +141,10 @@ impl Procedure for LeaseCall {
                 let ((method, request), sent_at) = (request(call)?, clock::uptime());
                 match (attempt.send_encoded(method, request, call.policy().effect).await, call) {
                     // An earlier copy of the request was applied, at an unknown time.
-                    (Err(AttemptError::Refused(refusal)), LeaseCall::GrantOwn { id, .. })
-                        if RefusalCode::LeaseExists.is(&refusal) =>
-                    {
+                    (
+                        Err(AttemptError::Refused(refusal)),
+                        LeaseCall::GrantRandom { id, .. } | LeaseCall::GrantOwn { id, .. },
+                    ) if RefusalCode::LeaseExists.is(&refusal) => {
                         reach(Branch::GrantFindsItsOwnLease);
                         call = LeaseCall::KeepAlive(id);
                     }
@@ -149,10 +171,12 @@ async fn is_renewal_proven(attempt: &EndpointAttempt<'_>, response: Bytes) -> Re
 
 fn request(call: LeaseCall) -> Result<(&'static str, Bytes)> {
     Ok(match call {
-        LeaseCall::Grant { id, ttl_seconds } | LeaseCall::GrantOwn { id, ttl_seconds } => {
+        LeaseCall::Grant { id, ttl_seconds }
+        | LeaseCall::GrantRandom { id, ttl_seconds }
+        | LeaseCall::GrantOwn { id, ttl_seconds } => {
             (method::LEASE_GRANT, encode(&LeaseGrantRequest { id, ttl: ttl_seconds })?)
         }
-        LeaseCall::Revoke(id) | LeaseCall::Discard(id) => (method::LEASE_REVOKE, encode(&LeaseRevokeRequest { id })?),
+        LeaseCall::Revoke(id) => (method::LEASE_REVOKE, encode(&LeaseRevokeRequest { id })?),
         LeaseCall::KeepAlive(id) => (method::LEASE_KEEP_ALIVE, encode(&LeaseKeepAliveRequest { id })?),
         LeaseCall::Get { id, with_keys } => {
             (method::LEASE_TIME_TO_LIVE, encode(&LeaseTimeToLiveRequest { id, keys: with_keys })?)
@@ -171,14 +195,14 @@ fn result(
     let (url, effect, limit) = (attempt.endpoint.url(), call.policy().effect, attempt.api.config().max_body);
     let malformed = |why: &str| decode_error(url, method, DecodeError::Malformed(why.to_owned()), effect, limit).into();
     Ok(match call {
-        LeaseCall::Grant { .. } | LeaseCall::GrantOwn { .. } => {
+        LeaseCall::Grant { .. } | LeaseCall::GrantRandom { .. } | LeaseCall::GrantOwn { .. } => {
             let granted: LeaseGrantResponse = decode(url, method, response, effect, limit)?;
             if granted.id == 0 || granted.ttl <= 0 {
                 return Err(malformed("it grants no lease"));
             }
             Value::Object(Box::new(Term { id: granted.id, ttl: ttl(granted.ttl), sent_at }))
         }
-        LeaseCall::Revoke(_) | LeaseCall::Discard(_) => {
+        LeaseCall::Revoke(_) => {
             decode::<LeaseRevokeResponse>(url, method, response, effect, limit)?;
             Value::Nothing
         }

@@ -145,7 +145,7 @@ impl<'a> Delivery<'a> {
                     self.receipt = None;
                     self.pool().forget_idle();
                     if self.is_in_doubt {
-                        return Err(lost(&endpoint, "so the write may have been applied; read the keys to find out"));
+                        return Err(lost(&endpoint, "so only the keys can tell what has happened; read them"));
                     }
                     if std::mem::replace(&mut has_lost_receipt, true) {
                         let error = lost(&endpoint, "so nothing was changed; find what deletes the receipts");

@@ -17,6 +17,7 @@ use super::reads::{Deletes, History};
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::watch::start::Start;
 use crate::common::backoff::{Backoff, pauses};
 use crate::common::error::{Error, Result};
 use crate::common::simulation::{Branch, reach};
@@ -29,6 +30,7 @@ use crate::types::kv::events::{EVENTS, Events};
 use crate::types::kv::options::{Front, Reports, WatchSettings};
 use crate::types::kv::range::KeyRange;
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::decode::index;
 use crate::v3::{Api, kv, refusal};
 
 /// etcd's time to split a response grows with the square of the events in a fragment: minutes for a million deletes.
@@ -79,6 +81,8 @@ pub struct KvWatch {
     history: History,
     /// `after_revision` is the position: all changes up to it were returned. It is 0 while it is unknown.
     settings: WatchSettings,
+    /// Set for a watcher from now on, until it has a position.
+    pub start: Option<Arc<Start>>,
     subscription: Option<Arc<Subscription>>,
     /// An update of the subscription that waits for reads. It is kept here so that `next` can be cancelled.
     unchecked: Option<SubscriptionUpdate>,
@@ -111,6 +115,7 @@ impl KvWatch {
         Ok(KvWatch {
             history: History { api, range: range.try_to_owned()?, front: settings.front },
             settings,
+            start: None,
             subscription: None,
             unchecked: None,
             continuity: Continuity::new(),
@@ -202,30 +207,19 @@ impl KvWatch {
 
     /// Like `next`, for a watch from now on whose caller does not wait for `Update::Created`. Opening a stream takes
     /// several round trips, so a read beside it tells when "now" was. The watch never waits for that read.
-    ///
-    /// It reads `key`, which the user must be allowed to read even if the range has to be narrowed.
-    pub async fn next_from_now(&mut self, key: &[u8]) -> Result<Update> {
-        let History { api, range, front } = &self.history;
-        if api.state.watches.has_stream.load(Ordering::Relaxed) {
+    pub async fn next_from_now(&mut self) -> Result<Update> {
+        let History { api, front, .. } = &self.history;
+        let Some(start) = self.start.clone().filter(|_| !api.state.watches.has_stream.load(Ordering::Relaxed)) else {
             return self.next().await;
-        }
-        let range = range.try_to_owned()?;
-        let history = History { api: api.clone(), range: KeyRange::single(key)?.try_to_owned()?, front: *front };
-        let read = match first(pin!(self.next()), pin!(history.current_revision())).await {
-            First::Left(update) => return update,
-            First::Right(read) => read,
         };
-        match (self.next().await, read) {
-            (Ok(Update::Created(revision)), Ok(now)) if now < revision => {
-                self.retry(range, now);
-                Ok(Update::Progress(now))
-            }
-            (Err(error), Ok(now)) if self.details.refused.is_some() => {
-                self.settings.after_revision = now;
-                Err(error)
-            }
-            (update, _) => update,
+        let range = KeyRange::single(&start.readable_key)?.try_to_owned()?;
+        let history = History { api: api.clone(), range, front: *front };
+        match first(pin!(self.next()), pin!(history.current_revision())).await {
+            First::Left(update) => return update,
+            First::Right(Ok(now)) => _ = start.fix(index(now)),
+            First::Right(Err(_)) => {}
         }
+        self.next().await
     }
 
     /// All changes up to this revision were returned.
@@ -352,6 +346,12 @@ impl KvWatch {
             self.settings.after_revision =
                 if creation.revision > 0 { creation.revision } else { history.current_revision().await? };
             continuity.store_revision = self.settings.after_revision;
+            let began_at = index(self.settings.after_revision);
+            if let Some(revision) = self.start.take().and_then(|start| start.earlier_than(began_at)) {
+                self.settings.after_revision = revision.cast_signed();
+                self.release();
+                return Ok(None);
+            }
             if (1..=self.settings.after_revision).contains(&self.settings.start_revision) {
                 self.settings.after_revision = (self.settings.start_revision - 1).max(1);
                 self.release();

@@ -20,6 +20,7 @@ pub struct Failure {
     pub written: (usize, usize),
     pub is_user_not_found: bool,
     pub is_role_not_found: bool,
+    pub is_transient: bool,
     pub kv: Option<Box<KeyValue>>,
     pub list: Vec<Failure>,
 }
@@ -53,6 +54,7 @@ impl Failure {
                 written: (etcd_error_written_count(error), etcd_error_maybe_written_count(error)),
                 is_user_not_found: etcd_error_is_user_not_found(error),
                 is_role_not_found: etcd_error_is_role_not_found(error),
+                is_transient: etcd_error_is_transient(error),
                 kv: KeyValue::read(etcd_error_kv(error)).map(Box::new),
                 list: (0..etcd_error_list_len(error))
                     .map(|index| Failure::read(etcd_error_list_get(error, index)))

@@ -55,6 +55,17 @@ impl Client {
 }
 
 impl Watcher {
+    pub fn ready(&self, context: Option<&Context>) -> Result<(), Failure> {
+        let mut error = null_mut();
+        // SAFETY: watcher and context are alive, the out-parameter is ours.
+        outcome(unsafe { etcd_watcher_ready(self.0, raw(context), &mut error) }, error)
+    }
+
+    pub fn ready_async(&self) -> Future {
+        // SAFETY: the watcher is alive.
+        Future::of(unsafe { etcd_watcher_ready_async(self.0, raw(None)) })
+    }
+
     pub fn next(&self) -> Result<Response, Failure> {
         self.next_with(None)
     }
