@@ -4155,6 +4155,9 @@ extern "C" {
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
  * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
  * ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
+ * ETCD_ERR_UNSUPPORTED: over v2, another client has stored a name or value that is not UTF-8, and etcd does not tell its
+ * bytes. A listing fails if it includes one. The error names the key, which can still be set or deleted: see
+ * etcd_node_value.
  * ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
  * ETCD_ERR_NO_MEMORY: out of memory for the request (nothing was sent) or for the response.
  * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
@@ -4562,6 +4565,9 @@ ETCD_API const char *etcd_node_key(const struct etcd_node *node, size_t *len);
 /**
  * Returns the value, "" for a directory or a deleted key, or NULL if node is NULL. If `len` is not NULL, it receives
  * the length in bytes. The value is NUL-terminated and may also contain NUL bytes.
+ *
+ * Over v2, etcd does not tell the bytes of a key or value that are not UTF-8. A get then fails. In an event, and in the
+ * response to a write or delete, each such byte is 0xFF. So over v2, a key or value is exact unless it has that byte.
  */
 ETCD_API const char *etcd_node_value(const struct etcd_node *node, size_t *len);
 

@@ -50,6 +50,24 @@ pub fn list<'a, T>(list: Option<Value<'a>>, read: impl Fn(Value<'a>) -> ReadResu
 
 const ALLOCATION_LABEL: &str = "what an answer says";
 
+/// A part of a string.
+#[derive(Debug, Clone, Copy)]
+pub enum Piece<'a> {
+    Text(&'a str),
+    /// The escape `\ufffd`. Go writes it only for a byte that is not UTF-8, and leaves a real U+FFFD unescaped.
+    InvalidByte,
+}
+
+impl<'a> Piece<'a> {
+    /// What the piece means in JSON.
+    fn lossy(self) -> &'a str {
+        match self {
+            Piece::Text(text) => text,
+            Piece::InvalidByte => "\u{fffd}",
+        }
+    }
+}
+
 /// The raw text of a value that serde_json has checked.
 #[derive(Debug, Clone, Copy)]
 pub struct Value<'a>(&'a str);
@@ -133,14 +151,14 @@ impl<'a> Value<'a> {
         // Unescaping never makes a string longer.
         let mut text = memory::string_with_capacity(escaped.len(), ALLOCATION_LABEL).map_err(ReadError::Failed)?;
         unescape(escaped, |piece| {
-            text.push_str(piece);
+            text.push_str(piece.lossy());
             Ok(())
         })?;
         Ok(text)
     }
 
     /// Passes the text of a string to `append` in pieces, and allocates nothing.
-    pub fn text_in_pieces(self, append: impl FnMut(&str) -> Result<()>) -> ReadResult<()> {
+    pub fn text_in_pieces(self, append: impl FnMut(Piece<'_>) -> Result<()>) -> ReadResult<()> {
         unescape(self.escaped_text()?, append)
     }
 
@@ -156,6 +174,7 @@ impl<'a> Value<'a> {
     fn equals_by(self, text: &str, is_same: fn(&str, &str) -> bool) -> bool {
         let mut left = Some(text);
         let read = self.text_in_pieces(|piece| {
+            let piece = piece.lossy();
             let split = left.and_then(|left| left.split_at_checked(piece.len()));
             left = split.filter(|(prefix, _)| is_same(prefix, piece)).map(|(_, rest)| rest);
             Ok(())
@@ -164,13 +183,18 @@ impl<'a> Value<'a> {
     }
 }
 
-fn unescape(mut rest: &str, mut append: impl FnMut(&str) -> Result<()>) -> ReadResult<()> {
+fn unescape(mut rest: &str, mut append: impl FnMut(Piece<'_>) -> Result<()>) -> ReadResult<()> {
     while let Some((plain, escape)) = rest.split_once('\\') {
         let (character, tail) = split_escape(escape).ok_or(ReadError::Missing)?;
-        append(plain).and_then(|()| append(character.encode_utf8(&mut [0; 4]))).map_err(ReadError::Failed)?;
+        let mut encoded = [0; 4];
+        let escaped = match character {
+            char::REPLACEMENT_CHARACTER => Piece::InvalidByte,
+            _ => Piece::Text(character.encode_utf8(&mut encoded)),
+        };
+        append(Piece::Text(plain)).and_then(|()| append(escaped)).map_err(ReadError::Failed)?;
         rest = tail;
     }
-    append(rest).map_err(ReadError::Failed)
+    append(Piece::Text(rest)).map_err(ReadError::Failed)
 }
 
 /// Decodes what follows a backslash, and returns the rest too. None for half of a surrogate pair.

@@ -1,7 +1,7 @@
 //! Values of every kind come back byte for byte: awkward characters, long ones, and the limit.
 
-use etcd_test_harness::Set;
 use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Set, Watch};
 
 use crate::space::{Space, refusal};
 use crate::without_v2::{LARGE_VALUES, TEXT_ALONE};
@@ -106,15 +106,36 @@ fn every_awkward_value_can_be_compared_with() {
 }
 
 #[test]
-fn bytes_that_are_no_text_on_the_server_come_back_as_etcd_gives_them() {
+fn a_get_fails_for_bytes_that_etcd_does_not_tell_and_the_key_can_be_repaired() {
     if TEXT_ALONE.skips() {
         return;
     }
     let space = Space::new();
-    let key = space.key("a");
-    space.oracle.request("PUT", &format!("/v2/keys{key}?value=a%FFb"), &[("ttl", "")]);
-    assert_eq!(space.oracle.value(&key).as_deref(), Some("a\u{fffd}b"), "etcd itself replaces them");
-    assert_eq!(space.client.get(&key).expect("got").value(), "a\u{fffd}b");
+    let (dir, key, real) = (space.key("dir"), space.key("dir/a"), space.key("dir/real"));
+    let after_index = space.client.set(&real, "a\u{fffd}b").expect("set").index;
+    let put = |path: &str| space.oracle.request("PUT", &format!("/v2/keys{path}"), &[("ttl", "")]);
+    let assert_refused = |read: &str, named: &str| {
+        let failure = space.client.get(read).expect_err("the bytes are unknown");
+        assert_eq!(failure.status, ETCD_ERR_UNSUPPORTED);
+        assert!(failure.message.contains(named) && !failure.message.contains("real"), "{}", failure.message);
+    };
+
+    put(&format!("{key}?value=a%FEb"));
+    assert_refused(&key, &format!("the value of '{key}'"));
+    assert_refused(&dir, &format!("the value of '{key}'"));
+    assert_eq!(space.client.get(&real).expect("a real U+FFFD").value(), "a\u{fffd}b");
+    assert_eq!(space.client.set(&key, "text").expect("set").prev_node.expect("what was there").value, r"a\xffb");
+    assert_eq!(space.client.get(&key).expect("got").value(), "text");
+    put(&format!("{key}?value=%FE"));
+    assert_eq!(space.client.delete(&key).expect("deleted").prev_node.expect("what was there").value, r"\xff");
+
+    put(&format!("{key}%FE?value=1"));
+    assert_refused(&dir, &format!(r"the name '{key}\xff'"));
+
+    let watcher = space.client.watch(&dir, &Watch { recursive: true, after_index, ..Watch::default() }).expect("made");
+    let nodes: Vec<_> = (0..5).map(|_| watcher.next_within(10_000).expect("an event").node.expect("a node")).collect();
+    assert_eq!(nodes.iter().map(|node| &node.value).collect::<Vec<_>>(), [r"a\xffb", "text", r"\xff", "", "1"]);
+    assert_eq!(nodes[4].key, format!(r"{key}\xff"));
 }
 
 #[test]

@@ -62,6 +62,9 @@ unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_opti
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
 /// ETCD_ERR_CLUSTER: no endpoint returned a usable response.
 /// ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
+/// ETCD_ERR_UNSUPPORTED: over v2, another client has stored a name or value that is not UTF-8, and etcd does not tell its
+/// bytes. A listing fails if it includes one. The error names the key, which can still be set or deleted: see
+/// etcd_node_value.
 /// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
 /// ETCD_ERR_NO_MEMORY: out of memory for the request (nothing was sent) or for the response.
 /// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.

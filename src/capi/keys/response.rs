@@ -266,6 +266,9 @@ pub unsafe extern "C" fn etcd_node_key(node: *const etcd_node, len: *mut usize) 
 
 /// Returns the value, "" for a directory or a deleted key, or NULL if node is NULL. If `len` is not NULL, it receives
 /// the length in bytes. The value is NUL-terminated and may also contain NUL bytes.
+///
+/// Over v2, etcd does not tell the bytes of a key or value that are not UTF-8. A get then fails. In an event, and in the
+/// response to a write or delete, each such byte is 0xFF. So over v2, a key or value is exact unless it has that byte.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_value(node: *const etcd_node, len: *mut usize) -> *const c_char {
     out::put(len, 0);

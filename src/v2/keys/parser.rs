@@ -14,13 +14,25 @@ use crate::common::faults::Site;
 use crate::common::{faults, memory};
 use crate::rt::thread;
 use crate::types::response::{Builder, Children, Expiration, Node, Span};
-use crate::v2::json::{Nesting, ReadError, Value};
+use crate::v2::json::{Nesting, Piece, ReadError, Value};
 
 /// Maximum directory nesting. The client neither reads nor creates deeper trees.
 pub(super) const MAX_DEPTH: usize = 4096;
 
 /// Stack size for a tree of `MAX_DEPTH`, with a margin. Only the used part takes memory.
 const DEEP_STACK: usize = 64 << 20;
+
+/// Stands for a byte that is not UTF-8, which etcd does not tell. No UTF-8 has this byte, so unlike U+FFFD it cannot pass
+/// for the real text, name another key, or be written back over v2.
+pub(super) const UNKNOWN_BYTE: u8 = 0xff;
+
+/// The content of a document.
+pub(super) struct Parsed {
+    pub builder: Builder,
+    pub has_action: bool,
+    /// Whether a string has an `UNKNOWN_BYTE`.
+    pub has_unknown_bytes: bool,
+}
 
 /// Why parsing failed.
 pub(super) enum ParseError {
@@ -30,9 +42,8 @@ pub(super) enum ParseError {
     Failed(Error),
 }
 
-/// Returns the content of the document and whether it has an action. Fields may come in any order, and unknown ones are
-/// ignored.
-pub(super) fn parse(body: &Bytes) -> Result<(Builder, bool), ParseError> {
+/// Fields may come in any order, and unknown ones are ignored.
+pub(super) fn parse(body: &Bytes) -> Result<Parsed, ParseError> {
     // Validates UTF-8 once for the whole body instead of per string.
     let text = std::str::from_utf8(body).map_err(|error| ParseError::Malformed(format!("it is not UTF-8: {error}")))?;
     match parse_text(text, false) {
@@ -50,14 +61,14 @@ pub(super) fn parse(body: &Bytes) -> Result<(Builder, bool), ParseError> {
     }
 }
 
-fn parse_text(text: &str, is_deep: bool) -> Result<(Builder, bool), ParseError> {
+fn parse_text(text: &str, is_deep: bool) -> Result<Parsed, ParseError> {
     let builder = Builder::for_document(text.len()).map_err(ParseError::Failed)?;
     // serde_json unescapes any string but a key, value or action into its own buffer, which grows to the longest one.
     if text.len() > memory::LARGE && text.contains('\\') {
         memory::check_available(longest_other_string(text).saturating_mul(2), "an answer with escapes")
             .map_err(ParseError::Failed)?;
     }
-    let mut state = ParseState { builder, failed: None };
+    let mut state = ParseState { builder, has_unknown_bytes: false, failed: None };
     let mut json = serde_json::Deserializer::from_str(text);
     if is_deep {
         json.disable_recursion_limit();
@@ -65,7 +76,9 @@ fn parse_text(text: &str, is_deep: bool) -> Result<(Builder, bool), ParseError> 
     let has_action =
         DocumentSeed(&mut state).deserialize(&mut json).and_then(|has_action| json.end().map(|()| has_action));
     match (has_action, state.failed) {
-        (Ok(has_action), _) => Ok((state.builder, has_action)),
+        (Ok(has_action), _) => {
+            Ok(Parsed { builder: state.builder, has_action, has_unknown_bytes: state.has_unknown_bytes })
+        }
         (Err(_), Some(failed)) => Err(ParseError::Failed(failed)),
         (Err(error), None) => Err(ParseError::Malformed(error.to_string())),
     }
@@ -86,6 +99,7 @@ fn longest_other_string(text: &str) -> usize {
 /// The state that the visitors share.
 struct ParseState {
     builder: Builder,
+    has_unknown_bytes: bool,
     /// A local failure that stopped the parser. It is kept here because serde errors carry only text.
     failed: Option<Error>,
 }
@@ -98,10 +112,21 @@ impl ParseState {
         })
     }
 
+    #[inline]
+    fn append(&mut self, piece: Piece<'_>) -> Result<()> {
+        match piece {
+            Piece::Text(text) => self.builder.append_text(text.as_bytes()),
+            Piece::InvalidByte => {
+                self.has_unknown_bytes = true;
+                self.builder.append_text(&[UNKNOWN_BYTE])
+            }
+        }
+    }
+
     /// Copies a string straight into the response. Null counts as empty.
     fn add_text<E: de::Error>(&mut self, string: Value<'_>) -> Result<Span, E> {
         let begin = self.builder.begin_text();
-        let added = match string.text_in_pieces(|piece| self.builder.append_text(piece.as_bytes())) {
+        let added = match string.text_in_pieces(|piece| self.append(piece)) {
             Ok(()) => self.builder.end_text(begin),
             Err(ReadError::Failed(error)) => Err(error),
             Err(ReadError::Missing) if string.is_null() => Ok(Span::default()),

@@ -6,20 +6,30 @@ use std::fmt;
 use http::Method;
 
 use super::parser;
-use super::parser::ParseError;
+use super::parser::{ParseError, Parsed, UNKNOWN_BYTE};
 use crate::cluster::Cluster;
 use crate::cluster::call::Answered;
-use crate::common::error::{Effect, Error, Outcome, Quoted, Result};
+use crate::common::error::{Effect, Error, MAX_SHOWN, Outcome, Quoted, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::status::Status;
 use crate::net::http::headers::{Name, parse_decimal};
 use crate::net::message::{HttpResponse, Request};
-use crate::types::response::Response;
+use crate::types::response::{Response, Span};
 use crate::v2::failure;
 
-/// 200 and 201 are success, everything else is a refusal; 5xx never gets here.
+/// Decodes an event, or the state that a watcher delivers as one. Those may have unknown bytes.
 pub fn decode(response: &HttpResponse, endpoint: &str, effect: Effect) -> Result<Response> {
+    decode_body(response, endpoint, effect).map(|decoded| decoded.response)
+}
+
+struct Decoded {
+    response: Response,
+    has_unknown_bytes: bool,
+}
+
+/// 200 and 201 are success, everything else is a refusal; 5xx never gets here.
+fn decode_body(response: &HttpResponse, endpoint: &str, effect: Effect) -> Result<Decoded> {
     faults::here(Site::Decode, &response.body);
     if !matches!(response.http_status, 200 | 201) {
         return Err(failure::refusal(response, endpoint, effect));
@@ -40,7 +50,7 @@ pub fn decode(response: &HttpResponse, endpoint: &str, effect: Effect) -> Result
         let encoding = String::from_utf8_lossy(encoding);
         return Err(invalid(&format_args!("it is encoded as {encoding:?}, which nobody asked for")));
     }
-    let (builder, has_action) = match parser::parse(&response.body) {
+    let Parsed { builder, has_action, has_unknown_bytes } = match parser::parse(&response.body) {
         Ok(parsed) => parsed,
         Err(ParseError::Failed(error)) => return Err(failed(error)),
         Err(ParseError::Malformed(why)) => {
@@ -57,7 +67,8 @@ pub fn decode(response: &HttpResponse, endpoint: &str, effect: Effect) -> Result
         if effect.is_write() { error.with_outcome(Outcome::Applied) } else { error }
     })?;
     let cluster_id = response.headers.get(Name::EtcdClusterId).unwrap_or_default();
-    builder.finish(index, &without_nul(cluster_id)).map_err(failed)
+    let response = builder.finish(index, &without_nul(cluster_id)).map_err(failed)?;
+    Ok(Decoded { response, has_unknown_bytes })
 }
 
 /// Reads `X-Etcd-Index`: 0 if it is absent or empty. Fails with the header's text if it is not a number.
@@ -78,11 +89,39 @@ fn without_nul(bytes: &[u8]) -> Cow<'_, [u8]> {
 
 /// Decodes the result of a keys call.
 pub fn decode_call(answered: Answered, effect: Effect) -> Result<Response> {
-    match decode(&answered.response, &answered.endpoint, effect) {
+    match decode_body(&answered.response, &answered.endpoint, effect) {
+        // A write has happened, and is the way to repair such a key.
+        Ok(decoded) if decoded.has_unknown_bytes && !effect.is_write() => {
+            let error = not_text(&decoded.response).at(&answered.endpoint);
+            Err(answered.annotate(error))
+        }
         // Only a plain set is retried when it may already have been applied.
-        Ok(response) => Ok(response.with_resent(answered.outcome != Outcome::NotApplied)),
+        Ok(decoded) => Ok(decoded.response.with_resent(answered.outcome != Outcome::NotApplied)),
         Err(error) => Err(answered.annotate(error)),
     }
+}
+
+/// The error of a get whose response has unknown bytes.
+#[cold]
+fn not_text(response: &Response) -> Error {
+    let is_damaged = |text: Span| response.text(text).contains(&UNKNOWN_BYTE);
+    let nodes = response.node().into_iter().chain(response.nodes());
+    let mut damaged = nodes.filter(|node| is_damaged(node.key) || is_damaged(node.value));
+    let mut shown = Vec::new();
+    for node in damaged.by_ref().take(MAX_SHOWN) {
+        let part = if is_damaged(node.key) { "the name" } else { "the value of" };
+        shown.push(format!("{part} {}", Quoted(response.text(node.key))));
+    }
+    let others = match damaged.count() {
+        0 => String::new(),
+        count => format!(" and {count} more"),
+    };
+    let text = format!(
+        "etcd's v2 API cannot return bytes that are not UTF-8, which are in {}{others}. Set such a value again as UTF-8, or \
+         delete its key. Delete such a name with its directory, or with the client that has written it",
+        shown.join(", ")
+    );
+    Error::new(Status::Unsupported, text)
 }
 
 /// The HTTP status with which etcd denies a permission.

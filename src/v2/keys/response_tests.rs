@@ -34,6 +34,27 @@ fn a_node_with_everything_is_read() {
 }
 
 #[test]
+fn only_the_escape_of_an_invalid_byte_is_an_unknown_byte() {
+    let cases: [(&str, &[u8]); 3] =
+        [(r"a\ufffd\ufffdb", b"a\xff\xffb"), ("\u{fffd}", "\u{fffd}".as_bytes()), (r"\\ufffd", br"\ufffd")];
+    for (sent, expected) in cases {
+        let body = format!(r#"{{"action":"get","node":{{"key":"/a","value":"{sent}"}}}}"#);
+        let decoded = decode_body(&http_response(200, &[], &body), "http://h", Effect::Read).expect("decoded");
+        assert_eq!(decoded.response.text(decoded.response.node().expect("a node").value), expected);
+        assert_eq!(decoded.has_unknown_bytes, expected.contains(&0xff), "{sent}");
+    }
+}
+
+#[test]
+fn the_error_for_unknown_bytes_names_the_first_keys_and_no_value() {
+    let nodes: Vec<_> = (0..7).map(|number| format!(r#"{{"key":"/{number}","value":"secret\ufffd"}}"#)).collect();
+    let body = format!(r#"{{"action":"get","node":{{"dir":true,"nodes":[{}]}}}}"#, nodes.join(","));
+    let error = not_text(&decoded(&body).expect("decoded"));
+    assert!(error.message().contains("the value of '/4' and 2 more. Set"), "{error}");
+    assert!(!error.message().contains("secret"));
+}
+
+#[test]
 fn children_of_children_keep_their_order() {
     let body = r#"{"action":"get","node":{"dir":true,"nodes":[
         {"key":"/a","dir":true,"nodes":[{"key":"/a/1"},{"key":"/a/2","dir":true,"nodes":[{"key":"/a/2/x"}]}]},

@@ -66,7 +66,11 @@ impl Node {
             // SAFETY: the node is alive, and the library says how many bytes there are.
             let bytes = unsafe { std::slice::from_raw_parts(read(node, &mut len).cast::<u8>(), len + 1) };
             assert_eq!(bytes[len], 0, "text ends with a NUL");
-            String::from_utf8(bytes[..len].to_vec()).expect("UTF-8")
+            // What is not UTF-8 is shown as in `\xff`.
+            bytes[..len]
+                .utf8_chunks()
+                .map(|chunk| format!("{}{}", chunk.valid(), chunk.invalid().escape_ascii()))
+                .collect()
         };
         let (mut seconds, mut nanoseconds) = (0, 0);
         // SAFETY: the node is alive, the out-parameters are ours.
