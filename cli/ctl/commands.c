@@ -18,7 +18,7 @@ const struct command commands[] = {
     {"history", "", ctl_history, 1, 1, "KEY", "print a key's versions, newest first", {LIMIT, REV}},
     {"export", "", ctl_export, 1, 1, "PREFIX", "print keys at one revision, as lines of JSON", {REV}},
     {"import", "", ctl_import, 0, 1, "[FILE]", "write the keys of an export; without FILE, from stdin",
-     {SOURCE_PREFIX, DEST_PREFIX, NO_DEST_PREFIX, SKIP_LEASED}},
+     {SOURCE_PREFIX, DEST_PREFIX, NO_DEST_PREFIX, SKIP_LEASED, KEEP_LEASED}},
     {"compaction", "", ctl_compaction, 1, 1, "REVISION", "discard the history before a revision", {PHYSICAL}},
     {"lease", "grant", ctl_lease_grant, 1, 1, "SECONDS", "create a lease", {NO_FLAG}},
     {"lease", "revoke", ctl_lease_revoke, 1, 1, "ID", "end a lease and delete its keys", {NO_FLAG}},

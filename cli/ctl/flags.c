@@ -72,6 +72,7 @@ const struct flag_description flag_descriptions[FLAG_COUNT] = {
     [DEST_USER] = {"dest-user", 0, "NAME[:PASSWORD]", "--user for the destination"},
     [DEST_PASSWORD] = {"dest-password", 0, "PASSWORD", "--password for the destination"},
     [SKIP_LEASED] = {"skip-leased", 0, NULL, "leave out the keys that had a lease"},
+    [KEEP_LEASED] = {"keep-leased", 0, NULL, "write the keys that had a lease, which then never expire"},
 };
 
 enum flag find_flag(const char *word, const char **value)

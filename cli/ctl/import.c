@@ -25,7 +25,7 @@ struct import {
     FILE *stream;
     const char *name;
     struct prefix_change change;
-    bool skips_leased;
+    bool skips_leased, keeps_leased;
     /* These belong to one pass over the input. */
     struct text_input input;
     struct tally tally;
@@ -40,8 +40,13 @@ static bool choose_record(struct import *import, const struct record *record)
         import->tally.outside_prefix++;
         return false;
     }
-    import->tally.leased += record->has_lease;
-    if (record->has_lease && import->skips_leased) return false;
+    if (record->has_lease && import->skips_leased) {
+        import->tally.leased++;
+        return false;
+    }
+    if (record->has_lease && !import->keeps_leased)
+        refuse_text(&import->input, record->place,
+                    "this key had a lease, and would never expire; leave such keys out with --skip-leased, or give --keep-leased");
     if (import->key.length == 0)
         refuse_text(&import->input, record->place, "--no-dest-prefix leaves nothing of this key; remove the key, or use --dest-prefix");
     import->tally.chosen++;
@@ -86,19 +91,15 @@ static void check_file(struct import *import)
     seek(import, start, SEEK_SET);
 }
 
-static void print_warnings(const struct import *import, struct omissions omissions)
+static void print_warnings(struct omissions omissions)
 {
-    size_t leased = import->tally.leased;
-
-    if (leased > 0 && !import->skips_leased)
-        fprintf(stderr, "Warning: %zu key%s had a lease, and will not expire now; see --skip-leased\n", leased, plural(leased));
     if (omissions.of_keys) fputs("Warning: the input lacks keys, because its get was cut short by --limit\n", stderr);
     if (omissions.of_values) fputs("Warning: all values are empty, as in the output of a get with --keys-only\n", stderr);
 }
 
 static void print_result(const struct import *import, size_t written)
 {
-    size_t outside = import->tally.outside_prefix, leased = import->skips_leased ? import->tally.leased : 0;
+    size_t outside = import->tally.outside_prefix, leased = import->tally.leased;
 
     if (output.format == SIMPLE) {
         printf("Imported %zu key%s\n", written, plural(written));
@@ -117,10 +118,26 @@ static void print_result(const struct import *import, size_t written)
     end_response();
 }
 
+/* An unset variable must not choose all keys, or put them back over their originals. */
+static void refuse_empty(const struct command_line *line, enum flag flag)
+{
+    if (line->flags[flag] && *line->flags[flag] == '\0')
+        fail(CTL_BAD_ARGUMENTS, "%s is empty; give a prefix, or leave the flag out", flag_source(line, flag));
+}
+
 int ctl_import(const struct command_line *line)
 {
-    struct import import = {.stream = stdin, .name = "stdin", .change = prefix_change_of(line), .skips_leased = is_on(line, SKIP_LEASED)};
+    struct import import = {
+        .stream = stdin,
+        .name = "stdin",
+        .change = prefix_change_of(line),
+        .skips_leased = is_on(line, SKIP_LEASED),
+        .keeps_leased = is_on(line, KEEP_LEASED),
+    };
 
+    refuse_empty(line, SOURCE_PREFIX);
+    refuse_empty(line, DEST_PREFIX);
+    if (import.skips_leased && import.keeps_leased) fail(CTL_BAD_ARGUMENTS, "--skip-leased and --keep-leased exclude each other");
     if (line->count > 0 && strcmp(line->arguments[0].text, "-") != 0) {
         import.name = line->arguments[0].text;
         import.stream = fopen(import.name, "rb");
@@ -136,7 +153,7 @@ int ctl_import(const struct command_line *line)
     size_t written = finish_writing();
     progress_end();
 
-    print_warnings(&import, omissions);
+    print_warnings(omissions);
     print_result(&import, written);
     if (import.stream != stdin) fclose(import.stream);
     free(import.key.bytes);

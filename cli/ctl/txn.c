@@ -109,20 +109,17 @@ static bool read_line(struct input *input)
 
 /* One empty line too many moves each list into the next, and the last out of the transaction. This does not wait for input, because
  * the writer may be waiting for the result. */
-static void warn_of_trailing_text(const struct input *input)
+static void refuse_trailing_text(const struct input *input)
 {
     char ahead[LOOK_AHEAD + 1];
     int mode = fcntl(STDIN_FILENO, F_GETFL);
-    off_t position = ftello(stdin);
 
     if (isatty(STDIN_FILENO) || mode < 0 || fcntl(STDIN_FILENO, F_SETFL, mode | O_NONBLOCK) != 0) return;
     ahead[fread(ahead, 1, LOOK_AHEAD, stdin)] = '\0';
     fcntl(STDIN_FILENO, F_SETFL, mode);
-    /* The rest of a file stays for the script's next command. */
-    if (position >= 0) fseeko(stdin, position, SEEK_SET);
     if (*trimmed(ahead) != '\0')
-        fprintf(stderr, "Warning: the text after line %zu is ignored: each empty line ends one of the three lists of the transaction\n",
-                input->line_number);
+        fail(CTL_INVALID_INPUT, "the transaction has text after line %zu, where its third list ends; each empty line ends a list",
+             input->line_number);
 }
 
 static etcd_kv_field read_field(struct input *input)
@@ -269,7 +266,7 @@ int ctl_txn(const struct command_line *line)
     prompt(line, "failure requests (get, put, del):");
     struct branch failure = read_branch(txn, &input);
     set_input_line(0, NULL);
-    warn_of_trailing_text(&input);
+    refuse_trailing_text(&input);
 
     check(etcd_kv_commit(client(), NULL, txn, &response, &error), &error);
     print_txn(response, etcd_kv_response_succeeded(response) ? success : failure);

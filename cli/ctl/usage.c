@@ -37,7 +37,7 @@ static const struct {
     {ctl_import,
      "The input is the output of 'export' or of 'get -w json'. A file is checked\n"
      "before anything is written, but a pipe is not. Existing keys are overwritten.\n"
-     "Leases are not copied, so a key that had one no longer expires.\n"},
+     "Leases are not copied, so a key that had one needs one of the last two flags.\n"},
 };
 
 /* Wraps the text in the right part of the screen. `column` is how much of the line has been printed. */

@@ -74,11 +74,9 @@ done
 etcdc ctl txn <<<$'\u00a0\n\u3000put spaced v\u00a0w\u00a0\nput quoted "v\u00a0"\n\n\n \n'; expect_code 0; expect_err ""
 etcdc ctl get spaced --print-value-only; expect_out $'v\u00a0w'
 etcdc ctl get quoted --print-value-only; expect_out $'v\u00a0'
-etcdc ctl txn <<<$'ver("z") = "0"\n\n\nput k yes\n\nput k no\n'; expect_code 0; expect_out SUCCESS
-expect_err_has "Warning: the text after line 5 is ignored"
-# Looking for that text neither takes the rest of a file, nor waits for a writer that is still there.
-printf '\n\n\nrest\n' >"$SCRATCH/input"
-{ etcdc ctl txn; out=$(cat); } <"$SCRATCH/input"; expect_code 0; expect_out rest
+etcdc ctl txn <<<$'ver("z") = "1"\n\n\nput shifted yes\n\nput shifted no\n'; expect_code 3; expect_err_has "text after line 5"
+etcdc ctl get shifted; expect_out ""
+# Looking for that text does not wait for a writer that is still there.
 mkfifo "$SCRATCH/open"
 { printf '\n\n\n' >&0; etcdc ctl txn; } <>"$SCRATCH/open"; expect_code 0; expect_err ""
 

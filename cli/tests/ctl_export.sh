@@ -66,6 +66,8 @@ etcdc ctl export b/; expect_out '{"key":"b/pty","value":""}'
 etcdc ctl import - --prefix a/t --no-dest-prefix -w json <forms/get; expect_out_has '"imported":1,"skipped":4}'
 has_count ext 1 || fail "the prefix was not removed"
 etcdc ctl import forms/export --prefix a/text --no-dest-prefix; expect_code 3; expect_err_has "line 4 of"
+etcdc ctl import forms/export --prefix "" --dest-prefix c/; expect_code 128; expect_err_has "--prefix is empty"
+etcdc ctl import forms/export --prefix a/ --dest-prefix ""; expect_code 128; expect_err_has "--dest-prefix is empty"
 etcdc ctl import <<<'{"key":"twice","value":"1"} {"key":"twice","value":"2"}'; expect_code 0
 etcdc ctl get twice --print-value-only; expect_out 2
 lease=$("$ETCDC" ctl lease grant 600 | cut -d ' ' -f 2)
@@ -73,7 +75,13 @@ etcdc ctl put leased v --lease "$lease"
 etcdc ctl export leased; expect_out "{\"key\":\"leased\",\"value\":\"v\",\"lease\":\"$lease\"}"
 { cat out; "$ETCDC" ctl get leased -w json; "$ETCDC" ctl export twice; } >mixed
 etcdc ctl import mixed --skip-leased; expect_out $'Imported 1 key\nSkipped 2 keys with a lease'; expect_err ""
-etcdc ctl import mixed; expect_err_has "2 keys had a lease"
+{ numbered before 1500; cat mixed; } >late
+etcdc ctl import late; expect_code 3; expect_err_has "line 1501 of late"; expect_err_has --keep-leased; expect_err_has "Nothing was written."
+has_count before/ 0 || fail "keys were written"
+etcdc ctl import < <(tac mixed); expect_code 3; expect_err_has "had a lease"; expect_err_has "Nothing was written."
+etcdc ctl import mixed --prefix twice; expect_code 0
+etcdc ctl import mixed --skip-leased --keep-leased; expect_code 128
+etcdc ctl import mixed --keep-leased; expect_out "Imported 3 keys"; expect_err ""
 etcdc ctl export leased; expect_out '{"key":"leased","value":"v"}'
 
 # A mistake is named without its value.
