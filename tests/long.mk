@@ -66,7 +66,7 @@ test-upgrade: test-tools ## test-nightly: Upgrade clusters from 3.5 over 3.6 to 
 
 .PHONY: test-migration
 test-migration: staged-debug ## test-nightly: Move a running program of Go's v2 client to v3 as the guide says, and upgrade from 3.5 to 3.7
-	@scripts/install-missing gcc
+	@scripts/install-missing gcc jq
 	cli/tests/migration/run "$(DEBUG_STAGE)"
 
 .PHONY: test-kine

@@ -146,12 +146,12 @@ static bool keeps_order(struct migration *migration, const struct slot *slot)
     return last < slot->record.name;
 }
 
-static enum finding directory_difference(const struct migration *migration, const struct slot *slot)
+static enum finding directory_difference(const struct slot *slot)
 {
     bool has_ttl = expiring_length(slot->copy) > 0 && own_lease(slot->copy);
 
     if (!slot->entry.expiration) return has_ttl ? FOUND_OTHER_TTL : FOUND_SAME;
-    if (has_ttl || !migration->options->directory_ttls) return FOUND_SAME;
+    if (has_ttl) return FOUND_SAME;
     if (slot->inheritance.lease) return FOUND_NESTED_TTL;
     return slot->entry.key_count > MAX_MOVED_KEYS ? FOUND_TOO_MANY_KEYS : FOUND_OTHER_TTL;
 }
@@ -168,7 +168,7 @@ static enum finding ttl_difference(const struct slot *slot)
 static enum finding difference(struct migration *migration, const struct slot *slot)
 {
     if (!slot->copy) return FOUND_ONLY_V2;
-    if (is_directory(slot->entry.path)) return directory_difference(migration, slot);
+    if (is_directory(slot->entry.path)) return directory_difference(slot);
     if (!has_same_value(slot)) return FOUND_OTHER_VALUE;
 
     enum finding of_ttl = ttl_difference(slot);

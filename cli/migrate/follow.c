@@ -103,6 +103,9 @@ static int apply_changes(struct migration *migration, struct backlog *backlog)
 
 int follow_source(struct migration *migration)
 {
+    /* The copy of such a directory outlasts its source, and the last pass then no longer sees the TTL. */
+    bool had_nested_ttl = false;
+
     make_room_for_watches(migration->tree_count);
     while (!is_stopping()) {
         if (migration->has_begun) report_note(&migration->report, "Some changes were missed, so all keys are compared again.");
@@ -114,9 +117,14 @@ int follow_source(struct migration *migration)
             code = apply_changes(migration, backlog);
         }
         close_backlog(backlog);
+        had_nested_ttl |= migration->report.counts[FOUND_NESTED_TTL] > 0;
         if (code != EXIT_OK) return code;
     }
     /* Only a listing shows the latest refreshes, and that no event is still on its way. */
     report_note(&migration->report, "Stopping after a last comparison of all keys.");
-    return run_last_pass(migration);
+
+    int code = run_last_pass(migration);
+    if (code != EXIT_OK || !had_nested_ttl) return code;
+    report_note(&migration->report, "A nested TTL that is named above was not carried over.");
+    return EXIT_REFUSED;
 }

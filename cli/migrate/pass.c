@@ -75,7 +75,9 @@ static int begin(struct migration *migration, const struct listing *listings)
         is_store_empty = !*migration->trees[i].path && listings[i].count == 0;
     }
     if (!migration->records) return refuse(migration, EXIT_NO_SUCH_KEY, "Nothing was changed.");
-    if (migration->report.counts[FOUND_QUEUE] > 0 && !options->dry_run) return refuse(migration, EXIT_REFUSED, "Nothing was changed.");
+    /* A later run could not give a TTL to copies that were made without it. */
+    bool lacks_option = migration->report.counts[FOUND_QUEUE] > 0 || migration->report.counts[FOUND_DIRECTORY_TTL] > 0;
+    if (lacks_option && !options->dry_run && !options->verify) return refuse(migration, EXIT_REFUSED, "Nothing was changed.");
     /* A job that is started again after the v2 keys were deleted for the upgrade must not delete the only ones left. */
     if (has_records(migration, &migration->trees[0]) && is_store_empty && !options->force && !options->verify)
         return refuse(migration, EXIT_NO_SUCH_KEY, "The v2 store is empty, so nothing was changed. --force deletes the copies too.");
@@ -120,6 +122,7 @@ int run_pass(struct migration *migration)
     report_reset(&migration->report);
     path_map_free(&migration->vanished);
     for (size_t i = 0; i < count; i++) listings[i] = list_tree(migration, &migration->trees[i]);
+    check_directories_above(migration);
     int code = is_first ? begin(migration, listings) : EXIT_OK;
     if (code == EXIT_OK) code = reconcile(migration, listings);
     for (size_t i = 0; i < count; i++) free_listing(&listings[i]);

@@ -8,6 +8,7 @@
 #include "path.h"
 #include "scan.h"
 #include "source.h"
+#include "ttl_record.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -122,10 +123,10 @@ void submit_deleted(struct migration *migration, const struct tree *tree, const 
     submit_gone(migration, tree, node, index, none);
 }
 
+/* With the record alone, a program has removed the copy's TTL. */
 static bool outlasts_source(const struct migration *migration, const char *directory)
 {
-    if (migration->options->directory_ttls || path_map_get(&migration->expiring, directory)) return true;
-    return has_expiring_marker(migration, directory);
+    return has_expiring_marker(migration, directory) || has_ttl_record(migration, directory);
 }
 
 void submit_expired(struct migration *migration, const struct tree *tree, const etcd_node *node, uint64_t index)

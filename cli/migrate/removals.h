@@ -5,7 +5,7 @@
  * or --force.
  *
  * A directory also expires over v2 once its programs have switched, and nothing tells that from their death. So an expiry deletes the copies
- * only if TTLs play no part over v3, where nothing else would ever end them. */
+ * only if the directory has got no TTL over v3, where nothing else would ever end them. */
 #ifndef ETCDC_MIGRATE_REMOVALS_H
 #define ETCDC_MIGRATE_REMOVALS_H
 

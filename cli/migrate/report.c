@@ -55,22 +55,22 @@ static const struct {
                         "if etcd's --max-txn-ops is below 128. Move it up."},
     [FOUND_TOO_LARGE] = {"too large", EXIT_REFUSED, "Not copied, unless you raise etcd's --max-request-bytes (1.5 MiB by default)."},
     [FOUND_NUL] = {"NUL in a name", EXIT_REFUSED, "Not copied, because the keys API cannot address it. The name is shown up to\nthe NUL. Rename it."},
-    [FOUND_NOT_UTF_8] = {"not UTF-8", EXIT_OK,
-                         "v2 lists U+FFFD for each byte that is not UTF-8, so the copy may have another\n"
-                         "name or be missing. Rename the key, unless that character is meant."},
-    [FOUND_DIRECTORY_TTL] = {"directory TTL", EXIT_OK,
-                             "Without --directory-ttls the copy gets no TTL. But while --follow runs, it\n"
-                             "deletes the copy with all its keys when the directory expires over v2."},
-    [FOUND_NESTED_TTL] = {"nested TTL", EXIT_OK,
+    [FOUND_NOT_UTF_8] = {"not UTF-8", EXIT_REFUSED,
+                         "Not copied, because v2 does not tell such bytes. Set the value again as UTF-8,\n"
+                         "or delete the key."},
+    [FOUND_DIRECTORY_TTL] = {"directory TTL", EXIT_REFUSED,
+                             "The copy would never expire. Give --directory-ttls and a path that includes\n"
+                             "the directory, or remove its TTL over v2. Otherwise no copy begins."},
+    [FOUND_NESTED_TTL] = {"nested TTL", EXIT_REFUSED,
                           "Over v3 a directory cannot have a TTL inside or around another that has one, so\n"
                           "this one gets none. Give the TTL to the keys in it."},
-    [FOUND_LONGER_TTL] = {"longer TTL", EXIT_OK,
+    [FOUND_LONGER_TTL] = {"longer TTL", EXIT_REFUSED,
                           "Over v3 a key's TTL must fit into that of its directory. So the copy has none\n"
                           "of its own, and expires with the directory, unless a program gives it one."},
-    [FOUND_TOO_MANY_KEYS] = {"too many keys", EXIT_OK,
+    [FOUND_TOO_MANY_KEYS] = {"too many keys", EXIT_REFUSED,
                              "Over v3 a directory's TTL needs one transaction, of at most 1000 keys, so this\n"
                              "one never expires. Give the TTL to the keys in it, or to smaller directories."},
-    [FOUND_TTL_LEFT_OUT] = {"TTL left out", EXIT_OK,
+    [FOUND_TTL_LEFT_OUT] = {"TTL left out", EXIT_REFUSED,
                             "The directory has copies that were kept, or made without --directory-ttls, or\n"
                             "keys that were written over v3. So it gets no TTL, or keeps its longer one.\n"
                             "If those may expire, let a program give it the TTL over v3."},

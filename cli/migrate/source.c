@@ -3,6 +3,7 @@
 #include "../ctl/text.h"
 #include "../ctl/timing.h"
 #include "../failure.h"
+#include "inheritance.h"
 #include "memory.h"
 #include "path.h"
 #include "retry.h"
@@ -15,7 +16,8 @@ enum { LISTING_TIMEOUT_MS = 300000 };
 /* A refresh since a key was read can have added no more than that age to its TTL. Reading it again costs the source a proposal, and
  * perhaps a check of the password, so it is worth that only if the age is a real part of what is left. */
 static const double harmless_age_seconds = 1, harmless_part_of_ttl = 0.1;
-static const char replacement_character[] = "\xef\xbf\xbd";
+/* An event has this in place of each byte that is not UTF-8. A get fails instead. */
+enum { UNKNOWN_BYTE = 0xFF };
 
 char *path_of(const etcd_node *node)
 {
@@ -61,15 +63,22 @@ void free_entry(struct entry *entry)
 bool check_node(struct migration *migration, const etcd_node *node, const char *path)
 {
     size_t length = 0;
+    size_t value_length = 0;
     const char *key = etcd_node_key(node, &length);
+    const char *value = etcd_node_value(node, &value_length);
+    const struct options *options = migration->options;
+    /* --verify looks for the TTL at the marker. */
+    bool handles_directory_ttls = options->directory_ttls || (options->verify && !options->no_markers);
 
     if (strlen(key) != length || depth_of(path) > MAX_DEPTH) {
         report_finding(&migration->report, strlen(key) != length ? FOUND_NUL : FOUND_TOO_DEEP, path);
         return false;
     }
-    if (strstr(path + parent_length(path), replacement_character)) report_finding(&migration->report, FOUND_NOT_UTF_8, path);
-    if (etcd_node_is_dir(node) && expiration_of(node) && !migration->options->directory_ttls)
-        report_finding(&migration->report, FOUND_DIRECTORY_TTL, path);
+    if (memchr(key, UNKNOWN_BYTE, length) || memchr(value, UNKNOWN_BYTE, value_length)) {
+        report_finding(&migration->report, FOUND_NOT_UTF_8, path);
+        return false;
+    }
+    if (etcd_node_is_dir(node) && expiration_of(node) && !handles_directory_ttls) report_finding(&migration->report, FOUND_DIRECTORY_TTL, path);
     return true;
 }
 
@@ -152,6 +161,49 @@ etcd_response *fetch_tree(struct migration *migration, struct tree *tree)
     }
     tree->listed_index = reading.index;
     return reading.response;
+}
+
+static bool is_in_a_tree(const struct migration *migration, const char *path)
+{
+    for (size_t i = 0; i < migration->tree_count; i++)
+        if (is_listed_in(migration->trees[i].path, path)) return true;
+    return false;
+}
+
+/* A user who may not read the directory cannot know. */
+static bool has_ttl(struct migration *migration, const char *directory)
+{
+    struct reading reading;
+    int failures = 0;
+
+    do {
+        reading = get_once(migration, directory, true, false);
+        if (etcd_error_api_code(reading.error) == ETCD_API_UNAUTHORIZED) break;
+    } while (must_repeat(migration, AT_SOURCE, reading.status, &reading.error, &failures));
+
+    bool expires = expiration_of(etcd_response_node(reading.response)) != 0;
+    etcd_error_free(reading.error);
+    etcd_response_free(reading.response);
+    return expires;
+}
+
+void check_directories_above(struct migration *migration)
+{
+    struct path_map checked = {0};
+
+    for (size_t i = 0; i < migration->tree_count; i++) {
+        const char *path = migration->trees[i].path;
+        for (size_t length = parent_length(path); length > 1;) {
+            char *above = copy_of(path, length);
+            bool is_new = !path_map_get(&checked, above) && !is_in_a_tree(migration, above);
+            if (is_new && has_ttl(migration, above) && !has_expiring_marker(migration, above))
+                report_finding(&migration->report, FOUND_DIRECTORY_TTL, above);
+            path_map_set(&checked, above, 1);
+            length = parent_length(above);
+            free(above);
+        }
+    }
+    path_map_free(&checked);
 }
 
 static void replace_entry(struct migration *migration, struct entry *entry, etcd_future *future)

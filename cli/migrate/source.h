@@ -10,6 +10,9 @@ uint64_t fetch_source_index(struct migration *migration, const struct tree *tree
 /* Lists a tree and sets its index. Returns NULL if it does not exist. */
 etcd_response *fetch_tree(struct migration *migration, struct tree *tree);
 
+/* Reports each directory above the trees that no listing shows, and whose TTL the copies would outlive. */
+void check_directories_above(struct migration *migration);
+
 /* Reads those files again that are unread, or whose TTL may have been refreshed since they were read. */
 void reread_entries(struct migration *migration, struct entry *entries, size_t count);
 

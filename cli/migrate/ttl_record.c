@@ -3,6 +3,7 @@
 #include "../ctl/text.h"
 #include "../failure.h"
 #include "numbers.h"
+#include "retry.h"
 #include "scan.h"
 
 #include <stdlib.h>
@@ -31,6 +32,23 @@ void write_ttl_record(etcd_kv_txn *txn, const char *key, const struct ttl_record
     if (record->lease) must(etcd_kv_txn_put(txn, key, ETCD_STRLEN, text, ETCD_STRLEN, NULL), "migrate");
     else must(etcd_kv_txn_delete(txn, key, ETCD_STRLEN, NULL), "migrate");
     free(text);
+}
+
+bool has_ttl_record(const struct migration *migration, const char *path)
+{
+    char *key = ttl_record_key(migration, path);
+    etcd_kv_response *response = NULL;
+    etcd_error *error = NULL;
+
+    for (int failures = 0;;) {
+        etcd_status status = etcd_kv_get(migration->destination, NULL, key, ETCD_STRLEN, NULL, &response, &error);
+        if (!must_repeat(migration, AT_DESTINATION, status, &error, &failures)) break;
+    }
+
+    bool exists = etcd_kv_response_len(response) > 0;
+    etcd_kv_response_free(response);
+    free(key);
+    return exists;
 }
 
 void load_expiring_directories(struct migration *migration)

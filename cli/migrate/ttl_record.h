@@ -21,6 +21,9 @@ struct ttl_record parse_ttl_record(const etcd_kv *kv);
 /* Adds a put of the record, or a delete if it has no lease. */
 void write_ttl_record(etcd_kv_txn *txn, const char *key, const struct ttl_record *record);
 
+/* Whether migrate has given the directory a TTL, and has not removed it. */
+bool has_ttl_record(const struct migration *migration, const char *path);
+
 /* Adds all directories that have such a record to the expiring ones, because a path of the run can be inside any of them. */
 void load_expiring_directories(struct migration *migration);
 

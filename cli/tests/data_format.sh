@@ -11,7 +11,8 @@ cat >"$SCRATCH/export" <<'END'
 {"key":"a/text","value":"grüß 😀\"\\\t\r\n\u009b\u202e"}
 {"keyBase64":"YS//","valueBase64":"7aCA"}
 END
-etcdc ctl import "$SCRATCH/export"; expect_code 0; expect_err_has "1 key had a lease"
+etcdc ctl import "$SCRATCH/export"; expect_code 3; expect_err_has "line 3"
+etcdc ctl import "$SCRATCH/export" --keep-leased; expect_code 0
 etcdc ctl export a/; expect_out "$(sed 's/,"lease":"[^"]*"//' "$SCRATCH/export")"
 
 # copy PATH PATH_OF_COPY VALUE REST_OF_RECORD: writes a copy and its record, which begins with the source's index.
@@ -42,7 +43,7 @@ expect has /app/ market
 v2 mk /old --ttl 500
 copy /old/ /old/ '' 'cbf29ce484222325 0 0'
 v2 mk /new --ttl 500
-migrate 0 --renumber --directory-ttls
+migrate 7 --renumber --directory-ttls
 expect_finding "TTL left out" /old/
 expect test "$(field /old/ Lease)" = 0
 etcdc ctl get --prefix etcdc-migrate/

@@ -5,12 +5,12 @@ set -euo pipefail
 . "$(dirname "$0")/migration/sides.sh"
 
 # Values, empty directories and TTLs arrive. Neither the source nor, in a dry run, the destination changes.
-v2 set /a/text $'ü\n%20'; v2 mk /a/empty; v2 set /a/ttl t --ttl 500; v2 set /a/_hidden/key h; v2 mk /a/brief --ttl 500; v2 set /a-b other
+v2 set /a/text $'ü\n%20'; v2 mk /a/empty; v2 set /a/ttl t --ttl 500; v2 set /a/_hidden/key h; v2 mk /a/dir; v2 set /a-b other
 fill PUT /auth/users/ann 1 '{"user": "ann", "password": "secret"}'
 v2 get /a-b --json; source_before=$out
 migrate 0 /a --dry-run -v; expect_finding copy /a/text; expect_out_has "5 to copy"; expect lacks ''
 migrate 3 /a --verify; expect_finding "only over v2" /a/empty/; expect lacks ''
-migrate 0 a//. /a/text; expect_out_has "5 copied"; expect_finding "directory TTL" /a/brief/; expect_finding user ann
+migrate 0 a//. /a/text; expect_out_has "5 copied"; expect_finding user ann
 expect_out_has --auto-compaction-retention; expect_out_has hidden; expect lacks /a/_; expect lacks /a-
 v3 get /a/text --print-value-only; expect_out $'ü\n%20'
 v3 ls /a/empty; expect_out ""
@@ -53,9 +53,29 @@ for mode in --dry-run --renumber; do
     expect_finding "too large" /c/1600000; expect_finding "too large" /c/2200000
 done
 expect has /c/ "fits small"
-fill PUT /keys/c/odd/%ff%c2%9b 1
-migrate 0 /c/odd --dry-run; expect_finding "not UTF-8" $'/c/odd/\ufffd\\xc2\\x9b'
-out=$(python3 "$(dirname "$0")/terminal.py" "$ETCDC" migrate "${sides[@]}" /c/odd --dry-run --json); expect_out_has '\u009b"}'
+
+# v2 does not tell bytes that are not UTF-8. A real U+FFFD is copied.
+v2 set $'/odd/\ufffd\u009b' $'\ufffd'; fill PUT /keys/odd/value 1 value=caf%e9; fill PUT /keys/odd/in/%fe 1
+for mode in --dry-run --verify --follow -v; do
+    migrate 10 /odd $mode; expect_err_has "the value of '/odd/value'"; expect_err_has "the name '/odd/in/"; expect lacks /odd
+done
+v2 set /odd/value café; v2 rm --recursive /odd/in
+migrate 0 /odd -v; expect_finding copy $'/odd/\ufffd\\xc2\\x9b'; expect has /odd/ $'café \ufffd'
+migrate 0 /odd --verify; v2 set $'/odd/\u009b' new
+out=$(python3 "$(dirname "$0")/terminal.py" "$ETCDC" migrate "${sides[@]}" /odd --dry-run --json -v); expect_out_has '\u009b"}'
+
+# Nothing is copied if a directory would lose its TTL, also one above the path.
+v2 mk /brief --ttl 500; v2 set /brief/in/key key
+for path in /brief /brief/in/key; do
+    for mode in --dry-run --no-markers --force; do
+        migrate 7 $path $mode; expect_finding "directory TTL" /brief/; expect_out_has --directory-ttls
+    done
+done
+migrate 7 /brief/in --directory-ttls; expect_finding "directory TTL" /brief/; expect lacks /brief
+v3 set /brief/in/key key
+migrate 3 /brief --verify; expect_finding "TTL on one side" /brief/
+migrate 3 /brief --verify --no-markers; expect_finding "directory TTL" /brief/
+v2 rm --recursive /brief
 
 # A queue is refused without new names. With them, each entry arrives once, whenever the copy is killed and with two copies at a time.
 fill PUT '/keys/d/keys/{}' 300; fill POST /keys/d/queue 300; v2 set /d/ids/00000000000000000001 id
@@ -82,7 +102,7 @@ etcdc migrate --endpoints "$endpoints" /a-b --to-v3-root 'my team/' --to-user bo
 ETCD_PASSWORD=secret v3 --endpoints "$endpoints" --user bob --v3-root '/my team' ls --recursive; expect_out /a-b
 
 # Once the source has been emptied for the upgrade, another run keeps the copies.
-for path in a a-b b c d; do v2 rm /$path --recursive; done
+for path in a a-b b c d odd; do v2 rm /$path --recursive; done
 migrate 1; expect has /c/ "fits small"
 migrate 1 /c; expect has /c/ "fits small"
 migrate 0 --force; expect lacks /c/

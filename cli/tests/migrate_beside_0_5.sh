@@ -48,7 +48,7 @@ carry 0 /long
 v2 set /long/key key --ttl 900
 migrate 0 /long
 set_ttl /long 500
-carry 0 /long
+carry 7 /long
 expect is_on_one_lease /long/
 
 # Whoever deletes each record that it names loses nothing else.

@@ -10,6 +10,13 @@ expire() {
     wait_until is_settled "$@"
 }
 is_settled() { has_said "^kept *$1/\$" || lacks "${2:-$1}/"; }
+stop_follower() {
+    kill -TERM "${pids[1]}"
+    code=0
+    wait "${pids[1]}" || code=$?
+    unset 'pids[1]'
+    expect_code "$1"
+}
 ctl() { etcdc ctl "$@"; expect_code 0; }
 
 # A refresh over v3 leaves no trace if it comes just after the lease was granted.
@@ -36,14 +43,32 @@ make_service /outer/inner
 follow "$ETCD_ENDPOINTS" /outer
 expire /outer/inner
 expect has /outer/inner/ key
-kill_etcd 1
+stop_follower 7
 
-# Nor one with too many keys.
+# Nothing would ever end a copy without a TTL. A refresh can give the source its first one unseen.
+v2 set /registry/dead/host host
+follow "$ETCD_ENDPOINTS" /registry
+expire /registry/dead
+expect lacks /registry/dead
+stop_follower 0
+
+# Nor does the copy get one if it has too many keys.
 v2 mk /full --ttl 500
 fill PUT '/keys/full/{}' 1001
 follow "$ETCD_ENDPOINTS" /full
 expire /full
-expect has /full/1000 1000
+expect lacks /full/
+kill_etcd 1
+
+# A program that has removed the TTL over v3 has switched.
+make_service /lasting
+follow "$ETCD_ENDPOINTS" /lasting
+ctl put /lasting/ ""
+ctl put /lasting/key key
+v2 set /lasting/later later
+wait_until has /lasting/ "key later"
+expire /lasting
+expect has /lasting/ "key later"
 kill_etcd 1
 
 # A write then makes the directory again, and must not get the old TTL.
@@ -71,15 +96,18 @@ expect test "$(grep -c "were missed" "$SCRATCH/follower")" = 0
 kill_etcd 1
 
 # Without --directory-ttls, only the follower can end the copy. It does so, unless a program has given the directory a TTL over v3.
-make_service /plain/dead
-make_service /plain/alive
+v2 set /plain/alive/key key
 v3 mk /plain/alive --ttl 500
 start_follower --to "$ETCD_ENDPOINTS" --force /plain
+make_service /plain/dead
+make_service /plain/lasting
+wait_until has /plain/lasting/ key
+expect has_said '^directory TTL */plain/dead/'
 expire /plain/dead
 expect lacks /plain/dead
 expire /plain/alive
 expect has /plain/alive/ key
-kill_etcd 1
+stop_follower 7
 
 # Kept copies get no TTL from a directory that has taken the place of theirs, even if the run does not see them.
 for name in key _hidden; do
@@ -88,7 +116,7 @@ for name in key _hidden; do
     v2 rm --recursive /staged$name
     v2 mk /staged$name --ttl 500
     for mode in --dry-run -v; do
-        carry 0 /staged$name $mode
+        carry 7 /staged$name $mode
         expect_finding "TTL left out" /staged$name/
     done
     expect has /staged$name/ $name
@@ -96,7 +124,6 @@ for name in key _hidden; do
 done
 
 # The follower's user may read no more of the directory than its marker.
-v2 mk /up --ttl 500
 v2 set /up/mine/key key
 ctl role add mine
 for key in /up /up/; do ctl role grant-permission mine readwrite $key; done
@@ -108,4 +135,4 @@ ctl auth enable
 follow "$ETCD_ENDPOINTS" --to-user mine /up/mine
 export ETCDCTL_USER=root:secret
 expire /up /up/mine
-expect has /up/mine/ key
+expect lacks /up/mine/

@@ -39,7 +39,7 @@ carry 0 /twice
 expect has /twice/ "last key"
 expect is_on_one_lease /twice/
 
-# A run for a path inside an expired copy makes that path again, and leaves the rest to be made by a later run.
+# A run for a path inside an expired copy would make it again without its TTL. A run for the directory makes all of it again.
 for name in _new old; do
     make_service /part$name
     v2 set /part$name/old old
@@ -48,8 +48,8 @@ for name in _new old; do
     "$ETCDC" ctl lease revoke "$(lease_of /part$name/)" >/dev/null
     refresh /part$name 900
     v2 set /part$name/_new _new
-    carry 0 /part$name/$name
-    expect has /part$name/ $name
+    carry 7 /part$name/$name
+    expect lacks /part$name/
     carry 0 /part$name /part$name/_new
     expect has /part$name/ "_new key old"
     expect is_on_one_lease /part$name/

@@ -70,7 +70,7 @@ expect never_expires /a/
 expect has /a/ "200 0 1 0 0 0"
 
 # A copy that was made without the option gets no TTL, not even by force. Nor does a key that was written over v3.
-v2 mk /older --ttl 500
+v2 mk /older
 migrate 0 /older
 v2 set /mixed/first first
 v2 set /theirs/first first
@@ -82,9 +82,9 @@ v3 set /theirs/_second second
 v3 set /changed/first first
 for path in /older /mixed /theirs /changed; do
     set_ttl $path 500
-    carry 0 $path --dry-run
+    carry 7 $path --dry-run
     expect_finding "TTL left out" $path/
-    carry 0 $path --force
+    carry 7 $path --force
     expect_finding "TTL left out" $path/
     expect never_expires $path/
 done
@@ -97,6 +97,7 @@ python3 "$(dirname "$0")/migration/relay.py" "$ETCD_ENDPOINTS" LeaseGrant "$ETCD
 pids[1]=$!
 wait_until test -s "$SCRATCH/relay"
 etcdc migrate --endpoints "$endpoints" --to "$(<"$SCRATCH/relay")" --directory-ttls /race
+expect_code 7
 expect_finding "TTL left out" /race/
 expect never_expires /race/
 kill_etcd 1
@@ -106,7 +107,7 @@ v2 mk /shared --ttl 500
 carry 0 /shared
 v3 set /shared/theirs theirs
 set_ttl /shared 100
-carry 0 /shared
+carry 7 /shared
 expect_finding "TTL left out" /shared/
 expect lasts /shared/theirs 440 500
 set_ttl /shared 900
@@ -118,8 +119,8 @@ v2 mk /outer --ttl 500
 v2 mk /outer/inner --ttl 100
 v2 set /outer/inner/key key
 v2 set /outer/long long --ttl 900
-for mode in --dry-run -v --verify; do
-    carry 0 /outer $mode
+for run in --dry-run:7 -v:7 --verify:3; do
+    carry "${run#*:}" /outer "${run%:*}"
     expect_finding "nested TTL" /outer/inner/
     expect_finding "longer TTL" /outer/long
 done
@@ -130,7 +131,7 @@ expect has_no_lease /outer/
 expect lasts /outer/inner/key 40 100
 expect lasts /outer/long 840 900
 set_ttl /outer 500
-carry 0 /outer
+carry 7 /outer
 expect_finding "nested TTL" /outer/
 expect has_no_lease /outer/
 
@@ -139,7 +140,7 @@ v2 set /later/short short --ttl 200
 v2 set /later/long long --ttl 900
 carry 0 /later
 set_ttl /later 500
-carry 0 /later
+carry 7 /later
 expect_finding "longer TTL" /later/long
 expect lasts /later/short 140 200
 expect test "$(lease_of /later/long)" = "$(lease_of /later/)"
@@ -151,17 +152,17 @@ set_ttl /full 500
 carry 0 /full
 expect is_on_one_lease /full/
 v2 set /full/more more
-carry 0 /full
+carry 7 /full
 expect_finding "too many keys" /full/
 expect never_expires /full/
-carry 0 /full --verify
+carry 3 /full --verify
 v2 mk /grown --ttl 500
 carry 0 /grown
 for number in {1..11}; do
     { echo; printf "put /grown/$number-%s x --lease $(lease_of /grown/)\n" {1..100}; printf '\n\n'; } | "$ETCDC" ctl txn >/dev/null
 done
 expect is_on_one_lease /grown/
-carry 0 /grown
+carry 7 /grown
 expect_finding "too many keys" /grown/
 expect never_expires /grown/
 
@@ -178,6 +179,7 @@ v2 set /foreign/in/key new
 migrate 0 /foreign
 expect has /foreign/ new
 expect is_on_one_lease /foreign/
+set_ttl /shared ''
 migrate 3 /shared
 expect_finding "would expire" /shared/
 

@@ -23,6 +23,12 @@ v2 set /a/new new; v2 rm /a/old; fill PUT /keys/a/kind 1 dir=true; v2 set /a/kin
 fill PUT /keys/a/often 50
 wait_until has /a/ "in new 49"; expect lacks /a/tree; wait_until has /_hidden/ h
 
+# What v2 does not tell is not copied, and its delete is not taken for that of a name with a real U+FFFD.
+v2 set $'/odd/\ufffd' $'\ufffd'; fill PUT /keys/odd/value 1 value=caf%e9; fill PUT /keys/odd/%fe 1; fill DELETE /keys/odd/%fe 1 ''; v2 set /odd/z z
+wait_until has /odd/ $'z \ufffd'; expect has_said '^not UTF-8 */odd/value'
+v2 set /odd/value repaired
+wait_until has /odd/ $'repaired z \ufffd'
+
 # A refresh sends no event, and the copy still never expires.
 v2 set /beat alive --ttl 4
 wait_until has /beat alive
