@@ -89,36 +89,28 @@ static void warn_of_unset_ca_variable(const struct options *options)
     etcd_string_free(path);
 }
 
-/* Does not show the values, which may be secrets. */
-static void warn_of_unread_variables(const struct options *options)
+/* Returns NULL if it is unset. The library reports an unreadable one later. The caller frees it with etcd_string_free. */
+static char *variable(const char *name)
 {
-    const struct {
-        const char *name;
-        bool is_replaced;
-    } variables[] = {
-        {"ETCDCTL_ENDPOINTS", options->endpoints},
-        {"ETCDCTL_DISCOVERY_SRV", options->endpoints},
-        {"ETCDCTL_CACERT", options->ca_file},
-        {"ETCDCTL_CERT", options->certificate_file},
-        {"ETCDCTL_KEY", options->certificate_file},
-        {"ETCDCTL_INSECURE_TRANSPORT", options->ca_file},
-        {"ETCDCTL_INSECURE_SKIP_TLS_VERIFY", options->ca_file},
-        {"ETCDCTL_USER", options->user},
-        {"ETCDCTL_AUTH_JWT_TOKEN", options->user},
-    };
-    char names[256] = "", message[320];
+    char *value = NULL;
 
-    for (size_t i = 0; i < sizeof variables / sizeof variables[0]; i++) {
-        char *value = NULL;
-        size_t length = strlen(names);
-        bool is_set = etcd_env_variable(variables[i].name, &value, NULL) != ETCD_OK || value;
-        bool is_in_use = value && options->endpoints_variable && strcmp(value, options->endpoints_variable) == 0;
-        if (is_set && !is_in_use && !variables[i].is_replaced)
-            snprintf(names + length, sizeof names - length, "%s%s", length ? ", " : "", variables[i].name);
-        etcd_string_free(value);
-    }
-    snprintf(message, sizeof message, "%s: not read without --from-env", names);
-    if (*names) print_log(options, ETCD_LOG_WARN, message);
+    etcd_env_variable(name, &value, NULL);
+    return value;
+}
+
+const char *rival_endpoints_variable(void)
+{
+    char *own = variable("ETCD_ENDPOINTS");
+    char *list = variable("ETCDCTL_ENDPOINTS");
+    char *domain = variable("ETCDCTL_DISCOVERY_SRV");
+    const char *rival = NULL;
+
+    if (own && domain) rival = "ETCDCTL_DISCOVERY_SRV";
+    else if (own && list && strcmp(own, list) != 0) rival = "ETCDCTL_ENDPOINTS";
+    etcd_string_free(own);
+    etcd_string_free(list);
+    etcd_string_free(domain);
+    return rival;
 }
 
 /* `source` is the option or the variable that gave the value. */
@@ -140,8 +132,7 @@ static void set_timeout(const struct options *options)
 
     if (text && etcd_config_set(config, "request_timeout", text, ETCD_STRLEN, NULL) != ETCD_OK)
         refuse_usage("--timeout: '%s' is not a number of seconds, such as 5 or 0.5, or a duration such as 500ms", text);
-    if (!text && (options->has_timeout || !options->from_env))
-        must(etcd_config_set_request_timeout_ms(config, options->timeout_ms), "--timeout");
+    if (!text && options->has_timeout) must(etcd_config_set_request_timeout_ms(config, options->timeout_ms), "--timeout");
 }
 
 static bool has_only_spaces_between_urls(const char *list)
@@ -152,18 +143,20 @@ static bool has_only_spaces_between_urls(const char *list)
 
 static void set_endpoints(const struct options *options)
 {
-    const char *list = options->endpoints ? options->endpoints : options->endpoints_variable;
+    const char *list = options->endpoints;
+    const char *rival = list ? NULL : rival_endpoints_variable();
 
+    if (rival) refuse_usage(TWO_CLUSTERS, rival);
     /* The strict form comes first, because only there is a space always a part of a socket's path. */
     if (!list || etcd_config_add_endpoint(config, list) == ETCD_OK) return;
     /* Scripts can rely on this refusal, which the option has had in every release. */
-    if (options->endpoints && has_only_spaces_between_urls(list)) refuse_usage("--endpoints: has a space; endpoints have commas between");
-    set("endpoints", list, options->endpoints ? "--endpoints" : "ETCD_ENDPOINTS");
+    if (has_only_spaces_between_urls(list)) refuse_usage("--endpoints: has a space; endpoints have commas between");
+    set("endpoints", list, "--endpoints");
 }
 
 static void name_endpoints(const struct options *options)
 {
-    const char *of_etcdctl = options->from_env ? getenv("ETCDCTL_ENDPOINTS") : NULL, *own = getenv("ETCD_ENDPOINTS");
+    const char *of_etcdctl = getenv("ETCDCTL_ENDPOINTS"), *own = getenv("ETCD_ENDPOINTS");
 
     if (options->endpoints) return;
     if (of_etcdctl && *of_etcdctl) name_subject(SOURCE_SIDE, ABOUT_ENDPOINTS, "ETCDCTL_ENDPOINTS");
@@ -230,14 +223,13 @@ etcd_client *connect_to_cluster(struct options *options)
     }
     set_endpoints(options);
     name_endpoints(options);
-    if (!options->from_env) warn_of_unread_variables(options);
     if (options->user) add_user(options);
-    if (options->from_env) check_setup(options, NULL, etcd_config_fill_from_env(config, NULL, &error), &error);
+    check_setup(options, NULL, etcd_config_fill_from_env(config, NULL, &error), &error);
 
     options->has_several_endpoints = setting_contains(config, "endpoints", ",");
     set_log(options, SOURCE_SIDE);
     if (options->ca_file) warn_of_unset_ca(options, options->ca_file, "--cacert" NAMES_NO_CA);
-    else if (options->from_env) warn_of_unset_ca_variable(options);
+    else warn_of_unset_ca_variable(options);
     check_setup(options, NULL, etcd_client_new(config, &client, &error), &error);
     options->timeout_ms = etcd_client_request_timeout_ms(client);
     return client;

@@ -1,10 +1,15 @@
-/* Creates clients from the command-line options. */
+/* Creates clients from the command-line options and the environment. */
 #ifndef ETCDC_CONNECTION_H
 #define ETCDC_CONNECTION_H
 
 #include "options.h"
 
 #include <etcd_client.h>
+
+/* Returns the name of a variable that gives other endpoints than ETCD_ENDPOINTS, or NULL. Either may be left over from work on another
+ * cluster, so a command without --endpoints then fails with TWO_CLUSTERS. */
+const char *rival_endpoints_variable(void);
+#define TWO_CLUSTERS "%s and ETCD_ENDPOINTS differ, so they may name two clusters; unset one, or give --endpoints"
 
 /* Returns a client for the whole cluster, and completes the options with what the library has read. Exits if they are unusable. */
 etcd_client *connect_to_cluster(struct options *options);

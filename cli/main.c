@@ -43,6 +43,15 @@ static const struct command *find_command(const char *name)
     refuse_usage("there is no command '%s'", name);
 }
 
+/* An unset variable must not mean the whole store. All arguments are paths, except the value of set. */
+static void refuse_empty_paths(const struct options *options)
+{
+    int count = strcmp(options->command, "set") == 0 ? 1 : options->argument_count;
+
+    for (int i = 0; i < count; i++)
+        if (*options->arguments[i] == '\0') refuse_usage("%s: argument %d is empty; the root is /", options->command, i + 1);
+}
+
 /* "help ctl ..." is "ctl help ...". All other commands share one text. */
 static int help(int count, char **words)
 {
@@ -64,6 +73,7 @@ int main(int count, char **words)
     if (options.argument_count < command->least_arguments || options.argument_count > command->most_arguments)
         refuse_usage("usage: etcdc %s%s%s", command->name, *command->arguments ? " " : "", command->arguments);
     allow_only(command->name, command->options);
+    refuse_empty_paths(&options);
 
     etcd_client *client = connect_to_cluster(&options);
     int code = command->run(&options, client);

@@ -21,7 +21,7 @@
 enum { A_WORD = 1 };
 
 /* Codes of the options without a short form. Those from QUORUM on apply only to some commands. */
-enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, PROTOCOL, FROM_ENV, JSON, VERSION,
+enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, PROTOCOL, JSON, VERSION,
        QUORUM, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT,
        TO, TO_CACERT, TO_CERT, TO_KEY, TO_KEY_PASSWORD, TO_USER, TO_V3_ROOT, RENUMBER, DRY_RUN, FOLLOW, VERIFY, FORCE,
        DIRECTORY_TTLS, NO_MARKERS, END_OF_CODES };
@@ -36,7 +36,6 @@ static const struct option known[] = {
     {"user", required_argument, NULL, USER},
     {"v3-root", required_argument, NULL, V3_ROOT},
     {"protocol", required_argument, NULL, PROTOCOL},
-    {"from-env", no_argument, NULL, FROM_ENV},
     {"json", no_argument, NULL, JSON},
     {"verbose", no_argument, NULL, 'v'},
     {"help", no_argument, NULL, 'h'},
@@ -71,13 +70,12 @@ static const struct option known[] = {
     /* Scripts may use these abbreviations, which newer options would make ambiguous. */
     {"d", no_argument, NULL, DIRECTORY},
     {"di", no_argument, NULL, DIRECTORY},
-    {"f", no_argument, NULL, FROM_ENV},
     {"r", no_argument, NULL, RECURSIVE},
     {"re", no_argument, NULL, RECURSIVE},
     {NULL, 0, NULL, 0},
 };
 
-enum { ABBREVIATIONS = 5, FULL_NAMES = sizeof known / sizeof *known - ABBREVIATIONS - 1 };
+enum { ABBREVIATIONS = 4, FULL_NAMES = sizeof known / sizeof *known - ABBREVIATIONS - 1 };
 
 static bool was_given[END_OF_CODES];
 
@@ -174,7 +172,6 @@ static void take_option(struct options *options, int option, const char *argumen
     case USER: options->user = read_text("user", argument); break;
     case V3_ROOT: options->v3_root = read_text("v3-root", argument); break;
     case PROTOCOL: options->protocol = read_text("protocol", argument); break;
-    case FROM_ENV: options->from_env = true; break;
     case JSON: options->json = true; break;
     case 'v': options->verbosity++; break;
     case 'h': exit(print_help());
@@ -247,7 +244,7 @@ static void take_words(struct options *options, int count, char **words)
 /* Runs before the password prompt and before any connection. */
 static void refuse_contradictions(const struct options *options)
 {
-    if (names_file(options->key_file) && !names_file(options->certificate_file) && !options->from_env)
+    if (names_file(options->key_file) && !names_file(options->certificate_file) && !getenv("ETCDCTL_CERT"))
         refuse_usage("--key belongs to a --cert, which is missing");
     if (names_file(options->to.key_file) && !names_file(options->to.certificate_file))
         refuse_usage("--to-key belongs to a --to-cert, which is missing");
@@ -267,18 +264,14 @@ static void refuse_contradictions(const struct options *options)
 
 void read_options(struct options *options, int count, char **words)
 {
-    *options = (struct options){.timeout_ms = 5000};
+    *options = (struct options){0};
     take_words(options, count, words);
     refuse_contradictions(options);
-    /* The library then reads the same variables as for a program, and ETCD_USER is not among them. */
-    if (options->from_env) return;
-    if (!options->endpoints) options->endpoints_variable = from_environment("ETCD_ENDPOINTS");
     if (!options->user) options->user = options->user_variable = from_environment("ETCD_USER");
 }
 
 void free_options(struct options *options)
 {
-    etcd_string_free(options->endpoints_variable);
     etcd_string_free(options->user_variable);
 }
 

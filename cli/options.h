@@ -8,10 +8,10 @@
 struct options {
     /* For every command. NULL = not given. */
     const char *endpoints, *ca_file, *certificate_file, *key_file, *key_password, *user, *v3_root, *protocol;
-    char *endpoints_variable, *user_variable; /* owned; set if the variable stands in for its option */
-    const char *timeout_with_unit;            /* for the library to read */
-    int64_t timeout_ms;                       /* 0 = none */
-    bool has_timeout, has_several_endpoints, from_env, json;
+    char *user_variable;           /* owned; set if ETCD_USER stands in for its option */
+    const char *timeout_with_unit; /* for the library to read */
+    int64_t timeout_ms;            /* 0 = none */
+    bool has_timeout, has_several_endpoints, json;
     int verbosity;
 
     /* For some commands only. */

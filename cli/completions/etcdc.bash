@@ -16,7 +16,7 @@ _etcdc_read_words() {
 
 _etcdc() {
     local commands='get set mk rm ls watch migrate members health version help ctl'
-    local options='--endpoints --timeout --cacert --cert --key --key-password --user --protocol --v3-root --from-env --json'
+    local options='--endpoints --timeout --cacert --cert --key --key-password --user --protocol --v3-root --json'
     options+=' -v --verbose -h --help --version'
     local with_file='--cacert --cert --key --to-cacert --to-cert --to-key'
     local with_value="$with_file --endpoints --timeout --key-password --user --v3-root --ttl --prev-value --prev-index --after --count"

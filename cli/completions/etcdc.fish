@@ -49,7 +49,6 @@ complete -c etcdc -l key-password -x -d 'Open an encrypted key with this passwor
 complete -c etcdc -l user -x -d 'Authenticate as this user'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l protocol -xa 'auto v2 v3' -d 'Use this API of etcd'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l v3-root -x -d 'On etcd v3, work below this path'
-complete -c etcdc -n 'not __etcdc_command_is ctl' -l from-env -d 'Read the variables of etcdctl, as a program does'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l json -d 'Print one JSON object on each line'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -s v -l verbose -d 'Print indexes and failed endpoints; twice, every attempt'
 complete -c etcdc -s h -l help -d 'Print the usage'

@@ -25,7 +25,6 @@ local -a specs=(
     '--user=[authenticate as this user]:etcd user: '
     '--protocol=[use this API of etcd]:protocol:(auto v2 v3)'
     '--v3-root=[on etcd v3, work below this path]:key path: '
-    '--from-env[read the variables of etcdctl, as a program does]'
     '--json[print one JSON object on each line]'
     '*'{-v,--verbose}'[print indexes and failed endpoints; twice, every attempt]'
     '(- : *)'{-h,--help}'[print the usage]'

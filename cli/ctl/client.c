@@ -2,6 +2,7 @@
 
 #include "client.h"
 
+#include "../connection.h"
 #include "../output.h"
 #include "../progress.h"
 #include "../typed.h"
@@ -244,12 +245,26 @@ static void name_endpoints(void)
     free(own);
 }
 
+static bool is_on_command_line(enum flag flag)
+{
+    return settings->flags[flag] && !is_from_variable(settings, flag);
+}
+
+static void refuse_two_clusters(void)
+{
+    if (is_on_command_line(ENDPOINTS) || is_on_command_line(DISCOVERY_SRV)) return;
+
+    const char *rival = rival_endpoints_variable();
+    if (rival) fail(CTL_BAD_ARGUMENTS, TWO_CLUSTERS, rival);
+}
+
 static void make_config(void)
 {
     /* As everywhere, a flag wins over a variable. */
-    bool user_wins = is_from_variable(settings, TOKEN) && settings->flags[USER] && !is_from_variable(settings, USER);
+    bool user_wins = is_from_variable(settings, TOKEN) && is_on_command_line(USER);
     const char *token = user_wins ? NULL : settings->flags[TOKEN];
 
+    refuse_two_clusters();
     config = new_config(SOURCE_SIDE);
     name_endpoints();
     etcd_config_add_endpoint(config, default_endpoint);

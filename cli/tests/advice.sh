@@ -40,14 +40,15 @@ ETCD_PASSWORD='"unused"' migrate --user root --to "$ETCD_ENDPOINTS" --to-user ro
 [[ $err != *ETCD_PASSWORD* ]] || fail "it blames the password of the source"
 
 etcdc --endpoints "$secure" --cacert other.pem get /a; advises "given with --cacert is"
-ETCDCTL_CACERT=other.pem etcdc --from-env --endpoints "$secure" get /a; advises "given with ETCDCTL_CACERT is"
+ETCDCTL_CACERT=other.pem etcdc --endpoints "$secure" get /a; advises "given with ETCDCTL_CACERT is"
 ETCDCTL_CACERT=other.pem etcdc ctl --endpoints "$secure" get a; advises "given with ETCDCTL_CACERT is"
 etcdc --endpoints "${secure#https://}" --cacert '' get /a; advises "--cacert: is empty"
 migrate --to "$secure"; advises "with --to-cacert"
 migrate --to "$secure" --to-cacert ca.pem; advises "--to-cert and --to-key"
 etcdc ctl make-mirror "$secure" --dest-cacert other.pem; advises "given with --dest-cacert is"
 
-ETCD_KEY_PASSWORD=wrong etcdc "${source[@]}" --key encrypted.key get /a; advises "ETCD_KEY_PASSWORD is not its password"
+ETCD_KEY_PASSWORD=wrong etcdc "${source[@]}" --key encrypted.key get /a
+err=${err#*"--cert and --key: "}; advises "ETCD_KEY_PASSWORD is not its password"
 ETCDCTL_KEY_PASSWORD=wrong etcdc ctl make-mirror "$secure" --dest-cert server.pem --dest-key encrypted.key
 advises "ETCDCTL_KEY_PASSWORD is not its password"
 migrate --to "$secure" --to-cert server.pem --to-key encrypted.key; advises "as --to-key-password"

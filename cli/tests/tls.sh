@@ -47,19 +47,20 @@ for command in "" ctl; do
     etcdc $command --cacert ca.pem --cert off --key none get /k; expect_err_has "${endpoints#https://}"
     etcdc $command --cacert '' --endpoints "${endpoints#https://}" get /k; expect_err_has "write http:// or https://"
     SSL_CERT_FILE=ca.pem etcdc $command --cacert= --cert both.pem get /k; expect_code 0; expect_err_has "--cacert names no file"
-    SSL_CERT_FILE=ca.pem ETCDCTL_CACERT=none etcdc "${command:---from-env}" --cert both.pem get /k
+    SSL_CERT_FILE=ca.pem ETCDCTL_CACERT=none etcdc $command --cert both.pem get /k
     expect_code 0; expect_err_has "ETCDCTL_CACERT names no file"
-    SSL_CERT_FILE=ca.pem ETCDCTL_CACERT='' etcdc "${command:---from-env}" --cert both.pem get /k; expect_code 0; expect_err ""
+    SSL_CERT_FILE=ca.pem ETCDCTL_CACERT='' etcdc $command --cert both.pem get /k; expect_code 0; expect_err ""
 done
 etcdc --cacert ca.pem --cert client.pem --ke client.key get /k; expect_code 0
 
+unset ETCD_ENDPOINTS
 export ETCDCTL_ENDPOINTS=${endpoints#https://} ETCDCTL_CACERT=ca.pem
 etcdc ctl put k v; expect_code 1; expect_err_has "certificate"
 ETCDCTL_CERT=client.pem ETCDCTL_KEY=client.key etcdc ctl put k v; expect_code 0
 etcdc ctl --cacert server.pem --cert both.pem get k; expect_code 0
 etcdc ctl --cert revoked.pem --key revoked.key put k v; expect_code 1; expect_err_has "certificate"; expect_err_has "context deadline exceeded"
-ETCDCTL_CERT=client.pem ETCDCTL_KEY=client.key etcdc --from-env health; expect_code 0; expect_out_has "1 of 1 members are healthy"
-ETCDCTL_CERT=client.pem ETCDCTL_KEY=other.key etcdc --from-env --key client.key get /k; expect_code 0; expect_out v
+ETCDCTL_CERT=client.pem ETCDCTL_KEY=client.key etcdc health; expect_code 0; expect_out_has "1 of 1 members are healthy"
+ETCDCTL_CERT=client.pem ETCDCTL_KEY=other.key etcdc --key client.key get /k; expect_code 0; expect_out v
 
 # The destination of a mirror has its own certificates. This one copies within the cluster.
 export ETCDCTL_CERT=both.pem

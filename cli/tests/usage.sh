@@ -4,6 +4,9 @@ set -euo pipefail
 . "$(dirname "$0")/expect.sh"
 page=$(dirname "$0")/../../docs/man/etcdc.1
 
+# A command that is wrongly accepted must not reach the default endpoint, where the user may have an etcd.
+export ETCD_ENDPOINTS=unix://$SCRATCH/none
+
 wrong() { # MESSAGE ARGUMENT...
     local message=$1
     shift
@@ -18,7 +21,7 @@ wrong "Did you mean '--timeout'?" get /a --timout=1
 wrong "Did you mean '--json'?" get /a -json
 wrong "there is no command" "$(printf 'get%0100d' 0)"
 # These abbreviations are older than the options of migrate that begin alike.
-wrong "get has no option --recursive" get /a --f --r --re
+wrong "get has no option --recursive" get /a --r --re
 wrong "get has no option --dir" get /a --d --di
 wrong "get has no option --to" get /a --to http://127.0.0.1:1
 wrong "--protocol: is 'v4', but must be auto, v2 or v3" get /a --protocol v4
@@ -50,6 +53,10 @@ wrong "--create and --update exclude each other" set /a b --create --update
 wrong "--create has no previous value" set /a b --create --prev-index 1
 wrong "--dir and --recursive exclude each other" rm /a --dir --recursive
 wrong "--prev-value: it is empty" set /a b --prev-value ""
+for command in get mk "rm --recursive" ls "watch --recursive" migrate "migrate --force /a"; do
+    wrong "is empty; the root is /" $command ""
+done
+wrong "is empty; the root is /" set "" value
 wrong "--endpoints: it is empty" get /a --endpoints ""
 wrong "'ftp://127.0.0.1:2379': the scheme must be http" get /a --endpoints ftp://127.0.0.1:2379
 wrong "endpoints have commas between" get /a --endpoints "http://a:1 http://b:1"

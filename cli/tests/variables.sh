@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Which variables etcdc reads without `ctl`, and text as an env file leaves it.
+# Which variables etcdc reads, and text as an env file leaves it.
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
 
@@ -17,18 +17,19 @@ etcdc --endpoints "\"$other\","$'\r' --timeout $'"30 S"\r' get /cluster; expect_
 ETCD_ENDPOINTS=bad:port etcdc get /cluster; expect_code 2; expect_err_has "ETCD_ENDPOINTS: "; expect_err_has "'bad:"
 etcdc watch /cluster --timeout 50ms --count $'1,\r'; expect_code 5
 
-# Without the option, etcdctl's variables change nothing, and the warning has no value.
+# Where the variables may name two clusters, no command chooses one.
 export ETCDCTL_ENDPOINTS=$other
-ETCDCTL_USER=ann:secret etcdc get /cluster; expect_code 0; expect_out own
-expect_err "etcdc: warning: ETCDCTL_ENDPOINTS, ETCDCTL_USER: not read without --from-env"
-etcdc --json get /cluster; expect_code 0; expect_json "$SCRATCH/err"
+etcdc rm /cluster; expect_code 2; expect_err_has "ETCDCTL_ENDPOINTS and ETCD_ENDPOINTS"
+etcdc ctl put k v; expect_code 128; expect_err_has "ETCDCTL_ENDPOINTS and ETCD_ENDPOINTS"
+ETCDCTL_ENDPOINTS='' ETCDCTL_DISCOVERY_SRV=a..b etcdc rm /cluster; expect_code 2; expect_err_has "ETCDCTL_DISCOVERY_SRV and ETCD_ENDPOINTS"
 etcdc --endpoints "$own" get /cluster; expect_out own; expect_err ""
+etcdc --endpoints "$own" ctl get k; expect_code 0; expect_out ""
 ETCDCTL_ENDPOINTS=$own etcdc get /cluster; expect_out own; expect_err ""
+ETCDCTL_ENDPOINTS='' etcdc get /cluster; expect_out own
 
-etcdc --from-env get /cluster; expect_code 0; expect_out other; expect_err ""
-etcdc --from-env health; expect_code 0; expect_out_has "$other"
-etcdc --from-env --endpoints "$own" get /cluster; expect_out own
-ETCDCTL_ENDPOINTS='' etcdc --from-env get /cluster; expect_out own
-ETCDCTL_CACERT=$SCRATCH/none.pem etcdc --from-env health; expect_code 2; expect_err_has ETCDCTL_CACERT
-ETCDCTL_COMMAND_TIMEOUT=soon etcdc --from-env get /cluster; expect_code 2; expect_err_has ETCDCTL_COMMAND_TIMEOUT
-ETCDCTL_COMMAND_TIMEOUT=soon etcdc --from-env --timeout 30 get /cluster; expect_code 0
+unset ETCD_ENDPOINTS
+etcdc get /cluster; expect_code 0; expect_out other; expect_err ""
+etcdc health; expect_code 0; expect_out_has "$other"
+ETCDCTL_CACERT=$SCRATCH/none.pem etcdc health; expect_code 2; expect_err_has ETCDCTL_CACERT
+ETCDCTL_COMMAND_TIMEOUT=soon etcdc get /cluster; expect_code 2; expect_err_has ETCDCTL_COMMAND_TIMEOUT
+ETCDCTL_COMMAND_TIMEOUT=soon etcdc --timeout 30 get /cluster; expect_code 0
