@@ -115,11 +115,6 @@ void print_failure(const struct options *options, const char *key, etcd_status s
         fputs("  It is a directory: etcdc ls lists it, etcdc rm --dir or --recursive deletes it.\n", stderr);
     if (etcd_error_api_code(error) == ETCD_API_KEY_NOT_FOUND && key && *key != '/') print_two_apis_hint(options);
     if (is_login_refused(status, error)) print_login_hint(side, error, "  ");
-    /* A migration checks that itself when it is run again. */
-    if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED && side != DESTINATION_SIDE)
-        fputs("  Nobody knows whether the write happened or will: etcdc get shows what is there now.\n", stderr);
-    if (etcd_error_outcome(error) == ETCD_APPLIED)
-        fputs("  The write happened; only its answer could not be used.\n", stderr);
     /* With a single endpoint, the message above already contains its error. */
     for (size_t i = 0; options->verbosity > 0 && options->has_several_endpoints && i < etcd_error_list_len(error); i++) {
         fprintf(stderr, "  endpoint #%zu: ", i);

@@ -69,7 +69,7 @@ int command_ls(const struct options *options, etcd_client *client)
     etcd_error *error = NULL;
 
     must(etcd_get_options_set_recursive(how, options->recursive || options->tree), "--recursive");
-    must(etcd_get_options_set_quorum(how, options->quorum), "--quorum");
+    if (options->stale) must(etcd_get_options_set_quorum(how, 0), "--stale");
     must(etcd_get_options_set_sort(how, 1), "sort");
     etcd_status status = etcd_keys_get(client, NULL, key, how, &response, &error);
     etcd_get_options_free(how);

@@ -16,11 +16,11 @@ static const struct command {
     int least_arguments, most_arguments;
     const char *arguments, *options;
 } commands[] = {
-    {"get", command_get, 1, 1, "KEY", " quorum print-value-only "},
+    {"get", command_get, 1, 1, "KEY", " quorum stale print-value-only "},
     {"set", command_set, 2, 2, "KEY VALUE, or KEY -- VALUE if it begins with '-'", " ttl prev-value prev-index create update "},
     {"mk", command_mk, 1, 1, "DIRECTORY", " ttl "},
     {"rm", command_rm, 1, 1, "KEY", " dir recursive prev-value prev-index "},
-    {"ls", command_ls, 0, 1, "[DIRECTORY]", " recursive tree long quorum "},
+    {"ls", command_ls, 0, 1, "[DIRECTORY]", " recursive tree long quorum stale "},
     {"watch", command_watch, 1, 1, "KEY", " recursive after count print-value-only "},
     {"members", command_members, 0, 0, "", " "},
     {"health", command_health, 0, 0, "", " "},

@@ -22,7 +22,7 @@ enum { A_WORD = 1 };
 
 /* Codes of the options without a short form. Those from QUORUM on apply only to some commands. */
 enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, PROTOCOL, JSON, VERSION,
-       QUORUM, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT,
+       QUORUM, STALE, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT,
        TO, TO_CACERT, TO_CERT, TO_KEY, TO_KEY_PASSWORD, TO_USER, TO_V3_ROOT, RENUMBER, DRY_RUN, FOLLOW, VERIFY, FORCE,
        DIRECTORY_TTLS, NO_MARKERS, END_OF_CODES };
 
@@ -41,6 +41,7 @@ static const struct option known[] = {
     {"help", no_argument, NULL, 'h'},
     {"version", no_argument, NULL, VERSION},
     {"quorum", no_argument, NULL, QUORUM},
+    {"stale", no_argument, NULL, STALE},
     {"print-value-only", no_argument, NULL, VALUE_ONLY},
     {"ttl", required_argument, NULL, TTL},
     {"prev-value", required_argument, NULL, PREV_VALUE},
@@ -177,6 +178,7 @@ static void take_option(struct options *options, int option, const char *argumen
     case 'h': exit(print_help());
     case VERSION: printf("etcdc %s\n", etcd_version()); exit(flush_output());
     case QUORUM: options->quorum = true; break;
+    case STALE: options->stale = true; break;
     case VALUE_ONLY: options->value_only = true; break;
     case TTL: options->ttl_ms = (int64_t)read_number("ttl", argument, 1, 1000000000) * 1000; break;
     case PREV_VALUE: options->prev_value = read_text("prev-value", argument); break;
@@ -256,6 +258,7 @@ static void refuse_contradictions(const struct options *options)
         refuse_usage("--no-markers and --directory-ttls exclude each other, because a marker holds its directory's TTL");
     if (options->no_markers && options->renumber)
         refuse_usage("--no-markers and --renumber exclude each other, because a queue needs its marker; migrate queues in another run");
+    if (options->quorum && options->stale) refuse_usage("--quorum and --stale exclude each other");
     if (options->create && options->update) refuse_usage("--create and --update exclude each other");
     if (options->create && (options->prev_value || options->prev_index))
         refuse_usage("--create has no previous value to compare with");

@@ -15,7 +15,7 @@ struct options {
     int verbosity;
 
     /* For some commands only. */
-    bool quorum, value_only, recursive, tree, long_form, create, update, directory;
+    bool quorum, stale, value_only, recursive, tree, long_form, create, update, directory;
     const char *prev_value; /* NULL = no comparison */
     uint64_t prev_index;    /* 0 = no comparison */
     int64_t ttl_ms;         /* 0 = none */

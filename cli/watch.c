@@ -10,19 +10,32 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void print_tree(const etcd_node *node)
+static void print_value(const etcd_node *node)
+{
+    size_t length = 0;
+    const char *value = etcd_node_value(node, &length);
+
+    fwrite(value, 1, length, stdout);
+    putchar('\n');
+}
+
+static void print_tree(const struct options *options, const etcd_node *node)
 {
     size_t key_length = 0, value_length = 0;
     const char *key = etcd_node_key(node, &key_length), *value = etcd_node_value(node, &value_length);
 
-    if (!etcd_node_is_dir(node)) {
+    if (options->value_only) {
+        /* A key that is gone gives an empty line, as its delete would have. */
+        if (!node) putchar('\n');
+        else if (!etcd_node_is_dir(node)) print_value(node);
+    } else if (node && !etcd_node_is_dir(node)) {
         printf("%10" PRIu64 " now              ", etcd_node_modified_index(node));
         escaped_bytes(stdout, key, key_length);
         fputs(" = ", stdout);
         escaped_bytes(stdout, value, value_length);
         putchar('\n');
     }
-    for (size_t i = 0; i < etcd_node_child_count(node); i++) print_tree(etcd_node_child(node, i));
+    for (size_t i = 0; i < etcd_node_child_count(node); i++) print_tree(options, etcd_node_child(node, i));
 }
 
 static void print_change(const etcd_response *event)
@@ -49,25 +62,15 @@ static void print_event(const struct options *options, const etcd_response *even
         const char *json = etcd_response_json(event, &length);
         if (json) fwrite(json, 1, length, stdout);
         putchar('\n');
-    } else if (etcd_response_action(event) == ETCD_ACTION_RESYNC && !options->value_only) {
-        printf("%10" PRIu64 " resync           etcd has forgotten what happened meanwhile; what is there now:\n",
-               etcd_response_index(event));
-        print_tree(etcd_response_node(event));
+    } else if (etcd_response_action(event) == ETCD_ACTION_RESYNC) {
+        fprintf(options->value_only ? stderr : stdout, "%10" PRIu64 " resync           etcd has forgotten what happened meanwhile; what is there now:\n",
+                etcd_response_index(event));
+        print_tree(options, etcd_response_node(event));
     } else if (options->value_only) {
-        const etcd_node *node = etcd_response_node(event);
-        const char *value = etcd_node_value(node, &length);
-        if (node) fwrite(value, 1, length, stdout);
-        putchar('\n');
+        print_value(etcd_response_node(event));
     } else {
         print_change(event);
     }
-}
-
-/* Endpoint and Raft failures can pass. Other refusals and usage errors would repeat. */
-static bool will_heal(etcd_status status, const etcd_error *error)
-{
-    int code = exit_code_of(status, error);
-    return code == EXIT_UNREACHABLE || etcd_error_api_code(error) / 100 == ETCD_API_RAFT_INTERNAL / 100;
 }
 
 static int follow(const struct options *options, etcd_watcher *watcher, const etcd_context *running)
@@ -90,7 +93,7 @@ static int follow(const struct options *options, etcd_watcher *watcher, const et
         } else if (status == ETCD_ERR_CANCELED) {
             etcd_error_free(error);
             return EXIT_OK;
-        } else if (will_heal(status, error)) {
+        } else if (etcd_error_is_transient(error)) {
             /* Report the error once, not every 3 seconds while it lasts. */
             if (status != last) {
                 print_failure(options, options->arguments[0], status, error);

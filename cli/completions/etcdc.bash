@@ -45,11 +45,11 @@ _etcdc() {
         return
     fi
     case $command in
-    get) options+=' --quorum --print-value-only' ;;
+    get) options+=' --quorum --stale --print-value-only' ;;
     set) options+=' --ttl --prev-value --prev-index --create --update' ;;
     mk) options+=' --ttl' ;;
     rm) options+=' --dir --recursive --prev-value --prev-index' ;;
-    ls) options+=' --recursive --tree --long --quorum' ;;
+    ls) options+=' --recursive --tree --long --quorum --stale' ;;
     watch) options+=' --recursive --after --count --print-value-only' ;;
     migrate)
         options+=' --dry-run --follow --verify --renumber --force --directory-ttls --no-markers'

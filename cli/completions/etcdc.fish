@@ -55,6 +55,7 @@ complete -c etcdc -s h -l help -d 'Print the usage'
 complete -c etcdc -n 'not __etcdc_command_is ctl' -l version -d 'Print the version of the library'
 
 complete -c etcdc -n '__etcdc_command_is get ls' -l quorum -d 'Read through the majority'
+complete -c etcdc -n '__etcdc_command_is get ls' -l stale -d 'Read from one member alone'
 complete -c etcdc -n '__etcdc_command_is get' -l print-value-only -d 'Print the value without a newline'
 complete -c etcdc -n '__etcdc_command_is set mk' -l ttl -x -d 'Expire after this many seconds'
 complete -c etcdc -n '__etcdc_command_is set rm' -l prev-value -x -d 'Require this previous value'

@@ -31,7 +31,7 @@ local -a specs=(
     '(- : *)--version[print the version of the library]'
     '1:command: '
 )
-local quorum='--quorum[read through the majority]'
+local -a consistency=('(--stale)--quorum[read through the majority]' '(--quorum)--stale[read from one member alone]')
 local recursive='--recursive[include everything below]'
 local ttl='--ttl=[expire after this time]:seconds: '
 local -a comparisons=(
@@ -63,7 +63,7 @@ elif ((i > CURRENT)) && [[ $specs != *$words[CURRENT-1]=* ]]; then
 fi
 
 ((i < CURRENT)) && case $words[i] in
-get) specs+=('2:key: ' $quorum '--print-value-only[print the value without a newline]') ;;
+get) specs+=('2:key: ' $consistency '--print-value-only[print the value without a newline]') ;;
 set)
     specs+=(
         '2:key: ' '3:value (- for standard input): ' $ttl $comparisons
@@ -73,7 +73,7 @@ set)
     ;;
 mk) specs+=('2:directory: ' $ttl) ;;
 rm) specs+=('2:key: ' $comparisons "(--dir)$recursive" '(--recursive)--dir[delete an empty directory]') ;;
-ls) specs+=('2::directory: ' $quorum $recursive '--tree[list everything below as a tree]' '--long[list with index, TTL and value]') ;;
+ls) specs+=('2::directory: ' $consistency $recursive '--tree[list everything below as a tree]' '--long[list with index, TTL and value]') ;;
 watch)
     specs+=(
         '2:key: ' $recursive

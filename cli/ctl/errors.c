@@ -154,8 +154,6 @@ static void report_about(enum side side, const char *label, etcd_error *error)
     print_line(label, text);
     free(text);
     print_hints(side, error);
-    if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) fputs("The change may have happened: check before repeating it.\n", stderr);
-    if (etcd_error_outcome(error) == ETCD_APPLIED) fputs("The change has happened.\n", stderr);
     etcd_error_free(error);
 }
 

@@ -76,7 +76,8 @@ static int print_leaders(const char *name)
         status = etcd_lock_observe(connected, interruption.context, name, ETCD_STRLEN, known_revision, &response, &error);
         if (status == ETCD_ERR_CANCELED) {
             etcd_error_free(error);
-        } else if (is_outage(status)) {
+        } else if (etcd_error_is_transient(error) || etcd_error_is_deadline(error)) {
+            /* Unlike a watcher, this call has a time limit until etcd first answers. */
             warn(error);
             etcd_context_wait(interruption.context, 1000);
         } else {

@@ -174,7 +174,13 @@ static _Noreturn void copy_changes(struct mirror *mirror, int64_t first_revision
     tell_terminal("Following the changes from revision %" PRId64 "; Ctrl-C stops", first_revision);
     for (;;) {
         etcd_kv_events *events = NULL;
-        if (must_repeat(SOURCE_SIDE, etcd_kv_watcher_next(watcher, NULL, &events, &error), &error)) continue;
+        etcd_status status = etcd_kv_watcher_next(watcher, NULL, &events, &error);
+        if (etcd_error_is_transient(error)) {
+            warn(error);
+            error = NULL;
+            continue;
+        }
+        check(status, &error);
         for (size_t i = 0; i < etcd_kv_events_len(events); i++) {
             const etcd_kv *kv = etcd_kv_events_kv(events, i);
             if (etcd_kv_mod_revision(kv) != mirror->revision) send_changes(mirror);

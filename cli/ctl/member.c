@@ -98,14 +98,23 @@ static void add_row(struct table *table, const etcd_member *member)
     add_cell(table, bool_text(etcd_member_is_learner(member)));
 }
 
+/* Without a quorum, the library would take one member's list. */
+static void require_quorum(void)
+{
+    etcd_error *error = NULL;
+    etcd_status status = reach_quorum(client(), &error);
+
+    /* etcd asks for the user only after it has reached its quorum, and older releases tell their members to anybody. */
+    if (etcd_error_api_code(error) != ETCD_API_USER_EMPTY) check(status, &error);
+    etcd_error_free(error);
+}
+
 int ctl_member_list(const struct command_line *line)
 {
     struct table table = {.titles = {"ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"}};
-    static const char *const consistencies[] = {"s", "l", NULL};
-    etcd_error *error = NULL;
+    static const char *const consistencies[] = {"l", "s", NULL};
 
-    /* Otherwise the library takes one member's list if there is no quorum. */
-    if (flag_choice(line, CONSISTENCY, consistencies) == 1) check(reach_quorum(client(), &error), &error);
+    if (flag_choice(line, CONSISTENCY, consistencies) == 0) require_quorum();
     etcd_members *members = list_members();
     if (prints_messages()) print_message(members, NULL, 0);
     if (output.format == FIELDS) print_header(NULL, header_at(0));

@@ -136,7 +136,7 @@ static void follow(struct watch *watch, bool reports_progress)
             etcd_kv_events_free(events);
         } else if (reports_progress && status == ETCD_ERR_DEADLINE_EXCEEDED) {
             etcd_error_free(error);
-        } else if (is_outage(status)) {
+        } else if (etcd_error_is_transient(error)) {
             warn(error);
         } else {
             print_cancellation(error);

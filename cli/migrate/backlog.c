@@ -59,7 +59,7 @@ static void add_event(struct backlog *backlog, const struct tree *tree, const et
 
 static void add_error(struct backlog *backlog, const etcd_error *error)
 {
-    bool will_pass = is_transient(error);
+    bool will_pass = etcd_error_is_transient(error);
 
     if (etcd_error_api_code(error) == ETCD_API_EVENT_INDEX_CLEARED) {
         backlog->changes.has_gap = true;

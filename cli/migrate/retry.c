@@ -42,7 +42,8 @@ bool is_stopping(void)
     return has_stop_signal;
 }
 
-bool is_transient(const etcd_error *error)
+/* Each step of a migration may be repeated, also after a timeout or an unknown outcome. */
+static bool is_worth_repeating(const etcd_error *error)
 {
     etcd_status status = etcd_error_status(error);
     int code = exit_code_of(status, error);
@@ -103,7 +104,7 @@ bool must_repeat(const struct migration *migration, const char *side, etcd_statu
     if (status == ETCD_OK) return false;
     progress_clear();
     bool has_patience = ++*failures < MAX_FAILURES || (options->follow && !is_stopping());
-    if (!migration->has_begun || !has_patience || !is_transient(*error)) {
+    if (!migration->has_begun || !has_patience || !is_worth_repeating(*error)) {
         int code = exit_code_of(status, *error);
         print_last_failure(migration, side, status, *error);
         etcd_error_free(*error);

@@ -5,8 +5,6 @@
 #include "../failure.h"
 #include "migration.h"
 
-bool is_transient(const etcd_error *error);
-
 /* FOUND_TOO_DEEP if a request had too many operations, FOUND_TOO_LARGE if too many bytes, and otherwise FOUND_NOTHING. */
 enum finding exceeded_limit(const etcd_error *error);
 

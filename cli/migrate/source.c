@@ -101,21 +101,13 @@ static void complete(struct migration *migration, struct reading *reading)
     *reading = (struct reading){.index = reading->index};
 }
 
-static etcd_get_options *get_options(bool is_quorum, bool is_recursive)
-{
-    etcd_get_options *how = must_have(etcd_get_options_new());
-
-    must(etcd_get_options_set_quorum(how, is_quorum), "migrate");
-    must(etcd_get_options_set_recursive(how, is_recursive), "migrate");
-    return how;
-}
-
-static struct reading get_once(struct migration *migration, const char *path, bool is_quorum, bool is_recursive)
+static struct reading get_once(struct migration *migration, const char *path, bool is_recursive)
 {
     struct reading reading = {0};
-    etcd_get_options *how = get_options(is_quorum, is_recursive);
+    etcd_get_options *how = must_have(etcd_get_options_new());
     etcd_context *context = is_recursive && !migration->options->has_timeout ? etcd_context_with_timeout_ms(NULL, LISTING_TIMEOUT_MS) : NULL;
 
+    must(etcd_get_options_set_recursive(how, is_recursive), "migrate");
     reading.status = etcd_keys_get(migration->source, context, *path ? path : "/", how, &reading.response, &reading.error);
     complete(migration, &reading);
     etcd_context_free(context);
@@ -123,10 +115,10 @@ static struct reading get_once(struct migration *migration, const char *path, bo
     return reading;
 }
 
-static struct reading get(struct migration *migration, const char *path, bool is_quorum, bool is_recursive)
+static struct reading get(struct migration *migration, const char *path, bool is_recursive)
 {
     for (int failures = 0;;) {
-        struct reading reading = get_once(migration, path, is_quorum, is_recursive);
+        struct reading reading = get_once(migration, path, is_recursive);
         if (!must_repeat(migration, AT_SOURCE, reading.status, &reading.error, &failures)) return reading;
     }
 }
@@ -139,10 +131,10 @@ uint64_t fetch_source_index(struct migration *migration, const struct tree *tree
     int failures = 0;
 
     do {
-        reading = get_once(migration, missing, true, false);
+        reading = get_once(migration, missing, false);
         if (etcd_error_api_code(reading.error) != ETCD_API_UNAUTHORIZED) continue;
         etcd_error_free(reading.error);
-        reading = get_once(migration, tree->path, true, false);
+        reading = get_once(migration, tree->path, false);
     } while (must_repeat(migration, AT_SOURCE, reading.status, &reading.error, &failures));
     etcd_response_free(reading.response);
     free(missing);
@@ -151,14 +143,8 @@ uint64_t fetch_source_index(struct migration *migration, const struct tree *tree
 
 etcd_response *fetch_tree(struct migration *migration, struct tree *tree)
 {
-    uint64_t current = fetch_source_index(migration, tree);
-    /* Every member would build the listing of a quorum read, so that is only for a member that lags. */
-    struct reading reading = get(migration, tree->path, false, true);
+    struct reading reading = get(migration, tree->path, true);
 
-    if (reading.index < current) {
-        etcd_response_free(reading.response);
-        reading = get(migration, tree->path, true, true);
-    }
     tree->listed_index = reading.index;
     return reading.response;
 }
@@ -177,7 +163,7 @@ static bool has_ttl(struct migration *migration, const char *directory)
     int failures = 0;
 
     do {
-        reading = get_once(migration, directory, true, false);
+        reading = get_once(migration, directory, false);
         if (etcd_error_api_code(reading.error) == ETCD_API_UNAUTHORIZED) break;
     } while (must_repeat(migration, AT_SOURCE, reading.status, &reading.error, &failures));
 
@@ -215,7 +201,7 @@ static void replace_entry(struct migration *migration, struct entry *entry, etcd
     reading.status = etcd_future_take_response(future, &reading.response, &reading.error);
     complete(migration, &reading);
     etcd_error_free(reading.error);
-    if (reading.status != ETCD_OK) reading = get(migration, old.path, true, false);
+    if (reading.status != ETCD_OK) reading = get(migration, old.path, false);
 
     const etcd_node *node = etcd_response_node(reading.response);
     if (node && etcd_node_is_dir(node) == is_directory(old.path)) *entry = entry_of(migration, node, reading.index, now_seconds());
@@ -237,27 +223,23 @@ static bool is_stale(const struct entry *entry)
 void reread_entries(struct migration *migration, struct entry *entries, size_t count)
 {
     etcd_future *futures[MAX_PENDING] = {0};
-    etcd_get_options *how = get_options(true, false);
 
     for (size_t i = 0; i < count; i++)
         if (is_stale(&entries[i]) && !is_directory(entries[i].path))
-            futures[i] = must_have(etcd_keys_get_async(migration->source, NULL, entries[i].path, how));
+            futures[i] = must_have(etcd_keys_get_async(migration->source, NULL, entries[i].path, NULL));
     for (size_t i = 0; i < count; i++) {
         if (futures[i]) replace_entry(migration, &entries[i], futures[i]);
         etcd_future_free(futures[i]);
     }
-    etcd_get_options_free(how);
 }
 
 void reread_directory(struct migration *migration, struct entry *entry)
 {
     if (!is_stale(entry)) return;
 
-    etcd_get_options *how = get_options(true, false);
-    etcd_future *future = must_have(etcd_keys_get_async(migration->source, NULL, entry->path, how));
+    etcd_future *future = must_have(etcd_keys_get_async(migration->source, NULL, entry->path, NULL));
     replace_entry(migration, entry, future);
     etcd_future_free(future);
-    etcd_get_options_free(how);
 }
 
 void report_users_and_roles(struct migration *migration)

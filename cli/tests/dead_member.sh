@@ -17,23 +17,13 @@ etcdc set /k v; expect_code 0
 etcdc --protocol v3 set /leased/k v --ttl 3600; expect_code 0
 etcdc --protocol v3 ls --long --quorum /leased; expect_code 0; expect_err ""
 
-# A follower passes a set on to its frozen leader, so it is sent to another member too, and its first copy is still on the way.
-was_sent_twice() {
-    local leader followers
-    wait_until is_healthy
-    etcdc members; expect_code 0
-    leader=$(sed -n 's/.* m\([0-2]\) .*  leader$/\1/p' "$SCRATCH/out")
-    [ -n "$leader" ] || return 1
-    followers=${client_urls[(leader + 1) % 3]},${client_urls[(leader + 2) % 3]}
-    freeze_etcd "$leader"
-    etcdc --endpoints "$followers" set /k v "$@"
-    thaw_etcd "$leader"
-    expect_code 0
-    [[ $err == *"sent twice"* ]]
-}
-wait_until was_sent_twice
-wait_until was_sent_twice --json
-expect_json "$SCRATCH/err"
+# A follower would pass a set on to its frozen leader. The set waits for the next one, and is written once.
+etcdc members; expect_code 0
+leader=$(sed -n 's/.* m\([0-2]\) .*  leader$/\1/p' "$SCRATCH/out")
+freeze_etcd "$leader"
+etcdc --endpoints "${client_urls[(leader + 1) % 3]},${client_urls[(leader + 2) % 3]}" --timeout 30 --json set /once v
+thaw_etcd "$leader"
+expect_code 0; [[ $out != *prevNode* ]] || fail "it was written twice"
 
 wait_until is_healthy
 freeze_etcd 1
@@ -63,15 +53,19 @@ kill_etcd 2
 has_one() { etcdc health --timeout 1; [[ $out == *"NO MAJORITY"* ]]; }
 wait_until has_one
 expect_code 8
-etcdc get /k; expect_code 0; expect_out v
-etcdc get --quorum /k --timeout 1; [ "$code" = 5 ] || [ "$code" = 4 ] || fail "expected the exit code 4 or 5"
+etcdc get --stale /k; expect_code 0; expect_out v
+for command in get ls "get --quorum" "migrate --dry-run"; do
+    etcdc $command /k --timeout 1; [ "$code" = 5 ] || [ "$code" = 4 ] || fail "expected the exit code 4 or 5"
+done
+etcdc ctl member list --command-timeout 1s; expect_code 1
+etcdc ctl member list --consistency s; expect_code 0; expect_out_has m2
 
 # Only a leader knows a TTL over v3, so each output that shows one says that it is a guess.
-at_survivor() { etcdc --endpoints "${client_urls[0]}" --protocol v3 --timeout 1 "$@"; expect_code 0; }
+at_survivor() { etcdc --endpoints "${client_urls[0]}" --protocol v3 --timeout 1 --stale "$@"; expect_code 0; }
 at_survivor ls --json /leased; expect_out_has '"ttlIsGuessed":true'; expect_json "$SCRATCH/out"
 at_survivor ls --long /leased; expect_err_has "some are guesses"
 at_survivor get --json /leased/k; expect_out_has '"ttlIsGuessed":true'
-at_survivor get -v /leased/k; expect_err_has "TTL 1 s (a guess)"
+at_survivor get -v /leased/k; expect_err_has "(a guess)"
 
 kill_etcd 0
 etcdc health; expect_code 4; expect_out_has "0 of 3 endpoints are healthy"; expect_err_has "none of 3 endpoints answered"

@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from faulty_endpoints import losing, refusing, silent
+from faulty_endpoints import losing, refusing, silent, without_tls
 
 PAGE = Path(sys.argv[1])
 URLS = {"v2": sys.argv[2], "v3": sys.argv[3]}
@@ -124,11 +124,13 @@ def cases_of_keys(protocol: str) -> list[Case]:
         case(4, "health --timeout 0.3", "UNREACHABLE", SILENT),
         # Without a handshake, no write is sent.
         *(case(5, f"{line} --timeout 0.3", "deadline", SILENT.replace("http", "https")) for line in asking),
+        case(4, "watch /key", "TLS", without_tls()),
         case(5, "watch --timeout 0.3 /quiet", "deadline"),
         case(5, "watch --timeout 0.3 /key", "deadline", REFUSING),
         *(case(7, line, "directory") for line in ("get /directory", "set /directory v", "rm /directory")),
         *(case(7, line, "Not a directory") for line in ("mk /key/below", "ls /key/below")),
-        *(case(9, line, "Nobody knows", lossy) for line in ("set --create /new lost", "mk /lost", "rm --prev-value lost /key")),
+        *(case(9, line, "may have been applied", lossy) for line in ("set --create /new lost", "mk /lost", "rm --prev-value lost /key")),
+        case(9, "set --json --create /json lost", '"maybeApplied":true', lossy),
     ]
 
 

@@ -26,6 +26,21 @@ def silent() -> str:
     return url_of(socket.create_server(("127.0.0.1", 0)))
 
 
+def without_tls() -> str:
+    """An https URL at which plain HTTP answers."""
+    listener = socket.create_server(("127.0.0.1", 0))
+
+    def serve() -> None:
+        while True:
+            client = listener.accept()[0]
+            open_sockets.append(client)
+            with contextlib.suppress(OSError):
+                client.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n")
+
+    threading.Thread(target=serve, daemon=True).start()
+    return url_of(listener).replace("http", "https")
+
+
 def losing(url: str, text: str, silent_until: str = "") -> str:
     """Relays to `url`, but hangs up on each request that has `text`. With `silent_until` it drops them instead, until one has that."""
     has_healed = threading.Event()

@@ -130,7 +130,7 @@ stop_following
 write /g/1 /h/early/2
 move /h/early
 write /h/early/late
-python3 "$(dirname "$0")/migration/relay.py" "$endpoints" "/g?quorum=false&recursive=true" \
+python3 "$(dirname "$0")/migration/relay.py" "$endpoints" "/g?quorum=true&recursive=true" \
     "$ETCDC" --endpoints "$endpoints" --protocol v2 rm --recursive /h/early >"$SCRATCH/relay" &
 pids[2]=$!
 wait_until test -s "$SCRATCH/relay"

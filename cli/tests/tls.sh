@@ -35,6 +35,10 @@ etcdc --cacert ca.pem --cert both.pem get /k; expect_code 0; expect_out v
 etcdc --cacert ca.pem get /k; expect_code 4; expect_err_has "certificate"
 etcdc --cacert other.pem --cert client.pem --key client.key get /k; expect_code 4; expect_err_has "certificate"
 etcdc --cacert ca.pem --cert client.pem --key other.key get /k; expect_code 2
+# Waiting would not cure a watch.
+etcdc --cacert other.pem --cert both.pem watch /k; expect_code 4; expect_err_has "certificate"
+etcdc ctl --cacert other.pem --cert both.pem watch k; expect_code 5; expect_err_has "certificate"
+etcdc ctl --cacert other.pem --cert both.pem elect --listen k; expect_code 1; expect_err_has "certificate"
 
 openssl pkcs8 -topk8 -v2 aes256 -in client.key -out encrypted.key -passout 'pass:"open" sesame'
 encrypted=(--cacert ca.pem --cert client.pem --key encrypted.key)

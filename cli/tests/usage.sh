@@ -49,6 +49,7 @@ wrong "--timeout: 'soon' is not a number of seconds" get /a --timeout soon
 wrong "--timeout: 'nan' is not a number of seconds" get /a --timeout nan
 wrong "--timeout: '5 min' is not a number of seconds" get /a --timeout '5 min'
 wrong "--cacert: ends with a carriage return" get /a --cacert $'ca.pem\r'
+wrong "--quorum and --stale exclude each other" get /a --quorum --stale
 wrong "--create and --update exclude each other" set /a b --create --update
 wrong "--create has no previous value" set /a b --create --prev-index 1
 wrong "--dir and --recursive exclude each other" rm /a --dir --recursive

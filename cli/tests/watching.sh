@@ -87,12 +87,13 @@ else:
 END
 etcdc watch /w --recursive --after "$first" --count 1; expect_code 0
 expect_out_has "resync"; expect_out_has "/w/healed = yes"
+etcdc watch /w --recursive --after "$first" --count 1 --print-value-only; expect_code 0; expect_out_has yes; expect_err_has resync
 
-# A frozen etcd: a read times out, and the outcome of a write is unknown.
+# A frozen etcd: a read times out, and a write is not sent.
 freeze_etcd 0
 etcdc get /w/healed --timeout 0.5; expect_code 5; expect_out ""
-etcdc set /w/new 1 --create --timeout 0.5; expect_code 9; expect_err_has "Nobody knows whether the write happened"
-etcdc --json set /w/new 1 --create --timeout 0.5; expect_code 9; expect_json "$SCRATCH/err"; expect_err_has '"maybeApplied":true'
+etcdc set /w/new 1 --create --timeout 0.5; expect_code 5
+etcdc --json set /w/new 1 --create --timeout 0.5; expect_code 5; expect_json "$SCRATCH/err"; expect_err_has '"maybeApplied":false'
 expect_seconds() { # LEAST MOST ARGUMENT...
     local least=$1 most=$2 begin=$EPOCHREALTIME
     shift 2
