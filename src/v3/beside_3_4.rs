@@ -22,7 +22,7 @@ pub enum HarmTo34 {
 }
 
 impl EndpointAttempt<'_> {
-    /// Fails if a request at this endpoint could do that harm.
+    /// Fails if a request at this endpoint could do that harm. It asks each time, because a client outlives an upgrade.
     pub async fn require_no_harm(&self, harm: HarmTo34) -> Result<()> {
         if !self.is_3_5_beside_3_4().await? {
             return Ok(());
@@ -43,7 +43,7 @@ impl EndpointAttempt<'_> {
 
     /// Over gRPC, etcd 3.7 tells its release only to a user, although some of these calls need none.
     async fn release_for_anybody(&self) -> Result<Option<Release>> {
-        match self.release().await {
+        match self.ask_for_release().await {
             Err(AttemptError::Refused(refusal)) if RefusalCode::UserEmpty.is(&refusal) => {
                 let target = self.endpoint.request_target(String::new());
                 let asking = self.api.cluster().probe.fetch_public_release(self.api.caller.sender(), &target);

@@ -109,14 +109,6 @@ impl EndpointAttempt<'_> {
         self.api.cluster().releases.of(self.endpoint.origin())
     }
 
-    /// Like `ask_for_release`, but asks only once.
-    pub async fn release(&self) -> Result<Option<Release>> {
-        match self.known_release() {
-            Some(release) => Ok(release),
-            None => self.ask_for_release().await,
-        }
-    }
-
     /// Asks the server for its release, and remembers it. None if it does not tell: newer servers may want the role
     /// root for that, and the method may be missing or barred.
     pub async fn ask_for_release(&self) -> Result<Option<Release>> {

@@ -58,6 +58,7 @@ mod tls_empty_ca;
 mod tls_files;
 mod tls_peers;
 mod tls_proxies;
+mod upgrades;
 mod v3_cluster_choice;
 mod v3_elections;
 mod v3_leases;
