@@ -195,16 +195,17 @@ pub unsafe extern "C" fn etcd_kv_delete_async(
 /// etcd refuses a branch that deletes and puts the same key, unless the delete covers all keys from some key on, as
 /// with etcd_kv_delete_options_set_from_key. It can then later lose the key and crash. So such a delete leaves out the
 /// keys that are certain to be put after it. The response is the same, but those keys keep their create revision, their
-/// version counts on, and watchers see only the put. The transaction is sent unchanged, with a warning in the log, if a
-/// put depends on a nested comparison or precedes the delete, if an operation in between sees its key, if the user may
-/// not read the key, or if there is no room: by default etcd has room for 98 puts.
+/// version counts on, and watchers see only the put. This takes the right to read those keys, and more operations: by
+/// default etcd has room for 98 puts. A transaction that cannot be split is refused, and changes nothing.
 ///
 /// The user needs the permissions for all operations, also in nested transactions and in branches that do not run. For
 /// a client with a user, it takes another round trip to check those for a nested write, and for a get of a range in a
 /// write.
 ///
 /// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
-/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
+/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed; or such a delete cannot be split,
+/// because a put depends on a nested comparison or precedes it, an operation in between sees the key of a put, or the
+/// transaction has more than about 4,000 operations.
 /// ETCD_ERR_API: ETCD_API_TOO_MANY_OPS (etcd's default limit is 128), or ETCD_API_DUPLICATE_KEY if a branch writes a
 /// key twice.
 #[unsafe(no_mangle)]

@@ -6,14 +6,13 @@ use bytes::Bytes;
 
 use super::decode::{Decoder, malformed};
 use super::encode::Layout;
-use super::replacement::Replacement;
+use super::replacement::Split;
 use super::request::{KvRequest, Rewrite};
-use super::{guarded, leases, receipt};
+use super::{guarded, leases, receipt, replacement};
 use crate::cluster::config::Config;
 use crate::cluster::policy::{Length, Policy, Source};
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
-use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::rt::future::boxed_cold;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
@@ -29,8 +28,8 @@ use crate::v3::{Api, endpoint_attempt};
 /// Runs a key-value call at the client's endpoints.
 pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     record_native_call(api);
-    if let Some(replacement) = &request.replacement {
-        return boxed_cold(|| run_replacement(api, request, replacement)).await;
+    if let Some(split) = &request.replacement {
+        return boxed_cold(|| run_split(api, split)).await;
     }
     run_as_is(api, request).await
 }
@@ -45,26 +44,13 @@ async fn run_as_is(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     guarded::send(api, request, request).await
 }
 
-/// The call succeeds whenever the caller's own transaction would, so that one is sent if the split one cannot be.
-async fn run_replacement(api: &Api, request: &KvRequest, replacement: &Replacement) -> Result<Box<KvResponse>> {
-    let api = &api.clone().with_shared_deadline();
-    if let Replacement::Split(split) = replacement {
-        match run_as_is(api, &split.request).await {
-            Ok(mut response) => {
-                split.join_pieces(&mut response.root).map_err(|error| error.with_outcome(Outcome::MaybeApplied))?;
-                return Ok(response);
-            }
-            Err(error) if may_be_due_to_split(&error) => {}
-            Err(error) => return Err(error),
-        }
-    }
-    let result = run_as_is(api, request).await;
-    if !result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
-        const WARNING: &str = "a transaction deletes a range without an end and then puts a key in it, and could not be \
-            split around that key; etcd can lose the key and crash if it compacts at that revision, so commit the delete and the put apart";
-        api.config().log.write(Level::Warn, WARNING);
-    }
-    result
+async fn run_split(api: &Api, split: &Split) -> Result<Box<KvResponse>> {
+    let mut response = match run_as_is(api, &split.request).await {
+        Err(error) if may_be_due_to_split(&error) => return Err(replacement::explain(&error)),
+        result => result?,
+    };
+    split.join_pieces(&mut response.root).map_err(|error| error.with_outcome(Outcome::MaybeApplied))?;
+    Ok(response)
 }
 
 /// The pieces take room, may be nested, and need the right to read the keys that are put.

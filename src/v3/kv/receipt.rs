@@ -32,7 +32,7 @@ impl KvRequest {
         write.nests_calls = self.nests_calls;
         self.receipt_write = Some(Box::new(write));
         if let Some(replacement) = self.replacement.take() {
-            self.replacement = Some(replacement.with_receipt(range));
+            self.replacement = Some(replacement.with_receipt(range)?);
         }
         Ok(self)
     }

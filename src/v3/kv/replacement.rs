@@ -3,9 +3,10 @@
 //! etcd refuses to delete and put one key, but overlooks such a range. A compaction at the revision of the transaction then
 //! erases the put, and the member crashes at the next read of the key. So the delete is sent in *pieces*: deletes of the
 //! ranges between the keys that are put, and a get of each of those keys, which tells what the delete would have found.
+//! A transaction that cannot be split is refused.
 
 use super::request::KvRequest;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{PutOptions, Query};
@@ -22,13 +23,9 @@ const MAX_STEPS: usize = 4096;
 
 const WHAT: &str = "a transaction";
 
-pub enum Replacement {
-    /// This request has the same result, and is safe.
-    Split(Box<Split>),
-    /// No such request exists.
-    Unsafe,
-}
+const ADVICE: &str = "etcd can crash after the whole delete, so commit the delete and the puts apart";
 
+/// A safe request that has the same result as the caller's.
 pub struct Split {
     pub request: KvRequest,
     steps: Vec<Planned>,
@@ -61,17 +58,18 @@ struct Branch {
     is_else: bool,
 }
 
-impl Replacement {
-    /// Returns None if the transaction is none.
-    pub fn of(txn: &Txn, namespace: &Namespace) -> Result<Option<Replacement>> {
+impl Split {
+    /// Returns None if the transaction is no replacement. Fails if it is one that cannot be split.
+    pub fn of(txn: &Txn, namespace: &Namespace) -> Result<Option<Box<Split>>> {
         // The end of a namespace bounds the range, and etcd then refuses the transaction.
         if namespace.range_end(UNBOUNDED) != [b"", UNBOUNDED] {
             return Ok(None);
         }
-        let Some(mut steps) = list_steps(txn)? else { return Ok(Some(Replacement::Unsafe)) };
+        let mut steps = list_steps(txn)?;
         let mut has_split = false;
         for position in 0..steps.len() {
-            let Some(spared_puts) = puts_to_spare(&steps, position) else { return Ok(Some(Replacement::Unsafe)) };
+            let spared_puts = puts_to_spare(&steps, position)
+                .ok_or_else(|| refusal("another operation or a nested comparison depends on it"))?;
             has_split |= !spared_puts.is_empty();
             for &put_position in &spared_puts {
                 if let Some(put) = steps.get_mut(put_position) {
@@ -86,22 +84,31 @@ impl Replacement {
             return Ok(None);
         }
         // The pieces can make a transaction too large or too deep.
-        let Ok(split_txn) = split_deletes(txn, &mut steps) else { return Ok(Some(Replacement::Unsafe)) };
+        let split_txn = split_deletes(txn, &mut steps).map_err(|error| explain(&error))?;
         let request = KvRequest::commit_as_is(&split_txn, namespace)?;
-        Ok(Some(Replacement::Split(Box::new(Split { request, steps }))))
+        Ok(Some(Box::new(Split { request, steps })))
     }
 
-    pub fn with_receipt(self, range: &ReceiptRange) -> Replacement {
-        let Replacement::Split(split) = self else { return self };
-        match split.request.with_receipt(Some(range)) {
-            Ok(request) => Replacement::Split(Box::new(Split { request, steps: split.steps })),
-            Err(_) => Replacement::Unsafe,
-        }
+    pub fn with_receipt(self, range: &ReceiptRange) -> Result<Box<Split>> {
+        let request = self.request.with_receipt(Some(range)).map_err(|error| explain(&error))?;
+        Ok(Box::new(Split { request, steps: self.steps }))
     }
 }
 
-/// Returns None if there are too many.
-fn list_steps(txn: &Txn) -> Result<Option<Vec<Planned>>> {
+fn refusal(why: &str) -> Error {
+    let what = "deletes a range without an end and then puts a key, but the delete cannot be split around that key";
+    Error::invalid_argument("txn", format_args!("{what}, because {why}; {ADVICE}"))
+}
+
+/// For an error that the caller's own transaction might not have had.
+pub fn explain(error: &Error) -> Error {
+    error.with_message(format!(
+        "{error}; the client has split a delete without an end around the keys that are put after it, which takes more \
+         operations and the right to read those keys; {ADVICE}"
+    ))
+}
+
+fn list_steps(txn: &Txn) -> Result<Vec<Planned>> {
     /// A transaction whose end is yet to come.
     struct Open {
         branch: Branch,
@@ -111,8 +118,8 @@ fn list_steps(txn: &Txn) -> Result<Option<Vec<Planned>>> {
     let mut open = vec![begin_at(0)];
     let mut steps = Vec::new();
     txn.visit(&mut |step| {
-        if steps.len() > MAX_STEPS {
-            return Ok(());
+        if steps.len() == MAX_STEPS {
+            return Err(refusal("there are too many operations"));
         }
         let step = match (step, open.last_mut()) {
             (Step::Operation(Operation { action, range, .. }), innermost) => {
@@ -143,7 +150,7 @@ fn list_steps(txn: &Txn) -> Result<Option<Vec<Planned>>> {
         steps.push(Planned { step, conditions, can_run, spared_puts: Vec::new(), is_spared: false, operations: 1 });
         Ok(())
     })?;
-    Ok((steps.len() <= MAX_STEPS).then_some(steps))
+    Ok(steps)
 }
 
 impl Planned {

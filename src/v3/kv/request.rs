@@ -7,7 +7,7 @@ use super::combined::SingleKey;
 use super::encode;
 use super::encode::{Layout, Steps};
 use super::leases::NewLease;
-use super::replacement::{Replacement, is_delete_without_end};
+use super::replacement::{Split, is_delete_without_end};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::memory;
 use crate::common::status::Status;
@@ -76,7 +76,7 @@ pub struct KvRequest {
     has_delete_without_end: bool,
     /// Whether a put follows such a delete.
     may_be_replacement: bool,
-    pub(super) replacement: Option<Replacement>,
+    pub(super) replacement: Option<Box<Split>>,
 }
 
 impl KvRequest {
@@ -128,7 +128,7 @@ impl KvRequest {
         if request.may_be_replacement
             && let KvCall::Commit(txn) = call
         {
-            request.replacement = Replacement::of(txn, namespace)?;
+            request.replacement = Split::of(txn, namespace)?;
         }
         Ok(request)
     }

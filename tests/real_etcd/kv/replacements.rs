@@ -2,30 +2,14 @@
 //! at a compaction, in the releases from 3.4.34, 3.5.16 and 3.6.0 on.
 
 use etcd_test_harness::capi::admin::roles::ETCD_WRITE;
-use etcd_test_harness::capi::client::log::ETCD_LOG_WARN;
 use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, Config, Journal, KvDelete, KvGet, KvPut, KvResponse, Txn};
+use etcd_test_harness::{KvDelete, KvGet, KvPut, KvResponse, Txn};
 
 use crate::kv::auth::{self, PASSWORD};
-use crate::kv::store::{Store, config, refused};
+use crate::kv::store::{Store, assert_names, config, invalid, refused};
 
-/// A client, and its log.
-struct Warned {
-    client: Client,
-    journal: Journal,
-}
-
-impl Warned {
-    fn new(config: Config) -> Warned {
-        let journal = Journal::new();
-        Warned { client: journal.on(config, ETCD_LOG_WARN).build(), journal }
-    }
-
-    fn warnings(&self) -> usize {
-        self.journal.texts(ETCD_LOG_WARN).iter().filter(|text| text.contains("could not be split")).count()
-    }
-}
+const ADVICE: &str = "commit the delete and the puts apart";
 
 fn delete_all() -> Txn {
     Txn::new().delete_with("", &KvDelete::from_key())
@@ -48,7 +32,7 @@ fn the_key_survives_a_compaction_and_the_response_is_that_of_one_delete() {
     for has_receipts in [false, true] {
         let store = Store::with(&["a", "b", "b\0", "d", "e"]);
         let config = config(&store.server);
-        let warned = Warned::new(if has_receipts { config.receipts("c/") } else { config });
+        let client = if has_receipts { config.receipts("c/") } else { config }.build();
         let txn = Txn::new()
             .get("b")
             .delete_with("b", &KvDelete { prev_kv: true, ..KvDelete::from_key() })
@@ -58,7 +42,7 @@ fn the_key_survives_a_compaction_and_the_response_is_that_of_one_delete() {
             .put("b\0", "new")
             .put("f", "new")
             .get_with("d", &KvGet::from_key());
-        let response = warned.client.kv().commit(&txn).expect("a commit");
+        let response = client.kv().commit(&txn).expect("a commit");
         let [before, delete, between, put, _, _, _, after] = &response.parts[..] else { panic!("{response:?}") };
         assert_eq!(before.value(), "old");
         assert_eq!((delete.count, delete.revision), (4, response.revision));
@@ -67,7 +51,6 @@ fn the_key_survives_a_compaction_and_the_response_is_that_of_one_delete() {
         assert_eq!((between.count, put.kvs.len()), (0, 0));
         assert_eq!(after.keys(), ["d", "f"]);
         assert_survives(&store, "d", &response);
-        assert_eq!(warned.warnings(), 0);
     }
 }
 
@@ -100,57 +83,53 @@ fn a_replacement_is_safe_in_any_branch_and_under_a_lock() {
 }
 
 #[test]
-fn about_a_hundred_keys_are_safe_and_more_are_still_written() {
+fn about_a_hundred_keys_are_safe_and_more_are_refused() {
     let keys: Vec<_> = (0..127).map(|number| format!("{number:03}")).collect();
-    for (count, warnings) in [(31, 0), (32, 0), (98, 0), (127, 1)] {
+    let replace = |count: usize| keys[..count].iter().fold(delete_all(), |txn, key| txn.put(key, "new"));
+    for count in [31, 32, 98] {
         let store = Store::with(&keys);
-        let warned = Warned::new(config(&store.server));
-        let txn = keys[..count].iter().fold(delete_all(), |txn, key| txn.put(key, "new"));
-        let response = warned.client.kv().commit(&txn).expect("a commit");
+        let response = store.kv().commit(&replace(count)).expect("a commit");
         assert_eq!((response.parts.len(), response.parts[0].count), (1 + count, 127));
         assert_eq!(store.oracle.all().len(), count);
-        assert_eq!(warned.warnings(), warnings, "{count} puts");
-        if warnings == 0 {
-            assert_survives(&store, "000", &response);
-        }
+        assert_survives(&store, "000", &response);
     }
+
+    let store = Store::with(&keys);
+    let before = store.content();
+    assert_names(&refused(store.kv().commit(&replace(120)), ETCD_API_TOO_MANY_OPS), &[ADVICE]);
+    assert_eq!(store.content(), before);
 }
 
 #[test]
-fn what_cannot_be_split_is_sent_as_it_is_with_a_warning() {
+fn what_cannot_be_split_is_refused() {
+    let store = Store::with(&["a", "b"]);
     let if_missing = Txn::new().if_field("b", ETCD_KV_VERSION, ETCD_EQUAL, 0);
-    for (txn, counts, content) in [
-        (delete_all().get("b").put("b", "new"), vec![2, 0, 0], "b=new"),
-        (delete_all().txn(&if_missing.put("b", "new")), vec![2, 0], ""),
-        (Txn::new().put("a", "new").delete_with("", &KvDelete::from_key()).put("b", "new"), vec![0, 2, 0], "b=new"),
+    for txn in [
+        delete_all().get("b").put("b", "new"),
+        delete_all().txn(&if_missing.put("b", "new")),
+        Txn::new().put("a", "new").delete_with("", &KvDelete::from_key()).put("b", "new"),
     ] {
-        let store = Store::with(&["a", "b"]);
-        let warned = Warned::new(config(&store.server));
-        let response = warned.client.kv().commit(&txn).expect("a commit");
-        assert_eq!(response.parts.iter().map(|part| part.count).collect::<Vec<_>>(), counts);
-        assert_eq!(store.content(), content);
-        assert_eq!(warned.warnings(), 1);
+        invalid(store.kv().commit(&txn), ADVICE);
+        assert_eq!(store.content(), "a=old b=old");
     }
 }
 
 #[test]
-fn a_user_who_may_only_write_still_succeeds() {
+fn a_user_who_may_only_write_is_refused() {
     let (server, root) = auth::start();
     root.auth().role_grant("app", &["*"], ETCD_WRITE).expect("a permission");
     root.kv().put("a", "old").expect("a put");
-    let bob = Warned::new(config(&server).credentials("bob", PASSWORD));
-    assert_eq!(bob.client.kv().commit(&delete_all().put("a", "new")).expect("a commit").parts[0].count, 1);
-    assert_eq!(bob.warnings(), 1);
+    let bob = config(&server).credentials("bob", PASSWORD).build();
+    assert_names(&refused(bob.kv().commit(&delete_all().put("a", "new")), ETCD_API_PERMISSION_DENIED), &[ADVICE]);
+    assert_eq!(root.kv().get("a").expect("a get").value(), "old");
 }
 
 #[test]
 fn only_a_range_without_an_end_is_split() {
     let store = Store::with(&["n/a", "z"]);
-    let warned = Warned::new(config(&store.server));
     refused(store.in_namespace("n/").kv().commit(&delete_all().put("a", "new")), ETCD_API_DUPLICATE_KEY);
     let apart = Txn::new().delete_with("z", &KvDelete::from_key()).put("a", "new").otherwise().put("z", "new");
-    assert_eq!(warned.client.kv().commit(&apart).expect("a commit").parts[0].count, 1);
-    assert_eq!(warned.warnings(), 0);
+    assert_eq!(store.kv().commit(&apart).expect("a commit").parts[0].count, 1);
 }
 
 #[test]
