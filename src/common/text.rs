@@ -9,13 +9,21 @@ use std::time::Duration;
 const TRUE_WORDS: [&str; 6] = ["true", "t", "1", "yes", "y", "on"];
 const FALSE_WORDS: [&str; 6] = ["false", "f", "0", "no", "n", "off"];
 
-/// Removes spaces and line ends around a value, one pair of quotes, and a comment that begins with " #".
+/// Removes spaces and line ends around a value, one pair of quotes, and a comment on its last line. An earlier comment
+/// stays, so that the value is refused and no line is lost.
 pub fn bare(text: &str) -> &str {
     let text = text.trim_start_matches('\u{feff}');
-    let comment =
-        text.match_indices('#').find(|(at, _)| text.get(..*at).is_some_and(|before| before.ends_with([' ', '\t'])));
-    let bare = comment.and_then(|(at, _)| text.get(..at)).unwrap_or(text).trim();
+    let bare = match split_comment(text) {
+        Some((value, comment)) if !comment.trim_end().contains(['\r', '\n']) => value.trim(),
+        _ => text.trim(),
+    };
     unquoted(text.trim()).or(unquoted(bare)).unwrap_or(bare).trim()
+}
+
+/// Splits a text at its first " #".
+pub fn split_comment(text: &str) -> Option<(&str, &str)> {
+    let mut splits = text.match_indices('#').filter_map(|(at, _)| text.split_at_checked(at));
+    splits.find(|(before, _)| before.ends_with([' ', '\t']))
 }
 
 /// Removes only quotes and the line end, because a password may have spaces and number signs anywhere.

@@ -62,6 +62,21 @@ impl Sender<'_> {
         }
     }
 
+    /// Fails if a proxy from the environment would read a secret: one of the request, or a header of the application.
+    pub fn require_privacy(&self, target: &Target, has_secret: bool) -> Result<(), Error> {
+        let Some(proxy) = self.connector.proxies.eavesdropper(&target.origin) else { return Ok(()) };
+        if !has_secret && self.headers_for(target).secret().next().is_none() {
+            return Ok(());
+        }
+        let origin = target.origin.to_string();
+        let text = format!(
+            "{origin} has no TLS, so the proxy {} of HTTP_PROXY or ALL_PROXY would read a password, token or header; add the \
+             host to NO_PROXY, use https, or give that proxy as the setting proxy if you trust it",
+            proxy.origin
+        );
+        Err(Error::new(Status::Unsupported, text).at(&origin))
+    }
+
     /// Sends a request and reads the whole response.
     pub async fn send(
         &self,
@@ -86,6 +101,8 @@ impl Sender<'_> {
         Box::pin(async move {
             let started = clock::now();
             let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
+            let has_secret = request.has_password || target.authorization().is_some();
+            self.require_privacy(target, has_secret).map_err(Failure::NotSent)?;
             let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
             let outgoing = Outgoing { request, target, via: via.as_ref(), extra_headers: &self.headers_for(target) };
             let carrier = carrier::choose(self.carrier, self.pool.is_background(), request, target);

@@ -181,7 +181,7 @@ mod tests {
     /// Returns the server's end.
     fn add_channel(channels: &Channels) -> UnixStream {
         let (stream, mut server) = connect();
-        let authority = Authority { host: "etcd".into(), is_encrypted: false, headers: None };
+        let authority = Authority { host: "etcd".into(), is_encrypted: false, headers: None, has_eavesdropper: false };
         channels.add_parallel(&origin(), &Channel::new(Socket::new(stream), authority, Sharing::Threads));
         let mut settings = Vec::new();
         frame::write(&mut settings, kind::SETTINGS, 0, 0, &[]);

@@ -30,6 +30,8 @@ pub struct Request {
     pub effect: Effect,
     /// Whether it asks proxies not to answer from a cache.
     pub is_uncached: bool,
+    /// Whether the body has a user's new password.
+    pub has_password: bool,
 }
 
 /// Omits the body, which may hold a password.
@@ -50,6 +52,7 @@ impl Request {
             body: Bytes::new(),
             effect: Effect::Read,
             is_uncached: false,
+            has_password: false,
         }
     }
 
@@ -121,6 +124,11 @@ impl Target {
     /// For a question that whichever cluster is there may answer. It must not see the credentials.
     pub fn anonymous(&self) -> Target {
         Target { credentials: None, cluster: None, ..self.for_any_cluster() }
+    }
+
+    /// The header for its credentials. A token has none, because it is only for v3.
+    pub fn authorization(&self) -> Option<&str> {
+        self.credentials.as_ref().map(Credentials::authorization).filter(|header| !header.is_empty())
     }
 
     /// Which address of the origin's name it leads to now, if that is known.

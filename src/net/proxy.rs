@@ -1,7 +1,8 @@
 //! HTTP proxies: which endpoints are reached through one, and how.
 //!
 //! NO_PROXY is parsed as in Go's http.ProxyFromEnvironment, so that etcd, etcdctl and this library agree. TLS and gRPC
-//! go through a CONNECT tunnel. With TLS, the proxy learns only the server's name.
+//! go through a CONNECT tunnel. With TLS, the proxy learns only the server's name. Without TLS it reads everything, so
+//! secrets then pass only a proxy that the program has named.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -64,6 +65,7 @@ pub struct Proxies {
     plain: Option<Proxy>,
     encrypted: Option<Proxy>,
     exceptions: NoProxy,
+    is_from_environment: bool,
 }
 
 /// A proxy on the way to an origin.
@@ -89,7 +91,7 @@ impl Proxies {
             ProxySetting::None => Proxies::default(),
             ProxySetting::Url(url) => {
                 let proxy = Some(Proxy::parse(url));
-                Proxies { plain: proxy.clone(), encrypted: proxy, exceptions: NoProxy::default() }
+                Proxies { plain: proxy.clone(), encrypted: proxy, ..Proxies::default() }
             }
             ProxySetting::Environment => Proxies::from_environment(|name| env::var(name).ok()),
         }
@@ -115,6 +117,7 @@ impl Proxies {
             plain: proxy("HTTP_PROXY"),
             encrypted: proxy("HTTPS_PROXY"),
             exceptions: NoProxy::parse(&lookup("NO_PROXY").unwrap_or_default()),
+            is_from_environment: true,
         }
     }
 
@@ -124,6 +127,14 @@ impl Proxies {
             Proxy::Http(via) => via.credentials.as_ref(),
             Proxy::Unsupported(_) | Proxy::Malformed(_) => None,
         })
+    }
+
+    /// Returns the proxy that would read the requests to `origin`, if the program has not named it.
+    pub fn eavesdropper(&self, origin: &Origin) -> Option<Via> {
+        if !self.is_from_environment || origin.scheme.is_encrypted() {
+            return None;
+        }
+        self.via(origin).ok()?
     }
 
     /// Returns the proxy for `origin`, if any. Loopback is never proxied, as in Go.
@@ -198,9 +209,10 @@ enum Entry {
 type Port = Option<String>;
 
 impl NoProxy {
-    /// Parses a comma-separated list. Malformed entries match nothing.
-    pub fn parse(text: &str) -> NoProxy {
-        let entries = text.split(',').map(|entry| entry.trim().to_ascii_lowercase());
+    /// Parses a comma-separated list, of which each line may have a comment. Malformed entries match nothing.
+    pub fn parse(list: &str) -> NoProxy {
+        let entries =
+            list.lines().flat_map(|line| text::bare(line).split(',')).map(|entry| entry.trim().to_ascii_lowercase());
         NoProxy(entries.filter(|entry| !entry.is_empty()).filter_map(|entry| Entry::parse(&entry)).collect())
     }
 
@@ -413,6 +425,8 @@ mod tests {
             (&[("HTTP_PROXY", "\r"), ("ALL_PROXY", "\"\"")], plain, Ok(None)),
             (&[("HTTP_PROXY", "'http://a:1'\r")], plain, proxied("http://a:1")),
             (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "\"etcd.example\"")], plain, Ok(None)),
+            (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "b, # ours\netcd.example")], plain, Ok(None)),
+            (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "etcd.example # ours\nb")], plain, Ok(None)),
             (&[("HTTP_PROXY", ""), ("http_proxy", "http://b:1")], plain, proxied("http://b:1")),
             (&[("HTTP_PROXY", "a:1")], plain, proxied("http://a:1")),
             (&[("HTTP_PROXY", "http://u:p@a")], plain, proxied("http://a:80")),

@@ -41,7 +41,7 @@ pub fn status_request() -> Request {
 pub fn user_put_request(user: &str, password: &str) -> Result<Request> {
     let path = segment::path("user", USERS, user)?;
     let [name, password] = [json::write_string(user)?, json::write_string(require_password(password)?)?];
-    Ok(Request::write(Method::PUT, path, Some(format!("{{\"user\":{name},\"password\":{password},\"roles\":null}}"))))
+    Ok(password_put(path, format!("{{\"user\":{name},\"password\":{password},\"roles\":null}}")))
 }
 
 pub fn user_change_password_request(user: &str, password: &str) -> Result<Request> {
@@ -49,7 +49,11 @@ pub fn user_change_password_request(user: &str, password: &str) -> Result<Reques
     let [name, password] = [json::write_string(user)?, json::write_string(require_password(password)?)?];
     let role = json::write_list([NO_ROLE])?;
     let body = format!("{{\"user\":{name},\"password\":{password},\"roles\":null,\"grant\":{role},\"revoke\":{role}}}");
-    Ok(Request::write(Method::PUT, path, Some(body)))
+    Ok(password_put(path, body))
+}
+
+fn password_put(path: String, body: String) -> Request {
+    Request { has_password: true, ..Request::write(Method::PUT, path, Some(body)) }
 }
 
 pub fn user_remove_request(user: &str) -> Result<Request> {

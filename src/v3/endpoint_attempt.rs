@@ -271,12 +271,15 @@ impl EndpointAttempt<'_> {
 
     async fn send_request(
         &self,
-        request: GrpcRequest,
+        mut request: GrpcRequest,
         max_response: usize,
         user: Option<LoggedIn<'_>>,
     ) -> Result<Bytes> {
         let GrpcRequest { method, effect, .. } = request;
         let size = request.message.len().saturating_sub(PREFIX_LEN);
+        // An empty login only asks whether etcd has authentication.
+        request.has_password =
+            size > 0 && matches!(method, method::AUTHENTICATE | method::USER_ADD | method::USER_CHANGE_PASSWORD);
         let sender = Sender { max_body: max_response, ..self.api.caller.sender() };
         let target = grpc_target(self.endpoint, method);
         let exchange = Exchange::new(sender, request, &target, self.budget, self.progress);

@@ -20,6 +20,8 @@ pub(super) const QUICK_RESPONSE: Duration = Duration::from_millis(500);
 pub struct Login {
     /// None if auth is disabled.
     pub token: Option<HeaderValue>,
+    /// When etcd said that auth is disabled.
+    pub disabled_at: Option<Instant>,
     /// The application gave the token, so no login can replace it.
     pub is_given: bool,
     /// The entry of the Raft log that the token names. A JSON web token names none.

@@ -156,7 +156,7 @@ impl Exchange {
                 let text = "etcd has no authentication, so the client goes on without ETCDCTL_AUTH_JWT_TOKEN; unset it";
                 attempt.api.config().log.write(Level::Warn, text);
             }
-            return Ok(Login::default());
+            return Ok(Login { disabled_at: Some(clock::now()), ..Login::default() });
         }
         if let Some(given) = given.filter(|_| matches!(answered, Ok(_) | Err(AttemptError::Refused(_)))) {
             return Ok(given);

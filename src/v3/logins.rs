@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use http::HeaderValue;
 use tokio::sync::Notify;
 
+use super::Api;
 use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target};
 use super::login::Login;
 use super::login_exchange::{Exchange, HEARTBEAT};
@@ -43,16 +44,32 @@ const MAX_SILENCE: Duration = Duration::from_secs(2);
 /// How long a member gets to catch up with a token, before a request without a time limit.
 const MAX_LAG: Duration = Duration::from_secs(30);
 
+/// How long a client with a certificate relies on etcd's word that auth is disabled.
+const MAX_DISABLED_AGE: Duration = Duration::from_secs(1);
+
+impl Api {
+    /// Whether requests would run as the certificate's user once auth is enabled. No refusal need then ask for a login.
+    pub(super) fn is_left_to_certificate(&self, login: &Login, endpoint: &Endpoint) -> bool {
+        login.token().is_none() && self.cluster().connector.offers_certificate(endpoint.origin())
+    }
+}
+
 impl EndpointAttempt<'_> {
     /// Returns the login for requests and streams at this endpoint, logging in if necessary; None if the client has no
     /// credentials. `outdated` is a login that the server has just rejected.
     pub async fn login(&self, outdated: Option<&Arc<Login>>) -> Result<Option<Arc<Login>>> {
         let Some(credentials) = self.credentials else { return Ok(None) };
-        match self.api.state.logins.other_than(credentials, outdated) {
-            Some(login) => Ok(Some(login)),
-            // Boxed so that this rare path does not enlarge every call's future.
-            None => Box::pin(self.new_login(credentials, outdated)).await.map(Some),
-        }
+        let outdated = match self.api.state.logins.other_than(credentials, outdated) {
+            Some(login) if !self.has_expired(&login) => return Ok(Some(login)),
+            expired => expired.or_else(|| outdated.cloned()),
+        };
+        // Boxed so that this rare path does not enlarge every call's future.
+        Box::pin(self.new_login(credentials, outdated.as_ref())).await.map(Some)
+    }
+
+    fn has_expired(&self, login: &Login) -> bool {
+        self.api.is_left_to_certificate(login, self.endpoint)
+            && login.disabled_at.is_some_and(|disabled_at| clock::since(disabled_at) >= MAX_DISABLED_AGE)
     }
 
     /// Logs in for the watch stream. Trying a rejected login again would cost each attempt the same

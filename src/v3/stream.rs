@@ -6,7 +6,7 @@
 
 use std::pin::{Pin, pin};
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use prost::Message;
@@ -15,6 +15,7 @@ use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target
 use super::login::Login;
 use super::logins::stale_token_refusal;
 use super::refusal::Elections;
+use super::refusal_code::RefusalCode;
 use super::resends::MAX_PROXY_REPEATS;
 use super::send::send_as_given;
 use super::{Api, probes};
@@ -44,6 +45,9 @@ use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
+
+/// How often a stream that etcd would take for its certificate's user asks whether authentication has been turned on.
+const AUTH_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// What a stream is for.
 #[derive(Clone, Copy)]
@@ -98,8 +102,10 @@ impl Stream {
             log.write(Level::Debug, &format!("gRPC {}", target.url()));
         }
         let sender = attempt.api.caller.sender();
+        let not_sent = |error| AttemptError::Failed(Failed::NotSent(error));
+        sender.require_privacy(&target, login.as_deref().and_then(Login::token).is_some()).map_err(not_sent)?;
         let connecting = attempt.api.caller.before_stream(&target, sender.own_channel(&target, attempt.budget));
-        let channel = Box::pin(connecting).await.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))?;
+        let channel = Box::pin(connecting).await.map_err(not_sent)?;
         attempt.progress.start_sending(channel.byte_counts(), channel.route.as_ref());
         let blocked = login.clone().map(|login| until_token_proves_stale(attempt, login));
         Ok(Stream {
@@ -157,6 +163,19 @@ impl Stream {
     /// Completes when the client has left the stream's cluster or endpoint. With `follows_user`, also when it has logged in as
     /// another user. That login comes first, so that a password which etcd does not have yet ends nothing.
     pub fn until_outdated(&self, api: &Api, follows_user: bool) -> BoxFuture<'static, ()> {
+        let changed = self.until_client_changes(api, follows_user);
+        if !follows_user || !self.login.as_ref().is_some_and(|login| api.is_left_to_certificate(login, &self.endpoint))
+        {
+            return changed;
+        }
+        let api = api.clone();
+        let endpoint = self.endpoint.clone();
+        Box::pin(async move {
+            first(pin!(changed), pin!(until_auth_is_enabled(&api, &endpoint))).await;
+        })
+    }
+
+    fn until_client_changes(&self, api: &Api, follows_user: bool) -> BoxFuture<'static, ()> {
         let api = api.clone();
         let endpoint = self.endpoint.clone();
         let channel = self.channel.clone();
@@ -342,6 +361,17 @@ pub fn is_undelivered(result: &CallResult) -> bool {
 /// A new password changes no permission.
 fn is_same_user(one: Option<&Credentials>, other: Option<&Credentials>) -> bool {
     one.map(|one| (one.username(), one.token())) == other.map(|other| (other.username(), other.token()))
+}
+
+async fn until_auth_is_enabled(api: &Api, endpoint: &Endpoint) {
+    loop {
+        clock::sleep(AUTH_CHECK_INTERVAL).await;
+        match api.at_member(endpoint, Budget::for_one_member(MAX_SHARE)).attempt().login(None).await {
+            Ok(Some(login)) if login.token().is_some() => return,
+            Err(AttemptError::Refused(refusal)) if RefusalCode::AuthFailed.is(&refusal) => return,
+            _ => {}
+        }
+    }
 }
 
 /// Completes when etcd has accepted the user. A token needs no login, so a request has to show that.

@@ -3,7 +3,9 @@
 use std::thread;
 
 use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
-use etcd_test_harness::capi::refusal_codes::{ETCD_API_INVALID_AUTH_TOKEN, ETCD_API_PERMISSION_DENIED};
+use etcd_test_harness::capi::refusal_codes::{
+    ETCD_API_AUTH_FAILED, ETCD_API_INVALID_AUTH_TOKEN, ETCD_API_PERMISSION_DENIED,
+};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Delete, Failure, KvWatch, Watch, Watcher};
 use etcd_test_support::etcd_program::skips_without;
@@ -217,6 +219,38 @@ fn the_checks_of_a_client_with_a_certificate_get_a_new_token() {
     let before = logins(&server);
     wait_until("another login", || logins(&server) > before);
     assert!(!server.log().contains("cannot find a user"), "{}", server.log());
+}
+
+/// Without a token, etcd takes the user from the certificate, which here names root.
+#[test]
+fn a_client_with_a_certificate_becomes_its_own_user_when_authentication_is_turned_on() {
+    let files = TlsFiles::new();
+    let server = EtcdServer::builder().plain().without_auth().enable_v2(false).client_cert_auth(&files).start();
+    let identity = files.authority().client("root");
+    let config = || {
+        let config = Config::new(&[]).endpoints(&[server.endpoint()]).ca_file(&files.ca_path()).patient();
+        config.client_cert_pem(&identity.certificate, &identity.key)
+    };
+    let watch = |client: &Client| {
+        let watcher = client.kv().watch("k", &KvWatch::default()).expect("a watcher");
+        watcher.ready_with(Some(&Context::with_timeout_ms(10_000))).map(|()| watcher)
+    };
+    let cases =
+        [("bobs-secret", ETCD_API_PERMISSION_DENIED), ("wrong", ETCD_API_AUTH_FAILED)].map(|(password, code)| {
+            let [writer, watching] = [(); 2].map(|()| config().credentials("bob", password).build());
+            writer.kv().put("k", "v").expect("no authentication yet");
+            let keeps_the_stream = watch(&watching).expect("no authentication yet");
+            (writer, watching, keeps_the_stream, code)
+        });
+
+    let root = config().build();
+    root.auth().user_add("bob", "bobs-secret").expect("added");
+    root.auth().user_add("root", "toor").expect("added");
+    root.auth().enable().expect("enabled");
+    for (writer, watching, _, code) in &cases {
+        wait_until("a put is refused", || writer.kv().put("k", "v").is_err_and(|failure| failure.api_code == *code));
+        wait_until("a watch is refused", || watch(watching).is_err_and(|failure| failure.api_code == *code));
+    }
 }
 
 /// etcd holds back a request until its log has reached the entry that the token names.

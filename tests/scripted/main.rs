@@ -38,6 +38,7 @@ mod overload;
 mod overtaking;
 mod protocol;
 mod proxies;
+mod proxy_secrets;
 mod reachability;
 mod redirects;
 mod refreshes;

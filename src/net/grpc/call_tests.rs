@@ -28,7 +28,7 @@ async fn open(address: SocketAddr) -> Arc<Channel> {
     let stream = socket::Stream::Plain(TcpStream::connect(address).await.expect("connected").into());
     Channel::new(
         socket::Socket::new(stream),
-        Authority { host: "h".into(), is_encrypted: false, headers: Default::default() },
+        Authority { host: "h".into(), is_encrypted: false, headers: None, has_eavesdropper: false },
         Sharing::Tasks,
     )
 }

@@ -112,7 +112,7 @@ pub fn with_server(test: impl AsyncFnOnce(&TcpListener)) {
 
 pub async fn connect(server: &TcpListener, sharing: Sharing) -> Arc<Channel> {
     let stream = TcpStream::connect(server.local_addr().expect("an address")).await.expect("connected");
-    let authority = Authority { host: "h".into(), is_encrypted: false, headers: Default::default() };
+    let authority = Authority { host: "h".into(), is_encrypted: false, headers: None, has_eavesdropper: false };
     let channel = Channel::new(Socket::new(Stream::Plain(stream.into())), authority, sharing);
     let mut settings = Vec::new();
     frame::write(&mut settings, frame::kind::SETTINGS, 0, 0, &[]);

@@ -94,6 +94,7 @@ impl<'a> Exchange<'a> {
     pub async fn send_copy(&mut self) -> Result<CallResult, Reply> {
         let (sender, target, budget, progress) = (&self.sender, self.target, self.budget, self.progress);
         let failed = |error| Err(failure(error, progress));
+        sender.require_privacy(target, self.request.has_password || self.request.token.is_some()).map_err(failed)?;
         let started = self.started.unwrap_or_else(clock::now);
         if self.started.replace(started).is_none() {
             progress.next_request();

@@ -204,6 +204,7 @@ impl Sender<'_> {
             host: target.host_header.clone(),
             is_encrypted: target.origin.scheme.is_encrypted(),
             headers: self.own_cluster.has_endpoint(&target.origin).then(|| self.connector.headers.clone()),
+            has_eavesdropper: self.connector.proxies.eavesdropper(&target.origin).is_some(),
         };
         let channel = Channel::new(Socket::new(stream), authority, sharing);
         let exchanged = clock::timeout(SILENCE_LIMIT, channel.exchange_settings()).await;

@@ -26,6 +26,8 @@ pub struct GrpcRequest {
     pub effect: Effect,
     /// The token from a login.
     pub token: Option<HeaderValue>,
+    /// Whether the message has a password.
+    pub has_password: bool,
     /// Whether the method takes a stream, so that more messages may follow.
     pub is_streaming: bool,
     /// Makes a member refuse or end the call when it has no leader.
@@ -45,6 +47,8 @@ pub struct Authority {
     pub is_encrypted: bool,
     /// None unless the server is an endpoint of the application.
     pub headers: Option<CurrentHeaders>,
+    /// See `Proxies::eavesdropper`.
+    pub has_eavesdropper: bool,
 }
 
 impl GrpcRequest {
@@ -55,6 +59,7 @@ impl GrpcRequest {
             message,
             effect: Effect::Read,
             token,
+            has_password: false,
             is_streaming: false,
             needs_leader: false,
             is_costly: false,
@@ -79,11 +84,15 @@ impl GrpcRequest {
         if self.needs_leader {
             encoder.add("hasleader", "true");
         }
-        headers.secret().for_each(|(name, value)| encoder.add_secret(name, value.as_bytes()));
         if let Some(traceparent) = &self.traceparent {
             // It differs for each call, so like a secret it stays out of the table of headers.
             encoder.add_secret("traceparent", traceparent.as_bytes());
         }
+        // Calls are refused before this. But a stream that was open before the client got a secret still checks its member.
+        if authority.has_eavesdropper {
+            return;
+        }
+        headers.secret().for_each(|(name, value)| encoder.add_secret(name, value.as_bytes()));
         if let Some(token) = &self.token {
             encoder.add_secret("token", token.as_bytes());
         }
@@ -98,5 +107,25 @@ fn encode_timeout(time_left: Duration, encoder: &mut HeaderEncoder) {
     // A time of years does not fit, and is as good as none. The others would fill the table of headers.
     if let (Ok(()), Some(value)) = (written, text.get_ref().get(..text.position() as usize)) {
         encoder.add_secret("grpc-timeout", value);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::net::extra_headers::ExtraHeaders;
+
+    #[test]
+    fn an_eavesdropper_gets_neither_a_token_nor_a_header() {
+        let mut headers = ExtraHeaders::default();
+        headers.set("authorization", "hush").unwrap();
+        let request = GrpcRequest::read("/test.Echo/Echo", Bytes::new(), Some(HeaderValue::from_static("hush")));
+        for (has_eavesdropper, secrets) in [(false, 2), (true, 0)] {
+            let headers = Some(CurrentHeaders::new(headers.clone()));
+            let authority = Authority { host: "etcd".into(), is_encrypted: false, headers, has_eavesdropper };
+            let mut encoder = HeaderEncoder::default();
+            request.encode_headers(&authority, &mut encoder);
+            assert_eq!(String::from_utf8_lossy(encoder.block()).matches("hush").count(), secrets);
+        }
     }
 }

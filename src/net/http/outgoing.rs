@@ -35,8 +35,8 @@ impl Outgoing<'_> {
         {
             headers.try_insert(name.parse::<HeaderName>()?, value.parse()?)?;
         }
-        if let Some(credentials) = target.credentials.as_ref().filter(|it| !it.authorization().is_empty()) {
-            headers.insert(AUTHORIZATION, credentials.authorization().parse()?);
+        if let Some(authorization) = target.authorization() {
+            headers.insert(AUTHORIZATION, authorization.parse()?);
         }
         if let Some(credentials) = via.and_then(|via| via.credentials.as_ref()) {
             headers.insert(PROXY_AUTHORIZATION, credentials.authorization().parse()?);

@@ -21,7 +21,12 @@ pub(super) type Sent = (u8, u8, u32, Vec<u8>);
 
 impl Connection {
     pub(super) fn for_test() -> Connection {
-        Connection::new(Authority { host: "etcd.test".into(), is_encrypted: false, headers: Default::default() })
+        Connection::new(Authority {
+            host: "etcd.test".into(),
+            is_encrypted: false,
+            headers: None,
+            has_eavesdropper: false,
+        })
     }
 
     /// A connection that has exchanged the default settings.
