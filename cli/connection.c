@@ -73,22 +73,6 @@ static void set_log(const struct options *options, enum side side)
     must(etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC), "log");
 }
 
-static void warn_of_unset_ca(const struct options *options, const char *ca_path, const char *warning)
-{
-    /* From that level on, the library's own warning is printed. */
-    if (log_level(options) >= ETCD_LOG_WARN) return;
-    if (trusts_system_instead(config, ca_path)) print_log(options, ETCD_LOG_WARN, warning);
-}
-
-static void warn_of_unset_ca_variable(const struct options *options)
-{
-    char *path = NULL;
-
-    must(etcd_env_variable("ETCDCTL_CACERT", &path, NULL), "ETCDCTL_CACERT");
-    warn_of_unset_ca(options, path, "ETCDCTL_CACERT" NAMES_NO_CA);
-    etcd_string_free(path);
-}
-
 /* Returns NULL if it is unset. The library reports an unreadable one later. The caller frees it with etcd_string_free. */
 static char *variable(const char *name)
 {
@@ -228,8 +212,6 @@ etcd_client *connect_to_cluster(struct options *options)
 
     options->has_several_endpoints = setting_contains(config, "endpoints", ",");
     set_log(options, SOURCE_SIDE);
-    if (options->ca_file) warn_of_unset_ca(options, options->ca_file, "--cacert" NAMES_NO_CA);
-    else warn_of_unset_ca_variable(options);
     check_setup(options, NULL, etcd_client_new(config, &client, &error), &error);
     options->timeout_ms = etcd_client_request_timeout_ms(client);
     return client;
@@ -267,7 +249,6 @@ static void configure_other_cluster(const struct options *options)
     name_subject(DESTINATION_SIDE, ABOUT_KEY, "--to-key");
     name_subject(DESTINATION_SIDE, ABOUT_KEY_PASSWORD, "--to-key-password");
     name_subject(DESTINATION_SIDE, ABOUT_ENDPOINTS, "--to");
-    warn_of_unset_ca(options, options->to.ca_file, "--to-cacert" NAMES_NO_CA);
 }
 
 etcd_client *connect_to_destination(const struct options *options)

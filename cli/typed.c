@@ -34,14 +34,6 @@ bool names_file(const char *path)
     return is_file;
 }
 
-bool trusts_system_instead(const etcd_config *config, const char *ca_path)
-{
-    if (!ca_path || names_file(ca_path)) return false;
-
-    bool has_tls = setting_contains(config, "endpoints", "https://") || setting_contains(config, "endpoints", "unixs:");
-    return has_tls && setting_contains(config, "system_roots", "true") && !setting_contains(config, "insecure_skip_verify", "true");
-}
-
 size_t find_word(const char **text)
 {
     *text += strspn(*text, " \t\r\n\"'");

@@ -12,12 +12,6 @@ bool read_switch(const char *text, bool *is_on);
 /* Returns false for NULL, and for a path that the library takes for none: an empty one, or a word for false. */
 bool names_file(const char *path);
 
-/* Whether a CA's path was given but names no file, so that a client of `config` trusts the system's authorities. */
-bool trusts_system_instead(const etcd_config *config, const char *ca_path);
-
-/* The warning for that case, after the name of the flag. */
-#define NAMES_NO_CA " names no file, so the authorities of this system are trusted; give a CA, or leave it out"
-
 /* For a number or a choice that is no setting: moves `*text` past spaces and quotes, and returns the length of the rest without the
  * spaces, quotes and commas at its end. */
 size_t find_word(const char **text);

@@ -691,10 +691,14 @@ ETCD_API etcd_status etcd_config_add_endpoint(struct etcd_config *config, const 
  * client logs in, sends the token with every request and renews it when it expires. A login takes etcd 50 ms or
  * more, which count towards the deadline of the call that needs it. After a call has given up, the login continues
  * across later calls. Credentials are sent only to the client's endpoints (configured or found by a sync), never to
- * other redirect targets, and are never logged. A NULL or empty user name means no credentials.
+ * other redirect targets, and are never logged. If both are NULL or empty, there are no credentials.
  *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
- * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ * While etcd has no authentication, the client goes on without a login. If it has a certificate too, a call over v3 asks
+ * again after one second, which needs a quorum, because etcd would otherwise take it for the certificate's user.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, the user name contains a colon (RFC 7617), or there
+ * is a password without a name. etcd_client_new then fails and reports the reason, unless a later call replaces the
+ * setting.
  */
 ETCD_API
 etcd_status etcd_config_set_credentials(struct etcd_config *config,
@@ -803,8 +807,7 @@ ETCD_API etcd_status etcd_config_set_max_response_bytes(struct etcd_config *conf
  * "/v2/keys".
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, is too long, or escapes the root with
- * "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
- * the setting.
+ * "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  */
 ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, const char *prefix);
 
@@ -820,8 +823,7 @@ ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, con
  * for the root "/team/app".
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
- * "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
- * the setting.
+ * "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  */
 ETCD_API etcd_status etcd_config_set_v3_root(struct etcd_config *config, const char *root);
 
@@ -916,6 +918,10 @@ ETCD_API etcd_status etcd_config_set_operation_label(struct etcd_config *config,
  * ALL_PROXY, NO_PROXY, and their lower-case forms. An entry of NO_PROXY is a name (which includes its subdomains), a
  * .name (subdomains only), an address, a network such as 10.0.0.0/8, or *. Names and addresses may have a :port.
  *
+ * A proxy from the environment never reads a secret. If an http URL would be reached through one, a request with a
+ * password, a token or a value of the setting headers other than host is not sent. That endpoint then fails with
+ * ETCD_ERR_UNSUPPORTED. To send such requests through a proxy, name it here.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
  * reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
  */
@@ -932,7 +938,8 @@ ETCD_API etcd_status etcd_config_set_proxy(struct etcd_config *config, const cha
  * fail with that status too. Programs that share keys should use the same protocol: set it explicitly if any of them
  * runs during an upgrade.
  *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown.
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown. etcd_client_new then fails and reports the
+ * reason, unless a later call replaces the setting.
  */
 ETCD_API etcd_status etcd_config_set_protocol(struct etcd_config *config, etcd_protocol protocol);
 
@@ -983,15 +990,15 @@ etcd_status etcd_config_set_resend_sets(struct etcd_config *config,
  * A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case, spaces,
  * quotes, a line end, a trailing comma and a comment that begins with " #" change nothing. But a password, token,
  * namespace, prefix or path is taken exactly as it is, and the client logs a warning if it has such things around it.
+ * A comment is refused if another line follows it, or if it has a colon and is in a list of endpoints.
  *
  * An empty value means the default, except that an empty proxy or keys_prefix means none, and that empty endpoints are
  * refused. An empty setting of TLS removes no earlier file or PEM text, and etcd_client_new then wants a scheme on every
  * endpoint. A word for false, or "none", is like an empty value for the files and PEM texts of TLS, and for cluster_id,
  * headers, proxy, receipts and token. A password, name or prefix is never read as such a word.
  *
- * An empty ca_pem counts as a secret that has failed to load. The client then refuses endpoints with TLS, unless it has
- * another CA, system_roots=true or insecure_skip_verify=true. After an empty ca_file, or a word for false in either
- * setting, a client without another CA trusts the system's authorities, and logs a warning.
+ * A ca_file or ca_pem that is empty, or such a word, counts as a CA that has failed to load. The client then refuses
+ * endpoints with TLS, unless it has another CA, system_roots=true or insecure_skip_verify=true.
  *
  * After "NAME.encoded", the value is percent-encoded, and means nothing but its bytes.
  *
@@ -999,7 +1006,7 @@ etcd_status etcd_config_set_resend_sets(struct etcd_config *config,
  * "headers.NAME" sets one header, whatever its value contains.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has a known one if that is near; or
- * the value is invalid, or is the *** of a hidden secret, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
+ * the value is invalid, is NULL with a nonzero length, or is the *** of a hidden secret, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
  * decides where the client connects, as whom, or which keys it uses, etcd_client_new fails too, unless a later call
  * replaces it, or other endpoints or CAs were accepted.
  * ETCD_ERR_NO_MEMORY.
@@ -1035,8 +1042,8 @@ ETCD_API etcd_status etcd_config_names(struct etcd_strings **names, struct etcd_
  * cert_file, key_file, cert_pem and key_pem; all headers. Any setting of TLS also stands for endpoints.
  *
  * `pairs` receives a name, its value, the next name, and so on, for etcd_config_set. Names, flags, numbers, durations,
- * choices and endpoints are spelled as by etcd_config_describe. An empty ca_pem becomes "(empty)", which only makes the
- * client refuse TLS without another CA. The caller frees the list with etcd_strings_free.
+ * choices and endpoints are spelled as by etcd_config_describe. An empty ca_file or ca_pem becomes "(empty)", which only
+ * makes the client refuse TLS without another CA. The caller frees the list with etcd_strings_free.
  *
  * ETCD_ERR_INVALID_ARGUMENT: pairs is NULL; own has an unknown name; text is not UTF-8; a pair is invalid; a password
  * lacks its username, or a key its certificate; there is both a token and a username; an endpoint has a login; or a pair
@@ -1071,10 +1078,11 @@ etcd_status etcd_config_describe(const struct etcd_config *config,
  * and ETCDCTL_KEY name files. ETCDCTL_USER is NAME:PASSWORD, or a name for ETCDCTL_PASSWORD. ETCDCTL_DIAL_TIMEOUT and
  * ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
  * ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
- * ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
- * are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login:
- * no user name, not even in a URL, no client certificate and no authorization header. The client goes on without it if
- * etcd refuses it and has no authentication.
+ * ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. A client
+ * that has a CA or a certificate by then takes only those with https, unless the last variable is true. Values are read
+ * as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login: no user
+ * name, not even in a URL, and no authorization header. The client goes on without it if etcd refuses it and has no
+ * authentication. With ETCDCTL_PASSWORD and no user name from anywhere, etcd_client_new fails.
  *
  * `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
  * Each replaces its variable, and its value is taken as it is.
@@ -1112,13 +1120,17 @@ ETCD_API etcd_status etcd_client_from_env(struct etcd_client **client, struct et
 
 /**
  * Gets an environment variable without what an env file can leave in it: spaces and line ends around it, one pair of
- * quotes, and a comment that begins with " #". A password loses only its quotes and its line end; that is a variable
+ * quotes, and a comment that begins with " #" on its last line. A password loses only its quotes and its line end; that is a variable
  * whose name ends in _PASSWORD, or in _USER if it has a colon. `value` receives NULL if the variable is unset or empty.
  * The caller frees it with etcd_string_free.
  *
- * ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, or the variable is not UTF-8.
+ * ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, the variable is not UTF-8, or
+ * its name ends in _ENDPOINTS and it has a colon after the start of a comment.
  */
-ETCD_API etcd_status etcd_env_variable(const char *name, char **value, struct etcd_error **error);
+ETCD_API
+etcd_status etcd_env_variable(const char *name,
+                              char **value,
+                              struct etcd_error **error);
 
 #ifdef __cplusplus
 }  // extern "C"
@@ -1310,8 +1322,8 @@ etcd_status etcd_client_set_endpoints(struct etcd_client *client,
  * new user, and leases are renewed as the former one until etcd refuses that. The call does not wait for a login, so a
  * wrong password shows in the next call. May be called from any thread and inside callbacks.
  *
- * ETCD_ERR_INVALID_ARGUMENT: client is NULL, a string is not UTF-8, or the user name contains a colon. Nothing was
- * changed.
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, a string is not UTF-8, the user name contains a colon, or there is a
+ * password without a name. Nothing was changed.
  * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
  */
 ETCD_API
@@ -1574,16 +1586,17 @@ struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
  * etcd refuses a branch that deletes and puts the same key, unless the delete covers all keys from some key on, as
  * with etcd_kv_delete_options_set_from_key. It can then later lose the key and crash. So such a delete leaves out the
  * keys that are certain to be put after it. The response is the same, but those keys keep their create revision, their
- * version counts on, and watchers see only the put. The transaction is sent unchanged, with a warning in the log, if a
- * put depends on a nested comparison or precedes the delete, if an operation in between sees its key, if the user may
- * not read the key, or if there is no room: by default etcd has room for 98 puts.
+ * version counts on, and watchers see only the put. This takes the right to read those keys, and more operations: by
+ * default etcd has room for 98 puts. A transaction that cannot be split is refused, and changes nothing.
  *
  * The user needs the permissions for all operations, also in nested transactions and in branches that do not run. For
  * a client with a user, it takes another round trip to check those for a nested write, and for a get of a range in a
  * write.
  *
  * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
- * ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed; or such a delete cannot be split,
+ * because a put depends on a nested comparison or precedes it, an operation in between sees the key of a put, or the
+ * transaction has more than about 4,000 operations.
  * ETCD_ERR_API: ETCD_API_TOO_MANY_OPS (etcd's default limit is 128), or ETCD_API_DUPLICATE_KEY if a branch writes a
  * key twice.
  */

@@ -2553,7 +2553,7 @@ public:
         return std::move(add_endpoint(url));
     }
 
-    /// Credentials for Basic authentication over v2, or for the login over v3. An empty user name means none.
+    /// Credentials for Basic authentication over v2, or for the login over v3. If both are empty, there are none.
     config& credentials(std::string_view username, std::string_view password) &
     {
         return pass("etcd_config_set_credentials", etcd_config_set_credentials, username, password)

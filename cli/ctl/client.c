@@ -232,11 +232,6 @@ static void set_token(const char *token)
     free(label);
 }
 
-void warn_of_unset_ca(const etcd_config *complete, enum flag flag)
-{
-    if (trusts_system_instead(complete, settings->flags[flag])) fprintf(stderr, "Warning: %s" NAMES_NO_CA "\n", flag_source(settings, flag));
-}
-
 static void name_endpoints(void)
 {
     char *own = read_variable("ETCD_ENDPOINTS");
@@ -271,7 +266,6 @@ static void make_config(void)
     etcd_config_set_connect_timeout_ms(config, DIAL_TIMEOUT_MS);
     if (!settings->flags[DISCOVERY_SRV]) refuse_user_in_endpoint();
     read_flags(with_completed_endpoints(given_flags()));
-    warn_of_unset_ca(config, CACERT);
     if (token && *token) set_token(token);
     else set_login(config, settings, USER, PASSWORD);
 }

@@ -17,9 +17,6 @@ void close_client(void);
 /* Returns a configuration with what all clients share, and without endpoints. The caller frees it. */
 etcd_config *new_config(enum side side);
 
-/* Warns if `flag` names no file, so that a client of that configuration trusts the system's authorities. */
-void warn_of_unset_ca(const etcd_config *complete, enum flag flag);
-
 /* Returns an endpoint of etcdctl in a form that the library takes. The caller frees it. */
 char *completed_endpoint(const char *endpoint, bool has_tls);
 

@@ -67,7 +67,6 @@ static etcd_client *connect_to_destination(const struct command_line *line)
     if (flags[DEST_CACERT]) etcd_config_set(config, "ca_file", flags[DEST_CACERT], ETCD_STRLEN, NULL);
     if (flags[DEST_CERT]) etcd_config_set(config, "cert_file", flags[DEST_CERT], ETCD_STRLEN, NULL);
     if (flags[DEST_KEY]) etcd_config_set(config, "key_file", flags[DEST_KEY], ETCD_STRLEN, NULL);
-    warn_of_unset_ca(config, DEST_CACERT);
     if (etcd_client_new(config, &destination, &error) != ETCD_OK) {
         report_destination(error);
         exit(CTL_BAD_ARGUMENTS);

@@ -4,13 +4,14 @@ use std::env::VarError;
 use std::time::Duration;
 
 use super::settings::meaning;
-use super::settings::value::endpoints;
+use super::settings::value::{endpoints, refuse_hidden_endpoints};
 use super::{discovery, settings};
 use crate::cluster::config::{Config, Setting};
 use crate::cluster::origins;
 use crate::common::error::{Error, Result, one_line};
 use crate::common::text;
 use crate::net::dns::name_servers::NameServers;
+use crate::net::tls::TlsSettings;
 
 const FLAGS: [&str; 14] = [
     "endpoints",
@@ -97,7 +98,7 @@ impl Source<'_> {
             added.map_err(|error| authority.blame(&error))?;
         }
         if self.flags.contains(&"--cacert=") {
-            config.tls.unset_ca = Some("--cacert".to_owned());
+            config.tls.empty_ca = Some("--cacert".to_owned());
         }
         self.apply_certificate(config)?;
         let skips_verify = match self.keeps_settings && config.given.has("insecure_skip_verify") {
@@ -144,7 +145,8 @@ impl Source<'_> {
     fn apply_user(&self, config: &mut Config) -> Result<()> {
         let kept_password = config.given.password.clone().filter(|_| self.keeps_settings);
         if self.keeps_settings && (config.credentials.is_some() || config.given.username.is_some()) {
-            let password = self.get_unless(kept_password.is_some() || config.given.username.is_none(), "password")?;
+            let has_name = config.given.username.as_ref().is_some_and(|name| !name.is_empty());
+            let password = self.get_unless(kept_password.is_some() || !has_name, "password")?;
             // The packages read that variable themselves, and give its value as the setting.
             let is_kept = |given: &Given| kept_password.as_ref() == Some(&given.value);
             let password = password.or_else(|| self.get("password").ok().flatten().filter(is_kept));
@@ -156,6 +158,10 @@ impl Source<'_> {
             config.given.fallback_token =
                 self.get_unless(config.given.has("token"), "auth-jwt-token")?.map(|token| token.value);
             config.given.fallback_token.take_if(|token| meaning::switch(token) == Some(false));
+            // A later setter may still give the name.
+            if config.credentials.is_none() && config.given.password.is_none() && !self.flags.contains(&"--user=") {
+                config.given.password = self.get("password")?.map(|password| password.value);
+            }
             return Ok(());
         };
         let password = match kept_password {
@@ -205,8 +211,16 @@ impl Source<'_> {
         let found = NameServers::from_system()
             .and_then(|servers| discovery::discover(servers, &domain.value, service.as_deref(), None));
         let mut urls = found.map_err(|error| domain.blame(&error))?;
-        if self.switch("insecure-discovery")? == Some(false) {
+        let is_insecure = self.switch("insecure-discovery")?;
+        if !may_discover_plain_text(is_insecure, &config.tls) {
             urls.retain(|url| url.starts_with("https://"));
+            if urls.is_empty() {
+                return Err(
+                    domain.invalid("has no endpoint with TLS; to use plain text, set ETCDCTL_INSECURE_DISCOVERY=true")
+                );
+            }
+        }
+        if is_insecure == Some(false) {
             // DNS is not authenticated, so the certificate must name the domain that the user gave.
             if !self.keeps_settings || config.tls.shown("server_name").is_empty() {
                 config.tls.set_server_name(Some(&domain.value)).map_err(|error| domain.blame(&error))?;
@@ -234,7 +248,7 @@ impl Source<'_> {
         }
         config.tls.leave_out(&given.name);
         if flag == "cacert" {
-            config.tls.unset_ca = Some(given.name);
+            config.tls.empty_ca = Some(given.name);
         }
         Ok(None)
     }
@@ -254,10 +268,18 @@ impl Source<'_> {
             Err(VarError::NotPresent) => return Ok(None),
             Err(VarError::NotUnicode(_)) => return Err(Error::invalid_argument(name, "is not UTF-8")),
         };
+        if name.ends_with("_ENDPOINTS") {
+            refuse_hidden_endpoints(name, &raw)?;
+        }
         let has_password = name.ends_with("_PASSWORD") || (name.ends_with("_USER") && raw.contains(':'));
         let value = if has_password { text::bare_secret(&raw) } else { text::bare(&raw) };
         Ok((!value.is_empty()).then(|| Given { name: name.to_owned(), value: value.to_owned() }))
     }
+}
+
+/// An answer of DNS must not turn TLS off for a client that was given a certificate.
+fn may_discover_plain_text(is_insecure: Option<bool>, tls: &TlsSettings) -> bool {
+    is_insecure.unwrap_or(!tls.has_authorities() && !tls.has_identity())
 }
 
 fn value_of<'a>(flag: &'a str, name: &str) -> Option<&'a str> {

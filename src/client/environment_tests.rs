@@ -48,6 +48,22 @@ fn a_list_of_endpoints_is_read_however_an_env_file_has_it() {
 }
 
 #[test]
+fn a_comment_drops_no_endpoint() {
+    for list in [
+        "http://a:1 # rack 1\nhttp://b:2 # rack 2\n",
+        "http://a:1\r\n  # rack 2\r\nhttp://b:2",
+        " # all racks\nhttp://a:1",
+        "http://a:1 # rack 1,http://b:2 # rack 2",
+        "\"unix:///a # rack 1\nunix:///b\"",
+    ] {
+        let by_name = settings::set(&mut Config::default(), "endpoints", list.as_bytes()).err();
+        for error in [by_name, read_from(&[("ETCDCTL_ENDPOINTS", list)], &[]).err()] {
+            assert!(error.expect(list).message().contains("has a comment (#)"), "{list}");
+        }
+    }
+}
+
+#[test]
 fn a_flag_beats_the_variable_of_etcdctl_and_that_beats_the_other_unless_it_is_empty() {
     let both = [("ETCDCTL_ENDPOINTS", "a:1"), ("ETCD_ENDPOINTS", ":2")];
     assert_eq!([urls(&both, &["--endpoints=c:3"]), urls(&both, &[])], ["http://c:3", "http://a:1"]);
@@ -74,6 +90,39 @@ fn a_password_loses_only_its_quotes_and_its_line_end() {
     ] {
         let config = read_from(&[("ETCDCTL_USER", user), ("ETCDCTL_PASSWORD", password)], &[]).unwrap();
         assert!(config.credentials == Some(Credentials::new("ann", expected)), "{user:?} {password:?}");
+    }
+}
+
+#[test]
+fn a_password_needs_a_name_from_somewhere() {
+    let password = [("ETCDCTL_PASSWORD", "hush")];
+    assert!(read_from(&password, &[]).is_err_and(|error| error.message().contains("ETCDCTL_USER")));
+    assert!(read_from(&password, &["--user="]).is_ok());
+    assert!(filled(&[("username", "")], &password).credentials.is_none());
+    assert!(filled(&[("token", "a.b")], &password).credentials == Some(Credentials::from_token("a.b")));
+}
+
+#[test]
+fn a_ca_that_names_no_file_is_refused_unless_it_is_an_empty_variable() {
+    let https = "--endpoints=https://a:1";
+    assert!(read_from(&[("ETCDCTL_CACERT", "")], &[https]).is_ok());
+    for (variables, flags, name) in
+        [(&[("ETCDCTL_CACERT", "none")][..], &[https][..], "ETCDCTL_CACERT"), (&[], &[https, "--cacert="], "--cacert")]
+    {
+        let error = read_from(variables, flags).err().expect(name);
+        assert!(error.message().starts_with(&format!("{name}: is empty")), "{error}");
+    }
+}
+
+#[test]
+fn a_client_with_a_certificate_discovers_plain_text_only_if_it_says_so() {
+    let mut with_ca = TlsSettings::default();
+    with_ca.add_ca_file("ca.pem").unwrap();
+    let mut with_identity = TlsSettings::default();
+    with_identity.set_client_cert_files(Some("client.pem"), None).unwrap();
+    for (tls, by_default) in [(TlsSettings::default(), true), (with_ca, false), (with_identity, false)] {
+        let allowed = [None, Some(true), Some(false)].map(|is_insecure| may_discover_plain_text(is_insecure, &tls));
+        assert_eq!(allowed, [by_default, true, false]);
     }
 }
 
@@ -113,8 +162,7 @@ fn a_token_displaces_no_login() {
     let mut with_certificate = Config::default();
     with_certificate.tls.set_client_cert_files(Some("client.pem"), None).unwrap();
     let with_certificate = apply(with_certificate, &[token], &[], false).unwrap();
-    assert!(with_certificate.credentials.is_none());
-    assert!(with_certificate.given.fallback_token.is_some(), "it is left over for the warning");
+    assert!(with_certificate.credentials == Some(alone), "the client must not act as its certificate's user");
     assert!(read_from(&[token, ("ETCDCTL_USER", "ann:p")], &[]).unwrap().credentials == ann);
     assert!(filled(&[("username", "ann"), ("password", "p")], &[token]).credentials == ann);
     assert!(read_from(&[token, ("ETCD_ENDPOINTS", "http://ann:p@a:1")], &[]).unwrap().credentials.is_none());
@@ -162,6 +210,7 @@ fn a_setting_that_is_turned_off_hides_its_variable_and_an_empty_one_does_not() {
         let is_read = |value: &str| {
             let mut config = Config::default();
             settings::set(&mut config, name, value.as_bytes()).unwrap();
+            config.tls.set_system_roots(true);
             apply(config, &[(variable, "/no/such/file")], &["--endpoints=https://a:1"], true).is_err()
         };
         assert_eq!(["false", ""].map(is_read), [false, true], "{name} and {variable}");

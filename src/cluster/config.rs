@@ -58,6 +58,7 @@ pub enum Setting {
     ClientKey,
     ServerName,
     Proxy,
+    Protocol,
     KeysPrefix,
     V3Root,
     Namespace,
@@ -69,7 +70,9 @@ impl Setting {
     /// The name with which an error about this setting begins. None if its errors name their subject themselves.
     fn name_in_errors(self) -> Option<&'static str> {
         match self {
-            Setting::Endpoint | Setting::Environment | Setting::ClusterId | Setting::Headers => None,
+            Setting::Endpoint | Setting::Environment | Setting::ClusterId | Setting::Headers | Setting::Protocol => {
+                None
+            }
             Setting::Credentials | Setting::Password | Setting::Token => Some("credentials"),
             Setting::Authority => Some("certificate authority"),
             Setting::ClientCertificate | Setting::ClientKey => Some(CLIENT_CERTIFICATE),
@@ -230,11 +233,14 @@ impl Config {
             self.add_endpoints(self.default_endpoint)?;
         }
         self.complete_certificate()?;
+        require_name(
+            self.given.username.as_deref().unwrap_or_default(),
+            self.given.password.as_deref().unwrap_or_default(),
+        )?;
         let has_credentials =
             self.credentials.is_some() || self.endpoints.iter().any(|url| url.own_credentials().is_some());
         self.headers.refuse_second_login(has_credentials)?;
-        // With a client certificate, etcd takes the user from its name.
-        let has_login = has_credentials || self.tls.has_identity() || self.headers.has_authorization();
+        let has_login = has_credentials || self.headers.has_authorization();
         if !has_login && let Some(fallback) = self.given.fallback_token.take() {
             self.credentials = token(&fallback)
                 .map(|token| token.map(Credentials::unless_needless))
@@ -302,6 +308,10 @@ impl Config {
         if let Some(why) = endpoint.api_path_error(&self.keys.prefix) {
             return Err(Error::invalid_argument(argument, why));
         }
+        if endpoint.own_credentials().is_some_and(|login| login.username().is_empty() && !login.password().is_empty()) {
+            let why = format!("the password in '{}' has no user name; write NAME:PASSWORD@", endpoint.url());
+            return Err(Error::invalid_argument(argument, why));
+        }
         let endpoint = if self.tls.is_configured() { endpoint.default_to_https() } else { endpoint };
         if endpoint.origin().scheme.is_encrypted() {
             self.tls.refuse_empty_ca()?;
@@ -338,7 +348,10 @@ impl Config {
 
     /// An empty name ends a login, but leaves a token.
     pub fn set_username(&mut self, username: &str) -> Result<()> {
-        let login = credentials(username, self.given.password.as_deref().unwrap_or_default())?;
+        let login = match username {
+            "" => None,
+            _ => credentials(username, self.given.password.as_deref().unwrap_or_default())?,
+        };
         let former_token = self.credentials.take().filter(|former| former.token().is_some());
         self.credentials = login.or(former_token);
         self.given.username = Some(username.to_owned());
@@ -390,15 +403,26 @@ impl Config {
     }
 }
 
-/// An empty user name means none.
+/// An empty user name and password mean none.
 pub fn credentials(username: &str, password: &str) -> Result<Option<Credentials>> {
     if username.contains(':') {
         return Err(Error::invalid_argument("username", "has a colon, which Basic authentication cannot carry"));
     }
+    require_name(username, password)?;
     if username.is_empty() {
         return Ok(None);
     }
     Ok(Some(Credentials::new(username, password)))
+}
+
+/// Without its name, the client would act as a guest or as its certificate's user.
+fn require_name(username: &str, password: &str) -> Result<()> {
+    if username.is_empty() && !password.is_empty() {
+        let why =
+            "has no user name; give one as username or ETCDCTL_USER, or leave out the password and ETCDCTL_PASSWORD";
+        return Err(Error::invalid_argument("password", why));
+    }
+    Ok(())
 }
 
 /// An empty token means none.

@@ -44,8 +44,8 @@ impl Given {
     /// Call this once the configuration is complete, and has taken the token if it uses it.
     pub fn warn_of_suspicions(&self, log: &Log) {
         if self.fallback_token.is_some() {
-            let text = "ETCDCTL_AUTH_JWT_TOKEN is not used, because the client has a certificate or another login; to use \
-                        the token, give it as the setting token";
+            let text = "ETCDCTL_AUTH_JWT_TOKEN is not used, because the client has another login; to use the token, give \
+                        it as the setting token";
             log.write(Level::Warn, text);
         }
         for (name, suspicion) in &self.names {

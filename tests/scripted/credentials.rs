@@ -56,7 +56,6 @@ fn they_are_encoded_as_they_are() {
 #[test]
 fn without_a_user_name_there_are_none() {
     assert_eq!(sent("", |config| config), None);
-    assert_eq!(sent("", |config| config.credentials("", "pass")), None);
     assert_eq!(sent("", |config| config.credentials("user", "pass").credentials("", "")), None);
     let nobody = |config: Config| {
         // SAFETY: the configuration is alive, and NULL means none.

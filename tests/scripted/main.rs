@@ -43,6 +43,7 @@ mod reachability;
 mod redirects;
 mod refreshes;
 mod refusals;
+mod refused_settings;
 mod responses;
 mod ring;
 mod scans;

@@ -119,7 +119,8 @@ fn a_path_gets_one_warning_and_only_over_v3() {
 #[test]
 fn a_password_with_a_line_end_gets_a_warning_that_does_not_show_it() {
     let journal = Journal::new();
-    journal.on(Config::new(&["http://127.0.0.1:1".into()]), ETCD_LOG_WARN).set("password", "hush\r").build();
+    let config = journal.on(Config::new(&["http://127.0.0.1:1".into()]), ETCD_LOG_WARN);
+    config.set("username", "ann").set("password", "hush\r").build();
     let expected = "the setting password ends with a carriage return or a line feed, which counts as part of its value";
     assert_eq!(warnings(&journal), [expected]);
 }

@@ -1,4 +1,4 @@
-//! A CA that is given but empty never widens silently whom the client trusts.
+//! A CA that is given but empty never widens whom the client trusts.
 
 use etcd_test_harness::Config;
 use etcd_test_harness::capi::client::log::{ETCD_LOG_INFO, ETCD_LOG_WARN};
@@ -67,12 +67,12 @@ fn empty_contents_in_the_variable_of_the_replacements_demand_no_scheme() {
 }
 
 #[test]
-fn after_an_empty_path_or_a_word_for_none_the_log_says_who_is_trusted() {
+fn an_empty_path_or_a_word_for_none_is_refused_in_the_same_way() {
     let authority = Authority::new("tests");
     for (name, value) in [("ca_file", ""), ("ca_file", "None"), ("ca_file", "false"), ("ca_pem", "none")] {
         let unset = |endpoint| config(endpoint).set(name, value);
-        let log = log_of(unset(HTTPS), ETCD_LOG_WARN);
-        assert!(log.starts_with(name) && log.contains("trusts the authorities of this system"), "{log}");
+        let failure = unset(HTTPS).client().err().expect("refused");
+        assert!(failure.message.starts_with(&format!("{name}: is empty")), "{failure:?}");
         assert_eq!(log_of(unset(HTTP), ETCD_LOG_WARN), "");
         assert_eq!(log_of(unset(HTTPS).system_roots(true), ETCD_LOG_WARN), "");
         assert_eq!(log_of(unset(HTTPS).ca_pem(authority.pem()), ETCD_LOG_WARN), "");

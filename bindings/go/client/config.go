@@ -32,7 +32,7 @@ type Config struct {
 	// CheckRedirect limits the redirects of one request. Nil means DefaultCheckRedirect.
 	CheckRedirect CheckRedirectFunc
 
-	// Without a Username, the client does not log in.
+	// Without a Username, the client does not log in, and New refuses a Password.
 	Username string
 	Password string
 

@@ -41,7 +41,7 @@ type Client struct {
 func New(config Config) (*Client, error) { return open(config, false) }
 
 func open(config Config, fromEnv bool) (*Client, error) {
-	list, err := config.list(fromEnv)
+	list, err := config.list()
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ func SettingNames() []string {
 }
 
 // The fields as text, and then Config.Settings.
-func (config Config) list(fromEnv bool) (settingList, error) {
+func (config Config) list() (settingList, error) {
 	var list settingList
 	if other, _ := config.Settings.list().last("cert_file"); config.KeyFile == "" && other.isEmpty() {
 		config.KeyFile = config.CertFile // Otherwise ETCDCTL_KEY would replace the key in that file.
@@ -29,9 +29,6 @@ func (config Config) list(fromEnv bool) (settingList, error) {
 	}
 	if len(config.KeyPEM) == 0 {
 		config.KeyPEM = nil
-	}
-	if config.Username == "" && !fromEnv && len(config.Settings) == 0 {
-		config.Password = "" // It has no use, so even an invalid one is no error.
 	}
 	config.regularSettings(&list)
 	list.text("username", config.Username)

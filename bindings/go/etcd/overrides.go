@@ -32,7 +32,7 @@ func Overrides(text string, own Config) (Settings, error) {
 }
 
 func (config Config) chosenNames() (names []string, err error) {
-	list, err := config.list(false)
+	list, err := config.list()
 	for _, one := range list {
 		name := one.row().name
 		if name != "" { // New reports an unknown name.
@@ -41,9 +41,6 @@ func (config Config) chosenNames() (names []string, err error) {
 		if name == "endpoints" && withoutLogin(one.value) != one.value {
 			names = append(names, "username")
 		}
-	}
-	if config.Password != "" {
-		names = append(names, "password") // The list omits one that has no user.
 	}
 	if config.Dialer != nil {
 		// A dialer replaces the proxy, and may do TLS itself.

@@ -39,6 +39,18 @@ func TestATokenIsOneWord(t *testing.T) {
 	try(etcd.New(etcd.Config{Token: "Bearer a.b.c"})).fails(t, etcd.ErrInvalidArgument)
 }
 
+func TestAMissingOrCutValueIsRefused(t *testing.T) {
+	https := []string{"https://127.0.0.1:1"}
+	clientWith(t, etcd.Config{Endpoints: https, CAFile: ""})
+	for _, config := range []etcd.Config{
+		{Endpoints: https, Settings: etcd.Settings{"ca_file": ""}},
+		{Endpoints: https, Password: "secret"},
+		{Endpoints: []string{"http://a:1 # rack 1", "http://b:1"}},
+	} {
+		try(etcd.New(config)).fails(t, etcd.ErrInvalidArgument)
+	}
+}
+
 func TestFromEnvTakesWhatTheConfigLeavesEmpty(t *testing.T) {
 	url, requests := recordingServer(t)
 	t.Setenv("ETCDCTL_ENDPOINTS", `"`+strings.TrimPrefix(url, "http://")+`" # as in an env file`)

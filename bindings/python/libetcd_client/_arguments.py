@@ -33,7 +33,7 @@ _GREATEST_INDEX = 2**64 - 1
 _GREATEST_MILLISECONDS = 2**63 - 1
 
 # A file can leave these around a word, and the library ignores them too.
-_AROUND_A_WORD = re.compile(r"""\A[\ufeff\s"']+|[\s"',]*(?:[ \t]#.*)?\Z""", re.DOTALL)
+_AROUND_A_WORD = re.compile(r"""\A[\ufeff\s"']+|[\s"',]*(?:[ \t]#.*\s*)?\Z""")
 
 _PREV_EXIST = {None: _constants.PREV_IGNORE, True: _constants.PREV_EXIST, False: _constants.PREV_NO_EXIST}
 

@@ -63,8 +63,6 @@ def new_config(endpoints: Union[Endpoints, Environment], settings: Settings, log
         _fill_with_environment(config, given)
     else:
         _set(config, "endpoints", endpoints)
-        if not _has(given, "username"):
-            given.pop("password", None)
         _fill(config, given)
     return config
 
@@ -82,7 +80,8 @@ def _fill(config: Handle, given: dict[str, Any]) -> None:
         _set(config, "username", user)
         _set(config, "password", password)
         # The library has trimmed the name, which could make it that of another user.
-        check(lib.etcd_config_set_credentials(config, text("username", user), text("password", password)), about="username")
+        if user:
+            check(lib.etcd_config_set_credentials(config, text("username", user), text("password", password)), about="username")
     if "username.encoded" in given:
         _set(config, "username.encoded", given["username.encoded"])
     for name, value in given.items():
@@ -91,7 +90,7 @@ def _fill(config: Handle, given: dict[str, Any]) -> None:
 
 
 def _fill_with_environment(config: Handle, given: dict[str, Any]) -> None:
-    if _has(given, "username") and not _has(given, "password"):
+    if _has(given, "username") and given.get("username") != "" and not _has(given, "password"):
         given["password"] = _variable("ETCDCTL_PASSWORD")
     # A path that names no file hides its variable, and an empty one does nothing else.
     hidden = {name: hiding for name, hiding in _HIDING_FLAGS.items() if says_none(given.get(name))}

@@ -1,4 +1,6 @@
+import os
 import unittest
+from unittest import mock
 
 import libetcd_client
 from libetcd_client import Client
@@ -35,6 +37,20 @@ class Config(unittest.TestCase):
             with self.assertRaises(libetcd_client.Error) as raised:
                 Client(**settings)
             self.assertIn(name, str(raised.exception))
+
+    def test_a_missing_or_cut_value_is_refused(self):
+        for words, settings in [
+            ("ca_file: is empty", {"endpoints": "https://127.0.0.1:1", "ca_file": ""}),
+            ("password: has no user name", {"password": "secret"}),
+            ("password: has no user name", {"username": "", "password": "secret"}),
+            ("has a comment", {"endpoints": ["http://a:1 # rack 1", "http://b:1"]}),
+        ]:
+            with self.assertRaisesRegex(libetcd_client.InvalidArgument, words):
+                Client(**settings)
+
+    def test_an_empty_name_takes_no_password_from_the_environment(self):
+        with mock.patch.dict(os.environ, ETCDCTL_USER="ann", ETCDCTL_PASSWORD="secret"), Client.from_env(username="") as client:
+            self.assertNotIn("username", client.describe_settings())
 
     def test_a_password_in_a_url_that_is_refused_does_not_show(self):
         for url in "http://bob:correct-horse", "ftp://bob:correct-horse@127.0.0.1:1":

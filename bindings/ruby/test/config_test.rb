@@ -26,6 +26,17 @@ class ConfigTest < ClusterTest
     end
   end
 
+  def test_a_missing_or_cut_value_is_refused
+    [
+      ["ca_file: is empty", ["https://127.0.0.1:1"], { ca_file: "" }],
+      ["password: has no user name", [], { password: "secret" }],
+      ["password: has no user name", [], { username: "", password: "secret" }],
+      ["has a comment", ["http://a:1 # rack 1", "http://b:1"], {}]
+    ].each do |words, endpoints, settings|
+      assert_includes assert_raises(EtcdClient::InvalidArgument) { client(*endpoints, **settings) }.message, words
+    end
+  end
+
   def test_a_password_in_a_url_that_is_refused_does_not_show
     ["http://bob:correct-horse", "ftp://bob:correct-horse@127.0.0.1:1"].each do |url|
       error = assert_raises(EtcdClient::InvalidArgument) { client("http://127.0.0.1:1", url) }

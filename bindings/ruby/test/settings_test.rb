@@ -44,6 +44,10 @@ class SettingsTest < V3Test
     end
   end
 
+  def test_an_empty_name_takes_no_password_from_the_environment
+    refute_includes from_env({ "ETCDCTL_USER" => "ann", "ETCDCTL_PASSWORD" => "secret" }, username: "").describe_settings, "username"
+  end
+
   def test_a_token_is_one_word
     assert_match "give the token alone", assert_raises(EtcdClient::InvalidArgument) { client(token: "Bearer a.b.c") }.message
   end

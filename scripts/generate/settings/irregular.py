@@ -184,7 +184,8 @@ OTHER_VARIABLES = {
     "ETCDCTL_INSECURE_TRANSPORT": "If it is `false`, an endpoint without a scheme uses https.",
     "ETCDCTL_DISCOVERY_SRV": "The endpoints come from this domain's SRV records. The call that reads the environment waits for DNS.",
     "ETCDCTL_DISCOVERY_SRV_NAME": "It is appended to the service name in that lookup.",
-    "ETCDCTL_INSECURE_DISCOVERY": "If it is `false`, only https endpoints are kept, and their certificates must name the domain.",
+    "ETCDCTL_INSECURE_DISCOVERY": "If it is `false`, only https endpoints are kept, and their certificates must name the domain. "
+    "A client with a CA or a certificate keeps the others only if it is `true`.",
 }
 
 

@@ -48,16 +48,15 @@ pub const ETCD_PROTOCOL_V2: etcd_protocol = 2;
 pub const ETCD_PROTOCOL_V3: etcd_protocol = 3;
 
 /// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
-/// that `etcd_client_new` fails; a missing argument is not.
+/// that `etcd_client_new` fails.
 pub(crate) unsafe fn change_critical(
     config: *mut etcd_config,
     setting: Setting,
-    is_given: bool,
     body: impl FnOnce(&mut Config) -> Result<()>,
 ) -> etcd_status {
     let apply = |config: &mut Config| {
         config.note_tls_intent(setting);
-        if is_given { config.apply(setting, body) } else { body(config) }
+        config.apply(setting, body)
     };
     change(config, apply)
 }
@@ -95,19 +94,21 @@ pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
 /// added, etcd_client_new fails with the same status and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url: *const c_char) -> etcd_status {
-    change_critical(config, Setting::Endpoint, !url.is_null(), |config| {
-        config.add_endpoints(strings::text("url", url)?)
-    })
+    change_critical(config, Setting::Endpoint, |config| config.add_endpoints(strings::text("url", url)?))
 }
 
 /// Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
 /// client logs in, sends the token with every request and renews it when it expires. A login takes etcd 50 ms or
 /// more, which count towards the deadline of the call that needs it. After a call has given up, the login continues
 /// across later calls. Credentials are sent only to the client's endpoints (configured or found by a sync), never to
-/// other redirect targets, and are never logged. A NULL or empty user name means no credentials.
+/// other redirect targets, and are never logged. If both are NULL or empty, there are no credentials.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
-/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+/// While etcd has no authentication, the client goes on without a login. If it has a certificate too, a call over v3 asks
+/// again after one second, which needs a quorum, because etcd would otherwise take it for the certificate's user.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, the user name contains a colon (RFC 7617), or there
+/// is a password without a name. etcd_client_new then fails and reports the reason, unless a later call replaces the
+/// setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_credentials(
     config: *mut etcd_config,
@@ -118,7 +119,7 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
         let username = strings::optional_text("username", username)?.unwrap_or_default();
         config.set_credentials(username, strings::optional_text("password", password)?.unwrap_or_default())
     };
-    change_critical(config, Setting::Credentials, true, body)
+    change_critical(config, Setting::Credentials, body)
 }
 
 /// Sets a token that the client uses over v3 in place of a login, such as a JSON web token for an etcd that has only
@@ -135,7 +136,7 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_token(config: *mut etcd_config, token: *const c_char) -> etcd_status {
     let body = |config: &mut Config| config.set_token(strings::optional_text("token", token)?.unwrap_or_default());
-    change_critical(config, Setting::Credentials, true, body)
+    change_critical(config, Setting::Credentials, body)
 }
 
 /// Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
@@ -253,13 +254,10 @@ pub unsafe extern "C" fn etcd_config_set_max_response_bytes(config: *mut etcd_co
 /// "/v2/keys".
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, is too long, or escapes the root with
-/// "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
-/// the setting.
+/// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, prefix: *const c_char) -> etcd_status {
-    change_critical(config, Setting::KeysPrefix, !prefix.is_null(), |config| {
-        config.set_keys_prefix(strings::text("prefix", prefix)?)
-    })
+    change_critical(config, Setting::KeysPrefix, |config| config.set_keys_prefix(strings::text("prefix", prefix)?))
 }
 
 /// Sets the prefix under which this client stores its keys in etcd v3, such as "/team/app". The key /a is then
@@ -273,11 +271,10 @@ pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, p
 /// for the root "/team/app".
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
-/// "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
-/// the setting.
+/// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root: *const c_char) -> etcd_status {
-    change_critical(config, Setting::V3Root, !root.is_null(), |config| config.set_v3_root(strings::text("root", root)?))
+    change_critical(config, Setting::V3Root, |config| config.set_v3_root(strings::text("root", root)?))
 }
 
 /// Confines the key-value calls (etcd_kv_get and the others) to the keys that begin with `prefix`. The client puts it
@@ -293,7 +290,7 @@ pub unsafe extern "C" fn etcd_config_set_namespace(
     prefix: *const c_char,
     prefix_len: usize,
 ) -> etcd_status {
-    change_critical(config, Setting::Namespace, true, |config| {
+    change_critical(config, Setting::Namespace, |config| {
         config.namespace = Namespace::new(strings::bytes("prefix", prefix, prefix_len)?)?;
         Ok(())
     })
@@ -322,7 +319,7 @@ pub unsafe extern "C" fn etcd_config_set_receipts(
     prefix: *const c_char,
     prefix_len: usize,
 ) -> etcd_status {
-    change_critical(config, Setting::Receipts, true, |config| {
+    change_critical(config, Setting::Receipts, |config| {
         let bytes = strings::bytes("prefix", prefix, prefix_len)?;
         config.receipts = (!prefix.is_null()).then(|| ReceiptPrefix::new(bytes)).transpose()?;
         Ok(())
@@ -386,11 +383,15 @@ pub unsafe extern "C" fn etcd_config_set_operation_label(config: *mut etcd_confi
 /// ALL_PROXY, NO_PROXY, and their lower-case forms. An entry of NO_PROXY is a name (which includes its subdomains), a
 /// .name (subdomains only), an address, a network such as 10.0.0.0/8, or *. Names and addresses may have a :port.
 ///
+/// A proxy from the environment never reads a secret. If an http URL would be reached through one, a request with a
+/// password, a token or a value of the setting headers other than host is not sent. That endpoint then fails with
+/// ETCD_ERR_UNSUPPORTED. To send such requests through a proxy, name it here.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
 /// reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *const c_char) -> etcd_status {
-    change_critical(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?))
+    change_critical(config, Setting::Proxy, |config| config.set_proxy(strings::optional_text("url", url)?))
 }
 
 /// Selects the etcd API. With the default, ETCD_PROTOCOL_AUTO, the first call detects it and etcd_client_protocol
@@ -403,7 +404,8 @@ pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *c
 /// fail with that status too. Programs that share keys should use the same protocol: set it explicitly if any of them
 /// runs during an upgrade.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown.
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown. etcd_client_new then fails and reports the
+/// reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_protocol(config: *mut etcd_config, protocol: etcd_protocol) -> etcd_status {
     let body = |config: &mut Config| {
@@ -415,7 +417,7 @@ pub unsafe extern "C" fn etcd_config_set_protocol(config: *mut etcd_config, prot
         };
         Ok(())
     };
-    change(config, body)
+    change_critical(config, Setting::Protocol, body)
 }
 
 /// If `on` is non-zero, the default, gets of the keys API are quorum reads, which see every acknowledged write. Over v2,

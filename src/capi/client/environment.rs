@@ -20,10 +20,11 @@ use crate::ffi::{out, strings};
 /// and ETCDCTL_KEY name files. ETCDCTL_USER is NAME:PASSWORD, or a name for ETCDCTL_PASSWORD. ETCDCTL_DIAL_TIMEOUT and
 /// ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
 /// ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
-/// ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
-/// are read as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login:
-/// no user name, not even in a URL, no client certificate and no authorization header. The client goes on without it if
-/// etcd refuses it and has no authentication.
+/// ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. A client
+/// that has a CA or a certificate by then takes only those with https, unless the last variable is true. Values are read
+/// as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login: no user
+/// name, not even in a URL, and no authorization header. The client goes on without it if etcd refuses it and has no
+/// authentication. With ETCDCTL_PASSWORD and no user name from anywhere, etcd_client_new fails.
 ///
 /// `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
 /// Each replaces its variable, and its value is taken as it is.
@@ -81,11 +82,12 @@ pub unsafe extern "C" fn etcd_client_from_env(
 }
 
 /// Gets an environment variable without what an env file can leave in it: spaces and line ends around it, one pair of
-/// quotes, and a comment that begins with " #". A password loses only its quotes and its line end; that is a variable
+/// quotes, and a comment that begins with " #" on its last line. A password loses only its quotes and its line end; that is a variable
 /// whose name ends in _PASSWORD, or in _USER if it has a colon. `value` receives NULL if the variable is unset or empty.
 /// The caller frees it with etcd_string_free.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, or the variable is not UTF-8.
+/// ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, the variable is not UTF-8, or
+/// its name ends in _ENDPOINTS and it has a colon after the start of a comment.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_env_variable(
     name: *const c_char,

@@ -174,8 +174,8 @@ pub unsafe extern "C" fn etcd_client_set_endpoints(
 /// new user, and leases are renewed as the former one until etcd refuses that. The call does not wait for a login, so a
 /// wrong password shows in the next call. May be called from any thread and inside callbacks.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, a string is not UTF-8, or the user name contains a colon. Nothing was
-/// changed.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, a string is not UTF-8, the user name contains a colon, or there is a
+/// password without a name. Nothing was changed.
 /// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_set_credentials(

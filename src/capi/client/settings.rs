@@ -17,15 +17,15 @@ use crate::ffi::{out, strings};
 /// A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case, spaces,
 /// quotes, a line end, a trailing comma and a comment that begins with " #" change nothing. But a password, token,
 /// namespace, prefix or path is taken exactly as it is, and the client logs a warning if it has such things around it.
+/// A comment is refused if another line follows it, or if it has a colon and is in a list of endpoints.
 ///
 /// An empty value means the default, except that an empty proxy or keys_prefix means none, and that empty endpoints are
 /// refused. An empty setting of TLS removes no earlier file or PEM text, and etcd_client_new then wants a scheme on every
 /// endpoint. A word for false, or "none", is like an empty value for the files and PEM texts of TLS, and for cluster_id,
 /// headers, proxy, receipts and token. A password, name or prefix is never read as such a word.
 ///
-/// An empty ca_pem counts as a secret that has failed to load. The client then refuses endpoints with TLS, unless it has
-/// another CA, system_roots=true or insecure_skip_verify=true. After an empty ca_file, or a word for false in either
-/// setting, a client without another CA trusts the system's authorities, and logs a warning.
+/// A ca_file or ca_pem that is empty, or such a word, counts as a CA that has failed to load. The client then refuses
+/// endpoints with TLS, unless it has another CA, system_roots=true or insecure_skip_verify=true.
 ///
 /// After "NAME.encoded", the value is percent-encoded, and means nothing but its bytes.
 ///
@@ -33,7 +33,7 @@ use crate::ffi::{out, strings};
 /// "headers.NAME" sets one header, whatever its value contains.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or name is NULL; the name is unknown, and the error has a known one if that is near; or
-/// the value is invalid, or is the *** of a hidden secret, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
+/// the value is invalid, is NULL with a nonzero length, or is the *** of a hidden secret, and the error says what is accepted. It never shows a secret. Nothing was changed. If the setting
 /// decides where the client connects, as whom, or which keys it uses, etcd_client_new fails too, unless a later call
 /// replaces it, or other endpoints or CAs were accepted.
 /// ETCD_ERR_NO_MEMORY.
@@ -47,7 +47,11 @@ pub unsafe extern "C" fn etcd_config_set(
 ) -> etcd_status {
     guard::fallible(error, || {
         let config = guard::required_mut("config", config)?;
-        settings::set(config, strings::text("name", name)?, strings::bytes("value", value, value_len)?)
+        let name = strings::text("name", name)?;
+        match strings::bytes("value", value, value_len) {
+            Ok(value) => settings::set(config, name, value),
+            Err(unreadable) => settings::refuse(config, name, unreadable),
+        }
     })
 }
 
@@ -79,8 +83,8 @@ pub unsafe extern "C" fn etcd_config_names(names: *mut *mut etcd_strings, error:
 /// cert_file, key_file, cert_pem and key_pem; all headers. Any setting of TLS also stands for endpoints.
 ///
 /// `pairs` receives a name, its value, the next name, and so on, for etcd_config_set. Names, flags, numbers, durations,
-/// choices and endpoints are spelled as by etcd_config_describe. An empty ca_pem becomes "(empty)", which only makes the
-/// client refuse TLS without another CA. The caller frees the list with etcd_strings_free.
+/// choices and endpoints are spelled as by etcd_config_describe. An empty ca_file or ca_pem becomes "(empty)", which only
+/// makes the client refuse TLS without another CA. The caller frees the list with etcd_strings_free.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: pairs is NULL; own has an unknown name; text is not UTF-8; a pair is invalid; a password
 /// lacks its username, or a key its certificate; there is both a token and a username; an endpoint has a login; or a pair

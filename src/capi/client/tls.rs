@@ -24,9 +24,7 @@ use crate::ffi::strings;
 /// If no authority was accepted, etcd_client_new then fails and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_ca_file(config: *mut etcd_config, path: *const c_char) -> etcd_status {
-    change_critical(config, Setting::Authority, !path.is_null(), |config| {
-        config.tls.add_ca_file(strings::text("path", path)?)
-    })
+    change_critical(config, Setting::Authority, |config| config.tls.add_ca_file(strings::text("path", path)?))
 }
 
 /// Like etcd_config_add_ca_file, but takes PEM text and copies it. len may be ETCD_STRLEN.
@@ -40,9 +38,7 @@ pub unsafe extern "C" fn etcd_config_add_ca_pem(
     pem: *const c_char,
     len: usize,
 ) -> etcd_status {
-    change_critical(config, Setting::Authority, !pem.is_null(), |config| {
-        config.tls.add_ca_pem(strings::bytes("pem", pem, len)?)
-    })
+    change_critical(config, Setting::Authority, |config| config.tls.add_ca_pem(strings::bytes("pem", pem, len)?))
 }
 
 /// Sets whether the system's certificate authorities are trusted (0 = no, non-zero = yes). By default they are trusted
@@ -79,7 +75,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
         config.given.declines_certificate = paths == (None, None);
         config.tls.set_client_cert_files(paths.0, paths.1)
     };
-    change_critical(config, Setting::ClientCertificate, true, body)
+    change_critical(config, Setting::ClientCertificate, body)
 }
 
 /// Like etcd_config_set_client_cert_files, but takes PEM text and copies it. Both lengths may be ETCD_STRLEN. The text
@@ -102,7 +98,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
         config.given.forget_certificate();
         config.tls.set_client_cert_pem(cert, key)
     };
-    change_critical(config, Setting::ClientCertificate, true, body)
+    change_critical(config, Setting::ClientCertificate, body)
 }
 
 /// Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
@@ -112,7 +108,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
 /// fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, name: *const c_char) -> etcd_status {
-    change_critical(config, Setting::ServerName, true, |config| {
+    change_critical(config, Setting::ServerName, |config| {
         config.tls.set_server_name(strings::optional_text("name", name)?)
     })
 }

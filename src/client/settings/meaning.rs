@@ -5,6 +5,7 @@ use std::path::Path;
 
 use super::table::{Kind, Row};
 use super::value::Value;
+use crate::cluster::config::Setting;
 use crate::common::error::{Error, Result};
 use crate::common::secrets::REDACTED;
 use crate::common::text;
@@ -12,7 +13,7 @@ use crate::common::text;
 /// The settings that turn something on by having a value. Their rows take an empty text for off.
 const SWITCHES: [&str; 5] = ["cluster_id", "headers", "proxy", "receipts", "token"];
 
-/// What a replacement for another client gets for an empty ca_pem in its variable. An empty text would also demand a scheme
+/// What a replacement for another client gets for an empty CA in its variable. An empty text would also demand a scheme
 /// on each endpoint, which a program that cannot be edited may lack.
 pub const EMPTY_CA_OVERRIDE: &str = "(empty)";
 
@@ -34,7 +35,7 @@ pub fn of(row: &Row, value: &Value<'_>) -> Result<Meaning> {
     let is_empty = word.is_empty();
     Ok(match row.kind {
         Kind::Secret | Kind::Pem if text == REDACTED => return Err(hidden(row.name)),
-        Kind::Pem if row.name == "ca_pem" && text == EMPTY_CA_OVERRIDE => Meaning::EmptyCaOverride,
+        _ if row.guards == Some(Setting::Authority) && text == EMPTY_CA_OVERRIDE => Meaning::EmptyCaOverride,
         Kind::Flag if is_empty && row.subject == "TLS" => Meaning::NoTls,
         Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice if is_empty => Meaning::Default,
         Kind::Path | Kind::Pem if names_no_file(text) => Meaning::NoTls,

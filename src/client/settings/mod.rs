@@ -70,29 +70,32 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
         }
         Ok(Meaning::Off) => apply(config, row, &|config| (row.set)(config, &Value { bytes: b"", ..value }))?,
         Ok(Meaning::Default) => {
-            (row.set)(config, &Value { bytes: row.default.as_bytes(), ..value })?;
+            apply(config, row, &|config| (row.set)(config, &Value { bytes: row.default.as_bytes(), ..value }))?;
             config.given.forget(row.name);
         }
         Ok(Meaning::NoTls) => leave_out_tls(config, row, value.text()?),
-        Ok(Meaning::EmptyCaOverride) => config.tls.has_empty_ca_pem = true,
+        Ok(Meaning::EmptyCaOverride) => config.tls.empty_ca = Some(row.name.to_owned()),
         Err(error) => apply(config, row, &|_| Err(error.clone()))?,
     }
     Ok(())
 }
 
+/// For a value that could not be read. It counts like any other that is refused.
+pub fn refuse(config: &mut Config, name: &str, error: Error) -> Result<()> {
+    let (group, _) = name.split_once('.').unwrap_or((name, ""));
+    apply(config, find(text::word(group))?, &|_| Err(error.clone()))
+}
+
 fn leave_out_tls(config: &mut Config, row: &Row, text: &str) {
     config.tls.leave_out(row.name);
     // Unlike an empty text, a word for false is a choice, which wins over the setting's variable.
-    let is_choice = meaning::switch(text).is_some();
-    if is_choice {
+    if meaning::switch(text).is_some() {
         config.given.record(row.name, None);
     } else {
         config.given.forget(row.name);
     }
-    match row.name {
-        "ca_pem" if !is_choice => config.tls.has_empty_ca_pem = true,
-        "ca_pem" | "ca_file" => config.tls.unset_ca = Some(row.name.to_owned()),
-        _ => {}
+    if row.guards == Some(Setting::Authority) {
+        config.tls.empty_ca = Some(row.name.to_owned());
     }
 }
 

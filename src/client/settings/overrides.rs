@@ -93,9 +93,8 @@ fn checked(text: &str) -> Result<Vec<Override>> {
         return Err(refusal("token", "replaces the login; remove it or username"));
     }
     // Only the client can judge an empty CA, because the program has endpoints and CAs of its own.
-    if std::mem::take(&mut trial.tls.has_empty_ca_pem) && !has("ca_pem") {
-        let row = find("ca_pem")?;
-        all.push(Override { row, name: row.name.to_owned(), value: meaning::EMPTY_CA_OVERRIDE.to_owned() });
+    if let Some(name) = trial.tls.empty_ca.take().filter(|name| !has(name)) {
+        all.push(Override { row: find(&name)?, name, value: meaning::EMPTY_CA_OVERRIDE.to_owned() });
     }
     // It would replace the program's own login.
     if trial.endpoints.iter().any(|url| url.own_credentials().is_some()) {

@@ -471,7 +471,7 @@ pub const ROWS: &[Row] = &[
         default: "auto",
         example: "v3",
         variables: "",
-        guards: None,
+        guards: Some(Setting::Protocol),
         set: |config, value| value.choice(PROTOCOLS).map(|protocol| config.protocol = protocol),
         get: |config| shown_choice(PROTOCOLS, config.protocol),
     },

@@ -44,6 +44,16 @@ fn typed_text_gives_the_same_as_clean_text() {
 }
 
 #[test]
+fn a_comment_hides_no_further_line() {
+    let is_cleaned = |row: &&Row| !row.kind.is_verbatim() && row.kind != Kind::Pem && row.name != "username";
+    for row in ROWS.iter().filter(is_cleaned) {
+        for typed in [format!("{0} # first\n{0}", row.example), format!(" # why\n{}", row.example)] {
+            assert!(refusal(row.name, typed.as_bytes()).starts_with(row.name), "{}", row.name);
+        }
+    }
+}
+
+#[test]
 fn a_password_or_prefix_is_never_altered() {
     let config = with(&[("password", "\"p w\" #\r"), ("username", " 'ann'\r"), ("namespace", " 'a/',\r")]);
     assert!(config.credentials == Some(Credentials::new("ann", "\"p w\" #\r")));
@@ -183,7 +193,7 @@ fn the_variable_of_the_replacements_reads_values_in_the_same_way() {
     let select = |text| overrides::select(text, "");
     assert_eq!(
         select("ca_file=;request_timeout=;receipts=no;headers.x=off").unwrap(),
-        ["receipts", "", "headers.x", "off"]
+        ["receipts", "", "headers.x", "off", "ca_file", "(empty)"]
     );
     assert!(select("endpoints=a:1;ca_file=").is_err_and(|error| error.message().contains("write http://")));
 }

@@ -76,6 +76,7 @@ impl Value<'_> {
 
 /// Reads a list of endpoints in any form that etcdctl, JSON or YAML has.
 pub fn endpoints(list: &str) -> Result<Vec<Url>> {
+    refuse_hidden_endpoints("url", list)?;
     let entries: Vec<String> = text::entries(list).map(with_full_scheme).collect();
     if entries.is_empty() {
         return Err(Error::invalid_argument("url", "gives no endpoint; give URLs, or leave it out for the default"));
@@ -83,6 +84,16 @@ pub fn endpoints(list: &str) -> Result<Vec<Url>> {
     // The path of a socket may have spaces.
     let urls = Url::parse_list(&entries.join(",")).or_else(|why| Url::parse_list(text::word(list)).map_err(|_| why));
     urls.map_err(|why| Error::invalid_argument("url", why))
+}
+
+/// Every endpoint has a colon. The packages join the lines of a list with commas, so one line is enough to hide some.
+pub fn refuse_hidden_endpoints(argument: &str, list: &str) -> Result<()> {
+    match text::split_comment(list) {
+        Some((_, comment)) if comment.contains(':') => {
+            Err(Error::invalid_argument(argument, "has a comment (#) that could hide an endpoint; remove the comments"))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Completes `:2379` and `unix:/path`.

@@ -59,9 +59,6 @@ impl Tls {
                  on the way can read and change everything",
             );
         }
-        if let Some(warning) = configs.settings().unset_ca_warning() {
-            log.write(Level::Warn, &warning);
-        }
         Ok(Tls { configs })
     }
 

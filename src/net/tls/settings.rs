@@ -29,10 +29,9 @@ pub struct TlsSettings {
     pub chooser: Option<String>,
     /// One that was given, but empty.
     pub left_out: Option<String>,
-    /// The setting, flag or variable for a CA that names no file or says "none".
-    pub unset_ca: Option<String>,
-    /// An empty PEM text is a secret that has failed to load, so the system's authorities must not take its place.
-    pub has_empty_ca_pem: bool,
+    /// The setting, flag or variable for a CA that is empty or says "none". Such a CA has failed to load, so the system's
+    /// authorities must not take its place.
+    pub empty_ca: Option<String>,
 }
 
 /// A source of CA certificates. A file is read again whenever it changes.
@@ -171,28 +170,17 @@ impl TlsSettings {
 
     /// Whether the system's authorities are trusted, alone or in addition to the configured ones.
     pub(super) fn wants_system_roots(&self) -> bool {
-        !self.skip_verify && self.system_roots.unwrap_or(self.authorities.is_empty() && !self.has_empty_ca_pem)
+        !self.skip_verify && self.system_roots.unwrap_or(self.authorities.is_empty() && self.empty_ca.is_none())
     }
 
-    /// Fails if an empty PEM text is all that a server's certificate could be verified with.
+    /// Fails if an empty CA is all that a server's certificate could be verified with.
     pub fn refuse_empty_ca(&self) -> Result<()> {
-        if !self.has_empty_ca_pem || self.has_authorities() || self.skip_verify || self.wants_system_roots() {
+        let Some(name) = &self.empty_ca else { return Ok(()) };
+        if self.has_authorities() || self.skip_verify || self.wants_system_roots() {
             return Ok(());
         }
-        let why = "is empty, but an endpoint uses TLS; give the CA's certificate, or set system_roots to true to trust the \
-                   authorities of this system";
-        Err(Error::invalid_argument("ca_pem", why))
-    }
-
-    /// A warning if the system's authorities are trusted only because a setting names no CA.
-    pub(super) fn unset_ca_warning(&self) -> Option<String> {
-        let name = self.unset_ca.as_ref()?;
-        if !self.is_configured || self.system_roots.is_some() || !self.wants_system_roots() {
-            return None;
-        }
-        Some(format!(
-            "{name} names no CA, so the client trusts the authorities of this system; give a CA, or leave {name} out"
-        ))
+        let why = "is empty or false, but an endpoint uses TLS; give a CA, or leave it out to trust the authorities of this system";
+        Err(Error::invalid_argument(name, why))
     }
 
     pub fn ca_files(&self) -> impl Iterator<Item = &PathBuf> {

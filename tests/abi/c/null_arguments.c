@@ -18,7 +18,7 @@ static void test_config(void)
 
     INVALID(etcd_config_add_endpoint(config, NULL));
     HARMLESS(etcd_config_set_credentials(config, "user", NULL) == ETCD_OK);
-    HARMLESS(etcd_config_set_credentials(config, NULL, "password") == ETCD_OK);
+    INVALID(etcd_config_set_credentials(config, NULL, "password"));
     HARMLESS(etcd_config_set_credentials(config, NULL, NULL) == ETCD_OK);
     INVALID(etcd_config_set_keys_prefix(config, NULL));
     INVALID(etcd_config_set_v3_root(config, NULL));

@@ -99,7 +99,7 @@ static void test_tls_is_never_weakened(void)
     gives("ca_file=other.pem", "system_roots", "");
     gives("ca_pem=", NULL, "ca_pem|(empty)|");
     gives("endpoints=https://a:1;ca_pem=''", "ca_file", "");
-    gives("ca_pem=none;ca_file=", NULL, "");
+    gives("ca_pem=none;ca_file=", NULL, "ca_file|(empty)|");
     gives("ca_file=ca.pem;endpoints=http://a:1", "cert_file", "ca_file|ca.pem|");
 }
 

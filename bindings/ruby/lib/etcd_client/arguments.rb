@@ -16,7 +16,7 @@ module EtcdClient
     ORDERS = { asc: 0, desc: 1 }.freeze
     PREFIX = Constants::PREFIX
     # A file can leave these around a word, and the library ignores them too.
-    AROUND_A_WORD = /\A(?:\xEF\xBB\xBF)?[\s"']*|[\s"',]*(?:[ \t]#.*)?\z/mn
+    AROUND_A_WORD = /\A(?:\xEF\xBB\xBF)?[\s"']*|[\s"',]*(?:[ \t]#.*\s*)?\z/n
 
     # A text that ends at its NUL, so that one inside would cut it.
     def self.text(name, text)

@@ -32,7 +32,7 @@ module EtcdClient
       # The login comes first, so that a token replaces it. A key without its certificate is a TypeError.
       def fill(config, given)
         log_in(config, given[:username], given.fetch(:password, "")) unless given[:username].nil?
-        given.slice(:"username.encoded", :password).compact.each { |name, value| set(config, name, value) } if given[:"username.encoded"]
+        given.slice(:"username.encoded", :password).compact.each { |name, value| set(config, name, value) }
         Arguments.path("cert_file", nil) if lacks_certificate?(given, :key_file, :cert_file)
         Arguments.bytes("cert_pem", nil) if lacks_certificate?(given, :key_pem, :cert_pem)
         given.except(:username, :"username.encoded", :password).compact.each { |name, value| set(config, name, value) }
@@ -89,7 +89,7 @@ module EtcdClient
         end
         %i[username password].zip(texts) { |name, text| pass(config, name, text) }
         # The library has trimmed the name, which could make it that of another user.
-        Error.check(Native.etcd_config_set_credentials(config, *texts), "username")
+        Error.check(Native.etcd_config_set_credentials(config, *texts), "username") unless texts.first.empty?
       end
 
       def set_header(config, name, value)

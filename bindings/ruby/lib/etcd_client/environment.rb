@@ -16,11 +16,13 @@ module EtcdClient
 
       private
 
-      def lacks_password?(given) = (given.key?(:username) || given.key?(:"username.encoded")) && !given.key?(:"password.encoded")
+      def lacks_password?(given)
+        (given.fetch(:username, "") != "" || given.key?(:"username.encoded")) && !given.key?(:"password.encoded")
+      end
 
       # The other half of each of these may come from a variable.
       def set_halves(config, given)
-        given.slice(*HIDING_FLAGS.keys, :password).each { |name, value| Config.set(config, name, value) }
+        given.slice(*HIDING_FLAGS.keys).each { |name, value| Config.set(config, name, value) }
       end
 
       # It may wait for DNS.
