@@ -14,30 +14,46 @@ use crate::rt::clock;
 const MAX_AGE: Duration = Duration::from_millis(50);
 
 #[derive(Debug, Default)]
-pub struct LastQuorum(Mutex<Option<Answer>>);
+pub struct LastQuorum(Mutex<Answers>);
 
-#[derive(Debug, Clone, Copy)]
-struct Answer {
-    arrived_at: Instant,
+#[derive(Debug, Default)]
+struct Answers {
+    arrived_at: Option<Instant>,
+    /// Of the v3 store, or 0. A refusal proves the quorum but has no revision, so this can be older than `arrived_at`.
     revision: i64,
+    revision_arrived_at: Option<Instant>,
 }
 
 impl LastQuorum {
     /// Records an answer that has needed the quorum. `revision` is that of the v3 store, or 0 if the answer has none.
     pub fn record(&self, arrived_at: Instant, revision: i64) {
-        let mut last = self.0.lock();
-        // Concurrent answers arrive in any order. An older revision is dropped, because history may have gone back since.
-        let known = last.filter(|last| arrived_at < last.arrived_at + MAX_AGE).map_or(0, |last| last.revision);
-        *last = Some(Answer { arrived_at, revision: revision.max(known) });
+        let mut answers = self.0.lock();
+        answers.arrived_at = Some(arrived_at);
+        // Concurrent answers arrive in any order. But a higher revision does not last, because history may have gone back.
+        let is_overtaken = revision < answers.revision && is_recent(answers.revision_arrived_at);
+        if revision > 0 && !is_overtaken {
+            answers.revision = revision;
+            answers.revision_arrived_at = Some(arrived_at);
+        }
+    }
+
+    /// A revision that the store has reached, or 0.
+    pub fn revision(&self) -> i64 {
+        self.0.lock().revision
     }
 
     pub(super) fn forget(&self) {
-        *self.0.lock() = None;
+        *self.0.lock() = Answers::default();
     }
 
     fn recent_revision(&self) -> Option<i64> {
-        self.0.lock().filter(|last| clock::since(last.arrived_at) < MAX_AGE).map(|last| last.revision)
+        let answers = self.0.lock();
+        if is_recent(answers.arrived_at) { Some(answers.revision) } else { None }
     }
+}
+
+fn is_recent(arrived_at: Option<Instant>) -> bool {
+    arrived_at.is_some_and(|arrived_at| clock::since(arrived_at) < MAX_AGE)
 }
 
 impl Caller {

@@ -164,8 +164,7 @@ impl Retries {
         }
     }
 
-    /// From now on it also outlasts a time in which no endpoint accepts a connection.
-    pub fn expect_cluster(&mut self) {
+    fn expect_cluster(&mut self) {
         self.outlasts = self.outlasts.max(Cause::Unreachable);
     }
 

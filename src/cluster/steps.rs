@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::caller::Caller;
+use crate::common::error::Error;
 use crate::common::metrics::CallRecord;
 use crate::common::mutex::Mutex;
 use crate::rt::clock;
@@ -37,6 +38,19 @@ impl Steps {
         let caller = Caller { tally: Some(Arc::default()), ..caller.with_shared_deadline() };
         Steps { caller, started: clock::now() }
     }
+}
+
+/// The list of a call's errors, from those of two steps. The later error of an endpoint replaces the earlier one.
+pub fn join_errors(mut earlier: Vec<Error>, later: &[Error]) -> Vec<Error> {
+    earlier.retain(|error| later.iter().all(|other| other.endpoint() != error.endpoint()));
+    earlier.extend_from_slice(later);
+    earlier
+}
+
+/// Adds the errors of an earlier step to the list of the error that ends the call.
+pub fn with_earlier(error: Error, earlier: Vec<Error>) -> Error {
+    let list = join_errors(earlier, error.list());
+    error.with_list(list)
 }
 
 impl Drop for Steps {

@@ -112,35 +112,37 @@ impl Api {
         })
     }
 
-    /// Runs a write of which at most one copy can pass. It fails as quickly as any other while it is unsent. Once it is in
-    /// doubt, it is sent again until etcd answers, and the outcome tells of the earlier copies.
+    /// Runs a write of which at most one copy can pass. While it is in doubt and some server is in reach, it is sent again.
+    /// The outcome tells of the earlier copies.
     pub async fn run_guarded(&self, procedure: &dyn Procedure) -> Result<Answered<Value>> {
         let started = clock::now();
-        let error = match self.run_at(&self.caller.all_endpoints(), procedure).await {
-            Err(error) if error.outcome() == Outcome::MaybeApplied && Cause::of(&error) <= Cause::Unreachable => error,
-            result => return result,
-        };
-        let again = boxed_cold(|| self.run_until_answered(procedure, started, error)).await;
-        match again {
-            Ok(answered) => Ok(Answered { outcome: Outcome::MaybeApplied, ..answered }),
-            Err(error) => Err(error.with_outcome(Outcome::MaybeApplied)),
+        match self.run_at(&self.caller.all_endpoints(), procedure).await {
+            Err(error) if error.outcome() == Outcome::MaybeApplied => {
+                boxed_cold(|| self.run_again(procedure, started, error)).await
+            }
+            result => result,
         }
     }
 
-    /// Goes on with a call that began at `started`, and whose first try has ended with `error`.
-    async fn run_until_answered(
+    /// Goes on with a call that began at `started`, and that `error` has left in doubt.
+    async fn run_again(
         &self,
         procedure: &dyn Procedure,
         started: Instant,
-        error: Error,
+        mut error: Error,
     ) -> Result<Answered<Value>> {
         let deadline = self.caller.deadline(started);
         let context = self.caller.context.clone().unwrap_or_else(|| Context::since(started, deadline));
         let api = self.with_context(Some(context));
         let mut retries = Retries::for_call();
-        retries.expect_cluster();
-        retries.pause(&api.caller, error).await?;
-        api.run_with_retries(procedure, Some(&mut retries)).await
+        while Cause::of(&error) == Cause::Unavailable {
+            retries.pause(&api.caller, error).await?;
+            match api.run_at(&api.caller.all_endpoints(), procedure).await {
+                Ok(answered) => return Ok(Answered { outcome: Outcome::MaybeApplied, ..answered }),
+                Err(next) => error = next.with_outcome(Outcome::MaybeApplied),
+            }
+        }
+        Err(error)
     }
 
     /// Sends a single request as `run_with_retries` does, and decodes its response.

@@ -1,14 +1,13 @@
 //! A cluster of three whose members are frozen, killed and started again.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Failure, Get, Set};
+use etcd_test_harness::{Client, Config, Context, Get, Set};
 use etcd_test_support::{EtcdCluster, Oracle};
 
-use crate::without_v2::{in_order_begins_with_a_read, let_it_find_out};
+use crate::without_v2::let_it_find_out;
 
 pub(crate) const QUORUM: Get = Get { quorum: true, recursive: false, sort: false };
 
@@ -54,7 +53,10 @@ fn a_frozen_member_costs_a_call_its_fair_share_of_the_deadline_and_the_next_call
     let (leader, follower) = (cluster.leader(), cluster.followers()[0]);
 
     for (frozen, warm) in [(follower, true), (follower, false), (leader, false)] {
-        let client = client_from(cluster, frozen);
+        // A quorum get would also wait for the election.
+        let config = || Config::new(&cluster.endpoints()).quorum_reads(frozen != leader);
+        let client = Client::starting_at_first(config, &cluster[frozen].endpoint());
+        let_it_find_out(&client);
         if warm {
             client.get_with(None, "/frozen", &QUORUM).expect("before the fault");
         }
@@ -68,54 +70,6 @@ fn a_frozen_member_costs_a_call_its_fair_share_of_the_deadline_and_the_next_call
         cluster[frozen].continue_process();
         cluster.wait_healthy();
     }
-}
-
-/// It waited for the one member until it was found dead, asked no other, and says that the write may have happened.
-fn assert_is_given_up(failure: &Failure) {
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
-    assert_eq!(failure.statuses(), [ETCD_ERR_TIMEOUT], "{failure:?}");
-}
-
-#[test]
-fn a_frozen_follower_fails_no_set_and_what_must_not_be_sent_twice_waits_for_it() {
-    let guard = cluster();
-    let cluster = guard.as_ref().expect("a cluster");
-    let frozen = cluster.followers()[0];
-    let (plain, one_shot) = (client_from(cluster, frozen), client_from(cluster, frozen));
-    let impatient = || Config::new(&cluster.endpoints()).request_timeout_ms(1500);
-    let in_order = Client::starting_at_first(impatient, &cluster[frozen].endpoint());
-    for client in [&one_shot, &in_order] {
-        client.set("/first-write", "").expect("before the fault");
-    }
-    let new = Client::starting_at_first(|| Config::new(&cluster.endpoints()), &cluster[frozen].endpoint());
-    cluster[frozen].stop_process();
-    thread::scope(|scope| {
-        scope.spawn(|| {
-            new.create("/created-first", "one").expect("a first write is not sent before the member has answered")
-        });
-        scope.spawn(|| {
-            let (set, took) =
-                timed(|| plain.set_with(Some(&Context::with_timeout_ms(3000)), "/set", "one", &Set::default()));
-            set.expect("another member takes it");
-            assert!(took < Duration::from_millis(1600), "the set took {took:?}");
-        });
-        scope.spawn(|| {
-            let created = one_shot.create_with(Some(&Context::with_timeout_ms(1500)), "/created", "one");
-            assert_is_given_up(&created.expect_err("the member does not answer"));
-        });
-        scope.spawn(|| {
-            let created = in_order.create_in_order("/frozen-queue", "one", None);
-            if in_order_begins_with_a_read() {
-                created.expect("another member takes it");
-            } else {
-                assert_is_given_up(&created.expect_err("the member does not answer"));
-            }
-        });
-    });
-    let running = (0..3).find(|number| *number != frozen).expect("a running member");
-    assert_eq!(Oracle::new(cluster[running].endpoint()).value_by_quorum("/set").as_deref(), Some("one"));
-    cluster[frozen].continue_process();
-    cluster.wait_healthy();
 }
 
 #[test]
@@ -156,7 +110,7 @@ fn when_all_members_are_down_the_error_lists_each_and_when_they_are_back_the_cli
 }
 
 #[test]
-fn without_a_majority_a_plain_get_answers_and_what_needs_the_majority_does_not() {
+fn without_a_majority_a_local_get_answers_and_what_needs_the_majority_does_not() {
     let guard = cluster();
     let cluster = guard.as_ref().expect("a cluster");
     let left = cluster.followers()[0];
@@ -169,20 +123,19 @@ fn without_a_majority_a_plain_get_answers_and_what_needs_the_majority_does_not()
     }
     let short = || Context::with_timeout_ms(1000);
     let only = Client::of(&cluster[left].endpoint());
-    assert_eq!(only.get("/majority").expect("from what the member has").value(), "one");
-    let get = only.get_with(Some(&short()), "/majority", &QUORUM).expect_err("no majority");
+    let local = Config::new(&cluster.endpoints()).quorum_reads(false).build();
+    assert_eq!(local.get("/majority").expect("from what the member has").value(), "one");
+    let get = only.get_with(Some(&short()), "/majority", &Get::default()).expect_err("no majority");
     assert_eq!((get.status, get.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED), "{get:?}");
     let set = only.set_with(Some(&short()), "/majority", "two", &Set::default()).expect_err("no majority");
-    assert_eq!((set.status, set.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{set:?}");
-    assert_eq!(client.get("/majority").expect("the member that is left").value(), "one");
+    assert_eq!((set.status, set.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED), "{set:?}");
     cluster.members().iter().filter(|member| member.pid().is_none()).for_each(|member| member.start_again());
     cluster.wait_healthy();
-    let value = client.get_with(None, "/majority", &QUORUM).expect("a majority again").value().to_owned();
-    assert!(["one", "two"].contains(&value.as_str()), "{value}");
+    assert_eq!(client.get("/majority").expect("a majority again").value(), "one");
 }
 
 #[test]
-fn a_quorum_get_at_any_member_sees_what_was_acknowledged_by_another() {
+fn a_get_at_any_member_sees_what_was_acknowledged_by_another() {
     let guard = cluster();
     let cluster = guard.as_ref().expect("a cluster");
     let clients: Vec<_> = cluster.endpoints().iter().map(|endpoint| Client::of(endpoint)).collect();
@@ -190,7 +143,7 @@ fn a_quorum_get_at_any_member_sees_what_was_acknowledged_by_another() {
         let value = number.to_string();
         clients[number % 3].set("/quorum", &value).expect("set");
         for client in &clients {
-            assert_eq!(client.get_with(None, "/quorum", &QUORUM).expect("got").value(), value);
+            assert_eq!(client.get("/quorum").expect("got").value(), value);
         }
     }
 }

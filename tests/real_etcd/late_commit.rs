@@ -4,8 +4,10 @@ use std::thread;
 use std::time::Instant;
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Failure, Set};
-use etcd_test_support::{EtcdCluster, Oracle};
+use etcd_test_harness::{Client, Config, Failure};
+use etcd_test_support::relay::Fault;
+use etcd_test_support::transport::skips_over_tls;
+use etcd_test_support::{EtcdCluster, Gate, Oracle, Relay, wait_until};
 
 use super::faults::cluster;
 use crate::without_v2::WRITES_WITHOUT_A_DECISION;
@@ -29,31 +31,36 @@ fn assert_undecided(failure: &Failure, endpoint: &str) {
 
 #[test]
 fn a_write_on_which_the_cluster_could_not_decide_is_reported_as_such_and_never_sent_again() {
-    if WRITES_WITHOUT_A_DECISION.skips() {
+    if WRITES_WITHOUT_A_DECISION.skips() || skips_over_tls("the relay finds a request by its text") {
         return;
     }
     let guard = cluster();
     let cluster = guard.as_ref().expect("a cluster");
     let (leader, followers) = (cluster.leader(), cluster.followers());
-    let endpoint = cluster[followers[0]].endpoint();
+    // Each write waits at its relay, after the read that precedes it, until the leader is frozen.
+    let relays = [(); 3].map(|()| Relay::to(cluster[followers[0]].endpoint()));
+    let is_frozen = Gate::new();
     // etcd gives up after five seconds and two election timeouts; each of two endpoints has more than that.
-    let endpoints: Vec<_> = followers.iter().map(|follower| cluster[*follower].endpoint()).collect();
-    let patient = || Config::new(&endpoints).request_timeout_ms(15_000);
-    let clients: &Vec<Client> = &(0..3).map(|_| Client::starting_at_first(patient, &endpoint)).collect();
+    let clients = &relays.each_ref().map(|relay| {
+        relay.break_next("/v2/keys/late", Fault::Hold(is_frozen.clone()));
+        let endpoints = [relay.endpoint(), cluster[followers[1]].endpoint()];
+        Client::starting_at_first(|| Config::new(&endpoints).request_timeout_ms(15_000), &endpoints[0])
+    });
     let received = || followers.iter().map(|follower| writes_received(cluster, *follower)).sum::<u64>();
     let before = received();
 
-    cluster[leader].stop_process();
     let started = Instant::now();
     let results = thread::scope(|scope| {
-        let once = Set { resend: Some(false), ..Set::default() };
-        let set = scope.spawn(move || clients[0].set_with(None, "/late", "old", &once));
+        let set = scope.spawn(|| clients[0].set("/late", "old"));
         let create = scope.spawn(|| clients[1].create("/late-created", "one"));
         let in_order = scope.spawn(|| clients[2].create_in_order("/late-queue", "one", None));
+        wait_until("the writes are under way", || relays.iter().all(Relay::has_struck));
+        cluster[leader].stop_process();
+        is_frozen.open();
         [set, create, in_order].map(|call| call.join().expect("the thread"))
     });
-    for result in results {
-        assert_undecided(&result.expect_err("the cluster could not decide"), &endpoint);
+    for (result, relay) in results.into_iter().zip(&relays) {
+        assert_undecided(&result.expect_err("the cluster could not decide"), &relay.endpoint());
     }
     assert!(started.elapsed().as_secs() >= 5, "etcd itself gave up, after {:?}", started.elapsed());
     assert_eq!(received() - before, 3, "each write reached the cluster once");

@@ -10,6 +10,7 @@ use etcd_test_harness::{Client, Failure, Set};
 use etcd_test_support::{EtcdCluster, Oracle, wait_until};
 
 use super::faults::{QUORUM, cluster};
+use crate::without_v2::is_v3;
 
 const WRITERS: usize = 3;
 const CREATORS: usize = 2;
@@ -207,9 +208,11 @@ fn no_acknowledged_write_is_lost_when_members_are_killed() {
 }
 
 #[test]
-fn no_set_and_no_get_fails_while_a_majority_lives() {
+fn while_a_majority_lives_no_get_fails_and_over_v2_only_a_set_in_flight() {
     for (number, written) in report().written.iter().enumerate() {
-        assert_eq!(written.failures, [], "writer {number} of {} sets", written.attempted);
+        let is_excused = |failure: &&Failure| !is_v3() && failure.outcome == ETCD_MAYBE_APPLIED;
+        let unexcused: Vec<_> = written.failures.iter().filter(|failure| !is_excused(failure)).collect();
+        assert!(unexcused.is_empty(), "writer {number} of {} sets: {unexcused:?}", written.attempted);
     }
     assert!(report().reads > ENOUGH);
     assert_eq!(report().failed_reads, [], "of {} reads", report().reads);

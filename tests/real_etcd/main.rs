@@ -17,6 +17,7 @@ mod reading;
 mod server_faults;
 mod setting;
 mod space;
+mod watch_starts;
 mod watching;
 mod without_v2;
 
@@ -24,6 +25,7 @@ mod without_v2;
 #[path = "."]
 mod slow {
     mod abandoned;
+    pub(crate) mod at_most_once;
     mod certificates;
     mod faults;
     mod grpc_proxy;

@@ -197,14 +197,13 @@ fn a_longer_key_fails_on_a_fresh_connection_with_the_reason_and_works_on_a_used_
     }
     let space = Space::new();
     let key = space.key(&format!("{}x", longest_name(&space)));
-    // One that does not know yet what it speaks asks for something shorter first.
-    Client::of(&server().endpoint()).set(&key, "one").expect("set on the connection of that question");
     let fresh = || Config::new(&[server().endpoint()]).protocol(ETCD_PROTOCOL_V2).build();
-    let failure = fresh().set(&key, "one").expect_err("etcd resets the connection");
+    fresh().set(&key, "one").expect("on the connection of the read before it");
+    // One that does not know yet what it speaks asks for something shorter first.
+    Client::of(&server().endpoint()).get(&key).expect("on the connection of that question");
+    let failure = fresh().get(&key).expect_err("etcd resets the connection");
     assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_IO]), "{failure:?}");
     assert!(failure.message.contains("4096 bytes"), "{}", failure.message);
-    let one_shot = fresh().create(&key, "one").expect_err("etcd resets the connection");
-    assert_eq!((one_shot.status, one_shot.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{one_shot:?}");
     space.client.set(&space.key("short"), "").expect("set");
     space.client.update(&key, "two").expect("on a connection that etcd knows");
     let listed = space.stored(space.dir()).children;

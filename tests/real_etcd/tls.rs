@@ -7,6 +7,8 @@ use etcd_test_harness::{Client, Config, Failure, Watch};
 use etcd_test_support::certificates::{LOCAL_NAMES, keys};
 use etcd_test_support::{Authority, EtcdCluster, EtcdServer, TlsFiles};
 
+use super::at_most_once::pause;
+
 fn trusting(endpoint: &str, files: &TlsFiles) -> Config {
     Config::new(&[]).endpoints(&[endpoint.into()]).ca_file(&files.ca_path())
 }
@@ -163,9 +165,9 @@ fn a_cluster_with_client_certificates_and_a_password_is_used_as_any_other() {
     client.set("/a", "one").expect("set");
     assert_eq!(cluster[1].oracle().value_by_quorum("/a").as_deref(), Some("one"));
     cluster[0].kill();
+    pause();
     client.set("/a", "two").expect("the others answer");
     assert_eq!(cluster[1].oracle().value_by_quorum("/a").as_deref(), Some("two"));
-    // The watch begins with its first `next`; the index says from where.
     let after_index = client.get("/a").expect("got").index;
     let watcher = client.watch("/watched", &Watch { after_index, ..Watch::default() }).expect("a watcher");
     for value in ["one", "two", "three"] {

@@ -18,18 +18,11 @@ fn next(watcher: &Watcher) -> Response {
     watcher.next_within(PATIENCE_MS).expect("an event")
 }
 
-/// Waits for the first event in a second thread, and goes on when the watch is registered at the server.
-///
-/// The server must have had no other watcher, because etcd keeps counting a watcher for a while after it has gone.
-fn after_registration<T>(server: &EtcdServer, watcher: &Watcher, body: impl FnOnce() -> T) -> (Response, T) {
-    let before = watchers_of(server);
-    thread::scope(|scope| {
-        let event = scope.spawn(|| next(watcher));
-        // Several times, since a client without v2 asks for one that it gives up at once.
-        wait_until("the watch is registered", || (0..3).all(|_| watchers_of(server) > before));
-        let result = body();
-        (event.join().expect("no panic"), result)
-    })
+/// Runs the writes, and then takes the first event.
+fn first_event_of<T>(watcher: &Watcher, writes: impl FnOnce() -> T) -> (Response, T) {
+    watcher.ready(None).expect("the watch has begun");
+    let result = writes();
+    (next(watcher), result)
 }
 
 /// The number of watchers that the server has right now.
@@ -97,7 +90,7 @@ fn a_watch_from_now_on_sees_what_comes_and_not_what_was() {
     let client = Client::of(&server.endpoint());
     client.set("/k", "old").expect("set");
     let watcher = client.watch_key("/k");
-    let (event, set) = after_registration(&server, &watcher, || client.set("/k", "new").expect("set"));
+    let (event, set) = first_event_of(&watcher, || client.set("/k", "new").expect("set"));
     assert_eq!((event.value(), event.action_number), ("new", ETCD_ACTION_SET));
     assert_eq!(event.index, set.index, "the index is the event's own, not that of the beginning");
 }
@@ -142,7 +135,7 @@ fn the_removal_of_the_watched_key_or_directory_itself_is_one_event() {
         let client = Client::of(&server.endpoint());
         let watcher = client.watch(key, &Watch { recursive, ..Watch::default() }).expect("a watcher");
         let child = if key == "/dir" { "/dir/child" } else { key };
-        let (first, index) = after_registration(&server, &watcher, || {
+        let (first, index) = first_event_of(&watcher, || {
             client.set(child, "1").expect("set");
             let delete = Delete { recursive: key == "/dir", ..Delete::default() };
             client.delete_with(None, key, &delete).expect("delete");
@@ -253,7 +246,7 @@ mod slow {
         let server = EtcdServer::start();
         let client = Client::of(&server.endpoint());
         let watcher = client.watch("/slow", &Watch { recursive: true, ..Watch::default() }).expect("a watcher");
-        let (first, _) = after_registration(&server, &watcher, || client.set("/slow/k", "first").expect("set"));
+        let (first, _) = first_event_of(&watcher, || client.set("/slow/k", "first").expect("set"));
         // More than the queue here and the buffers between can hold, and then more than the history there.
         let value = "x".repeat(64 << 10);
         for number in 0..480 {
@@ -294,7 +287,7 @@ mod slow {
             let key = format!("/dropped-{idle_timeout_ms}");
             let options = Watch { recursive: true, idle_timeout_ms, ..Watch::default() };
             let watcher = client.watch(&key, &options).expect("a watcher");
-            after_registration(&server, &watcher, || client.set(&format!("{key}/k"), "first").expect("set"));
+            first_event_of(&watcher, || client.set(&format!("{key}/k"), "first").expect("set"));
             // More than the queue here and the buffers between can hold, and less than the history there.
             let value = "x".repeat(64 << 10);
             let written =
@@ -346,7 +339,7 @@ mod slow {
         let server = EtcdServer::start();
         let client = Client::of(&server.endpoint());
         let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 1000, ..Watch::default() }).expect("a watcher");
-        let (first, _) = after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
+        let (first, _) = first_event_of(&watcher, || client.set("/quiet", "first").expect("set"));
         assert_eq!(first.value(), "first");
         let mut positions = Vec::new();
         for round in 0..6 {
@@ -371,7 +364,7 @@ mod slow {
         let server = EtcdServer::start();
         let client = Client::of(&server.endpoint());
         let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
-        after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
+        first_event_of(&watcher, || client.set("/quiet", "first").expect("set"));
         // Three watchers: the watch, its subscription to the store's index, and its check. Slow writes make a check due.
         wait_until("the watch checks the history", || {
             client.set("/noise", "x").expect("set");
@@ -391,7 +384,7 @@ mod slow {
         let server = EtcdServer::start();
         let client = Client::of(&server.endpoint());
         let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
-        let (first, _) = after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
+        let (first, _) = first_event_of(&watcher, || client.set("/quiet", "first").expect("set"));
         assert_eq!(first.value(), "first");
         // The pauses between two looks at the member must have become long: it is time itself that matters.
         thread::sleep(Duration::from_millis(8500));

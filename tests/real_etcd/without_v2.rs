@@ -25,8 +25,7 @@ pub(crate) const REQUEST_LINES: Reason = Reason("a key is no part of a URL, whos
 pub(crate) const LARGE_VALUES: Reason = Reason("a request may have 1.5 MiB, not 10 MiB");
 pub(crate) const TEXT_ALONE: Reason = Reason("v3 keeps the bytes of a value that is no text, and v2 replaces them");
 pub(crate) const NO_V2_ANYWHERE: Reason = Reason("no other server has it either");
-pub(crate) const WRITES_WITHOUT_A_DECISION: Reason =
-    Reason("members do not count them, and an in-order create begins with a read; tests/scripted shows the same");
+pub(crate) const WRITES_WITHOUT_A_DECISION: Reason = Reason("members do not count them; tests/scripted shows the same");
 pub(crate) const ONE_CONNECTION_PER_WATCH: Reason =
     Reason("all watches share a stream of HTTP/2, whose member is asked over that very connection");
 pub(crate) const GUESTS: Reason = Reason("who is nobody may do nothing, where v2 has the role guest");
@@ -74,11 +73,6 @@ pub(crate) fn let_it_find_out(client: &Client) {
     if is_v3() {
         client.get("/").expect("a healthy cluster");
     }
-}
-
-/// On v3 the client names an in-order key itself, by what it reads; until then nothing is lost with a member.
-pub(crate) fn in_order_begins_with_a_read() -> bool {
-    is_v3()
 }
 
 /// On v2, an anonymous client may do everything until that is revoked.

@@ -14,7 +14,8 @@ use etcd_test_support::{Cut, Place, wait_until};
 
 use crate::member::Does::{Answers, HangsUpAt, ResetsAt};
 use crate::member::{Asked, Protocol};
-use crate::operations::Effect::{self, OneShot, PlainSet, Read};
+use crate::operations::Effect::{self, OneShot, Read, ResentSet};
+use crate::operations::{resent, write_once};
 
 /// A call of one request.
 #[derive(Clone, Copy)]
@@ -28,8 +29,12 @@ struct Call {
 const CALLS: [Call; 4] = [
     Call { name: "get", effect: Read, run: |client| client.get("/k").map(drop) },
     // Over v3, a set of up to 1 KiB nests a transaction, and so would first ask for the version.
-    Call { name: "set", effect: PlainSet, run: |client| client.set("/k", &"v".repeat(1025)).map(drop) },
-    Call { name: "create", effect: OneShot, run: |client| client.create("/k", "v").map(drop) },
+    Call {
+        name: "set",
+        effect: ResentSet,
+        run: |client| client.set_with(None, "/k", &"v".repeat(1025), &resent()).map(drop),
+    },
+    Call { name: "write", effect: OneShot, run: |client| write_once(client, "v") },
     Call { name: "add a member", effect: OneShot, run: |client| client.members_add(None, "http://a:1").map(drop) },
 ];
 
@@ -69,6 +74,11 @@ impl fmt::Display for Case {
     }
 }
 
+/// A first quorum get would follow the question for the cluster's id, so it would never meet a fresh connection.
+fn reading_locally(config: Config) -> Config {
+    config.quorum_reads(false)
+}
+
 impl Case {
     /// Runs the call and gives it to be judged with the number of whole requests that came to the broken endpoint and to
     /// the other one.
@@ -94,8 +104,8 @@ impl Case {
         });
         let other = self.protocol.member(Answers);
         let client = match self.has_other {
-            true => self.protocol.client_of([&broken, &other]),
-            false => self.protocol.client_of([&broken]),
+            true => self.protocol.client_with(&[broken.endpoint(), other.endpoint()], reading_locally),
+            false => self.protocol.client_with(&[broken.endpoint()], reading_locally),
         };
         if self.has_other && self.protocol == Protocol::V3 {
             // Before its first write a client compares its endpoints, which must not use up the break.
@@ -116,9 +126,9 @@ impl Case {
         let effect = self.call.effect;
         let says = |status, outcome| told == Err((status, vec![ETCD_ERR_IO], outcome));
         let is_honest = match (effect, self.has_other) {
-            (Read | PlainSet, true) => told == Ok(&()) && at_other == 1,
+            (Read | ResentSet, true) => told == Ok(&()) && at_other == 1,
             (Read, false) => says(ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED),
-            (PlainSet, false) => says(ETCD_ERR_CLUSTER, ETCD_MAYBE_APPLIED),
+            (ResentSet, false) => says(ETCD_ERR_CLUSTER, ETCD_MAYBE_APPLIED),
             (OneShot, _) => says(ETCD_ERR_IO, ETCD_MAYBE_APPLIED) && at_other == 0,
         };
         // A connection that ends before any read of the request may also have ended before any write; then every call
@@ -131,7 +141,7 @@ impl Case {
                     // A reset may come so early that the client had no connection at all.
                     let is_nobody = list == [ETCD_ERR_IO] || list == [ETCD_ERR_CONNECT];
                     // The copy on the kept connection may have arrived before the second one met that.
-                    let may_have_arrived = effect == PlainSet && self.is_reused && outcome == ETCD_MAYBE_APPLIED;
+                    let may_have_arrived = effect == ResentSet && self.is_reused && outcome == ETCD_MAYBE_APPLIED;
                     status == ETCD_ERR_CLUSTER && (outcome == ETCD_NOT_APPLIED || may_have_arrived) && is_nobody
                 }),
             };
@@ -145,8 +155,8 @@ impl Case {
             // What may be sent again may have gone out once more where a kept connection had ended without a word.
             _ if effect != OneShot && self.is_reused => at_broken <= 2,
             // Over v2, the connection of a first write has carried the question for the cluster's id, so it is a kept one.
-            Where::Answer(_) if effect == PlainSet && follows_query => (1..=2).contains(&at_broken),
-            Where::Request(count) if count == self.whole && effect == PlainSet && follows_query => at_broken <= 2,
+            Where::Answer(_) if effect == ResentSet && follows_query => (1..=2).contains(&at_broken),
+            Where::Request(count) if count == self.whole && effect == ResentSet && follows_query => at_broken <= 2,
             Where::Answer(_) => at_broken == 1,
             Where::Request(count) if count + self.protocol.unsteady_bytes() < self.whole => at_broken == 0,
             Where::Request(_) => at_broken <= 1,
@@ -170,7 +180,7 @@ impl Protocol {
 /// The lengths of the request and of its answer when nothing breaks.
 fn lengths(protocol: Protocol, call: Call, is_reused: bool) -> (usize, usize) {
     let member = protocol.member(Answers);
-    let client = protocol.client_of([&member]);
+    let client = protocol.client_with(&[member.endpoint()], reading_locally);
     if is_reused {
         client.get("/warm").expect("an answer");
     }
@@ -215,7 +225,7 @@ fn a_request_that_breaks_while_it_is_written_may_have_been_applied_and_goes_nowh
         // A busy machine needs seconds to encode it.
         let patient = |config: Config| config.request_timeout_ms(60_000);
         let client = protocol.client_with(&[broken.endpoint(), other.endpoint()], patient);
-        let failure = client.create("/k", &large).expect_err("cut off");
+        let failure = write_once(&client, &large).expect_err("cut off");
         let told = (failure.status, failure.outcome, other.calls());
         assert_eq!(told, (ETCD_ERR_IO, ETCD_MAYBE_APPLIED, 0), "{after} bytes, {by_reset}: {failure:?}");
     }

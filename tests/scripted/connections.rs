@@ -11,7 +11,7 @@ use etcd_test_support::{Place, RawServer, Reply, ScriptedServer};
 
 use crate::member::Does::*;
 use crate::member::Protocol;
-use crate::operations::{OPERATIONS, success};
+use crate::operations::{OPERATIONS, resent, success};
 use crate::tls_connections;
 
 #[on_both_protocols]
@@ -234,7 +234,7 @@ fn a_refusal_is_heard_though_the_rest_of_the_request_meets_a_reset() {
     let value = "x".repeat(1 << 20);
     for client in [Client::of(&plain.http()), tls_connections::client(&authority, &encrypted)] {
         for round in 0..8 {
-            let failure = client.create("/foo", &value).expect_err("refused");
+            let failure = client.set_with(None, "/foo", &value, &resent()).expect_err("refused");
             assert_eq!((failure.http_status, failure.outcome), (413, ETCD_NOT_APPLIED), "round {round}: {failure:?}");
         }
     }

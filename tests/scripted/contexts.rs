@@ -169,8 +169,9 @@ fn a_hung_endpoint_costs_its_fair_share_of_the_deadline() {
         {
             scope.spawn(move || {
                 let good = V2.member(Answers);
-                let client =
-                    V2.client_with(&[hung.clone(), good.endpoint()], |config| config.protocol(ETCD_PROTOCOL_V2));
+                let client = V2.client_with(&[hung.clone(), good.endpoint()], |config| {
+                    config.protocol(ETCD_PROTOCOL_V2).quorum_reads(false)
+                });
                 let context = Context::with_timeout_ms(3000);
                 let started = Instant::now();
                 client.get_with(Some(&context), "/k", &Get::default()).expect("the second endpoint answers");

@@ -19,13 +19,13 @@ fn member(protocol: Protocol, is_cut_off: &Gate) -> Member {
 }
 
 fn careful(config: Config) -> Config {
-    config.refuse_isolated(true)
+    config.quorum_reads(false).refuse_isolated(true)
 }
 
 #[on_both_protocols]
-fn gets_that_do_not_say_otherwise_read_through_the_quorum_where_the_client_says_so(protocol: Protocol) {
+fn gets_read_through_the_quorum_unless_they_or_their_client_say_otherwise(protocol: Protocol) {
     let member = protocol.member(Answers);
-    let client = protocol.client_with(&[member.endpoint()], |config| config.quorum_reads(true));
+    let client = protocol.client_of([&member]);
     client.get("/k").expect("an answer");
     // SAFETY: everything lives for the calls.
     unsafe {
@@ -39,7 +39,7 @@ fn gets_that_do_not_say_otherwise_read_through_the_quorum_where_the_client_says_
         }
         etcd_get_options_free(options);
     }
-    protocol.client_of([&member]).get("/k").expect("an answer");
+    protocol.client_with(&[member.endpoint()], |config| config.quorum_reads(false)).get("/k").expect("an answer");
     assert_eq!(member.asked(), [Asked::QuorumRead, Asked::Read, Asked::QuorumRead, Asked::Read]);
 }
 
@@ -127,7 +127,7 @@ fn without_the_setting_a_member_that_is_cut_off_answers_with_what_it_has_as_in_g
     let is_cut_off = Gate::new();
     is_cut_off.open();
     let member = member(protocol, &is_cut_off);
-    let client = protocol.client_of([&member]);
+    let client = protocol.client_with(&[member.endpoint()], |config| config.quorum_reads(false));
     let quorum = Get { quorum: true, ..Get::default() };
     assert_eq!(client.get_with(None, "/k", &quorum).expect_err("no quorum").statuses(), [ETCD_ERR_HTTP_STATUS]);
     assert_eq!(client.get("/k").expect("from what it has").value(), "/k");
@@ -138,5 +138,5 @@ fn a_client_that_meets_no_trouble_asks_for_nothing(protocol: Protocol) {
     let member = protocol.member(Answers);
     let client = protocol.client_of([&member]);
     (0..20).for_each(|_| drop(client.get("/k").expect("an answer")));
-    assert_eq!(member.asked(), [Asked::Read; 20]);
+    assert_eq!(member.asked(), [Asked::QuorumRead; 20]);
 }

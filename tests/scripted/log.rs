@@ -13,6 +13,7 @@ use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};
 
 use crate::member::Does::*;
 use crate::member::Protocol;
+use crate::operations::resent;
 use crate::wire::accepted;
 
 /// The words that a shell makes of a line, when `curl` is a command that tells its arguments.
@@ -22,6 +23,11 @@ fn words(line: &str) -> Vec<String> {
     assert!(output.status.success() && output.stderr.is_empty(), "{line}: {output:?}");
     let text = String::from_utf8(output.stdout).expect("UTF-8");
     text.split_terminator('\0').map(str::to_owned).collect()
+}
+
+/// Whether a write needs one depends on the time since the last answer.
+fn without_reads_before_writes(lines: &[String]) -> impl Iterator<Item = &String> {
+    lines.iter().filter(|line| !line.contains("_etcd_client_is_this_member_alive"))
 }
 
 #[test]
@@ -38,13 +44,13 @@ fn debug_tells_every_attempt_as_a_curl_command() {
     let lines = journal.texts(ETCD_LOG_DEBUG);
     let form = "Content-Type: application/x-www-form-urlencoded";
     let expected = [
-        ["-X", "GET", &at("/it%27s%20$HOME?quorum=false&recursive=false&sorted=false")].join("\n"),
+        ["-X", "GET", &at("/it%27s%20$HOME?quorum=true&recursive=false&sorted=false")].join("\n"),
         ["-X", "PUT", &at("/a"), "-H", form, "--data-binary", "value=b%27c%22d+%60e%60+%24f+%5C+%40g%0A"].join("\n"),
         ["-X", "PUT", &at("/d?dir=true"), "-H", form].join("\n"),
         ["-X", "POST", &at("/q"), "-H", form, "--data-binary", "ttl=5&value=x"].join("\n"),
         ["-X", "DELETE", &at("/a"), "-H", form].join("\n"),
     ];
-    let found: Vec<_> = lines.iter().map(|line| words(line).join("\n")).collect();
+    let found: Vec<_> = without_reads_before_writes(&lines).map(|line| words(line).join("\n")).collect();
     assert_eq!(found, expected);
     assert!(lines.iter().all(|line| line.starts_with("curl -X ")), "{lines:?}");
 }
@@ -60,7 +66,7 @@ fn a_logged_command_can_be_pasted_and_sends_the_same_request() {
     if etcd_test_support::skips_without_program("curl") {
         return;
     }
-    for (line, sent) in journal.texts(ETCD_LOG_DEBUG).iter().zip(server.requests()) {
+    for (line, sent) in without_reads_before_writes(&journal.texts(ETCD_LOG_DEBUG)).zip(server.requests()) {
         let before = server.requests().len();
         let pasted = format!("{} --silent --noproxy '*'", line);
         Command::new("sh").arg("-c").arg(&pasted).output().expect("a shell");
@@ -77,7 +83,7 @@ fn debug_tells_redirects_and_other_endpoints_too() {
     let journal = Journal::new();
     let config = || journal.on(Config::new(&[first.endpoint(), second.endpoint()]), ETCD_LOG_DEBUG);
     let client = Client::starting_at_first(config, &first.endpoint());
-    client.set("/a", "b").expect("answered");
+    client.set_with(None, "/a", "b", &resent()).expect("answered");
     let urls: Vec<_> = journal.texts(ETCD_LOG_DEBUG).iter().map(|line| words(line)[2].clone()).collect();
     let expected = [
         format!("{}/v2/keys/a", first.endpoint()),
@@ -94,7 +100,7 @@ fn debug_tells_every_request_of_v3_without_what_it_says() {
     let journal = Journal::new();
     let client = journal.on(Protocol::V3.config(&[member.endpoint()]), ETCD_LOG_DEBUG).build();
     client.get("/name").expect("answered");
-    client.set("/name", "value").expect("answered");
+    client.set_with(None, "/name", "value", &resent()).expect("answered");
     let lines = journal.texts(ETCD_LOG_DEBUG);
     let asked = ["KV/Range", "KV/Txn"].map(|method| format!("gRPC {}/etcdserverpb.{method} with ", member.endpoint()));
     assert!(lines.len() == 2 && lines.iter().zip(&asked).all(|(line, asked)| line.starts_with(asked)), "{lines:?}");
@@ -123,7 +129,7 @@ fn an_endpoint_gets_one_line_when_it_fails_and_one_when_it_is_back(protocol: Pro
     let member = protocol.member_in_turn([FailsInTwoLines, FailsInTwoLines, FailsInTwoLines, Answers]);
     let journal = Journal::new();
     let client = journal.on(protocol.config(&[member.endpoint()]), ETCD_LOG_INFO).build();
-    let failures = (0..10).take_while(|_| client.create("/a", "x").is_err()).count();
+    let failures = (0..10).take_while(|_| client.get("/a").is_err()).count();
     let [(ETCD_LOG_WARN, failed), (ETCD_LOG_INFO, back)] = &journal.lines()[..] else {
         panic!("{:?}", journal.lines())
     };

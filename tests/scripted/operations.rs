@@ -1,5 +1,6 @@
 //! Every keys call, so that a promise can be checked for each.
 
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::{Client, Context, Delete, Failure, Get, Response, Set};
 use etcd_test_support::Reply;
 
@@ -12,7 +13,8 @@ pub(crate) struct Operation {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Effect {
     Read,
-    PlainSet,
+    /// `at_most_once.rs` has the plain set with default settings, whose fate depends on the protocol.
+    ResentSet,
     OneShot,
 }
 
@@ -41,6 +43,19 @@ impl Operation {
     }
 }
 
+/// The options of a set that may be applied twice.
+pub(crate) fn resent() -> Set<'static> {
+    Set { resend: Some(true), ..Set::default() }
+}
+
+/// A write that must not be sent twice, for tests of the transport. Over v3 no read precedes it.
+pub(crate) fn write_once(client: &Client, value: &str) -> Result<(), Failure> {
+    match client.protocol() {
+        ETCD_PROTOCOL_V3 => client.kv().put("/k", value).map(drop),
+        _ => client.create("/k", value).map(drop),
+    }
+}
+
 /// Those that the harness gives a context.
 pub(crate) fn with_context() -> impl Iterator<Item = &'static Operation> {
     OPERATIONS.iter().filter(|operation| operation.name != "create in order")
@@ -53,11 +68,11 @@ pub(crate) const OPERATIONS: &[Operation] = &[
         effect: Effect::Read,
         run: |c, x| c.get_with(x, "/k", &Get { quorum: true, ..Get::default() }),
     },
-    Operation { name: "set", effect: Effect::PlainSet, run: |c, x| c.set_with(x, "/k", "v", &Set::default()) },
+    Operation { name: "set", effect: Effect::ResentSet, run: |c, x| c.set_with(x, "/k", "v", &resent()) },
     Operation {
         name: "set with TTL",
-        effect: Effect::PlainSet,
-        run: |c, x| c.set_with(x, "/k", "v", &Set { ttl_ms: Some(5000), ..Set::default() }),
+        effect: Effect::ResentSet,
+        run: |c, x| c.set_with(x, "/k", "v", &Set { ttl_ms: Some(5000), ..resent() }),
     },
     Operation { name: "create", effect: Effect::OneShot, run: |c, x| c.create_with(x, "/k", "v") },
     Operation {

@@ -7,11 +7,12 @@ use std::thread;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Context};
 use etcd_test_on_both_protocols::on_both_protocols;
+use etcd_test_support::tls_server::answer_read_before_write;
 use etcd_test_support::{RawServer, Reply, ScriptedServer, refused_endpoint};
 
 use crate::member::Does::*;
 use crate::member::Protocol;
-use crate::operations::{OPERATIONS, success};
+use crate::operations::{OPERATIONS, resent, success, write_once};
 
 #[on_both_protocols]
 fn nothing_sent_is_not_applied(protocol: Protocol) {
@@ -36,7 +37,7 @@ fn what_etcd_refused_is_not_applied(protocol: Protocol) {
 #[on_both_protocols]
 fn a_later_refusal_does_not_talk_an_earlier_attempt_away(protocol: Protocol) {
     let (broken, refusing) = (protocol.member(HangsUp), protocol.member(Refuses));
-    let failure = protocol.client_of([&broken, &refusing]).set("/k", "v").expect_err("refused");
+    let failure = protocol.client_of([&broken, &refusing]).set_with(None, "/k", "v", &resent()).expect_err("refused");
     let told = (failure.status, failure.api_code, failure.outcome);
     assert_eq!(told, (ETCD_ERR_API, ETCD_API_UNAUTHORIZED, ETCD_MAYBE_APPLIED), "{failure:?}");
     assert_eq!(failure.statuses(), [ETCD_ERR_IO]);
@@ -49,7 +50,7 @@ fn the_answer_to_a_second_copy_does_not_talk_the_first_away(protocol: Protocol) 
     let member = protocol.member_in_turn([Answers, HangsUp, Refuses]);
     let client = protocol.client_of([&member]);
     client.get("/warm").expect("a warm connection");
-    let failure = client.set("/k", "v").expect_err("the second copy fails");
+    let failure = client.set_with(None, "/k", "v", &resent()).expect_err("the second copy fails");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API, ETCD_MAYBE_APPLIED), "{failure:?}");
     // Over v3, a set that is denied tries again with its file alone.
     assert_eq!(member.writes(), if protocol == Protocol::V3 { 3 } else { 2 }, "both copies were sent");
@@ -63,7 +64,7 @@ fn what_http_says_to_a_second_copy_does_not_talk_the_first_away_either() {
         let server = ScriptedServer::sequence_then(vec![success(), Reply::hang_up()], second);
         let client = Client::of(&server.endpoint());
         client.get("/warm").expect("a warm connection");
-        let failure = client.set("/k", "v").expect_err("the second copy fails");
+        let failure = client.set_with(None, "/k", "v", &resent()).expect_err("the second copy fails");
         assert_eq!((failure.status, failure.outcome), (status, ETCD_MAYBE_APPLIED), "{failure:?}");
         assert!(server.requests().len() >= 3, "both copies were sent");
     }
@@ -73,7 +74,7 @@ fn what_http_says_to_a_second_copy_does_not_talk_the_first_away_either() {
 fn a_set_that_failed_everywhere_may_have_been_applied_where_it_was_sent(protocol: Protocol) {
     let (refused, broken) = (refused_endpoint(), protocol.member(HangsUp));
     let client = protocol.client(&[refused.endpoint(), broken.endpoint()]);
-    let failure = client.set("/k", "v").expect_err("nobody answers");
+    let failure = client.set_with(None, "/k", "v", &resent()).expect_err("nobody answers");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_MAYBE_APPLIED));
     let told: Vec<_> = failure.list.iter().map(|entry| (entry.endpoint.clone(), entry.outcome)).collect();
     let expected = [(Some(refused.endpoint()), ETCD_NOT_APPLIED), (Some(broken.endpoint()), ETCD_MAYBE_APPLIED)];
@@ -88,7 +89,7 @@ fn a_second_try_that_sent_nothing_does_not_talk_the_first_away(protocol: Protoco
     let client = protocol.client_of([&member]);
     client.get("/k").expect("an answer");
     let failure = thread::scope(|scope| {
-        let setting = scope.spawn(|| client.set("/k", "v").expect_err("the server is gone"));
+        let setting = scope.spawn(|| client.set_with(None, "/k", "v", &resent()).expect_err("the server is gone"));
         member.wait_for_calls(2);
         // It listens no more when its connections end.
         drop(member);
@@ -140,12 +141,15 @@ fn a_write_whose_answer_only_has_a_bad_header_was_applied() {
 #[on_both_protocols]
 fn a_request_that_went_out_in_part_may_have_been_applied(protocol: Protocol) {
     let held = Mutex::new(Vec::new());
-    let deaf = RawServer::start(move |_, mut stream| {
+    let deaf = RawServer::start(move |number, mut stream| {
         stream.write_all(protocol.greeting()).expect("a greeting");
+        if protocol == Protocol::V2 && number == 0 {
+            answer_read_before_write(&mut stream);
+        }
         held.lock().expect("the connections").push(stream);
     });
     let client = protocol.client_with(&[deaf.http()], |config| config.header_timeout_ms(300));
-    let failure = client.create("/k", &"x".repeat(4_000_000)).expect_err("never read");
+    let failure = write_once(&client, &"x".repeat(4_000_000)).expect_err("never read");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
 }
 

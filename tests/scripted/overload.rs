@@ -167,11 +167,11 @@ fn chunks_with_endless_extensions_or_trailers_are_no_answer() {
 #[on_both_protocols]
 fn a_body_that_trickles_ends_with_the_deadline(protocol: Protocol) {
     let member = protocol.member(Drips(1, Duration::from_millis(1)));
-    let client = protocol.client_of([&member]);
+    let client = || protocol.client_of([&member]);
     let within = |ms| Context::with_timeout_ms(ms);
     let started = Instant::now();
-    let read = client.get_with(Some(&within(300)), "/k", &Get::default()).expect_err("late");
-    let write = client.create_with(Some(&within(300)), "/k", "v").expect_err("late");
+    let read = client().get_with(Some(&within(300)), "/k", &Get::default()).expect_err("late");
+    let write = client().create_with(Some(&within(300)), "/k", "v").expect_err("late");
     assert!(started.elapsed() < Duration::from_secs(5), "{:?}", started.elapsed());
     assert_eq!((read.status, read.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED));
     assert_eq!((write.status, write.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
@@ -268,7 +268,8 @@ fn asynchronous_writes_that_wait_leave_places_to_reads(protocol: Protocol) {
         Asked::Write => WaitsAt(Place::Start, held.clone()),
         _ => Answers,
     });
-    let client = protocol.client_with(&[member.endpoint()], |config| config.request_timeout_ms(60_000));
+    let client =
+        protocol.client_with(&[member.endpoint()], |config| config.request_timeout_ms(60_000).quorum_reads(false));
     client.get("/k").expect("an answer");
     let writes: Vec<_> = (0..200).map(|_| client.create_async("/k", "v")).collect();
     wait_until("the writes have their places", || member.writes() >= 56);

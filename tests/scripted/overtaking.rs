@@ -42,13 +42,13 @@ fn what_may_be_resent_gets_one_more_try_after_header_timeouts(protocol: Protocol
     let leader = refused_endpoint();
     let client_of = |members: &[Member; 2]| {
         let endpoints = [leader.endpoint(), members[0].endpoint(), members[1].endpoint()];
-        protocol.client_with(&endpoints, |config| config.header_timeout_ms(500))
+        protocol.client_with(&endpoints, |config| config.header_timeout_ms(500).resend_sets(true))
     };
     let followers = [(); 2].map(|()| protocol.member_in_turn([IsSilent, Answers]));
     assert!(set(&client_of(&followers), 20_000, None).expect("the election is over").was_resent);
 
     let followers = [(); 2].map(|()| protocol.member_in_turn([IsSilent, Answers]));
-    let failure = set(&client_of(&followers), 20_000, Some(false)).expect_err("it must not be resent");
+    let failure = client_of(&followers).create("/k", "v").expect_err("it must not be resent");
     assert_eq!((failure.outcome, followers.each_ref().map(Member::writes)), (ETCD_MAYBE_APPLIED, [1, 0]));
 
     let without_quorum = [(); 2].map(|()| protocol.member_in_turn([IsSilent]));
@@ -200,17 +200,17 @@ fn whoever_was_overtaken_is_listed_once_by_its_endpoint() {
 #[on_both_protocols]
 fn a_set_that_went_to_two_endpoints_says_so(protocol: Protocol) {
     let (slow, good) = (protocol.member(IsSilent), protocol.member(Answers));
-    let client = protocol.client_of([&slow, &good]);
+    let client = protocol.client_with(&[slow.endpoint(), good.endpoint()], |config| config.resend_sets(true));
     assert!(set(&client, 1500, None).expect("the second answers").was_resent);
     assert!(!set(&client, 1500, None).expect("only the second is asked").was_resent);
 }
 
-#[on_both_protocols]
-fn a_set_that_must_not_be_sent_again_is_not_and_says_that_it_may_have_happened(protocol: Protocol) {
-    let never = |config: Config| config.resend_sets(false);
-    for (configure, resend) in [(never as fn(Config) -> Config, None), (|config| config, Some(false))] {
-        let (slow, good) = (protocol.member(IsSilent), protocol.member(Answers));
-        let client = protocol.client_with(&[slow.endpoint(), good.endpoint()], configure);
+// Over v3 it is guarded instead: see `at_most_once.rs`.
+#[test]
+fn a_set_that_must_not_be_sent_again_is_not_and_says_that_it_may_have_happened() {
+    for (resends_sets, resend) in [(false, None), (true, Some(false))] {
+        let (slow, good) = (V2.member(IsSilent), V2.member(Answers));
+        let client = V2.client_with(&[slow.endpoint(), good.endpoint()], |config| config.resend_sets(resends_sets));
         let failure = set(&client, 4000, resend).expect_err("the first is silent");
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
         assert_eq!((slow.writes(), good.writes()), (1, 0));
@@ -221,7 +221,7 @@ fn a_set_that_must_not_be_sent_again_is_not_and_says_that_it_may_have_happened(p
 #[on_both_protocols]
 fn one_set_can_be_sent_again_where_the_others_must_not(protocol: Protocol) {
     let (slow, good) = (protocol.member(IsSilent), protocol.member(Answers));
-    let client = protocol.client_with(&[slow.endpoint(), good.endpoint()], |config| config.resend_sets(false));
+    let client = protocol.client_of([&slow, &good]);
     assert!(set(&client, 1500, Some(true)).expect("the second answers").was_resent);
 }
 
@@ -302,7 +302,7 @@ fn without_end() -> Context {
 fn a_write_that_must_not_be_sent_twice_waits_for_the_last_endpoint_until_the_deadline() {
     let (refused, frozen) = (refused_endpoint(), V2.member(IsSilent));
     let client = V2.client(&[refused.endpoint(), frozen.endpoint()]);
-    let failure = client.create_with(Some(&Context::with_timeout_ms(800)), "/k", "v").expect_err("frozen");
+    let failure = client.members_add(Some(&Context::with_timeout_ms(800)), "http://a:1").expect_err("frozen");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{failure:?}");
     assert_eq!(failure.statuses(), [ETCD_ERR_CONNECT, ETCD_ERR_TIMEOUT], "{failure:?}");
     assert_eq!(frozen.checks(), 0, "nobody asks whether it is alive");

@@ -78,17 +78,21 @@ fn a_client_that_began_on_v2_keeps_to_it() {
 
 /// The first member may have carried it out over v2, although it has not answered.
 #[test]
-fn only_the_plain_set_is_sent_over_both_and_says_so() {
+fn only_a_set_that_may_be_resent_is_sent_over_both_and_says_so() {
     let (grpc, http) = (answering(), ScriptedServer::always(Reply::hang_up()));
     let endpoints = [http.endpoint(), grpc.endpoint()];
     let client = || Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
-    let careful = Set { resend: Some(false), ..Set::default() };
-    for failure in [client().create("/k", "v"), client().set_with(None, "/k", "v", &careful)] {
+    for failure in [client().create("/k", "v"), client().set("/k", "v")] {
         let failure = failure.expect_err("nobody knows");
         assert_eq!((failure.outcome, writes(&grpc)), (ETCD_MAYBE_APPLIED, 0), "{failure:?}");
     }
     let client = client();
-    assert!(client.set("/k", "v").expect("carried out").was_resent);
+    assert!(
+        client
+            .set_with(None, "/k", "v", &Set { resend: Some(true), ..Set::default() })
+            .expect("carried out")
+            .was_resent
+    );
     assert_eq!((client.protocol(), writes(&grpc)), (ETCD_PROTOCOL_V3, 1));
 }
 

@@ -31,7 +31,7 @@ fn a_proxy_is_told_the_whole_url_and_the_host_of_the_endpoint() {
     let targets: Vec<_> =
         proxy.requests().iter().map(|request| format!("{} {}", request.method, request.target)).collect();
     let expected = [
-        format!("GET {ETCD}/v2/keys/foo?quorum=false&recursive=false&sorted=false"),
+        format!("GET {ETCD}/v2/keys/foo?quorum=true&recursive=false&sorted=false"),
         format!("PUT {ETCD}/v2/keys/foo?prevExist=false"),
         format!("DELETE {ETCD}/v2/keys/foo"),
     ];
@@ -123,7 +123,7 @@ fn a_proxy_that_fails_is_a_failing_endpoint() {
     let other = "http://other.invalid:2379";
     let config = || Config::new(&[ETCD.into(), other.into()]).proxy(Some(&proxy.endpoint()));
     let client = Client::starting_at_first(config, ETCD);
-    client.set("/foo", "bar").expect("the other endpoint answers");
+    client.get("/foo").expect("the other endpoint answers");
     let failure = through(&proxy).build().create("/foo", "bar").expect_err("502");
     assert_eq!((failure.status, failure.http_status, failure.outcome), (ETCD_ERR_HTTP_STATUS, 502, ETCD_MAYBE_APPLIED));
     assert_eq!(failure.endpoint.as_deref(), Some(ETCD));

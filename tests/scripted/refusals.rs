@@ -147,16 +147,13 @@ fn http_keys_api_get_set_delete_error_for_a_broken_connection() {
     for broken in [Reply::hang_up(), Reply::reset()] {
         let server = ScriptedServer::always(broken);
         let client = Client::of(&server.endpoint());
-        for (failure, outcome) in [
-            (client.get("/foo").expect_err("broken"), ETCD_NOT_APPLIED),
-            (client.set("/foo", "x").expect_err("broken"), ETCD_MAYBE_APPLIED),
-        ] {
-            assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_IO]));
-            assert_eq!((failure.outcome, failure.http_status), (outcome, 0));
+        let failure = client.get("/foo").expect_err("broken");
+        assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_IO]));
+        assert_eq!((failure.outcome, failure.http_status), (ETCD_NOT_APPLIED, 0));
+        for failure in [client.set("/foo", "x").expect_err("broken"), client.delete("/foo").expect_err("broken")] {
+            assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_IO, vec![ETCD_ERR_IO]));
+            assert_eq!((failure.outcome, failure.http_status), (ETCD_MAYBE_APPLIED, 0));
         }
-        let failure = client.delete("/foo").expect_err("broken");
-        assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_IO, vec![ETCD_ERR_IO]));
-        assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
     }
 }
 

@@ -10,11 +10,12 @@ use etcd_test_harness::{Client, Config};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::relay::Mode;
-use etcd_test_support::tls_server::{ANSWER, TlsStream, answer_all, read_request};
+use etcd_test_support::tls_server::{ANSWER, TlsStream, answer_all, answer_read_before_write, read_request};
 use etcd_test_support::{Authority, Place, RawServer, Relay};
 
 use crate::member::Does::{Answers, HangsUpAt};
 use crate::member::Protocol;
+use crate::operations::write_once;
 
 /// An authority, and a server with its certificate.
 pub(crate) fn server(behave: impl Fn(usize, TlsStream) + Send + Sync + 'static) -> (Authority, RawServer) {
@@ -110,7 +111,7 @@ fn an_end_without_close_notify_in_the_middle_of_an_answer_is_a_cut_answer(protoc
 #[test]
 fn a_body_up_to_the_end_of_the_connection_is_cut_without_close_notify() {
     let (authority, server) = server(move |_, mut stream| {
-        if read_request(&mut stream).is_some() {
+        if answer_read_before_write(&mut stream).is_some() && read_request(&mut stream).is_some() {
             let _ = write!(stream, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{{}}");
             let _ = stream.flush();
             let _ = stream.sock.shutdown(Shutdown::Both);
@@ -149,11 +150,14 @@ fn a_server_that_never_answers_the_handshake_costs_no_more_than_the_deadline(pro
 fn a_server_that_closes_while_a_large_write_goes_out_fails_the_call_and_no_more(protocol: Protocol) {
     let authority = Authority::new("tests");
     let config = protocol.over_tls(authority.server(&LOCAL_NAMES).server_config(None));
-    let closing = RawServer::tls(config, move |_, mut stream| {
+    let closing = RawServer::tls(config, move |number, mut stream| {
+        if protocol == Protocol::V2 && number == 0 {
+            answer_read_before_write(&mut stream);
+        }
         drop(stream.write_all(protocol.greeting()).and_then(|()| stream.read_exact(&mut [0; 1000])));
     });
     let client = protocol.trusting_raw(&authority, &closing).build();
-    let failure = client.create("/foo", &"x".repeat(2 << 20)).expect_err("closed");
+    let failure = write_once(&client, &"x".repeat(2 << 20)).expect_err("closed");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");
 }
 

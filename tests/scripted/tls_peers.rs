@@ -11,7 +11,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::certificates::LOCAL_NAMES;
-use etcd_test_support::tls_server::{ANSWER, read_request};
+use etcd_test_support::tls_server::{ANSWER, answer_read_before_write, read_request};
 use etcd_test_support::{Authority, PrivateDir, RawServer, TlsFiles};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
@@ -188,7 +188,7 @@ fn a_write_refused_for_its_certificate_goes_to_the_next_endpoint(protocol: Proto
 #[test]
 fn an_alert_after_session_tickets_says_nothing_about_the_request() {
     let (authority, server) = server(|_, mut stream| {
-        if read_request(&mut stream).is_some() {
+        if answer_read_before_write(&mut stream).is_some() && read_request(&mut stream).is_some() {
             // A record that no key fits: the client answers with an alert, and the call must not be sent again.
             let _ = stream.sock.write_all(&[23, 3, 3, 0, 32]);
             let _ = stream.sock.write_all(&[0; 32]);
@@ -307,7 +307,7 @@ fn the_curl_line_of_an_https_endpoint_can_be_pasted_and_shows_no_key() {
     journal.on(config, ETCD_LOG_DEBUG).build().get("/foo").expect("answered");
     let line = journal.lines().remove(0).1;
     let expected = format!(
-        "curl -X GET '{}/v2/keys/foo?quorum=false&recursive=false&sorted=false' --cacert '{}' --cert '{certificate}' --key '{key}'",
+        "curl -X GET '{}/v2/keys/foo?quorum=true&recursive=false&sorted=false' --cacert '{}' --cert '{certificate}' --key '{key}'",
         server.endpoint(),
         files.ca_path()
     );

@@ -61,7 +61,7 @@ fn a_write_that_met_a_full_store_may_be_there_and_keeps_its_lease() {
         let failure = write(&client).expect_err(name);
         let told = (failure.status, failure.outcome);
         assert_eq!(told, (ETCD_ERR_API, ETCD_MAYBE_APPLIED), "{name}: {failure:?}");
-        assert!(failure.message.contains("alarm disarm") && failure.message.contains("may be in the store"));
+        assert!(failure.message.contains("alarm disarm") && failure.message.contains("may have been applied"));
         // Leases are given back in the order of the calls: that of the second one comes after whatever the first one left.
         is_full.store(false, Relaxed);
         let failure = write(&client).expect_err(name);

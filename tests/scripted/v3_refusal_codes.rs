@@ -6,6 +6,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_support::{GrpcReply, ScriptedGrpc, refused_endpoint};
 
 use crate::member::Protocol::V3;
+use crate::member::v3;
 
 /// The texts of etcd's `rpctypes`, without their leading "etcdserver: ".
 const REFUSALS: [(i32, &str); 52] = [
@@ -153,7 +154,8 @@ fn a_missing_method_is_not_taken_for_a_missing_api() {
 fn a_write_whose_response_was_too_large_for_a_proxy_may_have_been_applied() {
     for verb in ["received", "trying to send"] {
         let text = format!("grpc: {verb} message larger than max (9000000 vs. 4194304)");
-        let server = ScriptedGrpc::always(GrpcReply::refusal(8, &text));
+        let refusal = GrpcReply::refusal(8, &text);
+        let server = ScriptedGrpc::by(move |call| if v3::is_write(call) { refusal.clone() } else { v3::answer(call) });
         let keys = V3.client(&[server.endpoint()]).create("/k", "v").expect_err("too large");
         for failure in [refused_put(8, &text), keys] {
             assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{failure:?}");

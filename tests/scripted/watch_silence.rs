@@ -166,7 +166,8 @@ fn a_gateway_that_does_not_wait_as_long_as_the_watch_is_asked_again_without_a_wo
     let watcher = watch(&Client::of(&server.endpoint()), &Watch { stream: false, ..after(30) });
     wait_until("the member was asked whether it is alive", || {
         watcher.next_within(20).expect_err("nothing has happened");
-        server.requests().iter().any(is_check)
+        // The first check only tells that the watch has begun.
+        server.requests().iter().filter(|request| is_check(request)).count() > 1
     });
     ends.open();
     assert_eq!(indexes(&watcher, 1), [31]);

@@ -28,10 +28,10 @@ fn a_watch_sends_what_go_sends_and_stream_where_one_request_is_to_bring_many_eve
 }
 
 #[test]
-fn a_watcher_makes_no_traffic_before_it_is_read() {
+fn a_watcher_with_an_index_makes_no_traffic_before_it_is_read() {
     let server = ScriptedServer::always(alive(30));
     let client = Client::of(&server.endpoint());
-    let watchers: Vec<_> = (0..10).map(|_| watch(&client, &Watch::default())).collect();
+    let watchers: Vec<_> = (0..10).map(|_| watch(&client, &after(30))).collect();
     assert_eq!(watchers[3].stop(0), ETCD_OK);
     drop(watchers);
     client.get("/other").expect_err("no such key");

@@ -57,7 +57,7 @@ fn v2_keys_url_helper_joins_endpoint_prefix_and_key() {
         let config = Config::new(&[endpoint.to_owned()]).keys_prefix(prefix);
         config.proxy(Some(&proxy.endpoint())).build().get(key).expect(url);
         let request = proxy.requests().remove(0);
-        assert_eq!(request.target, format!("{url}?quorum=false&recursive=false&sorted=false"));
+        assert_eq!(request.target, format!("{url}?quorum=true&recursive=false&sorted=false"));
         let host = endpoint.trim_start_matches("http://").split('/').next();
         assert_eq!(request.header("host"), host, "{endpoint}");
     }
@@ -122,16 +122,18 @@ fn a_key_that_is_not_utf_8_is_refused_and_nothing_is_sent() {
 #[test]
 fn get_action_always_sends_its_three_flags() {
     let cases = [
-        (Get::default(), "quorum=false&recursive=false&sorted=false"),
-        (Get { recursive: true, ..Get::default() }, "quorum=false&recursive=true&sorted=false"),
-        (Get { sort: true, ..Get::default() }, "quorum=false&recursive=false&sorted=true"),
-        (Get { recursive: true, sort: true, ..Get::default() }, "quorum=false&recursive=true&sorted=true"),
-        (Get { quorum: true, ..Get::default() }, "quorum=true&recursive=false&sorted=false"),
+        (Get::default(), "quorum=true&recursive=false&sorted=false"),
+        (Get { recursive: true, ..Get::default() }, "quorum=true&recursive=true&sorted=false"),
+        (Get { sort: true, ..Get::default() }, "quorum=true&recursive=false&sorted=true"),
+        (Get { recursive: true, sort: true, ..Get::default() }, "quorum=true&recursive=true&sorted=true"),
     ];
     for (options, query) in cases {
         let request = sent(|client| client.get_with(None, "/foo/bar", &options));
         assert_eq!(form(&request), ("GET", format!("/v2/keys/foo/bar?{query}").as_str(), None, ""));
     }
+    let server = ScriptedServer::always(accepted());
+    Config::new(&[server.endpoint()]).quorum_reads(false).build().get("/foo").expect("answered");
+    assert_eq!(server.requests()[0].query(), "quorum=false&recursive=false&sorted=false");
 }
 
 #[test]
@@ -252,7 +254,7 @@ fn delete_action_has_everything_in_its_query() {
 fn the_query_of_an_endpoint_goes_with_every_request() {
     let path = "/pfx/?x=1&recursive=true";
     let get = sent_to(path, "/v2/keys", |client| client.get("/a"));
-    assert_eq!(get.target, "/pfx/v2/keys/a?quorum=false&recursive=false&sorted=false&x=1");
+    assert_eq!(get.target, "/pfx/v2/keys/a?quorum=true&recursive=false&sorted=false&x=1");
     let set = sent_to(path, "/v2/keys", |client| client.set("/a", "v"));
     assert_eq!(form(&set), ("PUT", "/pfx/v2/keys/a?recursive=true&x=1", Some(FORM), "value=v"));
     let post = sent_to("/?x=1", "/v2/keys", |client| client.create_in_order("/a", "v", None));

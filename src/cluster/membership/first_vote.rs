@@ -56,18 +56,23 @@ impl Caller {
         Ok(())
     }
 
-    /// Lets the endpoints vote while the write's own connection is checked, so that it takes one round trip more.
-    pub(super) async fn vote_beside_http_query(&self, request: NextRequest<'_>, target: &Target) -> Result<()> {
+    /// Lets the endpoints vote while the request's own connection is checked, so that it takes one round trip more.
+    pub(super) async fn vote_beside_http_query(
+        &self,
+        request: NextRequest<'_>,
+        target: &Target,
+        stage: Stage,
+    ) -> Result<()> {
         let cluster = &self.cluster;
-        cluster.begin_first_vote(target, Stage::Bound, request.asking);
+        cluster.begin_first_vote(target, stage, request.asking);
         let response = self.ask_own_server(request, target, patience_for_id(request)).await?;
         if cluster.protocol.get() == Protocol::Auto && response.as_ref().is_some_and(suggests_no_v2) {
-            // The server will probably refuse the write, so the vote goes on beside the choice of v3.
+            // The server will probably refuse the request, so the vote goes on beside the choice of v3.
             self.connect_ahead(request.endpoint, *request.budget);
             return Ok(());
         }
-        cluster.hold_request_for_vote(request, Stage::Bound, half_until(request.budget.deadline)).await;
-        cluster.identity.reach(Stage::Bound);
+        cluster.hold_request_for_vote(request, stage, half_until(request.budget.deadline)).await;
+        cluster.identity.reach(stage);
         Ok(())
     }
 

@@ -167,11 +167,14 @@ impl Caller {
         let is_guarded = request.kind != RequestKind::LoggedRead
             && target.is_for_own_cluster
             && cluster.identity.cluster_of_first_write().is_some();
-        if is_binding && (is_guarded || cluster.needs_first_vote(&target, Stage::Bound)) {
+        // After the application's own get, its first write still gets a vote if there was no majority.
+        let is_get = request.kind == RequestKind::LoggedRead && !self.prepares_write;
+        let stage = if is_get { Stage::Read } else { Stage::Bound };
+        if is_binding && (is_guarded || cluster.needs_first_vote(&target, stage)) {
             match request.asking {
                 _ if cluster.has_surely_one_server(&target) => {}
                 Asking::OverGrpc => self.vote_beside_channel(request, &target).await?,
-                Asking::OverHttp => self.vote_beside_http_query(request, &target).await?,
+                Asking::OverHttp => self.vote_beside_http_query(request, &target, stage).await?,
             }
             request.progress.mark_prepared(clock::now());
         }

@@ -22,18 +22,13 @@ use crate::v3::wire::method;
 
 /// Returns None if no copy has passed, or ever can.
 pub(super) async fn run(api: &Api, procedure: &mut KeysProcedure<'_>, guard: i64) -> Result<Option<Value>> {
-    let misses = &procedure.state.guard_misses;
     procedure.step = Step::Overwrite { guard };
     let error = match api.run_guarded(procedure).await {
-        Ok(answered) => {
-            misses.record(false);
-            return Ok(Some(answered.response));
-        }
+        Ok(answered) => return Ok(Some(answered.response)),
         Err(error) if error.finding() == Some(Finding::GuardFailed) => error,
         Err(error) => return Err(error),
     };
     if error.outcome() == Outcome::NotApplied {
-        misses.record(true);
         return Ok(None);
     }
     procedure.step = Step::FindCopy { guard };

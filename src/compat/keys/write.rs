@@ -4,8 +4,9 @@
 use std::sync::atomic::Ordering;
 
 use super::{KeysProcedure, Step, overwrite};
+use crate::cluster::call::Answered;
 use crate::cluster::policy::{Policy, Source};
-use crate::cluster::steps::Steps;
+use crate::cluster::steps::{Steps, with_earlier};
 use crate::common::error::{Effect, Result};
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
@@ -23,40 +24,39 @@ pub(super) async fn run(api: Api, procedure: &mut KeysProcedure<'_>) -> Result<V
     }
     let steps = Steps::begin(api.caller);
     let api = &Api { caller: steps.caller.clone(), state: api.state };
-    let misses = &procedure.state.guard_misses;
-    let recent = api.caller.recent_quorum();
-    let guard = match recent {
-        Some(revision) if procedure.is_plain_set() && !misses.is_likely() => revision,
-        Some(_) => 0,
-        None => boxed_cold(|| read_with_quorum(api, procedure)).await?,
-    };
-    if guard > 0 {
-        if let Some(response) = overwrite::run(api, procedure, guard).await? {
-            return Ok(response);
-        }
-        procedure.step = Step::Whole;
+    if let Some(revision) = api.caller.recent_quorum() {
+        return send(api, procedure, revision).await;
+    }
+    let read = boxed_cold(|| read_with_quorum(api, procedure)).await?;
+    send(api, procedure, read.response.into_object()?).await.map_err(|error| with_earlier(error, read.errors))
+}
+
+/// `revision` is one that the store has reached, or 0.
+async fn send(api: &Api, procedure: &mut KeysProcedure<'_>, revision: i64) -> Result<Value> {
+    if !procedure.is_plain_set() || revision == 0 {
         return api.run(procedure).await;
     }
-    let response = api.run(procedure).await?;
-    if procedure.is_plain_set() {
-        let overwritten = procedure.notes.replaced_revision.load(Ordering::Relaxed);
-        misses.record(!(1..=recent.unwrap_or(0)).contains(&overwritten));
+    let misses = &procedure.state.guard_misses;
+    if !misses.is_likely()
+        && let Some(response) = overwrite::run(api, procedure, revision).await?
+    {
+        misses.record(false);
+        return Ok(response);
     }
+    procedure.step = Step::Whole;
+    let response = api.run(procedure).await?;
+    let replaced_revision = procedure.notes.replaced_revision.load(Ordering::Relaxed);
+    misses.record(!(1..=revision).contains(&replaced_revision));
     Ok(response)
 }
 
-/// Leaves the pin at a member with a quorum. Returns the guard for an overwrite, or 0 if the write is none.
-async fn read_with_quorum(api: &Api, write: &KeysProcedure<'_>) -> Result<i64> {
-    // The same round trip tells a plain set whether its key exists, and its user has the right to read that key.
-    let request = match write.is_plain_set() && !write.tree_key.is_root() {
-        true => RangeRequest { key: write.tree_key.file(), keys_only: true, ..RangeRequest::default() },
-        false => probe_read(false),
-    };
-    api.with_caller(api.caller.preparing_write()).run(&QuorumRead { request, write }).await?.into_object()
+/// Leaves the pin at a member with a quorum. The response is a revision for `send`.
+async fn read_with_quorum(api: &Api, write: &KeysProcedure<'_>) -> Result<Answered<Value>> {
+    let api = api.with_caller(api.caller.preparing_write());
+    api.run_at(&api.caller.all_endpoints(), &QuorumRead { write }).await
 }
 
 struct QuorumRead<'a> {
-    request: RangeRequest,
     write: &'a KeysProcedure<'a>,
 }
 
@@ -78,16 +78,16 @@ impl Procedure for QuorumRead<'_> {
             if let Err(attempt_error) = attempt.login(None).await {
                 return Err(self.write.with_v2_code(attempt_error, attempt.endpoint));
             }
-            let response = match attempt.send(method::RANGE, &self.request, Effect::Read).await {
+            let request = RangeRequest { keys_only: true, ..probe_read(false) };
+            let response = match attempt.send(method::RANGE, &request, Effect::Read).await {
                 Err(AttemptError::Refused(refusal)) if proves_quorum(&refusal) => RangeResponse::default(),
                 response => {
                     response.map_err(|attempt_error| self.write.with_v2_code(attempt_error, attempt.endpoint))?
                 }
             };
-            let revision = response.header.map_or(0, |header| header.revision);
-            attempt.endpoint.health().last_quorum.record(clock::now(), revision);
-            let is_overwrite = self.write.is_plain_set() && !response.kvs.is_empty();
-            Ok(Value::Object(Box::new(if is_overwrite { revision } else { 0 })))
+            let last_quorum = &attempt.endpoint.health().last_quorum;
+            last_quorum.record(clock::now(), response.header.map_or(0, |header| header.revision));
+            Ok(Value::Object(Box::new(last_quorum.revision())))
         })
     }
 }

@@ -7,7 +7,7 @@ use super::request::keys_request;
 use super::response::{DENIED, denial, index_of};
 use crate::cluster::call::Answered;
 use crate::cluster::caller::Caller;
-use crate::cluster::steps::Steps;
+use crate::cluster::steps::{Steps, join_errors, with_earlier};
 use crate::common::error::{Effect, Result};
 use crate::common::mutex::Mutex;
 use crate::net::message::Request;
@@ -48,10 +48,14 @@ async fn read_and_write(caller: &Caller, refusal: &ReadRefusal, write: &Request)
     let caller = &steps.caller;
     let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
     let read = keys_request(&caller.config().keys, &Operation::Get { key: ABSENT_KEY, options: &options }, None)?;
+    let read = Request { is_uncached: true, ..read };
     // The endpoint that answers is pinned, so the write begins there.
     let answered = run_at(&caller.preparing_write(), caller.all_endpoints(), &read).await?;
     if index_of(&answered.response).unwrap_or(0) == 0 {
         *refusal.0.lock() = Some(clock::read());
     }
-    run_at(caller, caller.all_endpoints(), write).await
+    match run_at(caller, caller.all_endpoints(), write).await {
+        Ok(written) => Ok(Answered { errors: join_errors(answered.errors, &written.errors), ..written }),
+        Err(error) => Err(with_earlier(error, answered.errors)),
+    }
 }

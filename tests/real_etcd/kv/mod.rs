@@ -7,6 +7,7 @@ mod bytes;
 mod comparisons;
 mod directory_ttls;
 mod gets;
+mod guarded_writes;
 mod invalid;
 mod keys_api;
 mod keys_rights;

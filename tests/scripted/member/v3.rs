@@ -21,6 +21,7 @@ pub(crate) use watches::{
 use super::{Asked, Does, LARGE, NOWHERE};
 
 const RANGE: &str = "/etcdserverpb.KV/Range";
+const PUT: &str = "/etcdserverpb.KV/Put";
 const TXN: &str = "/etcdserverpb.KV/Txn";
 const MEMBER_ADD: &str = "/etcdserverpb.Cluster/MemberAdd";
 const MEMBER_LIST: &str = "/etcdserverpb.Cluster/MemberList";
@@ -51,8 +52,9 @@ pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
             let is_check = request.key.first().is_none_or(|first| *first == 0);
             let is_marker = request.key.ends_with(b"/") && request.range_end.is_empty();
             match request.serializable {
+                _ if request.keys_only => None,
                 _ if is_check => Some(Asked::Check),
-                _ if is_marker || request.keys_only || request.count_only || request.revision > 0 => None,
+                _ if is_marker || request.count_only || request.revision > 0 => None,
                 true => Some(Asked::Read),
                 false => Some(Asked::QuorumRead),
             }
@@ -62,7 +64,7 @@ pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
             let request: TxnRequest = decode(call);
             (!request.success.iter().all(is_read)).then_some(Asked::Write)
         }
-        MEMBER_ADD => Some(Asked::Write),
+        PUT | MEMBER_ADD => Some(Asked::Write),
         MEMBER_LIST => Some(Asked::Members),
         watches::METHOD => watches::asked(call),
         _ => None,
@@ -152,6 +154,7 @@ fn header() -> Option<ResponseHeader> {
 pub(crate) fn answer(call: &GrpcCall) -> GrpcReply {
     GrpcReply::message(&match call.method.as_str() {
         RANGE => range(&decode(call)).encode_to_vec(),
+        PUT => PutResponse { header: header(), prev_kv: None }.encode_to_vec(),
         TXN => transaction(&decode(call)).encode_to_vec(),
         LEASE_GRANT => {
             let LeaseGrantRequest { id, ttl } = decode(call);

@@ -1,20 +1,36 @@
 //! Which requests are repeated, and which responses are refused.
 
+use etcd_test_harness::capi::refusal_codes::ETCD_API_LEASE_NOT_FOUND;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::{GrpcReply, ScriptedGrpc};
 
 use super::server::*;
 
 #[test]
-fn a_grant_or_revocation_that_may_have_arrived_is_not_sent_again() {
-    for name in [GRANT, REVOKE] {
-        let (first, second) = (serving(name, |_| GrpcReply::silence().close()), ScriptedGrpc::by(answer));
-        let client = client_of(&[&first, &second]);
-        let result =
-            if name == GRANT { client.lease_grant(None, 1000, 7).map(drop) } else { client.lease_revoke(None, 7) };
-        assert_eq!(result.expect_err("a failure").outcome, ETCD_MAYBE_APPLIED);
-        assert_eq!((calls(&first, name).len(), calls(&second, name).len()), (1, 0));
-    }
+fn a_grant_with_a_given_id_that_may_have_arrived_is_not_sent_again() {
+    let (first, second) = (serving(GRANT, |_| GrpcReply::silence().close()), ScriptedGrpc::by(answer));
+    let failure = client_of(&[&first, &second]).lease_grant(None, 1000, 7).expect_err("a failure");
+    assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
+    assert_eq!((calls(&first, GRANT).len(), calls(&second, GRANT).len()), (1, 0));
+}
+
+#[test]
+fn a_grant_without_an_id_adopts_its_lease_if_the_response_was_lost() {
+    let first = serving(GRANT, |_| GrpcReply::silence().close());
+    let second = serving(GRANT, |_| GrpcReply::refusal(9, "etcdserver: lease already exists"));
+    let granted = client_of(&[&first, &second]).lease_grant(None, HOUR_MS, 0).expect("a lease");
+    assert_eq!(calls(&first, GRANT)[0].body, calls(&second, GRANT)[0].body);
+    assert_eq!(lease(&calls(&second, RENEW)[0]), granted.id);
+}
+
+#[test]
+fn a_revoke_misses_its_lease_only_if_no_earlier_copy_can_have_ended_it() {
+    let first = serving(REVOKE, |_| GrpcReply::silence().close());
+    let second = serving(REVOKE, |_| GrpcReply::refusal(5, "etcdserver: requested lease not found"));
+    let client = client_of(&[&first, &second]);
+    client.lease_revoke(None, 7).expect("it is gone");
+    let failure = client.lease_revoke(None, 7).expect_err("only the second is asked");
+    assert_eq!((failure.api_code, failure.outcome), (ETCD_API_LEASE_NOT_FOUND, ETCD_NOT_APPLIED));
 }
 
 #[test]

@@ -34,6 +34,8 @@ pub enum Fault {
     CutResponse(usize),
     /// The client's side closes at once. The request reaches the backend when the gate opens.
     Delay(Gate),
+    /// The request waits for the gate, and then goes on as any other.
+    Hold(Gate),
     /// The request passes, but no response on any connection does until [`Relay::cut`].
     LoseResponses,
     /// Its connection stays open, and nothing passes on it any more.
@@ -122,6 +124,11 @@ impl Relay {
     /// Breaks the next request that contains this text. A request is what one read from a client returns.
     pub fn break_next(&self, text: &'static str, fault: Fault) {
         *locked(&self.shared.next_fault) = Some((text, fault));
+    }
+
+    /// Whether the request that [`Relay::break_next`] has waited for has come.
+    pub fn has_struck(&self) -> bool {
+        locked(&self.shared.next_fault).is_none()
     }
 
     pub fn set_mode(&self, mode: Mode) {
@@ -319,6 +326,7 @@ impl Shared {
                     // The backend's side stays open, or etcd would cancel the request.
                     return server.write_all(bytes).expect("the backend reads");
                 }
+                Some(Fault::Hold(gate)) => gate.wait(),
                 Some(Fault::LoseResponses) => self.loses_responses.store(true, SeqCst),
                 Some(Fault::HoldConnection) => connection.is_forgotten.store(true, SeqCst),
                 Some(Fault::CutRequest(_)) | None => {}

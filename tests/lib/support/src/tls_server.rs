@@ -105,6 +105,12 @@ pub fn read_request(stream: &mut impl Read) -> Option<String> {
     Some(head + &String::from_utf8_lossy(&body))
 }
 
+/// Answers the quorum read with which a client's first write of the keys API begins. Returns None if none came.
+pub fn answer_read_before_write(stream: &mut (impl Read + Write)) -> Option<()> {
+    read_request(stream)?;
+    stream.write_all(ANSWER.as_bytes()).and_then(|()| stream.flush()).ok()
+}
+
 /// A successful answer of etcd.
 pub const ANSWER: &str = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Etcd-Index: 1\r\nContent-Length: 87\r\n\r\n\
      {\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"value\":\"bar\",\"modifiedIndex\":1,\"createdIndex\":1}}";

@@ -50,7 +50,11 @@ impl Connection {
         }
         let request = self.read_request()?;
         if self.is_unscripted(&request) {
-            return self.send(&Reply::json(200, r#"{"members":[]}"#).plan(false));
+            let reply = match request.is_id_query() {
+                true => Reply::json(200, r#"{"members":[]}"#),
+                false => Reply::json(404, r#"{"errorCode":100,"index":1}"#).header("X-Etcd-Index", "1"),
+            };
+            return self.send(&reply.plan(false));
         }
         let (to_head, close) = (request.method == "HEAD", request.wants_close());
         let reply = script.answer.ask(|| self.record.add_request(request.clone()), |answer| answer(&request));
@@ -59,7 +63,10 @@ impl Connection {
     }
 
     fn is_unscripted(&self, request: &Request) -> bool {
-        request.is_id_query() && !self.record.with(|book| book.hears_id_queries)
+        self.record.with(|book| {
+            (request.is_id_query() && !book.hears_id_queries)
+                || (request.is_read_before_write() && !book.hears_reads_before_writes)
+        })
     }
 
     /// Waits for the next bytes, and leaves them unread. The client writes so short a request in one piece.

@@ -44,6 +44,11 @@ impl Request {
         self.path().ends_with("/v2/members") && self.header("Cache-Control") == Some("no-cache")
     }
 
+    /// Whether it is the quorum read that precedes a write. A check of the member reads the same key.
+    pub fn is_read_before_write(&self) -> bool {
+        self.path().ends_with("/_etcd_client_is_this_member_alive") && self.header("Cache-Control") == Some("no-cache")
+    }
+
     /// The target without its query.
     pub fn path(&self) -> &str {
         self.target.split_once('?').map_or(self.target.as_str(), |(path, _)| path)

@@ -1,0 +1,260 @@
+//! Writes over v3 of which at most one copy can pass, and which are therefore sent again: a plain set of an existing key,
+//! and a put or delete that requires its key's mod revision.
+
+use std::thread;
+
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::kv::arguments::*;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Config, KeyValue, KvDelete, KvResult, Set, Txn};
+use etcd_test_support::relay::Fault;
+use etcd_test_support::{EtcdServer, Gate, Relay, wait_until};
+
+use crate::kv::auth;
+use crate::kv::store::{config, if_revision, v3_only};
+
+const KEY: &str = "/own/key";
+
+/// A key with the value "old", a client that reaches it through a relay, and a rival that needs none.
+struct Scene {
+    client: Client,
+    rival: Client,
+    relay: Relay,
+    /// The key's mod revision at the start.
+    revision: i64,
+    server: EtcdServer,
+}
+
+impl Scene {
+    fn new() -> Scene {
+        let server = v3_only().plain().start();
+        let rival = config(&server).build();
+        Scene::of(server, rival, |config| config)
+    }
+
+    fn of(server: EtcdServer, rival: Client, configure: impl Fn(Config) -> Config) -> Scene {
+        let relay = Relay::to(server.endpoint());
+        let client = configure(Config::new(&[relay.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient()).build();
+        let revision = client.set(KEY, "old").expect("a set").index.cast_signed();
+        Scene { client, rival, relay, revision, server }
+    }
+
+    fn stored(&self) -> Option<KeyValue> {
+        self.rival.kv().get(KEY).expect("a get").kvs.pop()
+    }
+
+    fn value_and_version(&self) -> (String, i64) {
+        let stored = self.stored().expect("the key");
+        (String::from_utf8(stored.value).expect("text"), stored.version)
+    }
+
+    /// The first copy of the write passes. Its connection is cut after `meanwhile`, and its response never arrives.
+    fn lose_response<T: Send>(&self, write: impl FnOnce() -> T + Send, meanwhile: impl FnOnce()) -> T {
+        let before = self.stored();
+        self.interrupt(Fault::LoseResponses, write, || {
+            wait_until("the first copy has run", || self.stored() != before);
+            meanwhile();
+        })
+    }
+
+    /// The first copy of the write never arrives. Its connection is cut after `meanwhile`.
+    fn lose_request<T: Send>(&self, write: impl FnOnce() -> T + Send, meanwhile: impl FnOnce()) -> T {
+        self.interrupt(Fault::HoldConnection, write, || {
+            wait_until("the first copy is under way", || self.relay.has_struck());
+            meanwhile();
+        })
+    }
+
+    fn interrupt<T: Send>(&self, fault: Fault, write: impl FnOnce() -> T + Send, meanwhile: impl FnOnce()) -> T {
+        self.relay.break_next(KEY, fault);
+        thread::scope(|scope| {
+            let writing = scope.spawn(write);
+            meanwhile();
+            self.relay.cut();
+            writing.join().expect("no panic")
+        })
+    }
+
+    /// Lets a delayed copy arrive, and waits until etcd has dealt with it.
+    fn deliver(&self, gate: &Gate) {
+        let before = self.server.count_of_calls("Txn");
+        gate.open();
+        wait_until("the late copy has run", || self.server.count_of_calls("Txn") > before);
+    }
+}
+
+#[test]
+fn an_overwrite_whose_response_is_lost_finds_its_copy_whatever_has_followed() {
+    let overwrite = |rival: &Client, count| {
+        for number in 0..count {
+            rival.set(KEY, &format!("theirs-{number}")).expect("a set");
+            rival.set("/other", "").expect("a set");
+        }
+    };
+    let followers: [&dyn Fn(&Client); 5] = [
+        &|_| {},
+        &|rival| overwrite(rival, 1),
+        &|rival| overwrite(rival, 20),
+        &|rival| drop(rival.delete(KEY).expect("a delete")),
+        &|rival| {
+            rival.delete(KEY).expect("a delete");
+            overwrite(rival, 2);
+        },
+    ];
+    let scene = Scene::new();
+    for follow in followers {
+        let before = scene.client.set(KEY, "old").expect("a set").index;
+        let mut left_by_rival = None;
+        let meanwhile = || {
+            follow(&scene.rival);
+            left_by_rival = scene.stored();
+        };
+        let response = scene.lose_response(|| scene.client.set(KEY, "mine"), meanwhile).expect("the history tells");
+        assert_eq!((response.action.as_str(), response.value(), response.was_resent), ("set", "mine", false));
+        assert_eq!((response.index, response.node.expect("a node").modified_index), (before + 1, before + 1));
+        let previous = response.prev_node.expect("a previous node");
+        assert_eq!((previous.value.as_str(), previous.modified_index), ("old", before));
+        assert_eq!(scene.stored(), left_by_rival);
+    }
+}
+
+#[test]
+fn an_overwrite_whose_request_is_lost_is_applied_once_also_after_a_rival() {
+    let rivals: [(&dyn Fn(&Client), i64); 3] = [
+        (&|_| {}, 2),
+        (&|rival| drop(rival.set(KEY, "theirs").expect("a set")), 3),
+        (&|rival| drop(rival.delete(KEY).expect("a delete")), 1),
+    ];
+    for (rival, version) in rivals {
+        let scene = Scene::new();
+        scene.lose_request(|| scene.client.set(KEY, "mine"), || rival(&scene.rival)).expect("a set");
+        assert_eq!(scene.value_and_version(), ("mine".into(), version));
+    }
+}
+
+#[test]
+fn a_late_copy_of_an_overwrite_undoes_neither_a_set_nor_a_delete() {
+    for deletes in [false, true] {
+        let scene = Scene::new();
+        let gate = Gate::new();
+        scene.relay.break_next("first", Fault::Delay(gate.clone()));
+        scene.client.set(KEY, "first").expect("the second copy passes");
+        let newer = if deletes { scene.client.delete(KEY) } else { scene.client.set(KEY, "second") };
+        newer.expect("a newer write");
+        let before = scene.stored();
+        scene.deliver(&gate);
+        assert_eq!(scene.stored(), before);
+    }
+}
+
+#[test]
+fn an_overwrite_whose_history_is_gone_may_have_been_applied() {
+    let scene = Scene::new();
+    let compact = || {
+        let revision = scene.rival.set(KEY, "theirs").expect("a set").index.cast_signed();
+        scene.rival.kv().compact(revision, true).expect("a compaction");
+    };
+    let failure = scene.lose_response(|| scene.client.set(KEY, "mine"), compact).expect_err("nothing tells");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
+    assert_eq!(scene.value_and_version(), ("theirs".into(), 3));
+}
+
+#[test]
+fn an_overwrite_with_a_ttl_knows_its_copy_by_the_lease() {
+    let with_ttl = Set { ttl_ms: Some(600_000), ..Set::default() };
+    let scene = Scene::new();
+    let set = || scene.client.set_with(None, KEY, "mine", &with_ttl);
+    let response = scene.lose_response(set, || {}).expect("its own copy");
+    assert!((590..=600).contains(&response.node.expect("a node").ttl));
+    assert_eq!(scene.value_and_version(), ("mine".into(), 2));
+
+    scene.lose_request(set, || drop(scene.rival.set(KEY, "mine").expect("a set"))).expect("not the rival's");
+    assert_eq!(scene.value_and_version(), ("mine".into(), 4));
+    assert!((590..=600).contains(&scene.rival.get(KEY).expect("a get").node.expect("a node").ttl));
+}
+
+#[test]
+fn an_overwrite_inside_a_directory_with_a_ttl_keeps_its_lease() {
+    let scene = Scene::new();
+    let expiring = Set { dir: true, prev_exist: 1, ttl_ms: Some(600_000), ..Set::default() };
+    scene.client.set_with(None, "/own", "", &expiring).expect("a TTL");
+    let lease = scene.stored().expect("the key").lease;
+    scene.lose_request(|| scene.client.set(KEY, "mine"), || {}).expect("a set");
+    assert!(lease != 0 && scene.stored().is_some_and(|stored| stored.lease == lease && stored.value == b"mine"));
+}
+
+#[test]
+fn a_user_of_one_directory_overwrites_once() {
+    let (server, root) = auth::start();
+    let scene = Scene::of(server, root, |config| config.credentials("bob", auth::PASSWORD));
+    crate::slow::at_most_once::pause();
+    scene.lose_response(|| scene.client.set(KEY, "mine"), || {}).expect("a set");
+    assert_eq!(scene.value_and_version(), ("mine".into(), 2));
+}
+
+#[test]
+fn a_long_run_of_new_keys_goes_without_guards_until_a_set_overwrites() {
+    let scene = Scene::new();
+    let set_new_keys = |numbers: std::ops::Range<u32>| {
+        let before = scene.server.count_of_calls("Txn");
+        for number in numbers {
+            scene.client.set(&format!("/own/{number}"), "").expect("a set");
+        }
+        scene.server.count_of_calls("Txn") - before
+    };
+    assert_eq!((set_new_keys(0..100), set_new_keys(100..200)), (200, 100));
+    scene.client.set(KEY, "old").expect("an overwrite");
+    scene.lose_response(|| scene.client.set(KEY, "mine"), || {}).expect("it has a guard");
+}
+
+type GuardedWrite = fn(&Client, i64) -> KvResult;
+
+fn if_unchanged(revision: i64) -> Txn {
+    Txn::new().if_field(KEY, ETCD_KV_MOD_REVISION, ETCD_EQUAL, revision)
+}
+
+const GUARDED: [GuardedWrite; 4] = [
+    |client, revision| client.kv().put_with(KEY, "mine", &if_revision(revision)),
+    |client, revision| client.kv().delete_with(KEY, &KvDelete { prev_revision: Some(revision), ..KvDelete::default() }),
+    |client, revision| client.kv().commit(&if_unchanged(revision).put(KEY, "mine").otherwise().get(KEY)),
+    |client, revision| client.kv().commit(&if_unchanged(revision).get("/other").delete(KEY)),
+];
+
+#[test]
+fn a_write_that_requires_its_mod_revision_is_sent_again() {
+    for write in GUARDED {
+        let scene = Scene::new();
+        let response = scene.lose_request(|| write(&scene.client, scene.revision), || {}).expect("the second copy");
+        assert_eq!(response.revision, scene.revision + 1);
+    }
+}
+
+#[test]
+fn a_second_copy_that_is_refused_is_no_failed_condition() {
+    for write in GUARDED {
+        let scene = Scene::new();
+        let failure = scene.lose_response(|| write(&scene.client, scene.revision), || {}).expect_err("nothing tells");
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
+    }
+}
+
+#[test]
+fn no_other_write_of_the_v3_api_is_sent_again() {
+    let others: [GuardedWrite; 6] = [
+        |client, _| client.kv().put(KEY, "mine"),
+        |client, _| client.kv().put_with(format!("{KEY}2"), "mine", &if_revision(0)),
+        |client, revision| client.kv().commit(&if_unchanged(revision).put("/other", "mine")),
+        |client, revision| client.kv().commit(&if_unchanged(revision).put(KEY, "mine").put("/other", "mine")),
+        |client, revision| client.kv().commit(&if_unchanged(revision).otherwise().put(KEY, "mine")),
+        |client, revision| {
+            let if_older = Txn::new().if_field(KEY, ETCD_KV_MOD_REVISION, ETCD_LESS, revision + 100);
+            client.kv().commit(&if_older.put(KEY, "mine"))
+        },
+    ];
+    let scene = Scene::new();
+    for write in others {
+        let failure = scene.lose_request(|| write(&scene.client, scene.revision), || {}).expect_err("it is lost");
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");
+    }
+    assert_eq!(scene.server.oracle().v3().revision(), scene.revision);
+}
