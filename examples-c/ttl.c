@@ -22,7 +22,7 @@ static void print_life(etcd_client *client, const char *key)
     must(etcd_keys_get(client, NULL, key, NULL, &response, &error), "get", &error);
     const etcd_node *node = etcd_response_node(response);
     printf("%s = %s", etcd_node_key(node, NULL), etcd_node_value(node, NULL));
-    /* A guess can be far too short, so a program must not write it back or plan by it. */
+    /* A guess is not the time that the key has left, so a program must not write it back or plan by it. */
     if (etcd_node_ttl_is_guessed(node))
         printf(", with a TTL that etcd cannot tell now\n");
     else if (etcd_node_expiration(node, &seconds, NULL))

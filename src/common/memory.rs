@@ -16,7 +16,7 @@ pub const LARGE: usize = 64 << 10;
 const HEADROOM: usize = 1 << 20;
 
 /// The error for a failed allocation.
-fn out_of_memory(bytes: usize, what: &str) -> Error {
+pub fn out_of_memory(bytes: usize, what: &str) -> Error {
     Error::new(Status::NoMemory, format!("there is no memory for {bytes} bytes of {what}"))
 }
 

@@ -133,6 +133,7 @@ branches! {
     WatchFindsFutureRevision,
     WatchFindsOtherCluster,
     WatchFindsOtherHistory,
+    WatchMissesLastEvent,
     MirrorIsConfirmedByComparison,
     MirrorIsAheadOfItsWatch,
     RenewalRacesMembers,

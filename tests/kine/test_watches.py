@@ -66,10 +66,11 @@ def test_a_watch_from_a_revision(client, prefix):
         assert take(watcher, 3) == events[1:]
 
 
-def test_kine_ignores_filters(client, prefix):
+def test_a_filter_holds_although_kine_ignores_it(client, prefix):
     revision = create(client, prefix + "a")
+    deleted = client.kv.delete(prefix + "a", prev_revision=revision).revision
     with client.kv.watch(prefix, prefix=True, start_revision=revision, skip_puts=True) as watcher:
-        assert take(watcher, 1) == [("put", prefix + "a", revision)]
+        assert take(watcher, 1) == [("delete", prefix + "a", deleted)]
 
 
 def test_a_watch_with_its_state(client, prefix, keys):

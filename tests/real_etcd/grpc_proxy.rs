@@ -2,8 +2,8 @@
 
 use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Set};
-use etcd_test_support::{EtcdServer, GrpcProxy, transport};
+use etcd_test_harness::{Client, Config, Get, Set};
+use etcd_test_support::{EtcdServer, GrpcProxy, transport, wait_until};
 
 const NO_CERTIFICATES: &str = "the proxy has none";
 
@@ -64,9 +64,27 @@ fn a_key_from_the_cache_of_a_proxy_does_not_show_the_ttl_from_before_its_refresh
     let client_of = |endpoint| Config::new(&[endpoint]).protocol(ETCD_PROTOCOL_V3).patient().build();
     let writer = client_of(server.endpoint());
     writer.set_with(None, "/k", "v", &Set { ttl_ms: Some(100_000), ..Set::default() }).expect("a set");
-    client_of(proxy.endpoint()).get("/k").expect("a get that fills the cache");
+    client_of(proxy.endpoint()).get_locally("/k", &Get::default()).expect("a get that fills the cache");
     let refresh = Set { ttl_ms: Some(900_000), refresh: true, ..Set::default() };
     writer.set_with(None, "/k", "", &refresh).expect("a refresh");
+    let cached = client_of(proxy.endpoint()).get_locally("/k", &Get::default()).expect("a get").node.expect("a node");
+    assert!(cached.ttl_is_guessed, "{cached:?}");
     let node = client_of(proxy.endpoint()).get("/k").expect("a get").node.expect("a node");
     assert!(node.ttl > 100 && !node.ttl_is_guessed, "{node:?}");
+}
+
+#[test]
+fn the_keys_of_an_expired_directory_are_gone_behind_a_proxy_too() {
+    if transport::skips_over_tls(NO_CERTIFICATES) {
+        return;
+    }
+    let server = EtcdServer::start();
+    let proxy = GrpcProxy::of(&server);
+    let client = Config::new(&[proxy.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient().build();
+    let expiring = Set { dir: true, ttl_ms: Some(4000), ..Set::default() };
+    client.set_with(None, "/services/one", "", &expiring).expect("a directory");
+    client.set("/services/one/host", "v").expect("a set");
+    assert_eq!(client.get("/services/one/host").expect("a get that fills the cache").value(), "v");
+    wait_until("the directory has expired", || server.oracle().v3().leases().is_empty());
+    assert_eq!(client.get("/services/one/host").expect_err("it has gone").api_code, ETCD_API_KEY_NOT_FOUND);
 }

@@ -40,6 +40,7 @@ mod slow {
     mod one_stream;
     mod protocol;
     mod refused_endpoint;
+    mod restores;
     mod scans;
     mod second_store;
     mod stray_member;

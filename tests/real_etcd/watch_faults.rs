@@ -11,7 +11,7 @@ use etcd_test_support::{Api, EtcdCluster, EtcdServer, Oracle, Relay, wait_until}
 
 use super::faults::{client_from, cluster};
 use super::load::StopWhenDropped;
-use crate::without_v2::{is_v3, let_no_guest_in};
+use crate::without_v2::let_no_guest_in;
 
 const PATIENCE_MS: i64 = 30_000;
 const IDLE_MS: i64 = 1000;
@@ -284,8 +284,7 @@ fn watch_across_a_new_beginning(resync: bool, check: impl FnOnce(&Watcher)) {
         assert_eq!(next_at_last(&watcher).value(), number.to_string());
     }
     server.start_anew();
-    // Of v3 an index tells exactly how far all have got; of v2 only about.
-    for _ in 0..if is_v3() { 80 } else { 1 } {
+    for _ in 0..80 {
         client.set("/w/k", "anew").expect("set");
     }
     check(&watcher);

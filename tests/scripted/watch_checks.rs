@@ -61,6 +61,52 @@ fn a_user_with_narrow_rights_is_told_of_a_replaced_store() {
 }
 
 #[test]
+fn a_member_that_lags_is_no_restored_store_and_all_watchers_share_the_read_that_shows_it() {
+    const WATCHERS: usize = 20;
+    let all_have_returned = Gate::new();
+    let mut returned = 0;
+    let server = ScriptedServer::by(move |request| match is_watch(request).then(|| wait_index(request)) {
+        Some(100) => head(99).chunks([event(100)]),
+        Some(_) => {
+            returned += 1;
+            if returned == WATCHERS {
+                all_have_returned.open();
+            }
+            stream(98, &[event(101)])
+        }
+        None => alive(100).wait_at(Place::Start, &all_have_returned),
+    });
+    let client = Client::of(&server.endpoint());
+    let watchers = [(); WATCHERS].map(|()| watch(&client, &Watch { idle_timeout_ms: 60_000, ..after(99) }));
+    watchers.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [100]));
+    watchers.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [101]));
+    let reads = server.requests().iter().filter(|request| is_check(request)).count();
+    assert!((1..WATCHERS / 2).contains(&reads), "{reads}");
+}
+
+#[test]
+fn a_restore_is_noticed_behind_a_proxy_that_holds_the_next_request_back() {
+    for stream in [false, true] {
+        let server = ScriptedServer::by(|request| match is_watch(request).then(|| wait_index(request)) {
+            Some(100) => head(99).chunks([event(100)]),
+            Some(_) => Reply::raw(""),
+            None => alive(99),
+        });
+        let watcher = watch(&Client::of(&server.endpoint()), &Watch { stream, ..after(99) });
+        assert_eq!(indexes(&watcher, 1), [100]);
+        let failure = fails(&watcher);
+        assert!(failure.message.contains("a store at index 99"), "{failure:?}");
+    }
+}
+
+#[test]
+fn a_restore_is_noticed_by_a_watcher_whose_connection_has_died_in_silence() {
+    let server = ScriptedServer::by(|request| if is_watch(request) { stream(120, &[]) } else { alive(100) });
+    let failure = fails(&watch(&Client::of(&server.endpoint()), &after(120)));
+    assert!(failure.message.contains("a store at index 100"), "{failure:?}");
+}
+
+#[test]
 fn a_get_that_refuses_isolated_members_needs_only_its_own_rights() {
     let server = permitting("/k*", |_| alive(30));
     let client = Config::new(&[server.endpoint()]).refuse_isolated(true).build();

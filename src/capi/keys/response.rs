@@ -294,15 +294,18 @@ pub unsafe extern "C" fn etcd_node_modified_index(node: *const etcd_node) -> u64
 }
 
 /// Returns the remaining TTL in seconds, rounded up by the server, or 0 if the node has no TTL. May be negative if the
-/// node is overdue.
+/// node is overdue. Over v3, see also etcd_node_ttl_is_guessed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_ttl(node: *const etcd_node) -> i64 {
     read_node(node, 0, |object, node| object.response.ttl(node))
 }
 
-/// Returns whether the node's TTL and expiration are a guess: the last that the client knew, or else 1 s. That happens
-/// only over v3, if the leader could not be asked in time, or the node's lease is gone. Do not write such a TTL back,
-/// or plan a renewal by it, but read the key again. Returns false if the node has no TTL.
+/// Returns true if the node has a TTL whose remainder etcd has not told. The node then shows the whole TTL with which it
+/// was written, counted from now, or no TTL and no expiration if the client has never heard that. Do not write such a
+/// TTL back, or plan a renewal by it, but read the key again. Returns false for a node that has no TTL in the store.
+///
+/// That happens only over v3, in an event, the previous node of a write, or a get without a quorum. A get with a quorum
+/// fails instead, unless the node's lease has just ended.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_ttl_is_guessed(node: *const etcd_node) -> bool {
     read_node(node, false, |object, node| object.response.is_ttl_guessed(node))

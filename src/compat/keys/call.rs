@@ -47,6 +47,8 @@ pub struct KeysCall<'a> {
     pub tree_key: &'a TreeKey,
     pub root: &'a str,
     pub effect: Effect,
+    /// Whether it is a get that fails rather than guess a TTL.
+    pub requires_ttls: bool,
     /// The lease that the write attaches, or 0.
     pub lease: i64,
 }
@@ -59,8 +61,10 @@ pub struct Notes {
     pub conflicts: AtomicU32,
     /// Whether a set has taken the name that an in-order create needs.
     pub is_name_taken: AtomicBool,
-    /// Whether a get has read a key whose lease had left it a moment later.
+    /// Whether a get has read a key whose lease was gone a moment later.
     pub has_outdated_key: AtomicBool,
+    /// Whether a get has its keys, and waits for their TTLs.
+    pub awaits_ttls: AtomicBool,
     /// How often the update of a directory may have renewed its lease, which the failover does not count as a write.
     pub renewals: AtomicU32,
     /// The leases that the copies of a guarded overwrite have named.
@@ -78,6 +82,7 @@ impl Notes {
             conflicts: AtomicU32::new(0),
             is_name_taken: AtomicBool::new(false),
             has_outdated_key: AtomicBool::new(false),
+            awaits_ttls: AtomicBool::new(false),
             renewals: AtomicU32::new(0),
             leases_sent: Mutex::default(),
             spare_lease: Mutex::default(),

@@ -72,10 +72,6 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions<'_>, batched: Option<
         header.cluster_id = call.attempt.api.cluster().identity.id().map_or(0, |id| id.number());
     }
     match response.kvs.first() {
-        Some(file) if options.serializable && file.lease != 0 => {
-            let lifetimes = Box::pin(Lifetimes::fetch_for_stale_file(call, &header, file)).await?;
-            file_response_with(call, &header, file, &lifetimes)
-        }
         Some(file) => file_response(call, &header, file).await,
         None => get_any(call, options).await,
     }
@@ -92,16 +88,7 @@ async fn get_any(call: KeysCall<'_>, options: &ReadOptions<'_>) -> Result<Value>
 }
 
 async fn file_response(call: KeysCall<'_>, header: &ResponseHeader, file: &KeyValue) -> Result<Value> {
-    let lifetimes = Lifetimes::fetch(call, header, std::iter::once(file)).await?;
-    file_response_with(call, header, file, &lifetimes)
-}
-
-fn file_response_with(
-    call: KeysCall<'_>,
-    header: &ResponseHeader,
-    file: &KeyValue,
-    lifetimes: &Lifetimes,
-) -> Result<Value> {
+    let lifetimes = &Lifetimes::fetch(call, header, std::iter::once(file)).await?;
     call.state.no_file_hint.record(false);
     Ok(build_file(call.tree_key, Nodes { root: call.root, lifetimes }, header, file)?)
 }

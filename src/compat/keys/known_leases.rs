@@ -13,7 +13,7 @@ use crate::common::random;
 use crate::v3::watch::commits::Moment;
 use crate::v3::wire::messages::{KeyValue, LeaseTimeToLiveResponse, ResponseHeader};
 
-/// About 14 MB.
+/// About 15 MB.
 const MAX_KNOWN: usize = 112_000;
 
 #[derive(Default)]
@@ -48,13 +48,15 @@ pub struct Known {
     /// The seconds that were left at `counted_from`.
     ttl: i64,
     counted_from: Moment,
+    /// The seconds with which it was granted, which no renewal exceeds. 0 if they are unknown.
+    pub granted_ttl: i64,
     /// Whether the answer took at most a second. A later one may have been that old when it arrived.
     was_prompt: bool,
     /// What the store had reached by then.
     revision: i64,
     /// 0 if a watcher has asked.
     term: u64,
-    /// Whether etcd has said that it has ended. The seconds are then only what the client knew before.
+    /// Whether etcd has said that it has ended.
     pub is_gone: bool,
     /// Whether it had left the key for which the client asked.
     pub is_detached: bool,
@@ -63,11 +65,12 @@ pub struct Known {
 }
 
 impl Known {
-    /// For an answer that has just arrived. It holds for no key until it has a header.
+    /// For a grant or a renewal that has just been answered. It holds for no key until it has a header.
     pub fn new(ttl: i64, asked_at: Moment) -> Known {
         Known {
             ttl,
             counted_from: Moment::now(),
+            granted_ttl: ttl,
             was_prompt: asked_at.age() <= Duration::from_secs(1),
             revision: 0,
             term: 0,
@@ -108,15 +111,16 @@ impl KnownLeases {
     pub fn interpret(&self, lease: i64, answer: &LeaseTimeToLiveResponse, asked_at: Moment) -> Known {
         if answer.ttl >= 0 {
             // etcd rounds the TTL down, and v2 rounds it up.
-            let mut known = Known::new(answer.ttl.saturating_add(1).min(answer.granted_ttl), asked_at);
+            let ttl = answer.ttl.saturating_add(1).min(answer.granted_ttl);
+            let mut known = Known { ttl, ..Known::new(answer.granted_ttl, asked_at) };
             // That can add a second already, so the time of the answer must not add to it.
             if known.was_prompt {
                 known.counted_from = asked_at;
             }
             return known;
         }
-        let seconds = self.last(lease).map_or(0, |last| last.remainder().as_millis().div_ceil(1000));
-        Known { is_gone: true, ..Known::new(i64::try_from(seconds).unwrap_or(0), asked_at) }
+        let granted_ttl = answer.granted_ttl.max(self.granted_ttl(lease));
+        Known { is_gone: true, granted_ttl, ..Known::new(0, asked_at) }
     }
 
     pub fn remember(&self, lease: i64, mut known: Known) {
@@ -140,6 +144,11 @@ impl KnownLeases {
 
     pub fn last(&self, lease: i64) -> Option<Known> {
         self.table.lock().leases.get(&lease).copied()
+    }
+
+    /// Returns 0 if it is unknown.
+    pub fn granted_ttl(&self, lease: i64) -> i64 {
+        self.last(lease).map_or(0, |known| known.granted_ttl)
     }
 
     pub fn grant(&self, lease: i64) -> Option<Grant> {

@@ -204,7 +204,7 @@ impl LeasePool {
             && (is_ours(previous.lease) || call.wants_nodes())
         {
             let next_ttl = attached.map(|lease| lease.grant.ttl);
-            lifetimes = lifetimes.merge(Box::pin(self.on_detached(call, change, previous, next_ttl)).await);
+            lifetimes = lifetimes.merge(Box::pin(self.on_detached(call, change, previous, next_ttl)).await)?;
         }
         self.revoke_surplus(call);
         Ok(lifetimes)

@@ -1,11 +1,12 @@
-//! Asks etcd what leases have left. Only the leader knows, so a read that any member can serve may have to wait for an
-//! election here, or turn to another member. It never fails for that: in the end it guesses.
+//! Asks etcd what leases have left. Only the leader knows. A get that requires its TTLs waits for an election here, and
+//! turns to other members. Any other get asks its own member once.
 //!
-//! This does not go through the failover, because a member that cannot reach the leader still serves the client's reads.
+//! This does not go through the failover, which would read the keys again, and give up before the deadline.
 
 use std::collections::{HashMap, HashSet};
 use std::pin::pin;
-use std::time::{Duration, Instant};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -13,8 +14,7 @@ use super::call::KeysCall;
 use super::known_leases::{Known, KnownLeases};
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::retry::{Cause, TRY_TIMEOUT};
-use crate::cluster::state_log::{StateLog, Trouble};
+use crate::cluster::retry::{TRY_TIMEOUT, is_transient};
 use crate::common::backoff::pauses;
 use crate::common::error::{self, Error, Quoted};
 use crate::common::memory;
@@ -40,134 +40,90 @@ const WIDE_WINDOW: usize = 384;
 /// The least silence after which a member is asked anew. A follower keeps waiting for a frozen leader after the election.
 const MIN_PATIENCE: Duration = Duration::from_millis(500);
 
-/// With etcd's defaults, a member that has lost an election begins the next one within this time.
-const ELECTION_TIME: Duration = Duration::from_secs(2);
-
 pub const LEASES: &str = "the leases of an answer";
 
 /// What the queries of a client share.
 #[derive(Default)]
 pub struct Queries {
     wide_window: tokio::sync::Mutex<()>,
-    leaderless: Mutex<Option<Leaderless>>,
-    log: StateLog,
 }
 
-/// A time in which no member has answered, and one has said that it has no leader.
-#[derive(Clone, Copy)]
-struct Leaderless {
-    term: u64,
-    since: Instant,
-    /// When all members were last asked.
-    confirmed_at: Instant,
+pub struct Question {
+    pub lease: i64,
+    /// The key that has to be on the lease still.
+    pub expected_key: Option<Bytes>,
 }
 
-impl Queries {
-    fn on_leaderless_round(&self, term: u64) {
-        let now = clock::read();
-        let mut leaderless = self.leaderless.lock();
-        let since = match *leaderless {
-            Some(earlier) if earlier.term == term => earlier.since,
-            _ => now,
-        };
-        *leaderless = Some(Leaderless { term, since, confirmed_at: now });
-    }
-
-    /// Whether the cluster has had no leader for longer than an election, as all members have lately shown.
-    fn is_outage(&self, term: u64) -> bool {
-        self.leaderless.lock().is_some_and(|time| {
-            time.term == term
-                && time.since + ELECTION_TIME <= time.confirmed_at
-                && clock::since(time.confirmed_at) < MAX_SHARE
-        })
+impl Question {
+    pub fn about(lease: i64) -> Question {
+        Question { lease, expected_key: None }
     }
 }
 
 /// The questions for some leases. It keeps the answers that it has when it fails or is cancelled.
 pub struct LeaseQuery<'a> {
-    /// In the order in which they are asked for.
-    leases: Vec<i64>,
+    /// One for each lease, in the order in which they are asked.
+    questions: Vec<Question>,
     answers: Mutex<HashMap<i64, Known>>,
     known_leases: &'a KnownLeases,
     /// What the store had reached before the questions.
     header: ResponseHeader,
-    /// The key that has to be on the lease still.
-    expected_key: Option<Bytes>,
 }
 
 impl<'a> LeaseQuery<'a> {
     pub fn new(
-        leases: impl Iterator<Item = i64>,
+        questions: impl Iterator<Item = Question>,
         known_leases: &'a KnownLeases,
         header: ResponseHeader,
     ) -> error::Result<LeaseQuery<'a>> {
-        let mut leases = memory::collect(leases.filter(|lease| *lease != 0), LEASES)?;
+        let mut questions = memory::collect(questions.filter(|question| question.lease != 0), LEASES)?;
         let mut seen = HashSet::new();
         let mut answers = HashMap::new();
-        let has_room = seen.try_reserve(leases.len()).and_then(|()| answers.try_reserve(leases.len())).is_ok();
-        leases.retain(|lease| has_room && seen.insert(*lease));
-        Ok(LeaseQuery { leases, answers: Mutex::new(answers), known_leases, header, expected_key: None })
-    }
-
-    pub fn expect_key(&mut self, key: Bytes) {
-        self.expected_key = Some(key);
+        if seen.try_reserve(questions.len()).is_err() || answers.try_reserve(questions.len()).is_err() {
+            return Err(memory::out_of_memory(questions.len().saturating_mul(size_of::<Known>()), LEASES));
+        }
+        questions.retain(|question| seen.insert(question.lease));
+        Ok(LeaseQuery { questions, answers: Mutex::new(answers), known_leases, header })
     }
 
     pub fn open_count(&self) -> usize {
-        self.leases.len() - self.answers.lock().len()
+        self.questions.len() - self.answers.lock().len()
     }
 
     /// Each lease, with its answer if it has one.
     pub fn into_answers(self) -> impl Iterator<Item = (i64, Option<Known>)> {
         let answers = self.answers.into_inner();
-        self.leases.into_iter().map(move |lease| (lease, answers.get(&lease).copied()))
+        self.questions.into_iter().map(move |question| (question.lease, answers.get(&question.lease).copied()))
     }
 
-    /// Asks until it has all answers, no member can give them, or the call has just enough time left for its response.
-    pub async fn ask_until_known(&self, call: KeysCall<'_>) {
-        let asking = self.ask_in_rounds(call);
-        let result = match call.time_left() {
-            Some(left) => {
-                let result = call.within(left - (left / 10).min(MIN_RETRY_TIME), asking).await;
-                result.unwrap_or_else(|| Err(Error::new(Status::Timeout, "the call's deadline was near")))
-            }
-            None => asking.await,
-        };
-        let queries = &call.state.lease_queries;
-        let log = &call.attempt.api.config().log;
-        match result {
-            Ok(()) => {
-                *queries.leaderless.lock() = None;
-                queries.log.recover(log, format_args!("reads have true TTLs again"));
-            }
-            Err(error) => {
-                let key = Quoted(call.tree_key.key().as_bytes());
-                let count = self.open_count();
-                queries.log.fail(
-                    log,
-                    Trouble::of(&error),
-                    format_args!(
-                        "a get of {key} has guessed {count} of its TTLs: {error}; read again for the true ones"
-                    ),
-                );
-            }
-        }
-    }
-
-    /// A round asks the call's own member, and then the others. Fails with the last error of the former.
-    async fn ask_in_rounds(&self, call: KeysCall<'_>) -> error::Result<()> {
-        let queries = &call.state.lease_queries;
-        let term = self.header.raft_term;
+    /// If the call `requires_ttls`, it ends with all answers or an error. Otherwise it never fails.
+    pub async fn ask_for_get(&self, call: KeysCall<'_>) -> error::Result<()> {
         // The read of the keys has shown how long a round trip can take.
-        let mut patience = (2 * clock::since(call.notes.started)).clamp(MIN_PATIENCE, MAX_SHARE);
+        let patience = (2 * clock::since(call.notes.started)).clamp(MIN_PATIENCE, MAX_SHARE);
+        if !call.requires_ttls {
+            // The call needs a moment for its response.
+            let limit = call.time_left().map_or(Duration::MAX, |left| left - (left / 10).min(MIN_RETRY_TIME));
+            drop(call.within(limit, self.ask_member(call, call.attempt, patience)).await);
+            return Ok(());
+        }
+        call.notes.awaits_ttls.store(true, Ordering::Relaxed);
+        let result = self.ask_in_rounds(call, patience).await;
+        call.notes.awaits_ttls.store(false, Ordering::Relaxed);
+        result.map_err(|error| {
+            let key = Quoted(call.tree_key.key().as_bytes());
+            let cause = error.message();
+            error.with_message(format!("{cause}, so a TTL of {key} is unknown; a get without a quorum does without it"))
+        })
+    }
+
+    /// A round asks the call's own member, and then the others. They go on until the call is interrupted, unless waiting
+    /// cannot help or has no end. It then fails with the last error of the call's own member.
+    async fn ask_in_rounds(&self, call: KeysCall<'_>, mut patience: Duration) -> error::Result<()> {
         let mut pauses = pauses::CALL;
         let mut answered_at = clock::read();
         loop {
             let open_before = self.open_count();
             let Err(error) = self.ask_member(call, call.attempt, patience).await else { return Ok(()) };
-            if error.status() == Status::NoLeader && queries.is_outage(term) {
-                return Err(error);
-            }
             let mut errors = vec![error.clone()];
             for endpoint in call.attempt.api.cluster().ring.current().round() {
                 if endpoint.url() != call.attempt.endpoint.url() {
@@ -175,18 +131,14 @@ impl<'a> LeaseQuery<'a> {
                     errors.push(error);
                 }
             }
-            let has_status = |status| errors.iter().any(|error| error.status() == status);
             if self.open_count() < open_before {
                 answered_at = clock::read();
-            } else if has_status(Status::NoLeader) {
-                queries.on_leaderless_round(term);
             }
-            if has_status(Status::Timeout) {
+            if errors.iter().any(|error| error.status() == Status::Timeout) {
                 patience = (2 * patience).min(MAX_SHARE);
             }
-            let may_pass = errors.iter().any(|error| Cause::of(error) == Cause::Unavailable);
             let is_endless = call.time_left().is_none() && clock::since(answered_at) >= TRY_TIMEOUT;
-            if !may_pass || is_endless || queries.is_outage(term) {
+            if is_endless || !errors.iter().any(is_transient) {
                 return Err(error);
             }
             call.attempt.progress.set_due_at(clock::read() + 2 * pauses.longest());
@@ -239,17 +191,18 @@ impl<'a> LeaseQuery<'a> {
     #[inline(never)]
     fn ask<'b>(&'b self, attempt: EndpointAttempt<'b>, window: usize) -> BoxFuture<'b, Result<()>> {
         Box::pin(async move {
-            let questions = (0..self.leases.len()).map(|position| self.ask_for(attempt, position));
+            let questions = (0..self.questions.len()).map(|position| self.ask_for(attempt, position));
             future::join_bounded(questions, window, Vec::new()).await.map(drop)
         })
     }
 
     async fn ask_for(&self, attempt: EndpointAttempt<'_>, position: usize) -> Result<()> {
-        let Some(&id) = self.leases.get(position) else { return Ok(()) };
+        let Some(question) = self.questions.get(position) else { return Ok(()) };
+        let id = question.lease;
         if self.answers.lock().contains_key(&id) {
             return Ok(());
         }
-        let request = LeaseTimeToLiveRequest { id, keys: self.expected_key.is_some() };
+        let request = LeaseTimeToLiveRequest { id, keys: question.expected_key.is_some() };
         let asked_at = Moment::now();
         let response: LeaseTimeToLiveResponse = match attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await
         {
@@ -261,7 +214,7 @@ impl<'a> LeaseQuery<'a> {
             response => response?,
         };
         let mut known = self.known_leases.interpret(id, &response, asked_at).as_of(&self.header);
-        if self.expected_key.as_ref().is_some_and(|key| !response.keys.contains(key)) {
+        if question.expected_key.as_ref().is_some_and(|key| !response.keys.contains(key)) {
             known = known.detached();
         }
         self.known_leases.remember(id, known);

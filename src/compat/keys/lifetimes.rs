@@ -1,5 +1,6 @@
 //! The remaining time of leases, which v2 shows as the `ttl` and `expiration` of a node. What etcd has not confirmed is
-//! marked as a guess: the last known remainder, or else one second.
+//! marked as a guess. A program that writes a guess back must not shorten its key's life, so a guess is the whole TTL of
+//! the lease, or none if the client has never heard that.
 
 use std::sync::atomic::Ordering;
 use std::time::{Duration, UNIX_EPOCH};
@@ -7,7 +8,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use super::call::KeysCall;
 use super::known_leases::{Known, KnownLeases};
 use super::lease::{self, is_of_file};
-use super::lease_query::{LEASES, LeaseQuery};
+use super::lease_query::{LEASES, LeaseQuery, Question};
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::rt::clock;
@@ -23,8 +24,14 @@ struct LeaseLifetime {
     lease: i64,
     /// Only etcd says so, and never an estimate.
     is_gone: bool,
-    has_left_key: bool,
-    is_guessed: bool,
+    /// None unless etcd has confirmed it.
+    remainder: Option<TimeLeft>,
+    /// 0 if the client has never heard it.
+    granted_ttl: i64,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct TimeLeft {
     ttl: i64,
     expiration: Expiration,
 }
@@ -35,7 +42,7 @@ impl Lifetimes {
     }
 
     pub fn guessed(known_leases: &KnownLeases, lease: i64) -> Lifetimes {
-        Lifetimes(vec![LeaseLifetime::guess(lease, known_leases.last(lease))])
+        Lifetimes(vec![LeaseLifetime::guess(lease, known_leases.granted_ttl(lease))])
     }
 
     /// Takes what holds for each lease, or None to guess.
@@ -45,7 +52,7 @@ impl Lifetimes {
     ) -> Result<Lifetimes> {
         let lifetimes = leases.map(|(lease, known)| match known {
             Some(known) => LeaseLifetime::from_known(lease, &known),
-            None => LeaseLifetime::guess(lease, known_leases.last(lease)),
+            None => LeaseLifetime::guess(lease, known_leases.granted_ttl(lease)),
         });
         let mut lifetimes = memory::collect(lifetimes, LEASES)?;
         lifetimes.sort_unstable_by_key(|lifetime| lifetime.lease);
@@ -59,52 +66,29 @@ impl Lifetimes {
         leases: impl Iterator<Item = (i64, Option<Known>)>,
     ) -> Result<Lifetimes> {
         let lacking = Lifetimes::collect(known_leases, leases.filter(|(lease, _)| !self.contains(*lease)))?;
-        Ok(self.merge(lacking))
+        self.merge(lacking)
     }
 
-    /// The lifetimes of the keys of a get. Fails only without memory.
+    /// The lifetimes of the keys of a get. If the call `requires_ttls`, only those of leases that are gone are guesses.
     pub async fn fetch(
         call: KeysCall<'_>,
         header: &ResponseHeader,
         keys: impl Iterator<Item = &KeyValue>,
     ) -> Result<Lifetimes> {
         let known_leases = &call.state.known_leases;
-        let leased = keys
-            .filter(|key| lease::own(&key.key, key.lease) != 0)
-            .map(|key| (key.lease, known_leases.current(key, header)));
-        let mut leased = memory::collect(leased, LEASES)?;
-        let unknown = leased.iter().filter(|(_, known)| known.is_none()).map(|(lease, _)| *lease);
-        let query = LeaseQuery::new(unknown, known_leases, *header)?;
+        let leased = keys.filter(|key| lease::own(&key.key, key.lease) != 0);
+        let mut leased = memory::collect(leased.map(|key| (key, known_leases.current(key, header))), LEASES)?;
+        let questions = leased.iter().filter(|(_, known)| known.is_none()).map(|(key, _)| question_for(call, key));
+        let query = LeaseQuery::new(questions, known_leases, *header)?;
         leased.retain(|(_, known)| known.is_some());
-        let asked = Lifetimes::ask(call, query).await?;
-        Ok(Lifetimes::collect(known_leases, leased.into_iter())?.merge(asked))
-    }
-
-    /// Like `fetch`, for a file that was read without a quorum. The cache of a grpc-proxy can have it from before any number
-    /// of refreshes, so its lease counts only if it still has the file.
-    pub async fn fetch_for_stale_file(
-        call: KeysCall<'_>,
-        header: &ResponseHeader,
-        file: &KeyValue,
-    ) -> Result<Lifetimes> {
-        let known_leases = &call.state.known_leases;
-        if !is_of_file(file.lease) || known_leases.current(file, header).is_some() {
-            return Lifetimes::fetch(call, header, std::iter::once(file)).await;
-        }
-        let mut query = LeaseQuery::new(std::iter::once(file.lease), known_leases, *header)?;
-        query.expect_key(file.key.clone());
-        Lifetimes::ask(call, query).await
-    }
-
-    async fn ask(call: KeysCall<'_>, query: LeaseQuery<'_>) -> Result<Lifetimes> {
         if query.open_count() > 0 {
-            Box::pin(query.ask_until_known(call)).await;
+            Box::pin(query.ask_for_get(call)).await?;
         }
-        let lifetimes = Lifetimes::collect(&call.state.known_leases, query.into_answers())?;
-        if lifetimes.0.iter().any(|lifetime| lifetime.has_left_key) {
+        let asked = Lifetimes::collect(known_leases, query.into_answers())?;
+        if call.requires_ttls && asked.0.iter().any(|lifetime| lifetime.is_gone) {
             call.notes.has_outdated_key.store(true, Ordering::Relaxed);
         }
-        Ok(lifetimes)
+        Lifetimes::collect(known_leases, leased.into_iter().map(|(key, known)| (key.lease, known)))?.merge(asked)
     }
 
     pub fn contains(&self, lease: i64) -> bool {
@@ -116,19 +100,18 @@ impl Lifetimes {
         self.find(lease).is_some_and(|known| known.is_gone)
     }
 
-    pub fn merge(mut self, other: Lifetimes) -> Lifetimes {
-        if memory::reserve(&mut self.0, other.0.len(), LEASES).is_ok() {
-            self.0.extend(other.0);
-            self.0.sort_unstable_by_key(|known| known.lease);
-        }
-        self
+    pub fn merge(mut self, other: Lifetimes) -> Result<Lifetimes> {
+        memory::reserve(&mut self.0, other.0.len(), LEASES)?;
+        self.0.extend(other.0);
+        self.0.sort_unstable_by_key(|known| known.lease);
+        Ok(self)
     }
 
-    /// Adds a lease's lifetime to a response. A TTL of 0 means none, so only a key without a lease gets that.
+    /// Adds a lease's lifetime to a response. A TTL of 0 means none, so a true one is at least 1.
     pub fn add(&self, builder: &mut Builder, lease: i64) -> Result<Lifetime> {
-        match self.find(lease) {
-            Some(known) if !known.is_guessed => builder.add_lifetime(known.ttl.max(1), Some(known.expiration)),
-            _ => self.add_as_guess(builder, lease),
+        match self.find(lease).and_then(|known| known.remainder) {
+            Some(left) => builder.add_lifetime(left.ttl.max(1), Some(left.expiration)),
+            None => self.add_as_guess(builder, lease),
         }
     }
 
@@ -136,13 +119,15 @@ impl Lifetimes {
         if lease == 0 {
             return Ok(Lifetime::default());
         }
-        let guess = self.find(lease).copied().unwrap_or_else(|| LeaseLifetime::guess(lease, None));
-        builder.add_guessed_lifetime(guess.ttl.max(1), Some(guess.expiration))
+        let granted_ttl = self.find(lease).map_or(0, |known| known.granted_ttl);
+        let Ok(seconds @ 1..) = u64::try_from(granted_ttl) else { return builder.add_guessed_lifetime(0, None) };
+        let whole = TimeLeft::from_now(Duration::from_secs(seconds));
+        builder.add_guessed_lifetime(whole.ttl, Some(whole.expiration))
     }
 
     /// For the previous node of an expiry, which in v2 has only its expiration.
-    pub fn add_expired(builder: &mut Builder, lease: i64) -> Result<Lifetime> {
-        builder.add_lifetime(0, Some(LeaseLifetime::ending_in(lease, Duration::ZERO).expiration))
+    pub fn add_expired(builder: &mut Builder) -> Result<Lifetime> {
+        builder.add_lifetime(0, Some(TimeLeft::from_now(Duration::ZERO).expiration))
     }
 
     fn find(&self, lease: i64) -> Option<&LeaseLifetime> {
@@ -151,29 +136,35 @@ impl Lifetimes {
     }
 }
 
+/// A lagging member or the cache of a grpc-proxy can have a file from before any number of refreshes. Its lease may be on
+/// another key by now, so it counts only if it still has the file.
+fn question_for(call: KeysCall<'_>, key: &KeyValue) -> Question {
+    if call.requires_ttls || !is_of_file(key.lease) {
+        return Question::about(key.lease);
+    }
+    Question { lease: key.lease, expected_key: Some(key.key.clone()) }
+}
+
 impl LeaseLifetime {
     fn from_known(lease: i64, known: &Known) -> LeaseLifetime {
+        let guess = LeaseLifetime::guess(lease, known.granted_ttl);
         if known.is_gone || known.is_detached {
-            let guess = LeaseLifetime::guess(lease, Some(*known));
-            return LeaseLifetime { is_gone: known.is_gone, has_left_key: true, ..guess };
+            return LeaseLifetime { is_gone: known.is_gone, ..guess };
         }
-        LeaseLifetime::ending_in(lease, known.remainder())
+        LeaseLifetime { remainder: Some(TimeLeft::from_now(known.remainder())), ..guess }
     }
 
-    fn guess(lease: i64, last: Option<Known>) -> LeaseLifetime {
-        let remainder = match last.map(|last| last.remainder()) {
-            None | Some(Duration::ZERO) => Duration::from_secs(1),
-            Some(remainder) => remainder,
-        };
-        LeaseLifetime { is_guessed: true, ..LeaseLifetime::ending_in(lease, remainder) }
+    fn guess(lease: i64, granted_ttl: i64) -> LeaseLifetime {
+        LeaseLifetime { lease, is_gone: false, remainder: None, granted_ttl }
     }
+}
 
-    fn ending_in(lease: i64, remainder: Duration) -> LeaseLifetime {
+impl TimeLeft {
+    fn from_now(remainder: Duration) -> TimeLeft {
         let end = clock::wall_time().duration_since(UNIX_EPOCH).unwrap_or_default().saturating_add(remainder);
         let seconds = |time: Duration| i64::try_from(time.as_secs()).unwrap_or(i64::MAX);
         let ttl = seconds(remainder).saturating_add(i64::from(remainder.subsec_nanos() > 0));
         let nanoseconds = i32::try_from(end.subsec_nanos()).unwrap_or(0);
-        let expiration = Expiration { unix_seconds: seconds(end), nanoseconds };
-        LeaseLifetime { lease, is_gone: false, has_left_key: false, is_guessed: false, ttl, expiration }
+        TimeLeft { ttl, expiration: Expiration { unix_seconds: seconds(end), nanoseconds } }
     }
 }

@@ -8,12 +8,12 @@ use std::time::Instant;
 
 use bytes::Bytes;
 
-use super::KeysProcedure;
 use super::call::finish;
 use super::lease;
 use super::lifetimes::Lifetimes;
 use super::nodes::{Nodes, Tree, stored};
 use super::tree_key::{TreeKey, node_key};
+use super::{KeysProcedure, explain_deadline};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::mutex::Mutex;
@@ -64,18 +64,24 @@ impl Paging {
 /// Runs a get, with all pages if it finds a directory.
 pub(super) async fn run(api: &Api, procedure: &mut KeysProcedure<'_>) -> Result<Value> {
     let started = clock::now();
-    let value = read_pages(api, procedure, started).await?;
+    let value = match read_pages(api, procedure, started).await {
+        Err(error) if procedure.notes.awaits_ttls.load(Ordering::Relaxed) => {
+            let cause =
+                "the keys were read, but the leader has not told all their TTLs; repeat the get, or allow more time";
+            return Err(explain_deadline(error, cause));
+        }
+        result => result?,
+    };
     if procedure.notes.has_outdated_key.load(Ordering::Relaxed) {
         return Box::pin(read_again(&with_one_deadline(api, started), procedure, value)).await;
     }
     Ok(value)
 }
 
-/// Nobody can tell the TTL of a value whose lease has left it. But its key has changed, and the new state serves as well.
+/// Nobody can tell the TTL of a value whose lease is gone. But its key has changed, and the new state serves as well. All
+/// keys are read again, because a listing shows one revision. What stays unknown in the end is marked as a guess.
 async fn read_again(api: &Api, procedure: &mut KeysProcedure<'_>, mut value: Value) -> Result<Value> {
     procedure.batched = None;
-    // A member that lags, or the cache of a grpc-proxy, would give the same key again.
-    procedure.is_quorum_read = true;
     for _ in 0..MAX_REREADS {
         if !procedure.notes.has_outdated_key.swap(false, Ordering::Relaxed) {
             break;
@@ -176,8 +182,6 @@ impl Procedure for WithLifetimes<'_> {
         Box::pin(async move {
             let call = self.procedure.at(attempt);
             let lifetimes = &Lifetimes::fetch(call, &self.header, self.tree.keys()).await?;
-            // So many keys would hardly be unchanged for a second read either.
-            call.notes.has_outdated_key.store(false, Ordering::Relaxed);
             Ok(build(attempt.api, call.tree_key, Nodes { root: call.root, lifetimes }, &self.header, &self.tree)?)
         })
     }

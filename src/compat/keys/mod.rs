@@ -86,6 +86,12 @@ pub async fn run(
     }
 }
 
+/// Runs the get of a watcher's resync. Its result is an event, which does not fail for a TTL.
+pub async fn read_state(api: &Api, state: &State, get: Arc<OwnedOperation>) -> Result<Value> {
+    let mut procedure = KeysProcedure { requires_ttls: false, ..KeysProcedure::new(state, api.config(), get)? };
+    listing::run(api, &mut procedure).await
+}
+
 fn with_renewal(error: Error, notes: &Notes) -> Error {
     if error.outcome() == Outcome::NotApplied && notes.renewals.load(Ordering::Relaxed) > 0 {
         return error.with_outcome(Outcome::MaybeApplied);
@@ -140,6 +146,7 @@ struct KeysProcedure<'s> {
     step: Step,
     /// Whether this is a get that needs the quorum.
     is_quorum_read: bool,
+    requires_ttls: bool,
     /// What a batch has read for a get.
     batched: Option<RangeResponse>,
     paging: Paging,
@@ -161,6 +168,7 @@ impl<'s> KeysProcedure<'s> {
             effect: operation.borrowed().effect(settings),
             step: Step::Whole,
             is_quorum_read,
+            requires_ttls: is_quorum_read,
             batched: None,
             paging: Paging::new(Sizer::for_listing(config.max_body)),
             notes: Notes::new(),
@@ -189,6 +197,7 @@ impl<'s> KeysProcedure<'s> {
             tree_key: &self.tree_key,
             root: &self.root,
             effect: self.effect_of_step(),
+            requires_ttls: self.requires_ttls,
             lease: 0,
         }
     }

@@ -12,7 +12,7 @@ use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::compat::State;
 use crate::compat::keys::in_order::NAME_DIGITS;
-use crate::compat::keys::lease_query::{LEASES, LeaseQuery};
+use crate::compat::keys::lease_query::{LEASES, LeaseQuery, Question};
 use crate::compat::keys::lifetimes::Lifetimes;
 use crate::rt::clock;
 
@@ -180,7 +180,7 @@ impl<'a> Change<'a> {
             && let Some(mut node) = nodes.add(&mut builder, &previous.to_message())?
         {
             node.lifetime = if name == "expire" && previous.own_lease() != 0 {
-                Lifetimes::add_expired(&mut builder, previous.entry.lease)?
+                Lifetimes::add_expired(&mut builder)?
             } else {
                 // The writer may have renewed the lease for another key since.
                 nodes.lifetimes.add_as_guess(&mut builder, previous.own_lease())?
@@ -219,8 +219,8 @@ impl<'a> Stored<'a> {
 /// After this time the events are delivered with guesses, and an expiry as a delete.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Fetches the lifetimes of the keys that a watch of `tree_key` sees. For an overwritten value, what the client last
-/// knew will do.
+/// Fetches the lifetimes of the keys that a watch of `tree_key` sees. An overwritten value shows its whole TTL, which
+/// the client may know already.
 pub async fn fetch_lifetimes(
     api: &Api,
     state: &State,
@@ -255,7 +255,8 @@ pub async fn fetch_lifetimes(
     let removed = previous(true).map(|stored| stored.entry.lease);
     let asked = removed.chain(unknown().chain(never_seen).filter(|_| !is_late));
     let revision = events.last().map_or(0, |event| event.entry.mod_revision);
-    let query = LeaseQuery::new(asked, known, ResponseHeader { revision, ..ResponseHeader::default() })?;
+    let query =
+        LeaseQuery::new(asked.map(Question::about), known, ResponseHeader { revision, ..ResponseHeader::default() })?;
     if query.open_count() > 0 {
         drop(Box::pin(api.with_context(within(None, Some(TIMEOUT))).run(&query)).await);
     }

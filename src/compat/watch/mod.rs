@@ -209,7 +209,7 @@ impl CompatWatch {
         let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true) };
         let api = self.api.with_caller(self.api.caller.bounded());
         let get = Arc::new(OwnedOperation::Get { key, options });
-        let state = match keys::run(api, &self.state, None, get).await.and_then(|value| value.into_response()) {
+        let state = match keys::read_state(&api, &self.state, get).await.and_then(|value| value.into_response()) {
             Ok(state) => state.into_resync(),
             Err(error) if error.is_key_not_found() => {
                 Response::empty_resync(error.server().map_or(0, |server| server.index), b"")

@@ -2,7 +2,6 @@
 //! reports the error, or delivers the whole state and continues from its index.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use super::event;
 use super::event::DocumentSplitter;
@@ -54,6 +53,8 @@ pub struct HttpWatch {
     events_delivered: u64,
     /// The cluster on which the watch started. Its position is meaningless on any other.
     pub(super) cluster_id: Option<Vec<u8>>,
+    /// Set once the store has gone back, and until a resync. The store would soon pass the position again, and hide that.
+    restore: Option<Box<Error>>,
     pub(super) reconnector: Reconnector,
 }
 
@@ -110,6 +111,7 @@ impl HttpWatch {
             stream_support: StreamSupport::default(),
             events_delivered: 0,
             cluster_id: None,
+            restore: None,
             reconnector: Reconnector::new(pauses::BACKGROUND),
         }
     }
@@ -148,6 +150,9 @@ impl HttpWatch {
     /// reader.
     async fn follow_once(&mut self) -> Result<bool> {
         faults::here(Site::Follower, self.key.as_bytes());
+        if let Some(error) = self.restore.clone() {
+            return if self.options.resync { Box::pin(self.resync(&error)).await.map(|()| true) } else { Err(*error) };
+        }
         let mode = self.mode();
         let (mut body, target, endpoint) = {
             let (opened, endpoint, failed_before) = self.open_throttled(mode).await?;
@@ -179,10 +184,13 @@ impl HttpWatch {
         if let Some(error) = self.cluster_mismatch(head, endpoint) {
             return if self.options.resync { Box::pin(self.resync(&error)).await.map(|()| true) } else { Err(error) };
         }
-        match Box::pin(self.check_store_reset(head, endpoint)).await {
+        let index = keys::response::index_of(head).unwrap_or(0);
+        match self.monitor().find_restore(endpoint, &self.position, index).await {
             Ok(None) => {}
-            Ok(Some(error)) if self.options.resync => return Box::pin(self.resync(&error)).await.map(|()| true),
-            Ok(Some(error)) => return Err(error),
+            Ok(Some(index)) => {
+                self.on_restore(index, endpoint);
+                return Ok(true);
+            }
             Err(error) => return self.fail_over(error, endpoint).map(|()| false),
         }
         if self.goes_back_to_start(head) {
@@ -295,18 +303,10 @@ impl HttpWatch {
         Some(invalid_response(endpoint, &text))
     }
 
-    /// Returns `Some` error if the cluster was recreated under the same name, which keeps its id but invalidates the
-    /// position. A store index that went backwards can also mean a lagging member; a quorum read distinguishes the two.
-    async fn check_store_reset(&self, head: &HttpResponse, endpoint: &Endpoint) -> Result<Option<Error>> {
-        if !self.position.is_ahead_of(keys::response::index_of(head).unwrap_or(0)) {
-            return Ok(None);
-        }
-        let index = self.monitor().check(endpoint, Duration::ZERO).await.result?;
-        Ok(self.position.is_ahead_of(index).then(|| {
-            let text =
-                format!("a store at index {index}, which is less than it had; read the state and start a new watch");
-            invalid_response(endpoint, &text)
-        }))
+    /// A cluster that is restored, or recreated under the same name, keeps its id. But the position is meaningless there.
+    fn on_restore(&mut self, index: u64, endpoint: &Endpoint) {
+        let text = format!("a store at index {index}, which is less than it had; read the state and start a new watch");
+        self.restore = Some(Box::new(invalid_response(endpoint, &text)));
     }
 
     async fn read(&mut self, watch: &mut OpenWatch, schedule: &mut CheckSchedule) -> Result<WatchEnd> {
@@ -367,9 +367,15 @@ impl HttpWatch {
         }
     }
 
-    /// Delivers an event that the watch's connection missed. The caller then abandons that connection.
+    /// Passes on what the watch's connection missed. The caller then abandons that connection.
     async fn deliver_missed(&mut self, missed: Missed, mode: RequestMode, endpoint: &Endpoint) -> Result<()> {
-        let Missed { event, index, head } = missed;
+        let (event, index, head) = match missed {
+            Missed::Event { event, index, head } => (event, index, head),
+            Missed::Restore(index) => {
+                self.on_restore(index, endpoint);
+                return Ok(());
+            }
+        };
         let log = &self.caller.config().log;
         log.write(
             Level::Warn,
@@ -452,6 +458,7 @@ impl HttpWatch {
         // Set only after a successful read: until then the position belongs to the previous cluster.
         self.cluster_id = answered.response.headers.get(Name::EtcdClusterId).map(<[u8]>::to_vec);
         self.position.on_snapshot(state.index());
+        self.restore = None;
         deliver(&self.events, state).await;
         Ok(())
     }

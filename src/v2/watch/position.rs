@@ -62,11 +62,10 @@ impl Position {
         self.lowest = self.wait_index();
     }
 
-    /// Whether a member's `index` (0 if unknown) is so far below the highest one seen that the store seems to have been
-    /// recreated.
+    /// Whether `index` (0 if unknown) is below the highest one seen. For one member that can be a lag. For a quorum read
+    /// that began later, it proves that the store was restored or recreated.
     pub fn is_ahead_of(&self, index: u64) -> bool {
-        // A recreated store counts from the start. A lagging member is never that far behind.
-        index > 0 && index < self.highest / 2
+        index > 0 && index < self.highest
     }
 
     /// Whether the event at `index` was already delivered, so that the current request must not return it.
@@ -122,6 +121,7 @@ impl Position {
 
     /// Records that the history has no event for the watch from `check_from` up to and including `index`.
     pub fn skip_through(&mut self, index: u64) {
+        self.highest = self.highest.max(index);
         let next = index.saturating_add(1);
         match &mut self.after_gap {
             Some(from) => *from = next.max(*from),
@@ -206,7 +206,9 @@ mod tests {
         position.on_registered(50);
         assert!(!position.is_ahead_of(50), "the caller may wait for the future");
         position.on_event(1001).expect("in front");
-        assert!(position.is_ahead_of(499) && !position.is_ahead_of(1000) && !position.is_ahead_of(0));
+        assert!(position.is_ahead_of(1000) && !position.is_ahead_of(1001) && !position.is_ahead_of(0));
+        position.skip_through(1020);
+        assert!(position.is_ahead_of(1019), "the watch would pass over what is written up to 1020");
 
         position.on_snapshot(7);
         assert!(!position.is_ahead_of(7), "a new beginning");

@@ -61,12 +61,17 @@ pub enum WaitResult {
     Missed(Box<Missed>),
 }
 
-/// An event in the history that the watch should have received.
-pub struct Missed {
-    pub event: Response,
-    pub index: u64,
-    /// The head of the response that contained the event.
-    pub head: HttpResponse,
+/// What a check has found, of which the watch's own connection has said nothing.
+pub enum Missed {
+    /// An event in the history that the watch should have received.
+    Event {
+        event: Response,
+        index: u64,
+        /// The head of the response that contained the event.
+        head: HttpResponse,
+    },
+    /// The store has gone back to this index.
+    Restore(u64),
 }
 
 /// Checks the member and the history while a watch receives nothing.
@@ -124,8 +129,8 @@ impl SilenceMonitor<'_> {
                 || self.state.opening() < MAX_MOVES_WITH_PASSWORD)
     }
 
-    /// Waits until the next check is due and runs it. Fails if the member is unhealthy, and returns a missed event if
-    /// there is one.
+    /// Waits until the next check is due and runs it. Fails if the member is unhealthy, and returns what the watch
+    /// has missed, if anything.
     pub async fn next_check(
         &self,
         endpoint: &Endpoint,
@@ -143,6 +148,9 @@ impl SilenceMonitor<'_> {
             Due::FarBehind(index) => (index, false),
             Due::Member => {
                 let index = self.check_member(endpoint, schedule, interval).await?;
+                if let Some(index) = self.find_restore(endpoint, position, index).await? {
+                    return Ok(Some(Box::new(Missed::Restore(index))));
+                }
                 (index, schedule.is_history_check_due(idle_timeout))
             }
         };
@@ -177,6 +185,17 @@ impl SilenceMonitor<'_> {
             schedule.set_subscription(self.state.store_index.subscribe(self.caller, index));
         }
         Ok(index)
+    }
+
+    /// Returns the store's index if that has gone back. `seen` may be from a member that lags or from an earlier check,
+    /// so a quorum read that begins from now on decides. The watches of a client share it.
+    pub async fn find_restore(&self, endpoint: &Endpoint, position: &Position, seen: u64) -> Result<Option<u64>> {
+        if !position.is_ahead_of(seen) {
+            return Ok(None);
+        }
+        let asked_at = clock::read();
+        let index = Box::pin(self.check_unless(endpoint, |check| check.started_at > asked_at)).await.result?;
+        Ok(Some(index).filter(|index| position.is_ahead_of(*index)))
     }
 
     /// Searches the history for a missed event.
@@ -267,7 +286,7 @@ impl SilenceMonitor<'_> {
                 return None;
             }
             if event::is_visible_to(self.watched, &event) {
-                return Some(Box::new(Missed { event, index: found, head: response }));
+                return Some(Box::new(Missed::Event { event, index: found, head: response }));
             }
             // The history also has hidden keys. A check that stopped before `index` would fall behind busy ones.
             position.skip_through(found);

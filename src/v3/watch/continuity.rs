@@ -2,13 +2,15 @@
 //! lock and registration passes through it whenever a member has created its watch.
 //!
 //! Another cluster id or a lower revision is certain. Any new stream may lead to a restored cluster: a watcher with a
-//! state then compares its `Summary`, and a lock or registration is told to read its keys again.
+//! state then compares its `Summary`, any other looks for the `LastEvent` of its former stream, and a lock or registration
+//! is told to read its keys again.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::commits::MIN_RESTORE_TIME;
 use super::commits::{Commits, Moment};
+use super::last_event::LastEvent;
 use super::reads::{Deletes, History, newer_than};
 use crate::common::error::{Error, Result, ServerError};
 use crate::common::key_value::Entry;
@@ -37,6 +39,7 @@ pub struct Creation {
     pub revision: i64,
     /// Also identifies the stream.
     pub commits: Arc<Commits>,
+    pub last_event: Arc<LastEvent>,
 }
 
 /// What a watch knows of the history that it has followed since its start, or its last state.
@@ -94,8 +97,11 @@ impl Continuity {
             || !matches!(history.get_range(count).await, Ok(Some(found)) if found.root.count != state.len() as i64)
     }
 
-    pub fn on_events(&mut self, events: &Events, settings: &WatchSettings) {
+    pub fn on_events(&mut self, events: &Events, history: &History, settings: &WatchSettings) {
         self.on_progress();
+        if let Some(creation) = &self.accepted {
+            creation.last_event.record(events, history);
+        }
         if settings.state && !rereads(settings) {
             self.summary.get_or_insert_default().record(events, settings.has_filter());
         }
@@ -167,11 +173,28 @@ impl Continuity {
             }
         }
         self.store_revision = self.store_revision.max(revision);
-        if rereads(settings) || revision < position {
+        if rereads(settings) {
+            return Ok(None);
+        }
+        if self.has_lost_last_event(history, creation).await? {
+            reach(Branch::WatchMissesLastEvent);
+            return Ok(Some(Lost::OtherCluster));
+        }
+        if revision < position {
             return Ok(None);
         }
         self.doubt = (revision > position && !settings.skip_deletes).then_some(Doubt::CompactionMayFollow);
         unless_refused(self.check_keys(history, settings, creation).await)
+    }
+
+    /// A summary that knows all keys needs no such check, because it answers for the watched keys themselves.
+    async fn has_lost_last_event(&self, history: &History, creation: &Creation) -> Result<bool> {
+        match &self.accepted {
+            Some(former) if !self.is_same_stream(creation) && self.key_count().is_none() => {
+                unless_refused(former.last_event.is_lost(&history.api, &creation.last_event).await)
+            }
+            _ => Ok(false),
+        }
     }
 
     async fn check_keys(
@@ -326,7 +349,7 @@ impl Lost {
             Lost::Future { current } => {
                 format!("the cluster is only at revision {current}, and may have been restored")
             }
-            Lost::OtherCluster => "the cluster has been replaced".to_owned(),
+            Lost::OtherCluster => "the cluster has been restored or replaced".to_owned(),
         };
         let (code, what, index) = match self {
             Lost::Compacted { first } => (RefusalCode::Compacted, "has been compacted", index(first - 1)),

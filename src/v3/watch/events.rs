@@ -62,6 +62,9 @@ pub struct EventDecoder<'a> {
     pub prev_kv: bool,
     /// Events up to this revision are dropped.
     pub after_revision: i64,
+    /// The request has these filters too, but kine ignores them.
+    pub skip_puts: bool,
+    pub skip_deletes: bool,
 }
 
 impl EventDecoder<'_> {
@@ -97,7 +100,8 @@ impl EventDecoder<'_> {
         if entry.mod_revision <= 0 {
             return Err(malformed("an event has no revision"));
         }
-        if entry.mod_revision <= self.after_revision {
+        let is_skipped = if is_delete { self.skip_deletes } else { self.skip_puts };
+        if is_skipped || entry.mod_revision <= self.after_revision {
             return Ok(());
         }
         if chunk.entries.last().is_some_and(|last| last.mod_revision > entry.mod_revision) {

@@ -50,7 +50,7 @@ fn complete_previous(mut event: Event) -> Event {
 /// Decodes a response as the stream does, with previous key-values.
 pub fn decode_chunk(input: &[u8], namespace: &[u8]) -> Option<(Envelope, Chunk)> {
     let envelope = Envelope::of_events(input)?;
-    let decoder = EventDecoder { namespace, prev_kv: true, after_revision: 0 };
+    let decoder = EventDecoder { namespace, prev_kv: true, after_revision: 0, skip_puts: false, skip_deletes: false };
     Some((envelope, decoder.decode(input.to_vec().into(), envelope.event_count).ok()?))
 }
 

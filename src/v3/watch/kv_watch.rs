@@ -308,9 +308,13 @@ impl KvWatch {
     }
 
     async fn check(&mut self) -> Result<Option<Update>> {
-        if let Some(SubscriptionUpdate::Created(header, endpoint, commits)) = &self.unchecked {
-            let (cluster_id, revision, commits) = (header.cluster_id, header.revision, commits.clone());
-            let creation = Creation { cluster_id, revision, commits };
+        if let Some(SubscriptionUpdate::Created(header, endpoint, commits, last_event)) = &self.unchecked {
+            let creation = Creation {
+                cluster_id: header.cluster_id,
+                revision: header.revision,
+                commits: commits.clone(),
+                last_event: last_event.clone(),
+            };
             self.details.created = Some((endpoint.clone(), creation.clone()));
             return self.on_created(creation).await;
         }
@@ -420,7 +424,7 @@ impl KvWatch {
         (self.oversized, self.is_stuck) = (0, false);
         // A state with large values can still be followed by a delete of all its keys.
         self.wants_fragments = !events.is_state && events.weight() / events.len().max(1) >= LARGE_EVENT;
-        self.continuity.on_events(&events, &self.settings);
+        self.continuity.on_events(&events, &self.history, &self.settings);
         Update::Events(events)
     }
 

@@ -32,7 +32,7 @@
 //! | `checks.rs` | whether the stream still works |
 //! | `progress.rs`, `position.rs`, `commits.rs` | advance the watches whose keys do not change, and give mirrors their age |
 //! | `inquiry.rs` | asks for progress at once when a mirror waits for it |
-//! | `continuity.rs` | whether history has gone back after a reconnect |
+//! | `continuity.rs`, `last_event.rs` | whether history has gone back after a reconnect |
 //! | `reads.rs`, `side_read.rs` | the reads of the watchers, and those of the stream itself |
 
 mod checks;
@@ -44,6 +44,7 @@ pub mod fuzz;
 mod inquiry;
 pub mod keeper;
 pub mod kv_watch;
+mod last_event;
 mod position;
 mod progress;
 pub mod reads;

@@ -10,6 +10,7 @@ use prost::Message;
 use super::commits::{Commits, Moment};
 use super::events::Envelope;
 use super::keeper::OpenStream;
+use super::last_event::LastEvent;
 use super::position::Report;
 use super::progress::Rounds;
 use super::reads::MAX_COMPARED_REVISIONS;
@@ -49,6 +50,7 @@ pub struct Stream {
     pub open: OpenStream,
     pub endpoint: Arc<Endpoint>,
     pub commits: Arc<Commits>,
+    last_event: Arc<LastEvent>,
     pub opened_at: Instant,
     /// New watches must not get what only a former user may read, so they wait for the next stream.
     pub held_back: Vec<Arc<Subscription>>,
@@ -109,6 +111,7 @@ impl Stream {
             open,
             endpoint,
             commits: Arc::default(),
+            last_event: Arc::default(),
             opened_at: now,
             held_back: Vec::new(),
             registered,
@@ -499,7 +502,15 @@ impl Stream {
                 .iter()
                 .for_each(|login| login.on_refused_probe(&parse_refusal(&response.cancel_reason))),
             (Create::Watch(subscription), false) if !subscription.is_released() => {
-                subscription.on_created(id, header, self.endpoint.clone(), self.commits.clone(), self.rounds.owed());
+                let endpoint = self.endpoint.clone();
+                subscription.on_created(
+                    id,
+                    header,
+                    endpoint,
+                    self.commits.clone(),
+                    self.last_event.clone(),
+                    self.rounds.owed(),
+                );
                 self.registered.insert(id, subscription);
             }
             (Create::Restart(subscription), false) => self.on_restarted(subscription, id, index(header.revision))?,

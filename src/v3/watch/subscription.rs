@@ -10,6 +10,7 @@ use tokio::sync::Notify;
 
 use super::commits::{Commits, Moment};
 use super::events::{Assembler, Envelope, EventDecoder};
+use super::last_event::LastEvent;
 use super::position::{Report, WatchPosition};
 use super::requests::response_limit;
 use crate::cluster::config::Config;
@@ -70,7 +71,7 @@ struct State {
 /// A message from the stream to a watcher.
 pub enum SubscriptionUpdate {
     /// A member has created the watch. Events after the header's revision will follow.
-    Created(ResponseHeader, Arc<Endpoint>, Arc<Commits>),
+    Created(ResponseHeader, Arc<Endpoint>, Arc<Commits>, Arc<LastEvent>),
     /// Whole revisions, none of them twice. The keys API also gets empty batches.
     Batch {
         events: Events,
@@ -169,6 +170,7 @@ impl Subscription {
         header: ResponseHeader,
         endpoint: Arc<Endpoint>,
         commits: Arc<Commits>,
+        last_event: Arc<LastEvent>,
         earlier_reports: u32,
     ) {
         let now = index(header.revision);
@@ -179,7 +181,8 @@ impl Subscription {
         state.assembler =
             Assembler::after(i64::try_from(after).unwrap_or(i64::MAX).max(self.settings.start_revision - 1));
         let revision = if self.is_echoed_by(&header) { 0 } else { header.revision };
-        self.push(state, SubscriptionUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits), 0);
+        let header = ResponseHeader { revision, ..header };
+        self.push(state, SubscriptionUpdate::Created(header, endpoint, commits, last_event), 0);
     }
 
     /// A grpc-proxy that merges a watch with another one names no cluster, and repeats the requested revision. That
@@ -239,7 +242,8 @@ impl Subscription {
         if count.saturating_mul(event_weight).saturating_add(earlier_weight) > self.size_limit(config) {
             return Err(DecodeError::TooLarge);
         }
-        EventDecoder { namespace, prev_kv: self.settings.prev_kv, after_revision: assembler.complete() }
+        let WatchSettings { prev_kv, skip_puts, skip_deletes, .. } = self.settings;
+        EventDecoder { namespace, prev_kv, after_revision: assembler.complete(), skip_puts, skip_deletes }
             .decode(message, count)
     }
 

@@ -373,6 +373,16 @@ impl Client {
         })
     }
 
+    /// A get that asks for no quorum, whatever the client's setting and `options.quorum`.
+    pub fn get_locally(&self, key: &str, options: &Get) -> Result<Response, Failure> {
+        let key = c(key);
+        // SAFETY: everything lives for the call, and only this thread has the options.
+        options.with(|options| unsafe {
+            assert_eq!(etcd_get_options_set_quorum(options.cast_mut(), 0), 0);
+            self.keys(|out| etcd_keys_get(self.0, null(), key.as_ptr(), options, out.0, out.1))
+        })
+    }
+
     pub fn set(&self, key: &str, value: &str) -> Result<Response, Failure> {
         self.set_with(None, key, value, &Set::default())
     }

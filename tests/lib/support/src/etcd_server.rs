@@ -1,8 +1,8 @@
 //! One real etcd of a test's own, which can be killed, frozen and started again.
 
 use std::fs::File;
-use std::path::PathBuf;
-use std::process::Child;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -65,6 +65,11 @@ pub(crate) enum StartFailure {
     PortTaken,
     /// Anything else, in words.
     Other(String),
+}
+
+fn copy_directory(from: &Path, to: &Path) {
+    let status = Command::new("cp").arg("-Rp").arg(from).arg(to).status().expect("run cp");
+    assert!(status.success(), "copy {}", from.display());
 }
 
 impl EtcdServer {
@@ -250,6 +255,22 @@ impl EtcdServer {
         self.forget_data();
         self.restart();
         self.wait_for_cluster_version();
+    }
+
+    /// Copies the data directory, as a snapshot of the volume does. Unlike etcd's own, it has the v2 store too.
+    pub fn back_up(&self) -> PrivateDir {
+        let backup = PrivateDir::on_disk();
+        self.stop_process();
+        copy_directory(&self.data, &backup.path().join("data"));
+        self.continue_process();
+        backup
+    }
+
+    /// Kills the process, and starts it again on the data of `backup`.
+    pub fn restore(&self, backup: &PrivateDir) {
+        self.forget_data();
+        copy_directory(&backup.path().join("data"), &self.data);
+        self.restart();
     }
 
     /// Kills the process if it lives, and throws its data away.

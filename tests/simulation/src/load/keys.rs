@@ -9,10 +9,10 @@ use etcd_test_harness::{Context, Failure, Response, Set, Watch, Watcher};
 use etcd_test_load::keys_calls;
 
 use super::program::{Limit, Program};
-use crate::etcd::KeyRange;
 use crate::etcd::messages::KeyValue;
-use crate::properties::watches::stored_summary;
-use crate::properties::{Check, Exception, calls};
+use crate::etcd::{KeyRange, Store};
+use crate::properties::watches::{lacks_event, stored_summary};
+use crate::properties::{Check, Exception, calls, fits_any_history};
 use crate::schedule::{Fault, Kind, LOAD_ENDS_AT, Limits};
 use crate::{machine, world};
 
@@ -146,31 +146,61 @@ fn follow_events(program: &Program) {
             .expect("a watcher")
     };
     let (mut position, mut cluster, mut watcher) = (1, 0, open(1));
+    let mut last_event = None;
     program.shared.effort.borrow_mut().long_lived += 1;
     while program.is_running() || !due(program, position).is_empty() {
         if program.has_run_out(LOAD_ENDS_AT) {
             return program.report_late(Check::WatcherBehind, &format!("a watcher of the keys API is at {position}"));
         }
         let asked_at = machine::now();
-        match next_event(program, &watcher) {
+        let next = next_event(program, &watcher);
+        let is_replaced = cluster != program.etcd().current();
+        let must_notice = is_replaced && lacks_event(&program.etcd().store(), last_event.as_ref());
+        match next {
+            None if must_notice => {}
+            Some(Err(failure)) if must_notice && failure.is_transient => {}
+            Some(Ok(event)) if must_notice => {
+                let change = Some(as_change(&event));
+                let has_both = |store: &Store| ![&last_event, &change].iter().any(|it| lacks_event(store, it.as_ref()));
+                if !fits_any_history(program.etcd(), has_both) {
+                    program.report(Check::Events, format_args!("the keys API has gone on in another history"));
+                }
+            }
             // Without `resync`, the keys API has no way to continue in another history.
-            _ if cluster != program.etcd().current() => {
-                program.judge().except(Exception::RevisionOfReplacedCluster);
+            _ if is_replaced => {
+                if !must_notice {
+                    program.judge().except(Exception::RevisionOfReplacedCluster);
+                }
                 (position, cluster) = (program.etcd().store().revision, program.etcd().current());
                 watcher = open(position);
+                last_event = None;
             }
             None => {}
-            Some(Ok(event)) => position = check_event(program, position, &event),
+            Some(Ok(event)) => {
+                position = check_event(program, position, &event);
+                last_event = Some(as_change(&event));
+            }
             Some(Err(failure)) if failure.api_code == ETCD_API_EVENT_INDEX_CLEARED => {
                 if program.etcd().store().compacted <= position {
                     program.report(Check::FalseLoss, format_args!("at {position}: {}", failure.message));
                 }
                 position = failure.api_index as i64;
                 watcher = open(position);
+                last_event = None;
                 world::sleep(Duration::from_millis(100));
             }
             Some(Err(failure)) => program.check_failure("a watcher of the keys API", &failure, asked_at, 0),
         }
+    }
+}
+
+fn as_change(event: &Response) -> KeyValue {
+    let node = event.node.clone().expect("a node");
+    KeyValue {
+        key: node.key.into(),
+        value: node.value.into(),
+        mod_revision: node.modified_index as i64,
+        ..KeyValue::default()
     }
 }
 

@@ -81,7 +81,8 @@ pub enum Exception {
     LockWasTakenAway,
     /// The same after a restore or a rebuild, which is no time that runs out either.
     LockOfReplacedCluster,
-    /// A watcher without a state cannot notice a cluster of the same id that has passed its revision.
+    /// A watcher without a state cannot notice a cluster of the same id that has passed its revision, unless that lacks
+    /// its last event.
     WatcherOfReplacedCluster,
     /// A mirror takes a history with the same id, equally many keys and the same last put for its own.
     HistoriesLookAlike,

@@ -30,6 +30,16 @@ pub fn is_state<'a>(
         && stored.next().is_none()
 }
 
+/// Whether a watcher whose last event this was must notice that the store has another history.
+pub fn lacks_event(store: &Store, last: Option<&messages::KeyValue>) -> bool {
+    last.is_some_and(|last| {
+        let revision = last.mod_revision;
+        let is_last = |change: &messages::KeyValue| change.key == last.key && change.value == last.value;
+        revision > store.compacted
+            && (revision > store.revision || !store.changes(revision - 1, revision).iter().any(is_last))
+    })
+}
+
 /// The first few keys with their mod revisions, for a message.
 pub fn summary<'a>(keys: impl IntoIterator<Item = (&'a [u8], i64)>) -> String {
     let keys: Vec<_> = keys.into_iter().map(|(key, revision)| format!("{}@{revision}", key.escape_ascii())).collect();
@@ -57,6 +67,8 @@ pub struct WatcherCheck<'a> {
     pub opened_at: i64,
     /// The cluster that was current when it last started over.
     cluster: usize,
+    /// That of its current watcher, if that has no state.
+    last_event: Option<messages::KeyValue>,
     /// The keys, for a watcher with a state.
     content: BTreeMap<Vec<u8>, KeyValue>,
 }
@@ -65,7 +77,17 @@ impl<'a> WatcherCheck<'a> {
     pub fn new(etcd: &'a Etcd, judge: &'a Judge, watching: Watching) -> WatcherCheck<'a> {
         let (range, content) = (KeyRange::prefix(watching.keys.prefix()), BTreeMap::new());
         let position = (watching.start == Start::FirstRevision).into();
-        WatcherCheck { etcd, judge, watching, range, position, opened_at: position, cluster: 0, content }
+        WatcherCheck {
+            etcd,
+            judge,
+            watching,
+            range,
+            position,
+            opened_at: position,
+            cluster: 0,
+            last_event: None,
+            content,
+        }
     }
 
     pub fn is_of_former_cluster(&self) -> bool {
@@ -79,6 +101,7 @@ impl<'a> WatcherCheck<'a> {
             self.position = 0;
         }
         self.cluster = self.etcd.current();
+        self.last_event = None;
     }
 
     /// The changes that it has yet to get, up to a revision.
@@ -131,6 +154,14 @@ impl<'a> WatcherCheck<'a> {
             self.report(Check::Events, &format!("{range} it has {}, and etcd {stored}", told_summary(told())));
         }
         self.position = revision;
+        if self.watching.start != Start::State {
+            self.last_event = told().next_back().map(|last| messages::KeyValue {
+                key: last.key.clone().into(),
+                value: last.value.clone().into(),
+                mod_revision: last.mod_revision,
+                ..messages::KeyValue::default()
+            });
+        }
         for KvEvent { is_delete, kv, .. } in batch.events.into_iter().filter(|_| self.watching.start == Start::State) {
             if is_delete {
                 self.content.remove(&kv.key)
@@ -138,6 +169,10 @@ impl<'a> WatcherCheck<'a> {
                 self.content.insert(kv.key.clone(), kv)
             };
         }
+    }
+
+    fn may_follow(&self, store: &Store) -> bool {
+        !lacks_event(store, self.last_event.as_ref())
     }
 
     fn are_next_events(&self, store: &Store, batch: &KvEvents) -> bool {
@@ -149,7 +184,7 @@ impl<'a> WatcherCheck<'a> {
         let are_due = |due: &[&messages::KeyValue]| {
             due.len() == batch.events.len() && batch.events.iter().zip(due).all(is_change)
         };
-        batch.revision <= store.revision && self.holds_for_due(store, batch.revision, are_due)
+        self.may_follow(store) && batch.revision <= store.revision && self.holds_for_due(store, batch.revision, are_due)
     }
 
     fn is_previous(&self, store: &Store, KvEvent { kv, prev_kv, .. }: &KvEvent) -> bool {
@@ -166,8 +201,11 @@ impl<'a> WatcherCheck<'a> {
 
     /// The watcher says that all changes up to this revision were delivered.
     pub fn on_progress(&mut self, revision: i64) {
-        let is_true =
-            |store: &Store| revision <= store.revision && self.holds_for_due(store, revision, |due| due.is_empty());
+        let is_true = |store: &Store| {
+            self.may_follow(store)
+                && revision <= store.revision
+                && self.holds_for_due(store, revision, |due| due.is_empty())
+        };
         if self.position != 0
             && revision != self.position
             && (revision < self.position || !fits_any_history(self.etcd, is_true))
@@ -218,8 +256,10 @@ impl<'a> WatcherCheck<'a> {
     fn report(&self, check: Check, detail: &str) {
         let clusters = self.etcd.clusters();
         let ids: Vec<u64> = clusters[self.cluster..].iter().map(|cluster| cluster.id).collect();
-        let shares_an_id = (1..ids.len()).any(|later| ids[..later].contains(&ids[later]));
-        match self.watching.start != Start::State && shares_an_id {
+        let goes_unnoticed = |later: usize| {
+            ids[..later].contains(&ids[later]) && self.may_follow(&clusters[self.cluster + later].state.store)
+        };
+        match self.watching.start != Start::State && (1..ids.len()).any(goes_unnoticed) {
             true => self.judge.except(Exception::WatcherOfReplacedCluster),
             false => self.judge.report(check, detail),
         }

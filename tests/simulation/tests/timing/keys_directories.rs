@@ -118,6 +118,27 @@ fn a_refused_call_renews_nothing() {
 }
 
 #[test]
+fn refreshes_of_its_directory_keep_no_child_beyond_its_own_ttl() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        register(&client, 6);
+        client.set_with(None, "/d/dead", "v", &ttl(6)).expect("a set");
+        let revision = world.etcd.store().revision;
+        for key in ["/d/new", "/d/host", "/d/dead"] {
+            let failure = client.set_with(None, key, "w", &ttl(7)).expect_err("too long");
+            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_UNSUPPORTED, ETCD_NOT_APPLIED));
+        }
+        assert_eq!(world.etcd.store().revision, revision);
+        for _ in 0..7 {
+            sleep(ms(1000));
+            refresh(&client, 6).expect("a refresh");
+        }
+        assert_eq!(client.get("/d/dead").expect_err("it has expired").api_code, ETCD_API_KEY_NOT_FOUND);
+        assert_eq!(client.get("/d/host").expect("it lasts").value(), "v");
+    });
+}
+
+#[test]
 fn a_write_inside_takes_one_more_round_trip_and_one_beside_it_none() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);

@@ -1,13 +1,14 @@
-//! The TTL of a node is true, or is marked as a guess. Its lookup fails no call, and it is never reported as none.
+//! A get with a quorum has true TTLs, or fails. Any other node that lacks its TTL is marked, and shows the whole TTL or none.
 
+use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, Get, KvPut, Node, Set, Watch};
-use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::etcd::Refusal;
+use etcd_test_simulation::etcd::Treatment::{self, *};
 use etcd_test_simulation::machine::{self, Process};
 use etcd_test_simulation::network::{Condition, Host};
 use etcd_test_simulation::world::{World, sleep};
 
 use crate::fixture::*;
-use crate::log::logging_client_of;
 
 fn announce(client: &Client, key: &str) {
     client.set_with(None, key, "up", &Set { ttl_ms: Some(600_000), ..Set::default() }).expect("a set");
@@ -20,6 +21,7 @@ enum Ttl {
 }
 
 fn ttl(node: &Node) -> Ttl {
+    assert_eq!(node.expiration.is_some(), node.ttl != 0, "{node:?}");
     if node.ttl_is_guessed { Ttl::Guessed(node.ttl) } else { Ttl::True(node.ttl) }
 }
 
@@ -27,23 +29,32 @@ fn ttls(client: &Client) -> Vec<Ttl> {
     client.get("/services").expect("a listing").node.expect("a node").children.iter().map(ttl).collect()
 }
 
+fn local_ttls(client: &Client) -> Vec<Ttl> {
+    let listing = client.get_locally("/services", &Get::default()).expect("a listing");
+    listing.node.expect("a node").children.iter().map(ttl).collect()
+}
+
+fn treat_lookups(world: &World, treatment: Treatment) {
+    world.etcd.intercept(move |request| match (request.from, &*request.method) {
+        (CLIENT, "LeaseTimeToLive") => treatment.clone(),
+        _ => Serve,
+    });
+}
+
 fn count_true(ttls: &[Ttl]) -> usize {
     ttls.iter().filter(|ttl| matches!(ttl, Ttl::True(500..))).count()
 }
 
 #[test]
-fn without_a_leader_one_get_waits_for_an_election_and_the_next_guesses_at_once() {
+fn without_a_leader_a_local_get_marks_at_once_what_it_does_not_know() {
     on_cluster(|world| {
         let [writer, stranger] = [(); 2].map(|()| client_of(world, &[2]));
         announce(&writer, "/services/announced");
         writer.set("/services/fixed", "up").expect("a set");
         (0..2).for_each(|member| world.etcd.kill(member));
         sleep(ms(10_000));
-        assert_eq!(timed(|| ttls(&writer)), (vec![Ttl::True(590), Ttl::True(0)], ms(0)));
-        let (_, took) = timed(|| ttls(&stranger));
-        assert!((ms(2000)..=ms(2500)).contains(&took), "{took:?}");
-        sleep(ms(60_000));
-        assert_eq!(timed(|| ttls(&stranger)), (vec![Ttl::Guessed(1), Ttl::True(0)], ms(0)));
+        assert_eq!(timed(|| local_ttls(&writer)), (vec![Ttl::True(590), Ttl::True(0)], ms(0)));
+        assert_eq!(timed(|| local_ttls(&stranger)), (vec![Ttl::Guessed(0), Ttl::True(0)], ms(0)));
     });
 }
 
@@ -62,35 +73,87 @@ fn a_get_has_the_true_ttl_through_an_election() {
 }
 
 #[test]
-fn a_get_at_a_member_that_is_cut_off_asks_another_for_the_ttl() {
+fn a_get_whose_member_loses_its_leader_asks_another_for_the_ttl() {
     on_cluster(|world| {
         as_other_client(world, |other| announce(other, "/services/announced"));
         let client = familiar_client_of(world, &[2, 1]);
-        let _cut = [0, 1].map(|member| Condition::OneWay { from: Host::Member(member), to: Host::Member(2) }.impose());
-        sleep(ms(10_500));
-        assert_eq!(timed(|| ttls(&client)), (vec![Ttl::True(590)], ms(0)));
+        world.etcd.intercept(|request| match (request.member, &*request.method) {
+            (2, "LeaseTimeToLive") => Refuse(Refusal::NO_LEADER),
+            _ => Serve,
+        });
+        assert_eq!(timed(|| ttls(&client)), (vec![Ttl::True(600)], ms(0)));
     });
 }
 
 #[test]
-fn a_lookup_without_an_answer_guesses_shortly_before_the_deadline_and_warns() {
-    on_cluster(|world| {
-        let (client, lines) = logging_client_of(world, &[0, 1, 2]);
-        // Only the lease of a v3 program is asked about each time.
-        client
-            .kv()
-            .put_with("/services/announced", "up", &KvPut { ttl_ms: Some(600_000), ..KvPut::default() })
-            .expect("a put");
-        assert_eq!(ttls(&client), [Ttl::True(600)]);
-        world.etcd.intercept(|request| if &*request.method == "LeaseTimeToLive" { Ignore } else { Serve });
-        assert_eq!(timed(|| ttls(&client)), (vec![Ttl::Guessed(596)], ms(4750)));
-        assert!(lines().iter().any(|line| line.contains("a get of '/services' has guessed 1 of its TTLs")));
-        let previous = client.set("/services/announced", "for good").expect("a set").prev_node;
-        assert_eq!(ttl(&previous.expect("the former value")), Ttl::Guessed(595));
+fn a_get_that_cannot_learn_a_ttl_fails_at_its_deadline() {
+    for treatment in [Ignore, Refuse(Refusal::NO_LEADER)] {
+        for key in ["/services", "/services/announced"] {
+            let treatment = treatment.clone();
+            on_cluster(move |world| {
+                as_other_client(world, |other| announce(other, "/services/announced"));
+                let client = client_of(world, &[0, 1, 2]);
+                treat_lookups(world, treatment);
+                let (failure, took) = timed(|| client.get(key).expect_err("no TTL"));
+                assert_eq!((failure.status, took), (ETCD_ERR_DEADLINE_EXCEEDED, ms(5000)));
+                assert!(failure.message.contains("has not told all their TTLs"), "{failure:?}");
 
+                let endless = client.get_with(Some(&Context::new()), key, &Get::default());
+                assert!(endless.expect_err("it returns without a deadline too").is_transient);
+            });
+        }
+    }
+}
+
+#[test]
+fn a_get_fails_at_once_if_no_server_tells_of_leases() {
+    on_cluster(|world| {
         as_other_client(world, |other| announce(other, "/services/announced"));
-        let endless = client.get_with(Some(&Context::new()), "/services/announced", &Get::default());
-        assert_eq!(ttl(&endless.expect("it returns without a deadline too").node.expect("a node")), Ttl::Guessed(1));
+        let client = client_of(world, &[0, 1, 2]);
+        treat_lookups(world, Refuse(Refusal::UNKNOWN_METHOD));
+        let (failure, took) = timed(|| client.get("/services").expect_err("no TTL"));
+        assert_eq!((failure.status, took), (ETCD_ERR_UNSUPPORTED, ms(0)));
+        assert_eq!(local_ttls(&client), [Ttl::Guessed(0)]);
+    });
+}
+
+#[test]
+fn without_an_answer_a_local_get_and_a_write_show_the_whole_ttl_or_none() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0, 1, 2]);
+        // Only the lease of a v3 program is asked about each time.
+        let leased = KvPut { ttl_ms: Some(600_000), ..KvPut::default() };
+        client.kv().put_with("/services/known", "up", &leased).expect("a put");
+        assert_eq!(ttls(&client), [Ttl::True(600)]);
+        as_other_client(world, |other| announce(other, "/services/unknown"));
+        sleep(ms(100_000));
+        treat_lookups(world, Ignore);
+        assert_eq!(timed(|| local_ttls(&client)), (vec![Ttl::Guessed(600), Ttl::Guessed(0)], ms(500)));
+        for (key, expected) in [("/services/known", 600), ("/services/unknown", 0)] {
+            let previous = client.set(key, "for good").expect("a set").prev_node;
+            assert_eq!(ttl(&previous.expect("the former value")), Ttl::Guessed(expected));
+        }
+    });
+}
+
+#[test]
+fn an_overwrite_that_finds_its_copy_shows_no_short_ttl_for_the_previous_value() {
+    on_cluster(|world| {
+        as_other_client(world, |other| announce(other, "/services/announced"));
+        let client = familiar_client_of(world, &[1, 2]);
+        let mut is_first = true;
+        world.etcd.intercept(move |request| {
+            if &*request.method == "Txn" && std::mem::take(&mut is_first) {
+                Process::WORLD.spawn(async {
+                    machine::sleep(ms(5)).await;
+                    _ = Condition::OneWay { from: Host::Member(1), to: CLIENT }.impose();
+                });
+                return ServeAfter(ms(10));
+            }
+            Serve
+        });
+        let response = client.set("/services/announced", "for good").expect("a set");
+        assert_eq!(ttl(&response.prev_node.expect("the former value")), Ttl::Guessed(0));
     });
 }
 
@@ -117,37 +180,76 @@ fn a_ttl_that_is_remembered_from_a_slow_answer_is_accurate_to_a_second() {
 }
 
 #[test]
-fn a_get_that_stalls_over_its_deadline_still_has_its_keys() {
+fn a_local_get_that_stalls_over_its_deadline_still_has_its_keys() {
     on_cluster(|world| {
         as_other_client(world, |other| announce(other, "/services/announced"));
-        world.etcd.intercept(|request| if &*request.method == "LeaseTimeToLive" { Ignore } else { Serve });
+        treat_lookups(world, Ignore);
         let process = Process::current();
         Process::WORLD.spawn(async move {
-            machine::sleep(ms(4000)).await;
+            machine::sleep(ms(200)).await;
             process.stop();
-            machine::sleep(ms(3000)).await;
+            machine::sleep(ms(7000)).await;
             process.resume();
         });
-        assert_eq!(ttls(&client_of(world, &[0])), [Ttl::Guessed(1)]);
+        assert_eq!(local_ttls(&client_of(world, &[0])), [Ttl::Guessed(0)]);
     });
 }
 
 #[test]
 fn a_get_whose_key_loses_its_lease_meanwhile_reads_again() {
+    // The larger listing takes several pages.
+    for count in [1, 1500] {
+        on_cluster(move |world| {
+            as_other_client(world, move |other| {
+                (0..count).for_each(|number| announce(other, &format!("/services/{number}")))
+            });
+            let client = client_of(world, &[0]);
+            treat_lookups(world, ServeAfter(ms(100)));
+            let config = world.config_for(&world.endpoints[..1]);
+            let neighbour = World::start_process(1).spawn_thread(move || {
+                sleep(ms(50));
+                let neighbour = config.build();
+                announce(&neighbour, "/services/0");
+                sleep(ms(1));
+                assert_eq!(neighbour.lease_list(None).expect("the leases").len(), count);
+            });
+            assert_eq!(count_true(&ttls(&client)), count);
+            neighbour.join();
+        });
+    }
+}
+
+#[test]
+fn a_neighbour_that_keeps_taking_the_lease_away_fails_no_get() {
     on_cluster(|world| {
         as_other_client(world, |other| announce(other, "/services/announced"));
         let client = client_of(world, &[0]);
-        world.etcd.intercept(|request| if &*request.method == "LeaseTimeToLive" { ServeAfter(ms(100)) } else { Serve });
-        let config = world.config_for(&world.endpoints[..1]);
+        treat_lookups(world, ServeAfter(ms(100)));
+        // A client that has not granted the former lease revokes it at once.
+        let configs: Vec<_> = (0..200).map(|_| world.config_for(&world.endpoints[..1])).collect();
         let neighbour = World::start_process(1).spawn_thread(move || {
-            sleep(ms(50));
-            let neighbour = config.build();
-            announce(&neighbour, "/services/announced");
-            sleep(ms(1));
-            assert_eq!(neighbour.lease_list(None).expect("the leases").len(), 1);
+            for config in configs {
+                let neighbour = config.build();
+                announce(&neighbour, "/services/announced");
+                sleep(ms(30));
+            }
         });
-        assert_eq!(ttls(&client), [Ttl::True(600)]);
+        let (shown, took) = timed(|| ttls(&client));
+        assert_eq!((shown, took), (vec![Ttl::Guessed(0)], ms(300)));
         neighbour.join();
+    });
+}
+
+#[test]
+fn a_local_get_at_a_lagging_member_marks_a_ttl_that_was_refreshed_since() {
+    on_cluster(|world| {
+        as_other_client(world, |other| announce(other, "/services/announced"));
+        sleep(ms(590_000));
+        world.etcd.change_lag(2, |_| ms(3000));
+        let refresh = Set { ttl_ms: Some(600_000), refresh: true, ..Set::default() };
+        as_other_client(world, move |other| other.set_with(None, "/services/announced", "", &refresh))
+            .expect("a refresh");
+        assert_eq!(timed(|| local_ttls(&client_of(world, &[2]))), (vec![Ttl::Guessed(600)], ms(0)));
     });
 }
 
@@ -163,10 +265,7 @@ fn a_distant_listing_has_true_ttls_soon_and_one_that_lacks_the_time_gets_further
         assert!(took < ms(1000), "{took:?}");
 
         let hurried = client_with(world, &[0], |config| config.request_timeout_ms(550));
-        let first = ttls(&hurried);
-        let guesses = first.iter().filter(|ttl| **ttl == Ttl::Guessed(1)).count();
-        assert!(guesses > 0);
-        assert_eq!(count_true(&first) + guesses, 3000);
+        assert_eq!(hurried.get("/services").expect_err("too little time").status, ETCD_ERR_DEADLINE_EXCEEDED);
         assert_eq!(count_true(&ttls(&hurried)), 3000);
     });
 }
@@ -197,7 +296,36 @@ fn an_event_has_the_ttls_of_its_key_and_of_the_previous_value() {
             sleep(ms(5000));
             (ttl(&event.node.expect("a node")), event.prev_node.as_ref().map(ttl))
         });
-        assert_eq!(ttls, [(Ttl::True(600), None), (Ttl::True(600), Some(Ttl::Guessed(595)))]);
+        assert_eq!(ttls, [(Ttl::True(600), None), (Ttl::True(600), Some(Ttl::Guessed(600)))]);
+    });
+}
+
+#[test]
+fn a_past_event_whose_lease_is_gone_shows_no_ttl() {
+    on_cluster(|world| {
+        as_other_client(world, |other| {
+            announce(other, "/announced");
+            other.set("/announced", "for good").expect("a set");
+            sleep(ms(100));
+        });
+        let watch = Watch { after_index: FIRST, ..Watch::default() };
+        let event = client_of(world, &[0]).watch("/announced", &watch).expect("a watcher").next_within(1000);
+        assert_eq!(ttl(&event.expect("an event").node.expect("a node")), Ttl::Guessed(0));
+    });
+}
+
+#[test]
+fn a_resync_does_not_fail_for_a_ttl() {
+    on_cluster(|world| {
+        as_other_client(world, |other| {
+            announce(other, "/services/announced");
+            let revision = other.kv().put("other", "v").expect("a put").revision;
+            other.kv().compact(revision, true).expect("a compaction");
+        });
+        treat_lookups(world, Ignore);
+        let watch = Watch { after_index: 1, recursive: true, resync: true, ..Watch::default() };
+        let state = client_of(world, &[0]).watch("/services", &watch).expect("a watcher").next_within(20_000);
+        assert_eq!(ttl(&state.expect("the state").node.expect("a node").children[0]), Ttl::Guessed(0));
     });
 }
 

@@ -74,6 +74,22 @@ fn a_restored_cluster_that_has_passed_the_index_causes_a_resync_also_beside_a_na
 }
 
 #[test]
+fn a_restored_cluster_that_has_passed_the_index_ends_a_watcher_without_resync() {
+    on_cluster(|world| {
+        change(world, &["/d/a"]);
+        let (client, copied_at) = (client_of(world, &[1]), now() - ms(50));
+        let watcher = client.watch("/d", &recursive(false)).expect("a watcher");
+        change(world, &["/d/b"]);
+        assert_eq!(drain(&watcher), ["create /d/a", "create /d/b"]);
+        restore(world, copied_at, &["/d/c", "/d/d"]);
+        sleep(ms(20_000));
+        for _ in 0..2 {
+            assert_eq!(watcher.next_within(5000).expect_err("a gap").status, ETCD_ERR_INVALID_RESPONSE);
+        }
+    });
+}
+
+#[test]
 fn a_delete_that_an_old_server_has_erased_is_reported_as_a_gap() {
     simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
         change(world, &["/d/a"]);

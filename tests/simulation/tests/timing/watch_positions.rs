@@ -2,10 +2,13 @@
 
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::{Client, KvWatch, KvWatcher, Txn};
-use etcd_test_simulation::etcd::Version;
+use etcd_test_simulation::etcd::messages::WatchRequest;
+use etcd_test_simulation::etcd::messages::watch_request::RequestUnion;
+use etcd_test_simulation::etcd::{Treatment, Version};
 use etcd_test_simulation::machine::Process;
 use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
+use prost::Message;
 
 use crate::fixture::*;
 
@@ -203,5 +206,32 @@ fn a_watcher_with_a_state_that_has_moved_by_progress_alone_loses_no_delete_besid
         put(world, "other");
         partition.lift();
         assert!(watcher.next_within(20_000).expect("a state").is_state);
+    });
+}
+
+/// As kine does.
+#[test]
+fn a_server_that_ignores_filters_brings_no_unwanted_event() {
+    on_cluster(|world| {
+        world.etcd.intercept(|request| {
+            if &*request.method != "Watch" {
+                return Treatment::Serve;
+            }
+            let mut message: WatchRequest = decode(request);
+            if let Some(RequestUnion::CreateRequest(create)) = &mut message.request_union {
+                create.filters.clear();
+            }
+            Treatment::ServeInstead(message.encode_to_vec().into())
+        });
+        let client = client_of(world, &[1]);
+        let deletes = ready(&client, KvWatch { skip_puts: true, ..KvWatch::default() });
+        let puts = ready(&client, KvWatch { skip_deletes: true, ..KvWatch::default() });
+        for _ in 0..2 {
+            put(world, "k");
+            client.kv().delete("k").expect("a delete");
+        }
+        assert!(deletes.events(2).iter().all(|event| event.is_delete));
+        assert!(puts.events(2).iter().all(|event| !event.is_delete));
+        assert!(deletes.next_within(1000).is_err() && puts.next_within(1000).is_err());
     });
 }

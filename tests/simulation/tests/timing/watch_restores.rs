@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use etcd_test_harness::capi::refusal_codes::ETCD_API_FUTURE_REVISION;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, KvGet, KvWatch, Mirror};
+use etcd_test_harness::{Client, Context, KvGet, KvWatch, KvWatcher, Mirror};
+use etcd_test_simulation::etcd::Rules;
 use etcd_test_simulation::machine::{Process, now};
 use etcd_test_simulation::network::{self, Condition, Host};
-use etcd_test_simulation::world::{World, sleep};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::*;
 
@@ -96,6 +98,108 @@ fn a_reconnect_to_the_same_history_brings_no_state() {
             assert_eq!(watcher.next_within(1).expect_err("nothing").status, ETCD_ERR_DEADLINE_EXCEEDED);
         }
     });
+}
+
+fn ready(client: &Client, prefix: &str, options: KvWatch<'_>) -> KvWatcher {
+    let watcher = client.kv().watch(prefix, &options).expect("a watcher");
+    watcher.ready().expect("a watch");
+    watcher
+}
+
+#[track_caller]
+fn assert_ends_by_restore(watcher: &KvWatcher) {
+    let failure = watcher.next_within(1).expect_err("a gap");
+    assert_eq!(failure.api_code, ETCD_API_FUTURE_REVISION, "{failure:?}");
+}
+
+#[test]
+fn a_watcher_without_a_state_misses_its_last_event() {
+    let cases: [[&[&str]; 2]; 5] = [
+        // Lost by the restore, and written after it.
+        [&["m/b"], &["x", "x"]],
+        [&["m/a"], &["m/a", "x"]],
+        [&["m/a", "m/a"], &["m/a", "x", "x"]],
+        [&["-m/a"], &["x", "x"]],
+        [&["m/b", "-m/b"], &["x", "x", "x"]],
+    ];
+    for [lost, written] in cases {
+        on_cluster(move |world| {
+            change(world, &["m/a"]);
+            let (client, copied_at) = (client_of(world, &[1]), now() - ms(50));
+            let [busy, quiet] = ["m/", "quiet/"].map(|prefix| ready(&client, prefix, KvWatch::prefix()));
+            change(world, lost);
+            assert_eq!(busy.events(lost.len()).len(), lost.len());
+            restore(world, copied_at, written);
+            sleep(ms(15_000));
+            assert_ends_by_restore(&busy);
+            assert_ends_by_restore(&quiet);
+        });
+    }
+}
+
+#[test]
+fn the_last_event_outlasts_quiet_reconnects_and_needs_no_wider_rights() {
+    let rules = Rules { has_narrow_rights: true, ..Rules::default() };
+    simulate(Setup { has_users: true, rules, ..Setup::default() }, |world| {
+        change(world, &["small/a"]);
+        let (client, copied_at) = (client_with(world, &[1], |config| config.namespace("small/")), now() - ms(50));
+        let watcher = ready(&client, "", KvWatch { skip_puts: true, ..KvWatch::prefix() });
+        change(world, &["-small/a"]);
+        assert!(watcher.batch().events[0].is_delete);
+        for _ in 0..2 {
+            network::reset_connections(CLIENT);
+            assert_eq!(watcher.next_within(10_000).expect_err("nothing").status, ETCD_ERR_DEADLINE_EXCEEDED);
+        }
+        restore(world, copied_at, &["small/x", "small/x"]);
+        sleep(ms(20_000));
+        assert_ends_by_restore(&watcher);
+    });
+}
+
+#[test]
+fn all_watchers_of_a_client_share_one_read_after_a_reconnect() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1]);
+        let keys: Vec<_> = (0..100).map(|number| format!("m/{number:03}")).collect();
+        let watchers: Vec<_> = keys.iter().map(|key| ready(&client, key, KvWatch::default())).collect();
+        for (key, watcher) in keys.iter().zip(&watchers) {
+            client.kv().put(key, "v").expect("a put");
+            assert_eq!(watcher.batch().events.len(), 1);
+        }
+        sleep(ms(10_000));
+        world.etcd.forget_requests();
+        network::reset_connections(CLIENT);
+        sleep(ms(900));
+        let requests = asked(world);
+        assert_eq!(requests.iter().filter(|(_, _, asked)| matches!(asked, Asked::WatchFrom(_))).count(), 100);
+        assert_eq!(requests.iter().filter(|(_, _, asked)| *asked == Asked::Read).count(), 1);
+    });
+}
+
+#[test]
+fn neither_a_lagging_member_nor_a_compaction_looks_like_a_restore() {
+    for is_compacted in [false, true] {
+        for last in [&["m/b"], &["-m/a"]] {
+            on_cluster(move |world| {
+                change(world, &["m/a"]);
+                let client = client_of(world, &[1, 2]);
+                let watcher = ready(&client, "m/", KvWatch::prefix());
+                world.etcd.change_lag(2, |_| ms(2000));
+                change(world, last);
+                assert_eq!(watcher.batch().events.len(), 1);
+                if is_compacted {
+                    change(world, &["x", "x"]);
+                    sleep(ms(10_000));
+                    let revision = world.etcd.store().revision;
+                    as_other_client(world, move |other| other.kv().compact(revision, true)).expect("a compaction");
+                }
+                world.etcd.kill(1);
+                sleep(ms(5000));
+                change(world, &["m/c"]);
+                assert_eq!(watcher.batch().events[0].kv.key, b"m/c");
+            });
+        }
+    }
 }
 
 #[test]

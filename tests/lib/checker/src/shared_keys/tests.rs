@@ -45,8 +45,12 @@ fn listing(at: u64, ttl: i64) -> Call {
     Call { nodes: vec![node(KEY, 1, Some(ttl))], ..empty_listing(at, 9) }
 }
 
-fn guessing(at: u64) -> Call {
-    Call { nodes: vec![Node { ttl_is_guessed: true, ..node(KEY, 1, Some(1)) }], ..empty_listing(at, 1) }
+fn guessing(at: u64, ttl: Option<i64>) -> Call {
+    Call { nodes: vec![Node { ttl_is_guessed: true, ..node(KEY, 1, ttl) }], ..empty_listing(at, 1) }
+}
+
+fn locally(call: Call) -> Call {
+    Call { request: Request::Get { quorum: false }, ..call }
 }
 
 fn append(index: u64, key: &str) -> Call {
@@ -144,15 +148,23 @@ fn a_ttl_can_count_from_a_write_that_overlaps_the_read() {
 }
 
 #[test]
-fn an_election_excuses_only_a_guess_that_is_marked() {
-    assert_eq!(broken(with_gap(2, &[set(0, 1, 60), guessing(2000)])), []);
-    assert_eq!(broken(with_gap(2, &[set(0, 1, 60), listing(2000, 1)])), [TrueTtl]);
+fn an_election_excuses_only_the_marked_guess_of_a_local_get() {
+    assert_eq!(broken(with_gap(2, &[set(0, 1, 60), locally(guessing(2000, None))])), []);
+    assert_eq!(broken(with_gap(2, &[set(0, 1, 60), guessing(2000, None)])), [TrueTtl]);
+    assert_eq!(broken(with_gap(2, &[set(0, 1, 60), locally(listing(2000, 1))])), [TrueTtl]);
 }
 
 #[test]
 fn a_read_of_a_healthy_cluster_guesses_only_for_a_key_that_changes() {
-    assert_eq!(broken(history(&[set(0, 1, 60), guessing(2000), set(2005, 2, 60)])), []);
-    assert_eq!(broken(history(&[set(0, 1, 60), guessing(2000), set(2050, 2, 60)])), [TrueTtl]);
+    assert_eq!(broken(history(&[set(0, 1, 60), guessing(2000, None), set(2005, 2, 60)])), []);
+    assert_eq!(broken(history(&[set(0, 1, 60), guessing(2000, None), set(2050, 2, 60)])), [TrueTtl]);
+    assert_eq!(broken(history(&[set(0, 1, 60), locally(guessing(2000, None))])), [TrueTtl]);
+}
+
+#[test]
+fn a_guess_is_not_too_short() {
+    assert_eq!(broken(history(&[set(0, 1, 60), guessing(2000, Some(60)), set(2005, 2, 60)])), []);
+    assert_eq!(broken(history(&[set(0, 1, 60), guessing(2000, Some(1)), set(2005, 2, 60)])), [TrueTtl]);
 }
 
 #[test]

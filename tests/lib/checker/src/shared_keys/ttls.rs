@@ -1,4 +1,4 @@
-//! A TTL that is read is true, or is marked as a guess.
+//! A TTL that is read is true, or is marked as a guess. A guess is the whole TTL of its write, or none.
 
 use super::file::File;
 use super::history::{Call, Node, Request, SECOND};
@@ -21,6 +21,7 @@ pub(super) fn check(file: &File, leadership: &Leadership) -> Vec<Violation> {
             let is_true = |write: &&Call| fits(node.ttl, call, write, began_by, leadership);
             let what = match node.ttl_is_guessed {
                 true if !may_guess(file, node, call, leadership) => "is guessed without need",
+                true if !version.writers.iter().any(|write| is_safe_guess(node.ttl, write)) => "is a guess too short",
                 false if !version.writers.iter().any(is_true) => "is untrue, and not marked as a guess",
                 _ => continue,
             };
@@ -46,11 +47,16 @@ fn seconds_until(end: u64, now: u64) -> i64 {
     end.saturating_sub(now).div_ceil(SECOND) as i64
 }
 
-/// A read of a healthy cluster asks until it knows, unless the lease has left its key in the meantime.
+/// etcd raises a TTL to its minimum, so a guess can be longer than that of the write.
+fn is_safe_guess(shown: Option<i64>, write: &Call) -> bool {
+    write.request.ttl().is_some_and(|ttl| shown.is_none_or(|shown| shown >= ttl as i64))
+}
+
+/// A get with a quorum guesses only if the lease has left its key. A local one does not wait for a leader either.
 fn may_guess(file: &File, node: &Node, call: &Call, leadership: &Leadership) -> bool {
-    !matches!(call.request, Request::Get { .. })
-        || !leadership.was_healthy_during(call)
-        || call.end - call.start >= NEAR_DEADLINE
+    let Request::Get { quorum } = call.request else { return true };
+    let may_lack_answer = !leadership.was_healthy_during(call) || call.end - call.start >= NEAR_DEADLINE;
+    (!quorum && may_lack_answer)
         || file.versions[&node.modified_index].writers.iter().any(|write| write.can_remove_by(call.end))
         || may_be_replaced(file, node, call)
 }

@@ -33,8 +33,12 @@ pub struct Recorder<'a> {
 impl Recorder<'_> {
     /// Returns the files at or below the key in their order, or None after a failure.
     pub fn get(&self, key: &str, quorum: bool) -> Option<Vec<Node>> {
-        let options = Get { quorum, recursive: true, sort: true };
-        let call = self.make(key, Request::Get { quorum }, &|| self.client.get_with(None, key, &options));
+        let options = Get { recursive: true, sort: true, ..Get::default() };
+        let send = || match quorum {
+            true => self.client.get_with(None, key, &options),
+            false => self.client.get_locally(key, &options),
+        };
+        let call = self.make(key, Request::Get { quorum }, &send);
         let files = call.listed_at.map(|_| call.nodes.clone());
         self.stage.record(call);
         files
