@@ -9,12 +9,10 @@ import numbers
 import operator
 import os
 import re
-import reprlib
 from datetime import timedelta
 from typing import Any, Iterable, Mapping, Optional, Protocol, Union
 
 from . import _constants
-from ._warnings import warn
 from .errors import InvalidArgument
 
 
@@ -156,14 +154,24 @@ def milliseconds(name: str, seconds: Seconds) -> int:
 
 
 def flag(name: str, on: object) -> bool:
-    """Reads the library's words for true and false. Anything else is what Python takes it for, with a warning."""
-    if on is None or type(on) is bool:
-        return bool(on)
-    meaning = _truth_of(on)
-    if meaning is None:
-        meaning = bool(on)
-        warn(f"{name}={reprlib.repr(on)} is neither true nor false, and counts as {meaning}; pass True or False")
-    return meaning
+    """False unless it is given."""
+    return on is True or bool(flag_if_given(name, on))
+
+
+def flag_if_given(name: str, on: object) -> Optional[bool]:
+    """Also takes 0, 1 and the library's words for true and false. Returns None for None and for an empty text."""
+    if on is None or isinstance(on, bool):
+        return on
+    if isinstance(on, (bytes, bytearray)):
+        on = on.decode(errors="replace")
+    if not isinstance(on, (int, str)):
+        raise _wrong_type(name, "True or False", on)
+    word = _AROUND_A_WORD.sub("", on).lower() if isinstance(on, str) else f"{on:d}"
+    if not word:
+        return None
+    if word not in (*_constants.TRUE_WORDS, *_constants.FALSE_WORDS):
+        raise InvalidArgument(f"{name}: has to be True or False, or a word for one of them, such as 'yes' or 'no'")
+    return word in _constants.TRUE_WORDS
 
 
 def says_none(content: object) -> bool:
@@ -175,19 +183,10 @@ def says_none(content: object) -> bool:
     return _AROUND_A_WORD.sub("", content).lower() in ("", "none", *_constants.FALSE_WORDS)
 
 
-def _truth_of(on: object) -> Optional[bool]:
-    if isinstance(on, (bytes, bytearray)):
-        on = on.decode(errors="replace")
-    if not isinstance(on, str):
-        return bool(on) if isinstance(on, int) and on in (0, 1) else None
-    word = _AROUND_A_WORD.sub("", on).lower()
-    return True if word in _constants.TRUE_WORDS else False if not word or word in _constants.FALSE_WORDS else None
-
-
 def prev_exist(wanted: Optional[bool]) -> int:
     given: object = wanted
-    # An empty text must not become a condition.
-    if isinstance(given, str) and _AROUND_A_WORD.sub("", given) and (meaning := _truth_of(given)) is not None:
+    # An empty text must neither become a condition nor drop one.
+    if isinstance(given, str) and (meaning := flag_if_given("prev_exist", given)) is not None:
         return _PREV_EXIST[meaning]
     if wanted is not None and not isinstance(wanted, bool):
         raise _wrong_type("prev_exist", "True, False or None", wanted)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from typing import TypeVar
 
-from . import _constants, _scheduler
+from . import _scheduler
 from ._handle import Function, Handle, allocated
 from ._library import quick_lib
 from .context import Context
-from .errors import Closed, DeadlineExceeded, EndpointError, Error
+from .errors import Closed, DeadlineExceeded, Error
 
 T = TypeVar("T")
 
@@ -27,13 +27,29 @@ def within_a_moment(receive: Callable[..., bool], blocking_next: Function, watch
         return False
 
 
-def _is_outage(error: Error) -> bool:
-    return error.status == _constants.ERR_CLUSTER or isinstance(error, EndpointError)
+def step(next_one: Callable[[], T]) -> T:
+    """One turn of the plain loop, which ends when the watcher is closed, and raises every other error."""
+    try:
+        return next_one()
+    except Closed:
+        raise StopIteration from None
+    except Error as error:
+        _advise(error)
+        raise
 
 
-def advise(error: Error) -> None:
-    """For the plain loop, which ends with an outage."""
-    if _is_outage(error):
+async def step_async(next_one: Callable[[], Awaitable[T]]) -> T:
+    try:
+        return await next_one()
+    except Closed:
+        raise StopAsyncIteration from None
+    except Error as error:
+        _advise(error)
+        raise
+
+
+def _advise(error: Error) -> None:
+    if error.is_transient:
         error.args = (f"{error}; a loop over watcher.changes() waits through outages",)
 
 
@@ -45,7 +61,7 @@ def through_outages(next_one: Callable[[], T]) -> Iterator[T]:
         except Closed:
             return
         except Error as error:
-            if not _is_outage(error):
+            if not error.is_transient:
                 raise
         else:
             yield one
@@ -58,7 +74,7 @@ async def through_outages_async(next_one: Callable[[], Awaitable[T]]) -> AsyncIt
         except Closed:
             return
         except Error as error:
-            if not _is_outage(error):
+            if not error.is_transient:
                 raise
         else:
             yield one

@@ -8,7 +8,7 @@ from ctypes import string_at
 from typing import Any, Callable, Iterable, Mapping, NamedTuple, Optional, Union
 
 from . import _arguments, _constants, _hook_notes
-from ._arguments import flag, integer, milliseconds, path, says_none, sized, text
+from ._arguments import flag, flag_if_given, integer, milliseconds, path, says_none, sized, text
 from ._handle import Handle
 from ._invoke import invoke, new_strings, obtain, obtain_strings
 from ._library import lib
@@ -125,8 +125,15 @@ def _choice(name: str, chosen: Any) -> bytes:
     return text(name, chosen if isinstance(chosen, str) else str(chosen))
 
 
+def _flag(name: str, on: object) -> bytes:
+    """An empty text is false, but must not make reads stale."""
+    if name == "quorum_reads" and flag_if_given(name, on) is None:
+        return b""
+    return b"true" if flag(name, on) else b"false"
+
+
 _AS_TEXT: dict[str, Callable[[str, Any], bytes]] = {
-    "flag": lambda name, on: b"true" if flag(name, on) else b"false",
+    "flag": _flag,
     "duration": lambda name, time: text(name, time) if isinstance(time, str) else b"%dms" % milliseconds(name, time),
     "integer": lambda name, number: text(name, number) if isinstance(number, str) else b"%d" % integer(name, number),
     "choice": _choice,

@@ -88,8 +88,9 @@ class Core:
     def take_response(self, future: Handle) -> KVResponse:
         return take_kv_response(future, self.decode)
 
-    def take_read(self, future: Handle) -> KVResponse:
-        return take_kv_response(future, self.decode, is_read=True)
+    def take_found(self, future: Handle) -> KVResponse:
+        """For a get or a delete."""
+        return take_kv_response(future, self.decode, is_search=True)
 
     def queue(self) -> LoopQueue:
         """That of the running loop. Refuses another loop than that of the first call."""

@@ -8,6 +8,8 @@ import typing
 from collections.abc import Callable
 from typing import Any, TypeVar
 
+from ._guards import GUARDS, OMITTED
+
 F = TypeVar("F", bound=Callable[..., Any])
 
 
@@ -38,6 +40,12 @@ def _inside(generic: str, annotation: str) -> str:
 @functools.cache
 def _keywords(options: type) -> list[inspect.Parameter]:
     return [
-        inspect.Parameter(name, inspect.Parameter.KEYWORD_ONLY, default=False if hint is bool else None, annotation=hint)
+        inspect.Parameter(name, inspect.Parameter.KEYWORD_ONLY, default=_default_of(name, hint), annotation=hint)
         for name, hint in typing.get_type_hints(options).items()
     ]
+
+
+def _default_of(name: str, hint: object) -> object:
+    if name in GUARDS:
+        return OMITTED
+    return False if hint is bool else None

@@ -6,10 +6,10 @@ from typing import Any, Literal, Mapping, Optional, TypedDict
 
 from . import _constants
 from ._arguments import AnyLease, Seconds, Value, choice, flag, integer, sized
+from ._guards import guard
 from ._handle import Function, Handle
 from ._library import lib
 from ._setters import Setters, apply, as_flag, as_integer, as_lease, as_milliseconds
-from ._warnings import guard
 from .locks import LockBase
 
 FIELDS = {
@@ -43,12 +43,12 @@ class GetOptions(RangeOptions, total=False):
 
 class WriteOptions(TypedDict, total=False):
     prev_kv: bool
-    prev_revision: Optional[int]  #: write only if this is the key's mod revision; 0: if the key is missing
-    lock: Optional[LockBase]  #: write only if etcd still has this lock
+    prev_revision: int  #: write only if this is the key's mod revision; 0: if the key is missing
+    lock: LockBase  #: write only if etcd still has this lock
 
 
 class PutOptions(WriteOptions, total=False):
-    lease: Optional[AnyLease]  #: an ID, a Lease or a session
+    lease: AnyLease  #: an ID, a Lease or a session
     ttl: Optional[Seconds]  #: a new lease for this key alone
     ignore_value: bool
     ignore_lease: bool

@@ -12,12 +12,12 @@ from typing import Any, TypeVar
 
 from ._arguments import AnyLease, Seconds, Value, sized
 from ._calls import Call, ClientPart
+from ._guards import OMITTED
 from ._handle import Handle
 from ._invoke import obtain
 from ._kv_options import GetOptions, PutOptions, get_options, put_options
 from ._library import lib, quick_lib
 from ._packed import columns, copy_block, named_tuples
-from ._warnings import OMITTED
 from .context import Context
 from .errors import Error, Outcome
 from .key_values import KeyValue, KVResponse
@@ -105,7 +105,7 @@ def _split(mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]]) -> tupl
     return keys, values
 
 
-def _given(lease: AnyLease | None, lock: LockBase | None) -> PutOptions:
+def _given(lease: AnyLease, lock: LockBase) -> PutOptions:
     given: PutOptions = {} if lease is OMITTED else {"lease": lease}
     if lock is not OMITTED:
         given["lock"] = lock
@@ -132,8 +132,8 @@ def put_many(
     self: ClientPart,
     mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]],
     *,
-    lease: AnyLease | None = OMITTED,
-    lock: LockBase | None = OMITTED,
+    lease: AnyLease = OMITTED,
+    lock: LockBase = OMITTED,
     context: Context | None = None,
     timeout: Seconds | None = None,
 ) -> KVResponse:
@@ -157,8 +157,8 @@ async def put_many_async(
     self: ClientPart,
     mapping: Mapping[Key, Value] | Iterable[tuple[Value, Value]],
     *,
-    lease: AnyLease | None = OMITTED,
-    lock: LockBase | None = OMITTED,
+    lease: AnyLease = OMITTED,
+    lock: LockBase = OMITTED,
     context: Context | None = None,
     timeout: Seconds | None = None,
 ) -> KVResponse:

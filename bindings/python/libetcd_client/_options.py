@@ -4,15 +4,14 @@ from __future__ import annotations
 from typing import Optional
 
 from . import _arguments
-from ._arguments import Seconds, Value, flag
+from ._arguments import Seconds, Value, flag, flag_if_given
+from ._guards import guard
 from ._handle import Handle
 from ._library import lib
-from ._warnings import guard
 from .errors import InvalidArgument, check
 
 # These setters tell only a status.
 _REASONS = {
-    "prev_value": "is empty, and etcd cannot compare with an empty value; compare with prev_index",
     "ttl": "has to be above 0 and at most 200 years; leave it out for a key that does not expire",
     "idle_timeout": "must not be negative; 0 turns the checks off",
 }
@@ -24,17 +23,27 @@ def _check(status: int, name: str) -> None:
     check(status, about=name)
 
 
+def compared_value(prev_value: Value) -> bytes:
+    """Empty only if the argument was omitted."""
+    if guard("prev_value", prev_value) is None:
+        return b""
+    value = _arguments.value("prev_value", prev_value)
+    if not value:
+        raise InvalidArgument("prev_value: is empty, and etcd cannot compare with an empty value; compare with prev_index")
+    return value
+
+
 def get_options(recursive: bool, sort: bool, quorum: bool | None) -> Handle:
     options: Handle = lib.etcd_get_options_new()
     check(lib.etcd_get_options_set_recursive(options, flag("recursive", recursive)))
     check(lib.etcd_get_options_set_sort(options, flag("sort", sort)))
-    if quorum is not None:
-        check(lib.etcd_get_options_set_quorum(options, flag("quorum", quorum)))
+    if (quorum := flag_if_given("quorum", quorum)) is not None:
+        check(lib.etcd_get_options_set_quorum(options, quorum))
     return options
 
 
 def set_options(
-    prev_value: Optional[Value],
+    prev_value: Value,
     prev_index: int,
     prev_exist: Optional[bool],
     ttl: Optional[Seconds],
@@ -44,9 +53,8 @@ def set_options(
     resend: Optional[bool],
 ) -> Handle:
     options: Handle = lib.etcd_set_options_new()
-    if (prev_value := guard("prev_value", prev_value)) is not None:
-        value = _arguments.value("prev_value", prev_value)
-        _check(lib.etcd_set_options_set_prev_value(options, value, len(value)), "prev_value")
+    if value := compared_value(prev_value):
+        check(lib.etcd_set_options_set_prev_value(options, value, len(value)), about="prev_value")
     if ttl is not None:
         _check(lib.etcd_set_options_set_ttl_ms(options, _arguments.milliseconds("ttl", ttl)), "ttl")
     check(lib.etcd_set_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
@@ -59,11 +67,10 @@ def set_options(
     return options
 
 
-def delete_options(prev_value: Optional[Value], prev_index: int, recursive: bool, directory: bool) -> Handle:
+def delete_options(prev_value: Value, prev_index: int, recursive: bool, directory: bool) -> Handle:
     options: Handle = lib.etcd_delete_options_new()
-    if (prev_value := guard("prev_value", prev_value)) is not None:
-        value = _arguments.value("prev_value", prev_value)
-        _check(lib.etcd_delete_options_set_prev_value(options, value, len(value)), "prev_value")
+    if value := compared_value(prev_value):
+        check(lib.etcd_delete_options_set_prev_value(options, value, len(value)), about="prev_value")
     check(lib.etcd_delete_options_set_prev_index(options, _arguments.index("prev_index", prev_index)))
     check(lib.etcd_delete_options_set_recursive(options, flag("recursive", recursive)))
     check(lib.etcd_delete_options_set_dir(options, flag("directory", directory)))

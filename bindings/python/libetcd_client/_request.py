@@ -84,11 +84,11 @@ def take_response(future: Handle) -> response.Response:
     return response.copy_of(obtain(lib.etcd_future_take_response, future, free=lib.etcd_response_free))
 
 
-def take_kv_response(future: Handle, decode: bool, is_read: bool = False) -> KVResponse:
+def take_kv_response(future: Handle, decode: bool, is_search: bool = False) -> KVResponse:
     handle, error = _KVResponseHandle(), ErrorHandle()
     if status := lib.etcd_future_take_kv_response(future, byref(handle), byref(error)):
         check(status, error)
-    return copy_response(handle, decode, is_read, responder_of(handle))
+    return copy_response(handle, decode, is_search, responder_of(handle))
 
 
 def take_members(future: Handle) -> list[members.Member]:

@@ -30,7 +30,7 @@ class Requests:
         self,
         key: str,
         value: Value,
-        prev_value: Optional[Value],
+        prev_value: Value,
         prev_index: int,
         prev_exist: Optional[bool],
         ttl: Optional[Seconds],
@@ -63,7 +63,7 @@ class Requests:
     def delete(
         self,
         key: str,
-        prev_value: Optional[Value],
+        prev_value: Value,
         prev_index: int,
         recursive: bool,
         directory: bool,

@@ -24,6 +24,7 @@ class Error(Exception):
 
     status = _constants.OK  #: the status of the C API
     outcome = Outcome.NOT_APPLIED
+    is_transient = False  #: waiting can cure this error of a watcher; whether a write may be repeated is told by `outcome`
     endpoint: Optional[str] = None  #: the URL without credentials, where it concerns a single one
     endpoints: tuple[Error, ...] = ()  #: what happened at each endpoint that was tried, in that order
     http_status = 0  #: 0: there was no answer
@@ -270,6 +271,7 @@ def copy_of(handle: Union[int, Handle]) -> Error:
     error = kind(_text(lib.etcd_error_message_in(handle, _constants.LANGUAGE_PYTHON)))
     error.status = status
     error.outcome = Outcome(lib.etcd_error_outcome(handle))
+    error.is_transient = lib.etcd_error_is_transient(handle)
     error.endpoint = _text(lib.etcd_error_endpoint(handle)) or None
     error.http_status = lib.etcd_error_http_status(handle)
     error.code = code

@@ -11,7 +11,6 @@ from ._constants import EVENT_DELETE, EVENT_PUT
 from ._handle import bytes_of
 from ._library import quick_lib
 from ._packed import columns, copy_block, decoded, named_tuples
-from ._warnings import warn
 
 _EVENT_TYPES = {EVENT_PUT: "put", EVENT_DELETE: "delete"}
 _KV_ROW, _EVENT_ROW = struct.Struct("=6q"), struct.Struct("=7q")
@@ -30,7 +29,7 @@ class KeyValue(NamedTuple):
 
 @dataclass(frozen=True)
 class KVResponse:
-    """A sequence of its key-values. It is always true: ask `succeeded` or `value`."""
+    """A sequence of its key-values. Test `succeeded`, `value` or `count`: `if response:` raises TypeError where True would mislead."""
 
     revision: int  #: of the store when it answered
     kvs: tuple[KeyValue, ...]  #: those found; for a write with prev_kv, the previous ones
@@ -41,7 +40,7 @@ class KVResponse:
 
     # No field, so that equality, repr and astuple do not depend on who has answered.
     _responder = (0, 0, 0)
-    _is_read = False
+    _is_search = False  # for keys, as a get or a delete is
 
     @property
     def cluster_id(self) -> str:
@@ -87,9 +86,9 @@ class KVResponse:
 
     def __bool__(self) -> bool:
         if not self.succeeded:
-            warn("the response of a transaction is true although a comparison has failed; test response.succeeded")
-        elif self._is_read and not self.count:
-            warn("the response of a get is true although the key is missing; test response.value is None")
+            raise TypeError("the response of a transaction whose comparison has failed is neither true nor false; test response.succeeded")
+        if self._is_search and not self.count:
+            raise TypeError("a response that has found no key is neither true nor false; test response.count or response.value")
         return True
 
     def to_dict(self) -> dict[Any, Any]:
@@ -158,21 +157,21 @@ def responder_of(response: object) -> tuple[int, int, int]:
     )
 
 
-def copy_response(response: object, decode: bool, is_read: bool, responder: tuple[int, int, int] = (0, 0, 0)) -> KVResponse:
+def copy_response(response: object, decode: bool, is_search: bool, responder: tuple[int, int, int] = (0, 0, 0)) -> KVResponse:
     copy = object.__new__(KVResponse)  # its constructor would need the key-values
     fields = vars(copy)
     fields.update(
         revision=quick_lib.etcd_kv_response_revision(response),
         count=quick_lib.etcd_kv_response_count(response),
         more=quick_lib.etcd_kv_response_more(response),
-        succeeded=is_read or quick_lib.etcd_kv_response_succeeded(response),
+        succeeded=is_search or quick_lib.etcd_kv_response_succeeded(response),
         parts=(),
         _responder=responder,
-        _is_read=is_read,
+        _is_search=is_search,
     )
-    if not is_read and (count := quick_lib.etcd_kv_response_part_count(response)):
+    if not is_search and (count := quick_lib.etcd_kv_response_part_count(response)):
         parts = map(quick_lib.etcd_kv_response_part, repeat(response), range(count))
-        fields["parts"] = tuple(copy_response(part, decode, False, responder) for part in parts)
+        fields["parts"] = tuple(_copy_part(part, decode, responder) for part in parts)
     count = quick_lib.etcd_kv_response_len(response)
     if count == 0:
         fields["kvs"] = ()
@@ -180,6 +179,13 @@ def copy_response(response: object, decode: bool, is_read: bool, responder: tupl
         fields["kvs"] = (_single(copy_block(quick_lib.etcd_kv_response_packed, response, 1), _KV_ROW, decode)[1],)
     else:
         fields["_packed"] = copy_block(quick_lib.etcd_kv_response_packed, response, count), count, 6, decode
+    return copy
+
+
+def _copy_part(part: object, decode: bool, responder: tuple[int, int, int]) -> KVResponse:
+    """A part does not tell its operation, so any could be a search."""
+    copy = copy_response(part, decode, False, responder)
+    vars(copy)["_is_search"] = True
     return copy
 
 

@@ -7,11 +7,12 @@ from contextlib import suppress
 from ._arguments import Seconds, Value, milliseconds, sized, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._client_base import ClientBase
+from ._guards import OMITTED
 from ._library import lib
-from ._options import watcher_options
+from ._options import compared_value, watcher_options
 from ._request import take_nothing
 from ._requests import Requests
-from ._warnings import OMITTED, warn
+from ._warnings import warn
 from .context import Context
 from .errors import Closed, check
 from .response import Response
@@ -19,10 +20,10 @@ from .watcher import AsyncWatcher, Watcher
 
 
 def _keep_alive(
-    self: ClientPart, key: str, ttl: Seconds, *, prev_value: Value = "", context: Context | None = None, timeout: Seconds | None = None
+    self: ClientPart, key: str, ttl: Seconds, *, prev_value: Value = OMITTED, context: Context | None = None, timeout: Seconds | None = None
 ) -> Call[None]:
     """Refreshes a key of the keys API until the context ends, the key is gone or its value is not `prev_value`. Then it raises why."""
-    arguments = text("key", key), *sized("prev_value", prev_value), milliseconds("ttl", ttl)
+    arguments = text("key", key), *sized("prev_value", compared_value(prev_value)), milliseconds("ttl", ttl)
     return self._request(lib.etcd_keys_keep_alive_async, take_nothing, context, timeout, *arguments)
 
 
@@ -52,7 +53,7 @@ class Keys(ClientPart):
         context: Context | None = None,
         timeout: Seconds | None = None,
     ) -> Response:
-        """Reads a key or lists a directory. Without `quorum`, the setting `quorum_reads` applies."""
+        """Reads a key or lists a directory. It sees every acknowledged write, unless `quorum` or the setting `quorum_reads` is false."""
         return Requests(self).get(key, recursive, sort, quorum, context, timeout).result()
 
     def set(
@@ -60,7 +61,7 @@ class Keys(ClientPart):
         key: str,
         value: Value = "",
         *,
-        prev_value: Value | None = OMITTED,
+        prev_value: Value = OMITTED,
         prev_index: int = 0,
         prev_exist: bool | None = None,
         ttl: Seconds | None = None,
@@ -100,7 +101,7 @@ class Keys(ClientPart):
         self,
         key: str,
         *,
-        prev_value: Value | None = OMITTED,
+        prev_value: Value = OMITTED,
         prev_index: int = 0,
         recursive: bool = False,
         directory: bool = False,
@@ -120,9 +121,10 @@ class Keys(ClientPart):
         stream: bool | None = None,
         idle_timeout: Seconds | None = None,
     ) -> Watcher:
-        """The events of a key after an index: that of a response, to miss nothing. 0: from the first `next` on."""
+        """The events of a key after an index: that of a response, to miss nothing. 0: from now on."""
         _explain_watch(self, key, after_index, recursive, resync, stream)
-        return Watcher(self._core, key, watcher_options(after_index, recursive, resync, stream, idle_timeout))
+        options = watcher_options(after_index, recursive, resync, stream, idle_timeout)
+        return Watcher(self._core, key, options, is_from_now=not after_index)
 
 
 class AsyncKeys(ClientPart):
@@ -139,7 +141,7 @@ class AsyncKeys(ClientPart):
         quorum: bool | None = None,
         timeout: Seconds | None = None,
     ) -> Response:
-        """Reads a key or lists a directory. Without `quorum`, the setting `quorum_reads` applies."""
+        """Reads a key or lists a directory. It sees every acknowledged write, unless `quorum` or the setting `quorum_reads` is false."""
         return await self._core.wait_async(Requests(self).get(key, recursive, sort, quorum, None, timeout))
 
     async def set(
@@ -147,7 +149,7 @@ class AsyncKeys(ClientPart):
         key: str,
         value: Value = "",
         *,
-        prev_value: Value | None = OMITTED,
+        prev_value: Value = OMITTED,
         prev_index: int = 0,
         prev_exist: bool | None = None,
         ttl: Seconds | None = None,
@@ -179,7 +181,7 @@ class AsyncKeys(ClientPart):
         self,
         key: str,
         *,
-        prev_value: Value | None = OMITTED,
+        prev_value: Value = OMITTED,
         prev_index: int = 0,
         recursive: bool = False,
         directory: bool = False,
@@ -203,4 +205,5 @@ class AsyncKeys(ClientPart):
         if self._core.closed:
             check(Closed.status)
         _explain_watch(self, key, after_index, recursive, resync, stream)
-        return AsyncWatcher(self._core, key, watcher_options(after_index, recursive, resync, stream, idle_timeout))
+        options = watcher_options(after_index, recursive, resync, stream, idle_timeout)
+        return AsyncWatcher(self._core, key, options, is_from_now=not after_index)

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, AsyncIterator, Iterator, Optional
 from . import _many, stm
 from ._arguments import Seconds, Value, flag, integer, sized
 from ._calls import Call, ClientPart, Owned, awaitable, blocking
+from ._guards import OMITTED, guard
 from ._handle import Handle
 from ._help import spelled_out
 from ._invoke import obtain
 from ._kv_options import DeleteOptions, GetOptions, PutOptions, WatchOptions, delete_options, get_options, put_options
 from ._library import freed_by, lib
 from ._undelivered import Undelivered
-from ._warnings import OMITTED, guard
 from .context import Context
 from .key_values import KVResponse, copy_response, responder_of
 from .kv_watcher import AsyncKVWatcher, KVWatcher
@@ -29,7 +29,7 @@ def _get(
     self: ClientPart, key: Value, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None, **options: Unpack[GetOptions]
 ) -> Call[KVResponse]:
     """Reads a key or a range. A missing key is no error: the response's `value` is None."""
-    return self._request(lib.etcd_kv_get_async, self._core.take_read, context, timeout, *sized("key", key), get_options(options))
+    return self._request(lib.etcd_kv_get_async, self._core.take_found, context, timeout, *sized("key", key), get_options(options))
 
 
 def _put(
@@ -51,11 +51,11 @@ def _delete(
 ) -> Call[KVResponse]:
     """Deletes a key or a range. The empty prefix is refused; `delete("", from_key=True)` deletes everything."""
     arguments = *sized("key", key), delete_options(options)
-    return self._request(lib.etcd_kv_delete_async, self._core.take_response, context, timeout, *arguments)
+    return self._request(lib.etcd_kv_delete_async, self._core.take_found, context, timeout, *arguments)
 
 
 def _commit(
-    self: ClientPart, txn: Txn, *, lock: Optional[LockBase] = OMITTED, context: Optional[Context] = None, timeout: Optional[Seconds] = None
+    self: ClientPart, txn: Txn, *, lock: LockBase = OMITTED, context: Optional[Context] = None, timeout: Optional[Seconds] = None
 ) -> Call[KVResponse]:
     """Runs a transaction. If `lock` is no longer held, neither branch runs, and it raises LeaseLost."""
     return self._request(lib.etcd_kv_commit_async, self._core.take_response, context, timeout, build(txn, guard("lock", lock)))

@@ -7,7 +7,7 @@ from typing import AsyncIterator, Iterator, Optional
 
 from ._arguments import Seconds, Value, flag, sized
 from ._calls import Call, Core, Owned, awaitable, blocking
-from ._changes import advise, through_outages, through_outages_async, within_a_moment
+from ._changes import step, step_async, through_outages, through_outages_async, within_a_moment
 from ._handle import Function
 from ._invoke import obtain
 from ._kv_options import WatchOptions, watch_options
@@ -15,7 +15,7 @@ from ._library import freed_by, lib, quick_lib
 from ._request import take_nothing
 from ._undelivered import Undelivered
 from .context import Context
-from .errors import Closed, Error, check
+from .errors import check
 from .key_values import Batch, copy_batch
 
 
@@ -51,7 +51,7 @@ class _WatcherBase(Owned):
 
 
 def _ready(self: _WatcherBase, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
-    """Waits until etcd has the watch, so that no later change is missed. `with` calls it."""
+    """Waits until etcd has the watch, so that no later change of another client is missed. `with` calls it."""
     return self._request(lib.etcd_kv_watcher_ready_async, take_nothing, context, timeout)
 
 
@@ -65,7 +65,7 @@ class KVWatcher(_WatcherBase, Iterator[Batch]):
     ready = blocking(_ready)
 
     def changes(self, *, context: Optional[Context] = None) -> Iterator[Batch]:
-        """Yields the batches until the watcher is stopped or its client closed. It waits through outages, and loses nothing."""
+        """Yields the batches until the watcher is stopped or its client closed. It waits through transient errors, and loses nothing."""
         return through_outages(lambda: self.next(context=context))
 
     def next(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Batch:
@@ -90,13 +90,7 @@ class KVWatcher(_WatcherBase, Iterator[Batch]):
         self.stop()
 
     def __next__(self) -> Batch:
-        try:
-            return self.next()
-        except Closed:
-            raise StopIteration from None
-        except Error as error:
-            advise(error)
-            raise
+        return step(self.next)
 
 
 class AsyncKVWatcher(_WatcherBase, AsyncIterator[Batch]):
@@ -125,10 +119,4 @@ class AsyncKVWatcher(_WatcherBase, AsyncIterator[Batch]):
         self.stop()
 
     async def __anext__(self) -> Batch:
-        try:
-            return await self.next()
-        except Closed:
-            raise StopAsyncIteration from None
-        except Error as error:
-            advise(error)
-            raise
+        return await step_async(self.next)

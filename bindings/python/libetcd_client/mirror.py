@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, AsyncIterator, ItemsView, Iterator, KeysV
 
 from ._arguments import Seconds, Value, flag, integer, sized
 from ._calls import Call, Core, Owned, awaitable, blocking
-from ._constants import ERR_API, ERR_API_NOT_SERVED, ERR_NO_MEMORY, ERR_TOO_LARGE, ERR_UNSUPPORTED, MIRROR_MISSING
+from ._constants import ERR_API, ERR_API_NOT_SERVED, ERR_TOO_LARGE, ERR_UNSUPPORTED, MIRROR_MISSING
 from ._handle import Function, Handle
 from ._help import spelled_out
 from ._invoke import invoke, obtain
@@ -31,8 +31,8 @@ else:
 
 D = TypeVar("D")
 
-# What ends a wait although the mirror keeps trying. A loop over them does not spin, because the library pauses.
-_REFUSALS = ERR_API, ERR_API_NOT_SERVED, ERR_UNSUPPORTED, ERR_TOO_LARGE, ERR_NO_MEMORY
+# What `keep_going` waits through, although somebody has to act. The mirror keeps trying, with pauses.
+_REFUSALS = ERR_API, ERR_API_NOT_SERVED, ERR_UNSUPPORTED, ERR_TOO_LARGE
 
 # A copy without declared arguments, because converting them would take half the time of a lookup. Sizes are passed ready-made.
 _copy_value = quick_lib[quick_lib.etcd_mirror_value.__name__]
@@ -136,7 +136,7 @@ class _MirrorBase(Owned, Mapping[Any, Text]):
         """As KV.get, from memory. Raises NotReady before the first state, and InvalidArgument for a key outside the prefix."""
         arguments = *sized("key", key), get_options(options)
         with obtain(lib.etcd_mirror_get, self._handle, *arguments, free=lib.etcd_kv_response_free) as response:
-            return copy_response(response, self._decode, is_read=True)
+            return copy_response(response, self._decode, is_search=True)
 
     def copy(self) -> dict[Any, Text]:
         """All keys and values, at one revision. Without `decode` the keys are bytes, and a lookup also takes a str."""
@@ -231,6 +231,10 @@ def _take_revision(future: Handle) -> int:
     return revision.value
 
 
+def _is_waited_through(error: Error, also_refusals: bool) -> bool:
+    return error.is_transient or (also_refusals and error.status in _REFUSALS)
+
+
 class Mirror(_MirrorBase[Text]):
     """A read-only mapping of whole keys to values. `with` waits for the first state, within the client's request timeout."""
 
@@ -243,7 +247,7 @@ class Mirror(_MirrorBase[Text]):
         return self.copy()
 
     def changes(self, *, context: Optional[Context] = None, keep_going: bool = False) -> Iterator[dict[Any, Text]]:
-        """Yields a copy now and after changes, until the mirror or its client is closed. It waits through outages.
+        """Yields a copy now and after changes, until the mirror or its client is closed. It waits through transient errors.
 
         It raises a refusal of etcd, as of a password that has changed. With `keep_going` it does so only before the first state,
         and later waits through refusals too, while `age` grows.
@@ -254,7 +258,7 @@ class Mirror(_MirrorBase[Text]):
                 try:
                     revision = self.changed(revision, context=context)
                 except Error as error:
-                    if not (keep_going and revision and error.status in _REFUSALS):
+                    if not _is_waited_through(error, keep_going and revision > 0):
                         raise
                 else:
                     yield self.copy()
@@ -290,7 +294,7 @@ class AsyncMirror(_MirrorBase[Text]):
                 try:
                     revision = await self.changed(revision, context=context)
                 except Error as error:
-                    if not (keep_going and revision and error.status in _REFUSALS):
+                    if not _is_waited_through(error, keep_going and revision > 0):
                         raise
                 else:
                     yield self.copy()

@@ -9,13 +9,13 @@ from typing import TypeVar, cast
 
 from ._arguments import AnyLease, Seconds, Value, sized
 from ._calls import Call, ClientPart, Owned
+from ._guards import OMITTED, guard
 from ._handle import Handle
 from ._invoke import obtain
 from ._kv_options import as_lock, put_options
 from ._library import lib
 from ._packed import decoded
 from ._request import take_nothing
-from ._warnings import OMITTED, guard
 from .context import Context
 from .errors import ConditionFailed, Error, InvalidArgument
 from .key_values import KeyValue
@@ -29,8 +29,8 @@ class _Loop(Owned):
 
     _noun = "transaction"
 
-    def __init__(self, kv: ClientPart, lock: LockBase | None, context: Context | None, timeout: Seconds | None) -> None:
-        fence = None if (lock := guard("lock", lock)) is None else as_lock("lock", lock)[0]
+    def __init__(self, kv: ClientPart, lock: LockBase, context: Context | None, timeout: Seconds | None) -> None:
+        fence = None if guard("lock", lock) is None else as_lock("lock", lock)[0]
         self.context = context if timeout is None else Context(context, timeout=timeout)
         self.refusal: Exception | None = None
         super().__init__(kv._core, obtain(lib.etcd_kv_stm_new, kv._handle, fence, free=lib.etcd_kv_stm_free))
@@ -61,7 +61,7 @@ class _Run:
         self._core = loop._core
         self._conflicts: list[ConditionFailed] = []
 
-    def put(self, key: Value, value: Value, *, lease: AnyLease | None = OMITTED, ttl: Seconds | None = None) -> None:
+    def put(self, key: Value, value: Value, *, lease: AnyLease = OMITTED, ttl: Seconds | None = None) -> None:
         """Sets a key at the commit. It keeps its lease, unless it gets `lease`, or a new one of `ttl` seconds. Sends nothing."""
         arguments = *sized("key", key), *sized("value", value), put_options({"lease": lease, "ttl": ttl})
         # The library remembers a step that failed, and the commit reports it with the reason.
@@ -138,7 +138,7 @@ def transact(
     self: ClientPart,
     function: Callable[[STM], T],
     *,
-    lock: LockBase | None = OMITTED,
+    lock: LockBase = OMITTED,
     context: Context | None = None,
     timeout: Seconds | None = None,
 ) -> T:
@@ -172,7 +172,7 @@ async def transact_async(
     self: ClientPart,
     function: Callable[[AsyncSTM], Awaitable[T] | T],
     *,
-    lock: LockBase | None = OMITTED,
+    lock: LockBase = OMITTED,
     context: Context | None = None,
     timeout: Seconds | None = None,
 ) -> T:
@@ -203,7 +203,7 @@ def update(
     key: Value,
     function: Callable[[bytes | None], Value | None],
     *,
-    lock: LockBase | None = OMITTED,
+    lock: LockBase = OMITTED,
     context: Context | None = None,
     timeout: Seconds | None = None,
 ) -> bytes | None:
@@ -219,7 +219,7 @@ async def update_async(
     key: Value,
     function: Callable[[bytes | None], Awaitable[Value | None] | Value | None],
     *,
-    lock: LockBase | None = OMITTED,
+    lock: LockBase = OMITTED,
     context: Context | None = None,
     timeout: Seconds | None = None,
 ) -> bytes | None:

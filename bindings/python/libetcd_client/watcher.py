@@ -7,23 +7,25 @@ from typing import AsyncIterator, Iterator, Optional
 
 from . import response
 from ._arguments import Seconds, text
-from ._calls import Core, Owned
-from ._changes import advise, through_outages, through_outages_async, within_a_moment
+from ._calls import Call, Core, Owned, awaitable, blocking
+from ._changes import step, step_async, through_outages, through_outages_async, within_a_moment
 from ._handle import Handle, allocated
 from ._invoke import obtain
 from ._library import freed_by, lib
 from ._loop_queue import LoopQueue, queue_of
+from ._request import take_nothing
 from ._undelivered import Undelivered
 from .context import Context
-from .errors import Closed, Error, check
+from .errors import check
 
 
 class _WatcherBase(Owned):
     _noun = "watcher"
 
-    def __init__(self, core: Core, key: str, options: Handle) -> None:
+    def __init__(self, core: Core, key: str, options: Handle, *, is_from_now: bool) -> None:
         super().__init__(core, obtain(lib.etcd_watcher_new, core.handle, text("key", key), options, free=lib.etcd_watcher_free))
         self._events = Undelivered(freed_by(lib.etcd_response_free), response.copy_of)
+        self._is_from_now = is_from_now
 
     def stop(self) -> None:
         """Ends the watch: a `next` that waits in another thread or task raises Closed, and so does every later one."""
@@ -32,15 +34,22 @@ class _WatcherBase(Owned):
             self._events.is_withheld = True
 
 
-class Watcher(_WatcherBase):
+def _ready(self: _WatcherBase, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> Call[None]:
+    """Waits until etcd has the watch, so that no later change of another client is missed. Without `after_index`, `with` calls it."""
+    return self._request(lib.etcd_watcher_ready_async, take_nothing, context, timeout)
+
+
+class Watcher(_WatcherBase, Iterator[response.Response]):
     """`with client.keys.watch("/dir", recursive=True) as watcher: for event in watcher.changes():`.
 
     `next`, and a loop over the watcher itself, raise the errors of an outage too. No error ends the watch: `next`, or a new loop,
     goes on from where it was. Closed alone is for ever, and ends a loop.
     """
 
+    ready = blocking(_ready)
+
     def changes(self, *, context: Optional[Context] = None) -> Iterator[response.Response]:
-        """Yields the events until the watcher is stopped or its client closed. It waits through outages, and loses nothing."""
+        """Yields the events until the watcher is stopped or its client closed. It waits through transient errors, and loses nothing."""
         return through_outages(lambda: self.next(context=context))
 
     def next(self, *, context: Optional[Context] = None, timeout: Optional[Seconds] = None) -> response.Response:
@@ -56,21 +65,19 @@ class Watcher(_WatcherBase):
         return self._events.deliver(fetch)
 
     def __enter__(self) -> Watcher:
+        try:
+            if self._is_from_now:
+                self.ready()
+        except BaseException:
+            self.stop()
+            raise
         return self
 
     def __exit__(self, *_: object) -> None:
         self.stop()
 
-    def __iter__(self) -> Iterator[response.Response]:
-        while True:
-            try:
-                event = self.next()
-            except Closed:
-                return
-            except Error as error:
-                advise(error)
-                raise
-            yield event
+    def __next__(self) -> response.Response:
+        return step(self.next)
 
 
 class _Wait:
@@ -80,17 +87,18 @@ class _Wait:
     ready: Optional[asyncio.Future[None]] = None
 
 
-class AsyncWatcher(_WatcherBase):
+class AsyncWatcher(_WatcherBase, AsyncIterator[response.Response]):
     """`async with client.keys.watch("/dir", recursive=True) as watcher: async for event in watcher.changes():`.
 
     Errors are as for Watcher. Events not yet awaited stay in the library, so that a slow reader does not fill the memory.
     """
 
-    def __init__(self, core: Core, key: str, options: Handle) -> None:
-        super().__init__(core, key, options)
+    ready = awaitable(_ready)
+
+    def __init__(self, core: Core, key: str, options: Handle, *, is_from_now: bool) -> None:
+        super().__init__(core, key, options, is_from_now=is_from_now)
         self._queue: Optional[LoopQueue] = None  # keeps it open between two waits
         self._wait: Optional[_Wait] = None
-        self._begin_wait()  # and with it the watch
 
     async def next(self) -> response.Response:
         """Waits for the next event, for any number of tasks: each event goes to one. When the task is cancelled no event is lost:
@@ -125,18 +133,16 @@ class AsyncWatcher(_WatcherBase):
         return through_outages_async(self.next)
 
     async def __aenter__(self) -> AsyncWatcher:
+        try:
+            if self._is_from_now:
+                await self.ready()
+        except BaseException:
+            self.stop()
+            raise
         return self
 
     async def __aexit__(self, *_: object) -> None:
         self.stop()
 
-    async def __aiter__(self) -> AsyncIterator[response.Response]:
-        while True:
-            try:
-                event = await self.next()
-            except Closed:
-                return
-            except Error as error:
-                advise(error)
-                raise
-            yield event
+    async def __anext__(self) -> response.Response:
+        return await step_async(self.next)

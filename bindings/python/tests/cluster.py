@@ -1,6 +1,5 @@
 """What the tests need: the cluster of ETCD_ENDPOINTS, keys of their own, and a server that never answers."""
 import os
-import selectors
 import socket
 import threading
 import time
@@ -17,12 +16,6 @@ def endpoints():
     return os.environ["ETCD_ENDPOINTS"]
 
 
-def is_readable(source):
-    with selectors.DefaultSelector() as selector:
-        selector.register(source, selectors.EVENT_READ)
-        return bool(selector.select(timeout=0))
-
-
 class SilentServer:
     """Takes connections and stays silent, because an etcd in good health answers at once."""
 
@@ -37,13 +30,6 @@ class SilentServer:
         """Waits until a client has connected: from then on a call waits here."""
         connection, _ = self._listener.accept()
         self._connections.append(connection)
-
-    def has_received_request(self):
-        if not is_readable(self._listener):
-            return False
-        self.accept()
-        connection = self._connections[-1]
-        return is_readable(connection) and connection.recv(1) != b""
 
     def __exit__(self, *_):
         for connection in self._connections:

@@ -93,12 +93,12 @@ class Arguments(ClusterTest):
                     self.refused(TypeError, "prev_value", lambda: client.delete(self.key, prev_value=other))
                     self.refused(TypeError, "prev_exist", lambda: client.set(self.key, "1", prev_exist=other))
 
-    def test_a_flag_is_what_python_takes_as_true(self):
+    def test_a_flag_is_no_other_number_than_0_or_1(self):
         client = self.client()
         client.set(self.key + "/below", "1")
-        client.delete(self.key, recursive=2**32)  # of which C would see 0
-        with self.assertRaises(libetcd_client.KeyNotFound):
-            client.get(self.key)
+        self.refused(libetcd_client.InvalidArgument, "recursive", lambda: client.delete(self.key, recursive=2**32))
+        self.assertRaises(libetcd_client.NotFile, client.delete, self.key, recursive=0)
+        self.assertEqual("delete", client.delete(self.key, recursive=1).action)
 
     def test_no_endpoints_are_not_the_local_ones(self):
         for nothing in [], (), iter(()):

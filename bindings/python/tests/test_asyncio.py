@@ -95,6 +95,12 @@ class Asyncio(unittest.IsolatedAsyncioTestCase, ClusterTest):
         with self.assertRaises(libetcd_client.Closed):
             await watcher.next()
 
+    async def test_a_watcher_that_is_ready_misses_no_write_of_another_client(self):
+        watcher = self.cluster.keys.watch(self.key)
+        await watcher.ready(timeout=30)
+        self.client().keys.set(self.key, "1")
+        self.assertEqual("1", (await asyncio.wait_for(watcher.__anext__(), 30)).node.value)
+
     async def test_closing_the_client_ends_the_watch(self):
         watcher = self.cluster.watch(self.key)
         waiting = [asyncio.create_task(watcher.next()) for _ in range(3)]

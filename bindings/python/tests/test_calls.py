@@ -7,6 +7,7 @@ import unittest
 import libetcd_client
 from libetcd_client import Client, Context, Outcome
 from tests.cluster import Call, ClusterTest
+from tests.v3.support import relay_to_etcd
 
 
 class Calls(ClusterTest):
@@ -39,16 +40,13 @@ class Calls(ClusterTest):
         self.assertTrue(0.045 <= time.monotonic() - began < 5)
         self.assertIsInstance(raised.exception, TimeoutError)
 
-    def test_a_write_that_arrives_and_times_out_is_maybe_applied(self):
-        """On a busy machine a short timeout can pass before anything is sent, so it grows until the request arrives."""
-        for timeout in 0.05, 0.5, 5:
-            server = self.silent_server()
-            with Client(server.url) as client, self.assertRaises(libetcd_client.DeadlineExceeded) as raised:
-                client.set("/a", "1", timeout=timeout)
-            if server.has_received_request():
-                self.assertEqual(Outcome.MAYBE_APPLIED, raised.exception.outcome)
-                return
-        self.fail("no request has arrived")
+    def test_a_write_whose_answer_is_lost_is_maybe_applied(self):
+        with relay_to_etcd() as relay, Client(relay.url, request_timeout=60) as client:
+            relay.break_at("unanswered", delivers=True, meanwhile=lambda: None)
+            with self.assertRaises(libetcd_client.EndpointError) as raised:
+                client.create(self.key, "unanswered")
+        self.assertEqual(Outcome.MAYBE_APPLIED, raised.exception.outcome)
+        self.assertEqual(1, str(raised.exception).count("the write may have been applied"))
 
     def test_other_threads_run_while_a_call_waits(self):
         """Were the interpreter's lock held, this thread would not even reach accept before the call has ended."""

@@ -22,6 +22,17 @@ class Watches(ClusterTest):
                     break
         self.assertEqual([str(number) for number in range(100)], seen)
 
+    def test_a_new_watcher_misses_no_write_of_its_client_nor_after_ready_of_another(self):
+        client, other = self.client(), self.client()
+        for number in range(20):
+            watcher = client.keys.watch(self.key)
+            client.keys.set(self.key, f"own {number}")
+            self.assertEqual(f"own {number}", watcher.next(timeout=30).node.value)
+            watcher = client.keys.watch(self.key)
+            watcher.ready(timeout=30)
+            other.keys.set(self.key, f"other {number}")
+            self.assertEqual(f"other {number}", watcher.next(timeout=30).node.value)
+
     def test_a_timeout_loses_no_event(self):
         for in_thread in False, True:
             with self.subTest(in_thread=in_thread):

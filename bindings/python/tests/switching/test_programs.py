@@ -35,7 +35,6 @@ class Side(NamedTuple):
 SIDES = {
     "etcd3 original": Side("etcd3", ()),
     "etcd3 layer": Side("etcd3", LAUNCHER),
-    "etcd3 layer whose watches end": Side("etcd3", LAUNCHER, variables=(("ETCD_WATCHES_END_IN_OUTAGE", "true"),)),
     "etcd original": Side("etcd", (), is_v2=True),
     "etcd layer over v2": Side("etcd", LAUNCHER, is_v2=True),
     "etcd layer over v3": Side("etcd", LAUNCHER, variables=(("ETCD_NEW_KEYS_AS_SET", "true"),)),
@@ -43,13 +42,13 @@ SIDES = {
 FOLLOWERS = {"etcd3": ("callback", "iterator"), "etcd": ("loop", "eternal")}
 
 # After the first two, the program is registered and has the new setting. It has needed its own recovery only after the second.
-RESUMES, RECOVERS, WARNS, LEAVES_NOTHING = "resumes", "recovers", "warns once of the lost lease", "leaves nothing"
+RESUMES, RECOVERS, LEAVES_NOTHING = "resumes", "recovers", "leaves nothing"
 TABLE = {
-    "short outage": (RECOVERS, RESUMES, RECOVERS, RESUMES, RESUMES, RESUMES),
-    "outage beyond the TTL": (RECOVERS, WARNS, RECOVERS, RESUMES, RESUMES, RESUMES),
-    "compaction": (RECOVERS,) * 6,
-    "empty etcd": (RECOVERS,) * 6,
-    "exit": (LEAVES_NOTHING,) * 6,
+    "short outage": (RECOVERS, RESUMES, RESUMES, RESUMES, RESUMES),
+    "outage beyond the TTL": (RECOVERS, RECOVERS, RESUMES, RESUMES, RESUMES),
+    "compaction": (RECOVERS,) * 5,
+    "empty etcd": (RECOVERS,) * 5,
+    "exit": (LEAVES_NOTHING,) * 5,
 }
 # Read once, because pytest changes the environment while the rows run in their threads.
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
@@ -111,9 +110,6 @@ class Program:
     def is_registered(self):
         return f"{self._root}/registered" in self.keys()
 
-    def warnings(self):
-        return self._errors.read_text().count("is lost after an outage")
-
     def wait_until(self, condition):
         deadline = time.monotonic() + PATIENCE
         while not condition(self):
@@ -121,9 +117,7 @@ class Program:
             time.sleep(0.1)
 
     def result(self):
-        self.wait_until(lambda _: self.has_setting("second") and (self.is_registered() or self.warnings()))
-        if not self.is_registered():
-            return WARNS if self.warnings() == 1 else self._errors.read_text()
+        self.wait_until(lambda _: self.has_setting("second") and self.is_registered())
         recovered = {self.has_said(f"recovering {follower}") for follower in self.followers}
         return RECOVERS if recovered == {True} else RESUMES if recovered == {False} else self._output.read_text()
 
@@ -174,7 +168,7 @@ def run_row(row, folder):
 @pytest.fixture(scope="module")
 def rows(request, tmp_path_factory):
     selected = {item.callspec.params["row"] for item in request.session.items if item.module is request.module}
-    # A row starts eight processes, so more rows than processors would only slow each other down.
+    # A row starts seven processes, so more rows than processors would only slow each other down.
     with ThreadPoolExecutor(max(os.cpu_count(), 2)) as pool:
         yield {row: pool.submit(run_row, row, tmp_path_factory.mktemp("row")) for row in TABLE if row in selected}
 

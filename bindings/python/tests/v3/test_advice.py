@@ -1,5 +1,6 @@
 """Errors and the log name Python's arguments and methods, and no C function."""
 
+import asyncio
 import logging
 import os
 import socket
@@ -11,10 +12,10 @@ import warnings
 from contextlib import suppress
 from pathlib import Path
 
-from libetcd_client import Client, Error, InvalidArgument, Txn
+from libetcd_client import AsyncClient, Client, ClusterError, Context, Error, InvalidArgument, Txn
 
 from tests.cluster import SilentServer
-from tests.v3.support import V3Test, private_etcd, program, until
+from tests.v3.support import WAIT, V3Test, private_etcd, program, until
 
 
 class Advice(V3Test):
@@ -86,6 +87,21 @@ print(client.kv.get("a").count) if os.fork() == 0 else os.wait()
             until(lambda: "ca_file=" in str(log.output))
         self.says("ca_file=", str(log.output))
         Client(url, ca_file=certificate, cert_file=certificate, key_file=certificate).close()
+
+    def test_no_loop_waits_through_an_unknown_authority(self):
+        async def first_of(watch):
+            async with AsyncClient(url) as client:
+                await asyncio.wait_for(watch(client).changes().__anext__(), WAIT)
+
+        url, _ = self.tls_server()
+        for watch in (lambda client: client.kv.watch("a")), (lambda client: client.keys.watch("/a")):
+            self.advises("ca_file=", asyncio.run, first_of(watch))
+            with self.assertRaises(ClusterError) as raised:
+                next(watch(self.new_client(url)).changes(context=Context(timeout=WAIT)))
+            self.assertFalse(raised.exception.is_transient)
+            with self.assertRaises(ClusterError) as raised:
+                list(watch(self.new_client(url)))
+            self.assertNotIn("changes()", str(raised.exception))
 
     def tls_server(self):
         if os.name != "posix":

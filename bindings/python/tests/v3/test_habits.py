@@ -15,7 +15,21 @@ from pathlib import Path
 from unittest import mock
 
 import libetcd_client
-from libetcd_client import AsyncClient, Busy, Client, Closed, ConditionFailed, KVResponse, Lock, Locked, Settings, Txn
+from libetcd_client import (
+    AsyncClient,
+    Busy,
+    Client,
+    Closed,
+    CompareFailed,
+    ConditionFailed,
+    InvalidArgument,
+    KeyNotFound,
+    KVResponse,
+    Lock,
+    Locked,
+    Settings,
+    Txn,
+)
 from libetcd_client._library import lib
 
 from tests.cluster import Call, endpoints
@@ -23,28 +37,42 @@ from tests.v3.support import WAIT, V3Test
 
 
 class Guards(V3Test):
-    def warns(self, word, call):
-        with self.assertWarnsRegex(RuntimeWarning, word) as warned:
-            call()
-        self.assertEqual(__file__, warned.filename)
+    def test_a_response_that_would_be_true_misleadingly_raises(self):
+        self.assertRaisesRegex(TypeError, "succeeded", bool, self.kv.commit(Txn().if_value("a", "==", "1")))
+        for response in self.kv.get("a"), self.kv.delete("a"), self.kv.commit(Txn().get("a")).parts[0]:
+            self.assertRaisesRegex(TypeError, "response.count", bool, response)
+        responses = self.kv.put("a", ""), self.kv.get("a"), self.kv.get("a", count_only=True), self.kv.commit(Txn()), self.kv.delete("a")
+        self.assertTrue(all(responses))
 
-    def test_a_misleading_truth_warns(self):
-        self.warns("succeeded", lambda: self.kv.commit(Txn().if_value("a", "==", "1")) or self.fail())
-        self.warns("value", lambda: self.kv.get("a") or self.fail())
-        with warnings.catch_warnings():
-            warnings.simplefilter("error")
-            responses = self.kv.put("a", ""), self.kv.get("a"), self.kv.get("a", count_only=True), self.kv.commit(Txn())
-            self.assertTrue(all(responses) and self.kv.delete("b") and self.kv.update("a", lambda _: "1"))
-            self.client.keys.set("/" + self.namespace + "a", "1")
+    def test_none_in_place_of_a_guard_raises_and_writes_nothing(self):
+        keys, key = self.client.keys, "/" + self.namespace + "a"
+        keys.set(key, "old")
+        self.kv.put("a", "old")
+        for advice, call in [
+            ("^prev_revision: .* missing key is 0", lambda: self.kv.put("a", "1", prev_revision=None)),
+            ("^prev_revision: ", lambda: self.kv.delete("a", prev_revision=None)),
+            ("^lease: ", lambda: self.kv.put("a", "1", lease=None)),
+            ("^lease: ", lambda: self.kv.commit(Txn().put("a", "1", lease=None))),
+            ("^lease: ", lambda: self.kv.transact(lambda stm: stm.put("a", "1", lease=None))),
+            ("^lock: ", lambda: self.kv.put("a", "1", lock=None)),
+            ("^lock: ", lambda: self.kv.delete("a", lock=None)),
+            ("^lock: ", lambda: self.kv.commit(Txn().delete("a"), lock=None)),
+            ("^lock: ", lambda: self.kv.update("a", lambda _: "1", lock=None)),
+            ("^prev_value: .*prev_exist=False", lambda: keys.set(key, "1", prev_value=None)),
+            ("^prev_value: ", lambda: keys.delete(key, prev_value=None)),
+            ("^prev_value: ", lambda: keys.keep_alive(key, 600, prev_value=None, timeout=1)),
+            ("^prev_index: ", lambda: keys.set(key, "1", prev_index=None)),
+        ]:
+            self.assertRaisesRegex(TypeError, advice, call)
+        self.assertRaisesRegex(InvalidArgument, "^prev_value: is empty", keys.keep_alive, key, 600, prev_value="", timeout=1)
+        node = keys.get(key).node
+        self.assertEqual((b"old", "old", 0), (self.kv.get("a").value, node.value, node.ttl))
 
-    def test_none_in_place_of_a_guard_warns(self):
-        self.warns("missing key is 0", lambda: self.kv.put("a", "1", prev_revision=None))
-        self.warns("lease=None", lambda: self.kv.put("a", "1", lease=None))
-        self.warns("lease=None", lambda: self.kv.transact(lambda stm: stm.put("a", "1", lease=None)))
-        self.warns("lock=None", lambda: self.kv.delete("a", lock=None))
-        self.warns("lock=None", lambda: self.kv.commit(Txn(), lock=None))
-        self.warns("lock=None", lambda: self.kv.update("a", lambda _: "1", lock=None))
-        self.warns("prev_exist=False", lambda: self.client.keys.set("/" + self.namespace + "a", "1", prev_value=None))
+    def test_keep_alive_compares_the_value_only_on_request(self):
+        keys, key = self.client.keys, "/" + self.namespace + "a"
+        self.assertRaises(KeyNotFound, keys.keep_alive, key, 600)
+        keys.set(key, "rival")
+        self.assertRaises(CompareFailed, keys.keep_alive, key, 600, prev_value="mine")
 
     def test_one_lock_lets_one_block_in(self):
         with self.client.lock("job") as lock:
@@ -158,6 +186,7 @@ class Introspection(V3Test):
         signature = inspect.signature(self.kv.put)
         self.assertEqual(("KV.put", "KVResponse"), (self.kv.put.__qualname__, signature.return_annotation))
         self.assertLessEqual({"key", "value", "timeout", "ttl", "lock"}, set(signature.parameters))
+        self.assertEqual("<omitted>", repr(signature.parameters["lock"].default))
         for method, result in (self.kv.put, KVResponse), (self.client.lock, Lock), (Txn.put, Txn), (Client.__init__, type(None)):
             self.assertIs(result, typing.get_type_hints(method)["return"])
 

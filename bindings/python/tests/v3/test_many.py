@@ -52,8 +52,6 @@ class Many(V3Test):
         old, missing = self.kv.get_many(["a", "b"], revision=first, serializable=True, timeout=WAIT)
         self.assertEqual((b"1", lease.id, None), (old.value, old.lease, missing))
         self.assertEqual([(b"a", b""), (b"b", b"")], [kv[:2] for kv in self.kv.get_many(["a", "b"], keys_only=True)])
-        with self.assertWarnsRegex(RuntimeWarning, "lease=None"):
-            self.kv.put_many({"a": "3"}, lease=None)
 
     def test_a_lock_fences_the_writes(self) -> None:
         async def put_async(lock: Any) -> None:
@@ -66,13 +64,13 @@ class Many(V3Test):
             self.assertEqual(([], [], ["a"]), lists_of(self.failure(LeaseLost, self.kv.put_many, {"a": "2"}, lock=lock)))
             self.failure(LeaseLost, asyncio.run, put_async(lock))
         self.assertEqual(b"1", self.kv.get("a").value)
-        with self.assertWarnsRegex(RuntimeWarning, "lock=None"):
-            self.kv.put_many({"a": "4"}, lock=None)
 
     def test_wrong_arguments_send_nothing(self) -> None:
         for keys in "ab", b"ab", bytearray(b"ab"), None, ["a", 1]:
             self.assertRaises(TypeError, self.kv.get_many, keys)
         self.assertRaises(TypeError, self.kv.get_many, ["a"], prefix=True)
+        for guard in "lease", "lock":
+            self.assertRaisesRegex(TypeError, f"^{guard}: is None", self.kv.put_many, {"a": "1"}, **{guard: None})
         self.assertRaisesRegex(InvalidArgument, "index 1", self.kv.get_many, ["a", ""])
         for mapping in "", "ab", ["ab"], [("a", "1", "2")], [1], None:
             self.assertRaises(TypeError, self.kv.put_many, mapping)

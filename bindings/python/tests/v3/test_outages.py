@@ -3,7 +3,7 @@ from contextlib import ExitStack
 from unittest import mock
 from urllib.parse import urlsplit
 
-from libetcd_client import AsyncClient, ClusterError, Context, DeadlineExceeded
+from libetcd_client import AsyncClient, Closed, ClusterError, Context, DeadlineExceeded
 
 from tests.cluster import endpoints
 from tests.relay import Relay
@@ -49,8 +49,28 @@ class Outages(V3Test):
         with self.far.keys.watch(key, after_index=self.far.keys.set(key, "0").index) as watcher:
             self.relay.cut()
             self.client.keys.set(key, "1")
+            with self.assertRaisesRegex(ClusterError, r"watcher\.changes\(\)") as raised:
+                next(watcher)
+            self.assertTrue(raised.exception.is_transient)
             with self.mending_after_the_error(watcher):
                 self.assertEqual("1", next(watcher.changes()).node.value)
+
+    def test_the_block_of_a_watch_from_now_on_is_entered_only_if_etcd_has_it(self):
+        async def enter():
+            async with AsyncClient(self.relay.url) as client:
+                async with client.keys.watch("/a", after_index=1):
+                    pass
+                with self.assertRaises(ClusterError):
+                    async with client.keys.watch("/a"):
+                        pass
+
+        self.relay.cut()
+        asyncio.run(enter())
+        with self.far.keys.watch("/a", after_index=1):
+            pass
+        for watcher in self.far.keys.watch("/a"), self.far.kv.watch("a"):
+            self.assertRaises(ClusterError, watcher.__enter__)
+            self.assertRaises(Closed, watcher.next)
 
     def test_asyncio_waits_too(self):
         async def next_one(**options):

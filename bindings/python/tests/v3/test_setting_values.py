@@ -44,14 +44,13 @@ def check(name: str, value: object, expected: str) -> None:
 def test_text_is_read_as_by_the_library(name: str) -> None:
     kind, cases = ROWS[name]
     for text, expected in cases.items():
-        # A flag is read as the flags of calls are: an empty text is false, and any other value warns.
+        # A flag is read as the flags of calls are. An empty text is false, unless that would make reads stale.
         if kind == "Flag" and text == "7":
-            with pytest.warns(RuntimeWarning, match="pass True or False"):
-                check(name, text, cases["true"])
+            check(name, text, "!True or False")
         elif name == "key_pem" and expected.startswith("!"):
             check(name, text, "!belongs to a certificate")
         else:
-            check(name, text, cases["false"] if kind == "Flag" and not text else expected)
+            check(name, text, cases["false"] if kind == "Flag" and name != "quorum_reads" and not text else expected)
 
 
 @pytest.mark.parametrize("name", TEXT_ROWS)

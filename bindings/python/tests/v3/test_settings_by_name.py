@@ -15,6 +15,7 @@ from typing import Any
 from unittest import mock
 
 from libetcd_client import Client, Context, Error, InvalidArgument, Txn, setting_names
+from libetcd_client._library import lib
 
 from tests.cluster import Call
 from tests.v3.support import WAIT, V3Test
@@ -49,10 +50,7 @@ class ByName(V3Test):
                 if line != "-":
                     self.assertIn(line, lines)
                 wrong = others | {name: {"NUL": "a\0b", "LONG": "x" * 70000}.get(bad, bad)}
-                if kind == "Flag":
-                    self.assertWarnsRegex(RuntimeWarning, name, self.described, **wrong)
-                else:
-                    self.assertRaisesRegex(InvalidArgument, name.removesuffix("_pem"), self.described, **wrong)
+                self.assertRaisesRegex(InvalidArgument, name.removesuffix("_pem"), self.described, **wrong)
 
     def test_a_section_of_an_ini_file_is_the_settings(self) -> None:
         parser = configparser.ConfigParser()
@@ -134,9 +132,14 @@ class ByName(V3Test):
                 self.assertEqual(b"kept", self.new_client(decode=word).kv.get("u/10").value)
             self.assertEqual(1, self.kv.get("u/1", prefix="Yes\r").count)
 
-    def test_another_value_keeps_its_meaning_and_warns(self) -> None:
-        self.kv.put("u/10", "1")
-        for value, count in ("nope", 1), (2, 1), ([], 0):
-            with self.assertWarnsRegex(RuntimeWarning, "^prefix=") as warned:
-                self.assertEqual(count, self.kv.get("u/1", prefix=value).count)
-            self.assertEqual(__file__, warned.filename)
+    def test_another_value_is_refused(self) -> None:
+        self.kv.put("u/10", "kept")
+        for value, kind in ("disabled", InvalidArgument), (2, InvalidArgument), ([], TypeError), (object(), TypeError):
+            self.assertRaisesRegex(kind, "^prefix: has to be True or False", self.kv.delete, "u/1", prefix=value)
+        self.assertEqual(b"kept", self.kv.get("u/10").value)
+
+    def test_an_empty_text_asks_for_no_local_read(self) -> None:
+        self.assertEqual(self.described(), self.described(quorum_reads=""))
+        with mock.patch.object(lib, "etcd_get_options_set_quorum") as setter:
+            self.client.keys.get("/", quorum="")
+        setter.assert_not_called()

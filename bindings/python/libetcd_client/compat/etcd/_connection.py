@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import os
-import posixpath
 import time
 from collections.abc import Callable
 from contextlib import suppress
 from typing import TypeVar
 
-from ... import ApiError, Client, ClusterError, Code, DeadlineExceeded, EndpointError, Error, Response, Settings
+from ... import ApiError, Client, Context, Error, Response, Settings
+from .._stalls import PAUSE, is_stall, through_stalls
 from . import _hosts
 from ._errors import EtcdClusterIdChanged, may_have_happened, raise_translated
 
@@ -19,12 +18,6 @@ T = TypeVar("T")
 _LEARNING_INTERVAL = 60
 _LEARNING_TIMEOUT = 2
 _PATIENCE_WITHOUT_TIMEOUT = 60
-_PAUSE = 0.1
-
-_MAX_COPIES = 4  # of one write, which may itself be the reason why connections break
-_MAX_SHUFFLES = 1000
-_GRPC_UNAVAILABLE = 14
-_KEYS_PATH = "/v2/keys"
 
 
 class Connection:
@@ -33,14 +26,11 @@ class Connection:
     def __init__(self, urls: list[str], settings: Settings, *, timeout: float | None, reconnects: bool, cluster_id: str | None) -> None:
         try:
             self.native = Client(urls[0], **settings)
-            self._first = self.native.endpoints[0]
+            self._first = self.native.endpoints[0]  # in the spelling of the library
             self._use(urls)
         except Error as error:
             raise_translated(error)
         self.expect(cluster_id)
-        self.seen_index = 0  #: one that the store has reached, so every write from now on gets a higher one
-        self.flat_root = _canonical(str(settings.get("v3_root") or ""))
-        self._directory = str(settings.get("keys_prefix") or "").removeprefix(_KEYS_PATH)
         self._given = urls
         self._patience = timeout or _PATIENCE_WITHOUT_TIMEOUT
         self._reconnects = reconnects
@@ -50,44 +40,35 @@ class Connection:
         self.cluster_id = cluster_id
         self._is_cluster_confirmed = not cluster_id
 
-    def flat_key(self, key: str) -> str:
-        """The name of a key in the v3 API, without a final slash."""
-        return self.flat_root + _canonical(f"{self._directory}/{key}")
-
     def call(self, operation: Callable[[], T], timeout: float | None = None) -> T:
-        """Makes a call of the library, and raises python-etcd's exceptions. A write that may have happened is not sent again."""
-        try:
-            return self.persist(operation, timeout=timeout)
-        except Error as error:
-            raise_translated(error)
+        """Makes a call of the library, and raises python-etcd's exceptions.
 
-    def persist(self, operation: Callable[[], T], unanswered: list[Error] | None = None, *, timeout: float | None = None) -> T:
-        """Raises the library's errors. If the client may reconnect, it tries again while the cluster has no leader, for `timeout` at most.
-
-        With `unanswered`, it also repeats a write whose outcome is unknown, and appends the error of each such copy.
+        If the client may reconnect, it tries again during a stall, for `timeout` at most. A write that may have happened is not sent again.
         """
-        if self._reconnects:
-            self._maintain_endpoints()
-        deadline = None
+        deadline = time.monotonic() + (timeout or self._patience)
         while True:
             try:
-                return operation()
+                return self._attempt(operation)
             except Error as error:
-                self.seen_index = error.api_index or self.seen_index
-                if isinstance(error, ConnectionError):
-                    self._is_cluster_confirmed = False
-                may_repeat = _is_election(error) and not may_have_happened(error) and not isinstance(error, DeadlineExceeded)
-                if unanswered is not None and may_have_happened(error):
-                    unanswered.append(error)
-                    may_repeat = (isinstance(error, (EndpointError, ClusterError)) or _is_election(error)) and len(unanswered) < _MAX_COPIES
-                deadline = deadline or time.monotonic() + (timeout or self._patience)
-                if not (self._reconnects and may_repeat and time.monotonic() < deadline):
-                    raise
-            time.sleep(_PAUSE)
+                may_repeat = self._reconnects and is_stall(error) and not may_have_happened(error)
+                if not may_repeat or time.monotonic() >= deadline:
+                    raise_translated(error)
+            time.sleep(PAUSE)
+
+    def wait(self, read: Callable[[], T]) -> T:
+        """Takes a step of a watch, which outlasts every stall. Raises the library's errors."""
+        return through_stalls(lambda: self._attempt(read))
+
+    def _attempt(self, operation: Callable[[], T]) -> T:
+        self._maintain_endpoints()
+        try:
+            return operation()
+        except ConnectionError:
+            self._is_cluster_confirmed = False
+            raise
 
     def accept(self, response: Response) -> Response:
         """Raises EtcdClusterIdChanged for the first response of another cluster."""
-        self.seen_index = response.index
         self._is_cluster_confirmed = True
         expected = self.cluster_id
         if response.cluster_id not in (expected, "", "0"):  # a proxy may leave the ID out
@@ -101,8 +82,10 @@ class Connection:
     def confirm_cluster(self, timeout: float | None = None, *, always: bool = False) -> None:
         """Asks whether a cluster answers and which, if that may have changed. A watch tells only with an event, which may never come."""
         if always or not self._is_cluster_confirmed:
+            limit = Context(timeout=timeout)
             with suppress(ApiError):  # the user may not read the root
-                self.accept(self.persist(lambda: self.native.keys.get("/", timeout=timeout), timeout=timeout))
+                # A member knows its cluster without a quorum.
+                self.accept(self.wait(lambda: self.native.keys.get("/", quorum=False, context=limit)))
             self._is_cluster_confirmed = True
 
     def client_urls(self, timeout: float | None = None) -> list[str]:
@@ -113,8 +96,6 @@ class Connection:
         self.call(self._learn_members)
 
     def _maintain_endpoints(self) -> None:
-        if self._process != os.getpid():  # the child has shuffled them
-            self._use(self._urls)
         if time.monotonic() >= self._learn_at:
             self._learn_at = time.monotonic() + _LEARNING_INTERVAL
             with suppress(Error):  # the call that follows reports an outage
@@ -127,26 +108,5 @@ class Connection:
         self._learn_at = time.monotonic() + _LEARNING_INTERVAL
 
     def _use(self, urls: list[str]) -> None:
-        """Reads need no quorum, so programs see each other's writes at once only if all stay with the host that they name.
-
-        The library begins at a random endpoint, also after a sync. So this shuffles until that host is the first.
-        """
-        self._urls, self._process = urls, os.getpid()
-        for _ in range(_MAX_SHUFFLES):
-            self.native.set_endpoints(urls)
-            if self.native.endpoints[0] == self._first:
-                return
-
-
-def _canonical(path: str) -> str:
-    return posixpath.normpath(f"/{path.lstrip('/')}").rstrip("/")
-
-
-def _is_election(error: Error) -> bool:
-    """Whether a member is there, but cannot serve at the moment."""
-    return any(
-        one.status_name in ("ETCD_ERR_NO_LEADER", "ETCD_ERR_TIMEOUT")
-        or one.code in (Code.RAFT_INTERNAL, Code.LEADER_ELECT)
-        or one.grpc_code == _GRPC_UNAVAILABLE
-        for one in error.endpoints or (error,)
-    )
+        self.native.set_endpoints(urls)
+        self._urls = urls

@@ -87,18 +87,6 @@ class EtcdLockExpired(EtcdException):
     """The key of a lock has disappeared while it waited for its turn."""
 
 
-class DoubtfulCompareFailed(EtcdCompareFailed, EtcdConnectionFailed):
-    """The first copy of the write got no answer, and may itself have changed the key."""
-
-
-class DoubtfulAlreadyExist(EtcdAlreadyExist, EtcdConnectionFailed):
-    """The first copy of the write got no answer, and may itself have created the key."""
-
-
-class DoubtfulKeyNotFound(EtcdKeyNotFound, EtcdConnectionFailed):
-    """The first copy of the write or delete got no answer, and may have happened while the key was there."""
-
-
 _CODE_OF_STATUS: dict[object, int] = {401: Code.UNAUTHORIZED, 404: Code.KEY_NOT_FOUND}
 
 
@@ -133,7 +121,7 @@ def may_have_happened(error: BaseException | None) -> bool:
     return isinstance(error, Error) and error.outcome is not Outcome.NOT_APPLIED
 
 
-def payload_of(error: Error) -> dict[str, Any]:
+def _payload_of(error: Error) -> dict[str, Any]:
     cause = {"cause": error.api_cause} if error.api_cause else {}
     return {"errorCode": error.code, "message": error.api_message, **cause, "index": error.api_index, "status": error.http_status}
 
@@ -145,7 +133,7 @@ def raise_translated(error: Error) -> NoReturn:
     if isinstance(error, InvalidArgument):
         raise EtcdValueError(str(error)) from error
     if isinstance(error, ApiError) and 0 < error.code < Code.EMPTY_KEY:
-        _raise_refusal(error, payload_of(error))
+        _raise_refusal(error, _payload_of(error))
     if isinstance(error, (AuthError, MembersError)) and error.http_status:
         _raise_refusal(error, {"message": error.api_message or str(error), "status": error.http_status})
     raise EtcdException(str(error)) from error

@@ -27,10 +27,10 @@ def discover(protocol: str, domain: str) -> list[str]:
     try:
         urls = [url for url in discover_srv(domain) if url.startswith(f"{protocol}://")]
     except Error as error:
-        _log.error("found no etcd in the SRV records of %s, so the argument host applies: %s; %s", domain, reason, error)
+        _log.error("found no etcd in the SRV records of %s: %s; %s", domain, reason, error)
         return []
     if not urls:
-        _log.error("found no etcd for %s in the SRV records of %s, so the argument host applies: %s", protocol, domain, reason)
+        _log.error("found no etcd for %s in the SRV records of %s: %s", protocol, domain, reason)
     return urls
 
 

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import logging
+import os
 import re
 
-from ... import Client, Response
-from .._variables import choice
-from ._errors import EtcdException
+from ... import Client, InvalidArgument, Response
+from ..._arguments import flag_if_given
+from ._errors import raise_translated
 
 _IN_ORDER_NAME = re.compile(r"/[0-9]{20}$")
 _V3 = 3
+_VARIABLE = "ETCD_NEW_KEYS_AS_SET"
 
 
 class NewKeys:
@@ -19,7 +21,10 @@ class NewKeys:
     _has_warned = False
 
     def __init__(self, override: str | None = None) -> None:
-        self.as_set = choice("ETCD_NEW_KEYS_AS_SET", EtcdException)
+        try:
+            self.as_set = flag_if_given(_VARIABLE, os.environ.get(_VARIABLE))
+        except InvalidArgument as error:
+            raise_translated(error)
         if self.as_set is None and override is not None:
             self.as_set = override == "true"
 

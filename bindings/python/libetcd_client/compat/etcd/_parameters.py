@@ -6,8 +6,8 @@ import re
 from typing import NoReturn
 from urllib.parse import unquote
 
-from ... import Code
-from ._errors import EtcdError
+from ... import Code, InvalidArgument, _arguments
+from ._errors import EtcdError, raise_translated
 
 _FLAGS = {
     **dict.fromkeys(("1", "t", "T", "true", "True", "TRUE"), True),
@@ -41,6 +41,14 @@ def previous_value(value: object) -> str:
 def flag(name: str, value: object) -> bool:
     parsed = _FLAGS.get(text(value))
     return _refuse(Code.INVALID_FIELD, f'invalid value for "{name}"') if parsed is None else parsed
+
+
+def switch(name: str, value: object) -> bool:
+    """For a flag that python-etcd does not send as text. It takes any value for true or false, also "disabled"."""
+    try:
+        return _arguments.flag(name, value)
+    except InvalidArgument as error:
+        raise_translated(error)
 
 
 def index(name: str, value: object) -> int:

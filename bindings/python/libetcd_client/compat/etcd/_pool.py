@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections import UserDict
 from typing import Any, NoReturn
 
-from ..._warnings import warn
-
 NO_HTTP = "this client makes no HTTP requests for its caller, because etcd may speak only gRPC; use its methods, or libetcd_client.Client"
 
 _OF_TLS = "assert_", "ca_cert", "cert_", "key_", "server_hostname", "ssl_"
+_ALWAYS_MET = "cert_reqs", "ssl_version"  # the library verifies every server, and uses no outdated version of TLS
 
 
 class _Settings(UserDict[str, Any]):
     def __setitem__(self, name: str, value: Any) -> None:
-        if name.startswith(_OF_TLS):  # the program would otherwise believe that it has chosen whom to trust
-            warn(f"the pool's setting {name} has no effect; pass ca_cert and cert to etcd.Client")
+        # The program would otherwise believe that it has chosen whom to trust.
+        if value and name.startswith(_OF_TLS) and name not in _ALWAYS_MET:
+            raise NotImplementedError(f"the pool's setting {name} would have no effect; pass ca_cert and cert to etcd.Client")
         super().__setitem__(name, value)
 
 

@@ -18,7 +18,8 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import NamedTuple, NoReturn
 
-from ... import DeadlineExceeded, Error, InvalidResponse, Response
+from ... import Context, DeadlineExceeded, Error, InvalidResponse, KeyNotFound, NotDirectory, Response
+from .._stalls import is_stall
 from ._connection import Connection
 from ._errors import EtcdConnectionFailed, EtcdWatchTimedOut, raise_translated
 from ._new_keys import NewKeys
@@ -181,13 +182,30 @@ class Watches:
                 if _is_store_replaced(error) and kept.place == wanted:  # a new watcher would wait in silence for the old store's index
                     raise
                 break  # it may have lost only history from before the index
-        cursor = _Cursor(self._connection, subject, wanted.at)
+        cursor = _Cursor(self._connection, subject, wanted.at) if wanted.at else self._from_now(subject, deadline)
         return cursor, self._next(cursor, wanted, deadline, shelf)
+
+    def _from_now(self, subject: _Subject, deadline: float | None) -> _Cursor:
+        """A watch that cannot begin without a leader would miss the first writes after the election. So it gets its member's index."""
+        cursor = _Cursor(self._connection, subject, 0)
+        limit = Context(timeout=_time_left(deadline))
+        try:
+            cursor.watcher.ready(context=limit)
+            return cursor
+        except BaseException as error:
+            cursor.watcher.stop()
+            if not (isinstance(error, Error) and is_stall(error)):
+                raise
+        try:
+            reached = self._connection.wait(lambda: self._connection.native.keys.get(subject.key, quorum=False, context=limit)).index
+        except (KeyNotFound, NotDirectory) as missing:
+            reached = missing.api_index
+        return _Cursor(self._connection, subject, reached + 1)
 
     def _next(self, cursor: _Cursor, wanted: _Place, deadline: float | None, shelf: _Shelf | None) -> EtcdResult:
         """If it raises, the watcher is on the shelf or stopped."""
         try:
-            event = self._connection.accept(self._connection.persist(lambda: cursor.next(wanted, deadline)))
+            event = self._connection.accept(self._connection.wait(lambda: cursor.next(wanted, deadline)))
             return result_of(self._new_keys.notice(self._connection.native, event))
         except BaseException as error:
             # After an interrupt, the watcher may have passed an event that its place has not.

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Literal
 
 from ... import RoleNotFound
-from ..._arguments import flag
+from . import _parameters
 from ._errors import EtcdException, EtcdInsufficientPermissions, EtcdKeyNotFound
 from .client import Client
 
@@ -219,5 +219,5 @@ class Auth:
     @active.setter
     def active(self, value: bool) -> None:
         auth = self.client._native.auth
-        if (value := flag("active", value)) != self.active:
+        if (value := _parameters.switch("active", value)) != self.active:
             self.client._connection.call(auth.enable if value else auth.disable)

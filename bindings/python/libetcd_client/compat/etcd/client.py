@@ -4,23 +4,21 @@ from __future__ import annotations
 
 import json
 import logging
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Literal, NoReturn, cast
 from urllib.parse import urlsplit
 
 from ... import Context, Error, Member, Response, ServerVersion, Settings
-from ..._arguments import flag
 from .._names import warn_of_original
 from .._overrides import DefaultFlag, DefaultNumber, DefaultText, any_given, read_overrides, seconds_of
-from . import _hosts, _parameters, _writes
+from . import _hosts, _parameters
 from ._connection import Connection
-from ._errors import EtcdConnectionFailed, EtcdException, EtcdKeyNotFound, raise_translated
+from ._errors import EtcdConnectionFailed, EtcdException, EtcdKeyNotFound, EtcdValueError, raise_translated
 from ._new_keys import NewKeys
 from ._pool import NO_HTTP, Pool
 from ._result import EtcdResult, result_of
 from ._watches import Watches
 
-_log = logging.getLogger("etcd.client")
 logging.getLogger("etcd").addHandler(logging.NullHandler())
 
 _HOST, _PROTOCOL, _VERSION_PREFIX = DefaultText("127.0.0.1"), DefaultText("http"), DefaultText("/v2")
@@ -40,7 +38,7 @@ class Client:
     cert                 a file with the client's certificate and key, or a tuple of two files
     ca_cert              a file with the authorities to trust, in place of the system's
     username, password   the login, which needs both
-    allow_reconnect      ask for the other members at once, and go on with them when the host fails
+    allow_reconnect      ask for the other members at once, and use any of them that works
     use_proxies          use only the given hosts
     expected_cluster_id  the cluster's ID in hexadecimal, by default that of the first answer; another raises EtcdClusterIdChanged
     per_host_pool_size   has no effect: the library opens connections as they are needed
@@ -77,15 +75,17 @@ class Client:
             cert_file=bool(cert),
             ca_file=bool(ca_cert),
             username=bool(username or password),
-            resend_sets=any_given(allow_reconnect),
             cluster_id=bool(expected_cluster_id),
         )
         # Programs may serialize the properties, so these get the plain types.
-        allow_redirect, allow_reconnect = flag("allow_redirect", allow_redirect), flag("allow_reconnect", allow_reconnect)
+        allow_redirect = _parameters.switch("allow_redirect", allow_redirect)
+        allow_reconnect = _parameters.switch("allow_reconnect", allow_reconnect)
         protocol, version_prefix = (one if any_given(one) else str(one) for one in (protocol, version_prefix))
         if not any_given(read_timeout):
             read_timeout = seconds_of(overrides["request_timeout"]) if "request_timeout" in overrides else int(read_timeout)
         discovered = [] if srv_domain is None else _hosts.discover(protocol, srv_domain)
+        if srv_domain is not None and not discovered and not any_given(host):  # the default host may be another cluster
+            raise EtcdException(f"found no etcd for {protocol} in the SRV records of {srv_domain}; check them, or pass host")
         if (discovered or not isinstance(host, str)) and not allow_reconnect:
             raise EtcdException("several hosts, and those of srv_domain, need allow_reconnect=True")
         urls = discovered or [_hosts.url_of(protocol, *pair) for pair in ([(host, port)] if isinstance(host, str) else host)]
@@ -95,8 +95,7 @@ class Client:
         if not urls:
             raise EtcdException("host is empty; name at least one (host, port)")
         if bool(username) != bool(password):
-            _log.warning("the client does not log in, because that needs both username and password")
-            username = password = None
+            raise EtcdValueError("only one of username and password is given; pass both, or neither")
 
         self._base_uri, self._protocol, self._version_prefix = urls[0], protocol, version_prefix
         self._read_timeout, self._allow_redirect, self._lock_prefix = read_timeout, allow_redirect, lock_prefix
@@ -104,19 +103,17 @@ class Client:
         self._versions: ServerVersion | None = None
         self._pool = Pool()
         new_keys = NewKeys(overrides.pop("new_keys_as_set", None))
-        overrides.pop("namespace", None)  # it does not apply to the keys API, and would hide the markers of directories
         settings = Settings(
             username=self._username,
             password=self._password,
             request_timeout=read_timeout or 0,
             keys_prefix=self.key_endpoint,
             max_redirects=None if allow_redirect else 0,
-            resend_sets=allow_reconnect,
             new_keys_as_set=new_keys.as_set,
             proxy="",  # python-etcd does not look at HTTP_PROXY
         )
         if protocol == "https":
-            settings["ca_file"] = ca_cert or None
+            settings["ca_file"] = ca_cert
             settings["cert_file"], settings["key_file"] = cert if isinstance(cert, tuple) else (cert or None, None)
         settings.update(cast(Settings, overrides))
         self._connection = Connection(urls, settings, timeout=read_timeout, reconnects=allow_reconnect, cluster_id=expected_cluster_id)
@@ -125,12 +122,15 @@ class Client:
         if allow_reconnect and not use_proxies:
             self._connection.follow_members()
 
+    def _send(self, operation: Callable[[], Response], timeout: float | None = None) -> Response:
+        return self._connection.accept(self._connection.call(operation, timeout))
+
     # Reading
 
     def read(self, key: str, **kwdargs: Any) -> EtcdResult:
         """Reads a key or lists a directory, with the options `recursive`, `sorted`, `quorum` and `timeout` (seconds; 0: none).
 
-        With `wait=True` it is a `watch` from `waitIndex`.
+        It sees every acknowledged write, unless `quorum` is False. With `wait=True` it is a `watch` from `waitIndex`.
         """
         key, timeout = _parameters.path(key), kwdargs.get("timeout")
         recursive, sort, wait = (
@@ -145,7 +145,7 @@ class Client:
         def get() -> Response:
             return self._native.keys.get(key, recursive=recursive, sort=sort, quorum=quorum, context=unlimited, timeout=timeout or None)
 
-        return result_of(self._connection.accept(self._connection.call(get, timeout)))
+        return result_of(self._send(get, timeout))
 
     def get(self, key: str) -> EtcdResult:
         """`read` without options."""
@@ -175,11 +175,12 @@ class Client:
     def write(self, key: str, value: object, ttl: int | None = None, dir: bool = False, append: bool = False, **kwdargs: Any) -> EtcdResult:
         """Sets a key to `str(value)`, or to "" for None. `dir` makes a directory, and `append` a key with a rising name below `key`.
 
-        `ttl` is in whole seconds. If v3 cannot give it and the key lasts longer instead, there is a RuntimeWarning. The conditions
+        `ttl` is in whole seconds. If v3 cannot keep it, this raises EtcdException and changes nothing. The conditions
         are `prevValue`, `prevIndex` (0: none) and `prevExist`. With `refresh`, only the TTL changes. After EtcdConnectionFailed, the
         write may have happened.
         """
-        dir, append = flag("dir", dir), flag("append", append)
+        dir = _parameters.switch("dir", dir)
+        append = _parameters.switch("append", append)
         if dir and value:
             raise EtcdException("Cannot create a directory with a value")
         if dir and append:
@@ -197,9 +198,9 @@ class Client:
         options["directory"] = dir and ("prev_value" not in options or options.get("prev_exist") is False)
 
         if append:
-            response = _writes.append(self._connection, key, content, seconds)
+            response = self._send(lambda: self._native.keys.create_in_order(key, content, ttl=seconds))
         else:
-            response = _writes.set_key(self._connection, key, content, seconds, options)
+            response = self._send(lambda: self._native.keys.set(key, content, ttl=seconds, **options))
         result = result_of(response)
         result.newKey = response.action == "create" or (response.action == "set" and response.prev_node is None)
         return result
@@ -234,8 +235,10 @@ class Client:
 
     def delete(self, key: str, recursive: bool | None = None, dir: bool | None = None, **kwdargs: Any) -> EtcdResult:
         """Deletes a key, an empty directory (`dir`) or any directory (`recursive`). The conditions are `prevValue` and `prevIndex`."""
-        options = {**_comparisons(kwdargs), "recursive": flag("recursive", recursive), "directory": flag("dir", dir)}
-        return result_of(_writes.delete_key(self._connection, _parameters.path(key), options))
+        options = _comparisons(kwdargs)
+        options["recursive"] = _parameters.switch("recursive", recursive)
+        options["directory"] = _parameters.switch("dir", dir)
+        return result_of(self._send(lambda: self._native.keys.delete(_parameters.path(key), **options)))
 
     def pop(self, key: str, recursive: bool | None = None, dir: bool | None = None, **kwdargs: Any) -> EtcdResult:
         """Deletes as `delete` does, and returns what the key was."""
@@ -352,13 +355,13 @@ class Client:
         self._log_in(self._username, password)
 
     def _log_in(self, username: str | None, password: str | None) -> None:
-        login = (username, password) if username and password else ("", "")
+        login = (username, password or "") if username else ("", "")
         self._connection.call(lambda: self._native.set_credentials(*login))
         self._username, self._password = username, password
 
     @property
     def http(self) -> Pool:
-        """Stands for urllib3's pool. Its `connection_pool_kw` has no effect, and its requests raise NotImplementedError."""
+        """Stands for urllib3's pool. Its `connection_pool_kw` has no effect and refuses settings of TLS. Requests raise too."""
         return self._pool
 
     # What is not offered

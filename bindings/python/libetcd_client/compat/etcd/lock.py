@@ -7,7 +7,7 @@ import uuid
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from ... import Context, Error
+from ... import Context, DeadlineExceeded, Error
 from . import _parameters
 from ._errors import (
     EtcdConnectionFailed,
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from typing_extensions import Self
 
 _CLEANUP_SECONDS = 5
-_MAX_APPENDS = 3
+_MAX_TRIES = 3  # to add or remove its key, if the answer is lost
 _PAUSE_IN_OUTAGE = 0.5  # seconds
 
 
@@ -142,7 +142,7 @@ class Lock:
         return True
 
     def _enqueue(self, ttl: int | None) -> None:
-        for attempt in range(1, _MAX_APPENDS + 1):
+        for attempt in range(1, _MAX_TRIES + 1):
             if self._may_have_copies and (found := self._sequences_of(self._uuid)):
                 self._sequence = found[0]
                 return
@@ -153,7 +153,7 @@ class Lock:
                 self._may_have_copies = had_copies
                 return
             except EtcdConnectionFailed as error:
-                if attempt == _MAX_APPENDS or not may_have_happened(error.cause):
+                if attempt == _MAX_TRIES or not may_have_happened(error.cause):
                     raise
 
     def _look_ahead(self) -> tuple[str, int] | None:
@@ -176,7 +176,10 @@ class Lock:
                 with suppress(EtcdEventIndexCleared, EtcdWatchTimedOut):
                     self.client._watches.one(_parameters.path(key), False, index + 1, left, keep=False)
             return self._look_ahead()
-        except EtcdConnectionFailed:
+        except EtcdConnectionFailed as error:
+            # Only the read decides, because a watch also fails once for a store that was replaced.
+            if key is None and not _may_pass(error.cause):
+                raise
             time.sleep(_PAUSE_IN_OUTAGE)
             return None, 0  # etcd may come back without the queue, and then that key would never change
 
@@ -199,13 +202,20 @@ class Lock:
         return True
 
     def _delete_key(self) -> None:
-        try:
-            self.client.delete(self.lock_key)
-        except EtcdKeyNotFound:
-            pass
-        except EtcdConnectionFailed as error:
-            if not may_have_happened(error.cause) or self._has_key():
-                raise
+        """No later key gets its name, so a second delete can harm nobody. A key that stays would stop all who come later."""
+        for attempt in range(1, _MAX_TRIES + 1):
+            try:
+                with suppress(EtcdKeyNotFound):
+                    self.client.delete(self.lock_key)
+                return
+            except EtcdConnectionFailed as error:
+                if attempt == _MAX_TRIES or not may_have_happened(error.cause):
+                    raise
+
+
+def _may_pass(error: BaseException | None) -> bool:
+    """The deadline is that of one read, and not that of the wait."""
+    return isinstance(error, DeadlineExceeded) or (isinstance(error, Error) and error.is_transient)
 
 
 def _name(key: str) -> str:

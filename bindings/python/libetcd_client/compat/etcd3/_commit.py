@@ -18,7 +18,7 @@ _NUMBERS: Any = {Compare.VERSION: "version", Compare.CREATE: "create_revision", 
 
 
 def put_options(lease: Any, prev_kv: bool) -> Any:
-    """libetcd_client refuses the lease 0 and warns of None, which both mean no lease here."""
+    """libetcd_client refuses the leases 0 and None, which both mean no lease here."""
     options: dict[str, Any] = {"prev_kv": True} if flag("prev_kv", prev_kv) else {}
     if lease_id := lease_to_id(lease):
         options["lease"] = lease_id

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from functools import partial
 
-from ... import Batch, Client, Closed, Compacted, Context, DeadlineExceeded, EndpointError, Error, FutureRevision, InvalidArgument
+from ... import Batch, Client, Closed, Compacted, Context, DeadlineExceeded, Error, FutureRevision, InvalidArgument
+from .._stalls import is_stall, through_stalls
 from ._commit import end_of
 from ._errors import as_watch_lost
 from ._outages import Outages
@@ -28,7 +30,7 @@ class WatchResponse:
 
 
 class Subscription:
-    """Exists once etcd has accepted the watch. Errors other than a timeout, a compaction and WatchLost are those of libetcd_client."""
+    """Exists once it can miss no later change. Errors other than a timeout, a compaction and WatchLost are those of libetcd_client."""
 
     def __init__(
         self,
@@ -46,23 +48,43 @@ class Subscription:
     ) -> None:
         skipped = {WatchCreateRequest.FilterType.Name(number) for number in filters or ()}
         self._outages, self._progress_notify, self._for_callback = outages, progress_notify, for_callback
-        self._start_revision, self._has_seen_outage = start_revision, False
-        self._watcher = client.kv.watch(
+        self._start_revision = start_revision
+        self._reason_to_end: Error | None = None
+        self._is_cancelled = False
+        self.has_seen_outage = False
+        watch = partial(
+            client.kv.watch,
             to_bytes(key),
             range_end=end_of(range_end),
-            start_revision=start_revision or None,
             skip_puts="NOPUT" in skipped,
             skip_deletes="NODELETE" in skipped,
             prev_kv=prev_kv,
         )
+        limit = Context(timeout=timeout)
+        self._watcher = watch(start_revision=start_revision or None)
         try:
-            with suppress(Compacted):  # programs expect it in place of the first response, where it comes again
-                self._watcher.ready(timeout=timeout)
+            if not self._is_accepted(limit) and not start_revision:
+                # It would begin only after the election, and miss the first changes. A member tells its revision without a leader.
+                self._watcher.stop()
+                read = partial(client.kv.get, to_bytes(key) or b"\0", serializable=True, keys_only=True, context=limit)
+                self._watcher = watch(after_revision=through_stalls(read).revision)
+            outages.add(self)
         except BaseException as error:
             self.cancel()
             if isinstance(error, DeadlineExceeded):
                 raise WatchTimedOut(f"etcd has not accepted the watch of {key!r}: {error}") from error
             raise
+
+    def _is_accepted(self, limit: Context) -> bool:
+        """False during a stall."""
+        try:
+            with suppress(Compacted):  # programs expect it in place of the first response, where it comes again
+                self._watcher.ready(context=limit)
+        except Error as error:
+            if not is_stall(error):
+                raise
+            return False
+        return True
 
     def next(self, timeout: float | None = None) -> WatchResponse | None:
         """Waits through outages. Returns None once it is cancelled or the client closed. Raises WatchTimedOut after `timeout` seconds."""
@@ -71,6 +93,8 @@ class Subscription:
         try:
             return _response_of(self._next_batch(None if limit is None else Context(timeout=limit)))
         except Closed:
+            if self._reason_to_end is not None:
+                raise as_watch_lost(self._reason_to_end, for_callback=self._for_callback) from self._reason_to_end
             return None
         except (Compacted, FutureRevision) as error:
             if isinstance(error, Compacted) and self._is_at_given_start():
@@ -87,16 +111,13 @@ class Subscription:
             try:
                 return self._watcher.next(context=limit)
             except Error as error:
-                if not (isinstance(error, EndpointError) or error.status_name == "ETCD_ERR_CLUSTER"):
+                if not error.is_transient:
                     raise
-                if self._outages.end_watches:
-                    raise as_watch_lost(error, for_callback=self._for_callback) from error
-                self._has_seen_outage = True
-                self._outages.note_hidden()
+                self._outages.note_outage()
 
     def _is_at_given_start(self) -> bool:
         """Then the program has asked for lost history itself. Told of an outage, it would ask for the same again and again."""
-        if self._has_seen_outage or not self._start_revision:
+        if self.has_seen_outage or not self._start_revision:
             return False
         return self._watcher.revision < max(self._start_revision, _FIRST_CHANGE)
 
@@ -106,8 +127,15 @@ class Subscription:
         finally:
             self.cancel()
 
+    def end(self, reason: Error) -> None:
+        """Makes `next` raise WatchLost, from any thread, unless the program has cancelled the watch."""
+        if not self._is_cancelled:
+            self._reason_to_end = reason
+            self.cancel()
+
     def cancel(self) -> None:
         """From any thread. In a forked child it does nothing."""
+        self._is_cancelled = True
         # A generator's `finally` may call it during the garbage collection that has already freed the watcher.
         with suppress(InvalidArgument):
             self._watcher.stop()

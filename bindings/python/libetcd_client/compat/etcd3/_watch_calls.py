@@ -21,8 +21,8 @@ def _for_prefix(key_prefix: str | bytes, options: dict[str, Any]) -> dict[str, A
 class WatchCalls(Calls):
     """Every watch takes `range_end`, `start_revision` (inclusive), `prev_kv`, `filters` and `progress_notify`.
 
-    No change is missed once the call has returned. If etcd has not accepted the watch within the client's `timeout`, the call raises
-    WatchTimedOut. From then on the watch waits through outages. If it cannot go on afterwards, it ends with WatchLost.
+    No change is missed once the call has returned. If etcd has not answered within the client's `timeout`, the call raises WatchTimedOut.
+    From then on the watch waits through outages. It ends with WatchLost if it cannot go on afterwards, or the client has lost a lease.
     If `start_revision` is already compacted, it ends with a plain RevisionCompactedError.
     """
 

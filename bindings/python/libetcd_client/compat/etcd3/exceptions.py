@@ -53,6 +53,8 @@ class RevisionCompactedError(Etcd3Exception):
 class WatchLost(Etcd3Exception):
     """A watch cannot go on after an outage or behind a slow reader, and may have missed events. Read the keys, and watch again.
 
+    A watch also ends with it if its client has lost a lease after an outage, so that the program takes its leases and locks again.
+
     It is also what python-etcd3 reports for an outage: a ConnectionFailedError from an iterator, and an RpcError with the code
     UNAVAILABLE for a callback. If etcd has compacted the missed events, it is a RevisionCompactedError too.
     """

@@ -26,6 +26,10 @@ class Side:
         self.key = f"{self.root}/key"
         self.client = self.connect()
 
+    def delete_marker(self, key):
+        """Only the request that deletes the key contains it. Over v3 that is the key of a comparison, with its tag and length."""
+        return f"\x1a{chr(len(key))}{key}" if self.is_v3 else "DELETE"
+
     def connect(self, host="127.0.0.1", port=None, **settings):
         return self.etcd.Client(host, port or self.address[1], lock_prefix=f"{self.root}/_locks", **settings)
 

@@ -45,9 +45,29 @@ def test_the_defaults(package):
     client = package.Client()  # it sends nothing
     assert (client.base_uri, client.host, client.port, client.protocol) == ("http://127.0.0.1:4001", "127.0.0.1", 4001, "http")
     assert (client.read_timeout, client.allow_redirect, client.lock_prefix, client.key_endpoint) == (60, True, "/_locks", "/v2/keys")
-    assert package.Client(username="alone").username is None
     with pytest.raises(NotImplementedError):
         client.get_lock()
+
+
+@pytest.mark.parametrize(
+    ("arguments", "words"),
+    [
+        ({"username": "alone"}, "pass both"),
+        ({"password": "alone"}, "pass both"),
+        ({"protocol": "https", "ca_cert": ""}, "empty"),
+        ({"allow_redirect": "disabled"}, "True or False"),
+    ],
+)
+def test_the_layer_refuses_a_doubtful_argument(arguments, words):
+    with pytest.raises(layer.EtcdValueError, match=words):
+        layer.Client(**arguments)
+
+
+def test_the_layer_deletes_no_tree_for_a_doubtful_flag(v3_side):
+    v3_side.client.write(v3_side.key, "a")
+    with pytest.raises(layer.EtcdValueError, match="recursive"):
+        v3_side.client.delete(v3_side.root, recursive="disabled")
+    assert v3_side.key in v3_side.client
 
 
 def test_the_members_and_versions(side):
@@ -85,7 +105,8 @@ def test_the_pool_takes_settings_but_only_that_of_the_original_requests(side):
     if not side.is_original:
         with pytest.raises(NotImplementedError, match="no HTTP requests"):
             pool.request("GET", f"{side.client.base_uri}/version")
-        with pytest.warns(RuntimeWarning, match="ca_certs has no effect"):
+        pool.connection_pool_kw.update(cert_reqs="CERT_REQUIRED", assert_hostname=False)
+        with pytest.raises(NotImplementedError, match="ca_certs"):
             pool.connection_pool_kw.update(ca_certs="authority.pem")
 
 
@@ -145,6 +166,13 @@ def test_the_layer_also_knows_the_srv_records_of_etcd(monkeypatch):
     assert _hosts.discover("https", "cluster.test") == ["https://a.cluster.test:1"]
 
 
+def test_without_srv_records_the_layer_uses_only_a_host_that_was_given(monkeypatch):
+    monkeypatch.setattr(_hosts, "discover", lambda *_: [])
+    assert layer.Client("127.0.0.2", srv_domain="cluster.test").host == "127.0.0.2"  # it sends nothing
+    with pytest.raises(layer.EtcdException, match="SRV records of cluster.test"):
+        layer.Client(srv_domain="cluster.test")
+
+
 @pytest.fixture(scope="module")
 def certificates(tmp_path_factory):
     """An authority, and a certificate of it for both ends."""
@@ -174,3 +202,13 @@ def test_both_ends_of_tls_are_verified(side, relay_to, certificates):
     for settings in {"cert": pair}, {"ca_cert": authority}:
         with pytest.raises(side.etcd.EtcdConnectionFailed):
             side.connect(port=port, protocol="https", **settings).read(side.key)
+
+
+def test_no_wait_outlasts_a_wrong_certificate(layer_side, relay_to, certificates):
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(certificates["both.pem"])
+    client = layer_side.connect(port=relay_to(layer_side, context).port, protocol="https")
+    lock = layer.Lock(client, "job")
+    for wait in lambda: next(client.eternal_watch(layer_side.key)), lambda: lock._wait(None, 0, None):
+        with pytest.raises(layer.EtcdConnectionFailed, match="certificate"):
+            wait()

@@ -1,6 +1,6 @@
 """A host that fails, and writes whose answer is lost."""
 
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 from types import SimpleNamespace
 
 import pytest
@@ -17,8 +17,8 @@ def relay(side, relay_to):
 
 @pytest.fixture
 def client(side, relay):
-    """It names the relay, and learns the address of the member itself."""
-    client = side.connect(port=relay.port, allow_reconnect=True)
+    """It knows the relay twice, so that it has somewhere to send a write again."""
+    client = side.connect((("127.0.0.1", relay.port),) * 2, allow_reconnect=True, use_proxies=True)
     client.write(side.key, "old")
     return client
 
@@ -35,6 +35,7 @@ def without_leader(kind):
     error = kind("no endpoint has answered")
     error.endpoints = (EndpointError("no leader"),)
     error.endpoints[0].code = Code.LEADER_ELECT
+    error.is_transient = kind is ClusterError
     return error
 
 
@@ -43,16 +44,15 @@ def lose_answer(side, relay, marker, is_applied):
 
 
 def is_in_doubt(side, error):
-    return isinstance(error, side.etcd.EtcdConnectionFailed) and error.cause.outcome is Outcome.MAYBE_APPLIED
+    return type(error) is side.etcd.EtcdConnectionFailed and error.cause.outcome is Outcome.MAYBE_APPLIED
 
 
-def test_a_client_stays_with_its_host_until_that_fails(side, relay):
-    for number in range(8):
-        client = side.connect(port=relay.port, allow_reconnect=True)
-        index = client.write(side.key, f"number{number}").modifiedIndex
-        assert f"number{number}".encode() in relay.requests
+def test_a_client_goes_on_with_another_member_when_its_host_fails(side, relay):
+    client = side.connect(port=relay.port, allow_reconnect=True)
+    index = client.write(side.key, "old").modifiedIndex
     waiting = in_background(side.connect(port=relay.port, allow_reconnect=True).watch, side.key, index=index + 1)
     relay.close()
+    assert client.read(side.key).value == "old"
     assert client.write(side.key, "new").value == waiting.result(PATIENCE).value == "new"
     assert client.port == (side.address[1] if side.is_original else relay.port)
 
@@ -98,17 +98,16 @@ def test_a_call_waits_through_an_election_if_it_may_reconnect(v3_side, monkeypat
         assert client.read(v3_side.key).value == "a"
 
 
-@pytest.mark.parametrize("call", ["read", "watch"])
 @pytest.mark.parametrize(("kind", "seconds"), [(ClusterError, 2), (DeadlineExceeded, 0)])
-def test_the_wait_for_a_leader_ends_with_the_timeout_of_the_call(v3_side, monkeypatch, clock, call, kind, seconds):
+def test_the_wait_for_a_leader_ends_with_the_timeout_of_the_call(v3_side, monkeypatch, clock, kind, seconds):
     def fail(*_, **__):
         raise without_leader(kind)
 
-    client = v3_side.connect(allow_reconnect=True, expected_cluster_id="abc")  # for which a watch also begins with a get
+    client = v3_side.connect(allow_reconnect=True)
     monkeypatch.setattr(client._native.keys, "get", fail)
     began = clock.now
     with pytest.raises(v3_side.etcd.EtcdConnectionFailed):
-        getattr(client, call)(v3_side.key, timeout=2)
+        client.read(v3_side.key, timeout=2)
     assert clock.now - began == pytest.approx(seconds, abs=0.15)
 
 
@@ -120,78 +119,54 @@ def test_a_new_member_is_learned_after_a_minute(layer_side, relay_to, monkeypatc
     for seconds, known in (59, [client.base_uri]), (2, [client.base_uri, layer_side.server.url]):
         clock.now += seconds
         client.read("/")
-        assert list(client._native.endpoints) == known
+        assert sorted(client._native.endpoints) == sorted(known)
     relay.close()
     clock.now += 61
-    assert client.write(layer_side.key, "a").value == "a"
+    assert client.read("/").dir
 
 
-def test_a_write_that_has_not_arrived_is_sent_again(side, relay, client):
-    relay.break_at("fresh", delivers=False, meanwhile=lambda: None)
-    assert client.test_and_set(side.key, "fresh", "old").value == "fresh"
+@contextmanager
+def only_the_original_succeeds(side):
+    if side.is_original:
+        yield
+        return
+    with pytest.raises(side.etcd.EtcdConnectionFailed) as caught:
+        yield
+    assert is_in_doubt(side, caught.value)
+    assert str(caught.value).count("may have been applied") == 1
 
 
-def test_a_refresh_without_an_answer_is_sent_again(side, relay, client):
-    relay.break_at(side.key, delivers=False, meanwhile=lambda: None)
-    assert client.refresh(side.key, 600).ttl > 500
+def test_only_the_original_lets_a_counter_count_twice(side, relay, client):
+    def increment():
+        while True:
+            old = client.read(side.key).value
+            with suppress(side.etcd.EtcdCompareFailed):
+                return client.test_and_set(side.key, f"{old}_plus", old)
+
+    lose_answer(side, relay, "_plus", lambda: side.client.read(side.key).value == "old_plus")
+    with only_the_original_succeeds(side):
+        increment()
+    assert side.client.read(side.key).value == ("old_plus_plus" if side.is_original else "old_plus")
 
 
-def test_losing_to_a_rival_meanwhile_is_a_failed_comparison(side, relay, client):
-    relay.break_at("fresh", delivers=False, meanwhile=lambda: side.client.write(side.key, "rival"))
-    with pytest.raises(side.etcd.EtcdCompareFailed) as caught:
-        client.test_and_set(side.key, "fresh", "old")
-    assert not is_in_doubt(side, caught.value)
+def test_only_the_original_overwrites_a_rival_with_its_second_copy(side, relay, client):
+    lose_answer(side, relay, "fresh", lambda: side.client.read(side.key).value == "fresh" and side.client.write(side.key, "rival"))
+    with suppress(side.etcd.EtcdConnectionFailed):  # over v3, the key's history can show that the write has happened
+        client.write(side.key, "fresh")
+    assert side.client.read(side.key).value == ("fresh" if side.is_original else "rival")
 
 
-@pytest.mark.parametrize("is_overwritten", [False, True])
-def test_only_the_layer_tells_that_its_own_swap_may_be_what_has_changed_the_key(side, relay, client, is_overwritten):
-    def is_applied():
-        return side.client.read(side.key).value == "fresh" and (not is_overwritten or side.client.write(side.key, "rival"))
-
-    lose_answer(side, relay, "fresh", is_applied)
-    with pytest.raises(side.etcd.EtcdCompareFailed) as caught:
-        client.test_and_set(side.key, "fresh", "old")
-    assert (is_in_doubt(side, caught.value), caught.value.payload["errorCode"]) == (not side.is_original, 101)
-
-
-def test_only_the_layer_tells_that_its_own_create_or_delete_may_have_happened(side, relay, client):
-    key = f"{side.root}/fresh"
-    lose_answer(side, relay, key, lambda: key in side.client)
-    with pytest.raises(side.etcd.EtcdAlreadyExist) as created:
-        client.write(key, "a", prevExist=False)
-    client = side.connect(port=relay.port, allow_reconnect=True)
-    lose_answer(side, relay, key, lambda: key not in side.client)
-    with pytest.raises(side.etcd.EtcdKeyNotFound) as deleted:
-        client.delete(key)
-    assert [is_in_doubt(side, caught.value) for caught in (created, deleted)] == [not side.is_original] * 2
-
-
-def test_only_the_layer_tells_that_it_may_have_made_the_directory_itself(side, relay, client):
-    key = f"{side.root}/fresh"
-    lose_answer(side, relay, key, lambda: key in side.client)
-    with pytest.raises(side.etcd.EtcdAlreadyExist) as caught:
-        client.write(key, None, dir=True, prevExist=False)
-    assert is_in_doubt(side, caught.value) is not side.is_original
-
-
-def test_only_the_layer_tells_that_a_swap_may_have_happened_before_the_key_went(side, relay, client):
-    lose_answer(side, relay, "fresh", lambda: side.client.read(side.key).value == "fresh" and side.client.delete(side.key))
-    with pytest.raises(side.etcd.EtcdKeyNotFound) as caught:
-        client.test_and_set(side.key, "fresh", "old")
-    assert is_in_doubt(side, caught.value) is not side.is_original
-
-
-def test_a_swap_happens_twice_if_a_rival_restores_the_value_meanwhile(side, relay, client):
-    lose_answer(side, relay, "fresh", lambda: side.client.read(side.key).value == "fresh" and side.client.write(side.key, "old"))
-    assert client.test_and_set(side.key, "fresh", "old").value == "fresh"
+def test_only_the_original_deletes_the_newer_key_of_a_rival(side, relay, client):
+    marker = side.delete_marker(side.key)
+    lose_answer(side, relay, marker, lambda: side.key not in side.client and side.client.write(side.key, "rival"))
+    with only_the_original_succeeds(side):
+        client.delete(side.key)
+    assert (side.key in side.client) is not side.is_original
 
 
 def test_only_the_original_appends_twice(side, relay, client):
     directory = f"{side.root}/queue"
     lose_answer(side, relay, "fresh", lambda: directory in side.client)
-    if side.is_original:
+    with only_the_original_succeeds(side):
         client.write(directory, "fresh", append=True)
-    else:
-        with pytest.raises(side.etcd.EtcdConnectionFailed):
-            client.write(directory, "fresh", append=True)
     assert len(list(side.client.read(directory).leaves)) == (2 if side.is_original else 1)

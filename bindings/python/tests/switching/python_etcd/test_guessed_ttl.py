@@ -24,8 +24,8 @@ def guessing_client(side: Side) -> Iterator[etcd.Client]:
 def guess(v3_side: Side) -> etcd.EtcdResult:
     v3_side.client.write(v3_side.key, "old", ttl=HOUR)
     with guessing_client(v3_side) as client:
-        [result] = client.read(v3_side.root).leaves
-    assert result.ttl == 1
+        [result] = client.read(v3_side.root, quorum=False).leaves
+    assert result._ttl_is_guessed
     result.value = "new"
     return result
 
@@ -38,8 +38,8 @@ def test_a_guess_is_read_again(v3_side: Side, guess: etcd.EtcdResult) -> None:
         v3_side.client.update(guess)
 
 
-def test_nothing_is_written_after_a_second_guess(v3_side: Side, guess: etcd.EtcdResult) -> None:
-    with guessing_client(v3_side) as client, pytest.raises(etcd.EtcdConnectionFailed, match="nothing was written"):
+def test_nothing_is_written_if_the_ttl_stays_unknown(v3_side: Side, guess: etcd.EtcdResult) -> None:
+    with guessing_client(v3_side) as client, pytest.raises(etcd.EtcdConnectionFailed):
         client.update(guess)
     assert v3_side.client.read(v3_side.key).modifiedIndex == guess.modifiedIndex
 

@@ -127,6 +127,14 @@ def test_a_lock_finds_its_key_when_the_answer_is_lost(layer_side, relay_to):
     assert queue(layer_side) == []
 
 
+def test_a_release_that_has_not_arrived_leaves_no_key(layer_side, relay_to):
+    relay = relay_to(layer_side)
+    lost = []
+    with layer_side.etcd.Lock(layer_side.connect(port=relay.port), "job") as lock:
+        relay.break_at(layer_side.delete_marker(lock.lock_key), delivers=False, meanwhile=lambda: lost.append(True))
+    assert lost and queue(layer_side) == []
+
+
 @pytest.mark.parametrize("step", ["append", "wait"])
 def test_ctrl_c_leaves_no_key_in_the_queue(layer_side, monkeypatch, step):
     def interrupt(*arguments, **options):

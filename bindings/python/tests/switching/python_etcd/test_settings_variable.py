@@ -24,11 +24,21 @@ def test_a_choice_about_new_keys_ends_the_warning(v3_side, monkeypatch, caplog):
 
 
 @pytest.mark.parametrize("layer_side", ["v2"], indirect=True)
-def test_quorum_reads_apply_to_a_plain_read(layer_side, relay_to, monkeypatch):
-    monkeypatch.setenv(VARIABLE, "quorum_reads=true;protocol=v2")
+@pytest.mark.parametrize(
+    ("pair", "options", "is_fresh"),
+    [("", {}, True), ("", {"quorum": None}, True), ("", {"quorum": False}, False), ("quorum_reads=false", {}, False)],
+)
+def test_a_read_is_local_only_on_request(layer_side, relay_to, monkeypatch, pair, options, is_fresh):
+    monkeypatch.setenv(VARIABLE, f"protocol=v2;{pair}")
     relay = relay_to(layer_side)
-    layer_side.connect(port=relay.port).read("/")
-    assert b"quorum=true" in relay.requests
+    layer_side.connect(port=relay.port).read("/", **options)
+    assert (b"quorum=true" in relay.requests) is is_fresh
+
+
+def test_only_the_variable_lets_a_set_be_sent_again(v3_side, monkeypatch):
+    assert "resend_sets = false" in v3_side.connect(allow_reconnect=True)._native.describe_settings()
+    monkeypatch.setenv(VARIABLE, "resend_sets=true")
+    assert "resend_sets = true" in v3_side.connect(allow_reconnect=False)._native.describe_settings()
 
 
 def test_an_argument_wins_even_if_it_equals_the_default(v3_side, monkeypatch):
@@ -41,20 +51,19 @@ def test_an_argument_wins_even_if_it_equals_the_default(v3_side, monkeypatch):
     assert etcd.Client(protocol="https").base_uri == "https://127.0.0.1:4001"
 
 
-@pytest.mark.parametrize(
-    ("arguments", "pair"), [({"allow_reconnect": False}, "resend_sets = true"), ({"allow_redirect": True}, "max_redirects = 0")]
-)
-def test_a_flag_wins_even_if_it_equals_the_default(v3_side, monkeypatch, arguments, pair):
+def test_a_flag_wins_even_if_it_equals_the_default(v3_side, monkeypatch):
+    pair = "max_redirects = 0"
     monkeypatch.setenv(VARIABLE, pair)
     assert pair in v3_side.connect()._native.describe_settings()
-    assert pair not in v3_side.connect(**arguments)._native.describe_settings()
+    assert pair not in v3_side.connect(allow_redirect=True)._native.describe_settings()
 
 
 def test_a_login_is_never_mixed(v3_side, monkeypatch):
     monkeypatch.setenv(VARIABLE, "username=ann;password=hush")
     assert "username = ann" in v3_side.connect()._native.describe_settings()
     assert "username = bob" in v3_side.connect(username="bob", password="b")._native.describe_settings()
-    assert "password" not in v3_side.connect(username="bob")._native.describe_settings()
+    with pytest.raises(etcd.EtcdValueError, match="pass both"):
+        v3_side.connect(username="bob")
 
 
 @pytest.mark.parametrize("pair", ["protocol=hush", "v3_rot=/hush", "insecure_skip_verify=true"])

@@ -10,9 +10,9 @@ PATIENCE = 60  # seconds
 
 
 class ServerWith(EtcdServer):
-    def __init__(self, *flags, scheme="http"):
+    def __init__(self, *flags, scheme="http", program="etcd"):
         self._flags, self._scheme = flags, scheme
-        super().__init__()
+        super().__init__(program)
 
     def _command(self):
         self.url = self.url.replace("http:", f"{self._scheme}:")
@@ -25,7 +25,7 @@ class _Member(ServerWith):
 
 
 @contextmanager
-def cluster(size):
+def cluster(size, program="etcd"):
     ports = set()
     while len(ports) < 2 * size:
         ports.add(_free_port())
@@ -34,7 +34,7 @@ def cluster(size):
     # With the short times of a single server, a busy machine would hold elections all the time.
     flags = f"--initial-cluster={peers}", "--heartbeat-interval=100", "--election-timeout=3000"
     with ExitStack() as stack:
-        members = [stack.enter_context(_Member(f"--name=member-{index}", *flags)) for index in range(size)]
+        members = [stack.enter_context(_Member(f"--name=member-{index}", *flags, program=program)) for index in range(size)]
         for member, url, peer_url in zip(members, urls, urls[size:]):
             member.url, member._peer_url = url, peer_url
         with ThreadPoolExecutor(size) as pool:

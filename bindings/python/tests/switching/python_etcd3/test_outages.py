@@ -32,6 +32,10 @@ def wait_until(condition):
         time.sleep(0.01)
 
 
+def has_seen_outage(client):
+    return bool(client._outages._disturbed())
+
+
 def endings(client, disturb, **options):
     """What a callback gets and what an iterator raises."""
     arguments = queue.Queue()
@@ -80,7 +84,7 @@ def test_a_given_start_is_an_outage_only_if_there_was_one(connect_with, layer_cl
     start = client.put("k", "").header.revision + 1
     client.add_watch_callback("k", arguments.put, start_revision=start)
     relay.cut()
-    wait_until(lambda: client._outages._was_hidden)
+    wait_until(lambda: has_seen_outage(client))
     compact(layer_client)
     relay.mend()
     assert arguments.get(timeout=PATIENCE).code() == grpc.StatusCode.UNAVAILABLE
@@ -95,37 +99,53 @@ def test_the_log_does_not_say_that_an_ended_watch_goes_on(layer_client, caplog):
     assert "the watch has ended with RevisionCompactedError" in caplog.text and "goes on" not in caplog.text
 
 
-def test_a_lost_lease_is_logged_also_if_the_program_has_stopped_renewing(connect_with, layer_client, relay, caplog):
-    client = connect_with(layer, relay.url)
-    lease = client.lease(600)
-    client.add_watch_callback("k", print)
-    relay.cut()
-    with pytest.raises(errors.ConnectionFailedError):
-        lease.refresh()
-    wait_until(lambda: client._outages._was_hidden)
-    layer_client.revoke_lease(lease.id)
-    relay.mend()
-    wait_until(lambda: caplog.records)
-    assert lease.refresh()[0].TTL == 0
-    assert caplog.text.count(f"the lease {lease.id} is lost") == caplog.text.count("ETCD_WATCHES_END_IN_OUTAGE=true") == 1
-
-
-@pytest.mark.parametrize(("chosen", "has_outage"), [("", False), ("false", True)])
-def test_a_lost_lease_is_not_logged_without_an_outage_or_after_a_choice(connect_with, relay, monkeypatch, caplog, chosen, has_outage):
-    monkeypatch.setenv("ETCD_WATCHES_END_IN_OUTAGE", chosen)
-    client = connect_with(layer, relay.url)
-    client.add_watch_callback("k", print)
-    if has_outage:
+@pytest.mark.parametrize("renews", ["during the outage", "afterwards"])
+def test_a_lease_that_is_lost_in_an_outage_ends_the_watches(connect_with, layer_client, relay, renews):
+    def lose_lease():
         relay.cut()
-        wait_until(lambda: client._outages._was_hidden)
+        if renews == "during the outage":
+            for lease in lost, kept:
+                with pytest.raises(errors.ConnectionFailedError):
+                    lease.refresh()
+        else:
+            wait_until(lambda: has_seen_outage(client))
+        layer_client.revoke_lease(lost.id)
         relay.mend()
-    assert (next(client.refresh_lease(46)).TTL, caplog.text) == (0, "")
+        if renews == "afterwards":
+            assert lost.refresh()[0].TTL == 0
+
+    client = connect_with(layer, relay.url)
+    lost, kept = client.lease(600), client.lease(600)
+    of_callback, of_iterator = endings(client, lose_lease)
+    assert of_callback.code() == grpc.StatusCode.UNAVAILABLE
+    assert isinstance(of_iterator, errors.ConnectionFailedError) and f"the lease {lost.id} " in str(of_iterator)
+    events, _ = client.watch("k")
+    assert lost.refresh()[0].TTL == 0
+    client.put("k", "new")
+    assert next(events).value == b"new"
 
 
-def test_the_variable_must_be_true_or_false(monkeypatch):
-    monkeypatch.setenv("ETCD_WATCHES_END_IN_OUTAGE", "sometimes")
-    with pytest.raises(ValueError, match="ETCD_WATCHES_END_IN_OUTAGE is 'sometimes'"):
-        layer.client()
+def test_watches_outlast_an_outage_in_which_no_lease_is_lost(connect_with, relay):
+    client = connect_with(layer, relay.url)
+    renewed, revoked = client.lease(600), client.lease(600)
+    events, _ = client.watch("k")
+    relay.cut()
+    for lease in renewed, revoked:
+        with pytest.raises(errors.ConnectionFailedError):
+            lease.refresh()
+    relay.mend()
+    renewed.refresh()
+    revoked.revoke()
+    wait_until(lambda: client._outages._asker is None)
+    client.put("k", "new")
+    assert next(events).value == b"new"
+
+
+def test_a_lease_that_ends_without_an_outage_ends_no_watch(client):
+    events, _ = client.watch("k")
+    assert next(client.refresh_lease(46)).TTL == 0
+    client.put("k", "new")
+    assert next(events).value == b"new"
 
 
 def test_a_program_may_join_the_thread_of_callbacks_after_close(client):
