@@ -66,7 +66,10 @@ static void wait_for_change_after(int64_t revision)
     etcd_kv_watcher_options_set_after_revision(options, revision);
     etcd_kv_watcher_options_set_state(options, 1); /* A compaction then ends the wait, and is no error. */
     must(etcd_kv_watcher_new(client, prefix, ETCD_STRLEN, options, &watcher, &error), "watcher", &error);
-    must(etcd_kv_watcher_next(watcher, NULL, NULL, &error), "watch", &error);
+    etcd_status status;
+    while ((status = etcd_kv_watcher_next(watcher, NULL, NULL, &error)) != ETCD_OK && etcd_error_is_transient(error))
+        etcd_error_free(error);
+    must(status, "watch", &error);
     etcd_kv_watcher_free(watcher);
     etcd_kv_watcher_options_free(options);
 }

@@ -49,8 +49,6 @@ static uint64_t render(etcd_client *client, int *is_last)
 
     must(etcd_get_options_set_recursive(state, 1), "options", NULL);
     must(etcd_get_options_set_sort(state, 1), "options", NULL);
-    /* Without quorum, a lagging member could return a state older than the event. */
-    must(etcd_get_options_set_quorum(state, 1), "options", NULL);
     must(etcd_keys_get(client, NULL, CONFIG, state, &response, &error), "get", &error);
     index = etcd_response_index(response);
     printf("the configuration at index %" PRIu64 ":\n", index);
@@ -115,7 +113,7 @@ int main(void)
         etcd_error *error = NULL;
 
         etcd_status status = etcd_watcher_next(watcher, NULL, &event, &error);
-        if (status == ETCD_ERR_CLOSED) must(status, "watch", &error);
+        if (!etcd_error_is_transient(error)) must(status, "watch", &error);
         if (status != ETCD_OK) {
             /* No event is lost. The next call resumes the watch, after a pause if needed. */
             fprintf(stderr, "watch: %s\n", etcd_error_message(error));

@@ -46,12 +46,12 @@ static int64_t load(etcd_mirror *mirror)
     return revision;
 }
 
-/* A refusal may pass, such as one during a change of the password. The mirror keeps trying, with pauses. */
+/* Also outlasts a refusal, which it reports, because an operator can mend the password or the permission. The mirror keeps trying. */
 static void wait_for_change(etcd_mirror *mirror, int64_t loaded)
 {
     etcd_error *error = NULL;
     etcd_status status;
-    while ((status = etcd_mirror_changed(mirror, NULL, loaded, NULL, &error)) == ETCD_ERR_API) {
+    while ((status = etcd_mirror_changed(mirror, NULL, loaded, NULL, &error)) == ETCD_ERR_API || etcd_error_is_transient(error)) {
         fprintf(stderr, "the settings may be old: %s\n", etcd_error_message(error));
         etcd_error_free(error);
     }

@@ -41,7 +41,7 @@ static double now(void)
     return (double)time.tv_sec + (double)time.tv_nsec / 1e9;
 }
 
-/* Reads the queue with quorum, oldest entry first. */
+/* Reads the queue, oldest entry first. */
 static etcd_response *list(void)
 {
     etcd_get_options *options = etcd_get_options_new();
@@ -49,7 +49,6 @@ static etcd_response *list(void)
     etcd_error *error = NULL;
 
     must(etcd_get_options_set_sort(options, 1), "options", NULL);
-    must(etcd_get_options_set_quorum(options, 1), "options", NULL);
     must(etcd_keys_get(client, NULL, directory, options, &response, &error), "list", &error);
     etcd_get_options_free(options);
     return response;
@@ -103,8 +102,13 @@ static void wait_for_end_of(const char *key, uint64_t index)
     etcd_error *error = NULL;
 
     must(etcd_watcher_options_set_after_index(options, index), "options", NULL);
+    must(etcd_watcher_options_set_resync(options, 1), "options", NULL); /* A lost history then ends the wait, and is no error. */
     must(etcd_watcher_new(client, key, options, &watcher, &error), "watcher", &error);
-    etcd_watcher_next(watcher, NULL, NULL, NULL); /* an entry's only events are its deletion and its expiry */
+    /* An entry's only events are its deletion and its expiry. */
+    etcd_status status;
+    while ((status = etcd_watcher_next(watcher, NULL, NULL, &error)) != ETCD_OK && etcd_error_is_transient(error))
+        etcd_error_free(error);
+    must(status, "watch", &error);
     etcd_watcher_free(watcher);
     etcd_watcher_options_free(options);
 }

@@ -101,7 +101,7 @@ static const struct entry *find(const struct copy *copy, const char *key)
     return NULL;
 }
 
-/* Reads the state with quorum. Sets `index` even if the prefix does not exist. */
+/* Reads the state. Sets `index` even if the prefix does not exist. */
 static struct copy read_state(etcd_client *client, uint64_t *index)
 {
     etcd_get_options *options = etcd_get_options_new();
@@ -110,7 +110,6 @@ static struct copy read_state(etcd_client *client, uint64_t *index)
     etcd_error *error = NULL;
 
     must(etcd_get_options_set_recursive(options, 1), "options", NULL);
-    must(etcd_get_options_set_quorum(options, 1), "options", NULL);
     etcd_status status = etcd_keys_get(client, NULL, prefix, options, &response, &error);
     if (!etcd_error_is_key_not_found(error)) must(status, "get", &error);
     *index = response ? etcd_response_index(response) : etcd_error_api_index(error);
@@ -222,7 +221,7 @@ int main(int count, char **arguments)
     while (find(&copy, end) == NULL) {
         etcd_response *event = NULL;
         etcd_status status = etcd_watcher_next(watcher, NULL, &event, &error);
-        if (status == ETCD_ERR_CLOSED) must(status, "watch", &error);
+        if (!etcd_error_is_transient(error)) must(status, "watch", &error);
         if (status == ETCD_OK) {
             apply(&copy, event);
             events++;

@@ -49,8 +49,11 @@ static void *watch(void *watcher)
 {
     etcd_response *event = NULL;
     etcd_error *error = NULL;
-    etcd_status status = etcd_watcher_next(watcher, running, &event, &error);
-    for (; status == ETCD_OK; status = etcd_watcher_next(watcher, running, &event, &error)) etcd_response_free(event);
+    etcd_status status;
+    while ((status = etcd_watcher_next(watcher, running, &event, &error)) == ETCD_OK || etcd_error_is_transient(error)) {
+        etcd_response_free(event);
+        etcd_error_free(error);
+    }
     printf("the watch: %s\n", etcd_status_name(status));
     if (status != ETCD_ERR_CANCELED) exit(EXIT_FAILURE);
     etcd_error_free(error);

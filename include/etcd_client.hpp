@@ -831,6 +831,8 @@ public:
     bool is_canceled() const noexcept { return has(ETCD_ERR_CANCELED) || etcd_error_is_canceled(object()); }
     bool is_deadline() const noexcept { return has(ETCD_ERR_DEADLINE_EXCEEDED) || etcd_error_is_deadline(object()); }
     bool is_cluster() const noexcept { return has(ETCD_ERR_CLUSTER) || etcd_error_is_cluster(object()); }
+    /// Whether waiting can cure this error of a watcher, as in an outage. Otherwise somebody has to act, as after a wrong certificate.
+    bool is_transient() const noexcept { return etcd_error_is_transient(object()); }
 
     /// The C function that failed, such as "etcd_keys_get"; "" for an entry of attempts(). Static.
     std::string_view call() const noexcept { return view_of(parts().without_object.call); }
@@ -1499,6 +1501,7 @@ namespace detail {
 
 // The setters of the keys API return a status without a reason.
 inline constexpr const char* empty_prev_value = "prev_value(): is empty, and etcd cannot compare with an empty value";
+inline constexpr const char* zero_prev_index = "prev_index(): is 0, which no key has; to set a key that must not exist, use prev_exist()";
 inline constexpr const char* bad_ttl = "ttl(): must be positive and at most 200 years; leave it out for a key that stays";
 inline constexpr const char* bad_idle_timeout = "idle_timeout(): must not be negative; 0 turns it off";
 
@@ -1526,7 +1529,7 @@ public:
     }
     get_options&& sort(bool on = true) && { return std::move(sort(on)); }
 
-    /// Uses a quorum read, which sees every previously acknowledged write.
+    /// Overrides config::quorum_reads. With false, one member answers from its own copy, which can be old.
     get_options& quorum(bool on = true) &
     {
         note("etcd_get_options_set_quorum", etcd_get_options_set_quorum(made(), detail::flag(on)));
@@ -1550,9 +1553,10 @@ public:
     }
     set_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
 
-    /// Sets the key only if it was last modified at this index (compare-and-swap).
+    /// Sets the key only if it was last modified at this index (compare-and-swap). 0 is refused.
     set_options& prev_index(std::uint64_t index) &
     {
+        if (index == 0) note("etcd_set_options_set_prev_index", ETCD_ERR_INVALID_ARGUMENT, detail::zero_prev_index);
         note("etcd_set_options_set_prev_index", etcd_set_options_set_prev_index(made(), index));
         return *this;
     }
@@ -1576,7 +1580,7 @@ public:
     }
     set_options&& ttl(duration time) && { return std::move(ttl(time)); }
 
-    /// Whether an unconditional set may be retried on a second endpoint when the first does not respond.
+    /// Overrides config::resend_sets: whether an unconditional set may be applied twice.
     set_options& resend(bool on = true) &
     {
         note("etcd_set_options_set_resend", etcd_set_options_set_resend(made(), detail::flag(on)));
@@ -1624,9 +1628,10 @@ public:
     }
     delete_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
 
-    /// Deletes the key only if it was last modified at this index (compare-and-delete).
+    /// Deletes the key only if it was last modified at this index (compare-and-delete). 0 is refused.
     delete_options& prev_index(std::uint64_t index) &
     {
+        if (index == 0) note("etcd_delete_options_set_prev_index", ETCD_ERR_INVALID_ARGUMENT, detail::zero_prev_index);
         note("etcd_delete_options_set_prev_index", etcd_delete_options_set_prev_index(made(), index));
         return *this;
     }
@@ -3138,8 +3143,18 @@ class watcher : public detail::owner<etcd_watcher> {
 public:
     explicit watcher(etcd_watcher* adopted) noexcept : owner(adopted) {}
 
-    /// Waits for the next event, indefinitely if there is no context. After an error, call it again: no event is lost,
-    /// and only status::closed is final.
+    /// Waits until etcd has accepted the watch. No later change is missed.
+    result<void> ready(const context& context = etcd::context()) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_watcher_ready), get(), context);
+    }
+    future<void> ready_async(const context& context = etcd::context()) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_watcher_ready_async), get(), context);
+    }
+
+    /// Waits for the next event, indefinitely if there is no context. After an error that is_transient(), call it again.
+    /// No event is lost, and only status::closed is final.
     result<response> next(const context& context = etcd::context()) const
     {
         return detail::call<response>("etcd_watcher_next",
@@ -4495,15 +4510,7 @@ struct batch_source {
     {
         return batch.error().status() == status::closed || batch.error().status() == status::canceled;
     }
-    /// Whether the next call would fail in the same way without a pause.
-    static bool is_final(const error& error) noexcept
-    {
-        for (const status lasting : {status::deadline_exceeded, status::lease_lost, status::invalid_argument, status::busy,
-                                     status::would_deadlock, status::forked, status::panic}) {
-            if (error.status() == lasting) return true;
-        }
-        return error.api_code() == api_code::compacted || error.api_code() == api_code::future_revision;
-    }
+    static bool is_final(const error& error) noexcept { return !error.is_transient(); }
 };
 
 } // namespace detail
@@ -4513,7 +4520,7 @@ class kv_watcher : public detail::owner<etcd_kv_watcher> {
 public:
     explicit kv_watcher(etcd_kv_watcher* adopted) noexcept : owner(adopted) {}
 
-    /// Starts the watch and waits until etcd has accepted it. No later change is missed.
+    /// Waits until etcd has accepted it. No later change is missed.
     result<void> ready(const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_ready), get(), context);
@@ -4534,8 +4541,7 @@ public:
     }
 
     /// A loop over the watcher gives a result<kv_events> for each batch and error. It ends when the watcher is stopped,
-    /// the client closed or the context cancelled, and after an error that would only repeat: a lost history, a
-    /// deadline, a lost lock or a misuse.
+    /// the client closed or the context cancelled, and after an error that waiting cannot cure (error::is_transient).
     detail::sequence_iterator<detail::batch_source> begin() const { return {get(), nullptr}; }
     detail::sequence_end end() const noexcept { return {}; }
     /// The same loop, limited as a whole by a context.

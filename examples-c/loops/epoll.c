@@ -63,7 +63,10 @@ static const char *key_of(size_t number)
 static void on_event(void *user_data, const etcd_response *response, const etcd_error *error)
 {
     watch *watch = user_data;
-    if (error != NULL) fprintf(stderr, "watch: %s\n", etcd_error_message(error)); /* the watch continues */
+    if (error != NULL) {
+        fprintf(stderr, "watch: %s\n", etcd_error_message(error));
+        if (!etcd_error_is_transient(error)) exit(EXIT_FAILURE); /* after an outage, the watch continues */
+    }
     /* If etcd no longer has the event, a resync delivers the key's state, which has no node if the key does not exist. */
     const etcd_node *node = etcd_response_node(response);
     if (node == NULL || watch->has_seen || strcmp(etcd_node_value(node, NULL), all.value) != 0) return;

@@ -40,7 +40,10 @@ static void on_set(void *user_data, etcd_future *future)
 static void on_event(void *user_data, const etcd_response *response, const etcd_error *error)
 {
     (void)user_data;
-    if (error != NULL) fprintf(stderr, "watch: %s\n", etcd_error_message(error)); /* the watch continues */
+    if (error != NULL) {
+        fprintf(stderr, "watch: %s\n", etcd_error_message(error));
+        if (!etcd_error_is_transient(error)) exit(EXIT_FAILURE); /* after an outage, the watch continues */
+    }
     if (response != NULL) events++;
 }
 

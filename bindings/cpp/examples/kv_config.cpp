@@ -20,8 +20,8 @@ try {
     // A server would run this loop in a thread, and end it with a context or by closing the client.
     for (int round = 0; round < 3; round++) {
         auto changed = mirror.changed(revision);
-        // A refusal may pass, such as one during a change of the password. The mirror keeps trying, with pauses.
-        while (changed.error().status() == etcd::status::api) {
+        // It also outlasts a refusal, because an operator can mend the password or the permission. The mirror keeps trying.
+        while (changed.error().is_transient() || changed.error().status() == etcd::status::api) {
             std::cerr << "the settings may be old: " << changed.error().message() << '\n';
             changed = mirror.changed(revision);
         }

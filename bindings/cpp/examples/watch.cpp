@@ -46,7 +46,7 @@ int main()
 
     for (int changes = 0; changes < 3;) {
         const auto event = watcher->next(etcd::context::with_timeout(60s));
-        if (!event && event.error().is_deadline()) return give_up("next", event.error());
+        if (!event && !event.error().is_transient()) return give_up("next", event.error());
         if (!event) {
             // No event is lost. The next call resumes the watch, after a pause if needed.
             std::cerr << event.error().message() << '\n';

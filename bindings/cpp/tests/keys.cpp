@@ -79,6 +79,9 @@ static void conditions_are_kept(const etcd::client& client)
     CHECK_EQUAL("[zero != one]", compared.error().api_cause(), "the cause has both");
     CHECK_EQUAL(etcd::outcome::not_applied, compared.error().outcome(), "nothing was written");
 
+    CHECK_FAILURE(etcd::status::invalid_argument, client.set(key, "two", etcd::set_options().prev_index(0)), "a set with the index 0");
+    CHECK_FAILURE(etcd::status::invalid_argument, client.remove(key, etcd::delete_options().prev_index(0)), "a delete with the index 0");
+
     const auto second = client.set(key, "two", etcd::set_options().prev_value("one").prev_index(first->index()));
     CHECK(second && second->action() == etcd::action::compare_and_swap, "the right value and index");
     CHECK_FAILURE(etcd::status::api, client.remove(key, etcd::delete_options().prev_index(first->index())),

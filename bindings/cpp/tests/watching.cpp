@@ -1,5 +1,6 @@
 // Watches: one event after another, by next(), by a callback in an event loop, and by one on the library's thread.
 #include "check.hpp"
+#include "silent_server.hpp"
 
 #include <poll.h>
 
@@ -43,6 +44,40 @@ static void next_gives_event_after_event(const etcd::client& client)
     const auto removed = watcher.next();
     CHECK(removed && removed->action() == etcd::action::remove && removed->prev_node().value() == "3",
           "a delete has what was there before");
+}
+
+static void nothing_is_missed_after_ready(const etcd::client& client)
+{
+    const std::string key = check::key("ready");
+    const etcd::client other = check::client();
+    const etcd::watcher watcher = watch_after(other, key, 0);
+    CHECK_SUCCESS(watcher.ready(), "etcd has the watch");
+    CHECK_SUCCESS(watcher.ready_async().await(), "a future says so too");
+    CHECK_SUCCESS(client.set(key, "1"), "a write of another client");
+    const auto event = watcher.next(etcd::context::with_timeout(30s));
+    CHECK(event && event->node().value() == "1", "is seen");
+}
+
+// Returns how many errors a loop over a watcher gives, up to two.
+static int errors_in_a_loop(const std::string& endpoint, bool are_transient)
+{
+    const auto client = etcd::client::make(etcd::config().add_endpoint(endpoint).cluster_id(0xabc123));
+    if (!client) check::bail_out(client.error().message());
+    const auto watcher = client->kv().watch("a");
+    if (!watcher) check::bail_out(watcher.error().message());
+    int count = 0;
+    for (const auto& batch : *watcher) {
+        CHECK(batch.error().is_cluster() && batch.error().is_transient() == are_transient, "the error says whether waiting helps");
+        if (++count == 2) break;
+    }
+    return count;
+}
+
+static void a_loop_goes_on_only_if_waiting_helps()
+{
+    const silent_server down(silent_server::refusing);
+    CHECK_EQUAL(2, errors_in_a_loop(down.endpoint(), true), "it outlasts an outage");
+    CHECK_EQUAL(1, errors_in_a_loop(check::endpoints(), false), "it ends at another cluster");
 }
 
 static void stop_wakes_who_waits(const etcd::client& client)
@@ -138,6 +173,8 @@ int main()
 {
     const etcd::client client = check::client();
     next_gives_event_after_event(client);
+    nothing_is_missed_after_ready(client);
+    a_loop_goes_on_only_if_waiting_helps();
     stop_wakes_who_waits(client);
     callbacks_come_in_the_event_loop(client);
     callbacks_come_on_the_thread_of_the_library(client);

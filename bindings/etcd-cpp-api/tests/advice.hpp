@@ -25,7 +25,7 @@ TEST(a_full_store_is_explained_once)
     etcd::SyncClient client(cluster.urls());
     wait_until([&] { return client.head().is_ok(); });
     const std::string line = stderr_of_refused_writes(client, "etcdserver: mvcc: database space exceeded");
-    CHECK(contains(line, "compact") && contains(line, "may be in the store"));
+    CHECK(contains(line, "compact") && contains(line, "may have been applied"));
 }
 
 TEST(a_missing_permission_is_explained_once)

@@ -113,23 +113,19 @@ TEST(watchers_and_locks_go_on_after_a_restart)
     etcd::SyncClient& blocking = *client.sync_client();
     wait_for_etcd(blocking);
     const Responses seen, seen_late;
-    const Exceptions short_failures, long_failures;
+    const Exceptions long_failures;
     const etcd::Watcher watcher(client, "a", seen);
     const etcd::Response held = OK(blocking.lock("lock", 600));
     const pplx::task<etcd::Response> waiting = client.lock("lock", 600);
     wait_for_entries(blocking, "lock", 2);
-    const etcd::KeepAlive short_lease(client, short_failures, 2);
     const int64_t long_id = OK(blocking.leasegrant(600)).value().lease();
     etcd::KeepAlive checked(client, long_failures, 600);
 
     cluster.kill(0);
     checked.Check();
-    // Nothing shows how long this lease still lasts.
-    CHECK(throws<std::runtime_error>([&] { etcd::KeepAlive(client, 600, long_id).Check(); }));
     etcd::KeepAlive long_lease(client, long_failures, 600, long_id);
     const etcd::Watcher late(client, "a", held.index(), seen_late);
     CHECK(seen_late.take().is_network_unavailable());
-    CHECK(short_failures.take() != nullptr);
     cluster.start(0);
     wait_for_etcd(blocking);
 
@@ -140,4 +136,46 @@ TEST(watchers_and_locks_go_on_after_a_restart)
     CHECK(long_failures.is_empty() && !waiting.is_done());
     OK(blocking.unlock(held.lock_key()));
     OK(waiting.get());
+}
+
+TEST(a_lease_that_an_outage_may_have_ended_ends_the_other_keep_alives)
+{
+    Cluster cluster(1);
+    etcd::SyncClient client(cluster.urls());
+    wait_for_etcd(client);
+    const Exceptions short_failures, long_failures;
+    const int64_t brought = OK(client.leasegrant(600)).value().lease();
+    const etcd::KeepAlive short_lease(client, short_failures, 2), long_lease(client, long_failures, 600);
+
+    cluster.kill(0);
+    CHECK(holds<std::runtime_error>(short_failures.take()) && holds<std::runtime_error>(long_failures.take()));
+    // Nothing shows how long this lease still lasts.
+    CHECK(throws<std::runtime_error>([&] { etcd::KeepAlive(client, 600, brought).Check(); }));
+}
+
+TEST(watches_begin_and_wait_without_a_quorum)
+{
+    Cluster cluster(2);
+    etcd::Client client(cluster.url(0));
+    etcd::SyncClient& blocking = *client.sync_client();
+    wait_for_etcd(blocking);
+    const int64_t before = OK(blocking.put("a", "old")).index();
+    cluster.kill(1);
+    // This takes longer than the member needs to find that it has no leader.
+    CHECK(blocking.head().is_network_unavailable());
+
+    const Responses seen;
+    const etcd::Watcher watcher(client, "a", seen);
+    const pplx::task<etcd::Response> from_now = client.watch("a"), from_past = client.watch("a", before);
+    CHECK(OK(blocking.watch("a", before + 1000)).events().empty());
+    const auto observer = client.observe("election");
+    const pplx::task<etcd::Response> leader = pplx::create_task([&] { return observer->WaitOnce(); });
+
+    cluster.start(1);
+    etcd::SyncClient other(cluster.url(1));
+    wait_for_etcd(other);
+    OK(other.put("a", "new"));
+    OK(other.put("election/1", "elected"));
+    CHECK(OK(seen.take()).value().as_string() == "new" && OK(from_now.get()).value().as_string() == "new");
+    CHECK(OK(from_past.get()).value().as_string() == "old" && OK(leader.get()).value().as_string() == "elected");
 }

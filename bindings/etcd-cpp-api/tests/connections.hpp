@@ -48,6 +48,10 @@ TEST(tls_verifies_the_server_and_presents_a_certificate)
     CHECK(etcd::SyncClient(address, "", "cert.pem", "key.pem", "etcd.test").head().is_network_unavailable());
     CHECK(etcd::SyncClient(address, "cert.pem", "", "", "etcd.test").head().is_network_unavailable());
 
+    const Responses refused;
+    CHECK(!etcd::Watcher(address, "cert.pem", "cert.pem", "key.pem", "a", 0, refused, false, "other.test").Wait());
+    CHECK(contains(refused.take().error_message(), "other.test"));
+
     const Responses seen;
     const etcd::Watcher watcher(address, "cert.pem", "cert.pem", "key.pem", "a", 0, seen, false, "etcd.test");
     const etcd::KeepAlive alive(address, "cert.pem", "cert.pem", "key.pem", nullptr, 600, 0, "etcd.test");

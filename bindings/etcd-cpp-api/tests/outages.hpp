@@ -13,37 +13,29 @@ enum Outage { brief, beyond_the_ttl, compaction, expiry, empty_etcd, outage_coun
 
 struct Row {
     const char* program;
-    /// The value of ETCD_CPP_API_SHOW_OUTAGES.
-    const char* shows_outages;
     /// What the program says after each outage. From the slash on, it answers the probe that follows its recovery.
     const char* says[outage_count];
 };
 
-// With the variable, each program that etcd-cpp-apiv3 would bring back to service gets there.
+// Each program that etcd-cpp-apiv3 would bring back to service gets there.
 constexpr Row rows[] = {
-    {"waiting", "", {"/serves", "/serves", "ended ready /serves", "/fails", "ended ready /serves"}},
-    {"waiting", "1", {"/serves", "/serves", "ended ready /serves", "ended ready /serves", "ended ready /serves"}},
-    {"called_back", "false", {"/serves", "/serves", "ended ready /serves", "/fails", "ended ready /serves"}},
-    {"called_back", "true", {"/serves", "/serves", "ended ready /serves", "ended ready /serves", "ended ready /serves"}},
-    {"handling", "", {"/serves", "outage ready /serves", "", "expired ready /serves", "expired ready"}},
-    {"handling", "1", {"/serves", "outage ready /serves", "outage ready /serves", "outage ready /serves", "outage ready /serves"}},
-    {"checking", "", {"/serves", "outage /fails", "", "expired ready /serves", "expired ready"}},
-    {"locking", "", {"", "", "", "code-2", "code-2"}},
-    {"locking", "1", {"", "", "", "code-14", "code-14"}},
+    {"waiting", {"/serves", "/serves", "ended ready /serves", "ended ready /serves", "ended ready /serves"}},
+    {"called_back", {"/serves", "/serves", "ended ready /serves", "ended ready /serves", "ended ready /serves"}},
+    {"handling", {"/serves", "outage ready /serves", "outage ready /serves", "outage ready /serves", "outage ready /serves"}},
+    {"checking", {"/serves", "outage /fails", "", "expired ready /serves", "expired ready"}},
+    {"locking", {"", "", "", "code-14", "code-14"}},
 };
 
-inline Words command_of(const std::string& program, const std::string& address, int ttl, const std::string& shows_outages = "")
+inline Words command_of(const std::string& program, const std::string& address, int ttl)
 {
-    const std::string tests = "/proc/" + std::to_string(getpid()) + "/exe";
-    return {"env", "ETCD_CPP_API_SHOW_OUTAGES=" + shows_outages, tests, program, address, std::to_string(ttl)};
+    return {"/proc/" + std::to_string(getpid()) + "/exe", program, address, std::to_string(ttl)};
 }
 
 /// A program of the table that runs, and what it has printed.
 class Running {
 public:
     Running(const Row& row, const std::string& address, int ttl)
-        : row_(row), log_(std::to_string(getpid()) + "-" + row.program + "-" + row.shows_outages + ".log"),
-          process_(command_of(row.program, address, ttl, row.shows_outages), log_)
+        : row_(row), log_(std::to_string(getpid()) + "-" + row.program + ".log"), process_(command_of(row.program, address, ttl), log_)
     {
     }
 
@@ -162,8 +154,11 @@ TEST(programs_through_a_compaction_in_an_outage)
         CHECK(Process(etcdctl(address, {"compact", std::to_string(revision)})).end(0));
     });
     scene.expect_column(compaction);
-    // Only without the variable does the callback get an error.
-    CHECK(contains(scene.all[0].warnings().at(0), "its callback has thrown") && scene.all[1].warnings().empty());
+    // The callback gets an error, also where nobody waits for the watcher.
+    for (const size_t row : {size_t{0}, size_t{3}}) {
+        wait_until([&] { return !scene.all[row].warnings().empty(); });
+        CHECK(contains(scene.all[row].warnings().front(), "its callback has thrown"));
+    }
 }
 
 TEST(programs_through_an_outage_in_which_their_leases_end)
@@ -175,9 +170,9 @@ TEST(programs_through_an_outage_in_which_their_leases_end)
         for (const int64_t lease : listed.leases()) OK(client.leaserevoke(lease));
     });
     scene.expect_column(expiry);
-    const Running& not_told = scene.all.front();
-    wait_until([&] { return !not_told.warnings().empty(); });
-    CHECK(not_told.warnings().size() == 1 && contains(not_told.warnings().front(), "ETCD_CPP_API_SHOW_OUTAGES=1"));
+    const Running& without_handler = scene.all.front();
+    wait_until([&] { return !without_handler.warnings().empty(); });
+    CHECK(without_handler.warnings().size() == 1 && contains(without_handler.warnings().front(), "has expired or was revoked"));
 }
 
 TEST(programs_through_an_empty_etcd)
@@ -226,7 +221,7 @@ TEST(a_lease_that_ends_without_an_outage_ends_no_watcher)
     const Cluster cluster(1);
     etcd::SyncClient client(cluster.urls());
     wait_for_etcd(client);
-    const Running program(rows[1], cluster.urls(), 600);
+    const Running program(rows[0], cluster.urls(), 600);
     program.expect("");
     OK(client.leaserevoke(OK(client.leases()).leases().at(0)));
     wait_until([&] { return !program.warnings().empty(); });

@@ -21,10 +21,10 @@ const (
 // Returns the store's index, or 0 if etcd does not tell it.
 func (s subject) storeIndex(ctx context.Context) uint64 {
 	// A missing key is cheaper than a listing, but the user may have rights on only the watched key.
-	response, err := s.native.Get(ctx, path.Join(s.key, "_index")+"/", nil) // The slash saves a request over v3.
+	response, err := s.native.Get(ctx, path.Join(s.key, "_index")+"/", localRead) // The slash saves a request over v3.
 	if errors.Is(err, etcd.Code(ErrorCodeUnauthorized)) {
 		// This lists a directory only for a user of v2 who may read it but not the keys in it.
-		response, err = s.native.Get(ctx, s.key, nil)
+		response, err = s.native.Get(ctx, s.key, localRead)
 	}
 	if err == nil {
 		return response.Index

@@ -99,13 +99,13 @@ func (g *group) hasRightProtocol(ctx context.Context, settings etcd.Config) bool
 	case protocol == 0 || !g.detects:
 		return true
 	case protocol == 2:
-		_, err := g.native.Get(ctx, anyKey, nil)
+		_, err := g.native.Get(ctx, anyKey, localRead)
 		return err == nil || errors.Is(err, etcd.ErrAPI)
 	}
 	g.opening.Do(func() { g.onlyV2, _ = etcd.New(withProtocol(settings, 2)) })
 	if g.onlyV2 == nil {
 		return false
 	}
-	_, err := g.onlyV2.Get(ctx, anyKey, nil)
+	_, err := g.onlyV2.Get(ctx, anyKey, localRead)
 	return errors.Is(err, etcd.ErrAPINotServed)
 }

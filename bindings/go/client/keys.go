@@ -86,7 +86,7 @@ func (k *keysAPI) Set(ctx context.Context, key, value string, opts *SetOptions) 
 
 func (k *keysAPI) Delete(ctx context.Context, key string, opts *DeleteOptions) (*Response, error) {
 	o := orZero(opts)
-	options := &etcd.DeleteOptions{PrevValue: o.PrevValue, PrevIndex: o.PrevIndex, Recursive: o.Recursive, Dir: o.Dir}
+	options := &etcd.DeleteOptions{PrevValue: unlessZero(o.PrevValue), PrevIndex: unlessZero(o.PrevIndex), Recursive: o.Recursive, Dir: o.Dir}
 	return withoutClusterError(k.call(ctx, func(native *etcd.Client) (*etcd.Response, error) {
 		return native.Delete(ctx, k.fullKey(key), options)
 	}))

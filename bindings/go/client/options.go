@@ -20,7 +20,7 @@ const (
 type GetOptions struct {
 	Recursive bool // everything below a directory
 	Sort      bool // the children by their keys
-	Quorum    bool // what the majority has agreed on; without it, a read may be stale
+	Quorum    bool // a fresh read even with the setting LocalReads; without that setting, every get is fresh
 }
 
 // SetOptions are those of KeysAPI.Set.
@@ -53,6 +53,9 @@ type WatcherOptions struct {
 	Recursive  bool   // everything below the key
 }
 
+// The package's own reads must not need a quorum, because the program's call may need none.
+var localRead = &etcd.GetOptions{Local: true}
+
 func orZero[Options any](given *Options) (options Options) {
 	if given != nil {
 		options = *given
@@ -60,12 +63,21 @@ func orZero[Options any](given *Options) (options Options) {
 	return options
 }
 
+// In the original, a zero value means no condition.
+func unlessZero[T comparable](condition T) any {
+	var zero T
+	if condition == zero {
+		return nil
+	}
+	return condition
+}
+
 func (o SetOptions) native() (*etcd.SetOptions, error) {
 	options := &etcd.SetOptions{
-		PrevIndex: o.PrevIndex, TTL: wholeSeconds(o.TTL), Refresh: o.Refresh, Dir: o.Dir, NoValueOnSuccess: o.NoValueOnSuccess,
+		PrevIndex: unlessZero(o.PrevIndex), TTL: wholeSeconds(o.TTL), Refresh: o.Refresh, Dir: o.Dir, NoValueOnSuccess: o.NoValueOnSuccess,
 	}
 	if !o.Dir {
-		options.PrevValue = o.PrevValue
+		options.PrevValue = unlessZero(o.PrevValue)
 	}
 	if o.PrevExist != PrevIgnore {
 		// etcd reads the text in this way, and refuses any other with this error.

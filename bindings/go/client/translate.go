@@ -70,11 +70,15 @@ func isUnavailable(err error) bool {
 	return false
 }
 
-func (c *cluster) clusterError(failure *etcd.Error) *ClusterError {
-	attempts := failure.Endpoints
-	if len(attempts) == 0 {
-		attempts = []*etcd.Error{failure}
+func attemptsOf(failure *etcd.Error) []*etcd.Error {
+	if len(failure.Endpoints) == 0 {
+		return []*etcd.Error{failure}
 	}
+	return failure.Endpoints
+}
+
+func (c *cluster) clusterError(failure *etcd.Error) *ClusterError {
+	attempts := attemptsOf(failure)
 	all := &ClusterError{Errors: make([]error, len(attempts)), cause: failure}
 	for i, attempt := range attempts {
 		all.Errors[i] = attempt

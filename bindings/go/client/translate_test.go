@@ -2,6 +2,7 @@ package client
 
 import (
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -10,7 +11,14 @@ import (
 )
 
 func TestAClusterErrorTellsTheOutcome(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		if request.Method != http.MethodGet {
+			panic(http.ErrAbortHandler)
+		}
+		// The read before the write.
+		response.Header().Set("X-Etcd-Index", "1")
+		io.WriteString(response, `{"action":"get","node":{"key":"/key","value":""}}`)
+	}))
 	defer server.Close()
 	keys := keysAt(t, server.URL, 2)
 	_, err := keys.Update(testContext(t), "/key", "value")

@@ -67,6 +67,8 @@ func assign(settings *etcd.Config, name, value string) bool {
 	case "max_redirects":
 		allowed, _ := strconv.Atoi(value)
 		settings.MaxRedirects = redirectLimit{allowed: allowed}.setting()
+	case "quorum_reads":
+		settings.LocalReads = value == "false"
 	case "v3_root":
 		settings.V3Root = value
 	case "namespace":

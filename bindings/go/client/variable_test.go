@@ -10,24 +10,26 @@ import (
 )
 
 func TestTheVariableOverridesOnlyDefaults(t *testing.T) {
-	const many = "new_keys_as_set=false; refuse_isolated=true; resend_sets=false\nprotocol=v3;v3_root=/app;header_timeout=2s;" +
-		"max_redirects=0;selection=nearest;username=bob;password=secret"
+	const many = "new_keys_as_set=false; refuse_isolated=true; resend_sets=true; quorum_reads=false\n" +
+		"protocol=v3;v3_root=/app;header_timeout=2s;max_redirects=0;selection=nearest;username=bob;password=secret"
 	for name, test := range map[string]struct {
 		variable string
 		config   Config
 		want     string
 	}{
 		"defaults": {many, Config{Transport: DefaultTransport, CheckRedirect: DefaultCheckRedirect},
-			"new_keys_as_set = false;refuse_isolated = true;resend_sets = false;protocol = v3;v3_root = /app;header_timeout = 2s;" +
-				"max_redirects = 0;selection = nearest;username = bob"},
+			"new_keys_as_set = false;refuse_isolated = true;resend_sets = true;quorum_reads = false;protocol = v3;v3_root = /app;" +
+				"header_timeout = 2s;max_redirects = 0;selection = nearest;username = bob"},
 		"fields": {many, Config{
 			Username: "ann", HeaderTimeoutPerRequest: time.Second, SelectionMode: EndpointSelectionPrioritizeLeader,
 			CheckRedirect: func(via int) error { return DefaultCheckRedirect(via) },
 		}, "username = ann;header_timeout = 1s;selection = leader;max_redirects = 10"},
 		"Adjust, also to a default": {many, Config{Adjust: func(s *etcd.Config) {
 			s.NewKeysAsSet, s.RefuseIsolated, s.Protocol, s.Username = true, false, 0, "ann"
+			s.LocalReads = false
 			s.Settings = etcd.Settings{"V3-Root": "/own"}
-		}}, "new_keys_as_set = true;refuse_isolated = false;protocol = auto;username = ann;v3_root = /own"},
+		}}, "new_keys_as_set = true;refuse_isolated = false;quorum_reads = true;protocol = auto;username = ann;v3_root = /own"},
+		"no variable": {"", Config{}, "quorum_reads = true;resend_sets = false"},
 		"a transport": {"ca_file=/missing;cert_file=/missing", Config{Transport: &http.Transport{}}, "new_keys_as_set = true"},
 	} {
 		t.Setenv("ETCD_CLIENT_SETTINGS", test.variable+";endpoints="+closedEndpoint(t))

@@ -11,7 +11,8 @@ import (
 
 // Watcher gives the events of a key or a directory.
 type Watcher interface {
-	// Next waits for an event. After an error or the end of the context, another call goes on from the same place.
+	// Next waits for an event, also while the members are silent or have no leader.
+	// After an error or the end of the context, another call goes on from the same place.
 	Next(context.Context) (*Response, error)
 }
 
@@ -122,10 +123,10 @@ func (w *watcher) read(ctx context.Context, native *etcd.Client, watch *etcd.Wat
 	maybeStale := watch != nil // an open watch can keep one report of an outage between two calls
 	if watch == nil {
 		var err error
-		if watch, err = native.Watcher(w.key, &etcd.WatcherOptions{AfterIndex: start, Recursive: w.recursive}); err != nil {
-			return nil, nil, err
-		}
 		w.repeats, w.inherited = w.delivered, false
+		if watch, err = w.open(ctx, native, start); err != nil {
+			return watch, nil, err
+		}
 	}
 	for {
 		switch event, err := watch.Next(ctx); {
@@ -137,12 +138,47 @@ func (w *watcher) read(ctx context.Context, native *etcd.Client, watch *etcd.Wat
 			// The error may concern a time or an index before this watcher's.
 			watch.Stop()
 			return w.read(ctx, native, nil, start)
+		case isStall(err):
+			// The library pauses, and resumes at the same position.
 		case maybeStale && isUnavailable(err) && answers(ctx, native):
 			maybeStale = false // the original never sees an outage that was over before the call
 		default:
 			return watch, nil, err
 		}
 	}
+}
+
+// Opens a watch after start, or from now on if that is 0. After an error, it also returns the watch if that is open.
+func (w *watcher) open(ctx context.Context, native *etcd.Client, start uint64) (*etcd.Watcher, error) {
+	watch, err := native.Watcher(w.key, &etcd.WatcherOptions{AfterIndex: start, Recursive: w.recursive})
+	if err != nil || start != 0 {
+		return watch, err
+	}
+	if err := watch.Ready(ctx); !isStall(err) {
+		return watch, err
+	}
+	// Over v3, a member without a leader accepts no watch, which would then miss the first writes after the election.
+	start = subject{native: native, key: w.key}.storeIndex(ctx)
+	if start == 0 {
+		return watch, nil
+	}
+	watch.Stop()
+	return w.open(ctx, native, start)
+}
+
+// Says whether some member is there, but is silent or has no leader. The original does not notice that, and keeps waiting. It fails
+// only if its requests do at every endpoint, as when the connections are refused.
+func isStall(err error) bool {
+	failure, ok := err.(*etcd.Error)
+	if !ok || !failure.Transient {
+		return false
+	}
+	for _, attempt := range attemptsOf(failure) {
+		if attempt.Status == etcd.ErrTimeout || attempt.Status == etcd.ErrNoLeader || attempt.Code == etcd.RaftInternal {
+			return true
+		}
+	}
+	return false
 }
 
 func isEndOfContext(err error) bool {

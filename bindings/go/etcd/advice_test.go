@@ -2,10 +2,6 @@ package etcd_test
 
 import (
 	"errors"
-	"io"
-	"log"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"regexp"
 	"strings"
@@ -56,11 +52,7 @@ func TestV3AdviceNamesOptionsAndMethods(t *testing.T) {
 }
 
 func TestAdviceAndLogsNameSettings(t *testing.T) {
-	server := httptest.NewUnstartedServer(http.NotFoundHandler())
-	server.Config.ErrorLog = log.New(io.Discard, "", 0)
-	server.StartTLS()
-	defer server.Close()
-	config := etcd.Config{Endpoints: []string{server.URL}}
+	config := etcd.Config{Endpoints: []string{untrustedServer(t)}}
 	get := func() error { return try(clientWith(t, config).Keys().Get(testContext(t), "/a", nil)).err }
 	wantAdviceIn(t, get(), "Config.CAFile")
 
@@ -68,6 +60,13 @@ func TestAdviceAndLogsNameSettings(t *testing.T) {
 	config.InsecureSkipVerify, config.Log = true, func(_ etcd.LogLevel, message string) { logged <- message }
 	get()
 	wantAdvice(t, receive[string](t, logged), "Config.InsecureSkipVerify")
+}
+
+func TestAdviceOnAnEndpointWithoutASchemeBlamesNoSetting(t *testing.T) {
+	client := clientOf(t, strings.TrimPrefix(v3Config(t).Endpoints[0], "http://"))
+	err := try(client.KV().Get(testContext(t), "a")).err
+	wantAdviceIn(t, err, "use http://, because an endpoint without a scheme means https here")
+	wantEqual(t, strings.Contains(strings.ToLower(err.Error()), "insecure"), false)
 }
 
 func TestAdviceOnAWrongPasswordNamesItsFields(t *testing.T) {

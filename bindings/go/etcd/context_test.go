@@ -35,12 +35,12 @@ func TestADeadlineEndsACall(t *testing.T) {
 // On a busy machine a short timeout can pass before anything is sent, so it grows until the request arrives.
 func TestAWriteThatArrivesAndTimesOutIsMaybeApplied(t *testing.T) {
 	for timeout := 50 * time.Millisecond; timeout <= 5*time.Second; timeout *= 10 {
-		url, connections := silentServer(t)
+		url, writes := serverThatAnswersNoWrite(t)
 		client := clientOf(t, url)
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		failure := try(client.Set(ctx, "/a", "1", nil)).fails(t, context.DeadlineExceeded)
 		cancel()
-		if hasReceivedRequest(connections) {
+		if writes.Load() > 0 {
 			wantEqual(t, failure.Outcome, etcd.MaybeApplied)
 			return
 		}

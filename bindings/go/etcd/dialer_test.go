@@ -1,6 +1,7 @@
 package etcd_test
 
 import (
+	"bufio"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -10,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"net/http/httptest"
 	"runtime"
 	"strings"
@@ -171,6 +173,8 @@ func TestAConnectionIsClosedWhileAWriteToItHangs(t *testing.T) {
 	conn := &observedConn{Conn: near}
 	client := v2ClientBy(t, func(context.Context, etcd.DialRequest) (net.Conn, bool, error) { return conn, false, nil })
 	result := inBackground(func() error { return setAKey(t, client) })
+	wantEqual(t, try(http.ReadRequest(bufio.NewReader(far))).ok(t).Method, http.MethodGet) // the read before a write
+	try(fmt.Fprintf(far, "HTTP/1.1 200 OK\r\nX-Etcd-Index: 1\r\nContent-Length: %d\r\n\r\n%s", len(getResponse), getResponse)).ok(t)
 	try(far.Read(make([]byte, 1))).ok(t)
 	wantError(t, client.Close(), nil)
 	wantEqual(t, try(0, receive(t, result)).fails(t, etcd.ErrClosed).Outcome, etcd.MaybeApplied)

@@ -43,6 +43,10 @@ type Error struct {
 	Cause      string   // etcd's own, such as the key
 	Index      uint64   // of etcd's store when it refused: a watch can start after it
 
+	// Transient says that waiting can cure this error of a watcher, as in an outage, so read again. Otherwise somebody has to act,
+	// as after a wrong certificate. Whether a write may be repeated is told by Outcome.
+	Transient bool
+
 	GRPCCode int       // of a refusal over v3; unlike Code, it differs between versions of etcd
 	Kv       *KeyValue // the key after ErrCondition (nil: missing), the holder after ErrLocked
 
@@ -93,6 +97,11 @@ func (e *Error) As(target any) bool {
 	return e.hasCause(func(cause error) bool { return errors.As(cause, target) })
 }
 
+func isTransient(err error) bool {
+	var failure *Error
+	return errors.As(err, &failure) && failure.Transient
+}
+
 // A copy of an error object.
 func copyError(err *C.etcd_error) *Error {
 	e := &Error{
@@ -105,6 +114,7 @@ func copyError(err *C.etcd_error) *Error {
 		APIMessage: C.GoString(C.etcd_error_api_message(err)),
 		Cause:      C.GoString(C.etcd_error_api_cause(err)),
 		Index:      uint64(C.etcd_error_api_index(err)),
+		Transient:  bool(C.etcd_error_is_transient(err)),
 		GRPCCode:   int(C.etcd_error_grpc_code(err)),
 		Kv:         copyKeyValue(C.etcd_error_kv(err)),
 	}

@@ -26,7 +26,7 @@ func (kv KV) Get(ctx context.Context, key string, options ...OpOption) (*KVRespo
 	})
 }
 
-// Put sets a key. A write that may have reached etcd is never sent again, except with Config.Receipts: see Error.Outcome.
+// Put sets a key. A write is applied at most once: after a failure, see Error.Outcome.
 func (kv KV) Put(ctx context.Context, key, value string, options ...OpOption) (*KVResponse, error) {
 	var a arguments
 	defer a.free()

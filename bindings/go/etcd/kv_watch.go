@@ -5,24 +5,23 @@ package etcd
 import (
 	"context"
 	"errors"
-	"time"
 )
 
-// All returns an iterator (an iter.Seq2) over the results of Next. It waits while the cluster is unreachable. Any other error,
-// the end of ctx among them, is the last item.
+// All returns an iterator (an iter.Seq2) over the results of Next. It waits through transient errors, such as an outage. Any
+// other error, the end of ctx among them, is the last item.
 func (w *KVWatcher) All(ctx context.Context) func(yield func(*WatchResponse, error) bool) {
 	return func(yield func(*WatchResponse, error) bool) {
 		for {
 			response, err := w.Next(ctx)
-			if !pauseIfUnreachable(ctx, err) && (!yield(response, err) || err != nil) {
+			if !isTransient(err) && (!yield(response, err) || err != nil) {
 				return
 			}
 		}
 	}
 }
 
-// Watch returns the changes of a key or range as a channel. It returns when etcd has accepted the watch, and waits while the
-// cluster is unreachable. The channel closes when ctx ends, when the client is closed, or after a response with an Err.
+// Watch returns the changes of a key or range as a channel. It returns when etcd has accepted the watch, and waits through
+// transient errors. The channel closes when ctx ends, when the client is closed, or after a response with an Err.
 // End ctx when you stop reading.
 func (kv KV) Watch(ctx context.Context, key string, options ...OpOption) <-chan WatchResponse {
 	responses := make(chan WatchResponse, 1)
@@ -60,25 +59,18 @@ func (kv KV) readyWatcher(ctx context.Context, key string, options []OpOption) (
 	if err != nil {
 		return nil, err
 	}
-	for {
-		if err = watcher.Ready(ctx); err == nil {
-			return watcher, nil
-		}
-		if !pauseIfUnreachable(ctx, err) {
-			watcher.Stop()
-			return nil, err
-		}
+	if err := untilReady(ctx, watcher.Ready); err != nil {
+		watcher.Stop()
+		return nil, err
 	}
+	return watcher, nil
 }
 
-// Says whether a call that can wait for ever should be made again.
-func pauseIfUnreachable(ctx context.Context, err error) bool {
-	if !errors.Is(err, ErrCluster) {
-		return false
+// Calls the Ready of a watcher until it succeeds, or fails with an error that waiting cannot cure. The library makes the pauses.
+func untilReady(ctx context.Context, ready func(context.Context) error) error {
+	for {
+		if err := ready(ctx); !isTransient(err) {
+			return err
+		}
 	}
-	select {
-	case <-time.After(250 * time.Millisecond):
-	case <-ctx.Done():
-	}
-	return true
 }

@@ -46,7 +46,8 @@ type KVWatcher struct {
 	lastRevision *int64 // set when the handle is closed
 }
 
-// Watcher makes a watcher. The watch begins with Ready or the first Next.
+// Watcher makes a watcher, and returns at once. A watch from now on misses no later write of this client, and no write of another
+// client that follows Ready.
 func (kv KV) Watcher(key string, options ...OpOption) (*KVWatcher, error) {
 	var a arguments
 	defer a.free()
@@ -77,7 +78,8 @@ func (w *KVWatcher) Ready(ctx context.Context) error {
 }
 
 // Next waits for changes; a second call at the same time fails with ErrBusy. Compacted, FutureRevision and ErrClosed are final.
-// After other errors, the end of ctx among them, the next call continues without a gap.
+// After other errors, the end of ctx among them, the next call continues without a gap. Error.Transient says whether
+// waiting can cure an error.
 func (w *KVWatcher) Next(ctx context.Context) (*WatchResponse, error) {
 	var events *C.etcd_kv_events
 	err := w.handle.do(w.handle.client.waiting(ctx), func(watcher *C.etcd_kv_watcher, context cContext) cFuture {

@@ -81,21 +81,6 @@ func silentServer(t *testing.T) (url string, connections <-chan net.Conn) {
 	return "http://" + listener.Addr().String(), accepted
 }
 
-// hasReceivedRequest reports whether a client has sent anything to a silent server.
-func hasReceivedRequest(connections <-chan net.Conn) bool {
-	select {
-	case connection := <-connections:
-		defer connection.Close()
-		if err := connection.SetReadDeadline(time.Now().Add(time.Second)); err != nil {
-			return false
-		}
-		_, err := connection.Read(make([]byte, 1))
-		return err == nil
-	default:
-		return false
-	}
-}
-
 // Waits for a condition that comes true by itself.
 func eventually(t *testing.T, what string, holds func() bool) {
 	t.Helper()

@@ -3,23 +3,33 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "time"
+import (
+	"fmt"
+	"reflect"
+	"time"
+)
 
-// GetOptions are those of Client.Get; nil means the defaults.
+// GetOptions are those of Client.Get; nil means the defaults. A get sees every acknowledged write, unless it is a local read.
 type GetOptions struct {
 	Recursive bool // everything below a directory
 	Sort      bool // the children by their keys
-	Quorum    bool // what the majority has agreed on
+	Quorum    bool // no local read, even with Config.LocalReads
+	Local     bool // a local read, even without Config.LocalReads: one member answers from its own copy, which can be old
 }
 
 func (o *GetOptions) c() (*C.etcd_get_options, error) {
 	if o == nil {
 		return nil, nil
 	}
+	if o.Quorum && o.Local {
+		return nil, &Error{Status: ErrInvalidArgument, Message: "GetOptions: Quorum and Local exclude each other; set one of them"}
+	}
 	c := C.etcd_get_options_new()
 	C.etcd_get_options_set_recursive(c, flag(o.Recursive))
 	C.etcd_get_options_set_sort(c, flag(o.Sort))
-	C.etcd_get_options_set_quorum(c, flag(o.Quorum))
+	if o.Quorum || o.Local {
+		C.etcd_get_options_set_quorum(c, flag(o.Quorum))
+	}
 	return c, nil
 }
 
@@ -32,16 +42,45 @@ const (
 	PrevDoesNot PrevExist = C.ETCD_PREV_NO_EXIST // it must not exist
 )
 
+// The fields PrevValue and PrevIndex are interfaces, because an empty value or a zero must not pass for no condition.
+
+// Returns the bytes of a PrevValue that is not nil.
+func (a *arguments) prevValue(given any) (*C.char, C.size_t) {
+	value, isString := given.(string)
+	if !isString {
+		a.refuse(fmt.Sprintf("PrevValue: has the type %T; use a string", given))
+	} else if value == "" {
+		a.refuse("PrevValue: is empty, and etcd cannot compare with an empty value; compare PrevIndex with the node's ModifiedIndex")
+	}
+	return a.bytes(value)
+}
+
+// Returns the number of a PrevIndex, and 0 for nil.
+func (a *arguments) prevIndex(given any) C.uint64_t {
+	switch index := reflect.ValueOf(given); {
+	case given == nil:
+	case index.CanUint() && index.Uint() > 0:
+		return C.uint64_t(index.Uint())
+	case index.CanInt() && index.Int() > 0:
+		return C.uint64_t(index.Int())
+	case index.CanUint() || index.CanInt():
+		a.refuse(fmt.Sprintf("PrevIndex: is %d, which no key has; to set a key that must not exist, use PrevDoesNot", given))
+	default:
+		a.refuse(fmt.Sprintf("PrevIndex: has the type %T; use an integer", given))
+	}
+	return 0
+}
+
 // SetOptions are those of Client.Set; nil means the defaults.
 type SetOptions struct {
-	PrevValue        string // compare and swap; "" does not compare
-	PrevIndex        uint64 // compare and swap; 0 does not compare
+	PrevValue        any // compare and swap with a string; "" is ErrInvalidArgument; nil does not compare
+	PrevIndex        any // compare and swap with an integer; 0 is ErrInvalidArgument; nil does not compare
 	PrevExist        PrevExist
 	TTL              time.Duration // rounded up to whole seconds; 0: none
 	Refresh          bool          // renew the TTL alone; the value must be empty
 	Dir              bool          // make a directory
 	NoValueOnSuccess bool          // the response has no nodes
-	Resend           *bool         // whether a plain Set that may have arrived is sent again; nil: as in Config
+	Resend           *bool         // whether a plain Set may be applied twice; nil: as in Config.ResendSets
 }
 
 func (o *SetOptions) c(a *arguments) (*C.etcd_set_options, error) {
@@ -50,8 +89,8 @@ func (o *SetOptions) c(a *arguments) (*C.etcd_set_options, error) {
 	}
 	c := C.etcd_set_options_new()
 	set := setter{arguments: a}
-	if o.PrevValue != "" {
-		value, length := a.bytes(o.PrevValue)
+	if o.PrevValue != nil {
+		value, length := a.prevValue(o.PrevValue)
 		set.by("previous value", C.etcd_set_options_set_prev_value(c, value, length))
 	}
 	if o.Resend != nil {
@@ -60,7 +99,7 @@ func (o *SetOptions) c(a *arguments) (*C.etcd_set_options, error) {
 	if o.TTL != 0 {
 		set.by("TTL of "+o.TTL.String(), C.etcd_set_options_set_ttl_ms(c, milliseconds(o.TTL)))
 	}
-	set.by("previous index", C.etcd_set_options_set_prev_index(c, C.uint64_t(o.PrevIndex)))
+	set.by("previous index", C.etcd_set_options_set_prev_index(c, a.prevIndex(o.PrevIndex)))
 	set.by("previous existence", C.etcd_set_options_set_prev_exist(c, C.etcd_prev_exist(o.PrevExist)))
 	set.by("refresh", C.etcd_set_options_set_refresh(c, flag(o.Refresh)))
 	set.by("directory", C.etcd_set_options_set_dir(c, flag(o.Dir)))
@@ -70,10 +109,10 @@ func (o *SetOptions) c(a *arguments) (*C.etcd_set_options, error) {
 
 // DeleteOptions are those of Client.Delete; nil means the defaults.
 type DeleteOptions struct {
-	PrevValue string // compare and delete; "" does not compare
-	PrevIndex uint64 // compare and delete; 0 does not compare
-	Recursive bool   // a directory with all that is below it
-	Dir       bool   // an empty directory
+	PrevValue any  // compare and delete; as in SetOptions
+	PrevIndex any  // compare and delete; as in SetOptions
+	Recursive bool // a directory with all that is below it
+	Dir       bool // an empty directory
 }
 
 func (o *DeleteOptions) c(a *arguments) (*C.etcd_delete_options, error) {
@@ -82,11 +121,11 @@ func (o *DeleteOptions) c(a *arguments) (*C.etcd_delete_options, error) {
 	}
 	c := C.etcd_delete_options_new()
 	set := setter{arguments: a}
-	if o.PrevValue != "" {
-		value, length := a.bytes(o.PrevValue)
+	if o.PrevValue != nil {
+		value, length := a.prevValue(o.PrevValue)
 		set.by("previous value", C.etcd_delete_options_set_prev_value(c, value, length))
 	}
-	set.by("previous index", C.etcd_delete_options_set_prev_index(c, C.uint64_t(o.PrevIndex)))
+	set.by("previous index", C.etcd_delete_options_set_prev_index(c, a.prevIndex(o.PrevIndex)))
 	set.by("recursive", C.etcd_delete_options_set_recursive(c, flag(o.Recursive)))
 	set.by("directory", C.etcd_delete_options_set_dir(c, flag(o.Dir)))
 	return c, set.err()

@@ -20,7 +20,7 @@ type Response struct {
 	// an index to go on after (WatchOptions.AfterIndex) where it is false.
 	MoreFollow bool
 
-	// WasResent says that a Set was sent twice, so that the other copy may still be applied.
+	// WasResent says that a Set with Config.ResendSets was sent twice, so that the other copy may still be applied.
 	WasResent bool
 }
 
@@ -36,8 +36,8 @@ type Node struct {
 	Nodes         []*Node       // the children of a directory
 }
 
-// TTLIsGuessed tells whether TTL and Expiration are a guess. That happens only over v3, if the leader could not be asked in time, or
-// the key's lease is gone. Do not write such a TTL back, or plan a renewal by it, but read the key again.
+// TTLIsGuessed tells whether TTL and Expiration are a guess. That happens only over v3: in an event, the response to a write or
+// a local get, or if the key's lease has just gone. Do not write such a TTL back, or plan a renewal by it, but read the key again.
 //
 // A copy of the node keeps the mark. It is lost if you encode the node or replace its Expiration.
 func (n *Node) TTLIsGuessed() bool {

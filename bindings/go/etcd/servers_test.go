@@ -2,11 +2,14 @@ package etcd_test
 
 import (
 	"context"
+	"crypto/tls"
 	"io"
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -16,11 +19,43 @@ func recordingServer(t *testing.T) (url string, requests <-chan *http.Request) {
 	received := make(chan *http.Request, 100)
 	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		received <- request.Clone(context.Background())
-		response.Header().Set("X-Etcd-Index", "1")
-		io.WriteString(response, `{"action":"get","node":{"key":"/a","value":""}}`)
+		answerGet(response)
 	}))
 	t.Cleanup(server.Close)
 	return server.URL, received
+}
+
+const getResponse = `{"action":"get","node":{"key":"/a","value":""}}`
+
+func answerGet(response http.ResponseWriter) {
+	response.Header().Set("X-Etcd-Index", "1")
+	io.WriteString(response, getResponse)
+}
+
+// A server of the keys API that answers the read before a write, but not the write.
+func serverThatAnswersNoWrite(t *testing.T) (url string, writes *atomic.Int32) {
+	writes = new(atomic.Int32)
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		if request.Method == http.MethodGet {
+			answerGet(response)
+			return
+		}
+		io.Copy(io.Discard, request.Body)
+		writes.Add(1)
+		<-request.Context().Done()
+	}))
+	t.Cleanup(server.Close)
+	return server.URL, writes
+}
+
+// A server whose certificate no client trusts.
+func untrustedServer(t *testing.T) (url string) {
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	return server.URL
 }
 
 // A way to the real etcd that delays its answers, and drops each new connection for which isOpen says no.

@@ -15,7 +15,8 @@ type Watcher struct {
 	reader semaphore // the library lets one call wait at a time
 }
 
-// Watcher begins a watch. To miss nothing, Get first and watch after the Index of the response.
+// Watcher begins a watch, and returns at once. It misses no later write of this client. To miss none of other clients, call Ready,
+// or Get first and watch after the Index of the response.
 func (c *Client) Watcher(key string, options *WatcherOptions) (*Watcher, error) {
 	var a arguments
 	defer a.free()
@@ -25,7 +26,8 @@ func (c *Client) Watcher(key string, options *WatcherOptions) (*Watcher, error) 
 	err := c.direct(&a, func(cErr cError) C.etcd_status {
 		status := C.etcd_watcher_new(c.c, cKey, cOptions, &watcher, cErr)
 		if status == C.ETCD_OK {
-			// The watch begins with the first wait. An event that this one gets comes again with the next.
+			// A watch after an index begins with the first wait, by when its events may have left etcd's short history.
+			// An event that this wait gets comes again with the next.
 			first := C.etcd_watcher_next_async(watcher, nil)
 			C.etcd_future_cancel(first)
 			C.etcd_future_free(first)
@@ -36,6 +38,13 @@ func (c *Client) Watcher(key string, options *WatcherOptions) (*Watcher, error) 
 		return nil, err
 	}
 	return &Watcher{own(c, watcher, func(watcher *C.etcd_watcher) { C.etcd_watcher_free(watcher) }), make(semaphore, 1)}, nil
+}
+
+// Ready waits until etcd has accepted the watch, after which no change is missed. It takes no event.
+func (w *Watcher) Ready(ctx context.Context) error {
+	return w.handle.do(w.handle.client.waiting(ctx), func(watcher *C.etcd_watcher, context cContext) cFuture {
+		return C.etcd_watcher_ready_async(watcher, context)
+	}, takeStatus)
 }
 
 // Next waits for the next event. An error does not end the watch, which goes on from where it was with the next call; ErrClosed

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -132,4 +133,44 @@ func TestTheDeadlineOfAWatchIsNoEvent(t *testing.T) {
 	for event := range must[<-chan etcd.Event](t)(testClient(t).Watch(lateContext{ctx}, testKey(t), nil)) {
 		t.Fatal(event)
 	}
+}
+
+func TestV3AWatchOfTheKeysAPIMissesNoWriteOfAnotherClient(t *testing.T) {
+	writer, dir, ctx := testClient(t), testKey(t), testContext(t)
+	try(writer.Set(ctx, dir+"/before", "", nil)).ok(t)
+	distant := clientOf(t, relay(t, 0, func() bool {
+		time.Sleep(50 * time.Millisecond)
+		return true
+	}))
+	events := try(distant.Keys().Watch(ctx, dir, &etcd.WatcherOptions{Recursive: true})).ok(t)
+	try(writer.Set(ctx, dir+"/after", "", nil)).ok(t)
+	event := receive(t, events)
+	wantEqual(t, try(event.Response, event.Err).ok(t).Node.Key, dir+"/after")
+}
+
+func TestAWatchWaitsUntilEtcdIsInReach(t *testing.T) {
+	var dropped atomic.Int32
+	client, key, ctx := clientOf(t, relay(t, 0, func() bool { return dropped.Add(1) > 5 })), testKey(t), testContext(t)
+	events := try(client.Keys().Watch(ctx, key, nil)).ok(t)
+	try(testClient(t).Set(ctx, key, "1", nil)).ok(t)
+	wantError(t, receive(t, events).Err, nil)
+}
+
+func TestAWatcherReportsAnOutageAsTransient(t *testing.T) {
+	watcher := try(clientOf(t, relay(t, 0, func() bool { return false })).Watcher(testKey(t), nil)).ok(t)
+	defer watcher.Stop()
+	wantEqual(t, try(0, watcher.Ready(testContext(t))).fails(t, etcd.ErrCluster).Transient, true)
+	wantEqual(t, try(watcher.Next(testContext(t))).fails(t, etcd.ErrCluster).Transient, true)
+}
+
+func TestAWatchReportsAWrongCertificate(t *testing.T) {
+	client, ctx := clientOf(t, untrustedServer(t)), testContext(t)
+	wantEqual(t, try(client.Keys().Watch(ctx, "/a", nil)).fails(t, etcd.ErrCluster).Transient, false)
+	wantAdviceIn(t, receive(t, client.KV().Watch(ctx, "a")).Err(), "Config.CAFile")
+	watcher := try(client.KV().Watcher("a")).ok(t)
+	defer watcher.Stop()
+	watcher.All(ctx)(func(_ *etcd.WatchResponse, err error) bool {
+		wantError(t, err, etcd.ErrCluster)
+		return true
+	})
 }

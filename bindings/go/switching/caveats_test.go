@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/etcd/client/v2"
 )
 
-// The README of the original has four caveats. The first two are kept, the third is closed, and the fourth is closed for watchers.
+// The README of the original has four caveats. The first two are kept, and the others are closed.
 
 func (members cluster) thatSaw(text string) (found cluster) {
 	for _, m := range members {
@@ -40,7 +40,7 @@ func (members cluster) inUse(t *testing.T, keys client.KeysAPI) (used *member) {
 	return used
 }
 
-func TestCaveat4AnIsolatedMemberIsStale(t *testing.T) {
+func TestCaveat4AnIsolatedMemberMisleadsOnlyTheOriginal(t *testing.T) {
 	t.Parallel()
 	members := startCluster(t, 3)
 	index := write(t, keysAt(t, members.urls()...), "/directory/key", "old")
@@ -63,7 +63,10 @@ func TestCaveat4AnIsolatedMemberIsStale(t *testing.T) {
 	write(t, majority, "/directory/key", "new")
 	write(t, majority, "/watched", "new")
 
-	equal(t, show(stale.Get(ctx, "/directory/key", nil)), "get /directory/key=old")
+	for _, options := range []*client.GetOptions{nil, {Sort: true}} {
+		response, err := stale.Get(within(t, either(ours, time.Second, patience)), "/directory/key", options)
+		equal(t, show(response, err) == "get /directory/key=old", !ours)
+	}
 	if response, err := stale.Get(within(t, time.Second), "/directory/key", &client.GetOptions{Quorum: true}); err == nil {
 		t.Error("a quorum read has returned", show(response, nil))
 	}

@@ -108,6 +108,8 @@ func (m *member) freeze(t *testing.T) {
 	eventually(t, func() error { return errorOf(syscall.Wait4(m.command.Process.Pid, nil, syscall.WUNTRACED, nil)) })
 }
 
+func (m *member) wake(t *testing.T) { check(t, m.command.Process.Signal(syscall.SIGCONT)) }
+
 func (members cluster) urlsWithout(omitted *member) (urls []string) {
 	for _, m := range members {
 		if m != omitted {

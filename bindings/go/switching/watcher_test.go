@@ -69,3 +69,62 @@ func TestAWatcherDoesNotNoticeARestartBetweenTwoCalls(t *testing.T) {
 	equal(t, show(watcher.Next(ctx)), "set /d/b=2")
 	equal(t, show(witness.Next(ctx)), "set /d/a=1")
 }
+
+// The library reports a silent member, or one without a leader, within this time.
+const longOutage = 16 * time.Second
+
+func nextInBackground(t *testing.T, watcher client.Watcher) <-chan string {
+	ctx, event := within(t, patience), make(chan string, 1)
+	go func() { event <- show(watcher.Next(ctx)) }()
+	return event
+}
+
+func (m *member) awaitWatch(t *testing.T, key string) {
+	t.Helper()
+	eventually(t, func() error { return either(m.clients.hasSeen(key), nil, errors.New("no request has come for "+key)) })
+}
+
+func wantSilence(t *testing.T, event <-chan string) {
+	t.Helper()
+	select {
+	case got := <-event:
+		t.Fatal("the wait has ended with", got)
+	case <-time.After(longOutage):
+	}
+}
+
+func TestAWatcherWaitsWithoutAQuorum(t *testing.T) {
+	t.Parallel()
+	members := startCluster(t, 3)
+	keys := keysAt(t, members[0].url())
+	options := &client.WatcherOptions{AfterIndex: write(t, keys, "/start", "")}
+	atOne := nextInBackground(t, keys.Watcher("/watched", options))
+	members[0].awaitWatch(t, "/watched")
+	atAll := nextInBackground(t, keysAt(t, members.urls()...).Watcher("/watched", options))
+	members[1].kill()
+	members[2].kill()
+	wantSilence(t, atOne)
+
+	fromNow := nextInBackground(t, keys.Watcher("/new", nil))
+	members[0].awaitWatch(t, "/new")
+	members[1].start(t)
+	other := keysAt(t, members[1].url())
+	write(t, other, "/new", "1")
+	write(t, other, "/watched", "1")
+	equal(t, <-fromNow, "set /new=1")
+	equal(t, <-atOne, "set /watched=1")
+	equal(t, <-atAll, "set /watched=1")
+}
+
+func TestAWatcherWaitsForAPausedMember(t *testing.T) {
+	t.Parallel()
+	m := startMember(t)
+	keys := keysAt(t, m.url())
+	event := nextInBackground(t, keys.Watcher("/watched", &client.WatcherOptions{AfterIndex: write(t, keys, "/start", "")}))
+	m.awaitWatch(t, "/watched")
+	m.freeze(t)
+	wantSilence(t, event)
+	m.wake(t)
+	write(t, keysAt(t, m.url()), "/watched", "1")
+	equal(t, <-event, "set /watched=1")
+}

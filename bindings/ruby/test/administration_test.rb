@@ -79,11 +79,13 @@ class AdministrationTest < V3Test
     end
     plain = waiting_thread { mirror.each_state { nil } }
     lasting = waiting_thread { mirror.each_state(keep_going: true).find { |state| (Thread.current[:counted] = true) && state["m/a"] } }
-    root.auth.change_password("carol", "new")
-    assert_raises(EtcdClient::ApiError) { mirror.wait(:current) }
-    assert_raises(EtcdClient::ApiError) { plain.join(PATIENCE) }
-    assert_raises(EtcdClient::ApiError) { patiently { carol.kv.mirror("m/").each_state(keep_going: true) { flunk } } }
-    eventually { refusals.last - refusals.first > 1 if refusals.any? }
+    assert_output("", /\Aetcd_client: the mirror may be out of date: .*\n\z/) do
+      root.auth.change_password("carol", "new")
+      assert_raises(EtcdClient::ApiError) { mirror.wait(:current) }
+      assert_raises(EtcdClient::ApiError) { plain.join(PATIENCE) }
+      assert_raises(EtcdClient::ApiError) { patiently { carol.kv.mirror("m/").each_state(keep_going: true) { flunk } } }
+      eventually { refusals.last - refusals.first > 1 if refusals.any? }
+    end
     assert_operator refusals.size, :<, 30
     carol.set_credentials("carol", "new")
     root.kv.put("m/a", "1")

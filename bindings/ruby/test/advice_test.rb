@@ -28,13 +28,22 @@ class AdviceTest < V3Test
     OpenSSL::SSL::SSLContext.new.tap { |context| context.add_certificate(certificate.sign(pair, "SHA256"), pair) }
   end
 
-  def test_an_unknown_authority_in_the_error_its_list_and_the_log
+  def serve_unknown_certificate
     context = unknown_certificate
-    port = serve do |connection|
+    serve do |connection|
       OpenSSL::SSL::SSLSocket.new(connection, context).accept
     rescue OpenSSL::SSL::SSLError, SystemCallError
       connection.close
     end
+  end
+
+  def test_a_watcher_does_not_wait_through_an_unknown_authority
+    watcher = client("https://127.0.0.1:#{serve_unknown_certificate}").kv.watch("a")
+    refute_predicate assert_advice("ca_file:") { patiently { watcher.each { flunk } } }, :transient?
+  end
+
+  def test_an_unknown_authority_in_the_error_its_list_and_the_log
+    port = serve_unknown_certificate
     log = StringIO.new
     secure = client("https://127.0.0.1:#{port}", logger: Logger.new(log, level: :warn), request_timeout: PATIENCE)
     error = assert_advice("ca_file:") { secure.kv["a"] }

@@ -57,13 +57,37 @@ class ArgumentsTest < ClusterTest
       %i[set update].each { |write| assert_refused(TypeError, "value") { client.send(write, key, other) } }
       assert_refused(TypeError, "value") { client.create("#{key}-new", other) }
       assert_refused(TypeError, "value") { client.create_in_order("#{key}-new", other) }
-      next if other.nil? # no condition
-
       assert_refused(TypeError, "prev_value") { client.set(key, "new", prev_value: other) }
       assert_refused(TypeError, "prev_value") { client.delete(key, prev_value: other) }
     end
     assert_equal "old", client.get(key).node.value
     assert_raises(EtcdClient::KeyNotFound) { client.get("#{key}-new") }
+  end
+
+  def test_a_condition_without_a_value_writes_nothing
+    client.set(key, "old", ttl: 600)
+    { prev_value: "", prev_index: 0 }.each do |name, nothing|
+      assert_refused(EtcdClient::InvalidArgument, name) { client.set(key, "new", name => nothing) }
+      assert_refused(EtcdClient::InvalidArgument, name) { client.delete(key, name => nothing) }
+    end
+    assert_refused(TypeError, "prev_exist") { client.set(key, "new", prev_exist: nil) }
+    assert_refused(EtcdClient::InvalidArgument, "prev_value") { client.keep_alive(key, ttl: 600, prev_value: "", timeout: 1) }
+    assert_refused(TypeError, "range_end") { EtcdClient::Transaction.new.if(key, :version, :==, 0, range_end: nil) }
+    assert_equal "old", client.get(key).node.value
+  end
+
+  def test_a_doubtful_flag_deletes_nothing
+    kv = client(namespace: key).kv
+    kv.put("a/1", "kept")
+    client.set("#{key}/a", "kept")
+    { EtcdClient::InvalidArgument => ["disabled", :flase, 2], TypeError => [[], 0.0, Object.new] }.each do |kind, flags|
+      flags.each do |flag|
+        assert_refused(kind, "prefix") { kv.delete("a/", prefix: flag) }
+        assert_refused(kind, "recursive") { client.delete(key, recursive: flag) }
+        assert_refused(kind, "insecure_skip_verify") { client(ENDPOINTS, insecure_skip_verify: flag) }
+      end
+    end
+    assert_equal %w[kept kept], [kv["a/1"], client.get("#{key}/a").node.value]
   end
 
   def test_what_is_no_string_is_no_key

@@ -32,12 +32,33 @@ class CallsTest < ClusterTest
     assert_includes 0.045..5, Process.clock_gettime(Process::CLOCK_MONOTONIC) - began
   end
 
+  # Answers the reads that come before a write. Returns the write's head, or nil if the connection ends first.
+  def answer_until_a_write(connection)
+    body = '{"action":"get","node":{"key":"/a","value":""}}'
+    while (head = connection.gets("\r\n\r\n"))&.start_with?("GET")
+      connection.write("HTTP/1.1 200 OK\r\nX-Etcd-Index: 1\r\nContent-Length: #{body.size}\r\n\r\n#{body}")
+    end
+    head
+  end
+
+  def test_a_get_is_local_only_on_request
+    { {} => true, { recursive: true } => true, { quorum: nil } => true, { quorum: false } => false }.each do |options, quorum|
+      server = silent_server
+      future = client("http://127.0.0.1:#{server.addr[1]}", protocol: 2).get_async("/a", **options)
+      assert_includes accept_from(server).gets, "quorum=#{quorum}"
+      future.cancel
+    end
+  end
+
   # On a busy machine a short timeout can pass before anything is sent, so it grows until the request arrives.
   def test_a_write_that_arrives_and_times_out_is_maybe_applied
     [0.05, 0.5, 5].each do |timeout|
       server = silent_server
+      peer = quiet_thread { answer_until_a_write(accept_from(server)) }
       error = assert_raises(EtcdClient::DeadlineExceeded) { client_of(server).set("/a", "1", timeout: timeout) }
-      return assert_equal(:maybe_applied, error.outcome) if received_request?(server)
+      return assert_equal(:maybe_applied, error.outcome) if !peer.alive? && peer.value
+
+      peer.kill
     end
     flunk "no request has arrived"
   end

@@ -47,12 +47,6 @@ class ClusterTest < Minitest::Test
     opened server.accept
   end
 
-  def received_request?(server)
-    return false unless IO.select([server], nil, nil, 0)
-
-    accept_from(server).read_nonblock(1, exception: false).is_a?(String)
-  end
-
   # A thread whose end a test asks for, by value or exception.
   def quiet_thread(&block)
     Thread.new(&block).tap { |thread| thread.report_on_exception = false }

@@ -18,8 +18,6 @@ class SettingsByNameTest < V3Test
   end
 
   def assert_bad(name, kind, settings)
-    return assert_output("", /#{name}: "perhaps"/) { described(settings) } if kind == "Flag"
-
     error = assert_raises(%w[Duration Integer].include?(kind) ? TypeError : EtcdClient::InvalidArgument, name) { described(settings) }
     assert_includes error.message, name.delete_suffix("_pem").delete_suffix("s")
   end
@@ -81,15 +79,6 @@ class SettingsByNameTest < V3Test
         assert kv.transaction { |txn| txn.if("u/1", :version, :==, 0, prefix: word) }.succeeded?
       end
       assert_equal 1, kv.get("u/1", prefix: "Yes\r").count
-    end
-  end
-
-  def test_another_value_is_true_and_warns
-    kv.put("u/10", "1")
-    ["nope", 2, []].each do |value|
-      assert_output("", /\A#{Regexp.escape(__FILE__)}:\d+: warning: etcd_client: prefix: /) do
-        assert_equal 1, kv.get("u/1", prefix: value).count
-      end
     end
   end
 end

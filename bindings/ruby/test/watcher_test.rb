@@ -16,6 +16,20 @@ class WatcherTest < ClusterTest
     assert_equal (0...100).map(&:to_s), events.map { |event| event.node.value }
   end
 
+  def test_no_write_of_another_client_is_missed_after_ready
+    writer = client
+    writer.set(key, "before")
+    watcher = client.keys.watch(key).ready(timeout: 30)
+    writer.set(key, "after")
+    assert_equal "after", watcher.next(timeout: 30).node.value
+  end
+
+  def test_an_outage_is_reported_as_transient
+    watcher = client("unix:///nonexistent/etcd-ruby-test.sock").keys.watch(key)
+    assert_predicate assert_raises(EtcdClient::ClusterError) { watcher.ready(timeout: 30) }, :transient?
+    assert_predicate assert_raises(EtcdClient::ClusterError) { watcher.next(timeout: 30) }, :transient?
+  end
+
   def test_a_timeout_loses_no_event
     index = client.set(key, "begin").index
     watcher = client.watch(key, after_index: index)

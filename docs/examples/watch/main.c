@@ -8,7 +8,7 @@ static etcd_status follow(etcd_kv_watcher *watcher, etcd_error **error)
     for (bool is_done = false; !is_done;) {
         etcd_kv_events *batch = NULL;
         etcd_status status = etcd_kv_watcher_next(watcher, NULL, &batch, error);
-        if (status == ETCD_ERR_CLUSTER) { /* an outage: the watcher resumes where it was */
+        if (etcd_error_is_transient(*error)) { /* an outage: the watcher resumes where it was */
             etcd_error_free(*error);
             continue;
         }

@@ -16,7 +16,7 @@ try {
     client.kv().remove("jobs/1").value();
 
     for (const auto& batch : watcher) {
-        if (batch.error().status() == etcd::status::cluster) continue; // an outage: the watcher resumes where it was
+        if (batch.error().is_transient()) continue; // an outage: the watcher resumes where it was
         if (batch->is_state()) std::cout << "all keys:\n";
         for (const auto event : *batch) {
             if (event.type() != etcd::event_type::put) {

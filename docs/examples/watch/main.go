@@ -50,7 +50,8 @@ func run() error {
 
 	for {
 		batch, err := watcher.Next(ctx)
-		if errors.Is(err, etcd.ErrCluster) {
+		var failure *etcd.Error
+		if errors.As(err, &failure) && failure.Transient {
 			continue // an outage: the watcher resumes where it was
 		} else if err != nil {
 			return err

@@ -120,7 +120,8 @@ pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, n
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_insecure_skip_verify(config: *mut etcd_config, on: c_int) -> etcd_status {
     let body = |config: &mut Config| {
-        config.tls.chosen_by("insecure_skip_verify").set_insecure_skip_verify(on != 0);
+        let tls = if on == 0 { config.tls.chosen_by_program() } else { config.tls.chosen_by("insecure_skip_verify") };
+        tls.set_insecure_skip_verify(on != 0);
         config.given.record("insecure_skip_verify", None);
         Ok(())
     };

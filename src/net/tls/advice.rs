@@ -9,7 +9,7 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
 use super::certificate::Refusal;
-use super::settings::{Identity, TlsSettings};
+use super::settings::{Chooser, Identity, TlsSettings};
 use super::signatures::USABLE_KEYS;
 use crate::common::error::{Error, Finding};
 use crate::common::status::Status;
@@ -124,7 +124,10 @@ pub(super) fn handshake_failure(origin: &Origin, error: &io::Error, received: u6
 fn plain_scheme(origin: &Origin, settings: &TlsSettings) -> String {
     let scheme = if origin.scheme == Scheme::Unixs { "unix://" } else { "http://" };
     match &settings.chooser {
-        Some(name) => format!("{scheme}, because an endpoint without a scheme uses TLS when {name} is given"),
+        Some(Chooser::Setting(name)) => {
+            format!("{scheme}, because an endpoint without a scheme uses TLS when {name} is given")
+        }
+        Some(Chooser::Program) => format!("{scheme}, because an endpoint without a scheme means https here"),
         None => scheme.to_owned(),
     }
 }

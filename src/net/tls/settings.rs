@@ -25,13 +25,22 @@ pub struct TlsSettings {
     /// What was passed over in the PEM texts of authorities, for the log of each client.
     pub(super) warnings: Vec<String>,
     is_configured: bool,
-    /// The setting, flag or variable that has made an endpoint without a scheme use TLS.
-    pub chooser: Option<String>,
+    /// What has made an endpoint without a scheme use TLS.
+    pub chooser: Option<Chooser>,
     /// One that was given, but empty.
     pub left_out: Option<String>,
     /// The setting, flag or variable for a CA that is empty or says "none". Such a CA has failed to load, so the system's
     /// authorities must not take its place.
     pub empty_ca: Option<String>,
+}
+
+/// What makes an endpoint without a scheme use TLS.
+#[derive(Clone)]
+pub enum Chooser {
+    /// A setting, flag or variable, by its name.
+    Setting(String),
+    /// A call that changes nothing else. Go's `etcd.New` makes it, so the user may have given no setting.
+    Program,
 }
 
 /// A source of CA certificates. A file is read again whenever it changes.
@@ -153,7 +162,14 @@ impl TlsSettings {
     /// Records that the application has set a TLS option, even to its default or to an invalid value.
     pub fn chosen_by(&mut self, name: &str) -> &mut TlsSettings {
         self.is_configured = true;
-        self.chooser.get_or_insert_with(|| name.to_owned());
+        self.chooser.get_or_insert_with(|| Chooser::Setting(name.to_owned()));
+        self
+    }
+
+    /// Like `chosen_by`, without a setting that an error could name.
+    pub fn chosen_by_program(&mut self) -> &mut TlsSettings {
+        self.is_configured = true;
+        self.chooser.get_or_insert(Chooser::Program);
         self
     }
 

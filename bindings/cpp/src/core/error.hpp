@@ -48,6 +48,8 @@ public:
     bool is_canceled() const noexcept { return has(ETCD_ERR_CANCELED) || etcd_error_is_canceled(object()); }
     bool is_deadline() const noexcept { return has(ETCD_ERR_DEADLINE_EXCEEDED) || etcd_error_is_deadline(object()); }
     bool is_cluster() const noexcept { return has(ETCD_ERR_CLUSTER) || etcd_error_is_cluster(object()); }
+    /// Whether waiting can cure this error of a watcher, as in an outage. Otherwise somebody has to act, as after a wrong certificate.
+    bool is_transient() const noexcept { return etcd_error_is_transient(object()); }
 
     /// The C function that failed, such as "etcd_keys_get"; "" for an entry of attempts(). Static.
     std::string_view call() const noexcept { return view_of(parts().without_object.call); }

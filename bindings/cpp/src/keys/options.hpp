@@ -2,6 +2,7 @@ namespace detail {
 
 // The setters of the keys API return a status without a reason.
 inline constexpr const char* empty_prev_value = "prev_value(): is empty, and etcd cannot compare with an empty value";
+inline constexpr const char* zero_prev_index = "prev_index(): is 0, which no key has; to set a key that must not exist, use prev_exist()";
 inline constexpr const char* bad_ttl = "ttl(): must be positive and at most 200 years; leave it out for a key that stays";
 inline constexpr const char* bad_idle_timeout = "idle_timeout(): must not be negative; 0 turns it off";
 
@@ -29,7 +30,7 @@ public:
     }
     get_options&& sort(bool on = true) && { return std::move(sort(on)); }
 
-    /// Uses a quorum read, which sees every previously acknowledged write.
+    /// Overrides config::quorum_reads. With false, one member answers from its own copy, which can be old.
     get_options& quorum(bool on = true) &
     {
         note("etcd_get_options_set_quorum", etcd_get_options_set_quorum(made(), detail::flag(on)));
@@ -53,9 +54,10 @@ public:
     }
     set_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
 
-    /// Sets the key only if it was last modified at this index (compare-and-swap).
+    /// Sets the key only if it was last modified at this index (compare-and-swap). 0 is refused.
     set_options& prev_index(std::uint64_t index) &
     {
+        if (index == 0) note("etcd_set_options_set_prev_index", ETCD_ERR_INVALID_ARGUMENT, detail::zero_prev_index);
         note("etcd_set_options_set_prev_index", etcd_set_options_set_prev_index(made(), index));
         return *this;
     }
@@ -79,7 +81,7 @@ public:
     }
     set_options&& ttl(duration time) && { return std::move(ttl(time)); }
 
-    /// Whether an unconditional set may be retried on a second endpoint when the first does not respond.
+    /// Overrides config::resend_sets: whether an unconditional set may be applied twice.
     set_options& resend(bool on = true) &
     {
         note("etcd_set_options_set_resend", etcd_set_options_set_resend(made(), detail::flag(on)));
@@ -127,9 +129,10 @@ public:
     }
     delete_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
 
-    /// Deletes the key only if it was last modified at this index (compare-and-delete).
+    /// Deletes the key only if it was last modified at this index (compare-and-delete). 0 is refused.
     delete_options& prev_index(std::uint64_t index) &
     {
+        if (index == 0) note("etcd_delete_options_set_prev_index", ETCD_ERR_INVALID_ARGUMENT, detail::zero_prev_index);
         note("etcd_delete_options_set_prev_index", etcd_delete_options_set_prev_index(made(), index));
         return *this;
     }

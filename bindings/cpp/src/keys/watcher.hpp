@@ -27,8 +27,18 @@ class watcher : public detail::owner<etcd_watcher> {
 public:
     explicit watcher(etcd_watcher* adopted) noexcept : owner(adopted) {}
 
-    /// Waits for the next event, indefinitely if there is no context. After an error, call it again: no event is lost,
-    /// and only status::closed is final.
+    /// Waits until etcd has accepted the watch. No later change is missed.
+    result<void> ready(const context& context = etcd::context()) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_watcher_ready), get(), context);
+    }
+    future<void> ready_async(const context& context = etcd::context()) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_watcher_ready_async), get(), context);
+    }
+
+    /// Waits for the next event, indefinitely if there is no context. After an error that is_transient(), call it again.
+    /// No event is lost, and only status::closed is final.
     result<response> next(const context& context = etcd::context()) const
     {
         return detail::call<response>("etcd_watcher_next",

@@ -80,15 +80,7 @@ struct batch_source {
     {
         return batch.error().status() == status::closed || batch.error().status() == status::canceled;
     }
-    /// Whether the next call would fail in the same way without a pause.
-    static bool is_final(const error& error) noexcept
-    {
-        for (const status lasting : {status::deadline_exceeded, status::lease_lost, status::invalid_argument, status::busy,
-                                     status::would_deadlock, status::forked, status::panic}) {
-            if (error.status() == lasting) return true;
-        }
-        return error.api_code() == api_code::compacted || error.api_code() == api_code::future_revision;
-    }
+    static bool is_final(const error& error) noexcept { return !error.is_transient(); }
 };
 
 } // namespace detail
@@ -98,7 +90,7 @@ class kv_watcher : public detail::owner<etcd_kv_watcher> {
 public:
     explicit kv_watcher(etcd_kv_watcher* adopted) noexcept : owner(adopted) {}
 
-    /// Starts the watch and waits until etcd has accepted it. No later change is missed.
+    /// Waits until etcd has accepted it. No later change is missed.
     result<void> ready(const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_ready), get(), context);
@@ -119,8 +111,7 @@ public:
     }
 
     /// A loop over the watcher gives a result<kv_events> for each batch and error. It ends when the watcher is stopped,
-    /// the client closed or the context cancelled, and after an error that would only repeat: a lost history, a
-    /// deadline, a lost lock or a misuse.
+    /// the client closed or the context cancelled, and after an error that waiting cannot cure (error::is_transient).
     detail::sequence_iterator<detail::batch_source> begin() const { return {get(), nullptr}; }
     detail::sequence_end end() const noexcept { return {}; }
     /// The same loop, limited as a whole by a context.

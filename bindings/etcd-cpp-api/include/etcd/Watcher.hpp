@@ -19,11 +19,11 @@ namespace etcd {
 /// excludes its end. `from_index` is the first revision of interest; 0 means now.
 ///
 /// `callback` gets the events of one revision at a time, on this watcher's own thread. It may block, make calls, and cancel or
-/// destroy the watcher. It must not throw. It gets an error when the watch ends by itself, because its history was compacted or etcd
-/// refuses it. It also gets one if the constructor could not reach etcd; the watcher then keeps trying.
+/// destroy the watcher. It must not throw. It gets an error when the watch ends by itself, because waiting cannot cure it, as
+/// after a compaction or with a wrong certificate. It also gets one if the constructor could not connect; the watcher then keeps trying.
 ///
-/// `wait_callback` is that of Wait. With ETCD_CPP_API_SHOW_OUTAGES=1 in the environment, a watcher that is waited for also ends when an
-/// outage has cost the process a lease or another watch at the same endpoints. An end by an outage then gives `callback` no error.
+/// `wait_callback` is that of Wait. A watcher that is waited for also ends when an outage has cost the process a lease or another watch
+/// at the same endpoints. That end gives `callback` no error.
 class Watcher {
     using Addresses = etcdv3::detail::Addresses;
     using OnEnd = std::function<void(bool)>;

@@ -2,9 +2,11 @@ module EtcdClient
   # Ruby's values on their way to C. What is of another type raises a TypeError, a number that does not fit InvalidArgument; both
   # name the argument, and nothing is sent.
   module Arguments
+    # The default of a condition. It is not nil, because a condition whose value is missing must not become a write without one.
+    ABSENT = Object.new.freeze
     GREATEST_INDEX = (2**64) - 1
     GREATEST_MILLISECONDS = (2**63) - 1
-    PREV_EXIST = { nil => Constants::PREV_IGNORE, true => Constants::PREV_EXIST, false => Constants::PREV_NO_EXIST }.freeze
+    PREV_EXIST = { true => Constants::PREV_EXIST, false => Constants::PREV_NO_EXIST }.freeze
     FIELDS = {
       key: Constants::KV_KEY,
       version: Constants::KV_VERSION,
@@ -17,6 +19,8 @@ module EtcdClient
     PREFIX = Constants::PREFIX
     # A file can leave these around a word, and the library ignores them too.
     AROUND_A_WORD = /\A(?:\xEF\xBB\xBF)?[\s"']*|[\s"',]*(?:[ \t]#.*\s*)?\z/n
+
+    def self.given?(value) = !value.equal?(ABSENT)
 
     # A text that ends at its NUL, so that one inside would cut it.
     def self.text(name, text)
@@ -52,6 +56,20 @@ module EtcdClient
       raise InvalidArgument, "#{name}: has to be a whole number from 0 to #{GREATEST_INDEX}, not #{number}"
     end
 
+    # For the library, 0 means no condition.
+    def self.prev_index(number)
+      return number if index("prev_index", number).positive?
+
+      raise InvalidArgument, "prev_index: is 0, which no key has; to set a key that must not exist, use prev_exist: false"
+    end
+
+    def self.prev_value(value)
+      string, length = sized("prev_value", value)
+      return [string, length] if length.positive?
+
+      raise InvalidArgument, "prev_value: must not be empty, because etcd cannot compare with an empty value; use prev_index: instead"
+    end
+
     # Rounded up: nothing ends sooner than it was asked for.
     def self.milliseconds(name, seconds)
       raise wrong_type(name, "a number of seconds", seconds) unless seconds.is_a?(Numeric) && seconds.real?
@@ -64,15 +82,15 @@ module EtcdClient
       raise InvalidArgument, "#{name}: has to be a finite number of seconds, not #{seconds}"
     end
 
-    # Reads the library's words for true and false. Anything else is true, as everywhere in Ruby, with a warning.
+    # Reads the library's words for true and false. Anything else is refused, because `prefix: "disabled"` must not delete a prefix.
     def self.on?(name, value)
       return value == true if value == true || !value
 
-      word = word_of(value)
+      word = word_of(value) or raise wrong_type(name, "true or false", value)
       return false if word == "" || Constants::FALSE_WORDS.include?(word)
+      return true if Constants::TRUE_WORDS.include?(word)
 
-      warn_of_flag(name, value) unless Constants::TRUE_WORDS.include?(word)
-      true
+      raise InvalidArgument, "#{name}: has to be true or false, not #{value.inspect[0, 40]}"
     end
 
     def self.flag(name, value)
@@ -82,7 +100,7 @@ module EtcdClient
     def self.prev_exist(wanted)
       PREV_EXIST.fetch(wanted) do
         is_word = wanted.is_a?(String) && (Constants::TRUE_WORDS + Constants::FALSE_WORDS).include?(word_of(wanted))
-        is_word ? PREV_EXIST[on?("prev_exist", wanted)] : raise(wrong_type("prev_exist", "true, false or nil", wanted))
+        is_word ? PREV_EXIST[on?("prev_exist", wanted)] : raise(wrong_type("prev_exist", "true or false", wanted))
       end
     end
 
@@ -96,14 +114,7 @@ module EtcdClient
       when String, Symbol, Integer then bytes("flag", value.to_s.scrub).gsub(AROUND_A_WORD, "").downcase
       end
     end
-
-    # It points at the application's line.
-    def self.warn_of_flag(name, value)
-      paths = caller_locations(0).map(&:path)
-      level = paths.index { |path| !path.start_with?(__dir__, "<internal:") && !path.end_with?("/forwardable.rb") }
-      warn "etcd_client: #{name}: #{value.inspect[0, 40]} is neither true nor false, and counts as true", uplevel: level
-    end
-    private_class_method :word_of, :warn_of_flag
+    private_class_method :word_of
 
     # Bytes and their length.
     def self.sized(name, value)
@@ -150,7 +161,8 @@ module EtcdClient
     end
 
     # The end of a range of keys, and its length.
-    def self.range_end(prefix: false, from_key: false, range_end: nil)
+    def self.range_end(prefix: false, from_key: false, range_end: ABSENT)
+      range_end = given?(range_end) && bytes("range_end", range_end)
       prefix = on?("prefix", prefix)
       from_key = on?("from_key", from_key)
       raise InvalidArgument, "prefix, from_key, range_end: give only one" if [prefix, from_key, range_end].count(&:itself) > 1

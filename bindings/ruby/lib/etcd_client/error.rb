@@ -38,11 +38,16 @@ module EtcdClient
       @api_cause = Native.etcd_error_api_cause(pointer)
       @api_index = Native.etcd_error_api_index(pointer)
       @grpc_code = Native.etcd_error_grpc_code(pointer)
+      @transient = Native.etcd_error_is_transient(pointer)
       @kv = KeyValue.of(Native.etcd_error_kv(pointer))
       @written_counts = [Native.etcd_error_written_count(pointer), Native.etcd_error_maybe_written_count(pointer)]
       count = Native.etcd_error_list_len(pointer)
       @endpoints = Array.new(count) { |index| Error.copy_of(Native.etcd_error_list_get(pointer, index)) }.freeze
     end
+
+    # Whether waiting can cure this error of a watcher, as in an outage, so read again. Otherwise somebody has to act, as after a wrong
+    # certificate. Whether a write may be repeated is told by `outcome`.
+    def transient? = @transient
 
     # The status as it is called in C, such as ETCD_ERR_CLUSTER.
     def status_name

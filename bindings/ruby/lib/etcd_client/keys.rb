@@ -3,7 +3,8 @@ module EtcdClient
   class Keys
     include Part
 
-    # Reads a key or lists a directory. Options: recursive:, sort:, quorum:.
+    # Reads a key or lists a directory. It sees every acknowledged write. Options: recursive:, sort:; quorum: overrides the
+    # client's quorum_reads:, and with false one member answers from its own copy, which can be old.
     def get_async(key, **options) = call_get(:start, key, **options)
 
     # Sets a key to a value, or makes a directory (directory:). Conditions: prev_value:, prev_index:, prev_exist:. ttl: in seconds,
@@ -36,7 +37,7 @@ module EtcdClient
     def delete(key, **options) = call_delete(:finish, key, **options)
     def keep_alive(key, **options) = call_keep_alive(:finish, key, **options)
 
-    # The events of a key: a Watcher. Options: after_index:, that of a response, to miss nothing; recursive:; resync:;
+    # The events of a key: a Watcher. Options: after_index:, that of a response; recursive:; resync:;
     # stream:; idle_timeout:.
     def watch(key, **options)
       Watcher.new(@calls, key, **options)
@@ -71,8 +72,9 @@ module EtcdClient
       Options.delete(**options) { |native| call(how, :etcd_keys_delete_async, key, native, timeout: timeout, context: context) }
     end
 
-    def call_keep_alive(how, key, ttl:, prev_value: "", **limits)
-      arguments = Arguments.text("key", key), *Arguments.sized("prev_value", prev_value), Arguments.milliseconds("ttl", ttl)
+    def call_keep_alive(how, key, ttl:, prev_value: Arguments::ABSENT, **limits)
+      condition = Arguments.given?(prev_value) ? Arguments.prev_value(prev_value) : ["", 0]
+      arguments = Arguments.text("key", key), *condition, Arguments.milliseconds("ttl", ttl)
       @calls.sheltered.send(how, Result::NOTHING, :etcd_keys_keep_alive_async, *arguments, **limits)
     end
 

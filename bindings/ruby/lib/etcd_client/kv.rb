@@ -4,9 +4,6 @@ module EtcdClient
     include Part
     include ManyKeys
 
-    NO_LOCK = Object.new.freeze
-    private_constant :NO_LOCK
-
     # Reads a key or a range; a missing key gives an empty KVResponse. Options: after_key:, limit:, revision:, serializable:,
     # keys_only:, count_only:; sort:, such as :value or [:mod_revision, :desc]; mod_revisions: and create_revisions:, which are Ranges.
     def get_async(key, **options)
@@ -72,10 +69,10 @@ module EtcdClient
     # With combine_updates: the block may read the uncommitted result of another update, whose revisions and version are 0. Then a
     # StandardError, break, return or throw waits for that commit. If that fails, the block runs again or the commit's Error is raised.
     # Timeout::Error, Thread#kill and other exceptions pass at once. A StandardError from Thread#raise counts as the block's own.
-    def transact(lock: NO_LOCK, timeout: nil, context: nil, &block)
+    def transact(lock: Arguments::ABSENT, timeout: nil, context: nil, &block)
       raise ArgumentError, "no block given" unless block
 
-      fence = Arguments.lock("lock", lock) unless lock.equal?(NO_LOCK)
+      fence = Arguments.lock("lock", lock) if Arguments.given?(lock)
       STM.repeat(@calls, fence, timeout.nil? ? context : Context.new(context, timeout: timeout), &block)
     end
 
@@ -128,9 +125,9 @@ module EtcdClient
       end
     end
 
-    def call_commit(how, transaction, lock: NO_LOCK, **limits)
+    def call_commit(how, transaction, lock: Arguments::ABSENT, **limits)
       Arguments.instance("transaction", transaction, Transaction).with do |txn|
-        Native.etcd_kv_txn_set_lock(txn, Arguments.lock("lock", lock)) unless lock.equal?(NO_LOCK)
+        Native.etcd_kv_txn_set_lock(txn, Arguments.lock("lock", lock)) if Arguments.given?(lock)
         @calls.send(how, Result::KV_RESPONSE, :etcd_kv_commit_async, txn, **limits)
       end
     end

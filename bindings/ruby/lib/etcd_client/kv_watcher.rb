@@ -51,7 +51,7 @@ module EtcdClient
 
     def inspect = "#<#{self.class}>"
 
-    # Waits until etcd has the watch: no later change is missed. Otherwise the watch begins when it is first read.
+    # Waits until etcd has the watch: no later change is missed, whoever makes it.
     def ready(**limits)
       @calls.finish(Result::NOTHING, :etcd_kv_watcher_ready_async, **limits)
       self
@@ -60,7 +60,7 @@ module EtcdClient
     # Waits for the next Batch, without a default timeout. None is lost when a timeout passes.
     def next(timeout: nil, context: nil) = @reader.next(timeout: timeout, context: context)
 
-    # Yields each Batch until the watch is stopped or the client closed. It keeps waiting while etcd cannot be reached.
+    # Yields each Batch until the watch is stopped or the client closed. It waits through a transient Error, and raises any other.
     def each(context: nil)
       return to_enum(:each, context: context) unless block_given?
 
@@ -80,9 +80,9 @@ module EtcdClient
 
     def next_unless_closed(context)
       @reader.next_unless_closed(context)
-    rescue ClusterError => e
+    rescue Error => e
       # The library pauses before it tries again.
-      retry if e.status_name == "ETCD_ERR_CLUSTER"
+      retry if e.transient?
       raise
     end
   end

@@ -6,10 +6,7 @@ module EtcdClient
 
     FIRST_CAPACITY = 1024
     NO_DEFAULT = Object.new.freeze
-    # The failures of a wait that can pass, because the mirror keeps trying.
-    REFUSALS = [Constants::ERR_API, Constants::ERR_API_NOT_SERVED, Constants::ERR_UNSUPPORTED, Constants::ERR_TOO_LARGE,
-                Constants::ERR_NO_MEMORY].freeze
-    private_constant :FIRST_CAPACITY, :NO_DEFAULT, :REFUSALS
+    private_constant :FIRST_CAPACITY, :NO_DEFAULT
 
     def initialize(calls, prefix)
       @prefix = Arguments.bytes("prefix", prefix)
@@ -36,7 +33,8 @@ module EtcdClient
     end
 
     # Yields `to_h` for the first state and after changes, until the mirror or the client is closed. For one thread for each mirror.
-    # With keep_going:, a refusal such as a changed password does not end it once the mirror has had a state.
+    # It waits through a transient Error. With keep_going:, it also outlasts an ApiError, such as that of a changed password, once the
+    # mirror has had a state, and reports it with `warn`.
     def each_state(context: nil, keep_going: false)
       return to_enum(:each_state, context: context, keep_going: keep_going) unless block_given?
 
@@ -128,11 +126,17 @@ module EtcdClient
     def while_open(&block) = @handle.checked.use(&block)
 
     def state_after(revision, context, keep_going)
+      reported = nil
       begin
         wait_for_change(revision, context: context)
       rescue Error => e
-        # The library pauses between refusals. There is an age once there has been a state.
-        keep_going && REFUSALS.include?(e.status) && age ? retry : raise
+        # The library pauses before it tries again. There is an age once there has been a state.
+        retry if e.transient?
+        raise unless keep_going && e.is_a?(ApiError) && age
+
+        warn "etcd_client: the mirror may be out of date: #{e.message}" unless e.code == reported
+        reported = e.code
+        retry
       end
       all
     rescue Closed

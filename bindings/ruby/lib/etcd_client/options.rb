@@ -3,26 +3,25 @@ module EtcdClient
   module Options
     # The keyword and the rule of each setter that can refuse a value, because the library tells only a status.
     RULES = {
-      "prev_value" => ["prev_value", "must not be empty, because etcd cannot compare with an empty value; use prev_index: instead"],
       "ttl_ms" => ["ttl", "has to be more than 0 seconds and at most 200 years; leave it out for a key that does not expire"],
       "idle_timeout_ms" => ["idle_timeout", "must not be negative; 0 turns the checks off"]
     }.freeze
 
     class << self
-      def get(recursive: false, sort: false, quorum: false, &block)
+      def get(recursive: false, sort: false, quorum: nil, &block)
         with(:etcd_get_options_new, :etcd_get_options_free, block) do |set|
           set.call(:etcd_get_options_set_recursive, Arguments.flag("recursive", recursive))
           set.call(:etcd_get_options_set_sort, Arguments.flag("sort", sort))
-          set.call(:etcd_get_options_set_quorum, Arguments.flag("quorum", quorum))
+          set.call(:etcd_get_options_set_quorum, Arguments.flag("quorum", quorum)) unless quorum.nil?
         end
       end
 
-      def set(prev_value: nil, prev_index: 0, prev_exist: nil, ttl: nil, refresh: false, directory: false,
-              no_value_on_success: false, resend: nil, &block)
+      def set(prev_value: Arguments::ABSENT, prev_index: Arguments::ABSENT, prev_exist: Arguments::ABSENT,
+              ttl: nil, refresh: false, directory: false, no_value_on_success: false, resend: nil, &block)
         with(:etcd_set_options_new, :etcd_set_options_free, block) do |set|
-          set.call(:etcd_set_options_set_prev_value, *Arguments.sized("prev_value", prev_value)) unless prev_value.nil?
-          set.call(:etcd_set_options_set_prev_index, Arguments.index("prev_index", prev_index))
-          set.call(:etcd_set_options_set_prev_exist, Arguments.prev_exist(prev_exist))
+          set.call(:etcd_set_options_set_prev_value, *Arguments.prev_value(prev_value)) if Arguments.given?(prev_value)
+          set.call(:etcd_set_options_set_prev_index, Arguments.prev_index(prev_index)) if Arguments.given?(prev_index)
+          set.call(:etcd_set_options_set_prev_exist, Arguments.prev_exist(prev_exist)) if Arguments.given?(prev_exist)
           set.call(:etcd_set_options_set_ttl_ms, Arguments.milliseconds("ttl", ttl)) unless ttl.nil?
           set.call(:etcd_set_options_set_refresh, Arguments.flag("refresh", refresh))
           set.call(:etcd_set_options_set_dir, Arguments.flag("directory", directory))
@@ -31,10 +30,10 @@ module EtcdClient
         end
       end
 
-      def delete(prev_value: nil, prev_index: 0, recursive: false, directory: false, &block)
+      def delete(prev_value: Arguments::ABSENT, prev_index: Arguments::ABSENT, recursive: false, directory: false, &block)
         with(:etcd_delete_options_new, :etcd_delete_options_free, block) do |set|
-          set.call(:etcd_delete_options_set_prev_value, *Arguments.sized("prev_value", prev_value)) unless prev_value.nil?
-          set.call(:etcd_delete_options_set_prev_index, Arguments.index("prev_index", prev_index))
+          set.call(:etcd_delete_options_set_prev_value, *Arguments.prev_value(prev_value)) if Arguments.given?(prev_value)
+          set.call(:etcd_delete_options_set_prev_index, Arguments.prev_index(prev_index)) if Arguments.given?(prev_index)
           set.call(:etcd_delete_options_set_recursive, Arguments.flag("recursive", recursive))
           set.call(:etcd_delete_options_set_dir, Arguments.flag("directory", directory))
         end

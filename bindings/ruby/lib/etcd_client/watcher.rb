@@ -1,6 +1,6 @@
 module EtcdClient
   # A watch whose events are waited for. An Error does not end it: `next`, or another `each`, goes on from where it was. Closed
-  # alone is for ever.
+  # alone is for ever. Error#transient? tells whether waiting can cure an error.
   class Watcher
     include Enumerable
 
@@ -11,11 +11,18 @@ module EtcdClient
       Options.watcher(**options) do |native|
         @key = Arguments.text("key", key).force_encoding(Encoding::UTF_8)
         handle = Handle.written(:etcd_watcher_free, "watcher") { |*places| Native.etcd_watcher_new(calls.pointer, @key, native, *places) }
+        @calls = calls.on(handle)
         @reader = EventReader.new(calls, handle, Result::RESPONSE, FUNCTIONS)
       end
     end
 
     def inspect = "#<#{self.class} #{@key.inspect}>"
+
+    # Waits until etcd has the watch: no later change is missed, whoever makes it.
+    def ready(**limits)
+      @calls.finish(Result::NOTHING, :etcd_watcher_ready_async, **limits)
+      self
+    end
 
     # Waits for the next event; other threads and fibers run meanwhile. After DeadlineExceeded or Canceled no event is lost: the next
     # call gets it.

@@ -39,15 +39,17 @@ constexpr int32_t err_canceled = 100;
 constexpr int32_t err_deadline_exceeded = 101;
 constexpr int32_t err_cluster = 200;
 constexpr int32_t err_api_not_served = 203;
+constexpr int32_t err_timeout = 304;
+constexpr int32_t err_no_leader = 306;
 constexpr int32_t err_api = 400;
 constexpr int32_t err_auth = 401;
 constexpr int32_t err_members = 402;
 constexpr int32_t err_too_large = 405;
 constexpr int32_t err_no_memory = 900;
+constexpr int32_t api_raft_internal = 300;
 constexpr int32_t api_compacted = 1019;
 constexpr int32_t api_future_revision = 1020;
 constexpr int32_t api_no_space = 1022;
-constexpr int32_t api_too_many_requests = 1023;
 constexpr int32_t api_lease_not_found = 1024;
 constexpr int32_t api_member_not_found = 1025;
 constexpr int32_t api_member_exists = 1027;
@@ -70,12 +72,16 @@ namespace symbols {
 #define ETCD_APIV3_PREFIXED(prefix, name) ETCD_APIV3_QUOTED(prefix) name
 #define ETCD_APIV3_SYMBOL(name) __asm__(ETCD_APIV3_PREFIXED(__USER_LABEL_PREFIX__, name))
 const char* etcd_status_text(etcd_status) ETCD_APIV3_SYMBOL("etcd_status_text");
+etcd_status etcd_error_status(const void*) ETCD_APIV3_SYMBOL("etcd_error_status");
 const char* etcd_error_message(const void*) ETCD_APIV3_SYMBOL("etcd_error_message");
 int32_t etcd_error_grpc_code(const void*) ETCD_APIV3_SYMBOL("etcd_error_grpc_code");
 int32_t etcd_error_api_code(const void*) ETCD_APIV3_SYMBOL("etcd_error_api_code");
 const char* etcd_error_api_message(const void*) ETCD_APIV3_SYMBOL("etcd_error_api_message");
 uint64_t etcd_error_api_index(const void*) ETCD_APIV3_SYMBOL("etcd_error_api_index");
 etcd_outcome etcd_error_outcome(const void*) ETCD_APIV3_SYMBOL("etcd_error_outcome");
+size_t etcd_error_list_len(const void*) ETCD_APIV3_SYMBOL("etcd_error_list_len");
+const void* etcd_error_list_get(const void*, size_t) ETCD_APIV3_SYMBOL("etcd_error_list_get");
+bool etcd_error_is_transient(const void*) ETCD_APIV3_SYMBOL("etcd_error_is_transient");
 void etcd_error_free(void*) ETCD_APIV3_SYMBOL("etcd_error_free");
 void* etcd_context_new(const void*) ETCD_APIV3_SYMBOL("etcd_context_new");
 void* etcd_context_with_timeout_ms(const void*, int64_t) ETCD_APIV3_SYMBOL("etcd_context_with_timeout_ms");
@@ -132,6 +138,7 @@ etcd_status etcd_kv_get_options_set_range_end(void*, const char*, size_t) ETCD_A
 etcd_status etcd_kv_get_options_set_limit(void*, int64_t) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_limit");
 etcd_status etcd_kv_get_options_set_revision(void*, int64_t) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_revision");
 etcd_status etcd_kv_get_options_set_sort(void*, etcd_kv_field, int) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_sort");
+etcd_status etcd_kv_get_options_set_serializable(void*, int) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_serializable");
 etcd_status etcd_kv_get_options_set_keys_only(void*, int) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_keys_only");
 etcd_status etcd_kv_get_options_set_create_revisions(void*, int64_t, int64_t) ETCD_APIV3_SYMBOL("etcd_kv_get_options_set_create_revisions");
 void* etcd_kv_put_options_new() ETCD_APIV3_SYMBOL("etcd_kv_put_options_new");
@@ -229,12 +236,19 @@ using etcd_drop_fn = void (*)(void* user_data);
 using etcd_future_fn = void (*)(void* user_data, etcd_future* future);
 
 inline const char* etcd_status_text(etcd_status status) { return symbols::etcd_status_text(status); }
+inline etcd_status etcd_error_status(const etcd_error* error) { return symbols::etcd_error_status(error); }
 inline const char* etcd_error_message(const etcd_error* error) { return symbols::etcd_error_message(error); }
 inline int32_t etcd_error_grpc_code(const etcd_error* error) { return symbols::etcd_error_grpc_code(error); }
 inline int32_t etcd_error_api_code(const etcd_error* error) { return symbols::etcd_error_api_code(error); }
 inline const char* etcd_error_api_message(const etcd_error* error) { return symbols::etcd_error_api_message(error); }
 inline uint64_t etcd_error_api_index(const etcd_error* error) { return symbols::etcd_error_api_index(error); }
 inline etcd_outcome etcd_error_outcome(const etcd_error* error) { return symbols::etcd_error_outcome(error); }
+inline size_t etcd_error_list_len(const etcd_error* error) { return symbols::etcd_error_list_len(error); }
+inline const etcd_error* etcd_error_list_get(const etcd_error* error, size_t index)
+{
+    return static_cast<const etcd_error*>(symbols::etcd_error_list_get(error, index));
+}
+inline bool etcd_error_is_transient(const etcd_error* error) { return symbols::etcd_error_is_transient(error); }
 inline void etcd_error_free(etcd_error* error) { return symbols::etcd_error_free(error); }
 inline etcd_context* etcd_context_new(const etcd_context* parent) { return static_cast<etcd_context*>(symbols::etcd_context_new(parent)); }
 inline etcd_context* etcd_context_with_timeout_ms(const etcd_context* parent, int64_t ms)
@@ -380,6 +394,10 @@ inline etcd_status etcd_kv_get_options_set_revision(etcd_kv_get_options* options
 inline etcd_status etcd_kv_get_options_set_sort(etcd_kv_get_options* options, etcd_kv_field field, int descending)
 {
     return symbols::etcd_kv_get_options_set_sort(options, field, descending);
+}
+inline etcd_status etcd_kv_get_options_set_serializable(etcd_kv_get_options* options, int on)
+{
+    return symbols::etcd_kv_get_options_set_serializable(options, on);
 }
 inline etcd_status etcd_kv_get_options_set_keys_only(etcd_kv_get_options* options, int on)
 {

@@ -45,7 +45,7 @@ public:
     Failure repeat_if_unanswered(const Write& write) const
     {
         Failure failure = write();
-        for (int again = 0; again < 2 && failure.is_outage && failure.maybe_applied; ++again) failure = write();
+        for (int again = 0; again < 2 && failure.is_transient && failure.maybe_applied; ++again) failure = write();
         return failure;
     }
 

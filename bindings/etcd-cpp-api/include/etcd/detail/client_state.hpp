@@ -32,7 +32,6 @@ private:
 struct ClientState {
     explicit ClientState(const Settings& settings) : connection(std::make_shared<Connection>(settings)), limit(connection->default_limit())
     {
-        shows_outages();
     }
     ~ClientState() { WritesInFlight::wait_for(connection.get()); }
 

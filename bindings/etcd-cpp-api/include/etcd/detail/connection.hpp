@@ -122,7 +122,7 @@ public:
         Owned<etcd_error> error;
         const etcd_status status = etcd_client_new(config.get(), Into<etcd_client>(client_), Into<etcd_error>(error));
         unusable_ = failure_of(status, error.get());
-        unusable_.is_outage = false;
+        unusable_.is_transient = false;
     }
 
     /// Null if the settings are unusable. The C API refuses that.

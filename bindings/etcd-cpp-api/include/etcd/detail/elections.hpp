@@ -57,7 +57,9 @@ public:
     {
         const Call call(connection_, Milliseconds(0), stop_.get());
         while (unreported_.empty()) {
-            if (const Failure failure = watch_ ? follow(call) : read_candidates(call)) return call.respond(OBSERVE_ACTION, failure);
+            const Failure failure = watch_ ? follow(call) : read_candidates(call);
+            if (failure.is_stall) call.pause();
+            else if (failure) return call.respond(OBSERVE_ACTION, failure);
         }
         ResponseFields fields = std::move(unreported_.front());
         unreported_.pop_front();

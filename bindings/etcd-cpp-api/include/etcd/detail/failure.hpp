@@ -20,9 +20,11 @@ struct Failure {
 
     int code = 0;
     std::string message;
-    /// The cluster was out of reach, so the same call may succeed later.
-    bool is_outage = false;
+    /// Waiting can cure it, so the same call may succeed later.
+    bool is_transient = false;
     bool maybe_applied = false;
+    /// It is transient, and some member is silent or has no leader. The watches of etcd-cpp-apiv3 do not notice that, and keep waiting.
+    bool is_stall = false;
     int32_t api_code = 0;
     uint64_t api_index = 0;
 };
@@ -79,6 +81,15 @@ inline void print_advice(const etcd_error* error)
         std::fprintf(stderr, "libetcd_client: %s\n", etcd_error_message(error));
 }
 
+inline bool has_stalled_member(const etcd_error* error)
+{
+    for (size_t index = 0; index < etcd_error_list_len(error); ++index) {
+        if (has_stalled_member(etcd_error_list_get(error, index))) return true;
+    }
+    const etcd_status status = etcd_error_status(error);
+    return status == c::err_timeout || status == c::err_no_leader || etcd_error_api_code(error) == c::api_raft_internal;
+}
+
 /// `error` may be null.
 inline Failure failure_of(etcd_status status, const etcd_error* error)
 {
@@ -91,7 +102,8 @@ inline Failure failure_of(etcd_status status, const etcd_error* error)
     Failure failure(refused ? code_of_refusal(error) : code_of_status(status), message);
     failure.api_code = etcd_error_api_code(error);
     failure.api_index = etcd_error_api_index(error);
-    failure.is_outage = failure.code == ERROR_GRPC_UNAVAILABLE || failure.api_code == c::api_too_many_requests;
+    failure.is_transient = etcd_error_is_transient(error);
+    failure.is_stall = failure.is_transient && has_stalled_member(error);
     failure.maybe_applied = etcd_error_outcome(error) != c::not_applied;
     return failure;
 }

@@ -16,8 +16,7 @@ namespace etcd {
 ///
 /// Without a handler, the renewal goes on until etcd says that the lease is gone. One line on stderr then says so, unless Check has thrown.
 ///
-/// With ETCD_CPP_API_SHOW_OUTAGES=1 in the environment, a lease that is lost in an outage gives std::runtime_error. A handler also gets
-/// that when an outage has cost the process another lease or a watch at the same endpoints.
+/// If an outage has cost the process this lease, another one or a watch at the same endpoints, the handler gets std::runtime_error.
 class KeepAlive {
     using Addresses = etcdv3::detail::Addresses;
     using Handler = std::function<void(std::exception_ptr)>;

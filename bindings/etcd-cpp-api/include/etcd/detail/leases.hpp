@@ -11,14 +11,12 @@ struct Lease {
     int64_t ttl_ms = 0;
 };
 
-/// etcd raises a short TTL to its minimum. A lease whose answer was lost has no keys, and expires.
+/// etcd raises a short TTL to its minimum.
 inline Failure grant_lease(const Call& call, int ttl_seconds, Lease& lease)
 {
     const int64_t ttl_ms = int64_t{1000} * (std::max)(ttl_seconds, 1);
-    const auto grant = [&](etcd_error** error) {
-        return etcd_lease_grant(call.client(), call.context(), ttl_ms, 0, &lease.id, &lease.ttl_ms, error);
-    };
-    return call.repeat_if_unanswered([&] { return call.attempt(grant); });
+    return call.attempt(
+        [&](etcd_error** error) { return etcd_lease_grant(call.client(), call.context(), ttl_ms, 0, &lease.id, &lease.ttl_ms, error); });
 }
 
 inline Failure revoke_lease(const Call& call, int64_t id)

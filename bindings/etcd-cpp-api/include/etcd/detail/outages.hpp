@@ -1,5 +1,5 @@
 // With etcd-cpp-apiv3, an outage ends every Watcher and KeepAlive, and a program often starts its whole recovery from one of them.
-// Here they go on, so one may lose its lease or its history while that other notices nothing. ETCD_CPP_API_SHOW_OUTAGES ends it too.
+// Here they go on, so one may lose its lease or its history while that other notices nothing. Such a loss therefore ends it too.
 #pragma once
 
 #include "members.hpp"
@@ -11,22 +11,8 @@
 namespace etcdv3 {
 namespace detail {
 
-inline bool is_switched_on(const char* variable)
-{
-    const char* const value = std::getenv(variable);
-    const std::string word = lower_case(value != nullptr ? value : "");
-    return !word.empty() && word != "0" && word != "false" && word != "no" && word != "off";
-}
-
-/// The first client, Watcher or KeepAlive reads the variable, on the program's own thread, where that cannot race with its setenv.
-inline bool shows_outages()
-{
-    static const bool shows = is_switched_on("ETCD_CPP_API_SHOW_OUTAGES");
-    return shows;
-}
-
 /// When each cluster was last out of reach, and whom to show it. Connections with the same endpoints count as one cluster, because
-/// a Watcher or a KeepAlive often has a connection of its own. Without the variable it knows of no outage.
+/// a Watcher or a KeepAlive often has a connection of its own.
 ///
 /// The functions find a listener by its job, because a job that older headers have made has none.
 class Outages {
@@ -34,11 +20,9 @@ public:
     /// The part of a job by which it is shown an outage.
     class Listener {
     public:
-        Listener(const Job* job, const Connection& connection, const etcd_context* parent) : job_(job), context_(etcd_context_new(parent))
+        Listener(const Job* job, const Connection& connection, const etcd_context* parent)
+            : job_(job), context_(etcd_context_new(parent)), cluster_(cluster_of(connection)), outages_(&of_this_process<Outages>())
         {
-            if (!shows_outages()) return;
-            cluster_ = cluster_of(connection);
-            outages_ = &of_this_process<Outages>();
             const std::lock_guard<std::mutex> lock(outages_->mutex_);
             outages_->listeners_[job_] = this;
         }
@@ -46,7 +30,6 @@ public:
         Listener& operator=(const Listener&) = delete;
         ~Listener()
         {
-            if (outages_ == nullptr) return;
             const std::lock_guard<std::mutex> lock(outages_->mutex_);
             outages_->listeners_.erase(job_);
         }
@@ -62,14 +45,13 @@ public:
         const Clock::time_point made_at_ = Clock::now();
         Clock::time_point intact_at_ = made_at_;
         std::string cluster_;
-        Outages* outages_ = nullptr;
+        Outages* outages_;
         bool is_listening_ = false, was_shown_ = false;
     };
 
     /// The cluster is out of reach now.
     static void note(const Connection& connection)
     {
-        if (!shows_outages()) return;
         Outages& outages = of_this_process<Outages>();
         const std::lock_guard<std::mutex> lock(outages.mutex_);
         outages.last_[cluster_of(connection)] = Clock::now();
@@ -77,7 +59,6 @@ public:
 
     static bool happened_since(const Connection& connection, Clock::time_point time)
     {
-        if (!shows_outages()) return false;
         Outages& outages = of_this_process<Outages>();
         const std::lock_guard<std::mutex> lock(outages.mutex_);
         return outages.has_one_since(cluster_of(connection), time);
@@ -115,7 +96,6 @@ private:
     template <class Function>
     static void with_listener_of(const Job* job, const Function& function)
     {
-        if (!shows_outages()) return;
         Outages& outages = of_this_process<Outages>();
         const std::lock_guard<std::mutex> lock(outages.mutex_);
         const auto found = outages.listeners_.find(job);

@@ -95,7 +95,7 @@ private:
 
         for (const Clock::time_point began = Clock::now();;) {
             Failure failure = send_operation(call, look_ahead, answer_);
-            if (failure.is_outage) {
+            if (failure.is_transient) {
                 Outages::note(*call.connection());
                 call.pause();
                 continue;

@@ -108,7 +108,7 @@ private:
         return Clock::now() < confirmed_until_;
     }
 
-    static bool may_pass(const Failure& failure) { return failure.is_outage || failure.code == ERROR_GRPC_DEADLINE_EXCEEDED; }
+    static bool may_pass(const Failure& failure) { return failure.is_transient || failure.code == ERROR_GRPC_DEADLINE_EXCEEDED; }
     static bool is_gone(const Failure& failure) { return failure.api_code == c::api_lease_not_found; }
 
     /// Returns early when the context ends.
@@ -125,8 +125,9 @@ private:
         {
             const std::lock_guard<std::mutex> lock(state_mutex_);
             if (is_stopped()) return;
-            const bool is_shown = Outages::explain_loss(this);
-            failure_ = exception = exception_of(is_shown && !may_pass(failure) ? Outages::failure() : failure);
+            const bool is_by_outage = Outages::explain_loss(this);
+            // etcd-cpp-apiv3 would have told the handler of the outage, and its recovery from that is the complete one.
+            failure_ = exception = exception_of(is_by_outage && handler_ && !may_pass(failure) ? Outages::failure() : failure);
             stop();
         }
         if (handler_) handler_(exception);
@@ -135,9 +136,8 @@ private:
 
     void warn_of_loss() const
     {
-        const char* const advice = shows_outages() ? "" : " If the program does that when a Watcher ends, set ETCD_CPP_API_SHOW_OUTAGES=1.";
-        std::fprintf(stderr, "libetcd_client: the lease %s has expired or was revoked, so its keys are lost. Grant a new one.%s\n",
-                     hexadecimal(static_cast<uint64_t>(lease_.id)).c_str(), advice);
+        std::fprintf(stderr, "libetcd_client: the lease %s has expired or was revoked, so its keys are lost. Grant a new one.\n",
+                     hexadecimal(static_cast<uint64_t>(lease_.id)).c_str());
     }
 
     /// Programs tell the two cases apart by the type.

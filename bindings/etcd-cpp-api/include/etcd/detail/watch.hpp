@@ -20,21 +20,43 @@ struct After {
     int64_t revision;
 };
 
+/// In a watch, etcd takes an empty key for the smallest one.
+inline std::string first_key_of(const Range& range) { return range.key.empty() ? std::string(1, '\0') : range.key; }
+
+/// The revision of some member, which needs no leader to tell it. 0 if none answers soon.
+inline int64_t local_revision(const Call& call, const std::string& key)
+{
+    const Call brief(call.connection(), std::chrono::seconds(2), call.context());
+    const Owned<etcd_kv_get_options> options(etcd_kv_get_options_new());
+    etcd_kv_get_options_set_serializable(options.get(), 1);
+    etcd_kv_get_options_set_keys_only(options.get(), 1);
+    Owned<etcd_kv_response> answer;
+    brief.attempt([&](etcd_error** error) {
+        return etcd_kv_get(brief.client(), brief.context(), key.data(), key.size(), options.get(), Into<etcd_kv_response>(answer), error);
+    });
+    return etcd_kv_response_revision(answer.get());
+}
+
 /// A watcher of the C API. One thread at a time uses it.
 class Watch {
 public:
-    /// Sends nothing. `from` is the first revision; one that is not positive means now.
+    /// Does not wait. `from` is the first revision; one that is not positive means now.
     Watch(const Call& call, const Range& range, int64_t from) : Watch(call, range, from, After{0}) {}
     Watch(const Call& call, const Range& range, After read) : Watch(call, range, 0, read) {}
 
-    /// Waits until etcd has the watch, so that no later change is missed.
+    /// Waits until etcd has the watch, so that no later change is missed. A stall is no failure: `next` waits through it.
     Failure establish(const Call& call)
     {
         if (refused_) return refused_;
-        return call.attempt([&](etcd_error** error) { return etcd_kv_watcher_ready(watcher_.get(), call.context(), error); });
+        Failure failure = call.attempt([&](etcd_error** error) { return etcd_kv_watcher_ready(watcher_.get(), call.context(), error); });
+        if (!failure.is_stall) return failure;
+        // A member without a leader accepts no watch, which would then miss the first changes after the election.
+        const int64_t revision = is_from_now_ ? local_revision(call, first_key_of(range_)) : 0;
+        if (revision > 0) create(call, 0, After{revision});
+        return refused_;
     }
 
-    /// Waits for changes, through any outage. The library pauses between its attempts.
+    /// Waits for changes, through transient errors. The library pauses between its attempts.
     Failure next(const Call& call, Batch& batch)
     {
         if (refused_) return refused_;
@@ -43,7 +65,7 @@ public:
             return etcd_kv_watcher_next(watcher_.get(), call.context(), Into<etcd_kv_events>(events), error);
         };
         Failure failure = call.attempt(take);
-        while (failure.is_outage) {
+        while (failure.is_transient) {
             Outages::note(*call.connection());
             failure = call.attempt(take);
         }
@@ -72,15 +94,17 @@ public:
     }
 
 private:
-    Watch(const Call& call, const Range& range, int64_t from, After read) : id_(next_id())
+    Watch(const Call& call, const Range& range, int64_t from, After read) : id_(next_id()), range_(range) { create(call, from, read); }
+
+    void create(const Call& call, int64_t from, After read)
     {
+        is_from_now_ = from <= 0 && read.revision <= 0;
         const Owned<etcd_kv_watcher_options> options(etcd_kv_watcher_options_new());
         etcd_kv_watcher_options_set_prev_kv(options.get(), 1);
-        if (!range.is_one_key()) etcd_kv_watcher_options_set_range_end(options.get(), range.end.data(), range.end.size());
+        if (!range_.is_one_key()) etcd_kv_watcher_options_set_range_end(options.get(), range_.end.data(), range_.end.size());
         if (from > 0) etcd_kv_watcher_options_set_start_revision(options.get(), from);
         if (read.revision > 0) etcd_kv_watcher_options_set_after_revision(options.get(), read.revision);
-        // In a watch, etcd takes an empty key for the smallest one.
-        const std::string key = range.key.empty() ? std::string(1, '\0') : range.key;
+        const std::string key = first_key_of(range_);
         refused_ = call.attempt([&](etcd_error** error) {
             return etcd_kv_watcher_new(call.client(), key.data(), key.size(), options.get(), Into<etcd_kv_watcher>(watcher_), error);
         });
@@ -108,6 +132,8 @@ private:
     int64_t id_;
     Owned<etcd_kv_watcher> watcher_;
     Failure refused_;
+    Range range_;
+    bool is_from_now_ = false;
 };
 
 /// One batch for each revision.
@@ -133,9 +159,13 @@ public:
     {
         if (from > 0) {
             Owned<etcd_kv_response> head;
-            failure_ = send_operation(call, head_call(range.key.empty() ? std::string(1, '\0') : range.key).operation, head);
+            failure_ = send_operation(call, head_call(first_key_of(range)).operation, head);
             revision_ = etcd_kv_response_revision(head.get());
-            is_in_future_ = revision_ < from;
+            if (failure_.is_stall) {
+                failure_ = Failure();
+                revision_ = local_revision(call, first_key_of(range));
+            }
+            is_in_future_ = revision_ > 0 && revision_ < from;
         }
         if (!failure_ && !is_in_future_) failure_ = watch_.establish(call);
     }

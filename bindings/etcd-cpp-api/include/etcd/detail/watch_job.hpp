@@ -65,15 +65,15 @@ private:
         if (not_established_) {
             // The program is told even of an outage, because a watch from now on misses what happens until it is over.
             deliver(watch_->respond(new_call(), not_established_));
-            if (!not_established_.is_outage && not_established_.code != ERROR_GRPC_DEADLINE_EXCEEDED) return;
+            if (!not_established_.is_transient && not_established_.code != ERROR_GRPC_DEADLINE_EXCEEDED) return;
         }
         for (;;) {
             const Call call = new_call();
             Batch batch;
             if (const Failure failure = watch_->next(call, batch)) {
-                const bool is_refusal = failure.code != ERROR_GRPC_OUT_OF_RANGE && failure.code != ERROR_GRPC_CANCELLED;
-                // etcd-cpp-apiv3 does not call the callback for an outage.
-                if (is_stopped() || (!is_refusal && Outages::explain_loss(this))) return;
+                // It was stopped, or shown an outage, for which etcd-cpp-apiv3 does not call the callback.
+                if (etcd_context_status(call.context()) != c::ok) return;
+                if (failure.code == ERROR_GRPC_OUT_OF_RANGE) Outages::explain_loss(this);
                 return deliver_last(call, failure);
             }
             Outages::note_intact(this);
