@@ -44,7 +44,7 @@ NAMES = {
 BASE = "go"
 # A column's head, a program, and the one that it is compared with.
 COMPARISONS = [
-    ("default to Go's default", "etcd_client", "go"),
+    ("default to Go", "etcd_client", "go"),
     ("`v2_transport=hyper` to libcurl + json-c", "etcd_client_hyper", "libcurl"),
     ("default to the older library", "etcd_client", "etcd_client_older"),
     ("`v2_transport=hyper` to the older library", "etcd_client_hyper", "etcd_client_older"),

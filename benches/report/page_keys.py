@@ -7,7 +7,8 @@ from page import NAMES, Data, median, table
 from page_cluster import WORKLOADS, threads
 
 OURS, HYPER = "etcd_client", "etcd_client_hyper"
-CALLS = WORKLOADS | {"directory": "directory of 1000 keys"}
+CALLS = WORKLOADS | {"fresh": "get of 100 bytes", "get": "local get of 100 bytes", "large": "local get of 10 KB",
+                     "directory": "local get of 1000 keys"}
 PEERS = ["go_wide", "libcurl", "go"]
 
 Cell = dict[str, Any]
@@ -38,7 +39,7 @@ def chart(data: Data) -> str:
     clients = [name for name in [OURS, HYPER, *PEERS] if name in data.programs()]
     groups = {(CALLS[workload], threads(16)):
               [page.spread(programs_in(data, workload=workload, at_once=16)[name], "calls_per_second") for name in clients]
-              for workload in ("get", "put", "large")}
+              for workload in ("fresh", "get", "put")}
     return plots.bars("The keys API over v2, on etcd 3.4", "calls per second", [NAMES[name] for name in clients], groups)
 
 

@@ -36,7 +36,7 @@ EXCERPTS = {
     "options": [Excerpt(rows="put with receipts, (1|64) ")],
     "keys API": [
         Excerpt("ratio of calls", rows="geometric mean"),
-        Excerpt("call$", "per second|.*closest peer|over v3", "(get|put) of 100 bytes"),
+        Excerpt("call$", "per second|.*closest peer|over v3", "(local get|get|put) of 100 bytes"),
         Excerpt("calls or events"),
     ],
     "size": [Excerpt(rows="the shared library")],

@@ -62,7 +62,8 @@ static inline etcd_client *connect_client(const char *url, int argc, char **argv
     set_from_argument(config, argc, argv, "batch_transactions");
     set_from_argument(config, argc, argv, "combine_updates");
     set_from_argument(config, argc, argv, "v2_transport");
-    if (number_argument(argc, argv, "quorum", 0) != 0) must(etcd_config_set_quorum_reads(config, 1), "quorum", NULL);
+    /* An older library may have another default. */
+    must(etcd_config_set_quorum_reads(config, number_argument(argc, argv, "quorum", 1) != 0), "quorum", NULL);
     if (receipts != NULL) must(etcd_config_set_receipts(config, receipts, ETCD_STRLEN), "receipts", NULL);
     if (number_argument(argc, argv, "nearest", 0) != 0) must(etcd_config_set_selection_mode(config, ETCD_SELECT_NEAREST), "nearest", NULL);
     if (number_argument(argc, argv, "hook", 0) != 0) must(etcd_config_set_hook(config, ignore_call, ignore_call, NULL, NULL), "hook", NULL);

@@ -1,7 +1,6 @@
 /* Our library, as its users have it: one client for all threads, blocking calls, a watcher in each thread that watches.
  *
  * ca=FILE             the authority of an https URL
- * quorum=1            gets are linearizable
  * v2_transport=hyper  the setting of that name
  * stream=0            a request for each event of a watch, as the others do it, and not one for many */
 #include "measure.h"

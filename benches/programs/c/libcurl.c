@@ -45,9 +45,11 @@ static size_t on_header(char *line, size_t size, size_t count, void *user_data)
     return size * count;
 }
 
+static const char *quorum;
+
 static void client_open(const setting *setting)
 {
-    (void)setting;
+    quorum = quorum_of(setting);
     curl_global_init(CURL_GLOBAL_ALL);
 }
 
@@ -159,7 +161,7 @@ static bool client_call(void *argument, const setting *setting, uint64_t event)
                  (unsigned long long)event);
         is_answered = get(connection, url);
     } else {
-        snprintf(url, sizeof url, "%s/v2/keys%s?quorum=false&recursive=false&sorted=false", setting->url, key);
+        snprintf(url, sizeof url, "%s/v2/keys%s?quorum=%s&recursive=false&sorted=false", setting->url, key, quorum);
         is_answered = get(connection, url);
     }
     curl_easy_getinfo(connection->handle, CURLINFO_RESPONSE_CODE, &status);

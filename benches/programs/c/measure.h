@@ -6,6 +6,7 @@
  * turns=1        measures in turns, which the standard input asks for (benches/programs/c/turns.h)
  * late=1         the percentiles include calls that end after the measured time, so that they show a starved thread
  * calls=N        N calls on one thread without warming up: for a fixed amount of work, for the time to the first answer, for peak memory
+ * quorum=0       gets are local
  * server=PID     the process whose processor time is reported as the server's
  * first=N        the index of the first event that a watch gets (1)
  * events=N       how many events there are from there on; it restarts after the last one (0 = without end)
@@ -33,6 +34,12 @@ typedef struct setting {
 } setting;
 
 static setting setting_of_this_run;
+
+/* The value of that parameter in a get over v2. */
+static inline const char *quorum_of(const setting *setting)
+{
+    return number_argument(setting->argc, setting->argv, "quorum", 1) != 0 ? "true" : "false";
+}
 
 /* Once in the process; once in each thread, which gets its own number; a call, true when its answer is right; and the end
  * of a thread. `event` is the index of the event that a watch has to give. */

@@ -3,7 +3,9 @@
 
 #include "blocking_http.h"
 
-static void client_open(const setting *setting) { (void)setting; }
+static const char *quorum;
+
+static void client_open(const setting *setting) { quorum = quorum_of(setting); }
 
 typedef struct connection {
     http *http;
@@ -32,7 +34,7 @@ static bool client_call(void *argument, const setting *setting, uint64_t event)
             (unsigned long long)event, host);
     else if (setting->workload != PUT)
         connection->length = (size_t)snprintf(connection->request, sizeof connection->request,
-            "GET /v2/keys%s?quorum=false&recursive=false&sorted=false HTTP/1.1\r\nHost: %s\r\n\r\n", key, host);
+            "GET /v2/keys%s?quorum=%s&recursive=false&sorted=false HTTP/1.1\r\nHost: %s\r\n\r\n", key, quorum, host);
     return http_send(connection->http, connection->request, connection->length) && http_read_answer(connection->http);
 }
 

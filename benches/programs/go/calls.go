@@ -58,6 +58,8 @@ type caller struct {
 	watcher  client.Watcher
 	everyday func(*caller, uint64) bool // one of everydayCalls, or nil
 	lastName string                     // of an in-order create
+
+	getOptions client.GetOptions
 }
 
 // call makes one call, and says whether its answer is right.
@@ -74,14 +76,14 @@ func (c *caller) call(event uint64) bool {
 	case "put":
 		response, err = c.keys.Set(context.Background(), c.ownKey, putValue, nil)
 	case "own":
-		response, err = c.keys.Get(context.Background(), c.ownKey, nil)
+		response, err = c.keys.Get(context.Background(), c.ownKey, &c.getOptions)
 	case "watch":
 		if event == c.first {
 			c.watcher = c.keys.Watcher(c.workload.key, &client.WatcherOptions{AfterIndex: event - 1})
 		}
 		response, err = c.watcher.Next(context.Background())
 	default:
-		response, err = c.keys.Get(context.Background(), c.workload.key, nil)
+		response, err = c.keys.Get(context.Background(), c.workload.key, &c.getOptions)
 	}
 	if err != nil || response.Node == nil || response.Index == 0 {
 		return false
@@ -99,6 +101,7 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		maker.overV3 = callerOverV3(url, name, goroutines, arguments)
 	} else {
 		maker.keys = connect(url, arguments)
+		maker.getOptions.Quorum = arguments.number("quorum", 1) != 0
 		if maker.everyday = everydayCalls[name]; maker.everyday != nil {
 			maker.workload.children = int(arguments.number("children", 0))
 			register(maker.keys)

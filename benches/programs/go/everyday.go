@@ -17,7 +17,7 @@ const (
 // everydayCalls are the counterparts of benches/programs/c/everyday.c. Each says whether its answer is right.
 var everydayCalls = map[string]func(c *caller, event uint64) bool{
 	"missing": func(c *caller, _ uint64) bool {
-		_, err := c.keys.Get(context.Background(), "/registry/missing", nil)
+		_, err := c.keys.Get(context.Background(), "/registry/missing", &c.getOptions)
 		return client.IsKeyNotFound(err)
 	},
 	"refused-create": func(c *caller, _ uint64) bool {
@@ -34,7 +34,7 @@ var everydayCalls = map[string]func(c *caller, event uint64) bool{
 		return err == nil && hasValueAndTTL(response.Node)
 	},
 	"ttl-listing": func(c *caller, _ uint64) bool {
-		response, err := c.keys.Get(context.Background(), "/expiring", nil)
+		response, err := c.keys.Get(context.Background(), "/expiring", &c.getOptions)
 		if err != nil {
 			return false
 		}

@@ -36,14 +36,14 @@ func connectV3(url string, arguments arguments) *client.Client {
 }
 
 // overV3 makes the Go client of etcd v3 as it comes, and calls as a program does that was written for it: a directory is all
-// that begins with its name. Gets are linearizable with quorum=1.
+// that begins with its name. Gets are serializable with quorum=0.
 func overV3(url, name string, goroutines int, arguments arguments) func(*caller) bool {
 	if prepare := contentionCalls[name]; prepare != nil {
 		return contend(prepare, url, arguments.text("name", workloads[name].key), goroutines, arguments)
 	}
 	keys := connectV3(url, arguments)
 	var ofKey []client.OpOption
-	if arguments.number("quorum", 0) == 0 {
+	if arguments.number("quorum", 1) == 0 {
 		ofKey = append(ofKey, client.WithSerializable())
 	}
 	ofPrefix := append([]client.OpOption{client.WithPrefix()}, ofKey...)
