@@ -1,4 +1,4 @@
-//! Gets with quorum and writes of all kinds are linearizable, and in-order creates happen once, whatever happens to the cluster.
+//! With default settings, gets and writes of all kinds are linearizable, and in-order creates happen once, whatever happens to the cluster.
 
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
@@ -18,15 +18,18 @@ use crate::load_client::LoadClient;
 use crate::queue::{create, entries};
 use crate::schedule::{ALL, Fault, Kind, Lasts, Step, Victim, schedule};
 use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
-use crate::workload::{PlainSets, Workload};
+use crate::workload::Workload;
 
 const CREATORS: usize = 2;
 /// About every third fault is noticed: a plain set was in hand when it began, and others wrote and read in between.
 const TRIES: usize = 60;
 
-pub(crate) fn client(endpoints: &[String], sets: PlainSets) -> LoadClient {
-    let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS);
-    LoadClient::new(logging(config).resend_sets(sets == PlainSets::SentAgain))
+fn config(endpoints: &[String]) -> Config {
+    logging(Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS))
+}
+
+pub(crate) fn client(endpoints: &[String]) -> LoadClient {
+    LoadClient::new(config(endpoints))
 }
 
 /// What one run under faults has left.
@@ -37,9 +40,15 @@ pub(crate) struct Run {
 }
 
 /// Runs a workload, and creators of in-order entries beside it, while `steps` happen to the cluster.
-fn run(cluster: &Laboratory, workload: &Workload, dir: &str, steps: impl Iterator<Item = Step> + Send) -> Run {
+fn run(
+    cluster: &Laboratory,
+    config: fn(&[String]) -> Config,
+    workload: &Workload,
+    dir: &str,
+    steps: impl Iterator<Item = Step> + Send,
+) -> Run {
     cluster.in_client_namespace(|| {
-        let client = client(&cluster.endpoints(), workload.plain_sets);
+        let client = LoadClient::new(config(&cluster.endpoints()));
         during(&client, workload, dir, |progress| drive(cluster, &client, steps, progress))
     })
 }
@@ -72,10 +81,9 @@ pub(crate) fn assert_linearizable(history: &History) {
 
 /// Checks a client of these endpoints, which lead to the v3 API, while `steps` happen to the cluster.
 pub(crate) fn check_at(cluster: &Laboratory, endpoints: &[String], steps: impl Iterator<Item = Step> + Send) {
-    let workload = Workload::new("/keys", Seed::choose("keys"), PlainSets::SentOnce);
+    let workload = Workload::new("/keys", Seed::choose("keys"));
     let run = cluster.in_client_namespace(|| {
-        let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).protocol(ETCD_PROTOCOL_V3);
-        let client = LoadClient::new(logging(config).resend_sets(false));
+        let client = LoadClient::new(config(endpoints).protocol(ETCD_PROTOCOL_V3));
         during(&client, &workload, "/keys", |progress| drive_all(cluster, &client, steps, progress))
     });
     assert_linearizable(&run.history);
@@ -85,25 +93,15 @@ pub(crate) fn check_at(cluster: &Laboratory, endpoints: &[String], steps: impl I
 /// The one run with all faults that several tests look at.
 fn under_all_faults() -> &'static Run {
     static RUN: OnceLock<Run> = OnceLock::new();
-    RUN.get_or_init(|| with_plain_sets("all faults", PlainSets::SentOnce))
-}
-
-fn with_plain_sets(name: &str, sets: PlainSets) -> Run {
-    let (seed, dir) = (Seed::choose(name), format!("/{}", name.replace(' ', "-")));
-    run(&laboratory(), &Workload::new(&dir, seed, sets), &dir, schedule(seed, ALL))
+    RUN.get_or_init(|| {
+        let seed = Seed::choose("all faults");
+        run(&laboratory(), config, &Workload::new("/all-faults", seed), "/all-faults", schedule(seed, ALL))
+    })
 }
 
 #[test]
 fn calls_are_linearizable_under_all_faults() {
     assert_linearizable(&under_all_faults().history);
-}
-
-// A set that was sent again counts as a second one that may happen at any time, as etcd_response_was_resent says.
-#[test]
-fn sets_that_are_sent_again_are_told_and_nothing_else_happens_twice() {
-    let history = with_plain_sets("sets sent again", PlainSets::SentAgain).history;
-    println!("{} sets were sent again", history.count(|operation| operation.further_copies > 0));
-    assert_linearizable(&history);
 }
 
 #[test]
@@ -120,17 +118,12 @@ pub(crate) fn assert_in_order(dir: &str, Run { creates, entries, .. }: &Run) {
 
 /// The history as a client would tell it that takes "no answer" for "not applied".
 fn with_broken_outcomes(mut history: History) -> History {
+    linearizability::check(&history).unwrap_or_else(|violation| panic!("as it was told: {violation}"));
     for operation in history.0.values_mut().flatten() {
         if operation.answer == Answer::Maybe && operation.call != Call::Get {
             operation.answer = Answer::NotApplied;
         }
     }
-    history
-}
-
-/// The history as a client would tell it that keeps to itself that it has sent a set again.
-fn without_second_copies(mut history: History) -> History {
-    history.0.values_mut().flatten().for_each(|operation| operation.further_copies = 0);
     history
 }
 
@@ -141,20 +134,19 @@ pub(crate) fn without_answers(cluster: &Laboratory, at_once: bool) -> Step {
     Step { fault: Fault { kind, victim: Victim::Pinned }, lasts: Lasts::RunningCalls }
 }
 
-/// Keeps answers back under a load on one key, whose history must be right as it was told, and found wrong when it is `distorted`.
-fn must_be_found(name: &str, sets: PlainSets, at_once: bool, distorted: fn(History) -> History) {
+/// Keeps answers back under a load on one key, until the checker finds a violation in what `told` makes of the history.
+fn must_be_found(name: &str, config: fn(&[String]) -> Config, at_once: bool, told: fn(History) -> History) {
     let laboratory = laboratory();
     let mut seed = Seed::choose(name);
     for number in 0..TRIES {
         let dir = format!("/{}-{number}", name.replace(' ', "-"));
         let step = without_answers(&laboratory, at_once);
-        let mut workload = Workload::new(&dir, seed, sets);
+        let mut workload = Workload::new(&dir, seed);
         workload.keys.truncate(1);
         // Enough of them that a plain set is in the member's hands when the fault begins.
         workload.threads = 16;
-        let history = run(&laboratory, &workload, &dir, [step].into_iter()).history;
-        linearizability::check(&history).unwrap_or_else(|violation| panic!("as it was told: {violation}"));
-        match linearizability::check(&distorted(history)) {
+        let history = run(&laboratory, config, &workload, &dir, [step].into_iter()).history;
+        match linearizability::check(&told(history)) {
             Err(violation) => return println!("found at try {number}: {violation}"),
             Ok(judged) => println!("try {number}: nobody could notice: {judged:?}"),
         }
@@ -165,10 +157,10 @@ fn must_be_found(name: &str, sets: PlainSets, at_once: bool, distorted: fn(Histo
 
 #[test]
 fn a_client_that_takes_no_answer_for_not_applied_is_found() {
-    must_be_found("broken outcomes", PlainSets::SentOnce, true, with_broken_outcomes);
+    must_be_found("broken outcomes", config, true, with_broken_outcomes);
 }
 
 #[test]
-fn a_client_that_does_not_tell_of_a_second_copy_is_found() {
-    must_be_found("second copies", PlainSets::SentAgain, false, without_second_copies);
+fn a_client_that_resends_its_sets_is_found() {
+    must_be_found("second copies", |endpoints| config(endpoints).resend_sets(true), false, |history| history);
 }

@@ -12,7 +12,7 @@ use crate::load_client::LoadClient;
 use crate::schedule::{ALL, Kind, Lasts, Step, Victim, schedule};
 use crate::settings::Seed;
 use crate::watch_check;
-use crate::workload::{PlainSets, Workload};
+use crate::workload::Workload;
 
 const USER: &str = "app";
 const PASSWORD: &str = "secret";
@@ -46,8 +46,8 @@ fn check(servers: EtcdServerBuilder, add_user: fn(&EtcdServer)) {
             assert_eq!(client.get("/other").expect_err("no right").api_code, ETCD_API_UNAUTHORIZED);
         }
         let (seed, dir) = (Seed::choose("calls of a narrow user"), "/app/calls");
-        let client = LoadClient::new(config(&cluster.endpoints()).resend_sets(false));
-        let workload = Workload::new(dir, seed, PlainSets::SentOnce);
+        let client = LoadClient::new(config(&cluster.endpoints()));
+        let workload = Workload::new(dir, seed);
         let run = linearizable::during(&client, &workload, dir, |progress| {
             drive(cluster, &client, with_logins_in_mind(schedule(seed, ALL)), progress);
         });

@@ -77,11 +77,15 @@ fn run(cluster: &Laboratory, fault: Fault) -> Option<(Vec<Stale>, Vec<Stale>)> {
     let mut others = cluster.endpoints();
     let endpoint = others.remove(number);
     let config = |endpoints: &[String]| logging(Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS));
-    let reader =
-        |refuses: bool| Client::starting_at_first(|| config(&cluster.endpoints()).refuse_isolated(refuses), &endpoint);
+    let reader = |refuses: bool| {
+        Client::starting_at_first(
+            || config(&cluster.endpoints()).quorum_reads(false).refuse_isolated(refuses),
+            &endpoint,
+        )
+    };
     let (writer, refusing, believing) = (config(&others).build(), reader(true), reader(false));
     writer.set(KEY, "0").expect("a healthy cluster");
-    // A plain get may come before the write has got to its member.
+    // A local get may come before the write has got to its member.
     wait_until("both are pinned", || [&refusing, &believing].iter().all(|client| client.get(KEY).is_ok()));
     let broken = cluster.inject(fault).ok()?;
     let readings = Readings { isolated_at: Instant::now(), written: AtomicU64::new(0), stop: AtomicBool::new(false) };

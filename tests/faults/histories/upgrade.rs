@@ -15,7 +15,7 @@ use crate::schedule::Lasts;
 use crate::settings::{REQUEST_TIMEOUT_MS, Seed, elapsed, length};
 use crate::watch_check::{self, assert_seen};
 use crate::watchers::{Target, busy_key, quiet_key};
-use crate::workload::{PlainSets, Workload};
+use crate::workload::Workload;
 
 type Call = fn(&Client) -> Result<Response, Failure>;
 
@@ -44,10 +44,10 @@ fn upgrade_under_load() {
     let (endpoints, dir) = (cluster.endpoints(), "/upgraded");
     let keys = [(dir.to_owned(), true), (busy_key(dir, 0), false), (quiet_key(dir, 1), false)];
     let targets = keys.map(|(key, recursive)| Target::new(key, recursive));
-    let (calls, workload) = ("/calls", Workload::new("/calls", Seed::choose("upgrade"), PlainSets::SentOnce));
+    let (calls, workload) = ("/calls", Workload::new("/calls", Seed::choose("upgrade")));
     let mut run = None;
     let seeing = watch_check::during(watch_check::config, &endpoints, dir, &targets, |_, _| {
-        let client = linearizable::client(&endpoints, PlainSets::SentOnce);
+        let client = linearizable::client(&endpoints);
         run = Some(linearizable::during(&client, &workload, calls, |progress| upgrade(&cluster, progress)));
     });
     let run = run.expect("a run");

@@ -61,7 +61,7 @@ pub(crate) fn write(
         };
         let outcome = outcome(&result);
         match outcome {
-            Outcome::Acknowledged { index, .. } => {
+            Outcome::Acknowledged { index } => {
                 last = index;
                 progress.note(thread, Ended::Written);
             }
@@ -77,7 +77,7 @@ fn outcome(result: &Result<Response, Failure>) -> Outcome {
     match result {
         Ok(written) => {
             let index = written.node.as_ref().expect("a node").modified_index;
-            Outcome::Acknowledged { index, repeated: written.was_resent }
+            Outcome::Acknowledged { index }
         }
         Err(failure) if failure.outcome == ETCD_NOT_APPLIED => Outcome::NotApplied,
         // Of a write that happened without a readable answer the index is not known either.
@@ -123,7 +123,7 @@ impl Target {
     pub(crate) fn write_last(&self, client: &Client) -> Write {
         let key = if self.recursive { format!("{}/last", self.key) } else { self.key.clone() };
         let outcome = outcome(&client.set(&key, "last"));
-        let Outcome::Acknowledged { index, .. } = outcome else { panic!("a healthy cluster: {outcome:?}") };
+        let Outcome::Acknowledged { index } = outcome else { panic!("a healthy cluster: {outcome:?}") };
         self.last.store(index, Ordering::Relaxed);
         Write { key, value: Some("last".into()), outcome }
     }

@@ -10,26 +10,18 @@ use etcd_test_load::keys_calls;
 use crate::faults::{Ended, Progress};
 use crate::settings::{Seed, elapsed};
 
-/// Whether plain sets go to another endpoint when the first may have carried them out.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum PlainSets {
-    SentOnce,
-    SentAgain,
-}
-
 /// What the threads do.
 #[derive(Debug, Clone)]
 pub(crate) struct Workload {
     pub(crate) keys: Vec<String>,
     pub(crate) threads: usize,
-    pub(crate) plain_sets: PlainSets,
     pub(crate) seed: Seed,
 }
 
 impl Workload {
-    pub(crate) fn new(dir: &str, seed: Seed, plain_sets: PlainSets) -> Workload {
+    pub(crate) fn new(dir: &str, seed: Seed) -> Workload {
         let keys = (0..4).map(|number| format!("{dir}/{number}")).collect();
-        Workload { keys, threads: 8, plain_sets, seed }
+        Workload { keys, threads: 8, seed }
     }
 
     /// Runs the threads until `faults` has returned, and gives what they recorded, with a last look at each key.
@@ -40,14 +32,14 @@ impl Workload {
         thread::scope(|scope| {
             let threads: Vec<_> = (0..self.threads)
                 .map(|number| {
-                    let recorder = Recorder::new(client, progress, clock, (number, self.plain_sets));
+                    let recorder = Recorder::new(client, progress, clock, number);
                     scope.spawn(move || self.thread(recorder, stop))
                 })
                 .collect();
             faults(progress);
             let mut history = History::default();
             threads.into_iter().for_each(|thread| history.merge(thread.join().expect("no panic")));
-            let mut last = Recorder::new(client, progress, clock, (self.threads, self.plain_sets));
+            let mut last = Recorder::new(client, progress, clock, self.threads);
             self.keys.iter().for_each(|key| drop(last.call(key, Call::Get)));
             history.merge(last.history);
             history
@@ -71,18 +63,12 @@ pub(crate) struct Recorder<'a> {
     progress: &'a Progress,
     clock: Clock,
     thread: usize,
-    plain_sets: PlainSets,
     history: History,
 }
 
 impl<'a> Recorder<'a> {
-    fn new(
-        client: &'a Client,
-        progress: &'a Progress,
-        clock: Clock,
-        (thread, plain_sets): (usize, PlainSets),
-    ) -> Recorder<'a> {
-        Recorder { client, progress, clock, thread, plain_sets, history: History::default() }
+    fn new(client: &'a Client, progress: &'a Progress, clock: Clock, thread: usize) -> Recorder<'a> {
+        Recorder { client, progress, clock, thread, history: History::default() }
     }
 
     fn call(&mut self, key: &str, call: Call) -> Answer {
@@ -96,8 +82,7 @@ impl<'a> Recorder<'a> {
             _ => Ended::Otherwise,
         };
         self.progress.note(self.thread, ended);
-        let further_copies = keys_calls::further_copies(&call, &result, self.plain_sets == PlainSets::SentAgain);
-        let operation = Operation { thread: self.thread, start, end, call, answer: answer.clone(), further_copies };
+        let operation = Operation { thread: self.thread, start, end, call, answer: answer.clone() };
         self.history.add(key, operation);
         answer
     }

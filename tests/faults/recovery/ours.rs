@@ -125,7 +125,11 @@ impl CallingThread {
 
     fn carry_out(&mut self, kind: Kind) -> Result<(), Failure> {
         let (own, value) = (self.key("own"), self.calls.to_string());
-        let get = |quorum| match self.client.get_with(None, &own, &Get { quorum, ..Get::default() }) {
+        let send_get = |quorum| match quorum {
+            true => self.client.get(&own),
+            false => self.client.get_locally(&own, &Get::default()),
+        };
+        let get = |quorum| match send_get(quorum) {
             // A thread may read before its first set.
             Err(failure) if failure.api_code == ETCD_API_KEY_NOT_FOUND => Ok(()),
             other => other.map(drop),

@@ -87,15 +87,6 @@ pub struct Operation {
     pub end: u64,
     pub call: Call,
     pub answer: Answer,
-    /// How many more copies of the same write may be carried out besides, at any time.
-    pub further_copies: usize,
-}
-
-impl Operation {
-    /// The copy that may still be carried out beside an answered write.
-    pub(crate) fn open_copy(&self) -> Operation {
-        Operation { answer: Answer::Maybe, further_copies: 0, ..self.clone() }
-    }
 }
 
 /// The operations on each key, in any order.
@@ -175,10 +166,6 @@ impl fmt::Display for Operation {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let ms = |nanoseconds: u64| nanoseconds as f64 / 1e6;
         let (start, end) = (ms(self.start), ms(self.end));
-        write!(out, "thread {} {start:.3}..{end:.3} ms: {}: {}", self.thread, self.call, self.answer)?;
-        match self.further_copies {
-            0 => Ok(()),
-            copies => write!(out, ", and maybe {copies} times more"),
-        }
+        write!(out, "thread {} {start:.3}..{end:.3} ms: {}: {}", self.thread, self.call, self.answer)
     }
 }

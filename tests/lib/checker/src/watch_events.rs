@@ -18,11 +18,7 @@ pub struct Write {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Outcome {
-    Acknowledged {
-        index: u64,
-        /// An earlier copy may be carried out as well.
-        repeated: bool,
-    },
+    Acknowledged { index: u64 },
     NotApplied,
     Maybe,
 }
@@ -62,7 +58,7 @@ pub fn check(writes: &[Write], watchers: &[Watched]) -> Result<(), Violations> {
 
 fn acknowledged(writes: &[Write]) -> BTreeMap<u64, Change<'_>> {
     let at = |write: &Write| match write.outcome {
-        Outcome::Acknowledged { index, .. } => Some(index),
+        Outcome::Acknowledged { index } => Some(index),
         Outcome::NotApplied | Outcome::Maybe => None,
     };
     writes.iter().filter_map(|write| Some((at(write)?, (write.key.as_str(), write.value.as_deref())))).collect()
@@ -108,7 +104,7 @@ fn judge(watched: &Watched, acknowledged: &BTreeMap<u64, Change<'_>>) -> Vec<Vio
 fn strangers(writes: &[Write], watchers: &[Watched], acknowledged: &BTreeMap<u64, Change<'_>>) -> Vec<Violation> {
     let mut open = HashMap::<Change<'_>, usize>::new();
     for write in writes {
-        if matches!(write.outcome, Outcome::Maybe | Outcome::Acknowledged { repeated: true, .. }) {
+        if write.outcome == Outcome::Maybe {
             *open.entry((&write.key, write.value.as_deref())).or_default() += 1;
         }
     }
@@ -149,7 +145,7 @@ mod tests {
     }
 
     fn done(value: &str, index: u64) -> Write {
-        write(value, Outcome::Acknowledged { index, repeated: false })
+        write(value, Outcome::Acknowledged { index })
     }
 
     fn event(value: &str, index: u64) -> Seen {
@@ -218,13 +214,6 @@ mod tests {
         assert_eq!(broken_with(&writes, &[event("a", 12), event("m", 14), event("c", 15)]), NOTHING);
         let twice = broken_with(&writes, &[event("a", 12), event("m", 13), event("m", 14), event("c", 15)]);
         assert_eq!(twice, ["an event that nobody wrote"]);
-    }
-
-    #[test]
-    fn a_repeated_write_is_seen_where_it_was_acknowledged_and_at_most_once_more() {
-        let writes = [write("a", Outcome::Acknowledged { index: 12, repeated: true }), done("c", 15)];
-        assert_eq!(broken_with(&writes, &[event("a", 12), event("a", 14), event("c", 15)]), NOTHING);
-        assert_eq!(broken_with(&writes, &[event("a", 14), event("c", 15)]), ["an acknowledged write was not seen"]);
     }
 
     #[test]

@@ -5,11 +5,6 @@ use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, Delete, Failure, Get, Response, Set};
 
-const QUORUM: Get = Get { quorum: true, recursive: false, sort: false };
-
-/// Three endpoints may be asked, each of them twice, and one of these copies is the one that was answered.
-pub(crate) const MOST_FURTHER_COPIES: usize = 5;
-
 /// Makes one call with `make`, after a get where its condition needs one.
 pub fn make_random(random: &mut Seeded, value: String, mut make: impl FnMut(Call) -> Answer) {
     let call = match random.below(16) {
@@ -33,23 +28,12 @@ pub fn make_random(random: &mut Seeded, value: String, mut make: impl FnMut(Call
     make(call);
 }
 
-/// How many more copies of a write may be carried out than the one that its answer tells of.
-pub fn further_copies(call: &Call, result: &Result<Response, Failure>, resends_sets: bool) -> usize {
-    let may_be_resent = resends_sets && matches!(call, Call::Set { .. });
-    let was_resent = match result {
-        Ok(response) => response.was_resent,
-        // Only a success tells whether it was.
-        Err(failure) => may_be_resent && failure.outcome != ETCD_NOT_APPLIED,
-    };
-    if was_resent { MOST_FURTHER_COPIES } else { 0 }
-}
-
 pub fn carry_out(client: &Client, context: Option<&Context>, key: &str, call: &Call) -> Result<Response, Failure> {
     let none = Set::default();
     let set = |value: &str, condition: Set<'_>| client.set_with(context, key, value, &condition);
     let delete = |condition: Delete<'_>| client.delete_with(context, key, &condition);
     match call {
-        Call::Get => client.get_with(context, key, &QUORUM),
+        Call::Get => client.get_with(context, key, &Get::default()),
         Call::Set { value } => set(value, none),
         Call::Create { value } => set(value, Set { prev_exist: ETCD_PREV_NO_EXIST, ..none }),
         Call::Update { value } => set(value, Set { prev_exist: ETCD_PREV_EXIST, ..none }),

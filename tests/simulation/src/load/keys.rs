@@ -52,13 +52,9 @@ fn record(program: &Program, key: &str, call: Call, limits: Limits) -> Answer {
     } else {
         program.call("keys write", limit, carry_out)
     };
-    let (answer, further_copies) =
-        (keys_calls::answer(&call, &result), keys_calls::further_copies(&call, &result, true));
-    if result.is_ok_and(|response| response.was_resent) {
-        program.judge().except(Exception::SetWasResent);
-    }
+    let answer = keys_calls::answer(&call, &result);
     let (thread, end) = (program.load.seed as usize, calls::now());
-    let operation = Operation { thread, start, end, call, answer: answer.clone(), further_copies };
+    let operation = Operation { thread, start, end, call, answer: answer.clone() };
     program.shared.calls.keys.borrow_mut().push((key.to_owned(), operation));
     answer
 }

@@ -100,8 +100,6 @@ pub enum Exception {
     /// An old etcd erases the deletes of the revision at which it compacts. A watcher starts there all the same, and
     /// one without a state also resumes there, if that revision also put a watched key.
     DeleteBesidePutWasErased,
-    /// A plain set of the keys API may be sent again.
-    SetWasResent,
     /// One request gets two new tokens at most.
     TokenHasExpiredThrice,
     /// A call names an address from a sync, and another cluster is there, which must not see the password.

@@ -27,12 +27,7 @@ impl SharedKeys {
             None => calls.push(call),
             Some(replaced_at) if Duration::from_nanos(call.start) <= replaced_at => {
                 let open = in_doubt(call.key, call.request, "the cluster was replaced");
-                calls.push(Call {
-                    client: call.client,
-                    start: call.start,
-                    further_copies: call.further_copies,
-                    ..open
-                });
+                calls.push(Call { client: call.client, start: call.start, ..open });
             }
             Some(_) => {}
         }
@@ -90,7 +85,6 @@ fn in_doubt(key: String, request: Request, why: &str) -> Call {
         end: calls::now(),
         was_calm: false,
         outcome: Outcome::Failed { may_be_applied: true, message: why.to_owned() },
-        further_copies: 0,
         nodes: Vec::new(),
         previous: None,
         listed_at: None,

@@ -23,14 +23,14 @@ fn has_an_order(search: &Search, placed: &[Placed], register: Register, index: (
     })
 }
 
-/// Exchanges two answers, or turns one write that happened into one that did not.
+/// Exchanges two answers, or turns one write that happened into one that did not, or may not have.
 fn mutate(operations: &mut [Operation], random: &mut Seeded) {
     let one = random.below(operations.len() as u64) as usize;
     let other = random.below(operations.len() as u64) as usize;
     let answer = operations[one].answer.clone();
     match random.below(3) {
         0 => operations[one].answer = Answer::NotApplied,
-        1 if answer != Answer::Maybe => operations[one].further_copies = 1,
+        1 => operations[one].answer = Answer::Maybe,
         _ => operations[one].answer = std::mem::replace(&mut operations[other].answer, answer),
     }
 }

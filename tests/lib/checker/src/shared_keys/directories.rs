@@ -63,7 +63,7 @@ impl Directory<'_> {
                 let is_in_time = later.end < ends_at.max(write.start);
                 later.index().is_some() && update.end < later.start && is_in_time && !(is_renewal && has_former_leader)
             };
-            ends_at <= witness.end && (update.copies_in_doubt() > 0 || !self.updates.iter().any(replaces_it))
+            ends_at <= witness.end && (update.is_in_doubt() || !self.updates.iter().any(replaces_it))
         })
     }
 
@@ -94,7 +94,7 @@ impl Directory<'_> {
         let mut longest_ttl = 0;
         let mut renewed_by = 0;
         for write in &self.writes {
-            let has_failed = matches!(write.outcome, Outcome::Failed { .. }) || write.further_copies > 0;
+            let has_failed = matches!(write.outcome, Outcome::Failed { .. });
             if write.start > call.end || (write.end < update.start && !has_failed) {
                 continue;
             }
@@ -114,7 +114,7 @@ impl Directory<'_> {
 
     /// Whether a change of its TTL can have put a plain file again, at this index.
     pub(super) fn can_have_moved(&self, index: u64) -> bool {
-        self.updates.iter().any(|update| update.index() == Some(index) || update.copies_in_doubt() > 0)
+        self.updates.iter().any(|update| update.index() == Some(index) || update.is_in_doubt())
     }
 
     /// Whether other writes have kept a change of its TTL from getting through.

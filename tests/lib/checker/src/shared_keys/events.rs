@@ -22,10 +22,7 @@ pub(super) fn check(history: &History, leadership: &Leadership) -> Vec<Violation
             // A write that meets an election moves its key to a new lease, and returns the index of that refresh.
             let moved_from =
                 if leadership.can_have_moved(call) { last_event_of(call, &indexes_of_events) } else { None };
-            let write = Write { key: key.clone(), value: Some(value.to_owned()), outcome: outcome(call, moved_from) };
-            let copy = Write { outcome: watch_events::Outcome::Maybe, ..write.clone() };
-            writes.push(write);
-            writes.extend(std::iter::repeat_n(copy, call.further_copies));
+            writes.push(Write { key: key.clone(), value: Some(value.to_owned()), outcome: outcome(call, moved_from) });
         }
     }
     watch_events::check(&writes, &history.watchers).err().unwrap_or_default().0
@@ -43,7 +40,7 @@ pub(super) fn check_removals(file: &File) -> Vec<Violation> {
     own_events.map(|event| violation(file.key, "it has gone without its directory", [event])).collect()
 }
 
-/// Up to the index that the write has returned. A copy that was held up can give another event after it.
+/// Up to the index that the write has returned.
 fn last_event_of(write: &Call, indexes_of_events: &BTreeSet<(&str, u64)>) -> Option<u64> {
     let value = write.request.value()?;
     let (_, index) = indexes_of_events.range((value, 0)..=(value, write.index()?)).next_back()?;
@@ -52,9 +49,7 @@ fn last_event_of(write: &Call, indexes_of_events: &BTreeSet<(&str, u64)>) -> Opt
 
 fn outcome(call: &Call, moved_from: Option<u64>) -> watch_events::Outcome {
     match call.outcome {
-        Outcome::Done { index } => {
-            watch_events::Outcome::Acknowledged { index: moved_from.unwrap_or(index), repeated: false }
-        }
+        Outcome::Done { index } => watch_events::Outcome::Acknowledged { index: moved_from.unwrap_or(index) },
         Outcome::Failed { may_be_applied: true, .. } => watch_events::Outcome::Maybe,
         Outcome::Failed { .. } | Outcome::Refused => watch_events::Outcome::NotApplied,
     }

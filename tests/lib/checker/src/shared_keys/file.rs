@@ -104,7 +104,7 @@ impl<'a> File<'a> {
                 let may_have_moved = leadership.can_have_moved(write) && written_after <= write.end;
                 let may_have_moved_with_tree =
                     write.request.ttl().is_none() && self.directory.is_some_and(|it| it.can_have_moved(*index));
-                let may_be_repeated = write.copies_in_doubt() > 0 || may_have_moved || may_have_moved_with_tree;
+                let may_be_repeated = write.is_in_doubt() || may_have_moved || may_have_moved_with_tree;
                 if fits && may_be_repeated && write.start <= version.known_at {
                     version.writers.push(write);
                 }

@@ -35,8 +35,6 @@ pub struct Call {
     /// Whether no fault was there, or could still be felt, while it ran.
     pub was_calm: bool,
     pub outcome: Outcome,
-    /// How many more copies of the same write may be carried out besides, at any time.
-    pub further_copies: usize,
     /// The files that were read or written.
     pub nodes: Vec<Node>,
     pub previous: Option<Node>,
@@ -123,13 +121,13 @@ impl Call {
         }
     }
 
-    /// How often it may take effect without anybody being told.
-    pub(super) fn copies_in_doubt(&self) -> usize {
-        self.further_copies + usize::from(matches!(self.outcome, Outcome::Failed { may_be_applied: true, .. }))
+    /// Whether it may take effect without anybody being told.
+    pub(super) fn is_in_doubt(&self) -> bool {
+        matches!(self.outcome, Outcome::Failed { may_be_applied: true, .. })
     }
 
     pub(super) fn may_have_written(&self) -> bool {
-        self.request.is_write() && (self.index().is_some() || self.copies_in_doubt() > 0)
+        self.request.is_write() && (self.index().is_some() || self.is_in_doubt())
     }
 
     /// Whether this write can have made its key go by that time.
@@ -150,10 +148,6 @@ impl fmt::Display for Call {
         let Call { client, key, request, outcome, .. } = self;
         let start = self.start as f64 / SECOND as f64;
         let end = self.end as f64 / SECOND as f64;
-        write!(out, "client {client}, {start:.3}..{end:.3} s: {request:?} of {key}: {outcome:?}")?;
-        if self.further_copies > 0 {
-            write!(out, ", resent")?;
-        }
-        Ok(())
+        write!(out, "client {client}, {start:.3}..{end:.3} s: {request:?} of {key}: {outcome:?}")
     }
 }

@@ -23,7 +23,7 @@ pub(super) fn early_losses(file: &File, leadership: &Leadership) -> Vec<Violatio
             continue;
         }
         let suspects = file.writes.iter().filter(|write| write.can_remove_by(witness.end));
-        if used_copies < suspects.map(|write| write.copies_in_doubt()).sum() {
+        if used_copies < suspects.filter(|write| write.is_in_doubt()).count() {
             used_copies += 1;
         } else {
             let calls = version.writers.iter().copied().chain([witness]);

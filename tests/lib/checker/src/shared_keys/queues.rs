@@ -46,7 +46,7 @@ fn was_deleted_between(history: &History, queue: &str, earlier: &Commit, later: 
     let have_overlapped = first.index().is_none() || second.start <= first.end;
     let is_between = |delete: &Call| match delete.index() {
         Some(index) => (earlier.index..later.index).contains(&index),
-        None => delete.copies_in_doubt() > 0 && (second.index().is_none() || delete.start <= second.end),
+        None => delete.is_in_doubt() && (second.index().is_none() || delete.start <= second.end),
     };
     let mut deletes = history.calls.iter().filter(|call| call.request == Request::Delete && call.key == queue);
     have_overlapped && deletes.any(is_between)

@@ -16,7 +16,6 @@ fn call(at: u64, key: &str, request: Request, index: u64) -> Call {
         end: (at + 10) * MS,
         was_calm: true,
         outcome: Outcome::Done { index },
-        further_copies: 0,
         nodes: Vec::new(),
         previous: None,
         listed_at: None,
@@ -104,12 +103,6 @@ fn a_delete_in_doubt_explains_one_loss() {
     let calls = [doubtful, set(100, 1, 60), empty_listing(200, 2), set(300, 3, 60), empty_listing(400, 4)];
     assert_eq!(broken(history(&calls[..4])), []);
     assert_eq!(broken(history(&calls)), [KeyStays]);
-}
-
-#[test]
-fn a_resent_set_explains_no_loss_within_its_ttl() {
-    let resent = Call { further_copies: 5, was_calm: false, ..set(0, 3, 60) };
-    assert_eq!(broken(history(&[resent, set(0, 2, 60), empty_listing(50, 4)])), [KeyStays]);
 }
 
 #[test]
@@ -214,9 +207,9 @@ fn a_watcher_gets_a_set_and_no_refresh() {
 }
 
 #[test]
-fn a_set_that_has_moved_to_a_new_lease_is_seen_before_its_index_even_if_a_copy_arrives_later() {
+fn a_set_that_has_moved_to_a_new_lease_is_seen_once_before_its_index() {
     let watching = |indexes: &[u64]| {
-        let moved = Call { further_copies: 5, was_calm: false, ..set(2000, 3, 60) };
+        let moved = Call { was_calm: false, ..set(2000, 3, 60) };
         let mut calls = vec![moved];
         let mut seen = Vec::new();
         for &index in indexes {
@@ -229,7 +222,7 @@ fn a_set_that_has_moved_to_a_new_lease_is_seen_before_its_index_even_if_a_copy_a
     };
     let loses_an_event = |indexes: &[u64]| broken(watching(indexes)).contains(&Events);
     assert!(!loses_an_event(&[2]));
-    assert!(!loses_an_event(&[2, 4]));
+    assert!(loses_an_event(&[2, 4]));
     assert!(loses_an_event(&[4]));
 }
 

@@ -63,6 +63,6 @@ fn may_guess(file: &File, node: &Node, call: &Call, leadership: &Leadership) -> 
 
 /// Whether another write can have followed this version before the call ended.
 fn may_be_replaced(file: &File, node: &Node, call: &Call) -> bool {
-    let may_follow = |write: &Call| write.copies_in_doubt() > 0 || write.index() > Some(node.modified_index);
+    let may_follow = |write: &Call| write.is_in_doubt() || write.index() > Some(node.modified_index);
     file.writes.iter().any(|write| write.start <= call.end && may_follow(write))
 }

@@ -1,11 +1,10 @@
 //! Makes calls of the keys API, and records them as the checker knows them.
 
 use etcd_test_checker::shared_keys::{Call, Node, Outcome, Request};
-use etcd_test_harness::capi::keys::options::ETCD_PREV_IGNORE;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{self as harness, Client, Delete, Failure, Get, Response, Set};
 
-use crate::keys_calls::{MOST_FURTHER_COPIES, is_told_by_the_store};
+use crate::keys_calls::is_told_by_the_store;
 
 /// Where the load runs: beside a real cluster, or in the simulation.
 pub trait Stage {
@@ -47,13 +46,7 @@ impl Recorder<'_> {
     pub(super) fn set(&self, key: &str, value: &str, ttl: Option<u64>, options: Set<'_>) {
         let options = Set { ttl_ms: ttl.map(milliseconds), ..options };
         let request = Request::Set { value: value.to_owned(), ttl };
-        let mut call = self.make(key, request, &|| self.client.set_with(None, key, value, &options));
-        let is_plain =
-            options.prev_exist == ETCD_PREV_IGNORE && options.prev_index == 0 && options.prev_value.is_none();
-        // Only a success tells whether it was resent.
-        if is_plain && matches!(call.outcome, Outcome::Failed { may_be_applied: true, .. }) {
-            call.further_copies = MOST_FURTHER_COPIES;
-        }
+        let call = self.make(key, request, &|| self.client.set_with(None, key, value, &options));
         self.stage.record(call);
     }
 
@@ -102,7 +95,6 @@ impl Recorder<'_> {
             end: self.stage.now(),
             was_calm: self.stage.is_calm(),
             outcome: Outcome::Refused,
-            further_copies: 0,
             nodes: Vec::new(),
             previous: None,
             listed_at: None,
@@ -113,7 +105,6 @@ impl Recorder<'_> {
 fn add_response(call: &mut Call, response: &Response) {
     let written = response.node.as_ref().filter(|_| call.request.is_write());
     call.outcome = Outcome::Done { index: written.map_or(response.index, |node| node.modified_index) };
-    call.further_copies = if response.was_resent { MOST_FURTHER_COPIES } else { 0 };
     call.previous = response.prev_node.as_ref().and_then(file);
     if call.request != Request::Delete {
         call.nodes = response.node.iter().flat_map(files).collect();
