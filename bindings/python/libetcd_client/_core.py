@@ -29,7 +29,7 @@ class Core:
 
     def __init__(self, config: Handle, *, decode: bool, hook: Hook | None, log: _logging.Log | None) -> None:
         self.decode = decode
-        self.closed = self.has_exited = self.has_explained_watch = False
+        self.closed = self.has_exited = False
         self.config = config
         self.hook, self.log = hook, log
         self._changes: dict[str, tuple[int, Change]] = {}

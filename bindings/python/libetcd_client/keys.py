@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-
 from ._arguments import Seconds, Value, milliseconds, sized, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._client_base import ClientBase
@@ -12,9 +10,8 @@ from ._library import lib
 from ._options import compared_value, watcher_options
 from ._request import take_nothing
 from ._requests import Requests
-from ._warnings import warn
 from .context import Context
-from .errors import Closed, check
+from .errors import Closed, InvalidArgument, check
 from .response import Response
 from .watcher import AsyncWatcher, Watcher
 
@@ -27,15 +24,13 @@ def _keep_alive(
     return self._request(lib.etcd_keys_keep_alive_async, take_nothing, context, timeout, *arguments)
 
 
-def _explain_watch(part: ClientPart, key: object, *own_options: object) -> None:
-    """Warns once if the client itself is to watch a key without a leading slash, and no option shows that the keys API is meant."""
-    if not isinstance(part, ClientBase) or not isinstance(key, str) or key.startswith("/") or any(own_options):
-        return
-    if not part._core.has_explained_watch:
-        part._core.has_explained_watch = True
-        # A program that makes errors of warnings must keep its watch.
-        with suppress(Exception):
-            warn("client.watch is the keys API, which misses what client.kv writes to this key; call client.kv.watch or client.keys.watch")
+def _refuse_doubtful_watch(part: ClientPart, key: object, *own_options: object) -> None:
+    """A watcher of the wrong API would wait in silence. A leading slash, or an option of the keys API, shows that this API is meant."""
+    if isinstance(part, ClientBase) and isinstance(key, str) and not key.startswith("/") and not any(own_options):
+        raise InvalidArgument(
+            "key: has no leading slash, and client.watch is the keys API, which would miss what client.kv writes to it; "
+            "call client.kv.watch or client.keys.watch"
+        )
 
 
 class Keys(ClientPart):
@@ -122,7 +117,7 @@ class Keys(ClientPart):
         idle_timeout: Seconds | None = None,
     ) -> Watcher:
         """The events of a key after an index: that of a response, to miss nothing. 0: from now on."""
-        _explain_watch(self, key, after_index, recursive, resync, stream)
+        _refuse_doubtful_watch(self, key, after_index, recursive, resync, stream)
         options = watcher_options(after_index, recursive, resync, stream, idle_timeout)
         return Watcher(self._core, key, options, is_from_now=not after_index)
 
@@ -204,6 +199,6 @@ class AsyncKeys(ClientPart):
         """The events of a key after an index: that of a response, to miss nothing. 0: from now on."""
         if self._core.closed:
             check(Closed.status)
-        _explain_watch(self, key, after_index, recursive, resync, stream)
+        _refuse_doubtful_watch(self, key, after_index, recursive, resync, stream)
         options = watcher_options(after_index, recursive, resync, stream, idle_timeout)
         return AsyncWatcher(self._core, key, options, is_from_now=not after_index)

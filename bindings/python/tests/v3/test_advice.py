@@ -8,7 +8,6 @@ import ssl
 import subprocess
 import tempfile
 import threading
-import warnings
 from contextlib import suppress
 from pathlib import Path
 
@@ -50,18 +49,11 @@ class Advice(V3Test):
         self.assertRaisesRegex(InvalidArgument, "^idle_timeout: must not be negative", self.client.keys.watch, "/g", idle_timeout=-1)
         self.assertRaisesRegex(InvalidArgument, "^max_mirror_age: has to be from 5", self.new_client, max_mirror_age=1)
 
-    def test_a_watch_of_the_client_itself_warns_once(self):
-        with warnings.catch_warnings(record=True) as warned:
-            warnings.simplefilter("always")
-            self.client.keys.watch("greeting").stop()
-            self.client.watch("/greeting").stop()
-            self.client.watch("greeting", recursive=True).stop()
-            self.assertEqual([], warned)
-            for _ in range(2):
-                self.client.watch("greeting").stop()
-            self.assertEqual([(__file__, True)], [(one.filename, "client.kv.watch" in str(one.message)) for one in warned])
-            warnings.simplefilter("error")
-            self.new_client().watch("greeting").stop()
+    def test_the_client_itself_refuses_a_watch_that_may_be_meant_for_kv(self):
+        self.client.keys.watch("greeting").stop()
+        self.client.watch("/greeting").stop()
+        self.client.watch("greeting", recursive=True).stop()
+        self.assertRaisesRegex(InvalidArgument, "client.kv.watch", self.client.watch, "greeting")
 
     def test_a_wrong_password_and_the_new_one_in_a_child(self):
         with private_etcd() as url, self.new_client(url, protocol=3) as root:
