@@ -6,16 +6,12 @@ import json
 import re
 from ctypes import byref, c_int32, c_int64
 from dataclasses import dataclass, fields
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timezone
 from typing import Any, Iterable, Iterator, Optional, Union
 
 from ._handle import Handle, bytes_of
 from ._library import lib
 from ._packed import decoded
-
-# UTC under another name marks an expiration as a guess. Another field would break the programs that unpack a node by position, and
-# an attribute would be lost in copies.
-_ZONE_OF_GUESSES = timezone(timedelta(0), "UTC+00:00")
 
 
 @dataclass(frozen=True)
@@ -34,19 +30,14 @@ class Node:
     ttl: int  #: the seconds that are left; 0: none
     expiration: Optional[datetime]  #: by the server's clock
     nodes: tuple[Node, ...]  #: the children of a directory
+    #: etcd has not told what is left, as for a past event over v3. `ttl` is then the whole TTL, or 0 if that is unknown too.
+    #: Do not write such a TTL back, or plan a renewal by it, but read the key again.
+    ttl_is_guessed: bool = False
 
     @property
     def value_bytes(self) -> bytes:
         """The value as it is in etcd."""
         return self.value.encode("utf-8", "surrogateescape")
-
-    @property
-    def ttl_is_guessed(self) -> bool:
-        """Whether ttl and expiration are a guess. Do not write such a TTL back, or plan a renewal by it, but read the key again.
-
-        That happens only over v3, if the leader could not be asked in time, or the key's lease is gone.
-        """
-        return self.expiration is not None and self.expiration.tzname() == _ZONE_OF_GUESSES.tzname(None)
 
     # A tree may have 4,095 levels, which is too many for the recursive methods that a dataclass would get.
 
@@ -63,7 +54,7 @@ class Node:
             if isinstance(one := pending.pop(), str):
                 pieces.append(one)
                 continue
-            own = "".join(f"{field.name}={getattr(one, field.name)!r}, " for field in fields(Node)[:-1])
+            own = "".join(f"{field.name}={getattr(one, field.name)!r}, " for field in fields(Node) if field.name != "nodes")
             pieces.append(f"{type(one).__qualname__}({own}nodes=(")
             pending.append(",))" if len(one.nodes) == 1 else "))")
             pending += [piece for child in reversed(one.nodes) for piece in (", ", child)][1:]
@@ -74,7 +65,7 @@ class Node:
 
 
 #: The fields of a node, with the number of its children in place of them
-_Row = tuple[str, str, bool, int, int, int, Optional[datetime], int]
+_Row = tuple[str, str, bool, int, int, int, Optional[datetime], int, bool]
 
 
 def _rows(root: Node) -> Iterator[_Row]:
@@ -82,7 +73,17 @@ def _rows(root: Node) -> Iterator[_Row]:
     pending = [root]
     while pending:
         node = pending.pop()
-        yield node.key, node.value, node.is_dir, node.created_index, node.modified_index, node.ttl, node.expiration, len(node.nodes)
+        yield (
+            node.key,
+            node.value,
+            node.is_dir,
+            node.created_index,
+            node.modified_index,
+            node.ttl,
+            node.expiration,
+            len(node.nodes),
+            node.ttl_is_guessed,
+        )
         pending += node.nodes
 
 
@@ -90,8 +91,8 @@ def _tree(rows: Iterable[_Row]) -> Node:
     """The inverse of `_rows`."""
     built: list[Node] = []
     for row in reversed(list(rows)):
-        first_child = len(built) - row[-1]
-        built[first_child:] = [Node(*row[:-1], tuple(built[first_child:]))]
+        first_child = len(built) - row[-2]
+        built[first_child:] = [Node(*row[:-2], tuple(built[first_child:]), row[-1])]
     return built[0]
 
 
@@ -145,8 +146,7 @@ def _rows_in_library(root: int) -> Iterator[_Row]:
     while pending:
         node, seconds, nanoseconds, expiration = pending.pop(), c_int64(), c_int32(), None
         if lib.etcd_node_expiration(node, byref(seconds), byref(nanoseconds)):
-            zone = _ZONE_OF_GUESSES if lib.etcd_node_ttl_is_guessed(node) else timezone.utc
-            expiration = datetime.fromtimestamp(seconds.value, zone).replace(microsecond=nanoseconds.value // 1000)
+            expiration = datetime.fromtimestamp(seconds.value, timezone.utc).replace(microsecond=nanoseconds.value // 1000)
         count = lib.etcd_node_child_count(node)
         yield (
             decoded(bytes_of(lib.etcd_node_key, node)),
@@ -157,6 +157,7 @@ def _rows_in_library(root: int) -> Iterator[_Row]:
             lib.etcd_node_ttl(node),
             expiration,
             count,
+            lib.etcd_node_ttl_is_guessed(node),
         )
         pending += [lib.etcd_node_child(node, index) for index in range(count)]
 
@@ -166,7 +167,6 @@ def _node(document: Optional[dict[str, Any]]) -> Optional[Node]:
 
 
 def _present(document: dict[str, Any]) -> Node:
-    zone = _ZONE_OF_GUESSES if document.get("ttlIsGuessed") else timezone.utc
     return Node(
         key=_text(document, "key"),
         value=_text(document, "value"),
@@ -174,8 +174,9 @@ def _present(document: dict[str, Any]) -> Node:
         created_index=document.get("createdIndex", 0),
         modified_index=document.get("modifiedIndex", 0),
         ttl=document.get("ttl", 0),
-        expiration=_time(document.get("expiration"), zone),
+        expiration=_time(document.get("expiration")),
         nodes=tuple(_present(child) for child in document.get("nodes") or ()),
+        ttl_is_guessed=document.get("ttlIsGuessed", False),
     )
 
 
@@ -186,10 +187,10 @@ def _text(document: dict[str, Any], name: str) -> str:
     return base64.b64decode(binary).decode("utf-8", "surrogateescape")
 
 
-def _time(text: Optional[str], zone: timezone) -> Optional[datetime]:
+def _time(text: Optional[str]) -> Optional[datetime]:
     """RFC 3339 in UTC, of whose nanoseconds datetime holds the first six digits."""
     if not text:
         return None
     seconds, fraction = re.fullmatch(r"([^.Z]+)(?:\.(\d+))?Z", text).groups("0")  # type: ignore[union-attr]
-    moment = datetime.fromisoformat(seconds).replace(tzinfo=zone)  # strptime imports, which fails at exit
+    moment = datetime.fromisoformat(seconds).replace(tzinfo=timezone.utc)  # strptime imports, which fails at exit
     return moment.replace(microsecond=int(fraction[:6].ljust(6, "0")))

@@ -1,9 +1,8 @@
-"""A guessed TTL is marked, and a node keeps its eight fields."""
+"""A guessed TTL is marked, also where the node shows no TTL."""
 
 import copy
 import dataclasses
 import pickle
-from datetime import timezone
 from unittest import mock
 
 from libetcd_client import Node
@@ -32,6 +31,7 @@ class GuessedTTL(V3Test):
 
     def test_a_guess_and_its_copies_are_marked(self) -> None:
         node = self.node_of_revoked_lease()
+        self.assertEqual((0, None), (node.ttl, node.expiration))
         self.assertTrue(node.ttl_is_guessed)
         self.assertTrue(copy.deepcopy(node).ttl_is_guessed)
         self.assertTrue(dataclasses.replace(node, value="other").ttl_is_guessed)
@@ -42,16 +42,3 @@ class GuessedTTL(V3Test):
     def test_a_response_that_is_too_deep_for_json_has_the_mark(self) -> None:
         with mock.patch("json.loads", side_effect=RecursionError):
             self.assertTrue(self.node_of_revoked_lease().ttl_is_guessed)
-
-    def test_the_mark_is_no_field(self) -> None:
-        node = self.node_of_revoked_lease()
-        expiration = node.expiration.astimezone(timezone.utc)
-        fields = self.key, "leased", False, node.created_index, node.modified_index, 1, expiration, ()
-        self.assertEqual(fields, dataclasses.astuple(node))
-        self.assertEqual(fields, tuple(vars(node).values()))
-        self.assertEqual(expiration.isoformat(), node.expiration.isoformat())
-
-        unmarked = Node(*fields)
-        self.assertFalse(unmarked.ttl_is_guessed)
-        self.assertEqual(unmarked, node)
-        self.assertEqual(hash(unmarked), hash(node))
