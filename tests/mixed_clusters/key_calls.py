@@ -167,6 +167,7 @@ def watchers(client, there, own):
         watcher.ready(timeout=TIMEOUT)
         watcher.next(timeout=TIMEOUT)
     with client.keys.watch(own, recursive=True, after_index=before) as watcher:
+        watcher.ready(timeout=TIMEOUT)
         watcher.next(timeout=TIMEOUT)
 
 
