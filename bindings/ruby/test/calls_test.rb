@@ -42,7 +42,8 @@ class CallsTest < ClusterTest
   end
 
   def test_a_get_is_local_only_on_request
-    { {} => true, { recursive: true } => true, { quorum: nil } => true, { quorum: false } => false }.each do |options, quorum|
+    [{}, { recursive: true }, { quorum: nil }, { quorum: "" }, { quorum: false }].each do |options|
+      quorum = options[:quorum] != false
       server = silent_server
       future = client("http://127.0.0.1:#{server.addr[1]}", protocol: 2).get_async("/a", **options)
       assert_includes accept_from(server).gets, "quorum=#{quorum}"

@@ -15,7 +15,7 @@ class GuessedTTLTest < V3Test
 
   def test_the_mark_is_no_member
     node = node_of_revoked_lease
-    fields = [key, "leased", false, node.created_index, node.modified_index, 1, node.expiration, []]
+    fields = [key, "leased", false, node.created_index, node.modified_index, node.ttl, node.expiration, []]
     assert_equal fields, node.to_a
     assert_equal fields, node.deconstruct
 

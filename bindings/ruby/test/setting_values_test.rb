@@ -24,9 +24,10 @@ class SettingValuesTest < Minitest::Test
     lines.join.include?("***") ? assert_refusal("in place of a secret", again) : assert_equal(lines, described(again))
   end
 
-  # A flag is read as the flags of calls are: an empty text is false, and any other value is refused.
+  # A flag is read as the flags of calls are: an empty text is false unless that makes reads stale, and any other value is refused.
   def check_flag(name, cases)
-    cases.merge("" => cases["false"], "7" => "!has to be true or false").each { |text, expected| check(name, text, expected) }
+    empty = name == "quorum_reads" ? "-" : cases["false"]
+    cases.merge("" => empty, "7" => "!has to be true or false").each { |text, expected| check(name, text, expected) }
   end
 
   def test_text_is_read_as_by_the_library

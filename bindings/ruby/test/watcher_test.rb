@@ -1,12 +1,10 @@
 require_relative "cluster"
 
 class WatcherTest < ClusterTest
-  def test_a_watch_of_the_client_itself_warns_once
+  def test_a_watch_of_the_client_itself_must_show_that_it_means_the_keys_api
     watching = client
-    assert_silent do
-      [watching.keys.watch("greeting"), watching.watch("/greeting"), watching.watch("greeting", recursive: true)].each(&:stop)
-    end
-    assert_output("", /\A#{Regexp.escape(__FILE__)}:\d+: warning: .*client.kv.watch.*\n\z/) { 2.times { watching.watch("greeting").stop } }
+    [watching.keys.watch("greeting"), watching.watch("/greeting"), watching.watch("greeting", recursive: true)].each(&:stop)
+    assert_includes assert_raises(EtcdClient::InvalidArgument) { watching.watch("greeting") }.message, "client.kv.watch"
   end
 
   def test_nothing_is_missed

@@ -93,6 +93,9 @@ module EtcdClient
       raise InvalidArgument, "#{name}: has to be true or false, not #{value.inspect[0, 40]}"
     end
 
+    # Whether a flag is nil or an empty text, as from a variable that is not set.
+    def self.unset?(value) = value.nil? || word_of(value) == ""
+
     def self.flag(name, value)
       on?(name, value) ? 1 : 0
     end

@@ -87,9 +87,14 @@ module EtcdClient
       end
     end
 
-    # This is keys.watch. It warns once if the key has no leading slash, and no option shows that the keys API is meant.
+    # This is keys.watch. A watcher of the wrong API would wait in silence, so a leading slash or an option must show that
+    # the keys API is meant.
     def watch(key, **options)
-      explain_watch if key.is_a?(String) && !key.b.start_with?("/") && options.except(:idle_timeout).empty?
+      if key.is_a?(String) && !key.b.start_with?("/") && options.except(:idle_timeout).empty?
+        raise InvalidArgument, "key: has no leading slash, and client.watch is the keys API, which would miss what client.kv " \
+                               "writes to it; call client.kv.watch or client.keys.watch"
+      end
+
       @keys.watch(key, **options)
     end
 
@@ -162,16 +167,6 @@ module EtcdClient
     end
 
     private
-
-    def explain_watch
-      return if defined?(@has_explained_watch)
-
-      @has_explained_watch = true
-      warn "etcd_client: client.watch is the keys API, which misses what client.kv writes to this key; call client.kv.watch or " \
-           "client.keys.watch", uplevel: 2
-    rescue StandardError
-      # A program that makes errors of warnings must keep its watch.
-    end
 
     # For a `close` that was interrupted before it began.
     def shut_down

@@ -97,6 +97,9 @@ module EtcdClient
       end
 
       def text_of(kind, name, value)
+        # An empty text is false for other flags, but must not make reads stale.
+        return "" if name == :quorum_reads && Arguments.unset?(value)
+
         case kind
         when :flag then Arguments.on?(name, value).to_s
         when :duration then value.is_a?(String) ? Arguments.text(name, value) : "#{Arguments.milliseconds(name, value)}ms"

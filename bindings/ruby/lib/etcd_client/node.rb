@@ -52,8 +52,9 @@ module EtcdClient
 
     alias directory? directory
 
-    # Whether `ttl` and `expiration` are a guess. That happens only over v3, if the leader could not be asked in time, or the key's
-    # lease is gone. Do not write such a TTL back, or plan a renewal by it, but read the key again.
+    # Whether `ttl` and `expiration` are a guess. That happens only over v3: in an event, the response to a write or a local get, or if
+    # the key's lease has just gone. The node then has the whole TTL of its write, or none if the client has never heard that.
+    # Do not write such a TTL back, or plan a renewal by it, but read the key again.
     def ttl_guessed? = instance_variable_defined?(:@ttl_guessed)
 
     # Yields this node and all below it, each directory before its contents.

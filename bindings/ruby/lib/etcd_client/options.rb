@@ -12,7 +12,7 @@ module EtcdClient
         with(:etcd_get_options_new, :etcd_get_options_free, block) do |set|
           set.call(:etcd_get_options_set_recursive, Arguments.flag("recursive", recursive))
           set.call(:etcd_get_options_set_sort, Arguments.flag("sort", sort))
-          set.call(:etcd_get_options_set_quorum, Arguments.flag("quorum", quorum)) unless quorum.nil?
+          set.call(:etcd_get_options_set_quorum, Arguments.flag("quorum", quorum)) unless Arguments.unset?(quorum)
         end
       end
 
