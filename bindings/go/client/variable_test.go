@@ -56,9 +56,9 @@ func TestABadPairFailsNew(t *testing.T) {
 
 func TestAPasswordGetsNoUserFromTheVariable(t *testing.T) {
 	t.Setenv("ETCD_CLIENT_SETTINGS", "username=bob")
-	c := clientWith(t, Config{Endpoints: []string{closedEndpoint(t)}, Password: "x"})
-	if strings.Contains(c.cluster().native.DescribeSettings(), "bob") {
-		t.Error("the login is mixed")
+	_, err := New(Config{Endpoints: []string{closedEndpoint(t)}, Password: "x"})
+	if err == nil || !strings.Contains(err.Error(), "has no user name") {
+		t.Errorf("got %v", err)
 	}
 }
 

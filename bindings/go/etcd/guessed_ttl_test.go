@@ -31,10 +31,19 @@ func TestV3MarksTheTTLOfARevokedLeaseAsGuessed(t *testing.T) {
 	stored := try(writer.KV().Get(ctx, key)).ok(t)
 	wantError(t, writer.Revoke(ctx, stored.Kvs[0].Lease), nil)
 
-	watcher := try(clientWith(t, config).Watcher(key, &etcd.WatcherOptions{AfterIndex: lasting.Index})).ok(t)
-	defer watcher.Stop()
-	guessed := *try(watcher.Next(ctx)).ok(t).Node
+	eventFor := func(reader *etcd.Client) etcd.Node {
+		watcher := try(reader.Watcher(key, &etcd.WatcherOptions{AfterIndex: lasting.Index})).ok(t)
+		defer watcher.Stop()
+		return *try(watcher.Next(ctx)).ok(t).Node
+	}
+	unknown := eventFor(clientWith(t, config))
+	wantEqual(t, unknown.TTLIsGuessed(), true)
+	wantEqual(t, unknown.Expiration.IsZero(), true)
+
+	// Only the writer has heard the TTL.
+	guessed := eventFor(writer)
 	wantEqual(t, guessed.TTLIsGuessed(), true)
+	wantEqual(t, guessed.TTL, time.Hour)
 
 	unmarked := guessed
 	unmarked.Expiration = guessed.Expiration.Local()

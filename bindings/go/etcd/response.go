@@ -37,12 +37,16 @@ type Node struct {
 }
 
 // TTLIsGuessed tells whether TTL and Expiration are a guess. That happens only over v3: in an event, the response to a write or
-// a local get, or if the key's lease has just gone. Do not write such a TTL back, or plan a renewal by it, but read the key again.
+// a local get, or if the key's lease has just gone. The node then has the whole TTL of its write, or none if the client has never
+// heard that. Do not write such a TTL back, or plan a renewal by it, but read the key again.
 //
 // A copy of the node keeps the mark. It is lost if you encode the node or replace its Expiration.
 func (n *Node) TTLIsGuessed() bool {
-	return n != nil && n.Expiration.Location() == zoneOfGuesses()
+	return n != nil && (n.Expiration.Location() == zoneOfGuesses() || n.Expiration.Location() == zoneOfUnknowns)
 }
+
+// It marks the zero Expiration of a node whose TTL is unknown. In the local zone, that time would not stay zero when it is encoded.
+var zoneOfUnknowns = time.FixedZone("UTC", 0)
 
 var guesses struct {
 	once sync.Once
@@ -96,6 +100,8 @@ func copyNode(c *C.etcd_node) *Node {
 		if C.etcd_node_ttl_is_guessed(c) {
 			node.Expiration = node.Expiration.In(zoneOfGuesses())
 		}
+	} else if C.etcd_node_ttl_is_guessed(c) {
+		node.Expiration = node.Expiration.In(zoneOfUnknowns)
 	}
 	for i := C.size_t(0); i < C.etcd_node_child_count(c); i++ {
 		node.Nodes = append(node.Nodes, copyNode(C.etcd_node_child(c, i)))

@@ -26,7 +26,8 @@ func TestUsersRolesAndLogins(t *testing.T) {
 	as := func(name, password string) client.Client {
 		return newClient(t, client.Config{Endpoints: []string{endpoint}, Username: name, Password: password})
 	}
-	anyone := as("", "ignored")
+	equal(t, errorOf(client.New(client.Config{Endpoints: []string{endpoint}, Password: "without a name"})) != nil, ours)
+	anyone := as("", "")
 	users, roles := client.NewAuthUserAPI(anyone), client.NewAuthRoleAPI(anyone)
 	// etcd offers these calls only once it has settled the cluster's version.
 	eventually(t, func() error { return errorOf(roles.ListRoles(ctx)) })
