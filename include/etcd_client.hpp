@@ -4520,7 +4520,7 @@ class kv_watcher : public detail::owner<etcd_kv_watcher> {
 public:
     explicit kv_watcher(etcd_kv_watcher* adopted) noexcept : owner(adopted) {}
 
-    /// Waits until etcd has accepted it. No later change is missed.
+    /// Waits until etcd has accepted the watch. No later change is missed.
     result<void> ready(const etcd::context& context = {}) const
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_ready), get(), context);

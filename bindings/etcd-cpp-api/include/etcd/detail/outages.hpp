@@ -30,6 +30,7 @@ public:
         Listener& operator=(const Listener&) = delete;
         ~Listener()
         {
+            if (outages_ == nullptr) return; // Older headers can make such a listener.
             const std::lock_guard<std::mutex> lock(outages_->mutex_);
             outages_->listeners_.erase(job_);
         }

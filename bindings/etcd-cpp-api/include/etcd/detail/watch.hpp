@@ -45,14 +45,15 @@ public:
     Watch(const Call& call, const Range& range, After read) : Watch(call, range, 0, read) {}
 
     /// Waits until etcd has the watch, so that no later change is missed. A stall is no failure: `next` waits through it.
-    Failure establish(const Call& call)
+    /// The arguments are those of the constructor.
+    Failure establish(const Call& call, const Range& range, int64_t from)
     {
         if (refused_) return refused_;
         Failure failure = call.attempt([&](etcd_error** error) { return etcd_kv_watcher_ready(watcher_.get(), call.context(), error); });
         if (!failure.is_stall) return failure;
         // A member without a leader accepts no watch, which would then miss the first changes after the election.
-        const int64_t revision = is_from_now_ ? local_revision(call, first_key_of(range_)) : 0;
-        if (revision > 0) create(call, 0, After{revision});
+        const int64_t revision = from <= 0 ? local_revision(call, first_key_of(range)) : 0;
+        if (revision > 0) create(call, range, 0, After{revision});
         return refused_;
     }
 
@@ -94,17 +95,16 @@ public:
     }
 
 private:
-    Watch(const Call& call, const Range& range, int64_t from, After read) : id_(next_id()), range_(range) { create(call, from, read); }
+    Watch(const Call& call, const Range& range, int64_t from, After read) : id_(next_id()) { create(call, range, from, read); }
 
-    void create(const Call& call, int64_t from, After read)
+    void create(const Call& call, const Range& range, int64_t from, After read)
     {
-        is_from_now_ = from <= 0 && read.revision <= 0;
         const Owned<etcd_kv_watcher_options> options(etcd_kv_watcher_options_new());
         etcd_kv_watcher_options_set_prev_kv(options.get(), 1);
-        if (!range_.is_one_key()) etcd_kv_watcher_options_set_range_end(options.get(), range_.end.data(), range_.end.size());
+        if (!range.is_one_key()) etcd_kv_watcher_options_set_range_end(options.get(), range.end.data(), range.end.size());
         if (from > 0) etcd_kv_watcher_options_set_start_revision(options.get(), from);
         if (read.revision > 0) etcd_kv_watcher_options_set_after_revision(options.get(), read.revision);
-        const std::string key = first_key_of(range_);
+        const std::string key = first_key_of(range);
         refused_ = call.attempt([&](etcd_error** error) {
             return etcd_kv_watcher_new(call.client(), key.data(), key.size(), options.get(), Into<etcd_kv_watcher>(watcher_), error);
         });
@@ -132,8 +132,6 @@ private:
     int64_t id_;
     Owned<etcd_kv_watcher> watcher_;
     Failure refused_;
-    Range range_;
-    bool is_from_now_ = false;
 };
 
 /// One batch for each revision.
@@ -167,7 +165,7 @@ public:
             }
             is_in_future_ = revision_ > 0 && revision_ < from;
         }
-        if (!failure_ && !is_in_future_) failure_ = watch_.establish(call);
+        if (!failure_ && !is_in_future_) failure_ = watch_.establish(call, range, from);
     }
 
     etcd::Response finish()

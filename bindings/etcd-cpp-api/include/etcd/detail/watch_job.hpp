@@ -19,7 +19,7 @@ public:
 
     /// Returns when etcd has the watch, or the first attempt has failed.
     WatchJob(const Call& call, const Range& range, int64_t from, OnResponse on_response, OnEnd on_end)
-        : connection_(call.connection()), watch_(new Watch(call, range, from)), not_established_(watch_->establish(call)),
+        : connection_(call.connection()), watch_(new Watch(call, range, from)), not_established_(watch_->establish(call, range, from)),
           on_response_(std::move(on_response)), has_on_end_(on_end != nullptr), on_end_(std::move(on_end))
     {
         if (has_on_end_) Outages::listen(this);
