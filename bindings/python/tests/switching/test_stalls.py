@@ -65,7 +65,10 @@ def test_the_watches_of_python_etcd_wait(name, kind):
                 waits.append(in_background(client.watch, key, timeout=0))
             limited = in_background(client.watch, key, index, timeout=5)
             until_reported(witness)
-            assert type(limited.exception(PATIENCE)) is side.etcd.EtcdWatchTimedOut
+            # The original tells a timeout from a failure only after the headers of a response.
+            is_without_headers = side.is_original and kind is Frozen
+            expected = side.etcd.EtcdConnectionFailed if is_without_headers else side.etcd.EtcdWatchTimedOut
+            assert type(limited.exception(PATIENCE)) is expected
         stall.end()
         native.keys.set(key, "new", timeout=PATIENCE)
         assert [one.result(PATIENCE).value for one in waits] == ["new"] * len(waits)

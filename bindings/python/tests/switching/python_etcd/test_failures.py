@@ -17,8 +17,8 @@ def relay(side, relay_to):
 
 @pytest.fixture
 def client(side, relay):
-    """It knows the relay twice, so that it has somewhere to send a write again."""
-    client = side.connect((("127.0.0.1", relay.port),) * 2, allow_reconnect=True, use_proxies=True)
+    """It knows the relay thrice, so that it has somewhere to send a write again. The original drops one repetition."""
+    client = side.connect((("127.0.0.1", relay.port),) * 3, allow_reconnect=True, use_proxies=True)
     client.write(side.key, "old")
     return client
 
