@@ -22,6 +22,8 @@ pub fn classify(refusal: &Refusal) -> RefusalKind {
     match refusal.code {
         // The service or method is missing: the server is an old etcd, or not etcd at all.
         Code::UNIMPLEMENTED => RefusalKind::NotStarted,
+        // kine's words for a call that it lacks. Another copy would get them too.
+        Code::UNKNOWN if refusal.message.ends_with(" is not supported") => RefusalKind::Refused,
         Code::DEADLINE_EXCEEDED => RefusalKind::Undecided,
         // Either the request or the response to a write may have exceeded a limit.
         Code::RESOURCE_EXHAUSTED => RefusalKind::MaybeApplied,

@@ -2,7 +2,7 @@
 
 use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Delete, KvPut, KvWatch, Watch};
+use etcd_test_harness::{Client, Config, Context, Delete, KvPut, KvWatch, Watch};
 use etcd_test_support::relay::Fault;
 use etcd_test_support::{EtcdServer, Gate, Relay, TlsFiles, refused_endpoint, wait_until};
 
@@ -173,4 +173,13 @@ fn waiting_can_cure_an_outage_but_no_wrong_certificate() {
             }
         }
     }
+}
+
+#[test]
+fn a_wrong_certificate_ends_the_wait_for_a_mirror() {
+    let untrusted = EtcdServer::builder().plain().tls(&TlsFiles::new()).start();
+    let client = Client::of(&untrusted.endpoint());
+    let mirror = client.kv().mirror("k").expect("a mirror");
+    let failure = mirror.wait(Some(&Context::with_timeout_ms(PATIENCE_MS)), 0).expect_err("no keys");
+    assert_eq!((failure.status, failure.is_transient), (ETCD_ERR_CLUSTER, false), "{failure:?}");
 }

@@ -94,9 +94,10 @@ pub unsafe extern "C" fn etcd_mirror_new(
 /// Waits until the mirror has all changes up to `revision`, also if etcd has not reached it yet. To read your own
 /// write, pass the revision of its response. 0 waits for the first state. -1 asks etcd, and waits until the mirror has
 /// all that was committed before this call, so that a get after it is linearizable. That normally takes one or two
-/// round trips, which concurrent calls share. A NULL context means no limit. Failures of endpoints do not end the wait.
+/// round trips, which concurrent calls share. A NULL context means no limit. An outage does not end the wait.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
+/// ETCD_ERR_CLUSTER, or the status of one endpoint: waiting cannot cure the cause, such as a wrong certificate.
 /// ETCD_ERR_API: etcd refused the mirror, for example with ETCD_API_PERMISSION_DENIED; the mirror keeps trying.
 /// ETCD_API_FUTURE_REVISION means that a cluster with a lower revision has replaced the old one during the wait.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The message says what keeps the

@@ -25,21 +25,21 @@ pub(super) async fn run(api: Api, procedure: &mut KeysProcedure<'_>) -> Result<V
     let steps = Steps::begin(api.caller);
     let api = &Api { caller: steps.caller.clone(), state: api.state };
     if let Some(revision) = api.caller.recent_quorum() {
-        return send(api, procedure, revision).await;
+        let is_guarded = !procedure.state.guard_misses.is_likely();
+        return send(api, procedure, revision, is_guarded).await;
     }
     let read = boxed_cold(|| read_with_quorum(api, procedure)).await?;
-    send(api, procedure, read.response.into_object()?).await.map_err(|error| with_earlier(error, read.errors))
+    let Proof { revision, is_key_missing } = read.response.into_object()?;
+    send(api, procedure, revision, !is_key_missing).await.map_err(|error| with_earlier(error, read.errors))
 }
 
-/// `revision` is one that the store has reached, or 0.
-async fn send(api: &Api, procedure: &mut KeysProcedure<'_>, revision: i64) -> Result<Value> {
+/// `revision` is one that the store has reached, or 0. `is_guarded` says whether a plain set tries it as a guard.
+async fn send(api: &Api, procedure: &mut KeysProcedure<'_>, revision: i64, is_guarded: bool) -> Result<Value> {
     if !procedure.is_plain_set() || revision == 0 {
         return api.run(procedure).await;
     }
     let misses = &procedure.state.guard_misses;
-    if !misses.is_likely()
-        && let Some(response) = overwrite::run(api, procedure, revision).await?
-    {
+    if is_guarded && let Some(response) = overwrite::run(api, procedure, revision).await? {
         misses.record(false);
         return Ok(response);
     }
@@ -50,14 +50,32 @@ async fn send(api: &Api, procedure: &mut KeysProcedure<'_>, revision: i64) -> Re
     Ok(response)
 }
 
-/// Leaves the pin at a member with a quorum. The response is a revision for `send`.
+/// Leaves the pin at a member with a quorum. The response is a `Proof`.
 async fn read_with_quorum(api: &Api, write: &KeysProcedure<'_>) -> Result<Answered<Value>> {
     let api = api.with_caller(api.caller.preparing_write());
     api.run_at(&api.caller.all_endpoints(), &QuorumRead { write }).await
 }
 
+struct Proof {
+    /// One that the store has reached, or 0.
+    revision: i64,
+    is_key_missing: bool,
+}
+
 struct QuorumRead<'a> {
     write: &'a KeysProcedure<'a>,
+}
+
+impl QuorumRead<'_> {
+    /// A plain set counts its own key. That saves a new key the guard which it would fail, and needs no other rights than
+    /// the set.
+    fn request(&self) -> RangeRequest {
+        let mut request = RangeRequest { count_only: true, ..probe_read(false) };
+        if self.write.is_plain_set() && !self.write.tree_key.is_root() {
+            request.key = self.write.tree_key.file();
+        }
+        request
+    }
 }
 
 impl Procedure for QuorumRead<'_> {
@@ -78,8 +96,7 @@ impl Procedure for QuorumRead<'_> {
             if let Err(attempt_error) = attempt.login(None).await {
                 return Err(self.write.with_v2_code(attempt_error, attempt.endpoint));
             }
-            let request = RangeRequest { keys_only: true, ..probe_read(false) };
-            let response = match attempt.send(method::RANGE, &request, Effect::Read).await {
+            let response = match attempt.send(method::RANGE, &self.request(), Effect::Read).await {
                 Err(AttemptError::Refused(refusal)) if proves_quorum(&refusal) => RangeResponse::default(),
                 response => {
                     response.map_err(|attempt_error| self.write.with_v2_code(attempt_error, attempt.endpoint))?
@@ -87,7 +104,8 @@ impl Procedure for QuorumRead<'_> {
             };
             let last_quorum = &attempt.endpoint.health().last_quorum;
             last_quorum.record(clock::now(), response.header.map_or(0, |header| header.revision));
-            Ok(Value::Object(Box::new(last_quorum.revision())))
+            let proof = Proof { revision: last_quorum.revision(), is_key_missing: response.count == 0 };
+            Ok(Value::Object(Box::new(proof)))
         })
     }
 }

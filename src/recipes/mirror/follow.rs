@@ -16,6 +16,7 @@ use super::demand::Wanted;
 use super::replica::Replica;
 use super::snapshot::{Link, Snapshot, Snapshots};
 use super::tree::{BYTES_PER_CHANGE, Copier, Tree, announce_allocation};
+use crate::cluster::retry::Cause;
 use crate::cluster::state_log::Trouble;
 use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
@@ -137,10 +138,8 @@ fn report(replica: &Replica, log: &Log, error: Error) {
         };
         replica.state_log.fail(log, Trouble::of(&error), format_args!("mirror {} {state}: {error}", replica.name()));
     }
-    let ends_waits = matches!(
-        error.status(),
-        Status::Api | Status::ApiNotServed | Status::Unsupported | Status::TooLarge | Status::NoMemory
-    );
+    let ends_waits = error.status() == Status::Api
+        || matches!(Cause::of(&error), Cause::Misconfigured | Cause::Unserved | Cause::Refused);
     let error = Arc::new(error);
     snapshots.publish(&|next| {
         next.link = Link::Failed(error.clone());

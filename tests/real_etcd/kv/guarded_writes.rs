@@ -20,6 +20,8 @@ struct Scene {
     client: Client,
     rival: Client,
     relay: Relay,
+    /// The text by which the relay knows the write. The read before a set has its key too.
+    mark: &'static str,
     /// The key's mod revision at the start.
     revision: i64,
     server: EtcdServer,
@@ -36,7 +38,12 @@ impl Scene {
         let relay = Relay::to(server.endpoint());
         let client = configure(Config::new(&[relay.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient()).build();
         let revision = client.set(KEY, "old").expect("a set").index.cast_signed();
-        Scene { client, rival, relay, revision, server }
+        Scene { client, rival, relay, mark: "mine", revision, server }
+    }
+
+    /// For the v3 API, whose deletes have no value.
+    fn native() -> Scene {
+        Scene { mark: KEY, ..Scene::new() }
     }
 
     fn stored(&self) -> Option<KeyValue> {
@@ -66,7 +73,7 @@ impl Scene {
     }
 
     fn interrupt<T: Send>(&self, fault: Fault, write: impl FnOnce() -> T + Send, meanwhile: impl FnOnce()) -> T {
-        self.relay.break_next(KEY, fault);
+        self.relay.break_next(self.mark, fault);
         thread::scope(|scope| {
             let writing = scope.spawn(write);
             meanwhile();
@@ -202,7 +209,7 @@ fn a_long_run_of_new_keys_goes_without_guards_until_a_set_overwrites() {
         }
         scene.server.count_of_calls("Txn") - before
     };
-    assert_eq!((set_new_keys(0..100), set_new_keys(100..200)), (200, 100));
+    assert_eq!((set_new_keys(0..100), set_new_keys(100..200)), (199, 100), "the scene has made a key too");
     scene.client.set(KEY, "old").expect("an overwrite");
     scene.lose_response(|| scene.client.set(KEY, "mine"), || {}).expect("it has a guard");
 }
@@ -223,7 +230,7 @@ const GUARDED: [GuardedWrite; 4] = [
 #[test]
 fn a_write_that_requires_its_mod_revision_is_sent_again() {
     for write in GUARDED {
-        let scene = Scene::new();
+        let scene = Scene::native();
         let response = scene.lose_request(|| write(&scene.client, scene.revision), || {}).expect("the second copy");
         assert_eq!(response.revision, scene.revision + 1);
     }
@@ -232,7 +239,7 @@ fn a_write_that_requires_its_mod_revision_is_sent_again() {
 #[test]
 fn a_second_copy_that_is_refused_is_no_failed_condition() {
     for write in GUARDED {
-        let scene = Scene::new();
+        let scene = Scene::native();
         let failure = scene.lose_response(|| write(&scene.client, scene.revision), || {}).expect_err("nothing tells");
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
     }
@@ -251,7 +258,7 @@ fn no_other_write_of_the_v3_api_is_sent_again() {
             client.kv().commit(&if_older.put(KEY, "mine"))
         },
     ];
-    let scene = Scene::new();
+    let scene = Scene::native();
     for write in others {
         let failure = scene.lose_request(|| write(&scene.client, scene.revision), || {}).expect_err("it is lost");
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");

@@ -121,7 +121,8 @@ fn a_member_that_hangs_gets_no_write_on_a_new_connection() {
         let client = familiar_client_of(world, &[1, 2]);
         Outage::Frozen.strike(world, 1);
         update(&client, &Context::with_timeout_ms(2000)).expect("the other member");
-        assert_eq!(asked(world), [(ms(1000), 2, Write)]);
+        // The read before the write has moved on after its share, which is a third.
+        assert_eq!(asked(world), [(ms(2000) / 3, 2, QuorumCheck), (ms(2000) / 3, 2, Write)]);
     });
 }
 

@@ -55,7 +55,7 @@ fn what_must_not_be_sent_twice_goes_elsewhere_while_it_has_not_been_sent() {
             let client = familiar_client_of(world, &[1, 2]);
             Outage::Unreachable.strike(world, 1);
             let response = call(&client, Some(&Context::with_timeout_ms(2000))).expect(name);
-            assert_eq!((asked_for(world, Write), response.was_resent), (vec![(ms(1000), 2)], false), "{name}");
+            assert_eq!((asked_for(world, Write), response.was_resent), (vec![(ms(2000) / 3, 2)], false), "{name}");
         });
     }
 }

@@ -51,12 +51,15 @@ fn a_silent_member_holds_it_up_only_briefly() {
 
 #[test]
 fn the_keys_api_passes_a_silent_member_too_but_waits_for_its_word_on_v2() {
-    on_cluster(|world| {
-        Outage::Frozen.strike(world, 1);
-        let client = client_with(world, &[1, 2, 0], detecting);
-        assert_eq!(get(&client, 30_000).expect("a get").value(), "v");
-        assert_eq!(now(), ms(250 + 1000));
-    });
+    // A quorum read follows the vote, whose majority makes that word needless.
+    for (quorum_reads, expected) in [(false, ms(250 + 1000)), (true, ms(250))] {
+        on_cluster(move |world| {
+            Outage::Frozen.strike(world, 1);
+            let client = client_with(world, &[1, 2, 0], |config| detecting(config).quorum_reads(quorum_reads));
+            assert_eq!(get(&client, 30_000).expect("a get").value(), "v");
+            assert_eq!(now(), expected);
+        });
+    }
 }
 
 #[test]
@@ -218,14 +221,14 @@ fn the_vote_costs_a_read_no_round_trip_and_waits_only_for_a_member_that_could_ch
 }
 
 #[test]
-fn the_keys_api_starts_on_v3_in_six_round_trips_and_one_more_for_a_write_that_several_endpoints_could_take() {
+fn the_keys_api_starts_on_v3_in_six_round_trips_and_one_more_each_for_a_write_and_for_several_endpoints() {
     let set: fn(&Client) = |client| drop(client.set("/new", "v").expect("a set"));
     let reads: [fn(&Client); 2] = [
         |client| drop(client.get("/k").expect("a get")),
         |client| assert_eq!(client.get("/missing").expect_err("no key").api_code, 100),
     ];
-    let reads = reads.into_iter().flat_map(|read| [(read, &[0][..], 600), (read, &[0, 1, 2], 600)]);
-    for (call, members, limit) in reads.chain([(set, &[0][..], 600), (set, &[0, 1, 2], 700)]) {
+    let reads = reads.into_iter().flat_map(|read| [(read, &[0][..], 600), (read, &[0, 1, 2], 700)]);
+    for (call, members, limit) in reads.chain([(set, &[0][..], 700), (set, &[0, 1, 2], 800)]) {
         on_cluster(move |world| {
             let _far = Condition::Delay { host: CLIENT, each_way: ms(50) }.impose();
             call(&client_with(world, members, detecting));

@@ -141,6 +141,11 @@ impl Asked {
     pub fn of(request: &Request) -> Asked {
         match &*request.method {
             "Range" => match decode(request) {
+                RangeRequest { count_only: true, key, range_end, .. }
+                    if key.starts_with(b"/") && range_end.is_empty() =>
+                {
+                    Asked::QuorumCheck
+                }
                 RangeRequest { key, .. } if key.first().is_some_and(|first| *first != 0) => Asked::Read,
                 RangeRequest { serializable: true, .. } => Asked::AliveCheck,
                 _ => Asked::QuorumCheck,

@@ -177,6 +177,6 @@ fn a_write_that_was_sent_late_does_not_go_back_to_another_member() {
 
         let failure = creating.failure();
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{failure:?}");
-        assert_eq!(asked_for(world, Write), [(ms(4100), 2)]);
+        assert_eq!(asked_for(world, Write), [(ms(4200), 2)]);
     });
 }

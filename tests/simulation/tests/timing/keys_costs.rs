@@ -80,18 +80,35 @@ fn a_write_takes_one_transaction_and_at_most_three_more_round_trips_for_missing_
         let client = client_of(world, &[0]);
         client.get("/k").expect("a first call");
         assert_eq!(methods(world, || client.delete("/d/b").expect_err("missing")), ["Txn"]);
-        assert_eq!(methods(world, || client.set("/d/b", "v").expect("a set")), ["Txn"]);
-        assert_eq!(methods(world, || client.set("/d/e/a", "v").expect("a set")), ["Status", "Txn", "Txn"]);
+        assert_eq!(methods(world, || client.set("/d/b", "v").expect("a set")), ["Range", "Txn"]);
+        assert_eq!(methods(world, || client.set("/d/e/a", "v").expect("a set")), ["Range", "Status", "Txn", "Txn"]);
         let _far = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
         let deep = format!("/d{}", "/f".repeat(30));
-        assert_eq!(timed(|| client.delete(&deep).expect_err("missing")).1, ms(1600));
-        assert_eq!(timed(|| client.set(&deep, "v").expect("a set")).1, ms(1600));
+        assert_eq!(timed(|| client.delete(&deep).expect_err("missing")).1, ms(400 + 1600), "after a pause");
+        assert_eq!(timed(|| client.create(&deep, "v").expect("a create")).1, ms(1600));
         assert_eq!(client.kv().get_with("/d/f/", &KvGet::prefix()).expect("a get").keys().len(), 30);
     });
 }
 
 #[test]
-fn after_a_series_of_overwrites_one_new_key_takes_a_second_transaction() {
+fn a_set_after_a_pause_takes_one_more_round_trip_and_a_busy_one_only_for_a_new_key() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        client.set("/d/a", "v").expect("a set");
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
+        let set_after = |pause_ms, key| {
+            sleep(ms(pause_ms));
+            timed(|| client.set(key, "v").expect("a set")).1
+        };
+        assert_eq!(set_after(50, "/d/a"), ms(20));
+        assert_eq!(set_after(50, "/d/new"), ms(20));
+        assert_eq!(set_after(49, "/d/a"), ms(10));
+        assert_eq!(set_after(49, "/d/newer"), ms(20));
+    });
+}
+
+#[test]
+fn after_a_series_of_overwrites_a_directory_is_no_file_and_keeps_its_marker() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);
         for _ in 0..9 {
@@ -99,7 +116,7 @@ fn after_a_series_of_overwrites_one_new_key_takes_a_second_transaction() {
         }
         assert_eq!(client.set("/d", "v").expect_err("a directory").api_code, ETCD_API_NOT_FILE);
         assert_eq!(methods(world, || client.set("/d/b", "v").expect("a set")), ["Txn"; 2]);
-        assert_eq!(methods(world, || client.set("/d/c", "v").expect("a set")), ["Txn"]);
+        assert_eq!(methods(world, || client.set("/d/c", "v").expect("a set")), ["Range", "Txn"]);
         assert_eq!(client.kv().get("/d/").expect("the marker").kv().version, 1);
     });
 }
@@ -116,7 +133,7 @@ fn a_refresh_takes_two_round_trips_and_one_proposal() {
         };
         assert_eq!([60_000; 3].map(refresh), [ms(20); 3]);
         assert_eq!(methods(world, || refresh(60_000)), ["LeaseKeepAlive", "LeaseTimeToLive", "Txn"]);
-        assert_eq!(refresh(90_000), ms(20));
+        assert_eq!(refresh(90_000), ms(10 + 20), "after a pause");
     });
 }
 
@@ -140,9 +157,9 @@ fn a_heartbeat_by_sets_takes_one_proposal_and_always_changes_the_lease() {
         let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
         let sent = methods(world, || {
             let (response, took) = timed(|| client.set_with(None, "/d/a", "up", &for_a_minute()).expect("a set"));
-            assert_eq!((response.prev_node.expect("a node").ttl, took), (40, ms(20)));
+            assert_eq!((response.prev_node.expect("a node").ttl, took), (40, ms(10 + 20)), "after a pause");
         });
-        assert_eq!(sent, ["LeaseKeepAlive", "LeaseTimeToLive", "Txn"]);
+        assert_eq!(sent, ["LeaseKeepAlive", "LeaseTimeToLive", "Range", "Txn"]);
         sleep(ms(59_000));
         client.get("/d/a").expect("it has its whole TTL");
     });

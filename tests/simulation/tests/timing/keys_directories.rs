@@ -147,6 +147,7 @@ fn a_write_inside_takes_one_more_round_trip_and_one_beside_it_none() {
         let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
         for (directory, expected) in [("/plain", ms(10)), ("/d", ms(20)), ("/plain", ms(10))] {
             let key = format!("{directory}/key");
+            assert_eq!(timed(|| client.create(&key, "v").expect("a create")).1, expected);
             assert_eq!(timed(|| client.set(&key, "v").expect("a set")).1, expected);
             assert_eq!(timed(|| client.update(&key, "v").expect("an update")).1, expected);
             assert_eq!(timed(|| client.get(&key).expect("a get")).1, ms(10));

@@ -177,7 +177,8 @@ fn a_set_that_is_resent_takes_a_new_lease() {
             neighbour.kv().put("/k", "theirs").expect("a put");
             first
         });
-        assert!(client.set_with(None, "/k", "mine", &for_a_day()).expect("a set").was_resent);
+        let resent = Set { resend: Some(true), ..for_a_day() };
+        assert!(client.set_with(None, "/k", "mine", &resent).expect("a set").was_resent);
         client.lease_revoke(None, neighbour.join()).expect("the revoke with which the neighbour's set would end");
         assert_eq!(client.get("/k").expect("the key stays").value(), "mine");
     });

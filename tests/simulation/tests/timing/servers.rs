@@ -35,7 +35,7 @@ fn a_new_connection_passes_over_an_address_that_does_not_answer() {
         on_cluster(move |world| {
             outage.strike(world, 1);
             update(&client_of_name(world), &Context::new()).expect("the second address");
-            assert_eq!(asked(world), [(ms(wait), 2, Write)], "{outage:?}");
+            assert_eq!(asked(world), [(ms(wait), 2, QuorumCheck), (ms(wait), 2, Write)], "{outage:?}");
         });
     }
 }

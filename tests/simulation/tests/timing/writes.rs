@@ -14,17 +14,16 @@ fn a_write_is_given_up_at_the_end_of_the_share_of_a_dead_endpoint() {
     // Without a deadline a share is 5 seconds.
     for (timeout_ms, share) in [(Some(2000), ms(1000)), (None, ms(5000))] {
         on_cluster(move |world| {
-            treat(world, |member, _| if member == 0 { Ignore } else { Serve });
+            // The member dies after it has answered the read before the write.
+            treat(world, |member, asked| if member == 0 && asked != QuorumCheck { Ignore } else { Serve });
             let client = client_of(world, &[0, 1]);
             let write = || update(&client, &timeout_ms.map_or_else(Context::new, Context::with_timeout_ms));
             let failure = write().expect_err("frozen");
             assert_eq!((now(), failure.status, failure.outcome), (share, ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
             assert!(failure.message.contains("given up"), "{failure:?}");
             write().expect("the other endpoint");
-            assert_eq!(
-                asked(world),
-                [(ms(0), 0, Write), (share / 2, 0, AliveCheck), (share * 3 / 4, 0, AliveCheck), (share, 1, Write)]
-            );
+            assert_eq!(asked_for(world, Write), [(ms(0), 0), (share, 1)]);
+            assert_eq!(asked_for(world, AliveCheck), [(share / 2, 0), (share * 3 / 4, 0)]);
         });
     }
 }
@@ -34,7 +33,7 @@ fn a_write_waits_beyond_its_share_for_an_endpoint_that_is_alive() {
     on_cluster(|world| {
         treat_at(world, &[0], Write, ServeAfter(ms(1999)));
         update(&client_of(world, &[0, 1]), &Context::with_timeout_ms(2000)).expect("the slow answer counts");
-        assert_eq!(asked(world), [(ms(0), 0, Write), (ms(500), 0, AliveCheck)]);
+        assert_eq!(asked(world), [(ms(0), 0, QuorumCheck), (ms(0), 0, Write), (ms(500), 0, AliveCheck)]);
         assert_eq!(now(), ms(1999));
     });
 }
@@ -81,11 +80,11 @@ fn a_slow_write_is_sent_once_and_counted_once() {
 fn a_write_waits_for_the_last_endpoint_until_the_deadline() {
     on_cluster(|world| {
         Outage::Down.strike(world, 1);
-        treat(world, |_, _| Ignore);
+        treat_at(world, &[2], Write, Ignore);
         let failure = update(&client_of(world, &[1, 2]), &Context::with_timeout_ms(800)).expect_err("frozen");
         assert_eq!((now(), failure.status, failure.outcome), (ms(800), ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
         assert_eq!(failure.statuses(), [ETCD_ERR_CONNECT, ETCD_ERR_TIMEOUT]);
-        assert_eq!(asked(world), [(ms(0), 2, Write)]);
+        assert_eq!(asked_for(world, Write), [(ms(0), 2)]);
     });
 }
 
