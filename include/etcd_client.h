@@ -3091,9 +3091,10 @@ etcd_status etcd_mirror_new(struct etcd_client *client,
  * Waits until the mirror has all changes up to `revision`, also if etcd has not reached it yet. To read your own
  * write, pass the revision of its response. 0 waits for the first state. -1 asks etcd, and waits until the mirror has
  * all that was committed before this call, so that a get after it is linearizable. That normally takes one or two
- * round trips, which concurrent calls share. A NULL context means no limit. Failures of endpoints do not end the wait.
+ * round trips, which concurrent calls share. A NULL context means no limit. An outage does not end the wait.
  *
  * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
+ * ETCD_ERR_CLUSTER, or the status of one endpoint: waiting cannot cure the cause, such as a wrong certificate.
  * ETCD_ERR_API: etcd refused the mirror, for example with ETCD_API_PERMISSION_DENIED; the mirror keeps trying.
  * ETCD_API_FUTURE_REVISION means that a cluster with a lower revision has replaced the old one during the wait.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The message says what keeps the
@@ -4601,14 +4602,17 @@ ETCD_API uint64_t etcd_node_modified_index(const struct etcd_node *node);
 
 /**
  * Returns the remaining TTL in seconds, rounded up by the server, or 0 if the node has no TTL. May be negative if the
- * node is overdue.
+ * node is overdue. Over v3, see also etcd_node_ttl_is_guessed.
  */
 ETCD_API int64_t etcd_node_ttl(const struct etcd_node *node);
 
 /**
- * Returns whether the node's TTL and expiration are a guess: the last that the client knew, or else 1 s. That happens
- * only over v3, if the leader could not be asked in time, or the node's lease is gone. Do not write such a TTL back,
- * or plan a renewal by it, but read the key again. Returns false if the node has no TTL.
+ * Returns true if the node has a TTL whose remainder etcd has not told. The node then shows the whole TTL with which it
+ * was written, counted from now, or no TTL and no expiration if the client has never heard that. Do not write such a
+ * TTL back, or plan a renewal by it, but read the key again. Returns false for a node that has no TTL in the store.
+ *
+ * That happens only over v3, in an event, the previous node of a write, or a get without a quorum. A get with a quorum
+ * fails instead, unless the node's lease has just ended.
  */
 ETCD_API bool etcd_node_ttl_is_guessed(const struct etcd_node *node);
 
