@@ -55,6 +55,7 @@ wait_until has_one
 expect_code 8
 etcdc get --stale /k; expect_code 0; expect_out v
 for command in get ls "get --quorum" "migrate --dry-run"; do
+    # shellcheck disable=SC2086 # a command can have several words
     etcdc $command /k --timeout 1; [ "$code" = 5 ] || [ "$code" = 4 ] || fail "expected the exit code 4 or 5"
 done
 etcdc ctl member list --command-timeout 1s; expect_code 1

@@ -55,6 +55,7 @@ wrong "--create has no previous value" set /a b --create --prev-index 1
 wrong "--dir and --recursive exclude each other" rm /a --dir --recursive
 wrong "--prev-value: it is empty" set /a b --prev-value ""
 for command in get mk "rm --recursive" ls "watch --recursive" migrate "migrate --force /a"; do
+    # shellcheck disable=SC2086 # a command can have several words
     wrong "is empty; the root is /" $command ""
 done
 wrong "is empty; the root is /" set "" value
