@@ -13,7 +13,7 @@ pub(crate) struct Operation {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Effect {
     Read,
-    /// `at_most_once.rs` has the plain set with default settings, whose fate depends on the protocol.
+    /// `tests/real_etcd/at_most_once.rs` has the plain set with default settings, whose fate depends on the protocol.
     ResentSet,
     OneShot,
 }

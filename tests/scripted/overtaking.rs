@@ -205,7 +205,7 @@ fn a_set_that_went_to_two_endpoints_says_so(protocol: Protocol) {
     assert!(!set(&client, 1500, None).expect("only the second is asked").was_resent);
 }
 
-// Over v3 it is guarded instead: see `at_most_once.rs`.
+// Over v3 it is guarded instead: see `tests/real_etcd/at_most_once.rs`.
 #[test]
 fn a_set_that_must_not_be_sent_again_is_not_and_says_that_it_may_have_happened() {
     for (resends_sets, resend) in [(false, None), (true, Some(false))] {

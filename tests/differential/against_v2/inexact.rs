@@ -86,6 +86,7 @@ fn what_was_written_twice_keeps_its_lease() {
     let (server, direct) = start();
     let proxy = Relay::to(server.endpoint());
     let index = || direct.get("/met-itself").map_or(0, |response| node(response).modified_index);
+    let resent = Set { resend: Some(true), ..with_ttl(1_000_000) };
     for value in ["created", "overwritten"] {
         // Its only connection, which has carried a call.
         let client = client(&proxy.endpoint(), ETCD_PROTOCOL_V3);
@@ -93,7 +94,7 @@ fn what_was_written_twice_keeps_its_lease() {
         let before = index();
         proxy.break_next("/met-itself", Fault::LoseResponses);
         let written = thread::scope(|scope| {
-            let setting = scope.spawn(|| client.set_with(None, "/met-itself", value, &with_ttl(1_000_000)));
+            let setting = scope.spawn(|| client.set_with(None, "/met-itself", value, &resent));
             wait_until("it is in the store", || index() > before);
             proxy.cut();
             setting.join().expect("no panic")

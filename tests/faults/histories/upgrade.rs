@@ -131,8 +131,7 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
     let cluster = start_cluster_with_v2_beside_3_6();
     let endpoints = cluster.endpoints();
     let set = |client: &Client| client.set("/k", "v");
-    let quorum_get = |client: &Client| client.get_with(None, "/k", &Get { quorum: true, ..Get::default() });
-    let calls: [Call; 3] = [set, quorum_get, |client| client.get("/k")];
+    let calls: [Call; 3] = [set, |client| client.get("/k"), |client| client.get_locally("/k", &Get::default())];
     for first in &endpoints {
         for call in calls {
             let client = Client::starting_at_first(|| Config::new(&endpoints), first);
@@ -146,7 +145,7 @@ fn a_member_on_3_6_is_spared_the_v2_of_those_that_still_serve_it() {
             assert!(failure.message.contains("would crash"), "{failure:?}");
         }
         // Before the get, these check the member's quorum.
-        let careful = || Config::new(&endpoints).refuse_isolated(true);
+        let careful = || Config::new(&endpoints).quorum_reads(false).refuse_isolated(true);
         assert_eq!(Client::starting_at_first(careful, first).get("/k").expect("a get over v3").value(), "v");
         let told = Client::starting_at_first(|| careful().protocol(ETCD_PROTOCOL_V2), first);
         assert_eq!(told.get("/k").expect_err("the v2 store is empty").api_code, 100);

@@ -116,14 +116,6 @@ impl ScriptedServer {
         self
     }
 
-    /// The same for the quorum reads that precede writes. Otherwise the server proves a quorum by itself, so that a
-    /// script's fault strikes the write.
-    #[must_use]
-    pub fn hearing_reads_before_writes(self) -> Self {
-        self.record.hear_reads_before_writes();
-        self
-    }
-
     /// `http://127.0.0.1:PORT`
     pub fn endpoint(&self) -> String {
         format!("http://{}", self.address)

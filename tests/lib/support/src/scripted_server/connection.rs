@@ -63,10 +63,7 @@ impl Connection {
     }
 
     fn is_unscripted(&self, request: &Request) -> bool {
-        self.record.with(|book| {
-            (request.is_id_query() && !book.hears_id_queries)
-                || (request.is_read_before_write() && !book.hears_reads_before_writes)
-        })
+        request.is_read_before_write() || (request.is_id_query() && !self.record.with(|book| book.hears_id_queries))
     }
 
     /// Waits for the next bytes, and leaves them unread. The client writes so short a request in one piece.

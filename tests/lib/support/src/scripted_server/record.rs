@@ -25,7 +25,6 @@ pub(crate) struct Book {
     pub(crate) requests: Vec<Request>,
     /// Whether the client's questions for the cluster id are scripted and recorded like any other request.
     pub(crate) hears_id_queries: bool,
-    pub(crate) hears_reads_before_writes: bool,
     /// Connections accepted, and connections closed again on this side.
     pub(crate) accepted: usize,
     pub(crate) ended: usize,
@@ -67,10 +66,6 @@ impl Record {
 
     pub(crate) fn hear_id_queries(&self) {
         self.change(|book| book.hears_id_queries = true);
-    }
-
-    pub(crate) fn hear_reads_before_writes(&self) {
-        self.change(|book| book.hears_reads_before_writes = true);
     }
 
     pub(crate) fn add_request(&self, request: Request) {
