@@ -19,7 +19,7 @@ pub struct LastQuorum(Mutex<Answers>);
 #[derive(Debug, Default)]
 struct Answers {
     arrived_at: Option<Instant>,
-    /// Of the v3 store, or 0. A refusal proves the quorum but has no revision, so this can be older than `arrived_at`.
+    /// Of the v3 store, or 0. A refusal proves the quorum but has no revision, and keeps this one only if it is recent.
     revision: i64,
     revision_arrived_at: Option<Instant>,
 }
@@ -31,7 +31,7 @@ impl LastQuorum {
         answers.arrived_at = Some(arrived_at);
         // Concurrent answers arrive in any order. But a higher revision does not last, because history may have gone back.
         let is_overtaken = revision < answers.revision && is_recent(answers.revision_arrived_at);
-        if revision > 0 && !is_overtaken {
+        if !is_overtaken {
             answers.revision = revision;
             answers.revision_arrived_at = Some(arrived_at);
         }

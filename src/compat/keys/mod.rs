@@ -48,6 +48,7 @@ use std::sync::atomic::Ordering;
 
 use self::call::{KeysCall, Notes};
 use self::listing::Paging;
+use self::overwrite::Guard;
 use self::tree_key::TreeKey;
 use super::State;
 use crate::cluster::call::unless_interrupted;
@@ -131,8 +132,8 @@ fn explain_deadline(error: Error, cause: &str) -> Error {
 #[derive(Clone, Copy)]
 enum Step {
     Whole,
-    Overwrite { guard: i64 },
-    FindCopy { guard: i64 },
+    Overwrite(Guard),
+    FindCopy(Guard),
 }
 
 struct KeysProcedure<'s> {
@@ -183,8 +184,8 @@ impl<'s> KeysProcedure<'s> {
     fn effect_of_step(&self) -> Effect {
         match self.step {
             Step::Whole => self.effect,
-            Step::Overwrite { .. } => Effect::IdempotentWrite,
-            Step::FindCopy { .. } => Effect::Read,
+            Step::Overwrite(_) => Effect::IdempotentWrite,
+            Step::FindCopy(_) => Effect::Read,
         }
     }
 
@@ -216,8 +217,8 @@ impl<'s> KeysProcedure<'s> {
             }
             Operation::Set { options, .. } => match self.step {
                 Step::Whole => set::set(call, self.operation.value(), options, None).await,
-                Step::Overwrite { guard } => set::set(call, self.operation.value(), options, Some(guard)).await,
-                Step::FindCopy { guard } => Box::pin(overwrite::find_copy(call, self.operation.value(), guard)).await,
+                Step::Overwrite(guard) => set::set(call, self.operation.value(), options, Some(guard.revision)).await,
+                Step::FindCopy(guard) => Box::pin(overwrite::find_copy(call, self.operation.value(), guard)).await,
             },
             Operation::CreateInOrder { options, .. } => in_order::create(call, &self.operation.value(), options).await,
             Operation::Delete { options, .. } => delete::run(call, options).await,

@@ -20,9 +20,16 @@ use crate::v3::endpoint_attempt::{AttemptError, Result as AttemptResult};
 use crate::v3::wire::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader};
 use crate::v3::wire::method;
 
+#[derive(Clone, Copy)]
+pub(super) struct Guard {
+    pub revision: i64,
+    /// Whether the call itself has read it. Otherwise a change after it may have happened before the call began.
+    pub is_own: bool,
+}
+
 /// Returns None if no copy has passed, or ever can.
-pub(super) async fn run(api: &Api, procedure: &mut KeysProcedure<'_>, guard: i64) -> Result<Option<Value>> {
-    procedure.step = Step::Overwrite { guard };
+pub(super) async fn run(api: &Api, procedure: &mut KeysProcedure<'_>, guard: Guard) -> Result<Option<Value>> {
+    procedure.step = Step::Overwrite(guard);
     let error = match api.run_guarded(procedure).await {
         Ok(answered) => return Ok(Some(answered.response)),
         Err(error) if error.finding() == Some(Finding::GuardFailed) => error,
@@ -31,7 +38,7 @@ pub(super) async fn run(api: &Api, procedure: &mut KeysProcedure<'_>, guard: i64
     if error.outcome() == Outcome::NotApplied {
         return Ok(None);
     }
-    procedure.step = Step::FindCopy { guard };
+    procedure.step = Step::FindCopy(guard);
     match boxed_cold(|| api.run(procedure)).await {
         Ok(Value::Nothing) => Ok(None),
         Ok(response) => Ok(Some(response)),
@@ -48,17 +55,18 @@ pub fn guard_failed() -> AttemptError {
 /// A refusal of the history must not look like one of the set.
 fn unknown_outcome(cause: &Error) -> Error {
     let status = if cause.status().is_interruption() { cause.status() } else { Status::Timeout };
-    let text = format!("the set got no answer, and the history of its key could not be read: {}", cause.message());
+    let text =
+        format!("the set got no answer, and the history of its key does not tell its outcome: {}", cause.message());
     Error::new(status, text).with_outcome(Outcome::MaybeApplied)
 }
 
 /// Builds the response of the copy that has passed. Returns `Value::Nothing` if none has. Every copy must fail by now.
-pub async fn find_copy(call: KeysCall<'_>, value: Bytes, guard: i64) -> AttemptResult<Value> {
-    let (header, before) = read_at(call, guard, false).await?;
+pub(super) async fn find_copy(call: KeysCall<'_>, value: Bytes, guard: Guard) -> AttemptResult<Value> {
+    let (header, before) = read_at(call, guard.revision, false).await?;
     let Some(before) = before else { return Ok(Value::Nothing) };
-    let revision = find_first_change(call, &before, guard, header.revision).await?;
+    let revision = find_first_change(call, &before, guard.revision, header.revision).await?;
     let (_, after) = read_at(call, revision, false).await?;
-    let Some(after) = after.filter(|after| after.mod_revision > guard && after.value == value) else {
+    let Some(after) = after.filter(|after| after.mod_revision > guard.revision && after.value == value) else {
         return Ok(Value::Nothing);
     };
     let attached: Option<Lease> = call.notes.leases_sent.lock().iter().find(|lease| lease.id == after.lease).copied();
@@ -66,6 +74,14 @@ pub async fn find_copy(call: KeysCall<'_>, value: Bytes, guard: i64) -> AttemptR
         if call.ttl().is_some() { attached.is_some() } else { lease::own(&after.key, after.lease) == 0 };
     if !has_our_lease {
         return Ok(Value::Nothing);
+    }
+    // A rival's write of the same value is as good as ours only if the key has had it at some time during the call.
+    if !guard.is_own && attached.is_none() {
+        let (_, latest) = read_at(call, header.revision, true).await?;
+        if latest.is_none_or(|latest| latest.mod_revision != revision) {
+            let text = "the key has had that value, perhaps from another writer, and has changed since; read the key";
+            return Err(AttemptError::Answered(Error::new(Status::Timeout, text)));
+        }
     }
     reach(Branch::OverwriteFindsItsCopy);
     let header = ResponseHeader { revision, ..header };

@@ -3,7 +3,8 @@
 
 use std::sync::atomic::Ordering;
 
-use super::{KeysProcedure, Step, overwrite};
+use super::overwrite::{self, Guard};
+use super::{KeysProcedure, Step};
 use crate::cluster::call::Answered;
 use crate::cluster::policy::{Policy, Source};
 use crate::cluster::steps::{Steps, with_earlier};
@@ -26,27 +27,27 @@ pub(super) async fn run(api: Api, procedure: &mut KeysProcedure<'_>) -> Result<V
     let api = &Api { caller: steps.caller.clone(), state: api.state };
     if let Some(revision) = api.caller.recent_quorum() {
         let is_guarded = !procedure.state.guard_misses.is_likely();
-        return send(api, procedure, revision, is_guarded).await;
+        return send(api, procedure, Guard { revision, is_own: false }, is_guarded).await;
     }
     let read = boxed_cold(|| read_with_quorum(api, procedure)).await?;
-    let Proof { revision, is_key_missing } = read.response.into_object()?;
-    send(api, procedure, revision, !is_key_missing).await.map_err(|error| with_earlier(error, read.errors))
+    let Proof { guard, is_key_missing } = read.response.into_object()?;
+    send(api, procedure, guard, !is_key_missing).await.map_err(|error| with_earlier(error, read.errors))
 }
 
-/// `revision` is one that the store has reached, or 0. `is_guarded` says whether a plain set tries it as a guard.
-async fn send(api: &Api, procedure: &mut KeysProcedure<'_>, revision: i64, is_guarded: bool) -> Result<Value> {
-    if !procedure.is_plain_set() || revision == 0 {
+/// `is_guarded` says whether a plain set tries the guard, whose revision is 0 if none is known.
+async fn send(api: &Api, procedure: &mut KeysProcedure<'_>, guard: Guard, is_guarded: bool) -> Result<Value> {
+    if !procedure.is_plain_set() || guard.revision == 0 {
         return api.run(procedure).await;
     }
     let misses = &procedure.state.guard_misses;
-    if is_guarded && let Some(response) = overwrite::run(api, procedure, revision).await? {
+    if is_guarded && let Some(response) = overwrite::run(api, procedure, guard).await? {
         misses.record(false);
         return Ok(response);
     }
     procedure.step = Step::Whole;
     let response = api.run(procedure).await?;
     let replaced_revision = procedure.notes.replaced_revision.load(Ordering::Relaxed);
-    misses.record(!(1..=revision).contains(&replaced_revision));
+    misses.record(!(1..=guard.revision).contains(&replaced_revision));
     Ok(response)
 }
 
@@ -57,8 +58,7 @@ async fn read_with_quorum(api: &Api, write: &KeysProcedure<'_>) -> Result<Answer
 }
 
 struct Proof {
-    /// One that the store has reached, or 0.
-    revision: i64,
+    guard: Guard,
     is_key_missing: bool,
 }
 
@@ -104,7 +104,8 @@ impl Procedure for QuorumRead<'_> {
             };
             let last_quorum = &attempt.endpoint.health().last_quorum;
             last_quorum.record(clock::now(), response.header.map_or(0, |header| header.revision));
-            let proof = Proof { revision: last_quorum.revision(), is_key_missing: response.count == 0 };
+            let guard = Guard { revision: last_quorum.revision(), is_own: response.header.is_some() };
+            let proof = Proof { guard, is_key_missing: response.count == 0 };
             Ok(Value::Object(Box::new(proof)))
         })
     }

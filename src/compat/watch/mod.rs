@@ -112,7 +112,11 @@ impl CompatWatch {
                 }
                 Ok(_) => Ok(()),
                 Err(_) if self.watch.has_ended() && self.watch.details.lost.is_none() => return,
-                Err(error) => Box::pin(self.on_error(error)).await,
+                Err(error) => {
+                    // A watch from now on can have found its position meanwhile.
+                    delivered = self.watch.position();
+                    Box::pin(self.on_error(error)).await
+                }
             };
             if let Err(error) = result {
                 self.retry_after(delivered);

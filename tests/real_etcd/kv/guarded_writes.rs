@@ -111,6 +111,8 @@ fn an_overwrite_whose_response_is_lost_finds_its_copy_whatever_has_followed() {
     let scene = Scene::new();
     for follow in followers {
         let before = scene.client.set(KEY, "old").expect("a set").index;
+        // A busy client's guard is older than its call, so it could not tell its copy from a rival's.
+        crate::slow::at_most_once::pause();
         let mut left_by_rival = None;
         let meanwhile = || {
             follow(&scene.rival);
@@ -197,21 +199,6 @@ fn a_user_of_one_directory_overwrites_once() {
     crate::slow::at_most_once::pause();
     scene.lose_response(|| scene.client.set(KEY, "mine"), || {}).expect("a set");
     assert_eq!(scene.value_and_version(), ("mine".into(), 2));
-}
-
-#[test]
-fn a_long_run_of_new_keys_goes_without_guards_until_a_set_overwrites() {
-    let scene = Scene::new();
-    let set_new_keys = |numbers: std::ops::Range<u32>| {
-        let before = scene.server.count_of_calls("Txn");
-        for number in numbers {
-            scene.client.set(&format!("/own/{number}"), "").expect("a set");
-        }
-        scene.server.count_of_calls("Txn") - before
-    };
-    assert_eq!((set_new_keys(0..100), set_new_keys(100..200)), (199, 100), "the scene has made a key too");
-    scene.client.set(KEY, "old").expect("an overwrite");
-    scene.lose_response(|| scene.client.set(KEY, "mine"), || {}).expect("it has a guard");
 }
 
 type GuardedWrite = fn(&Client, i64) -> KvResult;

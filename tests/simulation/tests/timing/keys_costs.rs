@@ -108,6 +108,20 @@ fn a_set_after_a_pause_takes_one_more_round_trip_and_a_busy_one_only_for_a_new_k
 }
 
 #[test]
+fn a_long_run_of_new_keys_goes_without_guards_until_a_set_overwrites() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        client.set("/d/old", "").expect("a set");
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(5) }.impose();
+        let round_trips = |key: String| timed(|| client.set(&key, "").expect("a set")).1.as_millis() / 10;
+        let set_new_keys = |first: u32| (first..first + 100).map(|n| round_trips(format!("/d/{n}"))).sum::<u128>();
+        assert_eq!([0, 100].map(set_new_keys), [199, 100], "the first key was new too");
+        assert_eq!(round_trips("/d/old".into()), 1);
+        assert_eq!(round_trips("/d/new".into()), 2);
+    });
+}
+
+#[test]
 fn after_a_series_of_overwrites_a_directory_is_no_file_and_keeps_its_marker() {
     on_cluster(|world| {
         let client = client_of(world, &[0]);

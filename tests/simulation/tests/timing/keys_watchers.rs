@@ -4,7 +4,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, KvPut, Set, Txn, Watch, Watcher};
 use etcd_test_simulation::etcd::messages::WatchRequest;
 use etcd_test_simulation::etcd::messages::watch_request::RequestUnion;
-use etcd_test_simulation::etcd::{Rules, Version};
+use etcd_test_simulation::etcd::{Rules, Treatment, Version};
 use etcd_test_simulation::machine::{Process, now};
 use etcd_test_simulation::network::{self, Condition};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
@@ -292,5 +292,26 @@ fn a_watcher_of_small_values_asks_for_no_fragments() {
         let create = requests.iter().find(|it| Asked::of(it) == Asked::WatchFrom(FIRST)).expect("a watch");
         let create = decode::<WatchRequest>(create).request_union;
         assert!(matches!(create, Some(RequestUnion::CreateRequest(create)) if !create.fragment));
+    });
+}
+
+#[test]
+fn a_new_watcher_that_goes_back_to_its_start_keeps_that_through_an_outage() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        client.set("/k", "before").expect("a set");
+        treat(world, |_, asked| match asked {
+            Asked::WatchFrom(0) => Treatment::ServeAfter(ms(100)),
+            Asked::WatchFrom(_) => Treatment::Ignore,
+            _ => Treatment::Serve,
+        });
+        let watcher = client.watch_key("/k");
+        client.set("/k", "own").expect("a set");
+        sleep(ms(200));
+        let partition = Condition::Partition(vec![CLIENT]).impose();
+        assert_eq!(watcher.next_within(60_000).expect_err("an outage").status, ETCD_ERR_CLUSTER);
+        treat(world, |_, _| Treatment::Serve);
+        partition.lift();
+        assert_eq!(watcher.next_within(60_000).expect("an event").value(), "own");
     });
 }

@@ -188,12 +188,12 @@ fn another_member_tells_the_revision_that_a_lagging_member_cannot_confirm() {
             sleep_until(ms(1000));
             treat(world, move |member, asked| match (member, asked) {
                 (1, WatchProbe) => Refuse(Refusal::NO_LEADER),
-                (2, Read) => treatment.clone(),
+                (2, QuorumCheck) => treatment.clone(),
                 _ => Serve,
             });
             network::reset_connections(Host::Member(1));
             assert_eq!(watcher.next_within(10_000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
-            let reads: Vec<_> = asked_for(world, Read).into_iter().filter(|(at, _)| *at >= ms(1000)).collect();
+            let reads: Vec<_> = asked_for(world, QuorumCheck).into_iter().filter(|(at, _)| *at >= ms(1000)).collect();
             assert_eq!((reads.first(), reads.last()), (Some(&(ms(1000), 2)), Some(&(ms(1000 + wait), 1))));
             world.etcd.change_lag(2, |_| Duration::ZERO);
             let revision = write(world, "next");

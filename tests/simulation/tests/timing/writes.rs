@@ -5,6 +5,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, KvPut};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::now;
+use etcd_test_simulation::world::sleep;
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -99,4 +100,22 @@ fn a_defragmentation_outlasts_timeouts_and_is_never_checked() {
         assert_eq!((now(), limited.expect_err("too slow").status), (ms(90_000), ETCD_ERR_DEADLINE_EXCEEDED));
         assert_eq!(asked(world), [(ms(0), 0, Defragment), (ms(60_000), 0, Defragment)]);
     });
+}
+
+#[test]
+fn a_busy_client_takes_no_earlier_write_of_the_same_value_for_its_own() {
+    for (pause_ms, is_in_doubt) in [(0, true), (50, false)] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[0, 1]);
+            client.set("/k", "old").expect("a set");
+            write(world, "mine");
+            write(world, "theirs");
+            sleep(ms(pause_ms));
+            treat_at(world, &[0], Write, Ignore);
+            match client.set("/k", "mine") {
+                Ok(_) => assert_eq!((is_in_doubt, client.get("/k").expect("a get").value()), (false, "mine")),
+                Err(failure) => assert_eq!((is_in_doubt, failure.outcome), (true, ETCD_MAYBE_APPLIED)),
+            }
+        });
+    }
 }
