@@ -70,6 +70,11 @@ pub fn is_transient(error: &Error) -> bool {
     Cause::of(error) <= Cause::Unreachable || error.status() == Status::NoMemory
 }
 
+/// Whether the application's wait for a mirror or a registration ends with it, although they keep trying.
+pub fn ends_waits(error: &Error) -> bool {
+    error.status() == Status::Api || matches!(Cause::of(error), Cause::Misconfigured | Cause::Unserved | Cause::Refused)
+}
+
 /// Whether a client with `wait_for_ready` waits: no endpoint has taken the request, and one of them may yet come up.
 pub fn may_be_starting(error: &Error) -> bool {
     error.status() == Status::Cluster

@@ -105,7 +105,14 @@ impl Stream {
         let not_sent = |error| AttemptError::Failed(Failed::NotSent(error));
         sender.require_privacy(&target, login.as_deref().and_then(Login::token).is_some()).map_err(not_sent)?;
         let connecting = attempt.api.caller.before_stream(&target, sender.own_channel(&target, attempt.budget));
-        let channel = Box::pin(connecting).await.map_err(not_sent)?;
+        let channel = match Box::pin(connecting).await {
+            Ok(channel) => channel,
+            Err(error) => {
+                let explaining = sender.connector.explain_failure(Failure::NotSent(error), &target.origin);
+                let (Failure::NotSent(error) | Failure::Unknown(error)) = Box::pin(explaining).await;
+                return Err(not_sent(error));
+            }
+        };
         attempt.progress.start_sending(channel.byte_counts(), channel.route.as_ref());
         let blocked = login.clone().map(|login| until_token_proves_stale(attempt, login));
         Ok(Stream {

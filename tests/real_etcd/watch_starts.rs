@@ -154,7 +154,8 @@ fn after_ready_a_keys_watcher_hears_other_clients() {
 fn waiting_can_cure_an_outage_but_no_wrong_certificate() {
     let down = refused_endpoint();
     let untrusted = EtcdServer::builder().plain().tls(&TlsFiles::new()).start();
-    for (endpoint, is_transient) in [(down.endpoint(), true), (untrusted.endpoint(), false)] {
+    let wrong_scheme = untrusted.endpoint().replace("https:", "http:");
+    for (endpoint, is_transient) in [(down.endpoint(), true), (untrusted.endpoint(), false), (wrong_scheme, false)] {
         for api in APIS {
             let client = api.client(endpoint.clone());
             let failures = if api == Api::Kv {
@@ -176,10 +177,14 @@ fn waiting_can_cure_an_outage_but_no_wrong_certificate() {
 }
 
 #[test]
-fn a_wrong_certificate_ends_the_wait_for_a_mirror() {
+fn a_wrong_certificate_ends_the_wait_for_a_mirror_or_a_registration() {
     let untrusted = EtcdServer::builder().plain().tls(&TlsFiles::new()).start();
     let client = Client::of(&untrusted.endpoint());
     let mirror = client.kv().mirror("k").expect("a mirror");
-    let failure = mirror.wait(Some(&Context::with_timeout_ms(PATIENCE_MS)), 0).expect_err("no keys");
-    assert_eq!((failure.status, failure.is_transient), (ETCD_ERR_CLUSTER, false), "{failure:?}");
+    let registration = client.register("k", "v", 10_000).expect("a registration");
+    let context = Context::with_timeout_ms(PATIENCE_MS);
+    for failure in [mirror.wait(Some(&context), 0).err(), registration.wait(Some(&context)).err()] {
+        let failure = failure.expect("a failure");
+        assert_eq!((failure.status, failure.is_transient), (ETCD_ERR_CLUSTER, false), "{failure:?}");
+    }
 }

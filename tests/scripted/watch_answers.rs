@@ -99,7 +99,7 @@ fn what_is_no_event_is_told_and_the_position_stays() {
         "}\n",
     ];
     for (body, is_stream) in cases.iter().flat_map(|body| [(body, true), (body, false)]) {
-        let bad = if is_stream { head(30).unfinished_chunks([*body]) } else { Reply::etcd(200, 30, body) };
+        let bad = if is_stream { head(19).unfinished_chunks([*body]) } else { Reply::etcd(200, 19, body) };
         let server = ScriptedServer::sequence_then(vec![bad], stream(19, &[event(20)]));
         let client = Client::of(&server.endpoint());
         let watcher = watch(&client, &Watch { stream: is_stream, ..after(19) });
@@ -127,7 +127,7 @@ fn an_answer_that_ends_in_the_middle_of_an_event_is_told_and_the_watch_goes_on()
 #[test]
 fn bad_heads_are_told_and_the_watch_goes_on() {
     let cases: Vec<(Reply, i32, i32)> = vec![
-        (stream(30, &[event(20)]).header("Content-Encoding", "gzip"), ETCD_ERR_INVALID_RESPONSE, 200),
+        (stream(19, &[event(20)]).header("Content-Encoding", "gzip"), ETCD_ERR_INVALID_RESPONSE, 200),
         (Reply::new(200).header("X-Etcd-Index", "many").unfinished_chunks([event(20)]), ETCD_ERR_INVALID_RESPONSE, 0),
         (Reply::new(204), ETCD_ERR_INVALID_RESPONSE, 204),
         // HTTPWatcherNextFail: 418 with an empty body, 404 with an error of etcd.
@@ -174,7 +174,7 @@ fn the_missing_api_is_told() {
 fn an_event_from_before_the_position_is_refused_and_gaps_are_fine() {
     let server = ScriptedServer::sequence_then(
         vec![stream(19, &[event(25), event(25)])],
-        stream(19, &[event(900), event(u64::MAX)]),
+        stream(25, &[event(900), event(u64::MAX)]),
     );
     let client = Client::of(&server.endpoint());
     let watcher = watch(&client, &after(19));

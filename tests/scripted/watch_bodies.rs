@@ -117,7 +117,7 @@ fn the_connection_of_a_watch_that_was_left_in_the_middle_of_its_body_carries_not
     let server = ScriptedServer::by(move |request| match wait_index(request) {
         21 => Reply::raw(answer.clone()).stall_at(Place::End),
         0 => stream(30, &[event(31)]),
-        index @ 26..=30 => one(index),
+        index @ 26..=30 => head(30).chunks([event(index)]),
         index => panic!("nobody asks for {index}"),
     });
     let client = Client::of(&server.endpoint());

@@ -202,7 +202,7 @@ pub unsafe extern "C" fn etcd_mirror_revision(mirror: *const etcd_mirror) -> i64
 
 /// Waits until a key of the mirror has changed after `known_revision`. The first state counts as a change, so 0 waits
 /// for that. `revision` may be NULL. It receives the mirror's revision, which is the next call's `known_revision`, or 0
-/// after a failure. A NULL context means no limit. Failures of endpoints do not end the wait.
+/// after a failure. A NULL context means no limit. An outage does not end the wait.
 ///
 /// The state of a replaced cluster is a change for every call that waits, for the next call, and for any call with a
 /// revision that the mirror has not reached since. But the new cluster uses the old numbers again. So where several

@@ -81,10 +81,12 @@ pub unsafe extern "C" fn etcd_registration_new(
     })
 }
 
-/// Waits until etcd confirms that it has the key with the latest value. Each call asks etcd anew. Failures of endpoints
-/// do not end the wait. A NULL context means the client's request timeout.
+/// Waits until etcd confirms that it has the key with the latest value. Each call asks etcd anew. An outage does not
+/// end the wait. A NULL context means the client's request timeout.
 ///
 /// ETCD_ERR_API: etcd refused the lease or the write. The registration keeps trying.
+/// ETCD_ERR_CLUSTER, or the status of one endpoint: waiting cannot cure the cause, such as a wrong certificate. The
+/// registration keeps trying then too.
 /// ETCD_ERR_CONDITION: another program has overwritten the key; etcd_error_kv has what it wrote.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The error names the last failure.
 /// ETCD_ERR_CLOSED: the registration was closed or freed, or its client was closed.

@@ -16,7 +16,7 @@ use super::demand::Wanted;
 use super::replica::Replica;
 use super::snapshot::{Link, Snapshot, Snapshots};
 use super::tree::{BYTES_PER_CHANGE, Copier, Tree, announce_allocation};
-use crate::cluster::retry::Cause;
+use crate::cluster::retry;
 use crate::cluster::state_log::Trouble;
 use crate::common::backoff::pauses;
 use crate::common::error::{Error, Result};
@@ -138,8 +138,7 @@ fn report(replica: &Replica, log: &Log, error: Error) {
         };
         replica.state_log.fail(log, Trouble::of(&error), format_args!("mirror {} {state}: {error}", replica.name()));
     }
-    let ends_waits = error.status() == Status::Api
-        || matches!(Cause::of(&error), Cause::Misconfigured | Cause::Unserved | Cause::Refused);
+    let ends_waits = retry::ends_waits(&error);
     let error = Arc::new(error);
     snapshots.publish(&|next| {
         next.link = Link::Failed(error.clone());

@@ -22,6 +22,7 @@ use super::session::{HandleLife, Session};
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::cluster::caller::Boxed;
+use crate::cluster::retry::ends_waits;
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
 use crate::common::memory;
@@ -78,7 +79,7 @@ impl State {
     fn answer(&self, request: u64, status: Status) -> Option<Result<()>> {
         Some(match &self.failure {
             _ if self.end.is_some() || self.confirmed >= request => self.check_active(),
-            Some((asked, error)) if *asked >= request && error.status() == Status::Api => Err(error.clone()),
+            Some((asked, error)) if *asked >= request && ends_waits(error) => Err(error.clone()),
             failure if status != Status::Ok => Err(interrupted(status, failure.as_ref().map(|last| &last.1))),
             _ => return None,
         })

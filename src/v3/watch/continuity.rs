@@ -12,6 +12,7 @@ use super::commits::MIN_RESTORE_TIME;
 use super::commits::{Commits, Moment};
 use super::last_event::LastEvent;
 use super::reads::{Deletes, History, newer_than};
+use super::restore_check;
 use crate::common::error::{Error, Result, ServerError};
 use crate::common::key_value::Entry;
 use crate::common::memory;
@@ -100,7 +101,7 @@ impl Continuity {
     pub fn on_events(&mut self, events: &Events, history: &History, settings: &WatchSettings) {
         self.on_progress();
         if let Some(creation) = &self.accepted {
-            creation.last_event.record(events, history);
+            creation.last_event.record(events, history.namespace().prefix());
         }
         if settings.state && !rereads(settings) {
             self.summary.get_or_insert_default().record(events, settings.has_filter());
@@ -191,7 +192,7 @@ impl Continuity {
     async fn has_lost_last_event(&self, history: &History, creation: &Creation) -> Result<bool> {
         match &self.accepted {
             Some(former) if !self.is_same_stream(creation) && self.key_count().is_none() => {
-                unless_refused(former.last_event.is_lost(&history.api, &creation.last_event).await)
+                unless_refused(restore_check::is_lost(&history.api, &former.last_event, &creation.last_event).await)
             }
             _ => Ok(false),
         }

@@ -32,7 +32,7 @@
 //! | `checks.rs` | whether the stream still works |
 //! | `progress.rs`, `position.rs`, `commits.rs` | advance the watches whose keys do not change, and give mirrors their age |
 //! | `inquiry.rs` | asks for progress at once when a mirror waits for it |
-//! | `continuity.rs`, `last_event.rs` | whether history has gone back after a reconnect |
+//! | `continuity.rs`, `last_event.rs`, `restore_check.rs` | whether history has gone back after a reconnect |
 //! | `reads.rs`, `side_read.rs` | the reads of the watchers, and those of the stream itself |
 
 mod checks;
@@ -50,6 +50,7 @@ mod progress;
 pub mod reads;
 mod refusals;
 pub mod requests;
+mod restore_check;
 mod side_read;
 mod stream;
 mod stream_loop;

@@ -77,7 +77,7 @@ static void test_deadline(void)
     etcd_context_free(context);
 
     CHECK_STATUS(ETCD_ERR_DEADLINE_EXCEEDED, etcd_keys_set(client, NULL, "/a", "1", ETCD_STRLEN, NULL, NULL, &error), NULL, "set with the client's request timeout");
-    check_outcome(ETCD_MAYBE_APPLIED, "what was sent and not answered");
+    check_outcome(ETCD_NOT_APPLIED, "what has waited for a member that answers");
     CHECK(etcd_error_list_len(error) == 1, "the list says what the endpoint was doing");
     drop_error();
 
@@ -86,6 +86,20 @@ static void test_deadline(void)
     etcd_context_free(context);
     etcd_client_free(client);
     server_stop(&hung);
+}
+
+static void test_unanswered_write(void)
+{
+    test_server server;
+    etcd_client *client;
+
+    server_answer(&server, "");
+    client = client_with_timeout(server.url, 1000);
+    CHECK_STATUS(ETCD_ERR_DEADLINE_EXCEEDED, etcd_keys_set(client, NULL, "/a", "1", ETCD_STRLEN, NULL, NULL, &error), NULL, "set without an answer");
+    check_outcome(ETCD_MAYBE_APPLIED, "what was sent and not answered");
+    drop_error();
+    etcd_client_free(client);
+    server_stop(&server);
 }
 
 static void test_header_timeout(void)
@@ -281,6 +295,7 @@ int main(void)
 {
     test_nobody_answers();
     test_deadline();
+    test_unanswered_write();
     test_header_timeout();
     test_cancelled();
     test_etcd_refuses();

@@ -45,6 +45,14 @@ static inline void server_hang(test_server *server)
     if (listen(server->fd, 64) != 0) bail_out("cannot listen");
 }
 
+/* What etcd answers to the quorum read that precedes a write. */
+static const char quorum_proof[] = "HTTP/1.1 404 Not Found\r\nConnection: close\r\nX-Etcd-Index: 1\r\nContent-Length: 17\r\n\r\n{\"errorCode\":100}";
+
+static inline int is_read_before_write(const char *request)
+{
+    return strstr(request, "/_etcd_client_is_this_member_alive") != NULL && strstr(request, "no-cache") != NULL;
+}
+
 static inline void *server_loop(void *argument)
 {
     test_server *server = argument;
@@ -52,23 +60,26 @@ static inline void *server_loop(void *argument)
     int connection;
     /* accept fails once server_stop has been called. */
     while ((connection = accept(server->fd, NULL, NULL)) >= 0) {
+        const char *answer;
         size_t length = 0;
         ssize_t count;
+        request[0] = '\0';
         while (length < sizeof request - 1 && (count = recv(connection, request + length, sizeof request - 1 - length, 0)) > 0) {
             length += (size_t)count;
             request[length] = '\0';
             if (strstr(request, "\r\n\r\n") != NULL) break;
         }
-        if (send(connection, server->answer, strlen(server->answer), 0) < 0) perror("# send");
+        answer = is_read_before_write(request) ? quorum_proof : server->answer;
+        if (send(connection, answer, strlen(answer), 0) < 0) perror("# send");
         /* Reading to the end first: a close with unread bytes would reset the connection and may drop the answer. */
-        shutdown(connection, SHUT_WR);
+        if (*answer != '\0') shutdown(connection, SHUT_WR);
         while (recv(connection, request, sizeof request, 0) > 0) {}
         close_socket(connection);
     }
     return NULL;
 }
 
-/* Every connection gets this answer and is closed. */
+/* Every connection gets this answer and is closed, or hangs if it is empty. The read before a write succeeds. */
 static inline void server_answer(test_server *server, const char *answer)
 {
     server_hang(server);

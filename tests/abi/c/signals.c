@@ -143,11 +143,12 @@ static void *hang_up(void *argument)
     test_server *server = argument;
     /* A look at the member may have connected and said nothing so far: it must not hold up the others. */
     struct timeval patience = {0, 200 * 1000};
-    char some[1000];
     int connection;
     while ((connection = accept(server->fd, NULL, NULL)) >= 0) {
+        char some[1000] = "";
         setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-        if (read(connection, some, sizeof some) < 0 && errno != EAGAIN) perror("# read");
+        if (read(connection, some, sizeof some - 1) < 0 && errno != EAGAIN) perror("# read");
+        if (is_read_before_write(some) && write(connection, quorum_proof, strlen(quorum_proof)) < 0) perror("# write");
         close(connection);
     }
     return NULL;

@@ -242,8 +242,8 @@ fn where_no_thread_is_to_be_had_the_registration_fails_and_what_it_was_given_is_
     in_a_process_of_its_own(name, || {
         let (client, closed) = (Client::of("http://127.0.0.1:1"), Client::of("http://127.0.0.1:1"));
         closed.close(0).expect("closed");
-        let watcher = client.watch_key("/a");
         have_no_more_threads();
+        let watcher = client.watch_key("/a");
         for future in [client.get_async("/a"), closed.get_async("/a")] {
             assert!(future.is_ready());
             let (status, told) = future.on_ready(None, |_| {});

@@ -19,6 +19,8 @@ use crate::alone::{descriptors, in_a_process_of_its_own, threads};
 use crate::raw::told;
 
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
+/// How many calls that need a quorum run at a time.
+const AT_ONCE: usize = 56;
 
 /// A server that answers nothing until it is released.
 fn stalled() -> ScriptedServer {
@@ -241,16 +243,16 @@ fn thousands_in_flight_share_one_thread_and_few_descriptors() {
         let client = patient(&server);
         let (threads_before, descriptors_before) = (threads().len(), descriptors());
         let futures: Vec<_> = (0..CALLS).map(|_| client.get_async("/a")).collect();
-        server.wait_for_requests(64);
+        server.wait_for_requests(AT_ONCE);
         // The server is in this process too: a thread and a descriptor of it for each connection.
         let ours: Vec<_> = threads().into_iter().filter(|(_, name)| name.starts_with("etcd-c")).collect();
         assert_eq!(ours.len(), 1, "{ours:?} of {} threads, before {threads_before}", threads().len());
-        assert!(descriptors() - descriptors_before < 64 * 2 + 16, "{} descriptors", descriptors());
+        assert!(descriptors() - descriptors_before < AT_ONCE * 2 + 16, "{} descriptors", descriptors());
         server.release();
         for future in &futures {
             assert_eq!(future.finish().expect("an answer").value(), "one");
         }
-        assert_eq!((server.requests().len(), server.connections()), (CALLS, 64));
+        assert_eq!((server.requests().len(), server.connections()), (CALLS, AT_ONCE));
         client.close(0).expect("closed");
     });
 }
@@ -261,7 +263,7 @@ fn a_close_ends_what_is_in_flight_and_tells_it_before_it_returns() {
     let client = patient(&server);
     let futures: Vec<_> = (0..200).map(|_| client.get_async("/a")).collect();
     let registered: Vec<_> = futures.iter().map(|future| future.on_ready(None, |_| {}).1).collect();
-    server.wait_for_requests(64);
+    server.wait_for_requests(AT_ONCE);
     client.close(30_000).expect("closed");
     for (future, registered) in futures.iter().zip(&registered) {
         assert_eq!((registered.called(), registered.dropped()), (1, 1));

@@ -191,7 +191,7 @@ fn credentials_prefixes_and_proxies_that_cannot_work_are_refused() {
     // SAFETY: the configuration is alive, the strings live for the calls.
     unsafe {
         assert_eq!(etcd_config_set_credentials(config, c"a:b".as_ptr(), c"x".as_ptr()), ETCD_ERR_INVALID_ARGUMENT);
-        assert_eq!(etcd_config_set_credentials(config, null(), c"x".as_ptr()), ETCD_OK);
+        assert_eq!(etcd_config_set_credentials(config, null(), c"x".as_ptr()), ETCD_ERR_INVALID_ARGUMENT);
         assert_eq!(etcd_config_set_credentials(config, c"".as_ptr(), null()), ETCD_OK);
         for prefix in ["..", "/../x", "a/../..", &"p".repeat(70_000)] {
             assert_eq!(etcd_config_set_keys_prefix(config, c(prefix).as_ptr()), ETCD_ERR_INVALID_ARGUMENT, "{prefix}");

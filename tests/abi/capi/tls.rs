@@ -1,6 +1,6 @@
 //! TLS as a good guest in its process: no signal, no thread, nothing loaded before it is needed.
 
-use std::io::Read;
+use std::io::{Read, Write};
 use std::os::unix::net::UnixListener;
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use etcd_test_harness::Config;
 use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::certificates::LOCAL_NAMES;
-use etcd_test_support::tls_server::answer_all;
+use etcd_test_support::tls_server::{ANSWER, answer_all};
 use etcd_test_support::{Authority, PrivateDir, RawServer};
 use rustls::{ServerConnection, StreamOwned};
 
@@ -22,7 +22,7 @@ fn a_tls_connection_that_breaks_under_a_write_raises_no_sigpipe() {
         unsafe { libc::signal(libc::SIGPIPE, libc::SIG_DFL) };
         let authority = Authority::new("tests");
         let config = authority.server(&LOCAL_NAMES).server_config(None);
-        let tcp = RawServer::tls(config.clone(), |_, mut stream| drop(stream.read_exact(&mut [0; 1000])));
+        let tcp = RawServer::tls(config.clone(), |_, stream| hang_up_under_a_write(stream));
         let dir = PrivateDir::on_disk();
         let path = dir.path().join("socket");
         let listener = UnixListener::bind(&path).expect("listen");
@@ -31,7 +31,7 @@ fn a_tls_connection_that_breaks_under_a_write_raises_no_sigpipe() {
             block_sigpipe();
             for stream in listener.incoming().flatten() {
                 let session = ServerConnection::new(config.clone()).expect("a session");
-                let _ = StreamOwned::new(session, stream).read_exact(&mut [0; 1000]);
+                std::thread::spawn(move || hang_up_under_a_write(StreamOwned::new(session, stream)));
             }
         });
         let large = "x".repeat(4 << 20);
@@ -45,6 +45,14 @@ fn a_tls_connection_that_breaks_under_a_write_raises_no_sigpipe() {
             }
         }
     });
+}
+
+/// Answers the read that precedes it.
+fn hang_up_under_a_write(mut stream: impl Read + Write) {
+    let mut start = [0; 1000];
+    while stream.read(&mut start).is_ok_and(|count| start[..count].starts_with(b"GET ")) {
+        let _ = stream.write_all(ANSWER.as_bytes()).and_then(|()| stream.flush());
+    }
 }
 
 /// For a thread that is a server: the standard library writes to a Unix socket without a word about signals, and the client may

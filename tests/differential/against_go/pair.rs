@@ -86,7 +86,7 @@ impl Pair {
     pub(crate) fn start_with(flags: &[&str]) -> Option<Pair> {
         let go = GoClient::start()?;
         let (ours, gos) = (Side::start(flags), Side::start(flags));
-        // A value of 10 MiB takes seconds on a busy machine, and a set is sent again after half of its timeout.
+        // A value of 10 MiB takes seconds on a busy machine.
         let client = Config::new(&[ours.proxy.endpoint()]).patient().build();
         let pair = Pair { ours, gos, client, go, counts: Counts::default() };
         pair.assert_same_stores("at the start");

@@ -69,10 +69,9 @@ fn get_action() {
         (Get { recursive: true, ..none }, "quorum=false&recursive=true&sorted=false"),
         (Get { sort: true, ..none }, "quorum=false&recursive=false&sorted=true"),
         (Get { recursive: true, sort: true, ..none }, "quorum=false&recursive=true&sorted=true"),
-        (Get { quorum: true, ..none }, "quorum=true&recursive=false&sorted=false"),
     ];
     for (options, query) in cases {
-        let request = sent(|client| client.get_with(None, "/foo/bar", &options));
+        let request = sent(|client| client.get_locally("/foo/bar", &options));
         assert_eq!(parts(&request), ("GET", format!("/v2/keys/foo/bar?{query}").as_str(), None, ""), "{options:?}");
     }
 }
@@ -278,7 +277,8 @@ fn refused_three_times(call: impl Fn(&Client) -> Answer, is_one_shot: bool) {
 #[test]
 fn http_keys_api_set_error() {
     let set = |client: &Client| client.set("/foo", "bar");
-    refused_three_times(set, false);
+    // Differs from Go, which sends it again.
+    refused_three_times(set, true);
 }
 
 #[test]
@@ -304,7 +304,8 @@ fn http_keys_api_get_action() {
     let bare = sent(|client| client.get("/foo"));
     let empty = sent(|client| client.get_with(None, "/foo", &Get::default()));
     for request in [&bare, &empty] {
-        assert_eq!(request.target, "/v2/keys/foo?quorum=false&recursive=false&sorted=false");
+        // Differs from Go, whose default is a local read.
+        assert_eq!(request.target, "/v2/keys/foo?quorum=true&recursive=false&sorted=false");
     }
     let populated = sent(|client| client.get_with(None, "/foo", &full));
     assert_eq!(parts(&populated), ("GET", "/v2/keys/foo?quorum=true&recursive=true&sorted=true", None, ""));

@@ -97,7 +97,7 @@ fn good_parse_request() {
     assert_eq!(node(&space.client.get_with(None, &key, &all).expect("got")).value, "some value");
     // wait
     let wait = format!("wait=true&waitIndex={}", node(&first).modified_index);
-    let event = space.client_with(&wait).get(&key).expect("an event");
+    let event = space.client_with(&wait).get_locally(&key, &Get::default()).expect("an event");
     assert_eq!((event.action.as_str(), event.node), ("set", first.node));
     // An empty TTL, one, and none at all
     assert_eq!(node(&with("ttl=")).expiration, None);

@@ -52,9 +52,9 @@ pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
             let is_check = request.key.first().is_none_or(|first| *first == 0);
             let is_marker = request.key.ends_with(b"/") && request.range_end.is_empty();
             match request.serializable {
-                _ if request.keys_only => None,
+                _ if request.keys_only || request.count_only => None,
                 _ if is_check => Some(Asked::Check),
-                _ if is_marker || request.count_only || request.revision > 0 => None,
+                _ if is_marker || request.revision > 0 => None,
                 true => Some(Asked::Read),
                 false => Some(Asked::QuorumRead),
             }
@@ -150,7 +150,8 @@ fn header() -> Option<ResponseHeader> {
     Some(ResponseHeader { revision: 30, ..ResponseHeader::default() })
 }
 
-/// What makes a call succeed: every key is a file that holds its own name, and whatever is compared is as wanted.
+/// What makes a call succeed: every key is a file that holds its own name, and whatever is compared is as wanted. The past is as
+/// the watches have told it.
 pub(crate) fn answer(call: &GrpcCall) -> GrpcReply {
     GrpcReply::message(&match call.method.as_str() {
         RANGE => range(&decode(call)).encode_to_vec(),
@@ -179,6 +180,9 @@ fn members(urls: Vec<Vec<String>>, leader: usize) -> MemberListResponse {
 }
 
 fn range(request: &RangeRequest) -> RangeResponse {
+    if request.revision > 0 && request.key == "/k" {
+        return found(watches::event(request.revision.cast_unsigned()).kv);
+    }
     let is_file = !request.key.starts_with(b"\0") && !request.key.ends_with(b"/");
     found(is_file.then(|| file(request.key.clone(), request.key.clone())))
 }

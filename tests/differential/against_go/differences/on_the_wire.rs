@@ -12,7 +12,17 @@ pub(super) struct OnTheWire {
     pub(super) as_ours: fn(&Operation, &mut Vec<Wire>) -> bool,
 }
 
-pub(super) const ON_THE_WIRE: [OnTheWire; 6] = [
+pub(super) const ON_THE_WIRE: [OnTheWire; 7] = [
+    OnTheWire {
+        name: "a get asks for a quorum",
+        reason: "a local read can miss a write that has just succeeded",
+        as_ours: |_, wires| {
+            each(wires, |wire| {
+                let quorum = wire.query.iter_mut().find(|pair| *pair == "quorum=false");
+                quorum.map(|quorum| *quorum = "quorum=true".into()).is_some()
+            })
+        },
+    },
     OnTheWire {
         name: "the user is looked for before it is added",
         reason: "the server's PUT, which is all that Go sends, overwrites the password of a user that exists",

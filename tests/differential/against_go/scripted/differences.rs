@@ -25,7 +25,7 @@ const ALL: &[&str] =
     &["get", "set", "create", "update", "compare-and-swap", "refresh", "directory", "in-order create", "delete"];
 
 /// What Go sends to the next endpoint when the outcome of the first sending is unknown, and ours does not.
-const SENT_ONCE_BY_OURS: &[&str] = &["update", "compare-and-swap", "refresh", "directory", "in-order create"];
+const SENT_ONCE_BY_OURS: &[&str] = &["set", "update", "compare-and-swap", "refresh", "directory", "in-order create"];
 
 /// What Go never sends to another endpoint.
 const SENT_ONCE_BY_GO: &[&str] = &["create", "delete"];
@@ -89,15 +89,15 @@ pub(crate) const TO_ODD_ANSWERS: &[Difference] = &[
     },
     Difference {
         cases: &["500, as etcd"],
-        operations: &["set", "update", "compare-and-swap", "refresh", "directory", "in-order create"],
+        operations: SENT_ONCE_BY_OURS,
         go: Some(Class::Cluster),
         ours: Some(Class::Endpoint),
         requests: same,
-        reason: "a write that etcd answers with 300 may be committed later, so even a plain set is not sent again",
+        reason: "a write that etcd answers with 300 may be committed later, so it is not sent again",
     },
     Difference {
         cases: &["429, text"],
-        operations: &["get", "set"],
+        operations: &["get"],
         go: Some(Class::InvalidResponse),
         ours: Some(Class::Cluster),
         requests: same,
@@ -105,7 +105,16 @@ pub(crate) const TO_ODD_ANSWERS: &[Difference] = &[
     },
     Difference {
         cases: &["429, text"],
-        operations: &["create", "update", "compare-and-swap", "refresh", "directory", "in-order create", "delete"],
+        operations: &[
+            "set",
+            "create",
+            "update",
+            "compare-and-swap",
+            "refresh",
+            "directory",
+            "in-order create",
+            "delete",
+        ],
         go: Some(Class::InvalidResponse),
         ours: Some(Class::Endpoint),
         requests: same,

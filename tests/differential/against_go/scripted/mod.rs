@@ -107,8 +107,8 @@ fn a_failing_endpoint_is_left_for_the_next_one_by_what_is_safe_to_send_again() {
             let sent: (usize, usize) = (requests(&our_servers), requests(&go_servers));
             let expected = match name {
                 // It uses the connection that has told the cluster's id, and a used one may just have been stale.
-                "set" if hangs_up => (3, 2),
-                "get" | "set" => (2, 2),
+                "get" if hangs_up => (3, 2),
+                "get" => (2, 2),
                 "create" | "delete" => (1, 1),
                 // Go sends them again, and makes false 101s and doubled queue entries of them.
                 _ => (1, 2),

@@ -125,7 +125,7 @@ fn with_events(reply: GrpcReply, call: &GrpcCall, events: &[u64]) -> GrpcReply {
     })
 }
 
-fn event(index: u64) -> Event {
+pub(super) fn event(index: u64) -> Event {
     let (create_revision, mod_revision, version) = (signed(index), signed(index), 1);
     let (key, value) = ("/k".into(), format!("v{index}").into());
     let kv = KeyValue { key, value, create_revision, mod_revision, version, ..KeyValue::default() };
