@@ -3162,7 +3162,7 @@ ETCD_API int64_t etcd_mirror_revision(const struct etcd_mirror *mirror);
 /**
  * Waits until a key of the mirror has changed after `known_revision`. The first state counts as a change, so 0 waits
  * for that. `revision` may be NULL. It receives the mirror's revision, which is the next call's `known_revision`, or 0
- * after a failure. A NULL context means no limit. Failures of endpoints do not end the wait.
+ * after a failure. A NULL context means no limit. An outage does not end the wait.
  *
  * The state of a replaced cluster is a change for every call that waits, for the next call, and for any call with a
  * revision that the mirror has not reached since. But the new cluster uses the old numbers again. So where several
@@ -3639,10 +3639,12 @@ etcd_status etcd_registration_new(struct etcd_client *client,
                                   struct etcd_error **error);
 
 /**
- * Waits until etcd confirms that it has the key with the latest value. Each call asks etcd anew. Failures of endpoints
- * do not end the wait. A NULL context means the client's request timeout.
+ * Waits until etcd confirms that it has the key with the latest value. Each call asks etcd anew. An outage does not
+ * end the wait. A NULL context means the client's request timeout.
  *
  * ETCD_ERR_API: etcd refused the lease or the write. The registration keeps trying.
+ * ETCD_ERR_CLUSTER, or the status of one endpoint: waiting cannot cure the cause, such as a wrong certificate. The
+ * registration keeps trying then too.
  * ETCD_ERR_CONDITION: another program has overwritten the key; etcd_error_kv has what it wrote.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The error names the last failure.
  * ETCD_ERR_CLOSED: the registration was closed or freed, or its client was closed.

@@ -11,6 +11,8 @@ SOURCES = ["CMakeLists.txt", "packaging/cmake/*", "packaging/python/*.py", "bind
            "Makefile", "tests/*.mk", "build.rs", "scripts/**/*", "examples-c/**/*.[ch]", "cli/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
 # Names that are no call: the pkg-config packages and the crate.
 NOT_OF_THE_API = {"etcd_client", "etcd_client_apiv3"}
+# The changelog tells users to remove these variables.
+REMOVED = {"ETCD_CPP_API_SHOW_OUTAGES", "ETCD_WATCHES_END_IN_OUTAGE"}
 # Where the packages define their fixtures, such as etcd_server.
 FIXTURES = ["bindings/python/libetcd_client/testing.py", "bindings/ruby/lib/etcd_client/testing.rb"]
 
@@ -32,6 +34,8 @@ def check(file):
     for name in sorted(set(re.findall(r"(?<![/>.])\b(?:etcd|ETCD)_\w*", text))):
         is_family = name.endswith("_") and any(word.startswith(name) for word in header)
         is_variable = name.startswith("ETCD_") and name in words_of(*SOURCES)
+        if file == "CHANGELOG.md" and name in REMOVED:
+            continue
         if not (name in header or name in NOT_OF_THE_API or name in words_of(*FIXTURES) or is_family or is_variable):
             yield f"{file} names {name}, which is neither in the header nor a variable that is read anywhere."
 

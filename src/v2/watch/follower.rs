@@ -370,7 +370,7 @@ impl HttpWatch {
     /// Passes on what the watch's connection missed. The caller then abandons that connection.
     async fn deliver_missed(&mut self, missed: Missed, mode: RequestMode, endpoint: &Endpoint) -> Result<()> {
         let (event, index, head) = match missed {
-            Missed::Event { event, index, head } => (event, index, head),
+            Missed::Event { event, index, head } => (*event, index, head),
             Missed::Restore(index) => {
                 self.on_restore(index, endpoint);
                 return Ok(());

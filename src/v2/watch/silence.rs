@@ -65,7 +65,7 @@ pub enum WaitResult {
 pub enum Missed {
     /// An event in the history that the watch should have received.
     Event {
-        event: Response,
+        event: Box<Response>,
         index: u64,
         /// The head of the response that contained the event.
         head: HttpResponse,
@@ -286,7 +286,7 @@ impl SilenceMonitor<'_> {
                 return None;
             }
             if event::is_visible_to(self.watched, &event) {
-                return Some(Box::new(Missed::Event { event, index: found, head: response }));
+                return Some(Box::new(Missed::Event { event: Box::new(event), index: found, head: response }));
             }
             // The history also has hidden keys. A check that stopped before `index` would fall behind busy ones.
             position.skip_through(found);

@@ -36,11 +36,8 @@ fn has_only_guarded_write(txn: &Txn) -> bool {
     let mut written = None;
     for step in txn.steps() {
         match step {
-            Step::Operation(operation) if operation.action.is_write() => {
-                if written.replace(operation.range).is_some() {
-                    return false;
-                }
-            }
+            Step::Operation(operation) if operation.action.is_write() && written.is_some() => return false,
+            Step::Operation(operation) if operation.action.is_write() => written = Some(operation.range),
             Step::Else if written.is_none() => return false,
             _ => {}
         }

@@ -15,6 +15,8 @@ use crate::kv::store::{config, if_revision, v3_only};
 
 const KEY: &str = "/own/key";
 
+type Rival<'a> = &'a dyn Fn(&Client);
+
 /// A key with the value "old", a client that reaches it through a relay, and a rival that needs none.
 struct Scene {
     client: Client,
@@ -98,7 +100,7 @@ fn an_overwrite_whose_response_is_lost_finds_its_copy_whatever_has_followed() {
             rival.set("/other", "").expect("a set");
         }
     };
-    let followers: [&dyn Fn(&Client); 5] = [
+    let followers: [Rival<'_>; 5] = [
         &|_| {},
         &|rival| overwrite(rival, 1),
         &|rival| overwrite(rival, 20),
@@ -129,7 +131,7 @@ fn an_overwrite_whose_response_is_lost_finds_its_copy_whatever_has_followed() {
 
 #[test]
 fn an_overwrite_whose_request_is_lost_is_applied_once_also_after_a_rival() {
-    let rivals: [(&dyn Fn(&Client), i64); 3] = [
+    let rivals: [(Rival<'_>, i64); 3] = [
         (&|_| {}, 2),
         (&|rival| drop(rival.set(KEY, "theirs").expect("a set")), 3),
         (&|rival| drop(rival.delete(KEY).expect("a delete")), 1),
