@@ -196,7 +196,7 @@ fn free_in_another_thread_wakes_next_wherever_it_is(protocol: Protocol) {
 #[on_both_protocols]
 fn a_context_that_is_over_takes_no_event_and_makes_no_traffic(protocol: Protocol) {
     let member = bringing(protocol, vec![31]);
-    let watcher = watch(&protocol.client_of([&member]), &Watch::default());
+    let watcher = watch(&protocol.client_of([&member]), &after(30));
     let cancelled = Context::new();
     cancelled.cancel();
     assert_eq!(watcher.next_with(Some(&cancelled)).expect_err("cancelled").status, ETCD_ERR_CANCELED);

@@ -26,6 +26,7 @@ fn each_listed_difference_shows() {
     pair.compare(&set("/a", "one\0", none()));
     pair.compare(&set("/a", "two", SetOptions { prev_value: Some("wrong".into()), ..none() }));
     pair.compare(&set("/a", "three", SetOptions { ttl_ms: Some(1_000_001), ..none() }));
+    pair.compare(&get("/a"));
     pair.compare(&get("../members"));
     pair.compare(&delete("/a", Some("x".repeat(5000))));
     pair.compare(&set("/dir/_h", "v", none()));

@@ -16,7 +16,10 @@ pub(super) const ON_THE_WIRE: [OnTheWire; 7] = [
     OnTheWire {
         name: "a get asks for a quorum",
         reason: "a local read can miss a write that has just succeeded",
-        as_ours: |_, wires| {
+        as_ours: |operation, wires| {
+            if !matches!(operation, Operation::Get { .. }) {
+                return false;
+            }
             each(wires, |wire| {
                 let quorum = wire.query.iter_mut().find(|pair| *pair == "quorum=false");
                 quorum.map(|quorum| *quorum = "quorum=true".into()).is_some()
