@@ -35,7 +35,8 @@ fn only_one_thread_waits_at_a_time(protocol: Protocol) {
         Asked::Watch(_) => BringsLater(30, vec![], held.clone(), vec![31, 32]),
         _ => Answers,
     });
-    let watcher = watch(&protocol.client_of([&member]), &Watch::default());
+    // With an index, only the reader begins the watch.
+    let watcher = watch(&protocol.client_of([&member]), &after(30));
     thread::scope(|scope| {
         let waiting = scope.spawn(|| watcher.next());
         wait_until("it waits", || !member.watched_from().is_empty());
@@ -50,7 +51,7 @@ fn only_one_thread_waits_at_a_time(protocol: Protocol) {
 fn stopping_is_for_ever_twice_is_fine_and_before_the_first_next_too() {
     let member = bringing(V2, vec![31]);
     let client = V2.client_of([&member]);
-    let watcher = watch(&client, &Watch::default());
+    let watcher = watch(&client, &after(30));
     for _ in 0..2 {
         assert_eq!(watcher.stop(0), ETCD_OK);
         assert_eq!(fails(&watcher).status, ETCD_ERR_CLOSED);
@@ -70,7 +71,7 @@ fn a_closed_client_refuses_new_watchers_and_a_freed_one_keeps_its_watchers_going
     let member = bringing_more_behind(protocol, &gate);
     let client = protocol.client_of([&member]);
     let watcher = watch(&client, &Watch::default());
-    let later = watch(&client, &Watch::default());
+    let later = watch(&client, &after(30));
     assert_eq!(indexes(&watcher, 1), [31]);
     drop(client);
     gate.open();
@@ -109,7 +110,7 @@ fn next_inside_a_callback_is_refused(protocol: Protocol) {
             etcd_config_set_log(config, ETCD_LOG_DEBUG, Some(next_inside), std::ptr::null_mut(), None)
         })
     });
-    let watcher = watch(&client, &Watch::default());
+    let watcher = watch(&client, &after(30));
     WATCHER.store(watcher.raw(), Ordering::SeqCst);
     assert_eq!(indexes(&watcher, 1), [31]);
     WATCHER.store(std::ptr::null_mut(), Ordering::SeqCst);

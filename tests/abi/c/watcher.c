@@ -92,7 +92,7 @@ static void end_from_another_thread(enum ending ending, etcd_status expected, co
 
     server_hang(&server);
     client = client_with_timeout(server.url, 0);
-    self.watcher = watcher_of(client, "/k", 0);
+    self.watcher = watcher_of(client, "/k", 1); /* with an index, only the reader connects */
     self.context = etcd_context_new(NULL);
     self.status = ETCD_OK;
     if (pthread_create(&thread, NULL, read_one, &self) != 0) bail_out("no thread");

@@ -313,7 +313,9 @@ fn without_a_context_only_ready_has_a_timeout() {
 fn a_waiting_call_excludes_others_and_ends_with_the_watcher_or_its_client() {
     let server = serving(vec![vec![created(10)]]);
     let (client, context) = (Client::of(&server.endpoint()), Context::new());
-    let [stopped, freed, closed, started] = [(); 4].map(|()| client.kv().watch("k", &unchecked()).expect("a watcher"));
+    // With a revision, only a reader begins the watch.
+    let options = KvWatch { after_revision: Some(10), ..unchecked() };
+    let [stopped, freed, closed, started] = [(); 4].map(|()| client.kv().watch("k", &options).expect("a watcher"));
     std::thread::scope(|scope| {
         let waiting = scope.spawn(|| stopped.next_with(Some(&context)));
         wait_until("the call waits", || !watches(&server).is_empty());
