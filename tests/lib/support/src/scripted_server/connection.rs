@@ -43,7 +43,13 @@ impl Connection {
 
     /// Reads one request and answers it; `Over` when no further request can follow.
     fn serve_one(&mut self, script: &Script) -> Result<(), Over> {
-        if let Some(cut) = (script.cut)(self.record.with(|book| book.requests.len()))
+        let next_cut = || (script.cut)(self.record.with(|book| book.requests.len()));
+        if next_cut().is_none() && self.received.is_empty() {
+            // A spare connection can rest until the script has a cut.
+            self.record.set_phase(self.number, Phase::Idle);
+            self.stream().peek(&mut [0]).map_err(|_| Over)?;
+        }
+        if let Some(cut) = next_cut()
             && (cut.after == 0 || !self.is_unscripted_query_next())
         {
             return self.break_within_request(cut);
