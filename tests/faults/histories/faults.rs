@@ -76,10 +76,13 @@ impl Progress {
             // The time limit is for a load that stands still. One whose password etcd hashes for each request is only slow.
             (0..more).step_by(300).for_each(|part| wait_until(&what, || now(&self.writes) >= writes + part));
         }
+        let have_all_ended =
+            |more: usize| self.ended.iter().zip(&ended).all(|(thread, before)| now(thread) >= before + more);
         wait_until(&what, || match lasts {
             Lasts::Writes(more) => now(&self.writes) >= writes + more,
             Lasts::Undecided(more) => now(&self.undecided) >= undecided + more,
-            Lasts::RunningCalls => self.ended.iter().zip(&ended).all(|(thread, before)| now(thread) > *before),
+            Lasts::FailedCalls => now(&self.undecided) >= undecided + 4 || have_all_ended(2),
+            Lasts::RunningCalls => have_all_ended(1),
         });
     }
 }

@@ -66,6 +66,8 @@ pub(crate) enum Lasts {
     Writes(usize),
     /// Until so many more calls were given up undecided.
     Undecided(usize),
+    /// Until some calls have failed for lack of a quorum. Few of the keys API are undecided, because its later writes are not sent.
+    FailedCalls,
     /// Until every call that was running at its beginning has ended, which at a frozen member is when it is given up.
     RunningCalls,
 }
@@ -139,7 +141,7 @@ impl Step {
     /// `lasts` decides where the fault leaves a choice.
     pub(crate) fn new(fault: Fault, lasts: impl FnOnce() -> Lasts) -> Step {
         let lasts = match (fault.kind, fault.victim) {
-            (_, Victim::Majority) => Lasts::Undecided(4),
+            (_, Victim::Majority) => Lasts::FailedCalls,
             (Kind::FullDisk, _) => Lasts::Writes(UNTIL_A_SNAPSHOT),
             _ if fault.kind.slows() => Lasts::Writes(20),
             _ => lasts(),
