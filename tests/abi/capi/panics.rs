@@ -258,8 +258,8 @@ fn a_struck_client_leaves_no_thread_behind_whether_it_is_closed_or_only_freed() 
             let ours = || threads().into_iter().filter(|(_, name)| name.starts_with("etcd-")).count();
             for close in [true, false] {
                 let client = Client::of(&server.endpoint());
-                let watcher = client.watch_key("/thread-of-the-struck");
                 panic_once(Site::Follower, "/thread-of-the-struck");
+                let watcher = client.watch_key("/thread-of-the-struck");
                 is_panic_at("follower.rs", &watcher.next_within(20_000).expect_err("a panic"));
                 assert_eq!(ours(), 1);
                 if close {
