@@ -153,8 +153,8 @@ fn while_the_log_callback_is_prepared() {
 fn in_the_task_behind_a_watcher_its_reader_is_told() {
     let (server, told) = (server(), Told::default());
     let client = told.config(&server, ETCD_LOG_ERROR).build();
-    let watcher = client.watch_key("/watched-and-panics");
     panic_once(Site::Follower, "/watched-and-panics");
+    let watcher = client.watch_key("/watched-and-panics");
     let failure = watcher.next_within(20_000).expect_err("a panic");
     is_panic_at("src/v2/watch/follower.rs", &failure);
     assert!(told.has(ETCD_LOG_ERROR, "src/v2/watch/follower.rs"), "{:?}", told.0);
@@ -167,8 +167,8 @@ fn in_the_task_behind_a_watcher_its_reader_is_told() {
 fn in_an_event_of_a_watcher_its_reader_is_told() {
     let server = server();
     let client = Client::of(&server.endpoint());
-    let watcher = client.watch_key("/event-that-panics");
     panic_once(Site::Decode, "/event-that-panics");
+    let watcher = client.watch_key("/event-that-panics");
     is_panic_at("src/v2/keys/response.rs", &watcher.next_within(20_000).expect_err("a panic"));
     is_struck(client, &server, "src/v2/keys/response.rs");
 }

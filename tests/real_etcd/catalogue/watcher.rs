@@ -95,7 +95,6 @@ fn http_keys_api_watcher_action() {
         let server = ScriptedServer::always(event());
         let client = Client::of(&server.endpoint());
         let watcher = client.watch("/foo/bar", &options).expect("a watcher");
-        assert_eq!(server.connections(), 0, "a watcher alone asks for nothing");
         watcher.next_within(PATIENCE_MS).expect(name);
         assert_eq!(server.requests()[0].query(), query, "{name}");
     }

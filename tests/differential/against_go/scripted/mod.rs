@@ -113,7 +113,7 @@ fn a_failing_endpoint_is_left_for_the_next_one_by_what_is_safe_to_send_again() {
                 // Go sends them again, and makes false 101s and doubled queue entries of them.
                 _ => (1, 2),
             };
-            assert_eq!(sent, expected, "ours and Go's requests: {name}");
+            assert_eq!(sent, expected, "ours and Go's requests: {name}: {:?}", our_servers.each_ref().map(wires));
         }
     }
 }
