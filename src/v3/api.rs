@@ -1,5 +1,6 @@
 //! The entry point of the v3 API: every call over gRPC starts at `Api`, which hands its attempts to the failover.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
@@ -45,6 +46,8 @@ pub struct State {
     pub logins: Logins,
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
+    /// The leases that a resent revoke has ended. Its first copy may still be on its way.
+    pub revokes_in_flight: Mutex<BTreeSet<i64>>,
     pub locks: Arc<Locks>,
     pub receipts: Receipts,
     pub server_limits: ServerLimits,

@@ -8,7 +8,7 @@ use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, KvPut, Response, Set};
 use etcd_test_support::relay::{Fault, Mode};
-use etcd_test_support::{EtcdCluster, EtcdServer, Relay, wait_until};
+use etcd_test_support::{EtcdCluster, EtcdServer, Gate, Relay, wait_until};
 
 use super::faults::cluster;
 use crate::without_v2::is_v3;
@@ -132,6 +132,24 @@ fn grants_revokes_and_guarded_puts_outlast_an_election() {
     assert_eq!(client.kv().get("guarded").expect("a get").kvs[0].version, 2);
     let leases = client.lease_list(None).expect("the leases");
     assert!(leases.contains(&new_lease) && !leases.contains(&old_lease) && leases.len() <= leases_before, "{leases:?}");
+}
+
+#[test]
+fn a_late_copy_of_a_revoke_finds_no_new_lease_with_its_id() {
+    let server = EtcdServer::builder().plain().start();
+    let relay = Relay::to(server.endpoint());
+    let client = Client::of(&relay.endpoint());
+    client.lease_grant(None, 600_000, 42).expect("a lease");
+    relay.break_next("LeaseRevoke", Fault::Delay(Gate::new()));
+    client.lease_revoke(None, 42).expect("the second copy");
+    assert!(relay.has_struck());
+    let failure = client.lease_grant(None, 600_000, 42).expect_err("the first copy would end that lease");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_ARGUMENT, ETCD_NOT_APPLIED), "{failure:?}");
+    assert!(client.lease_list(None).expect("the leases").is_empty());
+
+    client.lease_grant(None, 600_000, 43).expect("another id");
+    client.lease_revoke(None, 43).expect("a revoke");
+    client.lease_grant(None, 600_000, 43).expect("no copy is under way");
 }
 
 #[test]

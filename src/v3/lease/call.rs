@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::proof;
 use crate::cluster::caller::Boxed;
 use crate::cluster::policy::{Policy, Source};
-use crate::common::error::{Effect, Error, Outcome};
+use crate::common::error::{self, Effect, Error, Outcome};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::common::simulation::{Branch, reach};
@@ -48,22 +48,41 @@ impl Api {
 
     /// Like `lease`, for the application, which has no loop of its own. A write that can be repeated outlasts an election.
     pub fn lease_for_application(&self, call: LeaseCall) -> Boxed<Value> {
-        if call.policy().effect != Effect::IdempotentWrite {
-            return self.lease(call);
-        }
         kv::record_native_call(self);
         let api = self.clone();
         Box::pin(async move {
-            let is_revoke = matches!(call, LeaseCall::Revoke(_));
-            match api.run_guarded(&call).await {
-                // An earlier copy may have revoked it, and it is gone either way.
-                Err(error) if is_revoke && is_not_found(&error) && error.outcome() == Outcome::MaybeApplied => {
-                    Ok(Value::Nothing)
+            match call {
+                LeaseCall::Revoke(id) => api.revoke(id).await,
+                LeaseCall::GrantRandom { .. } => Ok(api.run_guarded(&call).await?.response),
+                LeaseCall::Grant { id, .. } if api.state.revokes_in_flight.lock().contains(&id) => {
+                    Err(revoke_in_flight(id))
                 }
-                result => result.map(|answered| answered.response),
+                _ => api.run(&call).await,
             }
         })
     }
+
+    async fn revoke(&self, id: i64) -> error::Result<Value> {
+        let earlier_copies = match self.run_guarded(&LeaseCall::Revoke(id)).await {
+            Ok(answered) => answered.outcome,
+            // An earlier copy may have revoked it, and it is gone either way.
+            Err(error) if is_not_found(&error) && error.outcome() == Outcome::MaybeApplied => Outcome::MaybeApplied,
+            Err(error) => return Err(error),
+        };
+        if earlier_copies == Outcome::MaybeApplied {
+            self.state.revokes_in_flight.lock().insert(id);
+        }
+        Ok(Value::Nothing)
+    }
+}
+
+/// etcd has no guard for a revoke, so only an id that is never used again is safe from a late copy.
+fn revoke_in_flight(id: i64) -> Error {
+    let text = format!(
+        "lease {id:x} is not granted again, because this client has had to resend its revoke, whose first copy could still \
+         end the new lease and delete its keys; take another id"
+    );
+    Error::new(Status::InvalidArgument, text)
 }
 
 /// A call that counts as a read, and so has no outcome, but whose caller must know whether it was sent.
