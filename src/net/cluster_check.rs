@@ -63,7 +63,9 @@ pub trait OwnCluster: Sync {
 impl Sender<'_> {
     /// Whether the server of an HTTP/1.1 connection must tell its id before it gets the request.
     pub(super) fn needs_cluster_check(&self, connection: &Connection, request: &Request, target: &Target) -> bool {
-        !is_harmless(request, target) && !self.is_proven(connection, target) && self.own_cluster.needs_check(target)
+        // A quorum read passes through Raft's log, and can crash a member of a cluster that no vote has looked at.
+        let is_harmless = is_read_at_endpoint(request, target) && !request.is_quorum_read();
+        !is_harmless && !self.is_proven(connection, target) && self.own_cluster.needs_check(target)
     }
 
     fn is_proven(&self, connection: &Connection, target: &Target) -> bool {
@@ -85,7 +87,7 @@ impl Sender<'_> {
         let Some(reported) = ClusterId::from_headers(headers) else { return Ok(()) };
         if self.own_cluster.learn(target, reported) {
             connection.cluster = Some(reported);
-        } else if is_harmless(request, target) {
+        } else if is_read_at_endpoint(request, target) {
             self.own_cluster.admit(target, Some(reported), Asking::OverHttp).await?;
         }
         Ok(())
@@ -208,8 +210,8 @@ impl Sender<'_> {
     }
 }
 
-/// A read at an endpoint of the application does no harm, and its response has the id.
-fn is_harmless(request: &Request, target: &Target) -> bool {
+/// Such a request changes nothing, and its response has the id.
+fn is_read_at_endpoint(request: &Request, target: &Target) -> bool {
     target.cluster.is_none() && !request.effect.is_write()
 }
 

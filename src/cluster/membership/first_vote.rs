@@ -167,7 +167,7 @@ impl Cluster {
     }
 }
 
-fn patience_for_id(request: NextRequest<'_>) -> Duration {
+pub(super) fn patience_for_id(request: NextRequest<'_>) -> Duration {
     ID_QUERY_TIMEOUT.min(half_until(request.budget.share_end)).max(MIN_RETRY_TIME)
 }
 

@@ -10,7 +10,9 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::first_vote::patience_for_id;
 use super::protocol::FIRST_WITHOUT_V2;
+use super::requests::NextRequest;
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::caller::Caller;
@@ -26,7 +28,7 @@ use crate::net::cluster_check::OwnCluster;
 use crate::net::deadline::Budget;
 use crate::net::url::Origin;
 use crate::rt::clock;
-use crate::rt::future::{first_success, join};
+use crate::rt::future::{boxed_cold, first_success, join};
 
 /// How long a silent endpoint gets to say that it serves v2.
 const MAX_WAIT_FOR_ENDPOINT: Duration = Duration::from_secs(1);
@@ -91,7 +93,21 @@ impl Caller {
         self.cluster.identity.endpoints_with_v2().into_iter().find(|endpoint| self.cluster.has_endpoint(endpoint))
     }
 
-    /// Keeps a request from crashing a member of another cluster. The connection's check would not, because reads skip it.
+    /// Fails if a request that every member applies would crash one of the client's cluster, or of the endpoint's.
+    pub(super) async fn require_log_is_safe(&self, request: NextRequest<'_>) -> Result<(), Failed> {
+        let cluster = &self.cluster;
+        if cluster.protocol.get() == Protocol::V2 && cluster.identity.too_new_for_v2().is_some() {
+            // The cluster may have been rebuilt, and a client whose calls are all refused would never hear its new id.
+            let target = request.target();
+            let asking = boxed_cold(|| self.ask_own_server(request, &target, patience_for_id(request)));
+            asking.await.map_err(Failed::NotSent)?;
+        }
+        self.require_no_other_mixed_cluster(request.endpoint)?;
+        cluster.require_v2_is_safe(request.endpoint.origin()).map_err(Failed::Final)
+    }
+
+    /// Keeps a request from crashing a member of another cluster. The connection's check would not, because `/health`
+    /// skips it, and so does any request of a client that has no id yet.
     pub(super) fn require_no_other_mixed_cluster(&self, endpoint: &Endpoint) -> Result<(), Failed> {
         let Some(id) = self.cluster.identity.mixed_cluster_of(endpoint.origin()) else { return Ok(()) };
         self.cluster.require_own_id(endpoint.origin(), id).map_err(Failed::NotSent)

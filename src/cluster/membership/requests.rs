@@ -98,8 +98,7 @@ impl Caller {
             return Err(Failed::Final(read_from_stray_member(request.endpoint)));
         }
         if request.asking == Asking::OverHttp && request.kind.is_applied_by_every_member() {
-            self.require_no_other_mixed_cluster(request.endpoint)?;
-            self.cluster.require_v2_is_safe(request.endpoint.origin()).map_err(Failed::Final)?;
+            self.require_log_is_safe(request).await?;
         }
         if request.kind == RequestKind::Health {
             boxed_cold(|| self.require_health_is_safe(request)).await?;

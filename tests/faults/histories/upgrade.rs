@@ -350,12 +350,14 @@ fn a_member_on_3_6_is_also_spared_by_the_review_that_finds_its_cluster() {
     }
     let cluster = start_cluster_with_v2_beside_3_6();
     let stray = EtcdServer::start();
-    // The second client never hears from the member on 3.6.
-    for members in [[0, 2], [0, 1]] {
-        let client = client_of_stray_member(&cluster, members, &stray);
-        wait_until("the client has left the stray member", || client.get("/k").is_err());
-        wait_for_quorum(&cluster[2]);
-    }
+    let client = client_of_stray_member(&cluster, [0, 2], &stray);
+    wait_until("the client has left the stray member", || client.get("/k").is_err());
+    wait_for_quorum(&cluster[2]);
+
+    // This one never hears from the member on 3.6, so nothing could guard its own quorum reads or writes.
+    let client = client_of_stray_member(&cluster, [0, 1], &stray);
+    wait_until("the client has left the stray member", || client.get_locally("/k", &Get::default()).is_err());
+    wait_for_quorum(&cluster[2]);
 }
 
 #[test]
