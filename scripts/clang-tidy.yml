@@ -1,4 +1,4 @@
-# For all files but those that .clangd lists: run scripts/lint clang-tidy.
+# The checks of `scripts/lint clang-tidy`.
 #
 # Left out:
 #   DeprecatedOrUnsafeBufferHandling  asks for the _s functions of C11's Annex K, which neither glibc nor musl has.
