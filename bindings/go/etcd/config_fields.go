@@ -16,11 +16,35 @@ type Config struct {
 	// The URLs of the members. Default: http://127.0.0.1:2379.
 	Endpoints []string
 
-	// The user who logs in. It replaces a token. Default: none.
-	Username string
+	// A call that no endpoint has accepted tries again until its deadline. Otherwise it fails when each endpoint has failed once.
+	// Default: false.
+	WaitForReady bool
 
-	// That user's password. Default: none.
-	Password string
+	// A server that reports another id, such as a member that has lost its data, gets no calls. Default: none.
+	ClusterID uint64
+
+	// Calls go to the leader, after a sync of the endpoints.
+	SelectLeader bool
+
+	// The client measures the endpoints, and uses one that is clearly faster.
+	SelectNearest bool
+
+	// After a failure, the client returns to its random first choice of endpoint once that member has been well for a while.
+	// SelectLeader, SelectNearest and SelectBalanced exclude each other.
+	SelectBalanced bool
+
+	// The HTTP proxy for all endpoints. Default: from HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY.
+	Proxy string
+
+	// Headers for every request to an endpoint, as a proxy may need, also authorization and host. Each value adds to the earlier
+	// ones, and an empty one removes all. Default: none.
+	Headers map[string]string
+
+	// How many redirects to follow at each endpoint. Default: 10. Negative: none.
+	MaxRedirects int
+
+	// The limit of a call whose context has no deadline. Waiting for a lock or a change has none. Default: none.
+	RequestTimeout time.Duration
 
 	// The limit for one connection, including DNS, the proxy and TLS. Default: 30s.
 	ConnectTimeout time.Duration
@@ -28,26 +52,27 @@ type Config struct {
 	// The limit for one attempt at one endpoint, until the response begins. Default: 0.
 	HeaderTimeout time.Duration
 
-	// How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
-	MaxMirrorAge time.Duration
+	// The limit of one response or watch event. Default: 256MiB.
+	MaxResponseBytes int64
 
-	// The URL path before every key over v2. Default: /v2/keys.
-	KeysPrefix string
+	// The user who logs in. It replaces a token. Default: none.
+	Username string
 
-	// The prefix below which the keys are stored over v3. Default: none.
-	V3Root string
+	// That user's password. Default: none.
+	Password string
 
-	// A get of the keys API needs no quorum. A member answers from its own copy, which can be old.
-	LocalReads bool
-
-	// Calls go to the leader, after a sync of the endpoints.
-	SelectLeader bool
-
-	// The HTTP proxy for all endpoints. Default: from HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY.
-	Proxy string
+	// A token that was issued elsewhere, in place of the login. It works only over v3, and the client cannot renew it. Default:
+	// none.
+	Token string
 
 	// A PEM file with the CAs to trust, which is reloaded when it changes. Each value adds to the earlier ones. Default: none.
 	CAFile string
+
+	// The CAs to trust. Each value adds to the earlier ones. Default: none.
+	CAPEM []byte
+
+	// The system's CAs are trusted beside CAFile and CAPEM.
+	SystemRoots bool
 
 	// A PEM file with the client's certificate, and perhaps its key, which is reloaded when it changes. Default: none.
 	CertFile string
@@ -55,20 +80,17 @@ type Config struct {
 	// A PEM file with the key of that certificate. Default: the file of the certificate.
 	KeyFile string
 
-	// The name that a server's certificate must have. Default: the endpoint's host.
-	ServerName string
-
-	// The CAs to trust. Each value adds to the earlier ones. Default: none.
-	CAPEM []byte
-
 	// The client's certificate, and perhaps its key. It is checked when the client is created. Default: none.
 	CertPEM []byte
 
 	// The key of that certificate. Default: the text of the certificate.
 	KeyPEM []byte
 
-	// The system's CAs are trusted beside CAFile and CAPEM.
-	SystemRoots bool
+	// The password of a key that is encrypted in PKCS#8. Default: none.
+	KeyPassword string
+
+	// The name that a server's certificate must have. Default: the endpoint's host.
+	ServerName string
 
 	// Accepts any server certificate. Use it only for tests. Default: false.
 	InsecureSkipVerify bool
@@ -76,83 +98,9 @@ type Config struct {
 	// A prefix for all keys, including those of mirrors, locks and registrations. No separator is added. Default: none.
 	Namespace string
 
-	// 2 or 3 for the keys API, members, users and roles. With 0, it is v2 if that is served.
-	Protocol int
-
-	// The limit of one response or watch event. Default: 256MiB.
-	MaxResponseBytes int64
-
-	// How many redirects to follow at each endpoint. Default: 10. Negative: none.
-	MaxRedirects int
-
-	// A get without a quorum skips a member that has been cut off from the majority for 3 s. Default: false.
-	RefuseIsolated bool
-
-	// A plain set is retried after it may have reached a member, so it can be applied twice, or over a newer value. Default:
-	// false.
-	ResendSets bool
-
-	// Over v3, a watcher reports a new key as set, and not as create. Default: false.
-	NewKeysAsSet bool
-
-	// The limit for Client.Close, and for the release in WithLock. Default: 5s.
-	CloseTimeout time.Duration
-
-	// Log receives the messages up to LogLevel, one at a time, on another goroutine. The library does not wait for it, and
-	// discards messages while 1000 are waiting. It must not close the client.
-	Log func(level LogLevel, message string) `json:"-"`
-
-	// Default: LogWarn.
-	LogLevel LogLevel
-
 	// Turns receipts on, and stores them below this key prefix. The client can then retry a write without applying it twice.
 	// Default: none.
 	Receipts string
-
-	// A call that no endpoint has accepted tries again until its deadline. Otherwise it fails when each endpoint has failed once.
-	// Default: false.
-	WaitForReady bool
-
-	// The client measures the endpoints, and uses one that is clearly faster.
-	SelectNearest bool
-
-	// The metrics of calls get a label with the name of their operation. Default: false.
-	OperationLabel bool
-
-	// Hook runs around each call, for tracing.
-	Hook Hook `json:"-"`
-
-	// A token that was issued elsewhere, in place of the login. It works only over v3, and the client cannot renew it. Default:
-	// none.
-	Token string
-
-	// A server that reports another id, such as a member that has lost its data, gets no calls. Default: none.
-	ClusterID uint64
-
-	// Dialer opens every connection, in place of the library's DNS and of any proxy. If request.TLS is set, the library runs TLS
-	// over conn, unless didTLS says that conn is encrypted and its server verified. The client closes conn. The text of err
-	// becomes part of the endpoint's ErrConnect.
-	//
-	// Dialer may block, and runs in up to 64 goroutines at once, 16 for one endpoint. ctx ends when the client no longer waits for
-	// it, and has none of a call's values. Neither calls nor Close wait beyond that. Dialer must not use the client.
-	Dialer func(ctx context.Context, request DialRequest) (conn net.Conn, didTLS bool, err error) `json:"-"`
-
-	// Settings by name and as text, as a file has them. They are applied after the other fields.
-	Settings Settings
-
-	// The limit of a call whose context has no deadline. Waiting for a lock or a change has none. Default: none.
-	RequestTimeout time.Duration
-
-	// Headers for every request to an endpoint, as a proxy may need, also authorization and host. Each value adds to the earlier
-	// ones, and an empty one removes all. Default: none.
-	Headers map[string]string
-
-	// The password of a key that is encrypted in PKCS#8. Default: none.
-	KeyPassword string
-
-	// After a failure, the client returns to its random first choice of endpoint once that member has been well for a while.
-	// SelectLeader, SelectNearest and SelectBalanced exclude each other.
-	SelectBalanced bool
 
 	// It turns this off: Concurrent gets of single keys share a request. Their results are the same, but etcd counts transactions.
 	NoBatchReads bool
@@ -167,8 +115,60 @@ type Config struct {
 	// Concurrent updates of one key build on each other and share a commit. Watchers miss the values in between. Default: false.
 	CombineUpdates bool
 
+	// How stale a connected mirror may be. A higher age costs etcd fewer requests. Default: 5s.
+	MaxMirrorAge time.Duration
+
+	// 2 or 3 for the keys API, members, users and roles. With 0, it is v2 if that is served.
+	Protocol int
+
 	// The library that carries requests over v2. hyper takes less processor time and fewer descriptors. Default: reqwest.
 	V2Transport string
+
+	// The prefix below which the keys are stored over v3. Default: none.
+	V3Root string
+
+	// The URL path before every key over v2. Default: /v2/keys.
+	KeysPrefix string
+
+	// Over v3, a watcher reports a new key as set, and not as create. Default: false.
+	NewKeysAsSet bool
+
+	// A get of the keys API needs no quorum. A member answers from its own copy, which can be old.
+	LocalReads bool
+
+	// A get without a quorum skips a member that has been cut off from the majority for 3 s. Default: false.
+	RefuseIsolated bool
+
+	// A plain set is retried after it may have reached a member, so it can be applied twice, or over a newer value. Default:
+	// false.
+	ResendSets bool
+
+	// The metrics of calls get a label with the name of their operation. Default: false.
+	OperationLabel bool
+
+	// The limit for Client.Close, and for the release in WithLock. Default: 5s.
+	CloseTimeout time.Duration
+
+	// Log receives the messages up to LogLevel, one at a time, on another goroutine. The library does not wait for it, and
+	// discards messages while 1000 are waiting. It must not close the client.
+	Log func(level LogLevel, message string) `json:"-"`
+
+	// Default: LogWarn.
+	LogLevel LogLevel
+
+	// Hook runs around each call, for tracing.
+	Hook Hook `json:"-"`
+
+	// Dialer opens every connection, in place of the library's DNS and of any proxy. If request.TLS is set, the library runs TLS
+	// over conn, unless didTLS says that conn is encrypted and its server verified. The client closes conn. The text of err
+	// becomes part of the endpoint's ErrConnect.
+	//
+	// Dialer may block, and runs in up to 64 goroutines at once, 16 for one endpoint. ctx ends when the client no longer waits for
+	// it, and has none of a call's values. Neither calls nor Close wait beyond that. Dialer must not use the client.
+	Dialer func(ctx context.Context, request DialRequest) (conn net.Conn, didTLS bool, err error) `json:"-"`
+
+	// Settings by name and as text, as a file has them. They are applied after the other fields.
+	Settings Settings
 }
 
 // The fields whose type and meaning are those of their setting.
@@ -223,46 +223,46 @@ func (config *Config) dropPEMFields() {
 	config.KeyPEM = nil
 }
 
-// The settings in the order in which they are applied.
+// Each setting, and whether its value is a secret.
 var settingRows = []settingRow{
-	{"endpoints", "endpoints", false},
-	{"wait_for_ready", "wait_for_ready", false},
-	{"cluster_id", "cluster_id", false},
-	{"selection", "selection", false},
-	{"proxy", "proxy: url", false},
-	{"headers", "headers", true},
-	{"max_redirects", "max_redirects", false},
-	{"request_timeout", "request_timeout", false},
-	{"connect_timeout", "connect timeout", false},
-	{"header_timeout", "header_timeout", false},
-	{"max_response_bytes", "max_response_bytes", false},
-	{"username", "username", false},
-	{"password", "password", true},
-	{"token", "token", true},
-	{"ca_file", "ca_file", false},
-	{"ca_pem", "ca_pem", true},
-	{"system_roots", "system_roots", false},
-	{"cert_file", "cert_file", false},
-	{"key_file", "key_file", false},
-	{"cert_pem", "cert_pem", true},
-	{"key_pem", "key_pem", true},
-	{"key_password", "key_password", true},
-	{"server_name", "server_name", false},
-	{"insecure_skip_verify", "insecure_skip_verify", false},
-	{"namespace", "namespace", false},
-	{"receipts", "receipts", false},
-	{"batch_reads", "batch_reads", false},
-	{"batch_writes", "batch_writes", false},
-	{"batch_transactions", "batch_transactions", false},
-	{"combine_updates", "combine_updates", false},
-	{"max_mirror_age", "max_mirror_age", false},
-	{"protocol", "protocol", false},
-	{"v2_transport", "v2_transport", false},
-	{"v3_root", "v3 root: root", false},
-	{"keys_prefix", "keys_prefix", false},
-	{"new_keys_as_set", "new_keys_as_set", false},
-	{"quorum_reads", "quorum_reads", false},
-	{"refuse_isolated", "refuse_isolated", false},
-	{"resend_sets", "resend_sets", false},
-	{"operation_label", "operation_label", false},
+	{"endpoints", false},
+	{"wait_for_ready", false},
+	{"cluster_id", false},
+	{"selection", false},
+	{"proxy", false},
+	{"headers", true},
+	{"max_redirects", false},
+	{"request_timeout", false},
+	{"connect_timeout", false},
+	{"header_timeout", false},
+	{"max_response_bytes", false},
+	{"username", false},
+	{"password", true},
+	{"token", true},
+	{"ca_file", false},
+	{"ca_pem", true},
+	{"system_roots", false},
+	{"cert_file", false},
+	{"key_file", false},
+	{"cert_pem", true},
+	{"key_pem", true},
+	{"key_password", true},
+	{"server_name", false},
+	{"insecure_skip_verify", false},
+	{"namespace", false},
+	{"receipts", false},
+	{"batch_reads", false},
+	{"batch_writes", false},
+	{"batch_transactions", false},
+	{"combine_updates", false},
+	{"max_mirror_age", false},
+	{"protocol", false},
+	{"v2_transport", false},
+	{"v3_root", false},
+	{"keys_prefix", false},
+	{"new_keys_as_set", false},
+	{"quorum_reads", false},
+	{"refuse_isolated", false},
+	{"resend_sets", false},
+	{"operation_label", false},
 }

@@ -93,13 +93,13 @@ class Settings(TypedDict, total=False):
     username: Union[str, int, None]
     password: Optional[str]
     token: Union[str, Literal[False], None]
-    ca_file: Union[FilePath, Literal[False], None]
-    ca_pem: Union[Value, Literal[False], None]
+    ca_file: Optional[FilePath]
+    ca_pem: Optional[Value]
     system_roots: Union[bool, str, None]
-    cert_file: Union[FilePath, Literal[False], None]
-    key_file: Union[FilePath, Literal[False], None]
-    cert_pem: Union[Value, Literal[False], None]
-    key_pem: Union[Value, Literal[False], None]
+    cert_file: Optional[FilePath]
+    key_file: Optional[FilePath]
+    cert_pem: Optional[Value]
+    key_pem: Optional[Value]
     key_password: Optional[str]
     server_name: Union[str, int, None]
     insecure_skip_verify: Union[bool, str, None]
@@ -174,27 +174,5 @@ OPTIONAL = {
     "proxy": "a URL such as http://host:port",
     "headers": "NAME: VALUE, or several with commas between them",
     "token": "visible ASCII characters",
-    "ca_file": "a path",
-    "ca_pem": "PEM text",
-    "cert_file": "a path",
-    "key_file": "a path",
-    "cert_pem": "PEM text",
-    "key_pem": "PEM text",
     "receipts": "a key prefix of at most 64 KiB",
-}
-
-#: What each number must be
-RULES = {
-    "max_redirects": "has to be a whole number, or 0 to follow none",
-    "request_timeout": "must not be negative; 0 means no limit",
-    "connect_timeout": "must not be negative; 0 means no limit",
-    "header_timeout": "must not be negative; 0 means no limit",
-    "max_response_bytes": "has to be a number of bytes above 0, such as 1048576 or 64MiB",
-    "max_mirror_age": "has to be from 5s to 1h",
-}
-
-#: The openings of messages that released programs may look for, in place of the setting's name
-OPENINGS = {
-    "v3_root": "v3 root: root",
-    "cert_file": "client certificate: cert_path",
 }

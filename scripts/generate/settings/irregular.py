@@ -1,4 +1,4 @@
-"""What the table of settings cannot say: released names that follow no rule, and the settings that are no text.
+"""What the table of settings cannot say: names that follow no rule, and the settings that are no text.
 
 A new plain setting needs no entry here.
 """
@@ -29,13 +29,6 @@ CPP_BY_HAND = {
     **dict.fromkeys(("cert_pem", "key_pem"), "client_cert_pem"),
 }
 RUBY_ALIASES = {"selection_mode": "selection"}
-
-# Released programs may look for these openings of a message, in place of the setting's name.
-OPENINGS = {
-    "Python": {"v3_root": "v3 root: root", "cert_file": "client certificate: cert_path"},
-    "Ruby": {"v3_root": "v3 root: root", "server_name": "server name: name"},
-    "Go": {"v3_root": "v3 root: root", "proxy": "proxy: url", "connect_timeout": "connect timeout"},
-}
 
 
 @dataclass(frozen=True)
@@ -69,15 +62,6 @@ GO_COMMENTS = {
 }
 GO_NAMES = {"quorum_reads": "LocalReads"}
 GO_SPELLINGS = {"ca": "CA", "pem": "PEM", "id": "ID", "tls": "TLS", "url": "URL", "dns": "DNS", "ttl": "TTL", "http": "HTTP"}
-
-# A literal without names depends on this order. Fields that are not listed follow in the order of the table.
-GO_ORDER = """
-    Endpoints Username Password ConnectTimeout HeaderTimeout MaxMirrorAge KeysPrefix V3Root LocalReads SelectLeader Proxy CAFile
-    CertFile KeyFile ServerName CAPEM CertPEM KeyPEM SystemRoots InsecureSkipVerify Namespace Protocol MaxResponseBytes MaxRedirects
-    RefuseIsolated ResendSets NewKeysAsSet CloseTimeout Log LogLevel Receipts WaitForReady SelectNearest OperationLabel Hook Token
-    ClusterID Dialer Settings RequestTimeout Headers KeyPassword SelectBalanced NoBatchReads BatchWrites BatchTransactions CombineUpdates
-    V2Transport
-"""
 
 GO_OTHER_FIELDS = [
     GoField("CloseTimeout", "time.Duration", "The limit for Client.Close, and for the release in WithLock. Default: 5s."),

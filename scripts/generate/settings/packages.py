@@ -5,7 +5,7 @@ import textwrap
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from . import irregular, readings
+from . import irregular
 from .irregular import GoField
 from .table import NOTICE, TABLE, Row, rows
 
@@ -72,16 +72,6 @@ KINDS = {{
 OPTIONAL = {{
 {accepts}
 }}
-
-#: What each number must be
-RULES = {{
-{rules}
-}}
-
-#: The openings of messages that released programs may look for, in place of the setting's name
-OPENINGS = {{
-{openings}
-}}
 '''
 
 RUBY = """\
@@ -103,16 +93,6 @@ module EtcdClient
     # The settings that false turns off, each with what turns it on.
     OPTIONAL = {{
 {accepts}
-    }}.freeze
-
-    # What each number must be.
-    RULES = {{
-{rules}
-    }}.freeze
-
-    # The openings of messages that released programs may look for, in place of the setting's name.
-    OPENINGS = {{
-{openings}
     }}.freeze
   end
 end
@@ -150,7 +130,7 @@ func (config *Config) dropPEMFields() {{
 {dropped}
 }}
 
-// The settings in the order in which they are applied.
+// Each setting, and whether its value is a secret.
 var settingRows = []settingRow{{
 {rows}
 }}
@@ -183,10 +163,6 @@ def keywords() -> list[Row]:
     return [row for row in rows() if row.name != "endpoints"]
 
 
-def rules() -> dict[str, str]:
-    return {row.name: row.rule for row in rows() if row.rule}
-
-
 def accepts() -> dict[str, str]:
     """What turns on each setting that can be off."""
     return {row.name: re.sub(r"(, or \w+ for none|;.*)$", "", row.accepts) for row in rows() if row.is_optional}
@@ -217,8 +193,6 @@ def python() -> str:
         annotations=annotations,
         kinds=entries({row.name: row.kind.lower() for row in rows()}),
         accepts=entries(accepts()),
-        rules=entries(rules()),
-        openings=entries(irregular.OPENINGS["Python"]),
     )
 
 
@@ -232,17 +206,12 @@ def ruby() -> str:
         kinds=entries(kinds | {alias: kinds[name] for alias, name in irregular.RUBY_ALIASES.items()}, ":{}"),
         aliases=entries(irregular.RUBY_ALIASES, ":{}"),
         accepts=entries(accepts(), '"{}"'),
-        rules=entries(rules(), '"{}"'),
-        openings=entries(irregular.OPENINGS["Ruby"], '"{}"'),
     )
 
 
 def go() -> str:
     regular = [row for row in rows() if row.name not in irregular.GO_BY_HAND]
     fields = [field for row in rows() for field in go_fields(row)] + irregular.GO_OTHER_FIELDS
-    order = irregular.GO_ORDER.split()
-    fields.sort(key=lambda field: order.index(field.name) if field.name in order else len(order))
-    openings = irregular.OPENINGS["Go"]
     return GO.format(
         table=TABLE,
         # With an empty line between the fields, gofmt aligns nothing.
@@ -252,9 +221,7 @@ def go() -> str:
             f"hide{row.kind}(&config.{irregular.go_name(row)})" for row in regular if row.kind in HIDDEN_KINDS and row.kind != "Pem"
         ),
         dropped=indented(f"config.{irregular.go_name(row)} = nil" for row in regular if row.kind == "Pem"),
-        rows=indented(
-            f'{{"{row.name}", "{openings.get(row.name, row.name)}", {str(row.kind in HIDDEN_KINDS).lower()}}},' for row in rows()
-        ),
+        rows=indented(f'{{"{row.name}", {str(row.kind in HIDDEN_KINDS).lower()}}},' for row in rows()),
     )
 
 
@@ -303,11 +270,9 @@ def examples() -> str:
     lines = [
         f"# {NOTICE}",
         "# For the packages' tests: name, kind, a good value, a bad value, and how the good one is described.",
-        "# Each further column is TEXT|RESULT, for a client that has only an endpoint, and a user if the setting is the password.",
-        "# The result is a line of the description, or - if the description does not change, or ! and a part of the refusal.",
     ]
     for row in rows():
         shown = {"Secret": "***", "Headers": f"{row.example.partition(':')[0]}: ***"}.get(row.kind, row.example)
         described = "-" if row.subject == "TLS" else f"{row.name} = {shown}"
-        lines.append("\t".join([row.name, row.kind, row.example or "-", KINDS[row.kind].bad, described, *readings.cases(row)]))
+        lines.append("\t".join([row.name, row.kind, row.example or "-", KINDS[row.kind].bad, described]))
     return "\n".join(lines) + "\n"

@@ -29,25 +29,14 @@ class Row:
 
     @property
     def is_optional(self) -> bool:
-        """Whether a word for false turns it off or leaves it out."""
-        return self.kind in ("Path", "Pem") or self.name in switches()
+        """Whether a word for false turns it off."""
+        return self.name in switches()
 
     @property
     def c_setter(self) -> str:
         """The C function that is named after the setting. It is empty if there is only etcd_config_set."""
         names = (f"etcd_config_{form}" for form in (f"set_{self.name}", f"set_{self.name}_ms", f"add_{self.name}"))
         return next((name for name in names if name in c_functions()), "")
-
-    @property
-    def rule(self) -> str:
-        """What a number must be. The library's own message asks for a unit, which a number of Python or Ruby cannot have."""
-        if self.kind == "Integer":
-            return f"has to be {self.accepts}"
-        if self.kind != "Duration":
-            return ""
-        if limits := re.search(r"from \w+ to \w+", self.accepts):
-            return f"has to be {limits[0]}"
-        return "must not be negative" + ("; 0 means no limit" if "0 for no limit" in self.accepts else "")
 
 
 def source(path: str) -> str:

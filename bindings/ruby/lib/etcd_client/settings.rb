@@ -58,29 +58,7 @@ module EtcdClient
       proxy: "a URL such as http://host:port",
       headers: "NAME: VALUE, or several with commas between them",
       token: "visible ASCII characters",
-      ca_file: "a path",
-      ca_pem: "PEM text",
-      cert_file: "a path",
-      key_file: "a path",
-      cert_pem: "PEM text",
-      key_pem: "PEM text",
       receipts: "a key prefix of at most 64 KiB"
-    }.freeze
-
-    # What each number must be.
-    RULES = {
-      max_redirects: "has to be a whole number, or 0 to follow none",
-      request_timeout: "must not be negative; 0 means no limit",
-      connect_timeout: "must not be negative; 0 means no limit",
-      header_timeout: "must not be negative; 0 means no limit",
-      max_response_bytes: "has to be a number of bytes above 0, such as 1048576 or 64MiB",
-      max_mirror_age: "has to be from 5s to 1h"
-    }.freeze
-
-    # The openings of messages that released programs may look for, in place of the setting's name.
-    OPENINGS = {
-      v3_root: "v3 root: root",
-      server_name: "server name: name"
     }.freeze
   end
 end
