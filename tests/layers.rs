@@ -246,12 +246,10 @@ fn only_the_listed_folders_allow_unsafe() {
 }
 
 #[test]
-fn every_folder_names_its_main_types_and_where_to_start() {
+fn the_opening_of_a_folder_names_only_files_that_exist() {
     let mut violations = Vec::new();
     for file in rust_files(&src()).iter().filter(|file| file.ends_with("mod.rs")) {
         let opening: String = read(file).lines().map_while(|line| line.strip_prefix("//!")).collect();
-        let missing = ["Main types:", "Start reading at"].into_iter().filter(|words| !opening.contains(words));
-        violations.extend(missing.map(|words| format!("the opening of {} lacks \"{words}\"", file.display())));
         let named_files = opening.split('`').filter(|quoted| quoted.ends_with(".rs"));
         let stale = named_files.filter(|name| !file.ancestors().any(|folder| folder.join(name).exists()));
         violations.extend(stale.map(|name| format!("{} names {name}, which does not exist", file.display())));

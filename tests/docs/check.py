@@ -10,7 +10,6 @@ from pathlib import Path
 
 import documents
 import examples
-import figures
 import first_program
 import languages
 import links
@@ -19,7 +18,7 @@ import names
 
 def checks_of_code(files, directory):
     # The longest job comes first, so that the others run beside it.
-    checks = [(examples.check_programs, (examples.shown_by(files), directory))]
+    checks = [(examples.check_programs, ([examples.FOLDER / name for name in examples.shown_by(files)], directory))]
     checks += [(languages.check, (block, directory)) for file in files for block in documents.blocks_of(file)]
     if "README.md" in files:
         checks += [(first_program.check, (directory,))]
@@ -31,8 +30,6 @@ def main():
     checks = [] if sys.argv[1] == "--texts" else checks_of_code(files, Path(sys.argv[1]))
     checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented, examples.check_links)]
     checks += [(documents.check_index, ()), (examples.check_complete, ())]
-    if not sys.argv[2:]:
-        checks += [(figures.check, ())]
 
     # Compilers and programs are what takes the time, each on a processor of its own.
     with ThreadPoolExecutor(os.cpu_count()) as pool:

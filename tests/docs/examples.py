@@ -48,7 +48,7 @@ def build(command: list[str]) -> list[str]:
     return [f"An example does not compile: {' '.join(command)}\n{output}"] if status != 0 else []
 
 
-def build_c(names: list[str], directory: Path, suffix: str) -> Iterator[str]:
+def build_c(folders: list[Path], directory: Path, suffix: str) -> Iterator[str]:
     compiler = [*c_blocks.COMPILERS[suffix], *c_blocks.WARNINGS, "-pthread"]
     flags = c_blocks.flags_of(("etcd_client",))
     if suffix == "cpp":
@@ -59,39 +59,41 @@ def build_c(names: list[str], directory: Path, suffix: str) -> Iterator[str]:
         yield from build([*compiler, *of_compiler, "-x", "c++-header", str(header), "-o", f"{header}.gch"])
         compiler += ["-include", str(header)]
     (directory / suffix).mkdir()
-    for name in names:
-        yield from build([*compiler, str(FOLDER / name / f"main.{suffix}"), "-o", str(directory / suffix / name), *flags])
+    for folder in folders:
+        yield from build([*compiler, str(folder / f"main.{suffix}"), "-o", str(directory / suffix / folder.name), *flags])
 
 
-def build_go(names: list[str], directory: Path) -> list[str]:
+def build_go(folders: list[Path], directory: Path) -> list[str]:
     """Builds copies in a module like a user's: Go refuses a folder that also has main.c."""
     module = directory / "go-module"
-    for name in names:
-        (module / name).mkdir(parents=True)
-        shutil.copy(FOLDER / name / "main.go", module / name)
+    for folder in folders:
+        (module / folder.name).mkdir(parents=True)
+        shutil.copy(folder / "main.go", module / folder.name)
     requirement = f'require example.org/etcd v0.0.0\nreplace example.org/etcd => "{ROOT}/bindings/go"\n'
     (module / "go.mod").write_text(f"module examples\ngo 1.19\n{requirement}")
     # Without debugging information the linker is faster.
     return build(["env", "-C", str(module), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", f"{directory}/go/", "./..."])
 
 
-def check_programs(names: list[str], directory: Path) -> Iterator[str]:
+def check_programs(folders: list[Path], directory: Path) -> Iterator[str]:
     """The languages of an example use the same keys, so they take turns. That also shows that a program can be repeated."""
-    if not names:
+    if not folders:
         return
     has_go, has_ruby = languages.is_there("go", "go"), languages.is_there("ruby", "ruby")
-    failures = [*build_c(names, directory, "c"), *build_c(names, directory, "cpp"), *(build_go(names, directory) if has_go else [])]
+    failures = [*build_c(folders, directory, "c"), *build_c(folders, directory, "cpp")]
+    if has_go:
+        failures += build_go(folders, directory)
     if failures:
         yield from failures
         return
-    for name in names:
-        commands = {suffix: [str(directory / suffix / name)] for suffix in ["c", "cpp", *["go"] * has_go]}
-        commands["py"] = ["env", f"PYTHONPATH={ROOT}/bindings/python", "python3", "-Werror", str(FOLDER / name / "main.py")]
+    for folder in folders:
+        commands = {suffix: [str(directory / suffix / folder.name)] for suffix in ["c", "cpp", *["go"] * has_go]}
+        commands["py"] = ["env", f"PYTHONPATH={ROOT}/bindings/python", "python3", "-Werror", str(folder / "main.py")]
         if has_ruby:
-            commands["rb"] = ["ruby", f"-I{ROOT}/bindings/ruby/lib", str(FOLDER / name / "main.rb")]
-        expected = (FOLDER / name / "output.txt").read_text()
+            commands["rb"] = ["ruby", f"-I{ROOT}/bindings/ruby/lib", str(folder / "main.rb")]
+        expected = (folder / "output.txt").read_text()
         for suffix, command in commands.items():
             languages.counted["examples"] += 1
             status, output = outcome_of(command)
             if (status, output) != (0, expected):
-                yield f"{tabs.FOLDER}/{name}/main.{suffix} should print\n{expected}but it ends with {status} and prints\n{output}"
+                yield f"{tabs.FOLDER}/{folder.name}/main.{suffix} should print\n{expected}but it ends with {status} and prints\n{output}"

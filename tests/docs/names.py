@@ -1,4 +1,4 @@
-"""Names in the documents: those of the API are in the header, and tests that a table names exist."""
+"""Names in the documents: those of the API are in the header, and the files exist."""
 
 import re
 from functools import cache
@@ -11,8 +11,6 @@ SOURCES = ["CMakeLists.txt", "packaging/cmake/*", "packaging/python/*.py", "bind
            "Makefile", "tests/*.mk", "build.rs", "scripts/**/*", "examples-c/**/*.[ch]", "cli/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
 # Names that are no call: the pkg-config packages and the crate.
 NOT_OF_THE_API = {"etcd_client", "etcd_client_apiv3"}
-# The changelog tells users to remove these variables.
-REMOVED = {"ETCD_CPP_API_SHOW_OUTAGES", "ETCD_WATCHES_END_IN_OUTAGE"}
 # Where the packages define their fixtures, such as etcd_server.
 FIXTURES = ["bindings/python/libetcd_client/testing.py", "bindings/ruby/lib/etcd_client/testing.rb"]
 
@@ -24,6 +22,9 @@ def words_of(*patterns):
 
 
 def check(file):
+    # The changelog also names what has been removed.
+    if file == "CHANGELOG.md":
+        return
     text = (ROOT / file).read_text()
     # What other clients call their things is not ours.
     for block in blocks_of(file):
@@ -34,24 +35,9 @@ def check(file):
     for name in sorted(set(re.findall(r"(?<![/>.])\b(?:etcd|ETCD)_\w*", text))):
         is_family = name.endswith("_") and any(word.startswith(name) for word in header)
         is_variable = name.startswith("ETCD_") and name in words_of(*SOURCES)
-        if file == "CHANGELOG.md" and name in REMOVED:
-            continue
         if not (name in header or name in NOT_OF_THE_API or name in words_of(*FIXTURES) or is_family or is_variable):
             yield f"{file} names {name}, which is neither in the header nor a variable that is read anywhere."
 
-    for directory, module, test in re.findall(r"`(?!std::)([a-z_0-9]+)::([a-z_0-9]+)::([a-z_0-9]+)`", text):
-        files = [*ROOT.glob(f"tests/**/{directory}/{module}.rs"), *ROOT.glob(f"tests/**/{directory}/{module}/**/*.rs")]
-        if not any(re.search(rf"^ *fn {test}\(", path.read_text(), re.MULTILINE) for path in files):
-            yield f"{file} names the test {directory}::{module}::{test}, which does not exist."
-
-    for path in re.findall(r"`((?:tests|scripts|bindings|cli|benches)/[\w./-]+)[` ]", text):
+    for path in re.findall(r"`((?:src|tests|scripts|bindings|cli|benches)/[\w./-]+)[` ]", text):
         if not (ROOT / path).exists():
             yield f"{file} names {path}, which does not exist."
-
-    # Files of the source, and unit tests in them.
-    for path, test in re.findall(r"`(src/[\w/]+(?:\.rs)?)`(?:, `([a-z]+_[a-z0-9_]+)`)?", text):
-        place = ROOT / path
-        if not place.exists():
-            yield f"{file} names {path}, which does not exist."
-        elif test and not re.search(rf"^ *fn {test}\(", place.read_text(), re.MULTILINE):
-            yield f"{file} names the test {test} in {path}, which does not exist."

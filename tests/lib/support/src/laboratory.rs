@@ -76,11 +76,6 @@ impl Laboratory {
         }
     }
 
-    /// What a machine without namespaces gets.
-    pub fn on_loopback(count: usize) -> Self {
-        Self::on_loopback_with(count, EtcdServer::builder().first_args(SETTINGS), "it was started on loopback".into())
-    }
-
     fn on_loopback_with(count: usize, builder: EtcdServerBuilder, why: String) -> Self {
         Self { cluster: EtcdCluster::start_with(count, builder), network: Err(why) }
     }

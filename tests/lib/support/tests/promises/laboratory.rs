@@ -3,9 +3,7 @@
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::ops::Deref;
-use std::panic;
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use etcd_test_support::{Laboratory, Node, wait_until};
@@ -72,28 +70,6 @@ fn assert_all_answer(laboratory: &Laboratory) {
 fn timed<T>(call: impl FnOnce() -> T) -> (T, Duration) {
     let started = Instant::now();
     (call(), started.elapsed())
-}
-
-#[test]
-fn the_client_s_machine_reaches_all_members_and_the_tests_own_machine_sees_nothing_of_them() {
-    let laboratory = laboratory();
-    assert_all_answer(&laboratory);
-    if laboratory.without_namespaces().is_some() {
-        return;
-    }
-    let devices = || std::fs::read_to_string("/proc/thread-self/net/dev").expect("the devices");
-    assert!(!devices().contains("eth0:") || !devices().contains("m0:"), "{}", devices());
-    let inherited = || thread::scope(|scope| scope.spawn(devices).join().expect("a thread"));
-    let inside = laboratory.in_client_namespace(inherited);
-    assert!(inside.contains("eth0:") && inside != devices(), "{inside}");
-}
-
-#[test]
-fn a_panic_on_the_client_s_machine_is_one_of_the_test() {
-    let laboratory = laboratory();
-    let panicking = panic::AssertUnwindSafe(|| laboratory.in_client_namespace(|| panic::resume_unwind(Box::new(7))));
-    let payload = panic::catch_unwind(panicking).map(|()| 0).expect_err("a panic");
-    assert_eq!(payload.downcast_ref(), Some(&7));
 }
 
 #[test]

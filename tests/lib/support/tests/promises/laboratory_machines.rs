@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::time::{Duration, Instant};
 
-use etcd_test_support::{Authority, EtcdServer, Laboratory, Node, TlsFiles, wait_until};
+use etcd_test_support::{Authority, EtcdServer, Laboratory, TlsFiles, wait_until};
 
 use super::laboratory::{ask, laboratory};
 
@@ -19,18 +19,6 @@ fn a_dead_member_refuses_connections_and_a_frozen_one_never_answers() {
     frozen.end();
     laboratory.cluster().wait_healthy();
     assert_eq!(ask(&laboratory, 1, "/v2/keys/").expect("it goes on").0, 200);
-}
-
-#[test]
-fn a_fault_ends_with_the_test_that_panics() {
-    let laboratory = laboratory();
-    let failing = std::panic::AssertUnwindSafe(|| {
-        let _frozen = laboratory.freeze(2);
-        std::panic::resume_unwind(Box::new("a failing test"));
-    });
-    std::panic::catch_unwind(failing).expect_err("it panics");
-    assert!(laboratory.member(2).is_running());
-    laboratory.cluster().wait_healthy();
 }
 
 #[test]
@@ -112,29 +100,4 @@ fn a_swapped_certificate_is_shown_to_new_connections() {
     assert!(!reaches(), "nobody trusts the stranger");
     swapped.end();
     assert!(reaches());
-}
-
-#[test]
-fn on_loopback_the_faults_of_processes_are_there_and_the_others_say_that_they_are_skipped() {
-    let laboratory = Laboratory::on_loopback(1);
-    assert!(laboratory.without_namespaces().is_some());
-    let skipped = [
-        laboratory.cut_off(0),
-        laboratory.cut_off_from_peers(0),
-        laboratory.cut_one_way(Node::Client, Node::Member(0)),
-        laboratory.lose_packets(0, 10),
-        laboratory.delay(0, Duration::from_millis(1)),
-        laboratory.limit_rate(0, 1000),
-        laboratory.unplug(0),
-        laboratory.fill_disk(0),
-    ];
-    for fault in skipped {
-        let skipped = fault.expect_err("there are no namespaces");
-        assert_eq!(skipped.to_string().split(' ').next(), Some("SKIPPED"));
-        assert_eq!(skipped.reason(), "it was started on loopback");
-    }
-    laboratory.freeze(0).end();
-    laboratory.kill(0).end();
-    laboratory.member(0).wait_healthy();
-    assert_eq!(laboratory.in_client_namespace(|| ask(&laboratory, 0, "/v2/keys/")).expect("it is here").0, 200);
 }

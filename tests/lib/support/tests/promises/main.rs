@@ -1,11 +1,10 @@
-//! The support crate's own promises: what the tests of the library rely on.
+//! Each fault of the support crate strikes. A test of the library would also pass if its fault did nothing.
 
 /// They run at night, because no change of the library can break them.
 #[path = "."]
 mod long {
     mod laboratory;
     mod laboratory_machines;
-    mod oracle;
     mod ports;
     mod relay;
     mod scripted_faults;

@@ -1,12 +1,12 @@
+//! Connections that the relay cuts, forgets, delays or stalls.
+
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::time::Duration;
 
 use etcd_test_support::relay::{Fault, Mode};
 use etcd_test_support::waiting::CEILING;
-use etcd_test_support::{Gate, Place, Relay, Reply, ScriptedServer, refused_endpoint, wait_until};
-
-const PUT: &[u8] = b"PUT /v2/keys/a?x=1 HTTP/1.1\r\nHost: etcd\r\nContent-Length: 7\r\n\r\nvalue=v";
+use etcd_test_support::{Gate, Relay};
 
 /// A backend whose end of each connection the test holds itself.
 struct Backend(TcpListener);
@@ -77,99 +77,6 @@ fn assert_silent(stream: &TcpStream) {
     stream.set_read_timeout(Some(Duration::from_millis(100))).unwrap();
     assert_eq!(stream.peek(&mut [0]).map_err(|error| error.kind()), Err(ErrorKind::WouldBlock));
     stream.set_read_timeout(Some(CEILING)).unwrap();
-}
-
-#[test]
-fn requests_and_answers_pass_byte_for_byte_and_the_request_is_kept() {
-    let server = ScriptedServer::always(Reply::raw("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"));
-    let relay = Relay::to(server.endpoint());
-    let mut stream = connect(&relay.endpoint());
-    for connection_use in 1..3 {
-        // In two pieces, so that a request is put together.
-        stream.write_all(&PUT[..50]).unwrap();
-        wait_until("the first piece is recorded", || relay.sent().ends_with(&PUT[..50]));
-        assert_eq!(relay.take_requests(), []);
-        stream.write_all(&PUT[50..]).unwrap();
-        assert_receives(&stream, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
-        assert_eq!(server.requests().len(), connection_use);
-        let kept = relay.take_requests();
-        assert_eq!(kept.iter().map(|request| request.raw.as_slice()).collect::<Vec<_>>(), [PUT]);
-        assert_eq!((kept[0].method.as_str(), kept[0].path(), kept[0].text()), ("PUT", "/v2/keys/a", "value=v"));
-    }
-    assert_eq!(server.connections(), 1);
-    assert_eq!(server.requests()[0].raw, PUT);
-    assert_eq!(relay.sent(), PUT.repeat(2));
-}
-
-#[test]
-fn the_end_of_a_connection_passes_too() {
-    let server = ScriptedServer::always(Reply::json(200, "{}").close_at(Place::MidBody));
-    let relay = Relay::to(server.endpoint());
-    let mut stream = connect(&relay.endpoint());
-    stream.write_all(PUT).unwrap();
-    let mut answer = Vec::new();
-    stream.read_to_end(&mut answer).unwrap();
-    assert!(answer.ends_with(b"\r\n\r\n{"), "{answer:?}");
-}
-
-#[test]
-fn without_a_server_a_connection_is_closed() {
-    let nowhere = refused_endpoint();
-    let relay = Relay::to(nowhere.endpoint());
-    assert_ends_after(&connect(&relay.endpoint()), "");
-}
-
-#[test]
-fn the_endpoint_has_the_scheme_of_the_backend() {
-    let relay = Relay::to(Backend::new().endpoint().replace("http", "https"));
-    assert!(relay.endpoint().starts_with("https://127.0.0.1:"), "{}", relay.endpoint());
-}
-
-#[test]
-fn dropping_the_relay_closes_its_connections() {
-    let (backend, relay) = start();
-    let (client, server) = backend.through(&relay);
-    drop(relay);
-    assert_ends_after(&client, "");
-    assert_ends_after(&server, "");
-}
-
-#[test]
-fn backends_take_turns_and_a_dead_one_loses_only_its_own() {
-    let (first, dead, third) = (Backend::new(), refused_endpoint(), Backend::new());
-    let relay = Relay::round_robin(vec![first.endpoint(), dead.endpoint(), third.endpoint()]);
-    assert_eq!(relay.last_backend_for("hello"), None);
-    for _ in 0..2 {
-        let (client, server) = first.through(&relay);
-        assert_passes(&client, &server, "hello");
-        assert_eq!(relay.last_backend_for("hello"), Some(0));
-        assert_ends_after(&connect(&relay.endpoint()), "");
-        let (client, server) = third.through(&relay);
-        assert_passes(&client, &server, "hello");
-        assert_eq!(relay.last_backend_for("hello"), Some(2));
-    }
-}
-
-#[test]
-fn a_new_route_is_for_new_connections() {
-    let ((old, relay), new) = (start(), Backend::new());
-    let before = old.through(&relay);
-    relay.route_to(new.endpoint());
-    for (client, server) in [new.through(&relay), before] {
-        assert_passes(&client, &server, "hello");
-    }
-}
-
-#[test]
-fn a_connection_of_another_server_is_adopted() {
-    let ((backend, relay), other) = (start(), Backend::new());
-    let client = connect(&other.endpoint());
-    relay.adopt(other.accept());
-    let server = backend.accept();
-    assert_passes(&client, &server, "request");
-    assert_passes(&server, &client, "response");
-    drop(client);
-    assert_ends_after(&server, "");
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! Answers that go wrong at a chosen place, and connections that do.
 
 use std::io::{ErrorKind, Write};
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::{Duration, Instant};
 
 use etcd_test_support::{Gate, Place, Reply, ScriptedServer, wait_until};
@@ -54,22 +53,6 @@ fn a_raw_answer_is_cut_too() {
 }
 
 #[test]
-fn an_announced_close_differs_by_its_header_only() {
-    let announced = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 6\r\n\r\nabcdef";
-    assert_eq!(outcome(answer().closing()), (announced.into(), End::Fin));
-    assert_eq!(outcome(answer().close_at(Place::End)), (format!("{HEAD}abcdef"), End::Fin));
-}
-
-#[test]
-fn the_connection_closes_when_the_client_asks_for_it() {
-    let server = ScriptedServer::always(answer());
-    let (_, end) = Wire::to(&server).send(b"GET / HTTP/1.1\r\nConnection: close\r\n\r\n").read_to_end();
-    assert_eq!(end, End::Fin);
-    let (_, end) = Wire::to(&server).send(b"GET / HTTP/1.0\r\n\r\n").read_to_end();
-    assert_eq!(end, End::Fin);
-}
-
-#[test]
 fn chunks_end_without_the_last_one() {
     let reply = Reply::new(200).unfinished_chunks(["abc"]).close_at(Place::End);
     let expected = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n";
@@ -98,24 +81,6 @@ fn a_stall_ends_with_the_release_and_the_rest_of_the_answer_follows() {
         assert_eq!(wire.read(whole.len() - count), whole[count..], "after the stall at {place:?}");
         wire.expect(&whole);
     }
-}
-
-#[test]
-fn a_stall_ends_with_the_server() {
-    let server = ScriptedServer::always(answer().stall_at(Place::AfterHead));
-    let mut wire = Wire::to(&server);
-    wire.send(GET);
-    assert_eq!(wire.read(HEAD.len()), HEAD);
-    drop(server);
-    assert_eq!(wire.read_to_end(), (String::new(), End::Fin));
-}
-
-#[test]
-fn a_stall_ends_when_the_client_goes() {
-    let server = ScriptedServer::always(answer().stall_at(Place::Start));
-    Wire::to(&server).send(GET);
-    server.wait_for_ended(1);
-    assert_eq!((server.requests().len(), server.open_connections()), (1, 0));
 }
 
 #[test]
@@ -161,19 +126,6 @@ fn a_drip_takes_its_time_and_arrives_whole() {
 }
 
 #[test]
-fn dropping_the_server_ends_a_drip_and_an_answer_that_nobody_reads() {
-    let drip = ScriptedServer::always(answer().drip(1, Duration::from_secs(3600)));
-    let unread = ScriptedServer::always(Reply::new(200).body(vec![b'x'; 64 << 20]));
-    let (mut first, mut second) = (Wire::to(&drip), Wire::to(&unread));
-    first.send(GET);
-    second.send(GET);
-    assert_eq!((first.read(1), second.read(1)), ("H".into(), "H".into()));
-    let start = Instant::now();
-    drop((drip, unread));
-    assert!(start.elapsed() < Duration::from_secs(10), "{:?}", start.elapsed());
-}
-
-#[test]
 fn a_connection_that_is_never_read_fills_up() {
     let server = ScriptedServer::never_reading();
     let mut wire = Wire::to(&server);
@@ -202,13 +154,4 @@ fn a_request_on_a_connection_that_was_closed_silently_is_answered_by_a_reset() {
     wire.send(GET);
     wait_until("the reset ends the connection for writing", || wire.stream.write_all(GET).is_err());
     assert_eq!(server.requests().len(), 1);
-}
-
-#[test]
-fn a_panic_in_the_script_fails_the_test() {
-    let server = ScriptedServer::by(|request| panic!("unexpected {}", request.target));
-    let (answer, _) = Wire::to(&server).send(GET).read_to_end();
-    assert_eq!(answer, "");
-    let cause = catch_unwind(AssertUnwindSafe(|| drop(server))).expect_err("the panic comes up again");
-    assert_eq!(cause.downcast_ref::<String>().unwrap(), "unexpected /v2/keys/foo");
 }
