@@ -1,4 +1,4 @@
-"""Loads the library of a release beside today's, each with its own Python package, and gives each a client of one etcd."""
+"""Loads the library of the last release beside today's, each with its own Python package, and gives each a client of one etcd."""
 
 import importlib.util
 import os
@@ -10,8 +10,7 @@ from pathlib import Path
 import libetcd_client
 import pytest
 
-# This is the last release whose refresh keeps the key's lease, and whose in-order create offers only one name.
-RELEASE = "0.5.0"
+RELEASE = (Path(__file__).parents[2] / "packaging/releases").read_text().split()[0]
 
 
 def pytest_collection_modifyitems(items):
@@ -32,7 +31,7 @@ def import_package(folder):
 
 @pytest.fixture(scope="session")
 def released_package():
-    built = subprocess.run([Path(__file__).with_name("build"), RELEASE], capture_output=True, text=True, check=False)
+    built = subprocess.run([Path(__file__).with_name("build")], capture_output=True, text=True, check=False)
     if built.returncode == 3:
         pytest.skip(built.stderr.strip())
     assert built.returncode == 0, built.stderr

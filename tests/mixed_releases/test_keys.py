@@ -86,23 +86,11 @@ def test_both_watchers_tell_a_delete_from_an_expiry(one, other, expect_events):
     expect_events(("create", "/expiring", ""), ("expire", "/expiring", ""))
 
 
-def test_a_lease_that_the_release_has_taken_over_is_not_used_by_its_granter(released, today, lease_of):
-    today.keys.set("/job", "", ttl=HOUR)
+def test_a_lease_that_the_other_has_granted_is_not_reused(one, other, lease_of):
+    one.keys.set("/job", "", ttl=HOUR)
     lease = lease_of("/job")
-    released.keys.delete("/job")
-    released.keys.set("/taken", "", ttl=HOUR)
-    assert lease_of("/taken") == lease
-    for value in "123":
-        today.keys.set("/job", value, ttl=HOUR)
-        assert lease_of("/job") != lease
-    assert lease_of("/taken") == lease
-
-
-def test_a_lease_that_the_release_has_granted_is_not_reused(released, today, lease_of):
-    released.keys.set("/job", "", ttl=HOUR)
-    lease = lease_of("/job")
-    today.keys.delete("/job")
-    today.keys.set("/next", "", ttl=HOUR)
+    other.keys.delete("/job")
+    other.keys.set("/next", "", ttl=HOUR)
     # Only its granter could know the term of the grant.
     assert lease_of("/next") != lease
 

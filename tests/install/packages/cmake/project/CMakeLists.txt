@@ -9,7 +9,7 @@ if(FETCH)
 elseif(SOURCE)
     add_subdirectory("${SOURCE}" libetcd_client)
 else()
-    find_package(EtcdClient 0.2 REQUIRED COMPONENTS shared static)
+    find_package(EtcdClient 0.6 REQUIRED COMPONENTS shared static)
 endif()
 
 set_source_files_properties(../../use.c PROPERTIES LANGUAGE ${ONLY_LANGUAGE})
