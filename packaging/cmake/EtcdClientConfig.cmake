@@ -1,4 +1,4 @@
-# find_package(EtcdClient 0.1 REQUIRED [COMPONENTS shared static apiv3])
+# find_package(EtcdClient 0.7 REQUIRED [COMPONENTS shared static apiv3])
 #
 # The targets EtcdClient::shared and EtcdClient::static, each where its library is installed. REQUIRED without COMPONENTS means
 # at least one of them. EtcdClient::apiv3 has the headers of etcd-cpp-apiv3, with the shared library or else the static one.
