@@ -37,31 +37,36 @@ CLUSTER_VARIABLES := $(filter ETCDCTL_% ETCD_ENDPOINTS ETCD_USER ETCD_PASSWORD,$
 $(foreach name,$(CLUSTER_VARIABLES),$(eval quickstart: override export $(name) := $$(value $(name))))
 unexport ETCD_ENDPOINTS $(CLUSTER_VARIABLES)
 MAKEOVERRIDES := $(filter-out $(addsuffix =%,$(CLUSTER_VARIABLES)),$(MAKEOVERRIDES))
-WITH_ETCD = scripts/install-missing $(if $(filter without-v2,$(ETCD_TEST_SERVER)),any-etcd,etcd); \
-	ETCD_ENDPOINTS=$${ETCD_TEST_ENDPOINTS:-} scripts/with-etcd
+# Without MAKEFLAGS, because a make that the command starts cannot share the job slots of this one.
+WITH_ETCD = MAKEFLAGS= ETCD_ENDPOINTS=$${ETCD_TEST_ENDPOINTS:-} scripts/with-etcd
+# Nor can cargo, which prefers this variable.
+export CARGO_MAKEFLAGS :=
+REQUIRE_ETCD = scripts/etcd-version $(or $(ETCD_TEST_SERVER),any) >/dev/null || \
+	{ echo "etcd is missing. Put etcd 3.4 or newer into PATH, or install micromamba, conda or Go." >&2; exit 1; }
 # Downloads may need the user's proxy, but the tests' made-up names and the fault laboratory's network must not reach it.
 export NO_PROXY := $(or $(NO_PROXY),$(no_proxy),localhost),.invalid,10.203.0.0/16
 # scripts/etcd-version puts an etcd with both APIs there. The one in PATH may be too new to have v2.
 export PATH := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/libetcd_client/etcd/with-v2:$(PATH)
 
-LIST_TARGETS = sed -n "s/^\([a-z0-9-]*\):.*\#\# $1: /  \1"$$'\t/p' $(MAKEFILE_LIST) | expand -t $2
+LIST_TARGETS = sed -n "s/^\([a-z0-9-]*\):.*\#\# $1: /  \1"$$'\t/p' $(MAKEFILE_LIST) | expand -t 17
 
 .PHONY: help help-all
 help:
-	@$(call LIST_TARGETS,use,14)
-	@echo; echo "make help-all also lists the parts of the tests, benchmarks and releases."
+	@$(call LIST_TARGETS,use)
+	@echo; echo "make help-all also lists the targets for contributors."
 
 help-all:
-	@for heading in use develop test test-more test-nightly prepare release; do \
-		[[ $$heading == test* ]] && printf '\nThe parts of make %s\n' $$heading || printf '\nTo %s\n' $$heading; \
-		$(call LIST_TARGETS,$$heading,28); \
-	done
-	@printf '\nTIER=quick, slow or long runs one tier of a part: see tests/README.md.\n'
+	@for heading in use develop release; do echo "To $$heading"; $(call LIST_TARGETS,$$heading); echo; done
+	@echo "One test:  cargo test --workspace --test scripted NAME"
+	@echo "One suite: tests/README.md names its target."
+
+include packaging/tools.mk
 
 .PHONY: quickstart
-quickstart: ## use: Run a first C program on a private etcd, or on ETCD_ENDPOINTS
+quickstart: ## use: Run a first C program on a private etcd or ETCD_ENDPOINTS
 	@[ $(KERNEL) = Linux ] || { echo "The quickstart needs Linux. Here, run 'make install': see docs/guide/installing.md." >&2; exit 1; }
-	@scripts/install-missing cargo gcc pkg-config $(if $(ETCD_ENDPOINTS),,any-etcd)
+	@$(MAKE) --no-print-directory tools FOR=build
+	@$(if $(ETCD_ENDPOINTS),,$(REQUIRE_ETCD))
 	@echo "Building the debug library into stage/. The first build takes a few minutes."
 	@$(call INSTALL_DEBUG,$(STAGE))
 	@scripts/with-etcd scripts/quickstart "$(STAGE)"
@@ -71,35 +76,34 @@ build: ## use: Build the optimised libraries into target/release
 	@cat packaging/build-notice.txt
 	$(BUILD)
 
+# Builds the optimised library, and installs it into stage/.
 .PHONY: staged
-staged: ## prepare: Build the optimised library, and install it into stage/
-	@scripts/install-missing cargo gcc pkg-config
+staged:
+	@$(MAKE) --no-print-directory tools FOR=build
 	$(BUILD)
 	@$(MAKE) --silent install-library $(call INTO,$(STAGE))
 
 .PHONY: docs
 docs: ## use: Build the documentation site in target/docs/html
-	@scripts/install-missing python3 python3-venv
+	@$(MAKE) --no-print-directory tools FOR=docs
 	scripts/generate/site target/docs
 
 .PHONY: man
-man: ## develop: Build the manual pages in target/man, and check them
-	@scripts/install-missing mandoc python3
+man: ## use: Build the manual pages in target/man, and check them
+	@$(MAKE) --no-print-directory tools FOR=docs
 	rm -rf target/man
 	scripts/generate/man target/man
 	scripts/check-man target/man
 
 include tests/parts.mk
 include tests/long.mk
-include tests/jobs.mk
 
 .PHONY: examples
 examples: $(TIER_STAGED) ## use: Run each program of examples-c on a private etcd
-	@scripts/install-missing --optional libuv libevent glib
-	@if command -v clang >/dev/null; then PKG_CONFIG_PATH="$(TIER_STAGE)/lib/pkgconfig" $(MAKE) --no-print-directory -C examples-c --always-make CC=clang all; \
+	@if command -v clang >/dev/null; then PKG_CONFIG_PATH="$(TIER_STAGE)/lib/pkgconfig" MAKEFLAGS= make -C examples-c --always-make CC=clang all; \
 	else echo "SKIPPED: clang is missing: the examples are compiled by $(CC) alone" >&2; fi
 	@export PKG_CONFIG_PATH="$(TIER_STAGE)/lib/pkgconfig" LD_LIBRARY_PATH="$(TIER_STAGE)/lib"; \
-		$(WITH_ETCD) $(MAKE) --no-print-directory -C examples-c --always-make run
+		$(WITH_ETCD) make -C examples-c --always-make run
 
 .PHONY: etcdc
 etcdc: staged ## use: Build the command-line program stage/bin/etcdc
@@ -107,13 +111,8 @@ etcdc: staged ## use: Build the command-line program stage/bin/etcdc
 
 include benches/targets.mk
 
-.PHONY: profile
-profile:
-	@echo "There is no call profile any more: 'make build' and 'make install' give the same optimised library as a release."
-
 .PHONY: generate
-generate: ## develop: Write every generated file: the headers, the tables of the bindings, the ABI lists, messages, pictures
-	@scripts/install-missing gcc python3
+generate: ## develop: Write every generated file
 	scripts/generate/run
 
 include packaging/install.mk

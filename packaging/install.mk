@@ -51,7 +51,7 @@ OLD_NAME_INPUT = $(if $(IS_MULTIARCH),-letcd_client,"$(FROM_OLD_NAME_TO_LIBDIR)/
 FROM_OLD_NAME_TO_LIBDIR = $(subst |,,$(subst |$(PREFIX)/,../../../../,|$(LIBDIR)))
 
 .PHONY: install
-install: $(SHARED) ## use: Install the library, etcdc and manuals to PREFIX (/usr/local)
+install: $(SHARED) ## use: Install the library, etcdc and manuals to PREFIX
 	@$(MAKE) --no-print-directory install-built
 
 .PHONY: install-built
@@ -147,35 +147,13 @@ uninstall: ## use: Remove what `make install` installed, given the same settings
 	@# These may hold files of other packages.
 	@rmdir '$(DESTDIR)$(LIBDIR)/.debug' '$(DESTDIR)$(PREFIX)/share/cmake' 2>/dev/null || true
 
-.PHONY: check-installed
-check-installed: staged ## test-nightly: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
-	@scripts/install-missing gcc g++ pkg-config --optional cmake meson llvm-objcopy
-	scripts/check-static-link
-	$(WITH_ETCD) scripts/check-installed $(SHARED) $(STATIC) $(if $(IS_LONG),,short)
-	$(WITH_ETCD) tests/install/static-library/run $(BUILT)
-
+# The static library shows only etcd_*, and runs beside another Rust library.
 .PHONY: check-static-library
-check-static-library: ## test-more: The static library shows only etcd_*, and runs beside another Rust library
-	@scripts/install-missing cargo gcc g++
+check-static-library:
 	built=$$(scripts/build-for-tests); $(WITH_ETCD) tests/install/static-library/run "$$built" short
 
+# `cargo cinstall` installs the same tree as `make install`.
 .PHONY: check-cinstall
-check-cinstall: $(SHARED) ## release: Compare the tree of `cargo cinstall` with that of `make install`
-	@scripts/install-missing gcc pkg-config
+check-cinstall: $(SHARED)
 	@cargo cinstall --version >/dev/null 2>&1 || cargo install --locked --features vendored-openssl cargo-c@0.10.24
 	scripts/check-cinstall
-
-.PHONY: check-abi
-check-abi: $(SHARED) ## release: Compare the library and its header with packaging/abi, and the glibc it needs with the stated one
-	@scripts/install-missing gcc --optional abidw
-	scripts/check-abi $(SHARED)
-	scripts/check-glibc $(SHARED)
-
-.PHONY: check-released
-check-released: $(TIER_STAGED) ## test-more: The programs of the oldest and the newest release, taken from git, run with this build (and all others)
-	@scripts/install-missing etcd gcc g++ pkg-config python3 python3-venv openssl --optional clang mandoc libuv libevent glib go ruby
-	scripts/check-released "$(TIER_STAGE)" $(if $(IS_LONG),,short)
-
-# One release, as in `make check-released-0.4.0`.
-check-released-%:
-	@ETCD_TEST_ONLY='$*:*' $(MAKE) --no-print-directory check-released

@@ -16,7 +16,7 @@ set(BUILT "${PROJECT_BINARY_DIR}/built")
 file(MAKE_DIRECTORY "${BUILT}")
 set_property(GLOBAL PROPERTY TARGET_MESSAGES OFF)
 
-# The distribution's usual compilers can be years old. scripts/install-missing knows this one.
+# The distribution's usual compilers can be years old. `make tools` installs this one.
 set(CURRENT_CXX clang++-22)
 
 # Sets RESULT to the files that match the patterns. A pattern without a file is an error, so that a move cannot lose tests.

@@ -1,126 +1,130 @@
-# The parts of `make test` and `make test-more`: one target for each suite. Each installs what it needs, and also runs alone.
-# TIER chooses among its tests; without it, a part runs them all. tests/jobs.mk says what runs when.
+# `make test`, and a target for each suite that CI runs. tests/README.md describes the suites and the variables.
 
-# SHORT=1 is the released name of this tier.
-ifdef SHORT
-TIER := slow
+TIERS := quick slow quick,slow long
+ifeq ($(origin TIER),command line)
+$(if $(filter-out $(TIERS),$(TIER)),$(error TIER is '$(TIER)', but it must be one of: $(TIERS)))
 endif
 export TIER
-# Not empty if the long tier is wanted. Some parts then also run their other tests for longer.
+# Not empty if the long tier is wanted. Some targets then also run their other tests for longer.
 IS_LONG := $(findstring long,$(or $(TIER),long))
-ifeq ($(ETCD_TEST_SERVER),newest)
-override export ETCD_TEST_SERVER := $(shell scripts/newest-etcd)
-MAKEOVERRIDES := $(filter-out ETCD_TEST_SERVER=%,$(MAKEOVERRIDES))
+
+# Only the command line counts, because ETCD is a common name in the environment.
+ifeq ($(origin ETCD),command line)
+export ETCD_TEST_SERVER := $(if $(filter newest,$(ETCD)),$(shell scripts/newest-etcd),$(ETCD))
 endif
+# For a recipe that needs the etcd versions $1. One that cannot be had is reported as skipped.
+GET_ETCDS = for version in $1; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ]; done
+ON_NEWEST_ETCD = ETCD_TEST_SERVER=$${ETCD_TEST_SERVER:-$$(scripts/newest-etcd)}
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
-export ETCD_TEST_PART = $(strip $@ $(foreach name,TIER ETCD_TEST_SERVER ETCD_TEST_TRANSPORT ETCD_TEST_CALLS ETCD_TEST_V2_TRANSPORT,$(if $($(name)),$(name)=$($(name)))))
+export ETCD_TEST_PART = $(strip $@ $(if $(TIER),TIER=$(TIER)) $(if $(ETCD_TEST_SERVER),ETCD=$(ETCD_TEST_SERVER)))
 
 DEBUG_STAGE := $(abspath $(TARGET))/debug/stage
-# For the parts that take the debug library in CI, and the optimised one at night.
+# For the targets that take the debug library in CI, and the optimised one in their long tier.
 TIER_STAGED := $(if $(IS_LONG),staged,staged-debug)
 TIER_STAGE := $(if $(IS_LONG),$(STAGE),$(DEBUG_STAGE))
+USE_STAGE = . scripts/use-stage.sh; use_stage
+
+# Cargo's options for the suites $1. With --workspace, all have the same features, so the library is compiled only once.
+RUST_SUITES = --workspace $(addprefix --test ,$1)
+# The same for the unit tests of the package $1. The packages without a library bring those features along.
+UNIT_TESTS = --lib --features etcd-test-library/whole-workspace $(addprefix --package ,$1 $(addprefix etcd-test-,library messages suites))
+# Runs the tests that the options $1 and the filters $2 select. `#[ignore]` only keeps a test of minutes out of a plain `cargo test`.
+CARGO_TEST = cargo test --no-fail-fast $1 -- --quiet --include-ignored $(or $(ETCD_TEST_ONLY),$2)
 # More threads than processors: the tests mostly wait.
-RUST_TESTS := RUST_TEST_THREADS=4 scripts/rust-tests
-# The fault laboratory makes and breaks networks with these, which only root may do.
-LABORATORY_TOOLS = [ "$$(id -u)" -ne 0 ] || scripts/install-missing --optional ip nft strace
-SIMULATED_SUITES := timing seeds schedules command
+THREADS := RUST_TEST_THREADS=4
 
-# What the parts need.
+# The filters for each tier of the suites of `make test`. In the other suites, every test is slow or long.
+FILTER_quick := --skip slow:: --skip long::
+FILTER_slow := slow::
+FILTER_quick,slow := --skip long::
+FILTER_long := long::
+# `#[on_both_protocols]` makes a module of a test, whose name may end in one of these words.
+SCRIPTED_FILTER := $(patsubst %::,::%::,$(FILTER_$(TIER)))
+SKIP_LONG := $(if $(IS_LONG),,--skip long::)
 
-# Before the first part, so that what is missing is named before any build. A language that cannot be installed is skipped.
-.PHONY: test-tools
-test-tools:
-	@scripts/install-missing cargo any-etcd gcc pkg-config cmake python3 openssl --optional etcd g++ clang go ruby curl ip
+# For a machine that has only etcd 3.6 or newer.
+USUAL_ETCD = $(if $(ETCD_TEST_SERVER)$(shell scripts/etcd-version with-v2 2>/dev/null),,ETCD=without-v2)
 
-.PHONY: more-tools
-more-tools: test-tools ## prepare: Install the tools of the other parts
-	@scripts/install-missing etcd git valgrind shellcheck rubocop clang-tidy python3-venv zsh fish file puma ruby-async rspec mingw nginx haproxy \
-		--optional abidw mandoc libuv libevent glib meson clang++-22
-	@$(LABORATORY_TOOLS)
-	@command -v etcdctl >/dev/null || { echo "etcdctl is missing: an etcd that Go has built comes without it. Put one into PATH." >&2; exit 1; }
+# Many tests measure time. So the builds come first, only two suites run at once, and the strictest runs alone.
+.PHONY: test
+test:: ## use: Run each API on a real etcd, from every language
+	@$(if $(ETCD_TEST_ONLY),$(error ETCD_TEST_ONLY names a test of one suite. Run the target of that suite, or unset it))
+	@$(MAKE) --no-print-directory tools FOR=test
+	@$(REQUIRE_ETCD)
+	@echo "Compiling the tests, which takes some minutes the first time."
+	@cargo test --quiet --no-run $(call RUST_SUITES,scripted real_etcd)
+	@cargo test --quiet --no-run $(call UNIT_TESTS,libetcd_client)
+test::
+	@echo "Running the suites, two at a time. Each prints its output when it ends."
+	@$(MAKE) --silent --jobs=2 --output-sync=recurse TIER=quick $(USUAL_ETCD) test-real-etcd test-unit test-c test-cpp scenarios
+test::
+	@$(MAKE) --silent TIER=quick test-scripted
 
-.PHONY: build-for-test
-build-for-test: test-tools ## prepare: Compile the three Rust suites of `make test`, which takes some minutes the first time
-	@scripts/rust-tests --list lib scripted real_etcd >/dev/null
-
-.PHONY: build-for-more
-build-for-more: test-tools ## prepare: Compile the other Rust suites
-	cargo test --quiet --workspace --no-run
-
+# Hiding Rust's symbols in the static library would delay every suite, and only check-static-library needs it.
 .PHONY: staged-debug
-staged-debug: test-tools ## prepare: Install the debug library for the tests in other languages
-	@# Hiding Rust's symbols would delay every part, and only check-static-library needs it.
-	@$(call INSTALL_DEBUG,$(DEBUG_STAGE)) INSTALL_STATIC=cp
+staged-debug:
+	@unset MAKEFLAGS; $(call INSTALL_DEBUG,$(DEBUG_STAGE)) INSTALL_STATIC=cp
 
-.PHONY: newest-etcd
-newest-etcd: test-tools ## prepare: Build the newest etcd
-	@scripts/newest-etcd >/dev/null
+# The suites of `make test`.
 
-.PHONY: newest-v2-etcd
-newest-v2-etcd: test-tools ## prepare: Build etcd 3.5, the last one with the v2 API
-	@$(call GET_ETCDS,3.5)
+.PHONY: test-unit test-scripted test-real-etcd test-c test-cpp scenarios
+test-unit:
+	$(THREADS) $(call CARGO_TEST,$(call UNIT_TESTS,libetcd_client))
 
-# The parts of `make test`.
+# With four threads, these tests leave more than one processor idle.
+test-scripted:
+	ETCD_TEST_SERVER= RUST_TEST_THREADS=8 $(call CARGO_TEST,$(call RUST_SUITES,scripted),$(SCRIPTED_FILTER))
 
-.PHONY: test-unit
-test-unit: test-tools ## test: The unit tests
-	$(RUST_TESTS) lib
+test-real-etcd:
+	@$(if $(filter quick,$(TIER)),,scripts/newest-etcd >/dev/null)
+	@$(if $(IS_LONG),$(call GET_ETCDS,2.3 3.1 3.2 3.3 3.5.5))
+	$(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,real_etcd),$(FILTER_$(TIER)))
 
-.PHONY: test-scripted
-test-scripted: test-tools ## test: The client against scripted servers
-	@# With four threads, these tests leave more than one processor idle.
-	RUST_TEST_THREADS=8 scripts/rust-tests scripted
+test-c: staged-debug ## develop: Run the C tests
+	$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" c
 
-.PHONY: test-real-etcd
-test-real-etcd: test-tools $(if $(filter-out quick,$(or $(TIER),all)),newest-etcd) ## test: Both APIs on a real etcd
-	$(RUST_TESTS) real_etcd
+test-cpp: staged-debug ## develop: Run the C++ tests
+	$(WITH_ETCD) env TIER=quick scripts/ctest "$(DEBUG_STAGE)" cpp
 
-.PHONY: test-c
-test-c: staged-debug ## test: The C tests
-	@$(WITH_ETCD) scripts/ctest "$(DEBUG_STAGE)" c
+scenarios: staged-debug
+	$(WITH_ETCD) scripts/check-scenarios "$(DEBUG_STAGE)"
 
-.PHONY: test-cpp
-test-cpp: staged-debug ## test: The C++ tests: the quick tier of check-cpp
-	@$(WITH_ETCD) env TIER=quick scripts/ctest "$(DEBUG_STAGE)" cpp
+# The other Rust suites.
 
-.PHONY: scenarios
-scenarios: staged-debug ## test: The same scenarios print the same in every language, with both APIs
-	@$(WITH_ETCD) scripts/check-scenarios "$(DEBUG_STAGE)"
+SIMULATED_SUITES := timing seeds schedules command
+DIFFERENTIAL_SUITES := against_go against_model against_v2
+SUITES_WITH_A_TARGET := scripted real_etcd catalogue histories recovery deployments availability $(SIMULATED_SUITES) $(DIFFERENTIAL_SUITES)
+ALL_SUITES = $(shell cargo metadata --no-deps --format-version=1 | jq --raw-output '.packages[].targets[] | select(.kind == ["test"]).name')
+OTHER_SUITES = $(filter-out $(SUITES_WITH_A_TARGET),$(or $(ALL_SUITES),$(error This target needs jq, which `make tools` installs)))
 
-# The parts of `make test-more`. Those for installation are in packaging/, and those that can also run for long in tests/long.mk.
+.PHONY: test-other-suites test-simulation test-catalogue test-other-etcds
+test-other-suites:
+	$(THREADS) $(call CARGO_TEST,$(call UNIT_TESTS,etcd-test-checker))
+	$(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,$(OTHER_SUITES)),$(SKIP_LONG))
 
-.PHONY: test-other-suites
-test-other-suites: test-tools ## test-more: The Rust suites that no other part names: the C API, the header, the layers, loom, tests/lib
-	@scripts/install-missing valgrind
-	$(RUST_TESTS) all --except lib scripted real_etcd catalogue $(SIMULATED_SUITES) histories recovery \
-		against_go against_model against_v2 deployments availability
+test-simulation:
+	$(call CARGO_TEST,$(call RUST_SUITES,$(SIMULATED_SUITES)))
 
-.PHONY: test-newest-v2
-test-newest-v2: newest-v2-etcd ## test-more: The quick tier of test-real-etcd on etcd 3.5 with v2, which newer distributions have
-	if etcd=$$(scripts/etcd-version 3.5 --if-built); then ETCD_BINARY=$$etcd RUST_TEST_THREADS=4 TIER=quick scripts/rust-tests real_etcd; fi
+test-catalogue:
+	$(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,catalogue))
 
-.PHONY: test-simulation
-test-simulation: ## test-more: The client in simulated time: exact timing, the saved schedules and the first seeds
-	@scripts/install-missing gcc
-	scripts/rust-tests $(SIMULATED_SUITES)
+# The newest etcd, where the tests of the v2 store test our translation, and etcd 3.5 with v2, which newer distributions have.
+test-other-etcds:
+	$(ON_NEWEST_ETCD) $(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,real_etcd),$(FILTER_quick))
+	$(ON_NEWEST_ETCD) $(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,catalogue),store:: store_watch::)
+	etcd=$$(scripts/etcd-version 3.5); ETCD_BINARY=$$etcd $(THREADS) $(call CARGO_TEST,$(call RUST_SUITES,real_etcd),$(FILTER_quick))
 
-.PHONY: test-catalogue
-test-catalogue: test-tools ## test-more: The tests of Go's v2 client and of etcd's v2 server
-	$(RUST_TESTS) catalogue
-
-.PHONY: test-store
-test-store: test-tools ## test-more: The catalogue's tests of the v2 store, which test our translation on an etcd without v2
-	$(RUST_TESTS) catalogue::store catalogue::store_watch
+# The packages.
 
 # Their long tier has the whole sweeps of interrupts, which take up to an hour. So it runs only if TIER names it.
 .PHONY: test-go test-python test-ruby
-test-go: ## test-more: The Go package and its examples
-test-python: ## test-more: The Python package and its examples
-test-ruby: ## test-more: The Ruby package and its examples
-test-go test-python test-ruby: staged-debug newest-etcd
-	@$(if $(filter test-python,$@),scripts/install-missing python3-venv)
-	@$(WITH_ETCD) env TIER=$(or $(TIER),slow) scripts/check-bindings "$(PACKAGE_STAGE)" $(@:test-%=%)
+test-go: ## develop: Run the tests of the Go package
+test-python: ## develop: Run the tests of the Python package
+test-ruby: ## develop: Run the tests of the Ruby package
+test-go test-python test-ruby: staged-debug
+	@scripts/newest-etcd >/dev/null
+	$(WITH_ETCD) env TIER=$(or $(TIER),slow) scripts/check-bindings "$(PACKAGE_STAGE)" $(@:test-%=%) $(FORM)
 
 PACKAGE_STAGE = $(DEBUG_STAGE)
 ifeq ($(TIER),long)
@@ -129,90 +133,59 @@ test-go: staged
 test-go: PACKAGE_STAGE = $(STAGE)
 endif
 
-.PHONY: test-hosts
-test-hosts: $(TIER_STAGED) ## test-more: The Python and Ruby packages in servers that fork, with greenlets and fibers, and their fixtures
-	@scripts/install-missing python3-venv puma ruby-async rspec
-	@. scripts/use-stage.sh; use_stage "$(TIER_STAGE)"; bindings/python/tests/run tests/hosts; $(if $(ETCD_TEST_ONLY),,bindings/ruby/hosts/run)
+.PHONY: test-hosts test-switching test-python-switching test-cpp-switching test-go-switching check-cpp check-etcdc check-released
+test-hosts: $(TIER_STAGED)
+	$(USE_STAGE) "$(TIER_STAGE)"; bindings/python/tests/run tests/hosts; $(if $(ETCD_TEST_ONLY),,bindings/ruby/hosts/run)
 
-.PHONY: test-switching
-test-switching: test-cpp-switching test-python-switching
+test-switching: test-python-switching test-cpp-switching
 
-.PHONY: test-cpp-switching
-test-cpp-switching: $(TIER_STAGED) test-tools ## test-more: The layer for etcd-cpp-apiv3
-	@scripts/install-missing --optional clang++-22
+test-python-switching: $(TIER_STAGED)
+	@scripts/newest-etcd >/dev/null
+	$(USE_STAGE) "$(TIER_STAGE)"; bindings/python/tests/run tests/switching
+
+test-cpp-switching: $(TIER_STAGED)
 	scripts/with-etcd scripts/ctest "$(TIER_STAGE)" etcd-cpp-api
 
-.PHONY: test-python-switching
-test-python-switching: $(TIER_STAGED) newest-etcd ## test-more: The layers for python-etcd3 and python-etcd (and their originals)
-	@scripts/install-missing python3-venv
-	@. scripts/use-stage.sh; use_stage "$(TIER_STAGE)"; bindings/python/tests/run tests/switching
+test-go-switching: staged-debug
+	bindings/go/switching/run "$(DEBUG_STAGE)" $(or $(ETCD_TEST_SERVER),with-v2 "$$(scripts/newest-etcd)")
 
-.PHONY: test-go-switching
-test-go-switching: staged-debug ## test-more: The replacement for Go's v2 client, over v2 and on the newest etcd (and the original)
-	@bindings/go/switching/run "$(DEBUG_STAGE)" $(or $(ETCD_TEST_SERVER),with-v2 "$$(scripts/newest-etcd)")
+check-cpp: $(TIER_STAGED)
+	$(WITH_ETCD) scripts/ctest "$(TIER_STAGE)" cpp
 
-.PHONY: check-cpp
-check-cpp: $(TIER_STAGED) test-tools ## test-more: The C++ header with every compiler, its misuse and its examples (and its tests under sanitizers)
-	@scripts/install-missing --optional clang++-22
-	@$(WITH_ETCD) scripts/ctest "$(TIER_STAGE)" cpp
-
-.PHONY: check-etcdc
-check-etcdc: $(TIER_STAGED) ## test-more: etcdc on real etcds (and under valgrind, and as it is installed)
-	@scripts/install-missing etcd gcc cmake clang valgrind python3 openssl mandoc zsh fish
+check-etcdc: $(TIER_STAGED)
 	scripts/ctest "$(TIER_STAGE)" etcdc
 
-.PHONY: test-commands
-test-commands: test-tools ## test-more: The tests keep away from the user's cluster, name missing tools, and hide no skip
-	tests/lib/commands/run
+check-released: staged-debug
+	MAKEFLAGS= scripts/check-released "$(DEBUG_STAGE)"
 
-.PHONY: check-tiers
-check-tiers: staged-debug ## test-more: The tiers add up: each test runs in `make test`, in CI or at night, as it says
-	@scripts/install-missing python3-venv
-	tests/lib/commands/tiers "$(DEBUG_STAGE)"
+# The source and the documents.
 
-.PHONY: check-oldest-rust
-check-oldest-rust: ## test-more: The library compiles with the oldest Rust that Cargo.toml promises
-	@scripts/check-oldest-rust "$(TARGET)/oldest-rust"
+.PHONY: lint lint-rust lint-scripts test-generated check-docs test-quickstart check-oldest-rust
+lint: lint-rust lint-scripts ## develop: Run the linters of all languages
 
-.PHONY: lint-rust
-lint-rust: ## test-more: rustfmt and clippy
-	@scripts/install-missing gcc
+lint-rust:
 	cargo fmt --all --check
 	rustfmt --edition 2024 --check tests/abi/fuzz/src/main.rs
 	cargo clippy --workspace --all-targets -- -D warnings
 
-.PHONY: lint-scripts
-lint-scripts: ## test-more: The linters of the other languages, and mypy (clang-tidy also on unchanged files)
-	@scripts/install-missing python3 git
+lint-scripts:
 	scripts/lint
 
-.PHONY: test-generated
-test-generated: test-tools ## test-more: The generated files are current, and the ABI of every release is intact
-	@scripts/install-missing git --optional abidw
+test-generated:
 	scripts/generate/run --check
 
-.PHONY: check-texts
-check-texts: ## test-more: The links, names and figures of the documentation, which need no build
-	@scripts/install-missing python3
-	python3 -B tests/docs/check.py --texts
+check-docs: $(TIER_STAGED)
+	$(WITH_ETCD) scripts/check-docs "$(TIER_STAGE)"
 
-.PHONY: check-docs
-check-docs: $(TIER_STAGED) ## test-more: The code blocks of the documentation run, and its links and names exist
-	@scripts/install-missing gcc g++ python3 --optional libuv libevent glib go ruby
-	@$(WITH_ETCD) scripts/check-docs "$(TIER_STAGE)"
+test-quickstart: staged-debug
+	tests/install/quickstart
+	$(ON_NEWEST_ETCD) scripts/with-etcd scripts/quickstart "$(DEBUG_STAGE)"
 
-.PHONY: test-examples
-test-examples: examples ## test-more: The C examples, and the quickstart on the newest etcd
-	@ETCD_TEST_SERVER=$$(scripts/newest-etcd) scripts/with-etcd scripts/quickstart "$(TIER_STAGE)"
+check-oldest-rust:
+	scripts/check-oldest-rust "$(TARGET)/oldest-rust"
 
-.PHONY: test-debian-12 test-debian-13
-test-debian-12: ## test-nightly: `make quickstart` and `make test` in a fresh Debian 12, as root and as an ordinary user (needs root)
-test-debian-13: ## test-more: `make quickstart` and `make test` in a fresh Debian 13, as root and as an ordinary user (needs root)
-test-debian-12 test-debian-13:
-	@scripts/install-missing cargo git mmdebstrap
-	tests/install/first-commands $(@:test-debian-%=%)
-
-.PHONY: test-newest-rust
-test-newest-rust: ## test-nightly: A plain `cargo build` and `cargo test` with only the newest stable Rust and a C compiler (needs root)
-	@scripts/install-missing cargo git mmdebstrap
-	tests/install/plain-cargo
+.PHONY: coverage
+coverage: ## develop: Show the lines that the Rust suites run, in target/llvm-cov
+	@cargo llvm-cov --version >/dev/null 2>&1 || cargo install --locked cargo-llvm-cov@0.8.5
+	@rustup component add llvm-tools
+	cargo llvm-cov --workspace --html $(SUITES)

@@ -5,8 +5,6 @@ on:
   push:
     branches: [main]
   pull_request:
-  schedule:
-    - cron: "17 2 * * *"
 
 permissions:
   contents: read
@@ -16,25 +14,12 @@ defaults:
     shell: bash
 
 jobs:
-  # The jobs are listed only in tests/jobs.mk.
-  list:
-    runs-on: ubuntu-latest
-    outputs:
-      names: ${{ steps.list.outputs.names }}
-    steps:
-      - uses: actions/checkout@v4
-      - id: list
-        env:
-          KIND: ${{ github.event_name == 'schedule' && 'TONIGHT' || 'CI' }}
-        run: echo "names=$(make --silent list-jobs KIND="$KIND" | jq --raw-input --compact-output 'split(" ")')" >>"$GITHUB_OUTPUT"
-
   debian:
     name: ${{ matrix.job }}
-    needs: list
     strategy:
       fail-fast: false
       matrix:
-        job: ${{ fromJSON(needs.list.outputs.names) }}
+        job: [lint, core, clusters, packages, release, cross-checks, debian-13]
     runs-on: ubuntu-latest
     timeout-minutes: 75
     container:
@@ -58,12 +43,7 @@ jobs:
             target/*/build
             target/*/deps
           key: ${{ matrix.job }}-${{ hashFiles('Cargo.lock', '.ci/prepare.sh', '**/go.sum', '**/requirements.txt') }}
-      - if: github.event_name != 'schedule'
-        run: .ci/run ${{ matrix.job }}
-      - if: matrix.job == 'versions'
-        uses: mamba-org/setup-micromamba@v2
-      - if: github.event_name == 'schedule'
-        run: .ci/nightly ${{ matrix.job }}
+      - run: .ci/run ${{ matrix.job }}
 
   macos:
     runs-on: macos-latest

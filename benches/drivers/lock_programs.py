@@ -15,7 +15,7 @@ from running import MAX_SECONDS, Runner
 def build(name: str, library: Path) -> dict[str, str]:
     go, theirs = building.go_command(), str(building.PROGRAMS / f"go_{name}")
     if go is None:
-        raise SystemExit("The benchmark needs Go: scripts/install-missing go installs it.")
+        raise SystemExit("The benchmark needs Go: `make tools` installs it.")
     command = [go, "build", "-buildvcs=false", "-mod=readonly", "-o", theirs, f"./{name}"]
     subprocess.run(command, cwd=building.SOURCES / "go", env=os.environ | {"CGO_ENABLED": "0"}, check=True)
     ours = building.compile_program(name, *building.link_flags(library, building.PROGRAMS / "locks"))

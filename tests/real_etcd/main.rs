@@ -52,7 +52,7 @@ mod slow {
     mod watch_faults;
 }
 
-/// It needs the servers of `make old-etcds`.
+/// It needs etcd 2.3, 3.1 to 3.3 and 3.5.5, which `make test-real-etcd` gets.
 #[path = "."]
 mod long {
     mod old_versions;

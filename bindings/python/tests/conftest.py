@@ -53,7 +53,7 @@ def _cluster(pytestconfig: pytest.Config) -> Iterator[None]:
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Prints the lines that scripts/run-parts collects."""
+    """Prints what passed tests have skipped, and how to repeat the failed ones."""
     for report in terminalreporter.getreports("passed"):
         for line in (report.capstdout + report.capstderr).splitlines():
             if "SKIPPED" in line:

@@ -1,5 +1,5 @@
 /* Memory that runs out at any point of a call is an error, and never ends the process. The optimiser may remove a check for free
- * memory, so `make test-scarce-memory` runs this with the library that users get. */
+ * memory, so `make check-optimised` runs this with the library that users get. */
 #include "../c/check.h"
 
 #include <malloc.h>

@@ -1,4 +1,4 @@
-//! How a test says that it has left something out. scripts/run-parts lists these lines, and CI fails on them.
+//! How a test says that it has left something out. CI fails on these lines.
 
 use std::fmt::Display;
 use std::io::Write;
