@@ -41,7 +41,7 @@ step() {
 
 # together ARGUMENT...: a step whose targets run two at a time, so the longest should come first.
 together() {
-    step --jobs=2 --output-sync=recurse "$@"
+    MAKEFLAGS='--jobs=2 --output-sync=recurse' step "$@"
 }
 
 # Lists the failures at the end, also if a command outside a step has ended the script.
