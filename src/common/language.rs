@@ -25,11 +25,6 @@ impl Language {
         [Language::C, Language::Cpp, Language::Go, Language::Python, Language::Ruby, Language::Etcdc];
 
     pub fn from_number(number: i32) -> Option<Language> {
-        /// The number of `ETCD_LANGUAGE_PYTHON_0_6`.
-        const NEWER_PYTHON: i32 = 306;
-        if number == NEWER_PYTHON {
-            return Some(Language::Python);
-        }
         Language::ALL.into_iter().find(|language| *language as i32 == number)
     }
 

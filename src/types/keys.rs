@@ -32,8 +32,6 @@ pub struct KeysSettings {
     pub resend_sets: bool,
     /// Whether a watcher over v3 reports a new key as `set`.
     pub new_keys_as_set: bool,
-    /// The Python packages up to 0.5.0 expect that no directory gets a TTL over v3. They raise where a key would outlast it.
-    pub is_for_old_python_package: bool,
 }
 
 impl Default for KeysSettings {
@@ -44,7 +42,6 @@ impl Default for KeysSettings {
             quorum_reads: true,
             resend_sets: false,
             new_keys_as_set: false,
-            is_for_old_python_package: false,
         }
     }
 }

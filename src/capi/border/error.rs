@@ -63,8 +63,6 @@ pub const ETCD_LANGUAGE_PYTHON: etcd_language = 3;
 pub const ETCD_LANGUAGE_RUBY: etcd_language = 4;
 /// Advice names the flags and commands of etcdc.
 pub const ETCD_LANGUAGE_ETCDC: etcd_language = 5;
-/// The same advice as ETCD_LANGUAGE_PYTHON. The Python package has used it since 0.6.0: see etcd_config_set_log_language.
-pub const ETCD_LANGUAGE_PYTHON_0_6: etcd_language = 306;
 
 impl Handle for etcd_error {
     type Value = ErrorText;

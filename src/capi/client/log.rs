@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::config::etcd_config;
-use crate::capi::border::error::{ETCD_LANGUAGE_PYTHON, etcd_language};
+use crate::capi::border::error::etcd_language;
 use crate::capi::border::guard::change;
 use crate::capi::border::queue;
 use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
@@ -91,9 +91,6 @@ pub unsafe extern "C" fn etcd_config_set_log_on_queue(
 
 /// Sets the language in whose words log messages give advice; see etcd_error_message_in. Default: ETCD_LANGUAGE_C.
 ///
-/// ETCD_LANGUAGE_PYTHON also tells the library that its caller is a Python package up to 0.5.0. Such a client still gives
-/// no directory a TTL over v3, because that package cannot handle the refusals of writes inside one.
-///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the language is unknown.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_log_language(
@@ -103,7 +100,6 @@ pub unsafe extern "C" fn etcd_config_set_log_language(
     change(config, |config: &mut Config| {
         let unknown = || Error::invalid_argument("language", format_args!("{language} is not a language"));
         config.log_language = Language::from_number(language).ok_or_else(unknown)?;
-        config.keys.is_for_old_python_package = language == ETCD_LANGUAGE_PYTHON;
         Ok(())
     })
 }

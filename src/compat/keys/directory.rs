@@ -42,7 +42,7 @@ impl DirectoryUpdate<'_> {
             (Some(ttl), _) if has_ttl => self.renew_or_change_ttl(ttl).await,
             (Some(_), Some(outer)) => Err(refusals::inside_another(self.call, outer)),
             (Some(ttl), None) => {
-                require_first_ttl_is_possible(self.call).await?;
+                self.call.require_current_server().await?;
                 let lease = lease::grant(self.call.attempt, ttl, reason(self.call)?).await?;
                 tree_move::run(self.call, Some(lease)).await
             }
@@ -124,15 +124,6 @@ impl DirectoryUpdate<'_> {
         call.on_applied(&change);
         call.respond(&change, &Lifetimes::from_known(id, &after), &Lifetimes::from_known(id, &before)).map(Some)
     }
-}
-
-/// Fails unless the client and the server can give a TTL to a directory that has none. One that has a TTL is renewed for
-/// any client, or it would expire in use.
-pub async fn require_first_ttl_is_possible(call: KeysCall<'_>) -> Result<()> {
-    if call.attempt.api.config().keys.is_for_old_python_package {
-        return Err(refusals::package_is_too_old(call));
-    }
-    call.require_current_server().await
 }
 
 /// For the lease of the call's key as a directory.

@@ -76,13 +76,6 @@ fn move_is_too_large(call: KeysCall<'_>, why: &str) -> AttemptError {
     ))
 }
 
-pub fn package_is_too_old(call: KeysCall<'_>) -> AttemptError {
-    unsupported(format!(
-        "over v3, {} can get a TTL only from the Python package 0.6.0 or newer; upgrade it",
-        own_name(call)
-    ))
-}
-
 pub fn too_deep(call: KeysCall<'_>) -> AttemptError {
     let limit = u8::MAX;
     unsupported(format!("over v3 only the upper {limit} levels can have a TTL; move {} upwards", own_name(call)))

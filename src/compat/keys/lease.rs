@@ -116,7 +116,8 @@ fn slashes(key: &[u8]) -> impl Iterator<Item = usize> {
     key.iter().enumerate().filter(|(_, byte)| **byte == b'/').map(|(position, _)| position)
 }
 
-/// Whether a put that changed a key's lease from `before` to `id` was a refresh. Clients up to 0.5.0 keep the lease.
+/// Whether a put that changed a key's lease from `before` to `id` was a refresh. etcd's history can have refreshes that
+/// kept their lease.
 pub fn is_refreshed(id: i64, before: Option<i64>) -> bool {
     is_of_file(id) && (Reason::of(id) == Reason::Refresh || before == Some(id))
 }

@@ -5,8 +5,7 @@
 //! `KEPT_COUNT` and `KEPT_TIME`. Later writes then revoke it. It is revoked at once unless one of these holds:
 //!
 //! - Its key was deleted. A watcher tells that from an expiry by the lease being alive.
-//! - Its key was refreshed. Whoever has just read the key asks this lease for the TTL, and clients up to 0.5.0 take one
-//!   that is gone for 1 s.
+//! - Its key was refreshed. Whoever has just read the key asks this lease for the TTL.
 //! - It was a directory's. Watchers ask it about the deletes in that directory. It is never reused.
 //! - This client will probably want one like it. A heartbeat then costs etcd one proposal and not three.
 //!

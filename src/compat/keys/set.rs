@@ -38,7 +38,7 @@ pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions, guard: 
         call.refuse_too_deep().await?;
     }
     let reason = if set.makes_a_directory() && options.ttl.is_some() {
-        directory::require_first_ttl_is_possible(call).await?;
+        call.require_current_server().await?;
         directory::reason(call)?
     } else if set.is_refresh() {
         Reason::Refresh

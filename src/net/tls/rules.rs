@@ -48,7 +48,7 @@ pub(super) fn check_server(server: &Certificate<'_>, now: UnixTime) -> Verdict {
 pub(super) fn check_path(below: &[&Certificate<'_>], root: &Certificate<'_>, is_given: bool, now: UnixTime) -> Verdict {
     check_dates(root, now)?;
     check_extensions(root, &POLICY_EXTENSIONS)?;
-    // This is the documented exception to Go's rules, on which released programs may rely.
+    // This is the documented exception to Go's rules.
     let is_servers_own = is_given && !root.is_authority() && root.issuer() == root.subject() && !root.names.is_empty();
     if !is_servers_own {
         check_may_sign(root)?;

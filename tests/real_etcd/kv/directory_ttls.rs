@@ -4,9 +4,7 @@
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::thread;
 
-use etcd_test_harness::capi::border::error::ETCD_LANGUAGE_PYTHON;
 use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::capi::client::log::etcd_config_set_log_language;
 use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Failure, Get, KvGet, Node, Response, Set, Txn, Watch, Watcher};
@@ -269,19 +267,4 @@ fn changes_beside_a_writer_leave_all_keys_on_one_lease() {
         }
     });
     assert_eq!(keys_on(&store, lease_of(&store, "/d/")).len(), store.oracle.all().len());
-}
-
-/// Its layer for python-etcd goes on after this refusal, and would raise at that of a key which outlasts the directory.
-#[test]
-fn a_python_package_up_to_0_5_gives_no_directory_a_ttl_and_renews_one_that_has_it() {
-    let store = Store::empty();
-    // SAFETY: the configuration is alive.
-    let as_old_package = |config| unsafe { etcd_config_set_log_language(config, ETCD_LANGUAGE_PYTHON) };
-    let old = config(&store.server).protocol(ETCD_PROTOCOL_V3).change(as_old_package).build();
-    not_applied(make(&old, "/d", 60), ETCD_ERR_UNSUPPORTED);
-    old.set_with(None, "/d/key", "v", &ttl(600)).expect("a key with a longer TTL");
-    not_applied(update(&old, "/d", Some(900)), ETCD_ERR_UNSUPPORTED);
-
-    make(&store.client, "/of_newer", 60).expect("a directory with a TTL");
-    assert_eq!(node(update(&old, "/of_newer", Some(60))).ttl, 60);
 }
