@@ -66,7 +66,7 @@ impl Snapshot {
 }
 
 pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
-    call.refuse_too_deep_to_create().await?;
+    call.refuse_too_deep_for_entry().await?;
     let held = HeldLease::default();
     call.write(options.ttl, Reason::Value, &held, |call| Append::new(call, value).run(&held)).await
 }
