@@ -262,8 +262,9 @@ pub unsafe extern "C" fn etcd_watcher_next(
 /// etcd_future_take_response gives the event. The caller frees the future with etcd_future_free. Stopping or freeing the
 /// watcher ends the call with ETCD_ERR_CLOSED.
 ///
-/// The next call may start once this future is ready, cancelled, or freed without a callback. An event that was not
-/// taken by then comes with that call, and this future has ETCD_ERR_ALREADY_TAKEN.
+/// The next call may start once this future is ready, cancelled, or freed without a callback. The event of a future
+/// that is freed untaken comes with the next call. etcd_watcher_next and a callback always get the oldest untaken event;
+/// a ready future then has ETCD_ERR_ALREADY_TAKEN.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_next_async(
     watcher: *mut etcd_watcher,

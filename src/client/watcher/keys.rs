@@ -79,9 +79,6 @@ impl Watcher<KeysSource> {
 impl Source for KeysSource {
     type Item = Response;
 
-    const TELLS_CONTEXT_FIRST: bool = true;
-    const FUTURE_KEEPS_RESULT: bool = false;
-
     fn key(&self) -> Option<&str> {
         Some(&self.subject.key)
     }

@@ -94,9 +94,6 @@ fn add_start(cluster: &Cluster, range: &KeyRange<'_>) -> Result<Arc<Start>> {
 impl Source for KvSource {
     type Item = Events;
 
-    const TELLS_CONTEXT_FIRST: bool = false;
-    const FUTURE_KEEPS_RESULT: bool = true;
-
     fn key(&self) -> Option<&str> {
         None
     }

@@ -38,11 +38,6 @@ pub trait Source: Send + Sync + 'static {
     /// What one read returns: an event, or a batch of them.
     type Item: Send;
 
-    /// Whether a call fails for its ended context before it fails for a stopped watcher or for another reader.
-    const TELLS_CONTEXT_FIRST: bool;
-    /// Whether a ready future keeps its item or error when the next future starts. Otherwise that one gets it.
-    const FUTURE_KEEPS_RESULT: bool;
-
     /// The key that errors name.
     fn key(&self) -> Option<&str>;
 
@@ -112,7 +107,7 @@ impl<S: Source> Watcher<S> {
         let _starting = pending.result.clone();
         let reader = self.enter(Reader::future(&pending.context, &pending.result), Some(&pending.context))?;
         let call = reader.call;
-        let claim = move |contents: &mut Contents<S::Item>| contents.claim(call, !S::FUTURE_KEEPS_RESULT);
+        let claim = move |contents: &mut Contents<S::Item>| contents.claim(call);
         // Otherwise each item of a backlog would cost two switches between threads.
         if let Some(result) = self.begin_wait(Some(&pending.context), &claim)? {
             drop(reader);
@@ -186,11 +181,10 @@ impl<S: Source> Watcher<S> {
     }
 
     fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard<S::Item>> {
-        self.ensure_active(context.filter(|_| S::TELLS_CONTEXT_FIRST), None)?;
-        let keeps_claims = S::FUTURE_KEEPS_RESULT && matches!(reader, Reader::Future { .. });
+        self.ensure_active(context, None)?;
         // Checked again under the lock, because the inbox of a stopped watcher may be its successor's.
         let call =
-            self.inbox().read(|contents| self.ensure_running().and_then(|()| contents.enter(reader, keeps_claims)))?;
+            self.inbox().read(|contents| self.ensure_running().and_then(|()| contents.enter(reader)))?;
         Ok(ReadGuard { inbox: self.inbox().clone(), call })
     }
 
@@ -219,11 +213,10 @@ impl<S: Source> Watcher<S> {
 
     /// Fails if the context, the client or the watcher has ended.
     fn ensure_active(&self, context: Option<&Context>, waiting_since: Option<Instant>) -> Result<()> {
-        let status = context.map_or(Status::Ok, Context::status);
-        if status == Status::Ok || !S::TELLS_CONTEXT_FIRST {
-            self.ensure_open()?;
+        match context.map_or(Status::Ok, Context::status) {
+            Status::Ok => self.ensure_open(),
+            status => Err(self.context_error(status, context, waiting_since)),
         }
-        if status == Status::Ok { Ok(()) } else { Err(self.context_error(status, context, waiting_since)) }
     }
 
     fn ensure_open(&self) -> Result<()> {

@@ -156,8 +156,9 @@ impl<T> Contents<T> {
 
 /// The side of the application.
 impl<T> Contents<T> {
-    /// Admits one reader at a time, and returns the number of its call.
-    pub fn enter(&mut self, reader: Reader, keeps_claims: bool) -> Result<u64> {
+    /// Admits one reader at a time, and returns the number of its call. A future leaves the earlier ones their items.
+    pub fn enter(&mut self, reader: Reader) -> Result<u64> {
+        let keeps_claims = matches!(reader, Reader::Future { .. });
         let call = self.readers.enter(reader)?;
         self.is_awaited = !self.readers.is_callback();
         if !keeps_claims {
@@ -182,16 +183,13 @@ impl<T> Contents<T> {
         result
     }
 
-    /// Like `poll`, for a future. Ok gives it a claim, with which `take` returns the item, or a failure that was left.
-    pub fn claim(&mut self, call: u64, leaves_failure: bool) -> Option<Result<()>> {
+    /// Like `poll`, for a future. Ok gives it a claim, with which `take` returns the item.
+    pub fn claim(&mut self, call: u64) -> Option<Result<()>> {
         if !self.readers.is_latest(call) {
             return None;
         }
         if !self.has_unclaimed_item() {
-            let failure = self.due_failure()?;
-            if failure.is_final || !leaves_failure {
-                return Some(failure.report());
-            }
+            return self.due_failure().map(Failure::report);
         }
         self.claims += 1;
         Some(Ok(()))
@@ -293,12 +291,12 @@ mod tests {
     fn a_call_waits_until_it_leaves_and_a_callback_while_it_has_nothing_to_do() {
         let inbox = Inbox::new(false);
         let mut contents = inbox.lock();
-        let call = contents.enter(Reader::Thread, false).expect("the first reader");
+        let call = contents.enter(Reader::Thread).expect("the first reader");
         assert!(contents.is_awaited());
         contents.leave(call);
         assert!(!contents.is_awaited());
 
-        contents.enter(Reader::Callback, false).expect("the only reader");
+        contents.enter(Reader::Callback).expect("the only reader");
         assert!(!contents.is_awaited());
         assert!(contents.poll().is_none() && contents.is_awaited());
         contents.add((), 1);

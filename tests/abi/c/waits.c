@@ -105,12 +105,9 @@ static void test_the_keys_watcher_loses_no_event(etcd_client *client)
     set(client, "2", NULL);
     set(client, "3", NULL);
     etcd_future_free(when_ready(etcd_watcher_next_async(watcher, NULL)));
-    etcd_future *passed = when_ready(etcd_watcher_next_async(watcher, NULL));
+    etcd_future *untaken = when_ready(etcd_watcher_next_async(watcher, NULL));
     next = when_ready(etcd_watcher_next_async(watcher, NULL));
-    HARMLESS(status_of(passed) == ETCD_ERR_ALREADY_TAKEN);
-    check_event(next, "2");
-
-    next = when_ready(etcd_watcher_next_async(watcher, NULL));
+    check_event(untaken, "2");
     etcd_watcher_free(watcher);
     check_event(next, "3");
     etcd_response_free(written);
