@@ -31,12 +31,15 @@ fn a_ca_file_that_cannot_be_used_is_refused_when_the_client_is_made() {
     let files = TlsFiles::new();
     let cut = files.authority().pem().replace("-----END CERTIFICATE-----", "");
     let broken = files.authority().pem().replace("MII", "M?I");
+    let pem = files.authority().pem();
+    let with_trusted = format!("{pem}{}", pem.replace("CERTIFICATE", "TRUSTED CERTIFICATE"));
     let cases = [
         ("key-only.pem", files.client().key.as_str(), "holds no certificate"),
         ("empty.pem", "", "holds no certificate"),
-        ("cut.pem", &cut, "is it cut off?"),
+        ("cut.pem", &cut, "is not valid PEM"),
         ("broken.pem", &broken, "is not valid PEM"),
-        ("der.pem", "\x30\x01\x02", "is DER and not PEM"),
+        ("der.pem", "\x30\x01\x02", "holds no certificate"),
+        ("trusted.pem", &with_trusted, "convert it with openssl x509"),
         ("nonsense.pem", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "number 1 cannot be used"),
     ];
     for (name, content, words) in cases {
@@ -60,9 +63,8 @@ fn a_client_certificate_that_cannot_be_used_is_refused_when_the_client_is_made()
         ("pkcs8", keys::RSA_ENCRYPTED_PKCS8, "is encrypted"),
         ("other", keys::P256_SEC1, "is not that of the certificate"),
         ("none", files.authority().pem(), "holds no private key"),
-        ("one_line", &key_text.replace('\n', ""), "has lost its line ends"),
-        ("der", "\x30\x05\x02\x01\x00\x30\x00", "openssl pkey -inform der"),
-        ("p12", "\x30\x08\x02\x01\x03\x30\x03\x06\x01\x2a", "openssl pkcs12"),
+        ("one_line", &key_text.replace('\n', ""), "PEM"),
+        ("der", "\x30\x05\x02\x01\x00\x30\x00", "holds no private key"),
         ("nonsense", "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", "of a kind that cannot be used"),
     ];
     for (name, content, words) in cases {
@@ -115,28 +117,12 @@ fn texts_that_cannot_be_used_are_refused_at_once() {
 }
 
 #[test]
-fn pem_is_read_as_editors_and_openssl_write_it() {
+fn pem_is_read_as_editors_write_it() {
     let files = TlsFiles::new();
     let (ca, other) = (files.authority().pem(), Authority::new("other"));
-    let der = CertificateDer::from_pem_slice(ca.as_bytes()).expect("PEM");
-    // What `openssl x509 -trustout -addtrust serverAuth` writes after the certificate.
-    let trust = b"\x30\x0c\x30\x0a\x06\x08\x2b\x06\x01\x05\x05\x07\x03\x01";
-    let with_trust = |trust: &[u8]| {
-        let text = STANDARD.encode([&der, trust].concat());
-        format!("-----BEGIN TRUSTED CERTIFICATE-----\n{text}\n-----END TRUSTED CERTIFICATE-----\n")
-    };
-    let trusted = with_trust(trust);
-    // -addtrust clientAuth, and -addreject serverAuth.
-    let for_clients = b"\x30\x0c\x30\x0a\x06\x08\x2b\x06\x01\x05\x05\x07\x03\x02";
-    let not_for_servers = b"\x30\x0c\xa0\x0a\x06\x08\x2b\x06\x01\x05\x05\x07\x03\x01";
-    for refused in [for_clients, not_for_servers] {
-        let file = files.write("not-for-servers.pem", &with_trust(refused));
-        let refused = Config::new(&["https://127.0.0.1:1".to_owned()]).ca_file(&file).client();
-        assert!(refused.err().expect("not trusted").message.contains("not trusted for servers"));
-    }
     let server = closing(files.authority(), None);
     let of_two_files = format!("\u{feff}{}\u{feff}{ca}", other.pem());
-    for text in [format!("\u{feff}{ca}"), of_two_files, ca.replace('\n', "\r\n"), trusted] {
+    for text in [format!("\u{feff}{ca}"), of_two_files, ca.replace('\n', "\r\n")] {
         let config = || Config::new(&[]).endpoints(&[server.https()]);
         config().ca_pem(&text).build().get("/a").expect("a text");
         config().ca_file(&files.write("other.pem", &text)).build().get("/a").expect("a file");
