@@ -244,7 +244,7 @@ impl Cluster {
             && own.is_some()
             && self.ring.current().list().iter().all(|endpoint| endpoint.health().state_log.is_failing());
         let of_cluster = if is_cluster_down { self.state_log.count_failure(Trouble::Outage, now) } else { None };
-        let cause = without_url(error.message(), url);
+        let cause = error.reason().unwrap_or(error.message());
         let line = match (of_endpoint, of_cluster) {
             (Some(repeats), None) => format!("endpoint {url} failed: {cause}{repeats}"),
             (Some(repeats), Some(_)) => {
@@ -276,17 +276,6 @@ impl Cluster {
     /// None for a server that only a single call has named, or that is no longer an endpoint.
     pub(super) fn own_endpoint(&self, url: &str) -> Option<Arc<Endpoint>> {
         self.ring.current().list().iter().find(|endpoint| endpoint.url() == url).cloned()
-    }
-}
-
-/// Takes the URL out of a message, for a line that has named the endpoint already.
-fn without_url(message: &str, url: &str) -> String {
-    let parts = message.split_once(url).filter(|(_, rest)| rest.starts_with(' ') || rest.starts_with(": "));
-    match parts {
-        Some(("", rest)) => rest.strip_prefix(": ").map_or_else(|| format!("it{rest}"), str::to_owned),
-        Some((before, rest)) if before.ends_with("member ") => format!("{}{rest}", before.trim_end()),
-        Some((before, rest)) => format!("{before}it{rest}"),
-        None => message.to_owned(),
     }
 }
 

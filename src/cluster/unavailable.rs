@@ -89,27 +89,26 @@ pub fn unwrap_single_error(error: Error) -> Error {
     }
 }
 
-/// Joins the messages. They are grouped by reason, because endpoints usually fail in the same way.
+/// Joins the messages. They are grouped, because endpoints usually fail in the same way.
 fn summarize(list: &[Error]) -> String {
-    let mut reasons: Vec<(String, &str, Vec<&str>)> = Vec::new();
+    let mut groups: Vec<(&Error, Vec<&str>)> = Vec::new();
     for error in list {
-        let (reason, endpoint) = (reason(error, list.len() > error::MAX_SHOWN), error.endpoint().unwrap_or_default());
-        match reasons.iter_mut().find(|(known, ..)| *known == reason && !endpoint.is_empty()) {
-            Some((_, _, others)) => others.push(endpoint),
-            None => reasons.push((reason, error.message(), Vec::new())),
+        match (groups.iter_mut().find(|(first, _)| has_same_cause(first, error)), error.endpoint()) {
+            (Some((_, others)), Some(endpoint)) => others.push(endpoint),
+            _ => groups.push((error, Vec::new())),
         }
     }
-    let summaries = reasons.iter().map(|(_, message, others)| match others.is_empty() {
-        true => (*message).to_owned(),
-        false => format!("{message} (the same from {})", error::short_list(others, ", ")),
+    let summaries = groups.iter().map(|(first, others)| match others.is_empty() {
+        true => first.message().to_owned(),
+        false => format!("{first} (the same from {})", error::short_list(others, ", ")),
     });
     error::short_list(&summaries.collect::<Vec<_>>(), "; ")
 }
 
-/// The message without the parts that vary by endpoint: its URL and, in a long list, numbers such as durations.
-fn reason(error: &Error, is_in_long_list: bool) -> String {
-    let message = error.message().replace(error.endpoint().unwrap_or_default(), "");
-    message.chars().filter(|character| !(is_in_long_list && character.is_ascii_digit())).collect()
+fn has_same_cause(one: &Error, other: &Error) -> bool {
+    let is_told_by_status = matches!(one.status(), Status::Timeout | Status::NoLeader);
+    let has_same_reason = one.reason().is_some() && one.reason() == other.reason();
+    one.status() == other.status() && (is_told_by_status || has_same_reason)
 }
 
 #[cfg(test)]
@@ -145,14 +144,14 @@ mod tests {
             let endpoint = format!("http://h:{port}");
             let error = match port {
                 200 => Error::new(Status::Tls, format!("{endpoint}: an unknown authority")),
-                _ => Error::new(Status::Connect, format!("cannot connect to {endpoint}: refused after {port} ms")),
+                _ => Error::new(Status::Connect, format!("cannot connect to {endpoint}: refused")).with_reason("refused"),
             };
             error.at(&endpoint)
         };
         let error = cluster_unavailable((1..=300).map(failed).collect());
         let message = error.message();
         assert!(message.len() < 400 && message.contains("none of 300 endpoints"), "{message}");
-        assert!(message.contains("http://h:1: refused after 1 ms (the same from http://h:2, "), "{message}");
+        assert!(message.contains("http://h:1: refused (the same from http://h:2, "), "{message}");
         assert!(message.contains("293 more); http://h:200: an unknown authority"), "{message}");
         assert_eq!((error.list().len(), error.detail().lines().count()), (300, 300));
     }

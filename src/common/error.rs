@@ -1,7 +1,7 @@
 //! The error type: what failed, at which endpoint, and whether a write may have been applied.
 
-use std::fmt;
 use std::sync::Arc;
+use std::{fmt, io};
 
 use super::key_value::KeyValue;
 use super::language;
@@ -98,6 +98,10 @@ struct Parts {
     finding: Option<Finding>,
     /// The argument or setting that the error is about.
     argument: Option<Box<str>>,
+    /// What is wrong, without the argument or endpoint that the message names.
+    reason: Option<Box<str>>,
+    /// The operating system's error number, or what the application's dialer has returned. 0 if there is none.
+    system_code: i32,
     response_head: Box<[u8]>,
     /// Shared between clones, because a server's message can be large.
     server: Option<Arc<ServerError>>,
@@ -122,6 +126,8 @@ impl Error {
             grpc_code: 0,
             finding: None,
             argument: None,
+            reason: None,
+            system_code: 0,
             response_head: Box::default(),
             server: None,
             outcome: Outcome::NotApplied,
@@ -133,33 +139,37 @@ impl Error {
 
     /// An invalid argument. The message starts with the argument's name.
     pub fn invalid_argument(argument: &str, why: impl fmt::Display) -> Error {
-        let mut text = format!("{}: {why}", language::marked(argument));
+        let mut reason = why.to_string();
         // The caller may have passed a private key as the wrong argument. Keep it out of the message.
-        if let Some(pem) = text.find("-----BEGIN") {
-            text.truncate(pem);
-            text.push_str("... is PEM, which has no place here");
+        if let Some(pem) = reason.find("-----BEGIN") {
+            reason.truncate(pem);
+            reason.push_str("... is PEM, which has no place here");
         }
-        let mut error = Error::new(Status::InvalidArgument, text);
-        error.0.argument = Some(argument.into());
-        error
+        Error::new(Status::InvalidArgument, reason).about(argument)
     }
 
     /// Returns a copy that is about `argument`, with that name before the whole message.
     pub fn about(&self, argument: &str) -> Error {
-        let mut error = self.with_message(format!("{}: {}", language::marked(argument), self.message()));
-        error.0.argument = Some(argument.into());
-        error
+        self.with_argument(argument, self.message())
     }
 
     /// Like `about`, but the name takes the place of the former argument's.
     pub fn renamed(&self, argument: &str) -> Error {
-        self.with_message(self.message_without_argument().to_owned()).about(argument)
+        self.with_argument(argument, self.reason().unwrap_or(self.message()))
     }
 
-    /// Returns a copy with another message.
+    fn with_argument(&self, argument: &str, reason: &str) -> Error {
+        let mut error = self.with_message(format!("{}: {reason}", language::marked(argument)));
+        error.0.argument = Some(argument.into());
+        error.with_reason(reason)
+    }
+
+    /// Returns a copy with another message, which has no argument and no reason.
     pub fn with_message(&self, message: String) -> Error {
         let mut error = self.clone();
         error.0.message = into_one_line(message);
+        error.0.argument = None;
+        error.0.reason = None;
         error
     }
 
@@ -193,6 +203,22 @@ impl Error {
     pub fn at(mut self, endpoint: &str) -> Error {
         self.0.endpoint = Some(endpoint.to_owned());
         self
+    }
+
+    pub fn with_reason(mut self, reason: &str) -> Error {
+        self.0.reason = Some(one_line(reason).into());
+        self
+    }
+
+    pub fn with_system_code(mut self, code: i32) -> Error {
+        self.0.system_code = code;
+        self
+    }
+
+    /// Takes the system's error number from `cause`, or from the error that it wraps.
+    pub fn caused_by(self, cause: &io::Error) -> Error {
+        let mut layers = std::iter::successors(Some(cause), |outer| outer.get_ref()?.downcast_ref());
+        self.with_system_code(layers.find_map(io::Error::raw_os_error).unwrap_or_default())
     }
 
     pub fn with_http_status(mut self, http_status: u16) -> Error {
@@ -287,10 +313,12 @@ impl Error {
         self.0.argument.as_deref()
     }
 
-    pub fn message_without_argument(&self) -> &str {
-        let Some(argument) = self.argument() else { return self.message() };
-        let opening = format!("{}: ", language::marked(argument));
-        self.message().strip_prefix(&opening).unwrap_or(self.message())
+    pub fn reason(&self) -> Option<&str> {
+        self.0.reason.as_deref()
+    }
+
+    pub fn system_code(&self) -> i32 {
+        self.0.system_code
     }
 
     pub fn endpoint(&self) -> Option<&str> {
@@ -428,7 +456,7 @@ mod tests {
     #[test]
     fn an_error_knows_its_argument_whatever_its_message_says() {
         let error = Error::invalid_argument("ms", "is odd: 3");
-        assert_eq!((error.argument(), error.message_without_argument()), (Some("ms"), "is odd: 3"));
+        assert_eq!((error.argument(), error.reason()), (Some("ms"), Some("is odd: 3")));
         assert_eq!(error.about("outer").message(), "outer: «ms»: is odd: 3");
         let renamed = error.renamed("limit");
         assert_eq!((renamed.argument(), renamed.message()), (Some("limit"), "limit: is odd: 3"));

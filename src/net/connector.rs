@@ -9,7 +9,7 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
-use super::dialer::{Dial, Dialed, Dialer};
+use super::dialer::{DialFailure, Dial, Dialed, Dialer};
 use super::dns::addresses::{Addresses, Resolution, Resolver, Route, race};
 use super::extra_headers::{CurrentHeaders, ExtraHeaders};
 use super::message::Failure;
@@ -273,7 +273,7 @@ impl Connector {
     pub(super) fn tcp_error(&self, origin: &Origin, port: u16, error: &io::Error) -> Error {
         let is_direct = matches!(self.proxies.via(origin), Ok(None));
         let advice = if is_direct { port_advice(port) } else { "" };
-        connect_error(Status::Connect, origin, format_args!("{error}{advice}")).with_finding(finding_of(error))
+        connect_error(Status::Connect, origin, format_args!("{error}{advice}")).with_finding(finding_of(error)).caused_by(error)
     }
 }
 
@@ -325,7 +325,7 @@ async fn connect_unix(origin: &Origin, path: &str) -> Result<Transport> {
         true => LaneSocket::connect_unix(path.as_ref()).await.map(Transport::from),
         false => UnixStream::connect(path).await.map(Transport::from),
     };
-    connected.map_err(|error| connect_error(Status::Connect, origin, &error).with_finding(finding_of(&error)))
+    connected.map_err(|error| connect_error(Status::Connect, origin, &error).with_finding(finding_of(&error)).caused_by(&error))
 }
 
 #[cfg(not(unix))]
@@ -334,7 +334,8 @@ async fn connect_unix(origin: &Origin, _path: &str) -> Result<Transport> {
 }
 
 async fn connect_by_dialer(dialer: &Dialer, origin: &Origin, alpn: Alpn) -> Result<Transport> {
-    let dialed = dialer.dial(origin, alpn).await.map_err(|why| connect_error(Status::Connect, origin, why))?;
+    let failed = |failure: DialFailure| connect_error(Status::Connect, origin, failure.why).with_system_code(failure.code);
+    let dialed = dialer.dial(origin, alpn).await.map_err(failed)?;
     adopt(dialed).map_err(|error| {
         let why = format!("the dialer's socket cannot be used ({error}); it must be a connected stream socket");
         connect_error(Status::Connect, origin, why)
@@ -373,6 +374,7 @@ fn adopt(Dialed { socket, did_tls }: Dialed) -> io::Result<Transport> {
 pub fn proxy_error(error: &Error, origin: &Origin) -> Error {
     connect_error(error.status(), origin, format_args!("its proxy failed: {}", error.message()))
         .with_finding(error.finding())
+        .with_system_code(error.system_code())
 }
 
 fn dns_error(origin: &Origin, host: &str, error: &io::Error) -> Error {
@@ -385,7 +387,7 @@ fn finding_of(error: &io::Error) -> Option<Finding> {
 
 fn connect_error(status: Status, origin: &Origin, why: impl std::fmt::Display) -> Error {
     let origin = origin.to_string();
-    Error::new(status, format!("cannot connect to {origin}: {why}")).at(&origin)
+    Error::new(status, format!("cannot connect to {origin}: {why}")).at(&origin).with_reason(&format!("cannot connect: {why}"))
 }
 
 #[cfg(test)]

@@ -20,11 +20,23 @@ const MAX_DIALS_PER_ORIGIN: usize = 16;
 const ABANDONED: &str = "the dial was abandoned";
 
 /// Connects to an origin, or says why it cannot. The context ends when nobody waits for the result any more.
-pub type Dial = Arc<dyn Fn(&Context, &Origin, Alpn) -> Result<Dialed, String> + Send + Sync>;
+pub type Dial = Arc<dyn Fn(&Context, &Origin, Alpn) -> Result<Dialed, DialFailure> + Send + Sync>;
 
 pub struct Dialed {
     pub socket: Socket,
     pub did_tls: bool,
+}
+
+pub struct DialFailure {
+    pub why: String,
+    /// What the application has returned, or 0.
+    pub code: i32,
+}
+
+impl From<String> for DialFailure {
+    fn from(why: String) -> DialFailure {
+        DialFailure { why, code: 0 }
+    }
 }
 
 pub(super) struct Dialer {
@@ -57,7 +69,7 @@ impl Dialer {
         self.has_done_tls.load(Ordering::Relaxed)
     }
 
-    pub async fn dial(&self, origin: &Origin, alpn: Alpn) -> Result<Dialed, String> {
+    pub async fn dial(&self, origin: &Origin, alpn: Alpn) -> Result<Dialed, DialFailure> {
         let origin = Arc::new(origin.clone());
         // In this order, so that the dials that wait for one origin take nothing from the others.
         let permits = (self.threads_by_origin.take(&origin).await, self.threads.clone().acquire_owned().await);
@@ -66,14 +78,14 @@ impl Dialer {
         let (dial, context) = (self.dial.clone(), interest.0.clone());
         let run = move || {
             let _permits = permits;
-            let dialed = if sender.is_closed() { Err(ABANDONED.to_owned()) } else { dial(&context, &origin, alpn) };
+            let dialed = if sender.is_closed() { Err(ABANDONED.to_owned().into()) } else { dial(&context, &origin, alpn) };
             // Once the call has its result, this thread must not delay the release of the user data.
             drop(dial);
             // A socket that comes too late is closed here.
             let _ = sender.send(dialed);
         };
         thread::spawn("etcd-dialer", run).map_err(|error| format!("cannot start a thread for the dialer: {error}"))?;
-        let dialed = receiver.await.map_err(|_| ABANDONED)??;
+        let dialed = receiver.await.map_err(|_| ABANDONED.to_owned())??;
         self.has_done_tls.fetch_or(dialed.did_tls, Ordering::Relaxed);
         Ok(dialed)
     }

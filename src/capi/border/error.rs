@@ -166,6 +166,14 @@ pub unsafe extern "C" fn etcd_error_grpc_code(error: *const etcd_error) -> i32 {
     read(error, 0, |text| text.error.grpc_code().try_into().ok())
 }
 
+/// Returns the number with which the operating system has failed or broken the connection, such as ECONNREFUSED, or 0 if
+/// there is none. After a dialer has failed, it is the negative number that the dialer returned. An error of several
+/// endpoints has these in its list.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_error_system_code(error: *const etcd_error) -> i32 {
+    read(error, 0, |text| Some(text.error.system_code()))
+}
+
 /// Returns the ETCD_API_ constant that names etcd's refusal, or 0 if there is none. The keys API and its watchers
 /// return the codes of v2, which are below 1000, over both protocols; unknown ones are returned unchanged. The
 /// v3 API, and the members and auth APIs over v3, return codes from 1001 on, the same for every version of etcd.

@@ -11,7 +11,7 @@ use crate::capi::status::etcd_status;
 use crate::common::error;
 use crate::ffi::handle::Object;
 use crate::ffi::{handle, panics, socket, strings};
-use crate::net::dialer::{Dial, Dialed};
+use crate::net::dialer::{Dial, DialFailure, Dialed};
 use crate::net::url::Address;
 
 const MESSAGE_SIZE: usize = 1024;
@@ -21,9 +21,10 @@ const MESSAGE_SIZE: usize = 1024;
 /// are never NULL.
 ///
 /// It returns a connected stream socket, blocking or not: a descriptor, or a SOCKET on Windows. That may be one end of
-/// a socket pair. The library then owns the socket, sets its options and closes it. To fail, the function returns -1,
-/// and writes the reason to `message` as UTF-8 of at most `message_size` bytes with its NUL. The endpoint then fails
-/// with ETCD_ERR_CONNECT and that text, which should hold no secrets.
+/// a socket pair. The library then owns the socket, sets its options and closes it. To fail, the function returns -1 or
+/// another negative int32_t, and writes the reason to `message` as UTF-8 of at most `message_size` bytes with its NUL.
+/// The endpoint then fails with ETCD_ERR_CONNECT and that text, which should hold no secrets. etcd_error_system_code has
+/// the number.
 ///
 /// `tls` is true for an https or unixs endpoint. The library then runs TLS over the socket, unless the function sets
 /// `*did_tls` to true. In that case the library reads and writes plain text, which the application encrypts and relays.
@@ -92,7 +93,8 @@ fn dialer(function: etcd_dial_fn, user_data: UserData) -> Option<Dial> {
                 MESSAGE_SIZE,
             )
         });
-        let number = u64::try_from(returned).map_err(|_| failure(&message))?;
+        let failed = |_| DialFailure { why: failure(&message), code: i32::try_from(returned).unwrap_or(-1) };
+        let number = u64::try_from(returned).map_err(failed)?;
         // SAFETY: the header says that the library owns the socket that the function returns.
         let socket = unsafe { socket::take(number) }.map_err(|error| {
             format!("the dialer returned {number}, which is not a socket ({error}); return a connected socket or -1")

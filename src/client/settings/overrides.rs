@@ -155,7 +155,7 @@ fn has_another_pair(mut value: &str) -> bool {
 
 /// What follows a secret without quotes may be the rest of it, so only the nearest known name is shown.
 fn unknown(error: &Error, name: &str, open_secret: Option<&str>) -> Error {
-    let why = error.message_without_argument();
+    let why = error.reason().unwrap_or_default();
     let nearest = advice_for_unknown(text::word(name));
     error.with_message(match open_secret {
         Some(secret) => format!(

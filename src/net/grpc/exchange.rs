@@ -247,7 +247,8 @@ impl Sender<'_> {
                     let may_be_revoked = is_closed_at_once(&cause) && self.connector.offers_certificate(&target.origin);
                     let other =
                         if may_be_revoked { "; or it has refused the client certificate as revoked" } else { "" };
-                    error(Status::Io, format!("{origin}: the connection broke {phase}: {cause}{other}"))
+                    let reason = format!("the connection broke {phase}: {cause}{other}");
+                    error(Status::Io, format!("{origin}: {reason}")).with_reason(&reason).caused_by(&cause)
                 })
             }
             ConnectionError::Silent(limit) => error(

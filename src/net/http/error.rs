@@ -50,15 +50,19 @@ impl ConnectionError {
     fn of_io(cause: &io::Error, error: &(dyn StdError + 'static)) -> ConnectionError {
         let is_from_write =
             find::<hyper::Error>(error).is_some_and(|it| it.to_string() == "error writing a body to connection");
+        let copy = || match cause.raw_os_error() {
+            Some(code) => io::Error::from_raw_os_error(code),
+            None => io::Error::new(cause.kind(), root_cause(error)),
+        };
         ConnectionError::Socket(match (find::<rustls::Error>(error), cause.kind()) {
             (Some(tls), kind) => io::Error::new(kind, tls.clone()),
             // Apart from TLS, only hyper's decoder of chunks reports these kinds.
             (None, io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput) => {
                 return ConnectionError::Malformed(root_cause(error));
             }
-            _ if is_from_write => io::Error::new(io::ErrorKind::BrokenPipe, root_cause(error)),
+            _ if is_from_write => io::Error::new(io::ErrorKind::BrokenPipe, copy()),
             _ if cause.to_string().contains("close_notify") => advice::cut_off(),
-            (None, kind) => io::Error::new(kind, root_cause(error)),
+            (None, _) => copy(),
         })
     }
 
@@ -87,7 +91,7 @@ impl ConnectionError {
             ConnectionError::Malformed(why) | ConnectionError::OtherProtocol(why) => not_http(target, &why),
             ConnectionError::Http2 => grpc_only_error(target),
             ConnectionError::HeadTooLarge => head_too_large(target),
-            ConnectionError::Socket(error) => connection_broke(target, &root_cause(&error), phase),
+            ConnectionError::Socket(error) => connection_broke(target, &root_cause(&error), phase).caused_by(&error),
             ConnectionError::Failed(error) => error.at(&target.origin.to_string()),
         }
     }
@@ -141,11 +145,11 @@ fn not_http(target: &Target, cause: &str) -> Error {
 
 fn connection_broke(target: &Target, cause: &str, phase: &str) -> Error {
     let origin = target.origin.to_string();
-    let mut text = format!("{origin}: the connection broke {phase}: {cause}");
+    let mut reason = format!("the connection broke {phase}: {cause}");
     if target.path_and_query.len() > SNIFFED_BYTES - 16 && !target.origin.scheme.is_encrypted() {
-        text.push_str("; etcd resets plain connections whose first request line is longer than 4096 bytes");
+        reason.push_str("; etcd resets plain connections whose first request line is longer than 4096 bytes");
     }
-    Error::new(Status::Io, text).at(&origin)
+    Error::new(Status::Io, format!("{origin}: {reason}")).at(&origin).with_reason(&reason)
 }
 
 fn head_too_large(target: &Target) -> Error {

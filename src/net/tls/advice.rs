@@ -80,8 +80,9 @@ pub fn connection_failure(origin: &Origin, error: &(dyn StdError + 'static), set
         let found = io_error.and_then(from_io_error).or_else(|| current.downcast_ref());
         if let Some(found) = found {
             let origin_text = origin.to_string();
-            let text = format!("{origin_text}: {}", describe(origin, found, settings));
-            return Some(Error::new(Status::Tls, text).at(&origin_text).with_finding(finding_of(found)));
+            let reason = describe(origin, found, settings);
+            let error = Error::new(Status::Tls, format!("{origin_text}: {reason}")).at(&origin_text);
+            return Some(error.with_reason(&reason).with_finding(finding_of(found)));
         }
         cause = current.source();
     }

@@ -89,7 +89,7 @@ impl Tls {
                 let received = transport.received().saturating_sub(before);
                 let why = advice::handshake_failure(origin, &error, received, self.settings());
                 let finding = advice::from_io_error(&error).map_or(Some(Finding::TlsHangup), advice::finding_of);
-                Err(failed(why).with_finding(finding))
+                Err(failed(why).with_finding(finding).caused_by(&error))
             }
         }
     }
@@ -128,7 +128,7 @@ impl Tls {
 
 fn handshake_error(origin: &Origin, why: String) -> Error {
     let origin = origin.to_string();
-    Error::new(Status::Tls, format!("cannot connect to {origin}: {why}")).at(&origin)
+    Error::new(Status::Tls, format!("cannot connect to {origin}: {why}")).at(&origin).with_reason(&format!("cannot connect: {why}"))
 }
 
 fn trusting_nobody() -> Result<ClientConfig, rustls::Error> {

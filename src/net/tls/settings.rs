@@ -10,7 +10,7 @@ use super::{client_certificate, material, pem};
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url::redact_private_key;
 use crate::common::status::Status;
-use crate::common::{language, memory};
+use crate::common::memory;
 
 #[derive(Clone, Default)]
 pub struct TlsSettings {
@@ -238,7 +238,7 @@ impl TlsSettings {
 
 /// The advice about PEM never has the input. It names the lines of PEM, which `Error::invalid_argument` would cut off.
 fn unusable(argument: &str, why: &str) -> Error {
-    Error::invalid_argument(argument, "").with_message(format!("{}: {why}", language::marked(argument)))
+    Error::new(Status::InvalidArgument, why).about(argument)
 }
 
 /// Checks the size and the available memory first, because the parsing libraries abort if an allocation fails.
