@@ -4,9 +4,8 @@ use std::env::VarError;
 use std::time::Duration;
 
 use super::settings::meaning;
-use super::settings::value::{endpoints, refuse_hidden_endpoints};
 use super::{discovery, settings};
-use crate::cluster::config::{Config, Setting};
+use crate::cluster::config::{Config, Setting, parse_endpoints};
 use crate::cluster::origins;
 use crate::common::error::{Error, Result, one_line};
 use crate::common::text;
@@ -42,13 +41,20 @@ pub fn fill(config: &mut Config, flags: &[&str]) -> Result<()> {
     config.apply(Setting::Environment, |config| source.apply(config))
 }
 
-/// The value of a variable without what an env file adds. None if it is unset or empty.
+/// None if it is unset or empty.
 pub fn variable(name: &str) -> Result<Option<String>> {
     if name.is_empty() || name.contains('=') {
         return Err(Error::invalid_argument("name", "is empty or has an equals sign"));
     }
-    let source = Source { flags: &[], lookup: &|name| std::env::var(name), keeps_settings: false };
-    Ok(source.variable(name)?.map(|given| given.value))
+    non_empty(name, std::env::var(name))
+}
+
+fn non_empty(name: &str, variable: Result<String, VarError>) -> Result<Option<String>> {
+    match variable {
+        Ok(value) => Ok(Some(value).filter(|value| !value.is_empty())),
+        Err(VarError::NotPresent) => Ok(None),
+        Err(VarError::NotUnicode(_)) => Err(Error::invalid_argument(name, "is not UTF-8")),
+    }
 }
 
 struct Source<'a> {
@@ -86,7 +92,7 @@ impl Source<'_> {
     /// Each file is loaded here, because the client's error about it would not name the variable.
     fn apply_tls(&self, config: &mut Config) -> Result<()> {
         let is_set = config.tls.has_authorities() || config.given.has("ca_file");
-        if let Some(authority) = self.file_unless(is_set, "cacert", config)? {
+        if let Some(authority) = self.get_unless(is_set, "cacert")? {
             // Beside another CA, the variable would be only a part of what is trusted.
             if config.tls.has_authorities() {
                 config.origins.forget(origins::CA);
@@ -125,9 +131,9 @@ impl Source<'_> {
         let (cert, key) = (kept("cert_file", &config.given.cert_file), kept("key_file", &config.given.key_file));
         let is_set = config.tls.has_identity() || config.given.declines_certificate || config.given.has("cert_file");
         let is_complete = config.given.cert_pem.is_some() || (is_set && cert.is_none());
-        let cert = self.file_unless(is_complete || cert.is_some(), "cert", config)?.or(cert);
+        let cert = self.get_unless(is_complete || cert.is_some(), "cert")?.or(cert);
         let key =
-            self.file_unless(is_complete || key.is_some() || config.given.has("key_file"), "key", config)?.or(key);
+            self.get_unless(is_complete || key.is_some() || config.given.has("key_file"), "key")?.or(key);
         let Some(cert) = cert else {
             return key.map_or(Ok(()), |key| Err(key.invalid("belongs to a certificate; set ETCDCTL_CERT too")));
         };
@@ -144,22 +150,20 @@ impl Source<'_> {
 
     fn apply_user(&self, config: &mut Config) -> Result<()> {
         let kept_password = config.given.password.clone().filter(|_| self.keeps_settings);
-        if self.keeps_settings && (config.credentials.is_some() || config.given.username.is_some()) {
+        if self.keeps_settings && (config.given.token.is_some() || config.given.username.is_some()) {
             let has_name = config.given.username.as_ref().is_some_and(|name| !name.is_empty());
             let password = self.get_unless(kept_password.is_some() || !has_name, "password")?;
-            // The packages read that variable themselves, and give its value as the setting.
-            let is_kept = |given: &Given| kept_password.as_ref() == Some(&given.value);
-            let password = password.or_else(|| self.get("password").ok().flatten().filter(is_kept));
             let Some(password) = password else { return Ok(()) };
             config.origins.record(origins::LOGIN, &format!("the setting username and {}", password.name));
-            return config.set_password(&password.value);
+            config.given.password = Some(password.value);
+            return Ok(());
         }
         let Some(user) = self.get("user")? else {
             config.given.fallback_token =
                 self.get_unless(config.given.has("token"), "auth-jwt-token")?.map(|token| token.value);
             config.given.fallback_token.take_if(|token| meaning::switch(token) == Some(false));
             // A later setter may still give the name.
-            if config.credentials.is_none() && config.given.password.is_none() && !self.flags.contains(&"--user=") {
+            if config.given.credentials().is_none() && config.given.password.is_none() && !self.flags.contains(&"--user=") {
                 config.given.password = self.get("password")?.map(|password| password.value);
             }
             return Ok(());
@@ -196,8 +200,8 @@ impl Source<'_> {
             config.default_endpoint = "127.0.0.1:2379";
             return Ok(());
         };
-        config.endpoints = endpoints(&urls).map_err(|error| given.blame(&error))?;
-        if config.credentials.is_none() && config.endpoints.iter().any(|url| url.own_credentials().is_some()) {
+        config.endpoints = parse_endpoints(&given.name, &urls)?;
+        if config.given.credentials().is_none() && config.endpoints.iter().any(|url| url.own_credentials().is_some()) {
             config.origins.record(origins::LOGIN, &given.name);
         }
         match config.endpoints.iter().find_map(|url| url.api_path_error(&config.keys.prefix)) {
@@ -240,19 +244,6 @@ impl Source<'_> {
         if self.keeps_settings && is_set { Ok(None) } else { self.get(flag) }
     }
 
-    /// Like `get_unless`, for a path.
-    fn file_unless(&self, is_set: bool, flag: &str, config: &mut Config) -> Result<Option<Given>> {
-        let Some(given) = self.get_unless(is_set, flag)? else { return Ok(None) };
-        if !meaning::names_no_file(&given.value) {
-            return Ok(Some(given));
-        }
-        config.tls.leave_out(&given.name);
-        if flag == "cacert" {
-            config.tls.empty_ca = Some(given.name);
-        }
-        Ok(None)
-    }
-
     /// An empty flag hides its variable.
     fn get(&self, flag: &str) -> Result<Option<Given>> {
         match self.flags.iter().rev().find_map(|given| value_of(given, flag)) {
@@ -263,17 +254,12 @@ impl Source<'_> {
     }
 
     fn variable(&self, name: &str) -> Result<Option<Given>> {
-        let raw = match (self.lookup)(name) {
-            Ok(raw) => raw,
-            Err(VarError::NotPresent) => return Ok(None),
-            Err(VarError::NotUnicode(_)) => return Err(Error::invalid_argument(name, "is not UTF-8")),
-        };
-        if name.ends_with("_ENDPOINTS") {
-            refuse_hidden_endpoints(name, &raw)?;
+        let Some(value) = non_empty(name, (self.lookup)(name))? else { return Ok(None) };
+        // A password may have any character.
+        if name != "ETCDCTL_PASSWORD" && !(name == "ETCDCTL_USER" && value.contains(':')) {
+            text::refuse_decoration(name, &value)?;
         }
-        let has_password = name.ends_with("_PASSWORD") || (name.ends_with("_USER") && raw.contains(':'));
-        let value = if has_password { text::bare_secret(&raw) } else { text::bare(&raw) };
-        Ok((!value.is_empty()).then(|| Given { name: name.to_owned(), value: value.to_owned() }))
+        Ok(Some(Given { name: name.to_owned(), value }))
     }
 }
 

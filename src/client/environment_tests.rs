@@ -33,32 +33,20 @@ fn urls(variables: &[(&str, &str)], flags: &[&str]) -> String {
 }
 
 #[test]
-fn a_list_of_endpoints_is_read_however_an_env_file_has_it() {
-    for text in [
-        "a:1,[::1]:2",
-        " http://a:1 , [::1]:2 ,\r",
-        "\u{feff}\"a:1,[::1]:2\"\r\n",
-        "'a:1 [::1]:2' # both members",
-        "\"a:1\",\"[::1]:2\"",
-        "[\"http://a:1/\", '[::1]:2']",
-        "a:1\n[::1]:2\n",
+fn what_an_env_file_leaves_around_a_value_is_refused_with_its_name() {
+    for (name, value) in [
+        ("ETCDCTL_ENDPOINTS", "a:1"),
+        ("ETCD_ENDPOINTS", "unix:///a"),
+        ("ETCDCTL_CACERT", "ca.pem"),
+        ("ETCDCTL_USER", "ann"),
+        ("ETCDCTL_AUTH_JWT_TOKEN", "a.b"),
+        ("ETCDCTL_DIAL_TIMEOUT", "3s"),
+        ("ETCDCTL_INSECURE_TRANSPORT", "false"),
+        ("ETCDCTL_DISCOVERY_SRV", "etcd.invalid"),
     ] {
-        assert_eq!(urls(&[("ETCDCTL_ENDPOINTS", text)], &[]), "http://a:1 http://[::1]:2", "{text:?}");
-    }
-}
-
-#[test]
-fn a_comment_drops_no_endpoint() {
-    for list in [
-        "http://a:1 # rack 1\nhttp://b:2 # rack 2\n",
-        "http://a:1\r\n  # rack 2\r\nhttp://b:2",
-        " # all racks\nhttp://a:1",
-        "http://a:1 # rack 1,http://b:2 # rack 2",
-        "\"unix:///a # rack 1\nunix:///b\"",
-    ] {
-        let by_name = settings::set(&mut Config::default(), "endpoints", list.as_bytes()).err();
-        for error in [by_name, read_from(&[("ETCDCTL_ENDPOINTS", list)], &[]).err()] {
-            assert!(error.expect(list).message().contains("has a comment (#)"), "{list}");
+        for typed in [format!("\"{value}\""), format!("{value}\r"), format!("{value} # why"), "''".to_owned()] {
+            let error = read_from(&[(name, &typed)], &[]).err().expect(&typed);
+            assert!(error.message().starts_with(name) && error.message().ends_with("give the value alone"), "{error}");
         }
     }
 }
@@ -67,7 +55,7 @@ fn a_comment_drops_no_endpoint() {
 fn a_flag_beats_the_variable_of_etcdctl_and_that_beats_the_other_unless_it_is_empty() {
     let both = [("ETCDCTL_ENDPOINTS", "a:1"), ("ETCD_ENDPOINTS", ":2")];
     assert_eq!([urls(&both, &["--endpoints=c:3"]), urls(&both, &[])], ["http://c:3", "http://a:1"]);
-    assert_eq!(urls(&[("ETCDCTL_ENDPOINTS", "\"\"\r"), both[1]], &[]), "http://localhost:2");
+    assert_eq!(urls(&[("ETCDCTL_ENDPOINTS", ""), both[1]], &[]), "http://localhost:2");
     assert_eq!(urls(&[], &[]), "http://127.0.0.1:2379");
 }
 
@@ -75,18 +63,17 @@ fn a_flag_beats_the_variable_of_etcdctl_and_that_beats_the_other_unless_it_is_em
 fn only_a_wish_for_tls_makes_a_bare_address_encrypted() {
     let with = |name, value| urls(&[("ETCD_ENDPOINTS", "a:1"), (name, value)], &[]);
     assert_eq!(with("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "false"), "http://a:1");
-    assert_eq!(with("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "True\r"), "https://a:1");
-    assert_eq!(with("ETCDCTL_INSECURE_TRANSPORT", "'false'"), "https://a:1");
+    assert_eq!(with("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "True"), "https://a:1");
+    assert_eq!(with("ETCDCTL_INSECURE_TRANSPORT", "false"), "https://a:1");
     assert_eq!(urls(&[("ETCDCTL_INSECURE_TRANSPORT", "0")], &[]), "https://127.0.0.1:2379");
 }
 
 #[test]
-fn a_password_loses_only_its_quotes_and_its_line_end() {
+fn a_password_is_what_was_typed() {
     for (user, password, expected) in [
         ("ann", " p #w ", " p #w "),
-        ("'ann'\r", "\"p w\"\r", "p w"),
-        ("ann", "'\"p\"'", "\"p\""),
-        ("ann:p:w #\r", "", "p:w #"),
+        ("ann", "\"p w\"\r", "\"p w\"\r"),
+        ("ann:p:w #,", "", "p:w #,"),
     ] {
         let config = read_from(&[("ETCDCTL_USER", user), ("ETCDCTL_PASSWORD", password)], &[]).unwrap();
         assert!(config.credentials == Some(Credentials::new("ann", expected)), "{user:?} {password:?}");
@@ -103,15 +90,11 @@ fn a_password_needs_a_name_from_somewhere() {
 }
 
 #[test]
-fn a_ca_that_names_no_file_is_refused_unless_it_is_an_empty_variable() {
+fn an_empty_ca_is_refused_unless_it_is_a_variable() {
     let https = "--endpoints=https://a:1";
     assert!(read_from(&[("ETCDCTL_CACERT", "")], &[https]).is_ok());
-    for (variables, flags, name) in
-        [(&[("ETCDCTL_CACERT", "none")][..], &[https][..], "ETCDCTL_CACERT"), (&[], &[https, "--cacert="], "--cacert")]
-    {
-        let error = read_from(variables, flags).err().expect(name);
-        assert!(error.message().starts_with(&format!("{name}: is empty")), "{error}");
-    }
+    let error = read_from(&[], &[https, "--cacert="]).err().unwrap();
+    assert!(error.message().starts_with("--cacert: is empty"), "{error}");
 }
 
 #[test]
@@ -142,6 +125,7 @@ fn a_bad_value_names_its_variable_and_shows_no_password() {
         ("ETCDCTL_COMMAND_TIMEOUT", "-1s"),
         ("ETCDCTL_INSECURE_TRANSPORT", "perhaps"),
         ("ETCDCTL_CACERT", "/no/such/file"),
+        ("ETCDCTL_CACERT", "none"),
         ("ETCDCTL_CERT", "/no/such/file"),
         ("ETCDCTL_KEY", "key.pem"),
         ("ETCDCTL_USER", "hush-hush"),
@@ -156,7 +140,7 @@ fn a_bad_value_names_its_variable_and_shows_no_password() {
 
 #[test]
 fn a_token_displaces_no_login() {
-    let (token, ann) = (("ETCDCTL_AUTH_JWT_TOKEN", "\"a.b\"\r"), Some(Credentials::new("ann", "p")));
+    let (token, ann) = (("ETCDCTL_AUTH_JWT_TOKEN", "a.b"), Some(Credentials::new("ann", "p")));
     let alone = read_from(&[token], &[]).unwrap().credentials.unwrap();
     assert_eq!((alone.token(), alone.authorization()), (Some("a.b"), ""));
     let mut with_certificate = Config::default();
@@ -192,28 +176,23 @@ fn a_program_that_declines_a_certificate_gets_none_from_the_variables() {
 }
 
 #[test]
-fn a_word_for_false_names_no_file_and_no_token() {
-    let off = ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY", "ETCDCTL_AUTH_JWT_TOKEN"].map(|name| (name, "false"));
-    let config = read_from(&off, &["--endpoints=http://a:1"]).unwrap();
-    assert!(!config.tls.is_configured() && config.credentials.is_none());
-    assert!(read_from(&off, &["--endpoints=a:1"]).is_err_and(|error| error.message().contains("write http://")));
+fn a_word_for_false_is_no_token() {
+    assert!(read_from(&[("ETCDCTL_AUTH_JWT_TOKEN", "false")], &[]).unwrap().credentials.is_none());
 }
 
 #[test]
-fn a_setting_that_is_turned_off_hides_its_variable_and_an_empty_one_does_not() {
-    for (name, variable) in [
-        ("ca_file", "ETCDCTL_CACERT"),
-        ("cert_file", "ETCDCTL_CERT"),
-        ("cert_file", "ETCDCTL_KEY"),
-        ("key_file", "ETCDCTL_KEY"),
+fn an_empty_certificate_and_a_token_that_is_turned_off_hide_their_variables() {
+    for (name, variable, is_read) in [
+        ("ca_file", "ETCDCTL_CACERT", true),
+        ("cert_file", "ETCDCTL_CERT", false),
+        ("cert_file", "ETCDCTL_KEY", false),
+        ("key_file", "ETCDCTL_KEY", false),
     ] {
-        let is_read = |value: &str| {
-            let mut config = Config::default();
-            settings::set(&mut config, name, value.as_bytes()).unwrap();
-            config.tls.set_system_roots(true);
-            apply(config, &[(variable, "/no/such/file")], &["--endpoints=https://a:1"], true).is_err()
-        };
-        assert_eq!(["false", ""].map(is_read), [false, true], "{name} and {variable}");
+        let mut config = Config::default();
+        settings::set(&mut config, name, b"").unwrap();
+        config.tls.set_system_roots(true);
+        let filled = apply(config, &[(variable, "/no/such/file")], &["--endpoints=https://a:1"], true);
+        assert_eq!(filled.is_err(), is_read, "{name} and {variable}");
     }
     let has_token = |value| filled(&[("token", value)], &[("ETCDCTL_AUTH_JWT_TOKEN", "a.b")]).credentials.is_some();
     assert_eq!(["false", ""].map(has_token), [false, true]);
@@ -237,7 +216,6 @@ fn advice_names_the_source_of_the_login_in_every_language() {
         (read_from(&[("ETCDCTL_USER", "ann:secret")], &[]).unwrap(), "ETCDCTL_USER"),
         (read_from(&[("ETCD_ENDPOINTS", "http://ann:secret@127.0.0.1:1")], &[]).unwrap(), "ETCD_ENDPOINTS"),
         (filled(&[("username", "bob")], &LOGIN), "the setting username and ETCDCTL_PASSWORD"),
-        (filled(&[("username", "bob"), ("password", "PASSWORD")], &LOGIN), "the setting username and ETCDCTL_PASSWORD"),
         (filled(&[("password", "secret")], &LOGIN), "ETCDCTL_USER and the setting password"),
     ] {
         let client = Client::new(config).unwrap();

@@ -13,6 +13,7 @@ use crate::common::error::{Error, Result};
 use crate::common::language::Language;
 use crate::common::log::{Level, Log};
 use crate::common::secrets::Credentials;
+use crate::common::text;
 use crate::net::cluster_id::ClusterId;
 use crate::net::dialer::Dial;
 use crate::net::extra_headers::ExtraHeaders;
@@ -96,7 +97,7 @@ pub struct Config {
     pub given: Given,
     /// How the user has given the settings. `Cluster::new` moves this out, as it does the credentials.
     pub origins: Origins,
-    /// `Cluster::new` moves them out, because they can change later: see `Cluster::credentials`.
+    /// `complete` makes them of what was given. `Cluster::new` moves them out, because they can change later: see `Cluster::credentials`.
     pub credentials: Option<Credentials>,
     /// Applies to calls without a context. None means no limit.
     pub request_timeout: Option<Duration>,
@@ -233,10 +234,9 @@ impl Config {
             self.add_endpoints(self.default_endpoint)?;
         }
         self.complete_certificate()?;
-        require_name(
-            self.given.username.as_deref().unwrap_or_default(),
-            self.given.password.as_deref().unwrap_or_default(),
-        )?;
+        let username = self.given.username.as_deref().unwrap_or_default();
+        require_name(username, self.given.password.as_deref().unwrap_or_default())?;
+        self.credentials = self.given.credentials().or(self.credentials.take());
         let has_credentials =
             self.credentials.is_some() || self.endpoints.iter().any(|url| url.own_credentials().is_some());
         self.headers.refuse_second_login(has_credentials)?;
@@ -301,7 +301,7 @@ impl Config {
         if let Some(name) = &self.tls.left_out
             && !endpoint.has_scheme()
         {
-            let why = "is empty or false, which leaves open whether an endpoint without a scheme uses TLS; write http:// or https:// \
+            let why = "is empty, which leaves open whether an endpoint without a scheme uses TLS; write http:// or https:// \
                        before each endpoint";
             return Err(Error::invalid_argument(name, why));
         }
@@ -338,40 +338,25 @@ impl Config {
         Ok(())
     }
 
+    /// It also removes a token.
     pub fn set_credentials(&mut self, username: &str, password: &str) -> Result<()> {
-        self.credentials = credentials(username, password)?;
-        self.given.username = Some(username.to_owned());
+        credentials(username, password)?;
+        self.given.token = None;
         self.given.password = Some(password.to_owned());
-        self.given.fallback_token = None;
-        Ok(())
+        self.set_username(username)
     }
 
-    /// An empty name ends a login, but leaves a token.
+    /// An empty name means none.
     pub fn set_username(&mut self, username: &str) -> Result<()> {
-        let login = match username {
-            "" => None,
-            _ => credentials(username, self.given.password.as_deref().unwrap_or_default())?,
-        };
-        let former_token = self.credentials.take().filter(|former| former.token().is_some());
-        self.credentials = login.or(former_token);
+        credentials(username, "")?;
         self.given.username = Some(username.to_owned());
         self.given.fallback_token = None;
-        Ok(())
-    }
-
-    pub fn set_password(&mut self, password: &str) -> Result<()> {
-        self.given.password = Some(password.to_owned());
-        if let Some(login) = &self.credentials
-            && login.token().is_none()
-        {
-            self.credentials = credentials(login.username(), password)?;
-        }
         Ok(())
     }
 
     /// An empty token means none.
     pub fn set_token(&mut self, text: &str) -> Result<()> {
-        self.credentials = token(text)?;
+        self.given.token = token(text)?;
         self.given.fallback_token = None;
         Ok(())
     }
@@ -437,8 +422,34 @@ pub fn token(token: &str) -> Result<Option<Credentials>> {
     Ok(Some(Credentials::from_token(token)))
 }
 
-fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Url>> {
-    Url::parse_list(urls).map_err(|why| Error::invalid_argument(argument, why))
+/// Reads a list of endpoints as etcdctl does.
+pub fn parse_endpoints(argument: &str, list: &str) -> Result<Vec<Url>> {
+    if list.is_empty() {
+        return Err(Error::invalid_argument(argument, "gives no endpoint; give URLs, or leave it out for the default"));
+    }
+    text::refuse_decoration(argument, list)?;
+    let entries: Vec<String> = list.split(',').map(str::trim).map(with_full_scheme).collect();
+    // The path of a socket may have spaces, and would swallow the endpoints after it.
+    if entries.iter().any(|entry| entry.split_once(char::is_whitespace).is_some_and(|(_, rest)| rest.contains(':'))) {
+        return Err(Error::invalid_argument(argument, "has a space between endpoints; endpoints have commas between"));
+    }
+    Url::parse_list(&entries.join(",")).map_err(|why| Error::invalid_argument(argument, why))
+}
+
+/// Completes `:2379` and `unix:/path`.
+fn with_full_scheme(entry: &str) -> String {
+    match entry.split_once(':') {
+        Some(("", port)) => format!("localhost:{port}"),
+        // With only digits, a port was meant.
+        Some((scheme, path))
+            if ["unix", "unixs"].iter().any(|known| known.eq_ignore_ascii_case(scheme))
+                && !path.starts_with("//")
+                && !path.bytes().all(|byte| byte.is_ascii_digit()) =>
+        {
+            format!("{scheme}://{path}")
+        }
+        _ => entry.to_owned(),
+    }
 }
 
 /// 0 means no timeout. Negative values are rejected.

@@ -1,8 +1,10 @@
-//! What a program has set by name. Some settings come in pairs, whose halves may be given in any order.
+//! What a program has set by name. Some settings belong together and may come in any order, so `Config::complete`
+//! combines them.
 
 use std::collections::BTreeSet;
 
 use crate::common::log::{Level, Log};
+use crate::common::secrets::Credentials;
 
 #[derive(Clone, Default)]
 pub struct Given {
@@ -12,6 +14,7 @@ pub struct Given {
     pub empty: BTreeSet<&'static str>,
     pub username: Option<String>,
     pub password: Option<String>,
+    pub token: Option<Credentials>,
     pub cert_file: Option<String>,
     pub key_file: Option<String>,
     pub cert_pem: Option<Vec<u8>>,
@@ -34,6 +37,13 @@ impl Given {
 
     pub fn has(&self, name: &str) -> bool {
         self.names.iter().any(|(other, _)| *other == name)
+    }
+
+    /// The token, or else the user with its password.
+    pub fn credentials(&self) -> Option<Credentials> {
+        let username = self.username.as_deref().filter(|name| !name.is_empty());
+        let login = username.map(|name| Credentials::new(name, self.password.as_deref().unwrap_or_default()));
+        self.token.clone().or(login)
     }
 
     /// For a setter that replaces the whole client certificate.

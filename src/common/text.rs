@@ -1,58 +1,42 @@
-//! Reads text as people type it, for settings, variables and flags alike.
-//!
-//! Docker passes on the lines of an env file as they stand, so a value may still have its quotes, a comment or the
-//! carriage return of Windows.
+//! Reads the flags, durations and sizes of settings and variables.
 
 use std::time::Duration;
+
+use super::error::{Error, Result};
 
 /// The packages take these two lists from here, for the flags of single calls.
 const TRUE_WORDS: [&str; 6] = ["true", "t", "1", "yes", "y", "on"];
 const FALSE_WORDS: [&str; 6] = ["false", "f", "0", "no", "n", "off"];
 
-/// Removes spaces and line ends around a value, one pair of quotes, and a comment on its last line. An earlier comment
-/// stays, so that the value is refused and no line is lost.
-pub fn bare(text: &str) -> &str {
-    let text = text.trim_start_matches('\u{feff}');
-    let bare = match split_comment(text) {
-        Some((value, comment)) if !comment.trim_end().contains(['\r', '\n']) => value.trim(),
-        _ => text.trim(),
-    };
-    unquoted(text.trim()).or(unquoted(bare)).unwrap_or(bare).trim()
+/// What a file has probably left around a value, as the lines of an env file keep their quotes and comments. It
+/// completes "the value".
+pub fn decoration(text: &str) -> Option<&'static str> {
+    const QUOTES: [char; 2] = ['"', '\''];
+    match text {
+        _ if text.ends_with(['\r', '\n']) => Some("ends with a carriage return or a line feed"),
+        _ if text.trim() != text => Some("begins or ends with a space"),
+        _ if text.starts_with('\u{feff}') => Some("begins with a byte order mark"),
+        _ if text.starts_with(QUOTES) && text.ends_with(QUOTES) => Some("has quotes around it"),
+        _ if text.ends_with(',') => Some("ends with a comma"),
+        _ if has_comment(text) => Some("has a comment (#)"),
+        _ => None,
+    }
 }
 
-/// Splits a text at its first " #".
-pub fn split_comment(text: &str) -> Option<(&str, &str)> {
-    let mut splits = text.match_indices('#').filter_map(|(at, _)| text.split_at_checked(at));
-    splits.find(|(before, _)| before.ends_with([' ', '\t']))
+pub fn has_comment(text: &str) -> bool {
+    text.contains(" #") || text.contains("\t#")
 }
 
-/// Removes only quotes and the line end, because a password may have spaces and number signs anywhere.
-pub fn bare_secret(text: &str) -> &str {
-    let text = text.trim_start_matches('\u{feff}');
-    unquoted(text.trim()).unwrap_or(text.trim_end_matches(['\r', '\n']))
-}
-
-/// Like `bare`, for a value that cannot end in a comma.
-pub fn word(text: &str) -> &str {
-    bare(bare(text).trim_end_matches(','))
-}
-
-/// None unless the whole text is one quotation.
-pub fn unquoted(text: &str) -> Option<&str> {
-    let inside = |quote: char| text.strip_prefix(quote)?.strip_suffix(quote).filter(|inside| !inside.contains(quote));
-    inside('"').or(inside('\''))
-}
-
-/// The entries of a list with commas or spaces between them, which may be written as in JSON or YAML.
-pub fn entries(list: &str) -> impl Iterator<Item = &str> {
-    let list = word(list);
-    let list = list.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(list);
-    let entries = list.split(|letter: char| letter == ',' || letter.is_whitespace());
-    entries.map(|entry| unquoted(entry).unwrap_or(entry)).filter(|entry| !entry.is_empty())
+/// For a value that cannot have a decoration. The error does not show the value, which may have a password.
+pub fn refuse_decoration(name: &str, text: &str) -> Result<()> {
+    match decoration(text) {
+        Some(why) => Err(Error::invalid_argument(name, format_args!("{why}; give the value alone"))),
+        None => Ok(()),
+    }
 }
 
 pub fn flag(text: &str) -> Option<bool> {
-    let is_in = |words: [&str; 6]| words.iter().any(|known| known.eq_ignore_ascii_case(word(text)));
+    let is_in = |words: [&str; 6]| words.iter().any(|known| known.eq_ignore_ascii_case(text));
     is_in(TRUE_WORDS).then_some(true).or(is_in(FALSE_WORDS).then_some(false))
 }
 
@@ -60,7 +44,7 @@ pub fn flag(text: &str) -> Option<bool> {
 pub fn duration(text: &str) -> Option<Duration> {
     const UNITS: [(&str, f64); 8] =
         [("ns", 1e-6), ("us", 1e-3), ("µs", 1e-3), ("μs", 1e-3), ("ms", 1.0), ("s", 1e3), ("m", 6e4), ("h", 36e5)];
-    let text = word(text).to_ascii_lowercase();
+    let text = text.to_ascii_lowercase();
     let (mut rest, mut ms) = (text.strip_prefix('+').unwrap_or(&text), 0.0);
     if rest == "0" {
         return Some(Duration::ZERO);
@@ -70,7 +54,7 @@ pub fn duration(text: &str) -> Option<Duration> {
         let (after, unit) = UNITS.iter().find_map(|(name, unit)| Some((after.strip_prefix(name)?, unit)))?;
         ms += number.parse::<f64>().ok()? * unit;
         rest = after.trim_start();
-        if rest.is_empty() {
+        if after.is_empty() {
             // Rounded up, so that a short timeout does not become none.
             return Some(Duration::from_millis((ms.ceil() as i64).unsigned_abs()));
         }
@@ -89,7 +73,7 @@ pub fn size(text: &str) -> Option<i64> {
         ("mib", 1 << 20),
         ("gib", 1 << 30),
     ];
-    let (number, unit) = split_number(word(text));
+    let (number, unit) = split_number(text);
     let (_, bytes) = UNITS.iter().find(|(name, _)| name.eq_ignore_ascii_case(unit))?;
     number.parse::<i64>().ok()?.checked_mul(*bytes)
 }
@@ -104,24 +88,11 @@ fn split_number(text: &str) -> (&str, &str) {
 mod tests {
     use super::*;
 
-    const TYPED: [fn(&str) -> String; 7] = [
-        str::to_owned,
-        str::to_uppercase,
-        |text| format!("\u{feff} {text}\t\r\n"),
-        |text| format!("\"{text}\","),
-        |text| format!("'{text}' # why"),
-        |text| format!("\"{text},\"\r"),
-        |text| format!("{text} ,"),
-    ];
-
     #[test]
-    fn typed_text_has_the_value_of_clean_text() {
-        for typed in TYPED {
-            assert_eq!([flag(&typed("false")), flag(&typed("yes"))], [Some(false), Some(true)], "{}", typed("?"));
-            assert_eq!(duration(&typed("1m 1.5 s")), Some(Duration::from_millis(61_500)), "{}", typed("?"));
-            assert_eq!(size(&typed("64 MiB")), Some(64 << 20), "{}", typed("?"));
-            assert!(entries(&typed("a:1, b:2")).map(str::to_lowercase).eq(["a:1", "b:2"]), "{}", typed("?"));
-        }
+    fn letter_case_and_a_space_before_a_unit_do_not_matter() {
+        assert_eq!([flag("FALSE"), flag("Yes")], [Some(false), Some(true)]);
+        assert_eq!(duration("1M 1.5 s"), Some(Duration::from_millis(61_500)));
+        assert_eq!(size("64 mib"), Some(64 << 20));
     }
 
     #[test]

@@ -15,7 +15,6 @@ use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
 use crate::common::secrets::Credentials;
 use crate::common::status::Status;
-use crate::common::text;
 
 /// The configured proxy.
 #[derive(Clone, Default)]
@@ -65,6 +64,8 @@ pub struct Proxies {
     plain: Option<Proxy>,
     encrypted: Option<Proxy>,
     exceptions: NoProxy,
+    /// Whether NO_PROXY has quotes, comments or lines, so that an entry may fail to match its host.
+    has_unclear_exceptions: bool,
     is_from_environment: bool,
 }
 
@@ -99,24 +100,20 @@ impl Proxies {
 
     /// Reads the same variables as Go, plus ALL_PROXY. The upper-case name wins unless its value is empty.
     fn from_environment(variable: impl Fn(&str) -> Option<String>) -> Proxies {
-        let non_empty =
-            |name: &str| variable(name).map(|value| text::word(&value).to_owned()).filter(|value| !value.is_empty());
+        let non_empty = |name: &str| variable(name).filter(|value| !value.is_empty());
         // In a CGI program, HTTP_PROXY holds the Proxy header that the web server's client sent.
         if non_empty("REQUEST_METHOD").is_some() {
             return Proxies::default();
         }
         let lookup = |name: &str| non_empty(name).or_else(|| non_empty(&name.to_ascii_lowercase()));
-        // The first well-formed value wins. If all are malformed, requests must fail rather than bypass the proxy.
-        let proxy = |name: &str| {
-            let candidates: Vec<Proxy> =
-                [name, "ALL_PROXY"].into_iter().filter_map(lookup).map(|url| Proxy::parse(&url)).collect();
-            let usable = candidates.iter().position(|proxy| !matches!(proxy, Proxy::Malformed(_))).unwrap_or_default();
-            candidates.into_iter().nth(usable)
-        };
+        // A malformed value fails the requests, which must not take another way.
+        let proxy = |name: &str| lookup(name).or_else(|| lookup("ALL_PROXY")).map(|url| Proxy::parse(&url));
+        let exceptions = lookup("NO_PROXY").unwrap_or_default();
         Proxies {
             plain: proxy("HTTP_PROXY"),
             encrypted: proxy("HTTPS_PROXY"),
-            exceptions: NoProxy::parse(&lookup("NO_PROXY").unwrap_or_default()),
+            exceptions: NoProxy::parse(&exceptions),
+            has_unclear_exceptions: exceptions.trim_end().contains(['"', '\'', '#', '\n', '\u{feff}']),
             is_from_environment: true,
         }
     }
@@ -143,6 +140,13 @@ impl Proxies {
         let (Some(proxy), Address::Tcp { host, port }) = (proxy, &origin.address) else { return Ok(None) };
         if is_loopback(host) || self.exceptions.matches(host, *port) {
             return Ok(None);
+        }
+        if self.has_unclear_exceptions {
+            let text = format!(
+                "{origin} may or may not need the proxy, because NO_PROXY has quotes, a comment or several lines; write only \
+                 its entries, with commas between them"
+            );
+            return Err(Error::new(Status::Unsupported, text).at(&origin.to_string()));
         }
         match proxy {
             Proxy::Http(via) => Ok(Some(via.clone())),
@@ -209,10 +213,10 @@ enum Entry {
 type Port = Option<String>;
 
 impl NoProxy {
-    /// Parses a comma-separated list, of which each line may have a comment. Malformed entries match nothing.
+    /// Parses a comma-separated list. Malformed entries match nothing.
     pub fn parse(list: &str) -> NoProxy {
         let entries =
-            list.lines().flat_map(|line| text::bare(line).split(',')).map(|entry| entry.trim().to_ascii_lowercase());
+            list.split(',').map(|entry| entry.trim().to_ascii_lowercase());
         NoProxy(entries.filter(|entry| !entry.is_empty()).filter_map(|entry| Entry::parse(&entry)).collect())
     }
 
@@ -422,18 +426,14 @@ mod tests {
         let proxied = |proxy: &str| Ok(Some(proxy.to_owned()));
         for (variables, endpoint, expected) in [
             (&[("HTTP_PROXY", "http://a:1"), ("http_proxy", "http://b:1")][..], plain, proxied("http://a:1")),
-            (&[("HTTP_PROXY", "\r"), ("ALL_PROXY", "\"\"")], plain, Ok(None)),
-            (&[("HTTP_PROXY", "'http://a:1'\r")], plain, proxied("http://a:1")),
-            (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "\"etcd.example\"")], plain, Ok(None)),
-            (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "b, # ours\netcd.example")], plain, Ok(None)),
-            (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "etcd.example # ours\nb")], plain, Ok(None)),
+            (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "b, etcd.example,")], plain, Ok(None)),
             (&[("HTTP_PROXY", ""), ("http_proxy", "http://b:1")], plain, proxied("http://b:1")),
             (&[("HTTP_PROXY", "a:1")], plain, proxied("http://a:1")),
             (&[("HTTP_PROXY", "http://u:p@a")], plain, proxied("http://a:80")),
             (&[("HTTP_PROXY", "http://a:1")], encrypted, Ok(None)),
             (&[("https_proxy", "http://a:1")], encrypted, proxied("http://a:1")),
             (&[("https_proxy", "http://a:1")], plain, Ok(None)),
-            (&[("ALL_PROXY", "http://a:1"), ("HTTP_PROXY", "nonsense!")], plain, proxied("http://a:1")),
+            (&[("ALL_PROXY", "http://a:1")], plain, proxied("http://a:1")),
             (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", ""), ("no_proxy", "etcd.example")], plain, Ok(None)),
             (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "etcd.example:80")], plain, proxied("http://a:1")),
             (&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", "*")], "http://10.0.0.1:2379", Ok(None)),
@@ -441,8 +441,12 @@ mod tests {
         ] {
             assert_eq!(via(variables, endpoint), expected, "{variables:?}: {endpoint}");
         }
-        for malformed in ["http://bob:pa/secret@a:1", "http://a:99999", "nonsense!"] {
-            let refused = via(&[("HTTP_PROXY", malformed)], plain).expect_err("no way past it");
+        for unclear in ["\"etcd.example\"", "b, # ours\netcd.example", "etcd.example # ours"] {
+            let refused = via(&[("HTTP_PROXY", "http://a:1"), ("NO_PROXY", unclear)], plain).expect_err(unclear);
+            assert!(refused.contains("NO_PROXY has quotes"), "{refused}");
+        }
+        for malformed in ["http://bob:pa/secret@a:1", "http://a:99999", "nonsense!", "'http://a:1'", "http://a:1\r"] {
+            let refused = via(&[("HTTP_PROXY", malformed), ("ALL_PROXY", "http://b:1")], plain).expect_err("no way past it");
             assert!(refused.contains("which is no URL") && !refused.contains("secret"), "{refused}");
         }
         let refused = via(&[("HTTP_PROXY", "socks5://u:secret@a:1/x")], plain).expect_err("another kind of proxy");

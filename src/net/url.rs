@@ -92,7 +92,7 @@ impl Url {
     /// fragments.
     pub fn parse_list(urls: &str) -> Result<Vec<Url>, String> {
         let has_userinfo = urls.contains('@');
-        let pieces = urls.split(',').map(str::trim);
+        let pieces = urls.split(',');
         let shown = |piece: &str| match has_userinfo && !piece.contains('@') {
             true => "one URL of the list".to_owned(),
             false => without_userinfo(piece),
@@ -448,7 +448,7 @@ mod tests {
             let refused = Url::parse_list(text).expect_err(text);
             assert!(refused.contains(advice) && !refused.contains("secret"), "{text}: {refused}");
         }
-        assert_eq!(Url::parse_list("a:1, https://b:1").expect("two").len(), 2);
+        assert_eq!(Url::parse_list("a:1,https://b:1").expect("two").len(), 2);
         assert!(
             Url::parse_list("http://u:12,secret@a:1").is_err(),
             "a comma in a password makes no endpoint of its piece"

@@ -90,8 +90,8 @@ pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
 /// only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or url is NULL, or a URL is invalid: it has a scheme other than http, https, unix
-/// or unixs, no host, neither scheme nor port, or a bad port. None of the URLs is added. If no other endpoint was
-/// added, etcd_client_new fails with the same status and reports the reason.
+/// or unixs, no host, neither scheme nor port, or a bad port; or url has spaces around it. None of the URLs is added. If
+/// no other endpoint was added, etcd_client_new fails with the same status and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url: *const c_char) -> etcd_status {
     change_critical(config, Setting::Endpoint, |config| config.add_endpoints(strings::text("url", url)?))
@@ -123,8 +123,8 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
 }
 
 /// Sets a token that the client uses over v3 in place of a login, such as a JSON web token for an etcd that has only
-/// the public key. It replaces the user name and password, and they replace it. NULL or empty means no credentials.
-/// It goes only where credentials go, and is never logged. It is not sent over v2, which refuses such a client while
+/// the public key. It wins over a user name and password, but etcd_config_set_credentials removes it. NULL or empty
+/// means no token. It goes only where credentials go, and is never logged. It is not sent over v2, which refuses such a client while
 /// its authentication is enabled.
 ///
 /// The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change

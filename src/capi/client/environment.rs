@@ -16,13 +16,13 @@ use crate::ffi::{out, strings};
 /// Applies the environment variables with which etcdctl connects. Each replaces its setting, but a CA is added. One that
 /// is unset or empty changes nothing. Call it before starting threads that modify the environment.
 ///
-/// ETCDCTL_ENDPOINTS, or else ETCD_ENDPOINTS, has URLs with commas or spaces between them. ETCDCTL_CACERT, ETCDCTL_CERT
+/// ETCDCTL_ENDPOINTS, or else ETCD_ENDPOINTS, has URLs with commas between them. ETCDCTL_CACERT, ETCDCTL_CERT
 /// and ETCDCTL_KEY name files. ETCDCTL_USER is NAME:PASSWORD, or a name for ETCDCTL_PASSWORD. ETCDCTL_DIAL_TIMEOUT and
 /// ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
 /// ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
 /// ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. A client
-/// that has a CA or a certificate by then takes only those with https, unless the last variable is true. Values are read
-/// as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login: no user
+/// that has a CA or a certificate by then takes only those with https, unless the last variable is true. Quotes, spaces
+/// or a comment are part of a password, and are refused around any other value. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login: no user
 /// name, not even in a URL, and no authorization header. The client goes on without it if etcd refuses it and has no
 /// authentication. With ETCDCTL_PASSWORD and no user name from anywhere, etcd_client_new fails.
 ///
@@ -48,7 +48,8 @@ pub unsafe extern "C" fn etcd_config_read_env(
 
 /// Like etcd_config_read_env, but keeps every setting that the program has set, and does not read its variable or flag.
 /// Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a password
-/// from ETCDCTL_PASSWORD with username. `flags` may be NULL. An empty one, such as "--cert=", hides its variable.
+/// from ETCDCTL_PASSWORD with username. An empty cert_file or key_file hides its variable. `flags` may be NULL. An empty
+/// one, such as "--cert=", hides its variable too.
 ///
 /// Statuses as for etcd_config_read_env.
 #[unsafe(no_mangle)]
@@ -81,13 +82,10 @@ pub unsafe extern "C" fn etcd_client_from_env(
     })
 }
 
-/// Gets an environment variable without what an env file can leave in it: spaces and line ends around it, one pair of
-/// quotes, and a comment that begins with " #" on its last line. A password loses only its quotes and its line end; that is a variable
-/// whose name ends in _PASSWORD, or in _USER if it has a colon. `value` receives NULL if the variable is unset or empty.
-/// The caller frees it with etcd_string_free.
+/// Gets a copy of an environment variable. `value` receives NULL if the variable is unset or empty. The caller frees it
+/// with etcd_string_free.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, the variable is not UTF-8, or
-/// its name ends in _ENDPOINTS and it has a colon after the start of a comment.
+/// ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, or the variable is not UTF-8.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_env_variable(
     name: *const c_char,

@@ -14,18 +14,19 @@ use crate::ffi::{out, strings};
 /// Sets a setting by its name, from text, as a configuration file has it: "request_timeout" and "3s". value_len may be
 /// ETCD_STRLEN. Both texts are copied. etcd_config_names lists the names, and docs/guide/settings.md explains them.
 ///
-/// A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case, spaces,
-/// quotes, a line end, a trailing comma and a comment that begins with " #" change nothing. But a password, token,
-/// namespace, prefix or path is taken exactly as it is, and the client logs a warning if it has such things around it.
-/// A comment is refused if another line follows it, or if it has a colon and is in a list of endpoints.
+/// A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case does not matter
+/// in a name, a word or a unit. Nothing is trimmed: a value with spaces, quotes or a line end around it, a trailing comma
+/// or a comment is refused. But those are part of a user name, password, token, namespace, prefix or path, and the client
+/// logs a warning.
+///
+/// Different settings may come in any order, because etcd_client_new combines them. A token wins over a user name.
 ///
 /// An empty value means the default, except that an empty proxy or keys_prefix means none, and that empty endpoints are
 /// refused. An empty setting of TLS removes no earlier file or PEM text, and etcd_client_new then wants a scheme on every
-/// endpoint. A word for false, or "none", is like an empty value for the files and PEM texts of TLS, and for cluster_id,
-/// headers, proxy, receipts and token. A password, name or prefix is never read as such a word.
+/// endpoint. A word for false, or "none", is like an empty value for cluster_id, headers, proxy, receipts and token.
 ///
-/// A ca_file or ca_pem that is empty, or such a word, counts as a CA that has failed to load. The client then refuses
-/// endpoints with TLS, unless it has another CA, system_roots=true or insecure_skip_verify=true.
+/// An empty ca_file or ca_pem counts as a CA that has failed to load. The client then refuses endpoints with TLS, unless it
+/// has another CA, system_roots=true or insecure_skip_verify=true.
 ///
 /// After "NAME.encoded", the value is percent-encoded, and means nothing but its bytes.
 ///
@@ -73,10 +74,10 @@ pub unsafe extern "C" fn etcd_config_names(names: *mut *mut etcd_strings, error:
 /// the API of another client. The caller reads the variable, since a language may have its own copy of the environment.
 /// NULL counts as an empty text. It reads no file, and may be called from any thread.
 ///
-/// `text` has name=value pairs of etcd_config_set, with semicolons or line breaks between them. Blank pairs, spaces, a byte
-/// order mark, quotes around the whole, and a comment from " #" to the end of its line change nothing. A value in single
-/// or double quotes is taken as it is, and may have separators. The last pair of a name counts, but ca_file, ca_pem and
-/// headers must not be repeated.
+/// `text` has name=value pairs of etcd_config_set, with semicolons or line breaks between them. Blank pairs, and spaces
+/// around a name or a value, change nothing. A value that begins with a quote or contains " #" is refused. Such a value,
+/// or one with a separator, is written percent-encoded after "NAME.encoded=". The last pair of a name counts, but ca_file,
+/// ca_pem and headers must not be repeated.
 ///
 /// `own` names the settings that the program has set itself, with commas between them, or is NULL. Their pairs are checked,
 /// but left out. One name stands for its whole group: username, password and token; ca_file, ca_pem and system_roots;

@@ -7,7 +7,6 @@ use super::table::{Kind, ROWS, Row};
 use super::value::Value;
 use crate::cluster::config::Config;
 use crate::common::secrets::REDACTED;
-use crate::common::text;
 
 /// After a name, it says that the value is percent-encoded, and means nothing but its bytes.
 pub const ENCODED: &str = ".encoded";
@@ -45,10 +44,8 @@ fn values(row: &Row, config: &Config) -> Vec<Vec<u8>> {
 fn line(row: &Row, bytes: &[u8]) -> String {
     let (name, value) = (row.name, Value { name: row.name, accepts: row.accepts, bytes });
     let is_plain = |text: &&str| {
-        // The row of the user name removes quotes.
-        let loses_quotes = name == "username" && text::unquoted(text).is_some();
         let is_read_as_written = name == "proxy" || meaning::of(row, &value).is_ok_and(|it| it == Meaning::AsWritten);
-        text.trim() == *text && !text.contains(char::is_control) && !loses_quotes && is_read_as_written
+        text.trim() == *text && !text.contains(char::is_control) && is_read_as_written
     };
     match str::from_utf8(bytes).ok().filter(is_plain) {
         _ if matches!(row.kind, Kind::Secret | Kind::Pem) => format!("{name} = {REDACTED}\n"),

@@ -1,8 +1,6 @@
 //! Decides what an empty text, or a word such as "false", means for a setting. Files and variables have those wherever
 //! something is left out or turned off.
 
-use std::path::Path;
-
 use super::table::{Kind, Row};
 use super::value::Value;
 use crate::cluster::config::Setting;
@@ -31,33 +29,26 @@ pub enum Meaning {
 
 pub fn of(row: &Row, value: &Value<'_>) -> Result<Meaning> {
     let Ok(text) = str::from_utf8(value.bytes) else { return Ok(Meaning::AsWritten) };
-    let word = text::word(text);
-    let is_empty = word.is_empty();
+    // Receipts would be stored below a word for false that is not recognized.
+    let is_word = !row.is_verbatim() && !matches!(row.kind, Kind::Pem | Kind::Headers);
+    if is_word || row.name == "receipts" {
+        text::refuse_decoration(row.name, text)?;
+    }
     Ok(match row.kind {
         Kind::Secret | Kind::Pem if text == REDACTED => return Err(hidden(row.name)),
         _ if row.guards == Some(Setting::Authority) && text == EMPTY_CA_OVERRIDE => Meaning::EmptyCaOverride,
-        Kind::Flag if is_empty && row.subject == "TLS" => Meaning::NoTls,
-        Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice if is_empty => Meaning::Default,
-        Kind::Path | Kind::Pem if names_no_file(text) => Meaning::NoTls,
-        Kind::Path | Kind::Pem if switch(word) == Some(true) && !Path::new(text).exists() => {
-            return Err(value.refusal());
-        }
+        Kind::Flag | Kind::Path | Kind::Pem if text.is_empty() && row.subject == "TLS" => Meaning::NoTls,
+        Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice if text.is_empty() => Meaning::Default,
         // The digit f is an id.
-        _ if row.name == "cluster_id" && word.len() == 1 => Meaning::AsWritten,
-        _ if SWITCHES.contains(&row.name) && switch(word) == Some(false) => Meaning::Off,
+        _ if row.name == "cluster_id" && text.len() == 1 => Meaning::AsWritten,
+        _ if SWITCHES.contains(&row.name) && switch(text) == Some(false) => Meaning::Off,
         _ => Meaning::AsWritten,
     })
 }
 
-/// Whether a path is empty, or a word for false that is not also the name of a file.
-pub fn names_no_file(path: &str) -> bool {
-    let is_blank = text::unquoted(path.trim()).unwrap_or(path).trim().is_empty();
-    (is_blank || switch(path) == Some(false)) && !Path::new(path).exists()
-}
-
 /// Whether a text says on or off.
 pub fn switch(text: &str) -> Option<bool> {
-    text::flag(text).or(text::word(text).eq_ignore_ascii_case("none").then_some(false))
+    text::flag(text).or(text.eq_ignore_ascii_case("none").then_some(false))
 }
 
 /// What is odd about a value that is taken as it was written, for a warning.
@@ -65,11 +56,7 @@ pub fn suspicion(row: &Row, value: &Value<'_>) -> Option<&'static str> {
     let is_name = matches!(row.kind, Kind::Prefix | Kind::Bytes) || row.name == "server_name";
     match str::from_utf8(value.bytes).ok()? {
         text if is_name && text.len() > 1 && switch(text).is_some() => Some("is a word such as true, false or none"),
-        _ if !row.kind.is_verbatim() => None,
-        text if text.ends_with(['\r', '\n']) => Some("ends with a carriage return or a line feed"),
-        text if text.trim() != text => Some("begins or ends with a space"),
-        text if text::unquoted(text).is_some() => Some("has quotes around it"),
-        text if text.ends_with(',') => Some("ends with a comma"),
+        text if row.is_verbatim() => text::decoration(text),
         _ => None,
     }
 }

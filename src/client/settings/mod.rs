@@ -5,17 +5,16 @@
 //! Start reading at `table.rs`, which has a row for each setting. The packages' settings and the page of the manual are
 //! generated from that file. `meaning.rs` decides for all rows what an empty text or "false" means, and `value.rs` turns
 //! other text into what a row needs. `description.rs` writes the settings back as text. `overrides.rs` has the rules of
-//! ETCD_CLIENT_SETTINGS, whose text `pairs.rs` splits.
+//! ETCD_CLIENT_SETTINGS.
 
 mod description;
 pub mod meaning;
 pub mod overrides;
-mod pairs;
 mod suggestion;
 mod table;
 #[cfg(test)]
 mod tests;
-pub mod value;
+mod value;
 
 use percent_encoding::percent_decode;
 
@@ -26,7 +25,6 @@ use self::table::{ROWS, Row};
 use self::value::Value;
 use crate::cluster::config::{Config, Setting};
 use crate::common::error::{Error, Result};
-use crate::common::text;
 
 /// Enough for any setting, so that a long name costs no time.
 const MAX_NAME_LEN: usize = 64;
@@ -37,7 +35,6 @@ pub fn names() -> Vec<&'static str> {
 
 /// A value that is refused changes nothing.
 pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
-    let name = text::word(name);
     if let Some(header) = header_in(name) {
         let value = Value { name: "headers", accepts: "", bytes };
         return config.apply(Setting::Headers, |config| config.headers.set(header, value.text()?));
@@ -46,11 +43,9 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
         return Err(Error::invalid_argument(name, "stands for a hidden login; write that into the URL instead"));
     }
     if let Some(row) = name.strip_suffix(ENCODED).and_then(row_named) {
-        let bytes: Vec<u8> = percent_decode(bytes.trim_ascii()).collect();
-        let value = Value { name: row.name, accepts: row.accepts, bytes: &bytes };
-        return apply(config, row, &|config| match row.name {
-            "username" => config.set_username(value.text()?),
-            _ => (row.set)(config, &value),
+        return apply(config, row, &|config| {
+            let bytes = decoded(row, bytes)?;
+            (row.set)(config, &Value { name: row.name, accepts: row.accepts, bytes: &bytes })
         });
     }
     let row = find(name)?;
@@ -61,11 +56,9 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
             config.given.record(row.name, meaning::suspicion(row, &value));
             if bytes.is_empty() {
                 config.given.forget(row.name);
+                config.given.empty.insert(row.name);
             } else {
                 config.origins.record_setting(row.name);
-            }
-            if bytes.trim_ascii().is_empty() {
-                config.given.empty.insert(row.name);
             }
         }
         Ok(Meaning::Off) => apply(config, row, &|config| (row.set)(config, &Value { bytes: b"", ..value }))?,
@@ -73,7 +66,7 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
             apply(config, row, &|config| (row.set)(config, &Value { bytes: row.default.as_bytes(), ..value }))?;
             config.given.forget(row.name);
         }
-        Ok(Meaning::NoTls) => leave_out_tls(config, row, value.text()?),
+        Ok(Meaning::NoTls) => leave_out_tls(config, row),
         Ok(Meaning::EmptyCaOverride) => config.tls.empty_ca = Some(row.name.to_owned()),
         Err(error) => apply(config, row, &|_| Err(error.clone()))?,
     }
@@ -83,13 +76,21 @@ pub fn set(config: &mut Config, name: &str, bytes: &[u8]) -> Result<()> {
 /// For a value that could not be read. It counts like any other that is refused.
 pub fn refuse(config: &mut Config, name: &str, error: Error) -> Result<()> {
     let (group, _) = name.split_once('.').unwrap_or((name, ""));
-    apply(config, find(text::word(group))?, &|_| Err(error.clone()))
+    apply(config, find(group)?, &|_| Err(error.clone()))
 }
 
-fn leave_out_tls(config: &mut Config, row: &Row, text: &str) {
+/// The value of `NAME.encoded`.
+fn decoded(row: &Row, encoded: &[u8]) -> Result<Vec<u8>> {
+    if encoded.trim_ascii() != encoded {
+        return Err(Error::invalid_argument(row.name, "has a space or a line end around it; write a space as %20"));
+    }
+    Ok(percent_decode(encoded).collect())
+}
+
+fn leave_out_tls(config: &mut Config, row: &Row) {
     config.tls.leave_out(row.name);
-    // Unlike an empty text, a word for false is a choice, which wins over the setting's variable.
-    if meaning::switch(text).is_some() {
+    // A program that leaves out its certificate must not act as the user of the one in the environment.
+    if matches!(row.name, "cert_file" | "key_file") {
         config.given.record(row.name, None);
     } else {
         config.given.forget(row.name);

@@ -2,11 +2,11 @@
 //!
 //! No error shows a value, because a wrong separator can put a password into any of them.
 
+use super::description::ENCODED;
 use super::meaning::{self, Meaning};
-use super::pairs::{self, Form, Pair};
 use super::table::{Kind, Row};
 use super::value::Value;
-use super::{advice_for_unknown, find, header_in, is_of_name, row_named, set};
+use super::{advice_for_unknown, decoded, find, header_in, is_of_name, row_named, set};
 use crate::cluster::config::{CLIENT_CERTIFICATE, Config};
 use crate::common::error::{Error, Result};
 use crate::common::text;
@@ -23,7 +23,7 @@ const GROUPS: [&[&str]; 3] = [
 
 /// Returns names and values in turn, each name once. `own` lists the settings that the program has set.
 pub fn select(text: &str, own: &str) -> Result<Vec<String>> {
-    let own: Vec<&Row> = text::entries(own).map(row_of).collect::<Result<_>>()?;
+    let own: Vec<&Row> = own.split(',').map(str::trim).filter(|name| !name.is_empty()).map(row_of).collect::<Result<_>>()?;
     let all = checked(text).map_err(|error| error.about(VARIABLE))?;
     let mut selected = Vec::new();
     for Override { row, name, value } in all {
@@ -50,22 +50,27 @@ fn excludes(own: &Row, other: &Row) -> bool {
 
 /// Checks every pair, so that a text is good or bad for all programs alike.
 fn checked(text: &str) -> Result<Vec<Override>> {
-    let (mut pairs, mut all, mut trial) = (Vec::new(), Vec::<Override>::new(), Config::default());
-    pairs::split(text, &mut pairs);
+    let mut all = Vec::<Override>::new();
+    let mut trial = Config::default();
     let mut open_secret = None;
-    for pair in &pairs {
-        let row = row_of(pair.name).map_err(|error| unknown(&error, pair.name, open_secret))?;
+    for pair in text.split([';', '\n', '\r']).filter(|pair| !pair.trim().is_empty()) {
+        let (written_name, written_value) = pair.split_once('=').unzip();
+        let written_name = written_name.unwrap_or(pair).trim();
+        let plain_name = written_name.strip_suffix(ENCODED).unwrap_or(written_name);
+        let row = row_of(plain_name).map_err(|error| unknown(&error, plain_name, open_secret))?;
         let may_be_secret = is_secret(row) || matches!(row.name, "endpoints" | "proxy" | "username");
-        open_secret = Some(row.name).filter(|_| may_be_secret && pair.form != Form::Quoted);
-        let value = tried(&mut trial, row, pair)?;
-        let header = header_in(text::word(pair.name));
+        open_secret = Some(row.name).filter(|_| may_be_secret);
+        let written_value = written_value.ok_or_else(|| refusal(row.name, "has no value; write name=value"))?;
+        let value = read_value(row, written_value, plain_name != written_name)?;
+        try_setting(&mut trial, row, plain_name, &value)?;
+        let header = header_in(plain_name);
         let meaning = match header {
             Some(_) => Meaning::AsWritten,
             None => meaning::of(row, &Value { name: row.name, accepts: row.accepts, bytes: value.as_bytes() })?,
         };
         if matches!(meaning, Meaning::Default | Meaning::NoTls) {
             // The replacement's own default stays.
-            all.retain(|earlier| earlier.name != row.name || row.kind.is_verbatim() || row.kind == Kind::Pem);
+            all.retain(|earlier| earlier.name != row.name || matches!(row.kind, Kind::Path | Kind::Pem));
             continue;
         }
         let value = if meaning == Meaning::Off { String::new() } else { value };
@@ -114,31 +119,27 @@ fn checked(text: &str) -> Result<Vec<Override>> {
     Ok(all)
 }
 
-/// Sets a pair in `trial`, and returns its value.
-fn tried(trial: &mut Config, row: &Row, pair: &Pair<'_>) -> Result<String> {
-    let value = unambiguous(row, pair).map_err(|why| refusal(row.name, why))?;
-    set(trial, pair.name, value.as_bytes()).map_err(|error| match row.kind {
+fn read_value(row: &Row, written: &str, is_encoded: bool) -> Result<String> {
+    let value = written.trim();
+    let fault = match value {
+        _ if value.starts_with(['"', '\'']) => "begins with a quote",
+        _ if text::has_comment(written) => "has a comment (#)",
+        _ if value.ends_with(',') && !is_secret(row) => "ends with a comma",
+        _ if has_another_pair(value) => "runs into the next pair, without a semicolon",
+        _ if is_encoded => {
+            return String::from_utf8(decoded(row, value.as_bytes())?).map_err(|_| refusal(row.name, "is not UTF-8"));
+        }
+        _ => return Ok(value.to_owned()),
+    };
+    Err(refusal(row.name, &format!("{fault}; if that belongs to the value, write {}{ENCODED}= and percent-encode it", row.name)))
+}
+
+fn try_setting(trial: &mut Config, row: &Row, name: &str, value: &str) -> Result<()> {
+    set(trial, name, value.as_bytes()).map_err(|error| match row.kind {
         // These errors never have the value.
         Kind::Secret | Kind::Headers => error,
         _ => refusal(row.name, &format!("must be {}", row.accepts)),
-    })?;
-    Ok(value.to_owned())
-}
-
-fn unambiguous<'a>(row: &Row, pair: &Pair<'a>) -> std::result::Result<&'a str, &'static str> {
-    match pair.form {
-        Form::Quoted => Ok(pair.value),
-        Form::Missing => Err("has no value; write name=value"),
-        Form::BadlyQuoted => Err("begins with a quote, but does not end with it; put the whole value in quotes"),
-        Form::BareBeforeComment if is_secret(row) => {
-            Err("has a number sign that could begin a comment; put the value in quotes")
-        }
-        _ if has_another_pair(pair.value) => {
-            Err("runs into the next pair; put a semicolon between them, or the value in quotes")
-        }
-        _ if is_secret(row) => Ok(pair.value),
-        _ => Ok(pair.value.trim_end_matches(',')),
-    }
+    })
 }
 
 /// A prefix or a password would otherwise swallow the pairs that follow it after a comma or a space.
@@ -153,20 +154,19 @@ fn has_another_pair(mut value: &str) -> bool {
     false
 }
 
-/// What follows a secret without quotes may be the rest of it, so only the nearest known name is shown.
+/// What follows a secret may be the rest of it, so only the nearest known name is shown.
 fn unknown(error: &Error, name: &str, open_secret: Option<&str>) -> Error {
     let why = error.reason().unwrap_or_default();
-    let nearest = advice_for_unknown(text::word(name));
+    let nearest = advice_for_unknown(name);
     error.with_message(match open_secret {
         Some(secret) => format!(
-            "the pair after {secret} names no setting; {nearest}; put a value that has a semicolon or a line break in quotes"
+            "the pair after {secret} names no setting; {nearest}; if its value has a semicolon, write {secret}{ENCODED}= and percent-encode it"
         ),
-        None => format!("{why}; write name=value"),
+        None => format!("{why}; write name=value, without quotes or comments"),
     })
 }
 
 fn row_of(name: &str) -> Result<&'static Row> {
-    let name = text::word(name);
     find(header_in(name).map_or(name, |_| "headers"))
 }
 

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use super::value::{Value, endpoints};
-use crate::cluster::config::{Config, MIRROR_AGES, Protocol, SelectionMode, Setting};
-use crate::common::error::Result;
+use super::value::Value;
+use crate::cluster::config::{Config, MIRROR_AGES, Protocol, SelectionMode, Setting, parse_endpoints};
+use crate::common::error::{Error, Result};
+use crate::common::secrets::Credentials;
 use crate::common::{memory, percent, text};
 use crate::net::cluster_id::ClusterId;
 use crate::net::extra_headers::ExtraHeaders;
@@ -50,10 +51,10 @@ pub enum Kind {
     Pem,
 }
 
-impl Kind {
-    /// Whether spaces, quotes and line ends are part of the value.
-    pub fn is_verbatim(self) -> bool {
-        matches!(self, Kind::Secret | Kind::Path | Kind::Prefix | Kind::Bytes)
+impl Row {
+    /// Whether spaces, quotes and line ends can be part of the value.
+    pub fn is_verbatim(&self) -> bool {
+        matches!(self.kind, Kind::Secret | Kind::Path | Kind::Prefix | Kind::Bytes) || self.name == "username"
     }
 }
 
@@ -64,12 +65,12 @@ pub const ROWS: &[Row] = &[
         subject: "Endpoints",
         kind: Kind::List,
         help: "The URLs of the members.",
-        accepts: "URLs with commas or spaces between them",
+        accepts: "URLs with commas between them",
         default: "http://127.0.0.1:2379",
         example: "http://127.0.0.1:2379,http://127.0.0.1:22379",
         variables: "ETCDCTL_ENDPOINTS ETCD_ENDPOINTS",
         guards: Some(Setting::Endpoint),
-        set: |config, value| endpoints(value.text()?).map(|urls| config.endpoints = urls),
+        set: |config, value| parse_endpoints(value.name, value.text()?).map(|urls| config.endpoints = urls),
         get: |config| config.endpoints.iter().map(Url::url).collect::<Vec<_>>().join(","),
     },
     Row {
@@ -121,7 +122,7 @@ pub const ROWS: &[Row] = &[
         example: "http://127.0.0.1:3128",
         variables: "",
         guards: Some(Setting::Proxy),
-        set: |config, value| config.set_proxy(value.word()?),
+        set: |config, value| config.set_proxy(value.optional_text()?),
         get: |config| config.proxy.shown(),
     },
     Row {
@@ -206,14 +207,14 @@ pub const ROWS: &[Row] = &[
         name: "username",
         subject: "Authentication",
         kind: Kind::Text,
-        help: "The user who logs in. It replaces a token.",
+        help: "The user who logs in, unless there is a token.",
         accepts: "a name without a colon, or empty for none",
         default: "none",
         example: "app",
         variables: "ETCDCTL_USER",
         guards: Some(Setting::Credentials),
-        set: |config, value| config.set_username(text::bare_secret(value.text()?.trim())),
-        get: |config| config.credentials.as_ref().map(|login| login.username().to_owned()).unwrap_or_default(),
+        set: |config, value| config.set_username(value.text()?),
+        get: |config| credentials(config).map(|login| login.username().to_owned()).unwrap_or_default(),
     },
     Row {
         name: "password",
@@ -225,7 +226,7 @@ pub const ROWS: &[Row] = &[
         example: "secret",
         variables: "ETCDCTL_PASSWORD",
         guards: Some(Setting::Password),
-        set: |config, value| config.set_password(value.text()?),
+        set: |config, value| value.text().map(|text| config.given.password = Some(text.to_owned())),
         get: |config| shown_secret(config, false),
     },
     Row {
@@ -233,12 +234,12 @@ pub const ROWS: &[Row] = &[
         subject: "Authentication",
         kind: Kind::Secret,
         help: "A token that was issued elsewhere, in place of the login. It works only over v3, and the client cannot renew it.",
-        accepts: "visible ASCII characters; an empty one changes nothing",
+        accepts: "visible ASCII characters, or empty for none",
         default: "none",
         example: "a.b.c",
         variables: "ETCDCTL_AUTH_JWT_TOKEN",
         guards: Some(Setting::Token),
-        set: |config, value| set_token(config, value.text()?),
+        set: |config, value| config.set_token(value.text()?),
         get: |config| shown_secret(config, true),
     },
     Row {
@@ -355,7 +356,7 @@ pub const ROWS: &[Row] = &[
         example: "etcd.test",
         variables: "",
         guards: Some(Setting::ServerName),
-        set: |config, value| config.tls.set_server_name(value.word()?),
+        set: |config, value| config.tls.set_server_name(value.optional_text()?),
         get: |config| config.tls.shown("server_name"),
     },
     Row {
@@ -613,17 +614,12 @@ fn pem(value: &Value<'_>) -> Result<Vec<u8>> {
     memory::copy_bytes(value.bytes, "certificates and keys")
 }
 
-/// An empty token is what an unset variable gives, and must not end a login.
-fn set_token(config: &mut Config, token: &str) -> Result<()> {
-    if token.is_empty() { Ok(()) } else { config.set_token(token) }
-}
-
-/// A line end is refused like any other line break.
 fn set_headers(config: &mut Config, list: &str) -> Result<()> {
-    let list = list.trim_matches([' ', '\t']).trim_end_matches(',');
-    match text::unquoted(list).unwrap_or(list) {
+    match list {
         "" => config.headers = ExtraHeaders::default(),
-        list => config.headers.add_list(list)?,
+        // It would become part of the last header.
+        _ if list.trim_end().ends_with(',') => return Err(Error::invalid_argument("headers", "ends with a comma; remove it")),
+        _ => config.headers.add_list(list)?,
     }
     Ok(())
 }
@@ -640,8 +636,13 @@ fn shown_choice<T: PartialEq>(choices: &[(&str, T)], chosen: T) -> String {
     choices.iter().find(|(_, value)| *value == chosen).map_or("", |(name, _)| name).to_owned()
 }
 
+/// A configuration that could not be completed has only those that were given.
+fn credentials(config: &Config) -> Option<Credentials> {
+    config.credentials.clone().or_else(|| config.given.credentials())
+}
+
 /// `describe` hides it.
 fn shown_secret(config: &Config, is_token: bool) -> String {
-    let credentials = config.credentials.as_ref().filter(|credentials| credentials.token().is_some() == is_token);
+    let credentials = credentials(config).filter(|credentials| credentials.token().is_some() == is_token);
     credentials.map(|credentials| credentials.password().to_owned()).unwrap_or_default()
 }

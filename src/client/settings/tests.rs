@@ -1,5 +1,6 @@
 use super::table::Kind;
 use super::*;
+use crate::client::Client;
 use crate::common::secrets::Credentials;
 
 fn with(settings: &[(&str, &str)]) -> Config {
@@ -32,34 +33,58 @@ fn a_default_that_is_a_value_is_the_one_in_force() {
 }
 
 #[test]
-fn typed_text_gives_the_same_as_clean_text() {
-    let is_cleaned =
-        |row: &&Row| matches!(row.kind, Kind::Flag | Kind::Duration | Kind::Integer | Kind::Choice | Kind::List);
-    for row in ROWS.iter().filter(is_cleaned) {
-        let (name, value) = (format!(" {}\t", row.name.to_uppercase().replace('_', "-")), row.example.to_uppercase());
-        for typed in [format!(" {value}\r\n"), format!("\"{value}\","), format!("'{value}' # why")] {
-            assert_eq!(describe(&with(&[(&name, &typed)])), describe(&with(&[(row.name, row.example)])), "{typed}");
-        }
+fn letter_case_and_hyphens_do_not_matter() {
+    for row in ROWS.iter().filter(|row| matches!(row.kind, Kind::Flag | Kind::Duration | Kind::Choice | Kind::List)) {
+        let name = row.name.to_uppercase().replace('_', "-");
+        let in_capitals = with(&[(&name, &row.example.to_uppercase())]);
+        assert_eq!(describe(&in_capitals), describe(&with(&[(row.name, row.example)])), "{name}");
     }
 }
 
 #[test]
-fn a_comment_hides_no_further_line() {
-    let is_cleaned = |row: &&Row| !row.kind.is_verbatim() && row.kind != Kind::Pem && row.name != "username";
-    for row in ROWS.iter().filter(is_cleaned) {
-        for typed in [format!("{0} # first\n{0}", row.example), format!(" # why\n{}", row.example)] {
-            assert!(refusal(row.name, typed.as_bytes()).starts_with(row.name), "{}", row.name);
+fn what_a_file_leaves_around_a_value_is_refused_with_its_name() {
+    let words = ROWS.iter().filter(|row| !row.is_verbatim() && !matches!(row.kind, Kind::Pem | Kind::Headers));
+    for (name, value) in words.map(|row| (row.name, row.example)).chain([("receipts", "off")]) {
+        let padded = [format!(" {value}"), format!("{value}\r"), format!("\u{feff}{value}"), " ".to_owned()];
+        let marked = [format!("'{value}'"), format!("\"{value}\","), format!("{value},"), format!("{value} # why")];
+        for typed in padded.iter().chain(&marked) {
+            assert!(refusal(name, typed.as_bytes()).starts_with(&format!("{name}: ")), "{name} = {typed:?}");
         }
     }
+    for headers in ["x-a: 1,", "'x-a: 1'", " off", "x-a: 1\r\n"] {
+        assert!(refusal("headers", headers.as_bytes()).starts_with("headers: "), "{headers:?}");
+    }
+    assert!(refusal("namespace.encoded", b"a\r").starts_with("namespace: "));
+    assert!(refusal("protocol ", b"v3").contains("the nearest is 'protocol'"));
 }
 
 #[test]
-fn a_password_or_prefix_is_never_altered() {
-    let config = with(&[("password", "\"p w\" #\r"), ("username", " 'ann'\r"), ("namespace", " 'a/',\r")]);
-    assert!(config.credentials == Some(Credentials::new("ann", "\"p w\" #\r")));
+fn a_name_a_password_or_a_prefix_is_never_altered() {
+    let config = with(&[("password", "\"p w\" #\r"), ("username", " 'ann'"), ("namespace", " 'a/',\r")]);
+    assert!(config.given.credentials() == Some(Credentials::new(" 'ann'", "\"p w\" #\r")));
     assert_eq!(config.namespace.prefix(), b" 'a/',\r");
     assert!(describe(&config).contains("namespace.encoded = %20%27a/%27,%0D\n"));
     assert!(refusal("ca_file", b"ca.pem\r").contains("carriage return"));
+}
+
+#[test]
+fn the_order_of_a_login_and_a_token_does_not_matter() {
+    let completed = |settings: &[(&str, &str)]| {
+        let mut config = with(settings);
+        config.complete().expect("complete");
+        config.credentials
+    };
+    for (token, expected) in [("a.b", Credentials::from_token("a.b")), ("", Credentials::new("ann", "p"))] {
+        let mut settings = [("username", "ann"), ("password", "p"), ("token", token)];
+        for _ in 0..2 {
+            for _ in 0..settings.len() {
+                settings.rotate_left(1);
+                assert!(completed(&settings) == Some(expected.clone()), "{settings:?}");
+            }
+            settings.reverse();
+        }
+    }
+    assert!(completed(&[("token", "a.b"), ("token", "")]).is_none());
 }
 
 #[test]
@@ -83,14 +108,43 @@ fn what_is_left_out_or_turned_off_changes_nothing() {
     for row in ROWS.iter().filter(|row| !matches!(row.name, "endpoints" | "proxy" | "keys_prefix")) {
         assert_eq!(describe(&with(&[(row.name, "")])), defaults, "{}", row.name);
     }
-    for name in ["receipts", "cluster_id", "headers", "token", "ca_file", "cert_file", "key_file", "ca_pem", "key_pem"]
-    {
+    for name in ["receipts", "cluster_id", "headers", "token"] {
         for word in ["false", "No", "off", "none", "0"] {
             assert_eq!(describe(&with(&[(name, word)])), defaults, "{name} = {word}");
         }
     }
     assert_eq!(describe(&with(&[("batch_reads", "no"), ("batch_reads", "")])), defaults);
-    assert!(with(&[("username", "off"), ("password", "no")]).credentials == Some(Credentials::new("off", "no")));
+    assert!(with(&[("username", "off"), ("password", "no")]).given.credentials() == Some(Credentials::new("off", "no")));
+    assert!(describe(&with(&[("proxy", "")])).contains("proxy = none\n"));
+    assert!(describe(&with(&[("proxy", "off")])).contains("proxy = none\n"));
+    assert!(describe(&with(&[("keys_prefix", "")])).contains("keys_prefix = /\n"));
+    assert!(refusal("endpoints", b"").contains("leave it out"));
+}
+
+#[test]
+fn a_word_for_false_is_a_path_or_pem_text_like_any_other() {
+    for name in ["ca_file", "cert_file", "cert_pem"] {
+        let failure = Client::new(with(&[(name, "none")])).err().expect(name);
+        assert!(failure.message().contains("none") || failure.message().contains("no certificate"), "{failure}");
+    }
+    assert!(refusal("ca_pem", b"false").contains("holds no certificate"));
+}
+
+#[test]
+fn a_value_of_another_kind_is_refused_with_what_is_accepted() {
+    for row in ROWS.iter().filter(|row| matches!(row.kind, Kind::Duration | Kind::Choice | Kind::Flag | Kind::Integer)) {
+        let wrong: &[&str] = match row.kind {
+            Kind::Flag => &["7"],
+            Kind::Integer => &["true", "off"],
+            _ => &["true", "off", "7"],
+        };
+        for value in wrong {
+            assert!(refusal(row.name, value.as_bytes()).ends_with(row.accepts), "{} = {value}", row.name);
+        }
+    }
+    for name in ["endpoints", "cluster_id", "proxy", "headers"] {
+        assert!(refusal(name, b"yes").starts_with(name), "{name}");
+    }
 }
 
 #[test]
@@ -123,7 +177,7 @@ fn a_description_is_read_back_unless_it_hides_a_secret() {
     pairs(&text).into_iter().flatten().for_each(|[name, value]| set(&mut copy, &name, value.as_bytes()).expect(&name));
     assert_eq!((describe(&copy), copy.namespace.prefix()), (text, &b"\xff\0 \\r"[..]));
     assert!(copy.tls.ca_files().eq(config.tls.ca_files()) && copy.keys.prefix == config.keys.prefix);
-    assert!(copy.receipts.is_some() && copy.credentials == config.credentials);
+    assert!(copy.receipts.is_some() && copy.given.credentials() == config.given.credentials());
 
     for (name, value) in
         [("password", "p"), ("headers.x", "y"), ("proxy", "http://a:b@c:1"), ("endpoints", "http://a:b@c:1")]
@@ -139,7 +193,7 @@ fn a_description_is_read_back_unless_it_hides_a_secret() {
 fn a_path_may_begin_at_home_and_the_advice_about_pem_is_whole() {
     let home = std::env::home_dir().expect("a home directory");
     assert!(with(&[("ca_file", "~/ca.pem")]).tls.ca_files().eq([&home.join("ca.pem")]));
-    assert!(refusal("ca_pem", "MIIBkTCC+".repeat(100).as_bytes()).ends_with("and ends with '-----END ...-----'"));
+    assert!(refusal("ca_pem", "MIIBkTCC+".repeat(100).as_bytes()).contains("'-----BEGIN CERTIFICATE-----', as"));
 }
 
 #[test]
@@ -157,7 +211,12 @@ fn neither_a_refusal_nor_the_description_has_a_secret() {
     }
     let secrets = ["password", "key_password", "headers.x-key", "key_pem"].map(|name| (name, "hush"));
     let others = [("username", "ann"), ("endpoints", "http://ann:hush@a:1"), ("proxy", "http://ann:hush@p:1")];
-    assert!(!describe(&with(&[&secrets[..], &others].concat())).contains("hush"));
+    let text = describe(&with(&[&secrets[..], &others].concat()));
+    assert!(!text.contains("hush"), "{text}");
+    for lines in ["endpoints = http://a:1\n", "headers = x-key: ***\n", "username = ann\npassword = ***\n"] {
+        assert!(text.contains(lines), "{text}");
+    }
+    assert!(describe(&with(&[("token", "hush")])).contains("token = ***\n"));
 }
 
 #[test]
@@ -181,11 +240,14 @@ fn half_a_pair_or_a_refused_half_makes_no_client() {
 
 #[test]
 fn endpoints_may_be_written_as_for_etcdctl() {
-    let text = describe(&with(&[("endpoints", "unix:/run/a unixs:b https://[127.0.0.1]:2 :3")]));
+    let text = describe(&with(&[("endpoints", "unix:/run/a,unixs:b, https://[127.0.0.1]:2,:3")]));
     assert!(text.starts_with("endpoints = unix:///run/a,unixs://b,https://127.0.0.1:2,https://localhost:3\n"));
     assert!(
         describe(&with(&[("endpoints", "unix:///my sockets/a")])).starts_with("endpoints = unix:///my sockets/a\n")
     );
+    for list in ["a:1 b:2", "unix:/a unix:/b", "a:1\nb:2", "[a:1,b:2]", "[\"a:1\"]", "a:1,,b:2"] {
+        assert!(refusal("endpoints", list.as_bytes()).starts_with("endpoints: "), "{list}");
+    }
 }
 
 #[test]

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use crate::common::error::{Error, Result, one_line};
 use crate::common::text;
-use crate::net::url::Url;
 
 /// As for any string of the C API.
 const MAX_TEXT_LEN: usize = 64 << 10;
@@ -31,8 +30,8 @@ impl Value<'_> {
     }
 
     /// None if it is empty.
-    pub fn word(&self) -> Result<Option<&str>> {
-        Ok(Some(text::word(self.text()?)).filter(|word| !word.is_empty()))
+    pub fn optional_text(&self) -> Result<Option<&str>> {
+        Ok(Some(self.text()?).filter(|text| !text.is_empty()))
     }
 
     /// A message could not show why the file is missing, so a line end is refused here.
@@ -64,50 +63,11 @@ impl Value<'_> {
 
     /// Its error shows the value, so no secret is read this way.
     pub fn read<T>(&self, parse: impl FnOnce(&str) -> Option<T>) -> Result<T> {
-        parse(text::word(self.text()?)).ok_or_else(|| self.refusal())
+        parse(self.text()?).ok_or_else(|| self.refusal())
     }
 
-    /// It shows the value.
-    pub fn refusal(&self) -> Error {
-        let shown: String = text::word(&String::from_utf8_lossy(self.bytes)).chars().take(MAX_SHOWN_LEN).collect();
+    fn refusal(&self) -> Error {
+        let shown: String = String::from_utf8_lossy(self.bytes).chars().take(MAX_SHOWN_LEN).collect();
         Error::invalid_argument(self.name, format_args!("is '{}', but must be {}", one_line(&shown), self.accepts))
-    }
-}
-
-/// Reads a list of endpoints in any form that etcdctl, JSON or YAML has.
-pub fn endpoints(list: &str) -> Result<Vec<Url>> {
-    refuse_hidden_endpoints("url", list)?;
-    let entries: Vec<String> = text::entries(list).map(with_full_scheme).collect();
-    if entries.is_empty() {
-        return Err(Error::invalid_argument("url", "gives no endpoint; give URLs, or leave it out for the default"));
-    }
-    // The path of a socket may have spaces.
-    let urls = Url::parse_list(&entries.join(",")).or_else(|why| Url::parse_list(text::word(list)).map_err(|_| why));
-    urls.map_err(|why| Error::invalid_argument("url", why))
-}
-
-/// Every endpoint has a colon. The packages join the lines of a list with commas, so one line is enough to hide some.
-pub fn refuse_hidden_endpoints(argument: &str, list: &str) -> Result<()> {
-    match text::split_comment(list) {
-        Some((_, comment)) if comment.contains(':') => {
-            Err(Error::invalid_argument(argument, "has a comment (#) that could hide an endpoint; remove the comments"))
-        }
-        _ => Ok(()),
-    }
-}
-
-/// Completes `:2379` and `unix:/path`.
-fn with_full_scheme(entry: &str) -> String {
-    match entry.split_once(':') {
-        Some(("", port)) => format!("localhost:{port}"),
-        // With only digits, a port was meant.
-        Some((scheme, path))
-            if ["unix", "unixs"].iter().any(|known| known.eq_ignore_ascii_case(scheme))
-                && !path.starts_with("//")
-                && !path.bytes().all(|byte| byte.is_ascii_digit()) =>
-        {
-            format!("{scheme}://{path}")
-        }
-        _ => entry.to_owned(),
     }
 }

@@ -29,7 +29,7 @@ pub struct TlsSettings {
     pub chooser: Option<Chooser>,
     /// One that was given, but empty.
     pub left_out: Option<String>,
-    /// The setting, flag or variable for a CA that is empty or says "none". Such a CA has failed to load, so the system's
+    /// The setting, flag or variable for a CA that is empty. Such a CA has failed to load, so the system's
     /// authorities must not take its place.
     pub empty_ca: Option<String>,
 }
@@ -195,7 +195,7 @@ impl TlsSettings {
         if self.has_authorities() || self.skip_verify || self.wants_system_roots() {
             return Ok(());
         }
-        let why = "is empty or false, but an endpoint uses TLS; give a CA, or leave it out to trust the authorities of this system";
+        let why = "is empty, but an endpoint uses TLS; give a CA, or leave it out to trust the authorities of this system";
         Err(Error::invalid_argument(name, why))
     }
 

@@ -27,25 +27,21 @@ static void refuses(const char *text, const char *part)
     error = NULL;
 }
 
-static void test_typed_text_gives_the_same_as_clean_text(void)
+static void test_pairs_are_split_at_semicolons_and_line_ends(void)
 {
     static const char *const typed[] = {
         "v3_root=/app;protocol=v3",
-        "\xef\xbb\xbfv3_root=/app\r\n\r\nprotocol=v3\r\n",
+        "v3_root=/app\r\n\r\nprotocol=v3\r\n",
         "v3_root=/app\rprotocol=v3",
         " ;; V3-Root = /app\t; PROTOCOL = 3 ;",
-        "\"v3_root='/app';protocol=v3\"\r",
-        "'v3_root=/app'; \"protocol=v3\" # why",
-        "# it's off; namespace=a\nv3_root=/app # why; and more\nprotocol=\"v3\" # why",
-        "v3_root=/app,\nprotocol=v3,",
         "v3_root=/old;protocol=v3;v3_root=/app",
     };
     for (size_t i = 0; i < sizeof typed / sizeof *typed; i++) gives(typed[i], NULL, "v3_root|/app|protocol|v3|");
     gives(NULL, NULL, "");
-    gives(" ;\r\n\"\"", "", "");
+    gives(" ;\r\n", "", "");
     gives("request_timeout=1m;quorum_reads=ON", NULL, "request_timeout|60s|quorum_reads|true|");
-    gives("endpoints=[a:1, 'b:2'];ca_file=ca.pem", NULL, "endpoints|https://a:1,https://b:2|ca_file|ca.pem|");
-    gives("username=ann;password=' a;\"b # c'", NULL, "username|ann|password| a;\"b # c|");
+    gives("endpoints=a:1,b:2;ca_file=ca.pem", NULL, "endpoints|https://a:1,https://b:2|ca_file|ca.pem|");
+    gives("username=ann;password.encoded=%20a%3B%22b%20%23%20c", NULL, "username|ann|password| a;\"b # c|");
     gives("username=ann;password=a'b#c==,\r\n", NULL, "username|ann|password|a'b#c==,|");
 }
 
@@ -61,9 +57,14 @@ static void test_a_bad_pair_is_named_without_a_secret(void)
     refuses("username=ann;password=a;hush", "after password");
     refuses("username=ann;password=a;hush=b", "after password");
     refuses("username=ann;password='hush", "password: begins with a quote");
-    refuses("username=ann;password=a;#hush;ca_file=/ca.pem", "password: has a number sign");
+    refuses("username=ann;password=a;#hush;ca_file=/ca.pem", "after password");
     refuses("username=ann;hush", "the pair after username");
-    refuses("username=ann;password=a #hush", "password: has a number sign");
+    refuses("username=ann;password=a #hush", "password: has a comment");
+    refuses("v3_root=\"/app\"", "v3_root: begins with a quote");
+    refuses("v3_root= # none", "v3_root: has a comment");
+    refuses("v3_root=/app,\nprotocol=v3", "v3_root: ends with a comma");
+    refuses("'v3_root=/app'", "without quotes");
+    refuses("# off; v3_root=/app", "or comments");
     refuses("endpoints=http://ann:hush;hush@a:1", "endpoints: must be");
     refuses("endpoints=http://ann:hush@a:1", "endpoints: has a login");
     refuses("endpoints=http://a:1/v2/keys", "endpoints: must not");
@@ -92,20 +93,20 @@ static void test_the_program_keeps_its_own(void)
 
 static void test_tls_is_never_weakened(void)
 {
-    refuses("Insecure-Skip-Verify='YES'", "insecure_skip_verify: could weaken TLS");
+    refuses("Insecure-Skip-Verify=YES", "insecure_skip_verify: could weaken TLS");
     refuses("server_name=other.test", "server_name: could weaken TLS");
     gives("insecure_skip_verify=false;server_name=", NULL, "");
     gives("ca_file=other.pem;system_roots=true", "ca_pem", "");
     gives("ca_file=other.pem", "system_roots", "");
     gives("ca_pem=", NULL, "ca_pem|(empty)|");
-    gives("endpoints=https://a:1;ca_pem=''", "ca_file", "");
-    gives("ca_pem=none;ca_file=", NULL, "ca_file|(empty)|");
+    gives("endpoints=https://a:1;ca_pem=", "ca_file", "");
+    gives("ca_pem=;ca_file=", NULL, "ca_file|(empty)|");
     gives("ca_file=ca.pem;endpoints=http://a:1", "cert_file", "ca_file|ca.pem|");
 }
 
 int main(void)
 {
-    test_typed_text_gives_the_same_as_clean_text();
+    test_pairs_are_split_at_semicolons_and_line_ends();
     test_a_bad_pair_is_named_without_a_secret();
     test_the_program_keeps_its_own();
     test_tls_is_never_weakened();
