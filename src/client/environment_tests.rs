@@ -168,6 +168,20 @@ fn filling_reads_no_variable_of_a_setting_that_was_set_and_completes_a_login() {
 }
 
 #[test]
+fn an_empty_user_name_hides_the_login_of_the_variables() {
+    assert!(filled(&[("username", "")], &LOGIN).credentials.is_none());
+}
+
+#[test]
+fn a_key_file_goes_with_the_certificate_of_the_variable() {
+    let file = |name| format!("{}/tests/lib/support/openssl/{name}", env!("CARGO_MANIFEST_DIR"));
+    let certificate = file("client-p256-pkcs8.pem");
+    let key = file("../openssl/client-p256-pkcs8.pem");
+    let config = filled(&[("key_file", &key)], &[("ETCDCTL_CERT", &certificate), ("ETCDCTL_KEY", "/no/such/file")]);
+    assert_eq!((config.given.cert_file, config.given.key_file), (Some(certificate), Some(key)));
+}
+
+#[test]
 fn a_program_that_declines_a_certificate_gets_none_from_the_variables() {
     let mut config = Config::default();
     config.given.declines_certificate = true;

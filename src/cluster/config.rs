@@ -206,8 +206,8 @@ impl Config {
     /// Notes an attempt to change a setting. Any TLS setting, even an invalid one, shows that TLS is intended.
     pub fn note_tls_intent(&mut self, setting: Setting) {
         match setting {
-            Setting::Authority => self.tls.chosen_by("ca_file or ca_pem"),
-            Setting::ClientCertificate | Setting::ClientKey => self.tls.chosen_by("cert_file or cert_pem"),
+            Setting::Authority => self.tls.chosen_by("«ca_file» or «ca_pem»"),
+            Setting::ClientCertificate | Setting::ClientKey => self.tls.chosen_by("«cert_file» or «cert_pem»"),
             Setting::ServerName => self.tls.chosen_by("server_name"),
             _ => return,
         };
@@ -267,7 +267,7 @@ impl Config {
             }
             (None, Some(_)) => Err(Error::invalid_argument("key_pem", "belongs to a certificate; set cert_pem too")),
             _ if self.given.key_file.is_some() && self.given.cert_file.is_none() => {
-                Err(Error::invalid_argument("key_file", "belongs to a certificate; set cert_file too"))
+                Err(Error::invalid_argument("key_file", "belongs to a certificate; set «cert_file» too"))
             }
             _ => Ok(()),
         }

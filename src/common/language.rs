@@ -131,6 +131,13 @@ const NAMES: &[[&str; Language::ALL.len()]] = &[
     ["etcd_config_names", "config::names", "SettingNames", "setting_names()", "EtcdClient.setting_names", "--help"],
     ["etcd_discover_srv_at", "discover_srv_at", "the nameServers of DiscoverSRV",
         "name_servers=", "name_servers:", "/etc/resolv.conf"],
+    // Settings by name, for which etcdc has flags.
+    ["ca_file", "ca_file", "ca_file", "ca_file", "ca_file", "--cacert"],
+    ["ca_pem", "ca_pem", "ca_pem", "ca_pem", "ca_pem", "a file for --cacert"],
+    ["cert_file", "cert_file", "cert_file", "cert_file", "cert_file", "--cert"],
+    ["cert_pem", "cert_pem", "cert_pem", "cert_pem", "cert_pem", "a file for --cert"],
+    ["key_file", "key_file", "key_file", "key_file", "key_file", "--key"],
+    ["key_password", "key_password", "key_password", "key_password", "key_password", "--key-password"],
     // Options. The name of a setter begins with that of its options.
     ["_set_prefix", "prefix()", "WithPrefix", "prefix=True", "prefix: true", "--prefix"],
     ["_set_from_key", "from_key()", "WithFromKey", "from_key=True", "from_key: true", "--from-key"],

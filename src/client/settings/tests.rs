@@ -1,6 +1,7 @@
 use super::table::Kind;
 use super::*;
 use crate::client::Client;
+use crate::common::language::Language;
 use crate::common::secrets::Credentials;
 
 fn with(settings: &[(&str, &str)]) -> Config {
@@ -10,7 +11,11 @@ fn with(settings: &[(&str, &str)]) -> Config {
 }
 
 fn refusal(name: &str, value: &[u8]) -> String {
-    set(&mut Config::default(), name, value).expect_err(name).message().to_owned()
+    shown(&set(&mut Config::default(), name, value).expect_err(name))
+}
+
+fn shown(error: &Error) -> String {
+    Language::C.translate(error.message()).into_owned()
 }
 
 #[test]
@@ -152,7 +157,7 @@ fn an_empty_setting_of_tls_needs_endpoints_with_a_scheme() {
     for name in ["ca_file", "ca_pem", "cert_file", "key_file", "cert_pem", "key_pem", "insecure_skip_verify"] {
         with(&[(name, ""), ("endpoints", "http://a:1")]).complete().expect(name);
         let refusal = with(&[(name, ""), ("endpoints", "a:1")]).complete().expect_err(name);
-        assert!(refusal.message().starts_with(name) && refusal.message().contains("write http://"), "{refusal}");
+        assert!(shown(&refusal).starts_with(name) && refusal.message().contains("write http://"), "{refusal}");
     }
 }
 
@@ -202,6 +207,7 @@ fn neither_a_refusal_nor_the_description_has_a_secret() {
         ("password hush", ""),
         ("token", "hush hush"),
         ("endpoints", "http://ann:hush,hush hush@a:1"),
+        ("endpoints", "http://ann:hush"),
         ("proxy", "ftp://ann:hush@a:1"),
         ("headers", "hush"),
         ("headers", "x-key: hush\r\nhost: b"),

@@ -6,15 +6,15 @@ use rustls::pki_types::{PrivateKeyDer, PrivatePkcs8KeyDer};
 
 use crate::common::memory;
 
-const UNSUPPORTED: &str = "the private key is damaged, or is encrypted in a way that key_password does not open: PBES2 with \
+const UNSUPPORTED: &str = "the private key is damaged, or is encrypted in a way that «key_password» does not open: PBES2 with \
                            AES or 3DES can be used; convert it with openssl pkcs8 -topk8 -v2 aes256 -in FILE -out NEW";
-const WRONG_PASSWORD: &str = "the private key is encrypted, and key_password is not its password; correct that setting";
+const WRONG_PASSWORD: &str = "the private key is encrypted, and «key_password» is not its password; correct that setting";
 
 pub(super) fn decrypt(encoded: &[u8], password: Option<&[u8]>) -> Result<PrivateKeyDer<'static>, &'static str> {
     let encrypted = EncryptedPrivateKeyInfoRef::from_der(encoded).map_err(|_| UNSUPPORTED)?;
     let parameters = encrypted.encryption_algorithm.pbes2().ok_or(UNSUPPORTED)?;
     let password = password.ok_or(
-        "the private key is encrypted; give its password first, as the setting key_password (--key-password in etcdc)",
+        "the private key is encrypted; give its password first, as the setting «key_password»",
     )?;
     if let Some(scrypt) = parameters.kdf.scrypt() {
         // The file decides how much memory scrypt takes, and a failed allocation there would abort the process.
@@ -56,10 +56,10 @@ mod tests {
     fn what_openssl_encrypts_needs_its_password() {
         for key in [made!("key-default"), made!("key-des3"), made!("key-sha1"), made!("key-scrypt")] {
             assert_eq!(load(key, Some("open sesame")), Ok(()), "{key}");
-            assert!(load(key, None).is_err_and(|why| why.contains("as the setting key_password")));
+            assert!(load(key, None).is_err_and(|why| why.contains("as the setting «key_password»")));
             for wrong in ["", "open sesame\n"] {
                 let why = load(key, Some(wrong)).expect_err("a wrong password");
-                assert!(why.contains("key_password is not its password") && !why.contains("sesame"), "{why}");
+                assert!(why.contains("«key_password» is not its password") && !why.contains("sesame"), "{why}");
             }
         }
     }

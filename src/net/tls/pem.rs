@@ -72,7 +72,7 @@ pub(super) fn private_key(text: &[u8], password: Option<&[u8]>) -> Result<Privat
     let text = without_byte_order_marks(text);
     if text.lines().any(|line| line.starts_with("Proc-Type:") && line.contains("ENCRYPTED")) {
         return Err(
-            "the private key is encrypted in OpenSSL's old format, which key_password does not open; convert it \
+            "the private key is encrypted in OpenSSL's old format, which «key_password» does not open; convert it \
                     with openssl pkcs8 -topk8 -in FILE -out NEW",
         );
     }

@@ -66,7 +66,7 @@ static int64_t dial(void *user_data, const etcd_context *context, const char *ho
     if (strcmp(host, "huge.invalid") == 0) return INT64_MAX;
     if (strcmp(host, "unconnected.invalid") == 0) return socket(AF_INET, SOCK_STREAM, 0);
     if (strcmp(host, "datagrams.invalid") == 0) return socket(AF_INET, SOCK_DGRAM, 0);
-    if (strcmp(host, "mute.invalid") == 0) return -1;
+    if (strcmp(host, "mute.invalid") == 0) return -7;
     if (strcmp(host, "endless.invalid") == 0) memset(message, 'x', message_size);
     else (void)snprintf(message, message_size, "no way to\n%s %d \xff", host, (int)port);
     return -1;
@@ -138,6 +138,7 @@ static void test_failure(const char *endpoint, const char *words)
     etcd_status status = etcd_kv_put(client, NULL, "a", ETCD_STRLEN, "1", ETCD_STRLEN, NULL, NULL, &error);
     const etcd_error *cause = etcd_error_list_get(error, 0);
     CHECK(etcd_error_status(cause) == ETCD_ERR_CONNECT && strstr(etcd_error_message(cause), words) != NULL, "the error says: %s", words);
+    if (strstr(endpoint, "mute.invalid")) CHECK(etcd_error_system_code(cause) == -7, "the error has the dialer's number");
     CHECK(etcd_error_outcome(error) == ETCD_NOT_APPLIED, "nothing was sent");
     CHECK_STATUS(ETCD_ERR_CLUSTER, status, &error, endpoint);
     finish(client);

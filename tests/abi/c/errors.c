@@ -2,6 +2,8 @@
  * server objected to, that something was not etcd at all - and whether the write happened. */
 #include "server.h"
 
+#include <errno.h>
+
 static etcd_error *error;
 
 static void drop_error(void)
@@ -39,6 +41,9 @@ static void test_nobody_answers(void)
         const char *endpoint = etcd_error_endpoint(entry);
         CHECK(etcd_error_status(entry) == ETCD_ERR_CONNECT, "entry %d: ETCD_ERR_CONNECT", (int)i);
         CHECK(endpoint != NULL && (strstr(endpoint, first.url) != NULL || strstr(endpoint, second.url) != NULL), "entry %d names its endpoint", (int)i);
+#ifndef _WIN32
+        CHECK(etcd_error_system_code(entry) == ECONNREFUSED, "entry %d has the system's error number", (int)i);
+#endif
         CHECK(etcd_error_message(entry) != NULL && etcd_error_http_status(entry) == 0, "entry %d has a message and no HTTP status", (int)i);
     }
     CHECK(etcd_error_list_get(error, 2) == NULL, "nothing past the end");

@@ -24,6 +24,8 @@ const UNTRANSLATED: [(&str, &str); 14] = [
     ("fuzz.rs", ""),
 ];
 
+const SETTINGS_WITH_FLAGS: [&str; 6] = ["ca_file", "ca_pem", "cert_file", "cert_pem", "key_file", "key_password"];
+
 fn sources(path: PathBuf) -> Vec<PathBuf> {
     match fs::read_dir(&path) {
         Ok(entries) => entries.flat_map(|entry| sources(entry.unwrap().path())).collect(),
@@ -72,6 +74,10 @@ fn every_marked_name_is_in_the_header_and_has_a_word_in_each_language() {
     assert!(words.len() > 100, "only {} marked names were found", words.len());
     for (file, word) in words {
         let name = Language::C.translate(&word);
+        if SETTINGS_WITH_FLAGS.contains(&&*name) {
+            assert!(Language::Etcdc.translate(&word).contains("--"), "{word}");
+            continue;
+        }
         assert!(is_c_name(&name), "{word} in {} has no row in src/common/language.rs", file.display());
         assert!([format!("{name}("), format!("#define {name} ")].iter().any(|text| header.contains(text)), "{name}");
         for language in &Language::ALL[1..] {

@@ -9,8 +9,6 @@ struct Row {
     section: String,
     go: String,
     ours: Option<(String, String)>,
-    /// The row names a test as suite, module and function, which `tests/docs/names.py` looks for.
-    is_in_another_suite: bool,
     remark: String,
 }
 
@@ -50,13 +48,11 @@ fn rows() -> Vec<Row> {
         let cells: Vec<&str> = line.trim_matches('|').split('|').map(str::trim).collect();
         let [go, _cases, ours, remark] = cells[..] else { continue };
         let Some(go) = go.strip_prefix('`').and_then(|go| go.strip_suffix('`')) else { continue };
-        let is_in_another_suite = ours.matches("::").count() == 2;
         let ours = ours.trim_matches('`').split_once("::").map(|(file, name)| (file.to_owned(), name.to_owned()));
         rows.push(Row {
             section: section.clone(),
             go: go.to_owned(),
             ours,
-            is_in_another_suite,
             remark: remark.to_owned(),
         });
     }
@@ -89,7 +85,7 @@ fn tests_in(directory: &Path) -> BTreeSet<(String, String)> {
 #[test]
 fn every_case_of_the_catalogue_has_a_test() {
     let tests = tests();
-    for row in rows().into_iter().filter(|row| !row.is_in_another_suite) {
+    for row in rows() {
         match &row.ours {
             Some(ours) => {
                 assert_eq!(ours.1, snake_case(&row.go), "the test carries the name of {}", row.go);
