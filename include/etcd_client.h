@@ -304,11 +304,6 @@ typedef int32_t etcd_outcome;
  */
 #define ETCD_LANGUAGE_ETCDC 5
 
-/**
- * The same advice as ETCD_LANGUAGE_PYTHON. The Python package has used it since 0.6.0: see etcd_config_set_log_language.
- */
-#define ETCD_LANGUAGE_PYTHON_0_6 306
-
 #ifdef __cplusplus
 extern "C" {
 #endif // __cplusplus
@@ -369,6 +364,13 @@ ETCD_API int32_t etcd_error_http_status(const struct etcd_error *error);
  * differ between versions of etcd; etcd_error_api_code does not.
  */
 ETCD_API int32_t etcd_error_grpc_code(const struct etcd_error *error);
+
+/**
+ * Returns the number with which the operating system has failed or broken the connection, such as ECONNREFUSED, or 0 if
+ * there is none. After a dialer has failed, it is the negative number that the dialer returned. An error of several
+ * endpoints has these in its list.
+ */
+ETCD_API int32_t etcd_error_system_code(const struct etcd_error *error);
 
 /**
  * Returns the ETCD_API_ constant that names etcd's refusal, or 0 if there is none. The keys API and its watchers
@@ -681,8 +683,8 @@ ETCD_API void etcd_config_free(struct etcd_config *config);
  * only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or url is NULL, or a URL is invalid: it has a scheme other than http, https, unix
- * or unixs, no host, neither scheme nor port, or a bad port. None of the URLs is added. If no other endpoint was
- * added, etcd_client_new fails with the same status and reports the reason.
+ * or unixs, no host, neither scheme nor port, or a bad port; or url has spaces around it. None of the URLs is added. If
+ * no other endpoint was added, etcd_client_new fails with the same status and reports the reason.
  */
 ETCD_API etcd_status etcd_config_add_endpoint(struct etcd_config *config, const char *url);
 
@@ -707,8 +709,8 @@ etcd_status etcd_config_set_credentials(struct etcd_config *config,
 
 /**
  * Sets a token that the client uses over v3 in place of a login, such as a JSON web token for an etcd that has only
- * the public key. It replaces the user name and password, and they replace it. NULL or empty means no credentials.
- * It goes only where credentials go, and is never logged. It is not sent over v2, which refuses such a client while
+ * the public key. It wins over a user name and password, but etcd_config_set_credentials removes it. NULL or empty
+ * means no token. It goes only where credentials go, and is never logged. It is not sent over v2, which refuses such a client while
  * its authentication is enabled.
  *
  * The client cannot renew it. etcd refuses it when it has expired (ETCD_API_INVALID_AUTH_TOKEN), and after any change
@@ -718,7 +720,9 @@ etcd_status etcd_config_set_credentials(struct etcd_config *config,
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the token has a character other than visible ASCII.
  * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  */
-ETCD_API etcd_status etcd_config_set_token(struct etcd_config *config, const char *token);
+ETCD_API
+etcd_status etcd_config_set_token(struct etcd_config *config,
+                                  const char *token);
 
 /**
  * Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
@@ -987,18 +991,19 @@ etcd_status etcd_config_set_resend_sets(struct etcd_config *config,
  * Sets a setting by its name, from text, as a configuration file has it: "request_timeout" and "3s". value_len may be
  * ETCD_STRLEN. Both texts are copied. etcd_config_names lists the names, and docs/guide/settings.md explains them.
  *
- * A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case, spaces,
- * quotes, a line end, a trailing comma and a comment that begins with " #" change nothing. But a password, token,
- * namespace, prefix or path is taken exactly as it is, and the client logs a warning if it has such things around it.
- * A comment is refused if another line follows it, or if it has a colon and is in a list of endpoints.
+ * A flag is true, false, yes, no, on, off, 1 or 0. A duration needs a unit, as in 500ms or 1m30s. Letter case does not matter
+ * in a name, a word or a unit. Nothing is trimmed: a value with spaces, quotes or a line end around it, a trailing comma
+ * or a comment is refused. But those are part of a user name, password, token, namespace, prefix or path, and the client
+ * logs a warning.
+ *
+ * Different settings may come in any order, because etcd_client_new combines them. A token wins over a user name.
  *
  * An empty value means the default, except that an empty proxy or keys_prefix means none, and that empty endpoints are
  * refused. An empty setting of TLS removes no earlier file or PEM text, and etcd_client_new then wants a scheme on every
- * endpoint. A word for false, or "none", is like an empty value for the files and PEM texts of TLS, and for cluster_id,
- * headers, proxy, receipts and token. A password, name or prefix is never read as such a word.
+ * endpoint. A word for false, or "none", is like an empty value for cluster_id, headers, proxy, receipts and token.
  *
- * A ca_file or ca_pem that is empty, or such a word, counts as a CA that has failed to load. The client then refuses
- * endpoints with TLS, unless it has another CA, system_roots=true or insecure_skip_verify=true.
+ * An empty ca_file or ca_pem counts as a CA that has failed to load. The client then refuses endpoints with TLS, unless it
+ * has another CA, system_roots=true or insecure_skip_verify=true.
  *
  * After "NAME.encoded", the value is percent-encoded, and means nothing but its bytes.
  *
@@ -1032,10 +1037,10 @@ ETCD_API etcd_status etcd_config_names(struct etcd_strings **names, struct etcd_
  * the API of another client. The caller reads the variable, since a language may have its own copy of the environment.
  * NULL counts as an empty text. It reads no file, and may be called from any thread.
  *
- * `text` has name=value pairs of etcd_config_set, with semicolons or line breaks between them. Blank pairs, spaces, a byte
- * order mark, quotes around the whole, and a comment from " #" to the end of its line change nothing. A value in single
- * or double quotes is taken as it is, and may have separators. The last pair of a name counts, but ca_file, ca_pem and
- * headers must not be repeated.
+ * `text` has name=value pairs of etcd_config_set, with semicolons or line breaks between them. Blank pairs, and spaces
+ * around a name or a value, change nothing. A value that begins with a quote or contains " #" is refused. Such a value,
+ * or one with a separator, is written percent-encoded after "NAME.encoded=". The last pair of a name counts, but ca_file,
+ * ca_pem and headers must not be repeated.
  *
  * `own` names the settings that the program has set itself, with commas between them, or is NULL. Their pairs are checked,
  * but left out. One name stands for its whole group: username, password and token; ca_file, ca_pem and system_roots;
@@ -1074,13 +1079,13 @@ etcd_status etcd_config_describe(const struct etcd_config *config,
  * Applies the environment variables with which etcdctl connects. Each replaces its setting, but a CA is added. One that
  * is unset or empty changes nothing. Call it before starting threads that modify the environment.
  *
- * ETCDCTL_ENDPOINTS, or else ETCD_ENDPOINTS, has URLs with commas or spaces between them. ETCDCTL_CACERT, ETCDCTL_CERT
+ * ETCDCTL_ENDPOINTS, or else ETCD_ENDPOINTS, has URLs with commas between them. ETCDCTL_CACERT, ETCDCTL_CERT
  * and ETCDCTL_KEY name files. ETCDCTL_USER is NAME:PASSWORD, or a name for ETCDCTL_PASSWORD. ETCDCTL_DIAL_TIMEOUT and
  * ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
  * ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
  * ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. A client
- * that has a CA or a certificate by then takes only those with https, unless the last variable is true. Values are read
- * as by etcd_env_variable. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login: no user
+ * that has a CA or a certificate by then takes only those with https, unless the last variable is true. Quotes, spaces
+ * or a comment are part of a password, and are refused around any other value. ETCDCTL_AUTH_JWT_TOKEN is the token over v3 of a client that has no other login: no user
  * name, not even in a URL, and no authorization header. The client goes on without it if etcd refuses it and has no
  * authentication. With ETCDCTL_PASSWORD and no user name from anywhere, etcd_client_new fails.
  *
@@ -1101,7 +1106,8 @@ etcd_status etcd_config_read_env(struct etcd_config *config,
 /**
  * Like etcd_config_read_env, but keeps every setting that the program has set, and does not read its variable or flag.
  * Call it after the setters. It completes pairs: a key from ETCDCTL_KEY goes with the setting cert_file, and a password
- * from ETCDCTL_PASSWORD with username. `flags` may be NULL. An empty one, such as "--cert=", hides its variable.
+ * from ETCDCTL_PASSWORD with username. An empty cert_file or key_file hides its variable. `flags` may be NULL. An empty
+ * one, such as "--cert=", hides its variable too.
  *
  * Statuses as for etcd_config_read_env.
  */
@@ -1119,18 +1125,12 @@ etcd_status etcd_config_fill_from_env(struct etcd_config *config,
 ETCD_API etcd_status etcd_client_from_env(struct etcd_client **client, struct etcd_error **error);
 
 /**
- * Gets an environment variable without what an env file can leave in it: spaces and line ends around it, one pair of
- * quotes, and a comment that begins with " #" on its last line. A password loses only its quotes and its line end; that is a variable
- * whose name ends in _PASSWORD, or in _USER if it has a colon. `value` receives NULL if the variable is unset or empty.
- * The caller frees it with etcd_string_free.
+ * Gets a copy of an environment variable. `value` receives NULL if the variable is unset or empty. The caller frees it
+ * with etcd_string_free.
  *
- * ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, the variable is not UTF-8, or
- * its name ends in _ENDPOINTS and it has a colon after the start of a comment.
+ * ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, or the variable is not UTF-8.
  */
-ETCD_API
-etcd_status etcd_env_variable(const char *name,
-                              char **value,
-                              struct etcd_error **error);
+ETCD_API etcd_status etcd_env_variable(const char *name, char **value, struct etcd_error **error);
 
 #ifdef __cplusplus
 }  // extern "C"
@@ -5050,8 +5050,9 @@ etcd_status etcd_watcher_next(struct etcd_watcher *watcher,
  * etcd_future_take_response gives the event. The caller frees the future with etcd_future_free. Stopping or freeing the
  * watcher ends the call with ETCD_ERR_CLOSED.
  *
- * The next call may start once this future is ready, cancelled, or freed without a callback. An event that was not
- * taken by then comes with that call, and this future has ETCD_ERR_ALREADY_TAKEN.
+ * The next call may start once this future is ready, cancelled, or freed without a callback. The event of a future
+ * that is freed untaken comes with the next call. etcd_watcher_next and a callback always get the oldest untaken event;
+ * a ready future then has ETCD_ERR_ALREADY_TAKEN.
  */
 ETCD_API struct etcd_future *etcd_watcher_next_async(struct etcd_watcher *watcher, const struct etcd_context *context);
 
@@ -5376,14 +5377,9 @@ etcd_status etcd_config_set_log_on_queue(struct etcd_config *config,
 /**
  * Sets the language in whose words log messages give advice; see etcd_error_message_in. Default: ETCD_LANGUAGE_C.
  *
- * ETCD_LANGUAGE_PYTHON also tells the library that its caller is a Python package up to 0.5.0. Such a client still gives
- * no directory a TTL over v3, because that package cannot handle the refusals of writes inside one.
- *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the language is unknown.
  */
-ETCD_API
-etcd_status etcd_config_set_log_language(struct etcd_config *config,
-                                         etcd_language language);
+ETCD_API etcd_status etcd_config_set_log_language(struct etcd_config *config, etcd_language language);
 
 /**
  * Calls `before` and `after` around each call that sends requests and has valid arguments, for tracing. Either may be
@@ -5672,9 +5668,10 @@ etcd_status etcd_client_on_reachability(struct etcd_client *client,
  * are never NULL.
  *
  * It returns a connected stream socket, blocking or not: a descriptor, or a SOCKET on Windows. That may be one end of
- * a socket pair. The library then owns the socket, sets its options and closes it. To fail, the function returns -1,
- * and writes the reason to `message` as UTF-8 of at most `message_size` bytes with its NUL. The endpoint then fails
- * with ETCD_ERR_CONNECT and that text, which should hold no secrets.
+ * a socket pair. The library then owns the socket, sets its options and closes it. To fail, the function returns -1 or
+ * another negative int32_t, and writes the reason to `message` as UTF-8 of at most `message_size` bytes with its NUL.
+ * The endpoint then fails with ETCD_ERR_CONNECT and that text, which should hold no secrets. etcd_error_system_code has
+ * the number.
  *
  * `tls` is true for an https or unixs endpoint. The library then runs TLS over the socket, unless the function sets
  * `*did_tls` to true. In that case the library reads and writes plain text, which the application encrypts and relays.

@@ -132,8 +132,7 @@ impl Source<'_> {
         let is_set = config.tls.has_identity() || config.given.declines_certificate || config.given.has("cert_file");
         let is_complete = config.given.cert_pem.is_some() || (is_set && cert.is_none());
         let cert = self.get_unless(is_complete || cert.is_some(), "cert")?.or(cert);
-        let key =
-            self.get_unless(is_complete || key.is_some() || config.given.has("key_file"), "key")?.or(key);
+        let key = self.get_unless(is_complete || key.is_some() || config.given.has("key_file"), "key")?.or(key);
         let Some(cert) = cert else {
             return key.map_or(Ok(()), |key| Err(key.invalid("belongs to a certificate; set ETCDCTL_CERT too")));
         };
@@ -163,7 +162,10 @@ impl Source<'_> {
                 self.get_unless(config.given.has("token"), "auth-jwt-token")?.map(|token| token.value);
             config.given.fallback_token.take_if(|token| meaning::switch(token) == Some(false));
             // A later setter may still give the name.
-            if config.given.credentials().is_none() && config.given.password.is_none() && !self.flags.contains(&"--user=") {
+            if config.given.credentials().is_none()
+                && config.given.password.is_none()
+                && !self.flags.contains(&"--user=")
+            {
                 config.given.password = self.get("password")?.map(|password| password.value);
             }
             return Ok(());

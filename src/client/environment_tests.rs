@@ -70,11 +70,9 @@ fn only_a_wish_for_tls_makes_a_bare_address_encrypted() {
 
 #[test]
 fn a_password_is_what_was_typed() {
-    for (user, password, expected) in [
-        ("ann", " p #w ", " p #w "),
-        ("ann", "\"p w\"\r", "\"p w\"\r"),
-        ("ann:p:w #,", "", "p:w #,"),
-    ] {
+    for (user, password, expected) in
+        [("ann", " p #w ", " p #w "), ("ann", "\"p w\"\r", "\"p w\"\r"), ("ann:p:w #,", "", "p:w #,")]
+    {
         let config = read_from(&[("ETCDCTL_USER", user), ("ETCDCTL_PASSWORD", password)], &[]).unwrap();
         assert!(config.credentials == Some(Credentials::new("ann", expected)), "{user:?} {password:?}");
     }

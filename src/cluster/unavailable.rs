@@ -144,7 +144,9 @@ mod tests {
             let endpoint = format!("http://h:{port}");
             let error = match port {
                 200 => Error::new(Status::Tls, format!("{endpoint}: an unknown authority")),
-                _ => Error::new(Status::Connect, format!("cannot connect to {endpoint}: refused")).with_reason("refused"),
+                _ => {
+                    Error::new(Status::Connect, format!("cannot connect to {endpoint}: refused")).with_reason("refused")
+                }
             };
             error.at(&endpoint)
         };

@@ -9,7 +9,7 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
-use super::dialer::{DialFailure, Dial, Dialed, Dialer};
+use super::dialer::{Dial, DialFailure, Dialed, Dialer};
 use super::dns::addresses::{Addresses, Resolution, Resolver, Route, race};
 use super::extra_headers::{CurrentHeaders, ExtraHeaders};
 use super::message::Failure;
@@ -273,7 +273,9 @@ impl Connector {
     pub(super) fn tcp_error(&self, origin: &Origin, port: u16, error: &io::Error) -> Error {
         let is_direct = matches!(self.proxies.via(origin), Ok(None));
         let advice = if is_direct { port_advice(port) } else { "" };
-        connect_error(Status::Connect, origin, format_args!("{error}{advice}")).with_finding(finding_of(error)).caused_by(error)
+        connect_error(Status::Connect, origin, format_args!("{error}{advice}"))
+            .with_finding(finding_of(error))
+            .caused_by(error)
     }
 }
 
@@ -325,7 +327,9 @@ async fn connect_unix(origin: &Origin, path: &str) -> Result<Transport> {
         true => LaneSocket::connect_unix(path.as_ref()).await.map(Transport::from),
         false => UnixStream::connect(path).await.map(Transport::from),
     };
-    connected.map_err(|error| connect_error(Status::Connect, origin, &error).with_finding(finding_of(&error)).caused_by(&error))
+    connected.map_err(|error| {
+        connect_error(Status::Connect, origin, &error).with_finding(finding_of(&error)).caused_by(&error)
+    })
 }
 
 #[cfg(not(unix))]
@@ -334,7 +338,8 @@ async fn connect_unix(origin: &Origin, _path: &str) -> Result<Transport> {
 }
 
 async fn connect_by_dialer(dialer: &Dialer, origin: &Origin, alpn: Alpn) -> Result<Transport> {
-    let failed = |failure: DialFailure| connect_error(Status::Connect, origin, failure.why).with_system_code(failure.code);
+    let failed =
+        |failure: DialFailure| connect_error(Status::Connect, origin, failure.why).with_system_code(failure.code);
     let dialed = dialer.dial(origin, alpn).await.map_err(failed)?;
     adopt(dialed).map_err(|error| {
         let why = format!("the dialer's socket cannot be used ({error}); it must be a connected stream socket");
@@ -387,7 +392,9 @@ fn finding_of(error: &io::Error) -> Option<Finding> {
 
 fn connect_error(status: Status, origin: &Origin, why: impl std::fmt::Display) -> Error {
     let origin = origin.to_string();
-    Error::new(status, format!("cannot connect to {origin}: {why}")).at(&origin).with_reason(&format!("cannot connect: {why}"))
+    Error::new(status, format!("cannot connect to {origin}: {why}"))
+        .at(&origin)
+        .with_reason(&format!("cannot connect: {why}"))
 }
 
 #[cfg(test)]

@@ -78,7 +78,8 @@ impl Dialer {
         let (dial, context) = (self.dial.clone(), interest.0.clone());
         let run = move || {
             let _permits = permits;
-            let dialed = if sender.is_closed() { Err(ABANDONED.to_owned().into()) } else { dial(&context, &origin, alpn) };
+            let dialed =
+                if sender.is_closed() { Err(ABANDONED.to_owned().into()) } else { dial(&context, &origin, alpn) };
             // Once the call has its result, this thread must not delay the release of the user data.
             drop(dial);
             // A socket that comes too late is closed here.

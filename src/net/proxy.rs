@@ -215,8 +215,7 @@ type Port = Option<String>;
 impl NoProxy {
     /// Parses a comma-separated list. Malformed entries match nothing.
     pub fn parse(list: &str) -> NoProxy {
-        let entries =
-            list.split(',').map(|entry| entry.trim().to_ascii_lowercase());
+        let entries = list.split(',').map(|entry| entry.trim().to_ascii_lowercase());
         NoProxy(entries.filter(|entry| !entry.is_empty()).filter_map(|entry| Entry::parse(&entry)).collect())
     }
 
@@ -446,7 +445,8 @@ mod tests {
             assert!(refused.contains("NO_PROXY has quotes"), "{refused}");
         }
         for malformed in ["http://bob:pa/secret@a:1", "http://a:99999", "nonsense!", "'http://a:1'", "http://a:1\r"] {
-            let refused = via(&[("HTTP_PROXY", malformed), ("ALL_PROXY", "http://b:1")], plain).expect_err("no way past it");
+            let refused =
+                via(&[("HTTP_PROXY", malformed), ("ALL_PROXY", "http://b:1")], plain).expect_err("no way past it");
             assert!(refused.contains("which is no URL") && !refused.contains("secret"), "{refused}");
         }
         let refused = via(&[("HTTP_PROXY", "socks5://u:secret@a:1/x")], plain).expect_err("another kind of proxy");

@@ -23,7 +23,8 @@ const GROUPS: [&[&str]; 3] = [
 
 /// Returns names and values in turn, each name once. `own` lists the settings that the program has set.
 pub fn select(text: &str, own: &str) -> Result<Vec<String>> {
-    let own: Vec<&Row> = own.split(',').map(str::trim).filter(|name| !name.is_empty()).map(row_of).collect::<Result<_>>()?;
+    let own: Vec<&Row> =
+        own.split(',').map(str::trim).filter(|name| !name.is_empty()).map(row_of).collect::<Result<_>>()?;
     let all = checked(text).map_err(|error| error.about(VARIABLE))?;
     let mut selected = Vec::new();
     for Override { row, name, value } in all {
@@ -131,7 +132,10 @@ fn read_value(row: &Row, written: &str, is_encoded: bool) -> Result<String> {
         }
         _ => return Ok(value.to_owned()),
     };
-    Err(refusal(row.name, &format!("{fault}; if that belongs to the value, write {}{ENCODED}= and percent-encode it", row.name)))
+    Err(refusal(
+        row.name,
+        &format!("{fault}; if that belongs to the value, write {}{ENCODED}= and percent-encode it", row.name),
+    ))
 }
 
 fn try_setting(trial: &mut Config, row: &Row, name: &str, value: &str) -> Result<()> {

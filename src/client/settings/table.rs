@@ -618,7 +618,9 @@ fn set_headers(config: &mut Config, list: &str) -> Result<()> {
     match list {
         "" => config.headers = ExtraHeaders::default(),
         // It would become part of the last header.
-        _ if list.trim_end().ends_with(',') => return Err(Error::invalid_argument("headers", "ends with a comma; remove it")),
+        _ if list.trim_end().ends_with(',') => {
+            return Err(Error::invalid_argument("headers", "ends with a comma; remove it"));
+        }
         _ => config.headers.add_list(list)?,
     }
     Ok(())

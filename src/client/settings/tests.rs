@@ -119,7 +119,9 @@ fn what_is_left_out_or_turned_off_changes_nothing() {
         }
     }
     assert_eq!(describe(&with(&[("batch_reads", "no"), ("batch_reads", "")])), defaults);
-    assert!(with(&[("username", "off"), ("password", "no")]).given.credentials() == Some(Credentials::new("off", "no")));
+    assert!(
+        with(&[("username", "off"), ("password", "no")]).given.credentials() == Some(Credentials::new("off", "no"))
+    );
     assert!(describe(&with(&[("proxy", "")])).contains("proxy = none\n"));
     assert!(describe(&with(&[("proxy", "off")])).contains("proxy = none\n"));
     assert!(describe(&with(&[("keys_prefix", "")])).contains("keys_prefix = /\n"));
@@ -137,7 +139,8 @@ fn a_word_for_false_is_a_path_or_pem_text_like_any_other() {
 
 #[test]
 fn a_value_of_another_kind_is_refused_with_what_is_accepted() {
-    for row in ROWS.iter().filter(|row| matches!(row.kind, Kind::Duration | Kind::Choice | Kind::Flag | Kind::Integer)) {
+    for row in ROWS.iter().filter(|row| matches!(row.kind, Kind::Duration | Kind::Choice | Kind::Flag | Kind::Integer))
+    {
         let wrong: &[&str] = match row.kind {
             Kind::Flag => &["7"],
             Kind::Integer => &["true", "off"],

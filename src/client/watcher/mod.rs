@@ -183,8 +183,7 @@ impl<S: Source> Watcher<S> {
     fn enter(&self, reader: Reader, context: Option<&Context>) -> Result<ReadGuard<S::Item>> {
         self.ensure_active(context, None)?;
         // Checked again under the lock, because the inbox of a stopped watcher may be its successor's.
-        let call =
-            self.inbox().read(|contents| self.ensure_running().and_then(|()| contents.enter(reader)))?;
+        let call = self.inbox().read(|contents| self.ensure_running().and_then(|()| contents.enter(reader)))?;
         Ok(ReadGuard { inbox: self.inbox().clone(), call })
     }
 

@@ -8,14 +8,14 @@ use crate::common::memory;
 
 const UNSUPPORTED: &str = "the private key is damaged, or is encrypted in a way that «key_password» does not open: PBES2 with \
                            AES or 3DES can be used; convert it with openssl pkcs8 -topk8 -v2 aes256 -in FILE -out NEW";
-const WRONG_PASSWORD: &str = "the private key is encrypted, and «key_password» is not its password; correct that setting";
+const WRONG_PASSWORD: &str =
+    "the private key is encrypted, and «key_password» is not its password; correct that setting";
 
 pub(super) fn decrypt(encoded: &[u8], password: Option<&[u8]>) -> Result<PrivateKeyDer<'static>, &'static str> {
     let encrypted = EncryptedPrivateKeyInfoRef::from_der(encoded).map_err(|_| UNSUPPORTED)?;
     let parameters = encrypted.encryption_algorithm.pbes2().ok_or(UNSUPPORTED)?;
-    let password = password.ok_or(
-        "the private key is encrypted; give its password first, as the setting «key_password»",
-    )?;
+    let password =
+        password.ok_or("the private key is encrypted; give its password first, as the setting «key_password»")?;
     if let Some(scrypt) = parameters.kdf.scrypt() {
         // The file decides how much memory scrypt takes, and a failed allocation there would abort the process.
         let blocks = u128::from(scrypt.cost_parameter) + u128::from(scrypt.parallelization);

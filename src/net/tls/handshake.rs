@@ -128,7 +128,9 @@ impl Tls {
 
 fn handshake_error(origin: &Origin, why: String) -> Error {
     let origin = origin.to_string();
-    Error::new(Status::Tls, format!("cannot connect to {origin}: {why}")).at(&origin).with_reason(&format!("cannot connect: {why}"))
+    Error::new(Status::Tls, format!("cannot connect to {origin}: {why}"))
+        .at(&origin)
+        .with_reason(&format!("cannot connect: {why}"))
 }
 
 fn trusting_nobody() -> Result<ClientConfig, rustls::Error> {

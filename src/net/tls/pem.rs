@@ -14,12 +14,11 @@ const BEGIN: &str = "-----BEGIN ";
 const BEGIN_ENCRYPTED: &str = "-----BEGIN ENCRYPTED PRIVATE KEY-----";
 const END: &str = "-----END ";
 
-const NO_CERTIFICATE: &str =
-    "holds no certificate; it must be PEM text in UTF-8, with a line '-----BEGIN CERTIFICATE-----', as openssl x509 writes it";
-const NO_KEY: &str = "holds no private key; it must be PEM text in UTF-8 (PKCS#1, SEC1 or PKCS#8), as openssl pkey writes it";
+const NO_CERTIFICATE: &str = "holds no certificate; it must be PEM text in UTF-8, with a line '-----BEGIN CERTIFICATE-----', as openssl x509 writes it";
+const NO_KEY: &str =
+    "holds no private key; it must be PEM text in UTF-8 (PKCS#1, SEC1 or PKCS#8), as openssl pkey writes it";
 /// In place of the parser's own error, which quotes the input.
-const MALFORMED: &str =
-    "is not valid PEM; '-----BEGIN ...-----' and '-----END ...-----' must be lines of their own, with base64 between them";
+const MALFORMED: &str = "is not valid PEM; '-----BEGIN ...-----' and '-----END ...-----' must be lines of their own, with base64 between them";
 
 /// Returns every certificate in the text. Fails if there is none.
 pub(super) fn certificates(text: &[u8]) -> Result<Vec<CertificateDer<'static>>, &'static str> {
@@ -28,7 +27,8 @@ pub(super) fn certificates(text: &[u8]) -> Result<Vec<CertificateDer<'static>>, 
     if text.contains("-----BEGIN TRUSTED CERTIFICATE") || text.contains("-----BEGIN X509 CERTIFICATE") {
         return Err("has a certificate with a label of OpenSSL's own; convert it with openssl x509 -in FILE -out NEW");
     }
-    let found: Vec<_> = CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<_, _>>().map_err(|_| MALFORMED)?;
+    let found: Vec<_> =
+        CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<_, _>>().map_err(|_| MALFORMED)?;
     if found.is_empty() { Err(NO_CERTIFICATE) } else { Ok(found) }
 }
 

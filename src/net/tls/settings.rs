@@ -8,9 +8,9 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use super::files::{Files, Reading};
 use super::{client_certificate, material, pem};
 use crate::common::error::{Error, Result};
+use crate::common::memory;
 use crate::common::redacted_url::redact_private_key;
 use crate::common::status::Status;
-use crate::common::memory;
 
 #[derive(Clone, Default)]
 pub struct TlsSettings {
@@ -195,7 +195,8 @@ impl TlsSettings {
         if self.has_authorities() || self.skip_verify || self.wants_system_roots() {
             return Ok(());
         }
-        let why = "is empty, but an endpoint uses TLS; give a CA, or leave it out to trust the authorities of this system";
+        let why =
+            "is empty, but an endpoint uses TLS; give a CA, or leave it out to trust the authorities of this system";
         Err(Error::invalid_argument(name, why))
     }
 

@@ -225,7 +225,8 @@ fn only_so_many_directories_fit_into_a_transaction() {
     let (_server, v3) = start();
     let deepest = "/deep".repeat(64);
     v3.set(&deepest, "x").expect("as deep as it goes");
-    v3.set_with(None, &deepest, "y", &Set { prev_value: Some("x"), ttl_ms: Some(600_000), ..Set::default() }).expect("a swap");
+    v3.set_with(None, &deepest, "y", &Set { prev_value: Some("x"), ttl_ms: Some(600_000), ..Set::default() })
+        .expect("a swap");
     assert_eq!(v3.get(&deepest).expect("a get").value(), "y");
     v3.delete(&deepest).expect("a delete");
     v3.get(&deepest).expect_err("it is gone");

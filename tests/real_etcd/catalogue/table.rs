@@ -49,12 +49,7 @@ fn rows() -> Vec<Row> {
         let [go, _cases, ours, remark] = cells[..] else { continue };
         let Some(go) = go.strip_prefix('`').and_then(|go| go.strip_suffix('`')) else { continue };
         let ours = ours.trim_matches('`').split_once("::").map(|(file, name)| (file.to_owned(), name.to_owned()));
-        rows.push(Row {
-            section: section.clone(),
-            go: go.to_owned(),
-            ours,
-            remark: remark.to_owned(),
-        });
+        rows.push(Row { section: section.clone(), go: go.to_owned(), ours, remark: remark.to_owned() });
     }
     rows
 }
