@@ -55,7 +55,7 @@ type Config struct {
 	// The limit of one response or watch event. Default: 256MiB.
 	MaxResponseBytes int64
 
-	// The user who logs in. It replaces a token. Default: none.
+	// The user who logs in, unless there is a token. Default: none.
 	Username string
 
 	// That user's password. Default: none.

@@ -32,7 +32,7 @@ class Settings(TypedDict, total=False):
     connect_timeout       The limit for one connection, including DNS, the proxy and TLS. Default: 30s.
     header_timeout        The limit for one attempt at one endpoint, until the response begins. Default: 0.
     max_response_bytes    The limit of one response or watch event. Default: 256MiB.
-    username              The user who logs in. It replaces a token. Default: none.
+    username              The user who logs in, unless there is a token. Default: none.
     password              That user's password. Default: none.
     token                 A token that was issued elsewhere, in place of the login. It works only over v3, and the client cannot
                           renew it. Default: none.

@@ -29,6 +29,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_error_endpoint": (c_char_p, c_void_p),
     "etcd_error_http_status": (c_int32, c_void_p),
     "etcd_error_grpc_code": (c_int32, c_void_p),
+    "etcd_error_system_code": (c_int32, c_void_p),
     "etcd_error_api_code": (c_int32, c_void_p),
     "etcd_error_api_message": (c_char_p, c_void_p),
     "etcd_error_api_cause": (c_char_p, c_void_p),

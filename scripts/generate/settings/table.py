@@ -51,7 +51,7 @@ def c_functions() -> set[str]:
 @cache
 def rows() -> list[Row]:
     blocks = re.findall(r"^    Row \{\n(.*?)^    \},", source(TABLE), re.MULTILINE | re.DOTALL)
-    if not blocks or len(blocks) != len(re.findall(r"(?<!struct )\bRow \{", source(TABLE))):
+    if not blocks or len(blocks) != len(re.findall(r"(?<!struct )(?<!impl )\bRow \{", source(TABLE))):
         raise SystemExit(f"{TABLE}: a row must begin with a line of '    Row {{', and end with one of '    }},'.")
     return [Row(*(value_of(field.name, block) for field in fields(Row))) for block in blocks]
 

@@ -17,7 +17,6 @@ enum class language : etcd_language {
     python = ETCD_LANGUAGE_PYTHON,
     ruby = ETCD_LANGUAGE_RUBY,
     etcdc = ETCD_LANGUAGE_ETCDC,
-    python_0_6 = ETCD_LANGUAGE_PYTHON_0_6,
 };
 
 /// How a client chooses its pinned endpoint, the one that calls try first. See etcd_selection_mode.

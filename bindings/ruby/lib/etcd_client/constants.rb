@@ -21,7 +21,6 @@ module EtcdClient
     LANGUAGE_PYTHON = 3
     LANGUAGE_RUBY = 4
     LANGUAGE_ETCDC = 5
-    LANGUAGE_PYTHON_0_6 = 306
 
     # etcd_selection_mode
     SELECT_RANDOM = 0

@@ -14,6 +14,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_error_endpoint: [[:pointer], :string],
     etcd_error_http_status: [[:pointer], :int32],
     etcd_error_grpc_code: [[:pointer], :int32],
+    etcd_error_system_code: [[:pointer], :int32],
     etcd_error_api_code: [[:pointer], :int32],
     etcd_error_api_message: [[:pointer], :string],
     etcd_error_api_cause: [[:pointer], :string],
