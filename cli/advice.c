@@ -1,74 +1,39 @@
-#define _POSIX_C_SOURCE 200809L
-
 #include "advice.h"
 
 #include "failure.h"
-#include "output.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { MAX_NAME = 80, MAX_HINT = 160 };
+enum { MAX_NAME = 80, MAX_HINT = 160, HTTP_UNAUTHORIZED = 401 };
 
+/* An empty text or NULL means that there is nothing to tell. */
 static struct names {
-    char of[SUBJECT_COUNT][MAX_NAME]; /* empty = the plain option */
-    bool has_login;
-    char login_hint[MAX_HINT];
+    char login[MAX_NAME], key_password[MAX_NAME], login_hint[MAX_HINT];
+    const char *options;
 } sides[SIDE_COUNT];
-
-static const char *const plain_options[SUBJECT_COUNT] = {
-    [ABOUT_LOGIN] = "--user",
-    [ABOUT_CA] = "--cacert",
-    [ABOUT_CERTIFICATE] = "--cert",
-    [ABOUT_KEY] = "--key",
-    [ABOUT_KEY_PASSWORD] = "--key-password",
-    [ABOUT_ENDPOINTS] = "--endpoints",
-    [ABOUT_ROOT] = "--v3-root",
-    [ABOUT_PROTOCOL] = "--protocol",
-};
-
-/* What the library says in every language. A phrase comes before those with which it begins. */
-static const struct {
-    const char *phrase;
-    enum subject subject;
-} settings[] = {
-    {"ca_file or ca_pem", ABOUT_CA},
-    {"ca_file", ABOUT_CA},
-    {"cert_file or cert_pem", ABOUT_CERTIFICATE},
-    {"cert_file", ABOUT_CERTIFICATE},
-    {"key_file", ABOUT_KEY},
-    {"the setting key_password (--key-password in etcdc)", ABOUT_KEY_PASSWORD},
-    {"the setting key_password", ABOUT_KEY_PASSWORD},
-    {"key_password", ABOUT_KEY_PASSWORD},
-};
-
-void name_subject(enum side side, enum subject subject, const char *words)
-{
-    snprintf(sides[side].of[subject], MAX_NAME, "%s", words);
-}
 
 void name_login(enum side side, const char *user_source, const char *password_source)
 {
     struct names *names = &sides[side];
 
-    if (password_source) snprintf(names->of[ABOUT_LOGIN], MAX_NAME, "%s and %s", user_source, password_source);
-    else name_subject(side, ABOUT_LOGIN, user_source);
-    names->has_login = true;
+    if (password_source) snprintf(names->login, MAX_NAME, "%s and %s", user_source, password_source);
+    else snprintf(names->login, MAX_NAME, "%s", user_source);
     names->login_hint[0] = '\0';
 }
 
-static const char *decoration_of(const char *text)
+const char *decoration_of(const char *text)
 {
     size_t length = strlen(text);
 
     if (length == 0) return NULL;
-    char first = text[0], last = text[length - 1];
+    unsigned char first = (unsigned char)text[0], last = (unsigned char)text[length - 1];
     if (last == '\r' || last == '\n') return "ends with a carriage return or a line feed";
-    if (strchr(" \t", first) || strchr(" \t", last)) return "begins or ends with a space";
+    if (isspace(first) || isspace(last)) return "begins or ends with a space";
     if (length > 1 && first == last && strchr("\"'", first)) return "has quotes around it";
-    return last == ',' ? "ends with a comma" : NULL;
+    if (strncmp(text, "\xEF\xBB\xBF", 3) == 0) return "begins with a byte order mark";
+    return strstr(text, " #") || strstr(text, "\t#") ? "has a comment" : NULL;
 }
 
 void note_login_text(enum side side, const char *source, const char *text)
@@ -77,76 +42,42 @@ void note_login_text(enum side side, const char *source, const char *text)
     if (decoration) snprintf(sides[side].login_hint, MAX_HINT, "%s %s, which counts as part of its value.", source, decoration);
 }
 
+void name_key_password(enum side side, const char *source)
+{
+    snprintf(sides[side].key_password, MAX_NAME, "%s", source);
+}
+
+void name_destination_options(const char *options)
+{
+    sides[DESTINATION_SIDE].options = options;
+}
+
 void share_names_with_destination(void)
 {
     sides[DESTINATION_SIDE] = sides[SOURCE_SIDE];
 }
 
-static const char *name_of(enum side side, enum subject subject)
+bool had_no_connection(const etcd_error *error)
 {
-    return *sides[side].of[subject] ? sides[side].of[subject] : plain_options[subject];
-}
-
-/* Moves `*text` past the phrase if it begins with that, and not with a longer name. */
-static bool take_phrase(const char **text, const char *phrase)
-{
-    size_t length = strlen(phrase);
-
-    if (strncmp(*text, phrase, length) != 0) return false;
-    char next = (*text)[length];
-    if (isalnum((unsigned char)next) || next == '-' || next == '_') return false;
-    *text += length;
-    return true;
-}
-
-/* Returns SUBJECT_COUNT unless `*text` begins with advice. `error` is NULL for the log. */
-static enum subject take_subject(const char **text, const etcd_error *error)
-{
-    for (enum subject subject = ABOUT_LOGIN; subject < SUBJECT_COUNT; subject++) {
-        const char *option = plain_options[subject], *rest = *text;
-        /* An option that is in the message for C too is the user's own text. */
-        if (!take_phrase(&rest, option) || (error && strstr(etcd_error_message(error), option))) continue;
-        *text = rest;
-        return subject;
+    for (size_t i = 0; i < etcd_error_list_len(error); i++) {
+        etcd_status status = etcd_error_status(etcd_error_list_get(error, i));
+        if (status != ETCD_ERR_CONNECT && status != ETCD_ERR_DNS && status != ETCD_ERR_TLS && status != ETCD_ERR_IO) return false;
     }
-    /* A refusal of etcd names no setting, but may quote a key or a value. */
-    if (etcd_error_api_code(error) != 0) return SUBJECT_COUNT;
-    for (size_t i = 0; i < sizeof settings / sizeof *settings; i++)
-        if (take_phrase(text, settings[i].phrase)) return settings[i].subject;
-    return SUBJECT_COUNT;
+    return etcd_error_status(error) == ETCD_ERR_CLUSTER && etcd_error_outcome(error) == ETCD_NOT_APPLIED;
 }
 
-static char *reworded(enum side side, const char *message, const etcd_error *error)
-{
-    char *text = NULL;
-    size_t length = 0;
-    FILE *stream = must_have(open_memstream(&text, &length));
-
-    for (const char *next = message; *next;) {
-        bool begins_word = next == message || next[-1] == ' ' || next[-1] == '(';
-        enum subject subject = begins_word ? take_subject(&next, error) : SUBJECT_COUNT;
-        if (subject == SUBJECT_COUNT) fputc(*next++, stream);
-        else fputs(name_of(side, subject), stream);
-    }
-    fclose(stream);
-    return must_have(text);
-}
-
-char *reworded_error(enum side side, const etcd_error *error)
-{
-    return reworded(side, message_of(error), error);
-}
-
-char *reworded_log(enum side side, const char *message)
-{
-    return reworded(side, message, NULL);
-}
-
-void print_login_hint(enum side side, const etcd_error *error, const char *indent)
+void print_hints(enum side side, const etcd_error *error, const char *indent)
 {
     const struct names *names = &sides[side];
+    etcd_status status = etcd_error_status(error);
+    /* The members and auth APIs tell a refused login only by the HTTP status. */
+    bool is_denied = (status == ETCD_ERR_API && exit_code_of(status, error) == EXIT_NOT_ALLOWED) ||
+                     etcd_error_http_status(error) == HTTP_UNAUTHORIZED;
+    bool is_about_options = is_denied || had_no_connection(error) || status == ETCD_ERR_TLS || status == ETCD_ERR_INVALID_ARGUMENT;
 
-    if (names->has_login && error && !strstr(message_of(error), plain_options[ABOUT_LOGIN]))
-        fprintf(stderr, "%sThe login is from %s.\n", indent, names->of[ABOUT_LOGIN]);
-    if (*names->login_hint) fprintf(stderr, "%s%s\n", indent, names->login_hint);
+    if (is_denied && *names->login) fprintf(stderr, "%sThe login is from %s.\n", indent, names->login);
+    if (is_denied && *names->login_hint) fprintf(stderr, "%s%s\n", indent, names->login_hint);
+    if (status == ETCD_ERR_TLS && *names->key_password)
+        fprintf(stderr, "%sThe password of the key is from %s.\n", indent, names->key_password);
+    if (is_about_options && names->options) fprintf(stderr, "%sThe destination has its own options: %s.\n", indent, names->options);
 }

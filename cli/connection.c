@@ -7,7 +7,6 @@
 #include "output.h"
 #include "password.h"
 #include "progress.h"
-#include "typed.h"
 
 #include <pthread.h>
 #include <stdio.h>
@@ -32,8 +31,9 @@ static etcd_log_level log_level(const struct options *options)
     return options->has_several_endpoints ? ETCD_LOG_WARN : ETCD_LOG_ERROR;
 }
 
-static void print_log(const struct options *options, etcd_log_level level, const char *message)
+static void print_log(void *user_data, etcd_log_level level, const char *message)
 {
+    const struct options *options = user_data;
     const char *kind = level == ETCD_LOG_ERROR ? "error" : level == ETCD_LOG_WARN ? "warning" : "note";
 
     flockfile(stderr); /* the library's threads call this too */
@@ -50,51 +50,19 @@ static void print_log(const struct options *options, etcd_log_level level, const
     funlockfile(stderr);
 }
 
-struct listener {
-    const struct options *options;
-    enum side side;
-};
-
-static void receive_log(void *user_data, etcd_log_level level, const char *message)
+static void set_log(const struct options *options)
 {
-    const struct listener *listener = user_data;
-    char *text = reworded_log(listener->side, message);
-
-    print_log(listener->options, level, text);
-    free(text);
-}
-
-static void set_log(const struct options *options, enum side side)
-{
-    static struct listener listeners[SIDE_COUNT];
-
-    listeners[side] = (struct listener){options, side};
-    must(etcd_config_set_log(config, log_level(options), receive_log, &listeners[side], NULL), "log");
+    must(etcd_config_set_log(config, log_level(options), print_log, (void *)options, NULL), "log");
     must(etcd_config_set_log_language(config, ETCD_LANGUAGE_ETCDC), "log");
-}
-
-/* Returns NULL if it is unset. The library reports an unreadable one later. The caller frees it with etcd_string_free. */
-static char *variable(const char *name)
-{
-    char *value = NULL;
-
-    etcd_env_variable(name, &value, NULL);
-    return value;
 }
 
 const char *rival_endpoints_variable(void)
 {
-    char *own = variable("ETCD_ENDPOINTS");
-    char *list = variable("ETCDCTL_ENDPOINTS");
-    char *domain = variable("ETCDCTL_DISCOVERY_SRV");
-    const char *rival = NULL;
+    const char *own = getenv("ETCD_ENDPOINTS"), *list = getenv("ETCDCTL_ENDPOINTS"), *domain = getenv("ETCDCTL_DISCOVERY_SRV");
 
-    if (own && domain) rival = "ETCDCTL_DISCOVERY_SRV";
-    else if (own && list && strcmp(own, list) != 0) rival = "ETCDCTL_ENDPOINTS";
-    etcd_string_free(own);
-    etcd_string_free(list);
-    etcd_string_free(domain);
-    return rival;
+    if (!own || *own == '\0') return NULL;
+    if (domain && *domain) return "ETCDCTL_DISCOVERY_SRV";
+    return list && *list && strcmp(own, list) != 0 ? "ETCDCTL_ENDPOINTS" : NULL;
 }
 
 /* `source` is the option or the variable that gave the value. */
@@ -104,10 +72,7 @@ static void set(const char *name, const char *value, const char *source)
 
     if (!value || etcd_config_set(config, name, value, ETCD_STRLEN, &error) == ETCD_OK) return;
     must(error ? ETCD_OK : ETCD_ERR_NO_MEMORY, source);
-    const char *why = message_of(error);
-    size_t length = strlen(name);
-    if (strncmp(why, name, length) == 0 && strncmp(why + length, ": ", 2) == 0) why += length + 2;
-    refuse_usage("%s: %s", source, why);
+    refuse_usage("%s\nThat setting is from %s.", message_of(error), source);
 }
 
 static void set_timeout(const struct options *options)
@@ -115,36 +80,27 @@ static void set_timeout(const struct options *options)
     const char *text = options->timeout_with_unit;
 
     if (text && etcd_config_set(config, "request_timeout", text, ETCD_STRLEN, NULL) != ETCD_OK)
-        refuse_usage("--timeout: '%s' is not a number of seconds, such as 5 or 0.5, or a duration such as 500ms", text);
+        refuse_usage("--timeout: '%s' is not a number of seconds, such as 5 or 0.5, or a duration such as 500ms", escaped_copy(text));
     if (!text && options->has_timeout) must(etcd_config_set_request_timeout_ms(config, options->timeout_ms), "--timeout");
-}
-
-static bool has_only_spaces_between_urls(const char *list)
-{
-    size_t length = find_word(&list);
-    return !memchr(list, ',', length) && memchr(list, ' ', length) && !strstr(list, " #");
 }
 
 static void set_endpoints(const struct options *options)
 {
-    const char *list = options->endpoints;
-    const char *rival = list ? NULL : rival_endpoints_variable();
+    const char *rival = options->endpoints ? NULL : rival_endpoints_variable();
 
     if (rival) refuse_usage(TWO_CLUSTERS, rival);
-    /* The strict form comes first, because only there is a space always a part of a socket's path. */
-    if (!list || etcd_config_add_endpoint(config, list) == ETCD_OK) return;
-    /* Scripts can rely on this refusal, which the option has had in every release. */
-    if (has_only_spaces_between_urls(list)) refuse_usage("--endpoints: has a space; endpoints have commas between");
-    set("endpoints", list, "--endpoints");
+    set("endpoints", options->endpoints, "--endpoints");
 }
 
-static void name_endpoints(const struct options *options)
+static bool has_several_endpoints(void)
 {
-    const char *of_etcdctl = getenv("ETCDCTL_ENDPOINTS"), *own = getenv("ETCD_ENDPOINTS");
+    char *lines = NULL;
 
-    if (options->endpoints) return;
-    if (of_etcdctl && *of_etcdctl) name_subject(SOURCE_SIDE, ABOUT_ENDPOINTS, "ETCDCTL_ENDPOINTS");
-    else if (own && *own) name_subject(SOURCE_SIDE, ABOUT_ENDPOINTS, "ETCD_ENDPOINTS");
+    must(etcd_config_describe(config, &lines, NULL), "settings");
+    const char *line = strstr(lines, "endpoints = ");
+    bool has_comma = line && line[strcspn(line, ",\n")] == ',';
+    etcd_string_free(lines);
+    return has_comma;
 }
 
 static void set_key_password(const struct options *options)
@@ -152,13 +108,13 @@ static void set_key_password(const struct options *options)
     const char *password = options->key_password ? options->key_password : getenv("ETCD_KEY_PASSWORD");
     const char *source = options->key_password ? "--key-password" : "ETCD_KEY_PASSWORD";
 
-    if (password) name_subject(SOURCE_SIDE, ABOUT_KEY_PASSWORD, source);
+    if (password) name_key_password(SOURCE_SIDE, source);
     set("key_password", password, source);
 }
 
 static void add_user(const struct options *options)
 {
-    const char *user = options->user, *source = options->user_variable ? "ETCD_USER" : "--user";
+    const char *user = options->user, *source = options->is_user_from_variable ? "ETCD_USER" : "--user";
 
     /* Do not print the argument: other tools accept a password after the colon. */
     if (strchr(user, ':')) refuse_usage("%s: takes the name alone, without a colon; the password is asked for, or in ETCD_PASSWORD", source);
@@ -201,17 +157,15 @@ etcd_client *connect_to_cluster(struct options *options)
     set("protocol", options->protocol, "--protocol");
     if (strcmp(options->command, "migrate") == 0) {
         set("protocol", "v2", "settings");
-        name_subject(SOURCE_SIDE, ABOUT_PROTOCOL, "--protocol, which migrate lacks");
         /* v2 lists a whole store in one response. */
         must(etcd_config_set_max_response_bytes(config, UINT32_MAX), "settings");
     }
     set_endpoints(options);
-    name_endpoints(options);
     if (options->user) add_user(options);
     check_setup(options, NULL, etcd_config_fill_from_env(config, NULL, &error), &error);
 
-    options->has_several_endpoints = setting_contains(config, "endpoints", ",");
-    set_log(options, SOURCE_SIDE);
+    options->has_several_endpoints = has_several_endpoints();
+    set_log(options);
     check_setup(options, NULL, etcd_client_new(config, &client, &error), &error);
     options->timeout_ms = etcd_client_request_timeout_ms(client);
     return client;
@@ -244,11 +198,6 @@ static void configure_other_cluster(const struct options *options)
     set("cert_file", options->to.certificate_file, "--to-cert");
     set("v3_root", options->v3_root, "--v3-root");
     set("endpoints", options->to.endpoints, "--to");
-    name_subject(DESTINATION_SIDE, ABOUT_CA, "--to-cacert");
-    name_subject(DESTINATION_SIDE, ABOUT_CERTIFICATE, "--to-cert");
-    name_subject(DESTINATION_SIDE, ABOUT_KEY, "--to-key");
-    name_subject(DESTINATION_SIDE, ABOUT_KEY_PASSWORD, "--to-key-password");
-    name_subject(DESTINATION_SIDE, ABOUT_ENDPOINTS, "--to");
 }
 
 etcd_client *connect_to_destination(const struct options *options)
@@ -258,10 +207,8 @@ etcd_client *connect_to_destination(const struct options *options)
 
     if (options->to.endpoints) configure_other_cluster(options);
     else share_names_with_destination();
-    /* v2 and v3 have separate users, so a login that the destination lacks belongs to it alone. */
-    if (options->to.endpoints || !options->user) name_subject(DESTINATION_SIDE, ABOUT_LOGIN, "--to-user");
-    if (options->to.v3_root || !options->v3_root) name_subject(DESTINATION_SIDE, ABOUT_ROOT, "--to-v3-root");
-    set_log(options, DESTINATION_SIDE);
+    name_destination_options("--to, --to-user, --to-cacert, --to-cert, --to-key, --to-key-password and --to-v3-root");
+    set_log(options);
     set("protocol", "v3", "settings");
     set("v3_root", options->to.v3_root, "--to-v3-root");
     if (options->to.user) add_destination_user(options->to.user);

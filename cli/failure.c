@@ -39,27 +39,10 @@ int exit_code_of(etcd_status status, const etcd_error *error)
     return EXIT_OTHER;
 }
 
-static bool is_login_refused(etcd_status status, const etcd_error *error)
-{
-    enum { HTTP_UNAUTHORIZED = 401 };
-
-    /* For a refused list of members, the exit code is EXIT_REFUSED. */
-    return exit_code_of(status, error) == EXIT_NOT_ALLOWED || etcd_error_http_status(error) == HTTP_UNAUTHORIZED;
-}
-
 static enum side side_of(const struct options *options, const char *key)
 {
     bool is_destination = strcmp(options->command, "migrate") == 0 && key && strcmp(key, AT_DESTINATION) == 0;
     return is_destination ? DESTINATION_SIDE : SOURCE_SIDE;
-}
-
-/* `print` is json_text or escaped_text. */
-static void print_message(void (*print)(FILE *, const char *), enum side side, etcd_status status, const etcd_error *error)
-{
-    char *message = error ? reworded_error(side, error) : NULL;
-
-    print(stderr, message ? message : etcd_status_text(status));
-    free(message);
 }
 
 static void print_json(const struct options *options, const char *key, etcd_status status, const etcd_error *error)
@@ -73,7 +56,7 @@ static void print_json(const struct options *options, const char *key, etcd_stat
         json_text(stderr, key);
     }
     fputs(",\"message\":", stderr);
-    print_message(json_text, side_of(options, key), status, error);
+    json_text(stderr, error ? message_of(error) : etcd_status_text(status));
     fprintf(stderr, ",\"apiCode\":%ld,\"maybeApplied\":%s,\"exitCode\":%d,\"endpoints\":[", (long)etcd_error_api_code(error),
             etcd_error_outcome(error) == ETCD_NOT_APPLIED ? "false" : "true", exit_code_of(status, error));
     for (size_t i = 0; i < etcd_error_list_len(error); i++) {
@@ -84,7 +67,7 @@ static void print_json(const struct options *options, const char *key, etcd_stat
         fputs(",\"error\":", stderr);
         json_text(stderr, etcd_status_name(etcd_error_status(attempt)));
         fputs(",\"message\":", stderr);
-        print_message(json_text, side_of(options, key), status, attempt);
+        json_text(stderr, message_of(attempt));
         fputs("}", stderr);
     }
     fputs("]}\n", stderr);
@@ -99,8 +82,6 @@ void print_two_apis_hint(const struct options *options)
 
 void print_failure(const struct options *options, const char *key, etcd_status status, const etcd_error *error)
 {
-    enum side side = side_of(options, key);
-
     progress_clear();
     if (options->json) {
         print_json(options, key, status, error);
@@ -109,16 +90,16 @@ void print_failure(const struct options *options, const char *key, etcd_status s
     fprintf(stderr, "%setcdc: %s%s", colour(stderr, RED), options->command, key ? " " : "");
     if (key) escaped_text(stderr, key);
     fprintf(stderr, ":%s ", colour(stderr, PLAIN));
-    print_message(escaped_text, side, status, error);
+    escaped_text(stderr, error ? message_of(error) : etcd_status_text(status));
     fputc('\n', stderr);
     if (etcd_error_api_code(error) == ETCD_API_NOT_FILE)
         fputs("  It is a directory: etcdc ls lists it, etcdc rm --dir or --recursive deletes it.\n", stderr);
     if (etcd_error_api_code(error) == ETCD_API_KEY_NOT_FOUND && key && *key != '/') print_two_apis_hint(options);
-    if (is_login_refused(status, error)) print_login_hint(side, error, "  ");
+    print_hints(side_of(options, key), error, "  ");
     /* With a single endpoint, the message above already contains its error. */
     for (size_t i = 0; options->verbosity > 0 && options->has_several_endpoints && i < etcd_error_list_len(error); i++) {
         fprintf(stderr, "  endpoint #%zu: ", i);
-        print_message(escaped_text, side, status, etcd_error_list_get(error, i));
+        escaped_text(stderr, message_of(etcd_error_list_get(error, i)));
         fputc('\n', stderr);
     }
 }

@@ -157,8 +157,10 @@ static void print_problems(const struct survey *survey, const struct probe *prob
     const char *label = label_of(probe), *problem = own_problem(survey, probe);
     int64_t quota = etcd_member_status_db_quota(probe->status), in_use = etcd_member_status_db_size_in_use(probe->status);
     double percent = quota > 0 ? 100 * (double)etcd_member_status_db_size(probe->status) / (double)quota : 0;
+    /* The error of an attempt names its endpoint, which is the label if no members are known. */
+    bool names_itself = !survey->members && !probe->is_reachable && etcd_error_endpoint(etcd_error_list_get(probe->error, 0));
 
-    if (problem && !survey->members && strstr(problem, label)) print_paragraph("%s", problem);
+    if (problem && names_itself) print_paragraph("%s", problem);
     else if (problem) print_paragraph("%s: %s", label, problem);
     if (!probe->is_reachable && probe->status && survey->members)
         print_paragraph("%s: it does answer through a given endpoint", label);

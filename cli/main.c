@@ -65,10 +65,7 @@ int main(int count, char **words)
 
     if (ctl >= 0) return ctl_main(count, words, ctl);
     read_options(&options, count, words);
-    if (strcmp(options.command, "help") == 0) {
-        free_options(&options);
-        return help(options.argument_count + 2, words);
-    }
+    if (strcmp(options.command, "help") == 0) return help(options.argument_count + 2, words);
     const struct command *command = find_command(options.command);
     if (options.argument_count < command->least_arguments || options.argument_count > command->most_arguments)
         refuse_usage("usage: etcdc %s%s%s", command->name, *command->arguments ? " " : "", command->arguments);
@@ -78,7 +75,6 @@ int main(int count, char **words)
     etcd_client *client = connect_to_cluster(&options);
     int code = command->run(&options, client);
     disconnect(client);
-    free_options(&options);
     int output = flush_output();
     return code == EXIT_OK ? output : code;
 }

@@ -2,13 +2,14 @@
 
 #include "options.h"
 
+#include "advice.h"
 #include "ctl/ctl.h"
 #include "failure.h"
 #include "help.h"
 #include "output.h"
 #include "suggestion.h"
-#include "typed.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <getopt.h>
 #include <math.h>
@@ -21,7 +22,7 @@
 enum { A_WORD = 1 };
 
 /* Codes of the options without a short form. Those from QUORUM on apply only to some commands. */
-enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, PROTOCOL, JSON, VERSION,
+enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, KEY_PASSWORD, USER, V3_ROOT, PROTOCOL, JSON, VERSION,
        QUORUM, STALE, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT,
        TO, TO_CACERT, TO_CERT, TO_KEY, TO_KEY_PASSWORD, TO_USER, TO_V3_ROOT, RENUMBER, DRY_RUN, FOLLOW, VERIFY, FORCE,
        DIRECTORY_TTLS, NO_MARKERS, END_OF_CODES };
@@ -32,7 +33,7 @@ static const struct option known[] = {
     {"cacert", required_argument, NULL, CACERT},
     {"cert", required_argument, NULL, CERT},
     {"key", required_argument, NULL, KEY},
-    {"key-password", required_argument, NULL, KEY}, /* with another code, getopt_long would find --k and --ke ambiguous */
+    {"key-password", required_argument, NULL, KEY_PASSWORD},
     {"user", required_argument, NULL, USER},
     {"v3-root", required_argument, NULL, V3_ROOT},
     {"protocol", required_argument, NULL, PROTOCOL},
@@ -68,15 +69,8 @@ static const struct option known[] = {
     {"force", no_argument, NULL, FORCE},
     {"directory-ttls", no_argument, NULL, DIRECTORY_TTLS},
     {"no-markers", no_argument, NULL, NO_MARKERS},
-    /* Scripts may use these abbreviations, which newer options would make ambiguous. */
-    {"d", no_argument, NULL, DIRECTORY},
-    {"di", no_argument, NULL, DIRECTORY},
-    {"r", no_argument, NULL, RECURSIVE},
-    {"re", no_argument, NULL, RECURSIVE},
     {NULL, 0, NULL, 0},
 };
-
-enum { ABBREVIATIONS = 4, FULL_NAMES = sizeof known / sizeof *known - ABBREVIATIONS - 1 };
 
 static bool was_given[END_OF_CODES];
 
@@ -96,13 +90,12 @@ void refuse_usage(const char *format, ...)
 static uint64_t read_number(const char *name, const char *text, uint64_t least, uint64_t most)
 {
     char *end = NULL;
-    size_t length = find_word(&text);
     bool is_number = *text >= '0' && *text <= '9';
 
     errno = 0;
     unsigned long long number = strtoull(text, &end, 10);
-    if (!is_number || end != text + length || errno != 0 || number < least || number > most)
-        refuse_usage("--%s: '%.*s' is not a whole number from %llu to %llu", name, (int)length, text, (unsigned long long)least,
+    if (!is_number || *end != '\0' || errno != 0 || number < least || number > most)
+        refuse_usage("--%s: '%s' is not a whole number from %llu to %llu", name, escaped_copy(text), (unsigned long long)least,
                      (unsigned long long)most);
     return number;
 }
@@ -111,13 +104,11 @@ static uint64_t read_number(const char *name, const char *text, uint64_t least, 
 static void read_timeout(struct options *options, const char *text)
 {
     char *end = NULL;
-    const char *word = text;
-    size_t length = find_word(&word);
-    double seconds = strtod(word, &end);
-    bool is_seconds = length > 0 && end == word + length && isfinite(seconds) && seconds >= 0 && seconds <= 1e9;
+    double seconds = strtod(text, &end);
+    bool is_seconds = !isspace((unsigned char)*text) && *end == '\0' && isfinite(seconds) && seconds >= 0 && seconds <= 1e9;
 
     /* The library would take an empty one for its default, which a watch does not have. */
-    if (length == 0) return;
+    if (*text == '\0') return;
     options->has_timeout = true;
     options->timeout_with_unit = is_seconds ? NULL : text;
     /* Round up: a short timeout must not become 0, which means no limit. */
@@ -131,13 +122,19 @@ static const char *read_text(const char *name, const char *text)
     return text;
 }
 
-static char *from_environment(const char *name)
+static bool is_filled(const char *text)
 {
-    char *text = NULL;
-    etcd_error *error = NULL;
+    return text && *text != '\0';
+}
 
-    if (etcd_env_variable(name, &text, &error) != ETCD_OK) refuse_usage("%s", error ? message_of(error) : "there is not enough memory");
-    return text;
+static void read_user_variable(struct options *options)
+{
+    const char *user = getenv("ETCD_USER");
+
+    if (!is_filled(user)) return;
+    if (decoration_of(user)) refuse_usage("ETCD_USER: %s; remove that", decoration_of(user));
+    options->user = user;
+    options->is_user_from_variable = true;
 }
 
 static void suggest_option(const char *word)
@@ -145,7 +142,7 @@ static void suggest_option(const char *word)
     const char *name = word + strspn(word, "-");
     struct suggestion suggestion = suggestion_for(name, strcspn(name, "="));
 
-    for (size_t i = 0; i < FULL_NAMES; i++) {
+    for (size_t i = 0; known[i].name; i++) {
         /* The option is then ambiguous or has the wrong number of values, and getopt_long has named it. */
         if (name == word + 2 && strncmp(known[i].name, name, suggestion.typed_length) == 0) return;
         consider_word(&suggestion, known[i].name);
@@ -170,6 +167,7 @@ static void take_option(struct options *options, int option, const char *argumen
     case CACERT: options->ca_file = argument; break;
     case CERT: options->certificate_file = argument; break;
     case KEY: options->key_file = argument; break;
+    case KEY_PASSWORD: options->key_password = argument; break;
     case USER: options->user = read_text("user", argument); break;
     case V3_ROOT: options->v3_root = read_text("v3-root", argument); break;
     case PROTOCOL: options->protocol = read_text("protocol", argument); break;
@@ -222,17 +220,16 @@ static void refuse_etcdctl_command(const char *name)
  * reordered them itself, we could not tell which ones came after "--". */
 static void take_words(struct options *options, int count, char **words)
 {
-    int option, index = 0, taken = 1;
+    int option, taken = 1;
 
-    for (int current = optind; (option = getopt_long(count, words, "-vh", known, &index)) != -1; current = optind) {
+    for (int current = optind; (option = getopt_long(count, words, "-vh", known, NULL)) != -1; current = optind) {
         if (option == '?') end_after_getopt(words[current]);
         if (option == A_WORD) {
             if (taken == 1) refuse_etcdctl_command(optarg);
             words[taken++] = optarg;
             continue;
         }
-        if (option == KEY && strcmp(known[index].name, "key-password") == 0) options->key_password = optarg;
-        else take_option(options, option, optarg);
+        take_option(options, option, optarg);
         was_given[option] = true;
     }
     options->literal_from = taken - 2;
@@ -246,9 +243,9 @@ static void take_words(struct options *options, int count, char **words)
 /* Runs before the password prompt and before any connection. */
 static void refuse_contradictions(const struct options *options)
 {
-    if (names_file(options->key_file) && !names_file(options->certificate_file) && !getenv("ETCDCTL_CERT"))
+    if (is_filled(options->key_file) && !is_filled(options->certificate_file) && !getenv("ETCDCTL_CERT"))
         refuse_usage("--key belongs to a --cert, which is missing");
-    if (names_file(options->to.key_file) && !names_file(options->to.certificate_file))
+    if (is_filled(options->to.key_file) && !is_filled(options->to.certificate_file))
         refuse_usage("--to-key belongs to a --to-cert, which is missing");
     if (!options->to.endpoints && (options->to.ca_file || options->to.certificate_file || options->to.key_password))
         refuse_usage("--to-cacert, --to-cert and --to-key-password belong to a --to, which is missing");
@@ -270,17 +267,12 @@ void read_options(struct options *options, int count, char **words)
     *options = (struct options){0};
     take_words(options, count, words);
     refuse_contradictions(options);
-    if (!options->user) options->user = options->user_variable = from_environment("ETCD_USER");
-}
-
-void free_options(struct options *options)
-{
-    etcd_string_free(options->user_variable);
+    if (!options->user) read_user_variable(options);
 }
 
 void allow_only(const char *command, const char *allowed)
 {
-    for (const struct option *option = known; option < known + FULL_NAMES; option++) {
+    for (const struct option *option = known; option->name; option++) {
         char name[32];
         if (option->val < QUORUM || !was_given[option->val]) continue;
         snprintf(name, sizeof name, " %s ", option->name);

@@ -8,10 +8,9 @@
 struct options {
     /* For every command. NULL = not given. */
     const char *endpoints, *ca_file, *certificate_file, *key_file, *key_password, *user, *v3_root, *protocol;
-    char *user_variable;           /* owned; set if ETCD_USER stands in for its option */
     const char *timeout_with_unit; /* for the library to read */
     int64_t timeout_ms;            /* 0 = none */
-    bool has_timeout, has_several_endpoints, json;
+    bool is_user_from_variable, has_timeout, has_several_endpoints, json;
     int verbosity;
 
     /* For some commands only. */
@@ -36,7 +35,6 @@ struct options {
 
 /* Fills `options`. Exits after --help and --version, and with EXIT_USAGE on a usage error. */
 void read_options(struct options *options, int count, char **words);
-void free_options(struct options *options);
 
 /* Exits with EXIT_USAGE if a command-specific option was given that is not in `allowed`. Each name in `allowed` has a
  * space before and after it. */

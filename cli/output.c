@@ -159,6 +159,16 @@ void escaped_text(FILE *stream, const char *text)
     escaped_bytes(stream, text, strlen(text));
 }
 
+char *escaped_copy(const char *text)
+{
+    char *result = NULL;
+    size_t length = 0;
+    FILE *stream = must_have(open_memstream(&result, &length));
+
+    escaped_text(stream, text);
+    return must_have(fclose(stream) == 0 ? result : NULL);
+}
+
 const char *message_of(const etcd_error *error)
 {
     return etcd_error_message_in(error, ETCD_LANGUAGE_ETCDC);

@@ -44,6 +44,8 @@ void json_strings(FILE *stream, const etcd_strings *strings);
  * direction or end a line (U+202E, U+2028) are escaped byte by byte. */
 void escaped_bytes(FILE *stream, const char *bytes, size_t length);
 void escaped_text(FILE *stream, const char *text);
+/* Returns what escaped_text prints. The caller frees it. */
+char *escaped_copy(const char *text);
 
 /* The error's message, whose advice names flags and commands. NULL if `error` is NULL. */
 const char *message_of(const etcd_error *error);

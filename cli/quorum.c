@@ -1,16 +1,24 @@
 #include "quorum.h"
 
-#include "output.h"
-
 #include <string.h>
+
+/* The keys API has no codes for the alarms, so only etcd's own words tell them. */
+static bool has_etcd_said(const etcd_error *error, const char *words)
+{
+    const char *message = etcd_error_api_message(error), *cause = etcd_error_api_cause(error);
+
+    for (size_t i = 0; i < etcd_error_list_len(error); i++)
+        if (has_etcd_said(etcd_error_list_get(error, i), words)) return true;
+    return (message && strstr(message, words)) || (cause && strstr(cause, words));
+}
 
 static enum writes meaning_of(const etcd_error *error)
 {
     int32_t code = etcd_error_api_code(error);
 
     if (code == ETCD_API_KEY_NOT_FOUND || code == ETCD_API_COMPARE_FAILED) return WRITES_WORK;
-    if (strstr(message_of(error), "space exceeded")) return WRITES_NO_SPACE;
-    if (strstr(message_of(error), "corrupt cluster")) return WRITES_CORRUPT;
+    if (has_etcd_said(error, "space exceeded")) return WRITES_NO_SPACE;
+    if (has_etcd_said(error, "corrupt cluster")) return WRITES_CORRUPT;
     return code == ETCD_API_UNAUTHORIZED ? WRITES_DENIED : WRITES_FAIL;
 }
 

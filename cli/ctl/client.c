@@ -5,7 +5,6 @@
 #include "../connection.h"
 #include "../output.h"
 #include "../progress.h"
-#include "../typed.h"
 #include "compat.h"
 #include "errors.h"
 #include "login.h"
@@ -55,10 +54,10 @@ static etcd_strings *given_flags(void)
         enum flag flag = library_flags[i].flag;
         const char *value = settings->flags[flag];
         if (!value || is_from_variable(settings, flag)) continue;
-        /* An empty flag would only hide its variable, but for a blank path the library also wants a scheme on each endpoint. */
-        if (*value == '\0' && (flag == CACERT || flag == CERT || flag == KEY)) value = " ";
+        bool is_path = flag == CACERT || flag == CERT || flag == KEY;
         /* The library would use the default, and --endpoints=$UNSET must not reach another cluster. */
-        if (*value == '\0' && flag != DISCOVERY_SRV_NAME) fail(library_flags[i].code, "%s needs a value", flag_source(settings, flag));
+        if (*value == '\0' && !is_path && flag != DISCOVERY_SRV_NAME)
+            fail(library_flags[i].code, "%s needs a value", flag_source(settings, flag));
         add_flag(flags, flag, value);
     }
     /* These hide the variables, because make_config chooses the login by the rules of etcdctl. */
@@ -67,8 +66,8 @@ static etcd_strings *given_flags(void)
     return flags;
 }
 
-/* Whether `flags` still give this error without the files and the endpoints. It adds to the list. */
-static bool is_due_to_other_flags(const etcd_error *error, etcd_strings *flags)
+/* Exits if `flags` are wrong even without the files and the endpoints, for which etcdctl has another code. It adds to the list. */
+static void check_other_flags(etcd_strings *flags)
 {
     add_flag(flags, CACERT, "");
     add_flag(flags, CERT, "");
@@ -78,21 +77,10 @@ static bool is_due_to_other_flags(const etcd_error *error, etcd_strings *flags)
     if (settings->flags[DISCOVERY_SRV] && is_off(settings, INSECURE_DISCOVERY)) add_flag(flags, INSECURE_DISCOVERY, "true");
 
     etcd_config *scratch = allocated(etcd_config_new());
-    etcd_error *remaining = NULL;
-    etcd_config_read_env(scratch, flags, &remaining);
-    bool is_same = error && remaining && strcmp(etcd_error_message(error), etcd_error_message(remaining)) == 0;
-    etcd_error_free(remaining);
+    etcd_error *error = NULL;
+    etcd_status status = etcd_config_read_env(scratch, flags, &error);
     etcd_config_free(scratch);
-    return is_same;
-}
-
-/* For `flags` that the library has refused with `status`. */
-static int exit_code_of(etcd_status status, const etcd_error *error, etcd_strings *flags)
-{
-    if (status == ETCD_ERR_TLS) return CTL_BAD_ARGUMENTS;
-    /* The other statuses are those of a failed lookup. */
-    if (status != ETCD_ERR_INVALID_ARGUMENT) return CTL_ERROR;
-    return is_due_to_other_flags(error, flags) ? CTL_ERROR : CTL_BAD_ARGUMENTS;
+    check_as(CTL_ERROR, status, &error);
 }
 
 /* Applies `flags`, and the variables of those that it lacks. Frees the list. */
@@ -101,18 +89,18 @@ static void read_flags(etcd_strings *flags)
     etcd_error *error = NULL;
     etcd_status status = etcd_config_read_env(config, flags, &error);
 
-    if (status != ETCD_OK) check_as(exit_code_of(status, error, flags), status, &error);
+    if (status == ETCD_ERR_INVALID_ARGUMENT) check_other_flags(flags);
+    /* The other statuses are those of a failed lookup. */
+    check_as(status == ETCD_ERR_INVALID_ARGUMENT || status == ETCD_ERR_TLS ? CTL_BAD_ARGUMENTS : CTL_ERROR, status, &error);
     etcd_strings_free(flags);
 }
 
 /* Commands print endpoints in the spelling and order of the user, which a client does not keep. */
 static etcd_strings *written_endpoints(void)
 {
-    char *list = settings->flags[ENDPOINTS] ? allocated(strdup(settings->flags[ENDPOINTS])) : read_variable("ETCD_ENDPOINTS");
-    etcd_strings *endpoints = split_list(list ? list : default_endpoint);
+    const char *list = settings->flags[ENDPOINTS] ? settings->flags[ENDPOINTS] : read_variable("ETCD_ENDPOINTS");
 
-    free(list);
-    return endpoints;
+    return split_list(list ? list : default_endpoint);
 }
 
 /* Its password would be printed with the endpoint. */
@@ -165,24 +153,20 @@ static etcd_strings *with_completed_endpoints(etcd_strings *flags)
 
 static void print_log(void *user_data, etcd_log_level level, const char *message)
 {
-    const enum side *side = user_data;
-    char *text = reworded_log(*side, message);
-
+    (void)user_data;
     (void)level;
     flockfile(stderr);
     progress_clear();
-    escaped_text(stderr, text);
+    escaped_text(stderr, message);
     fputc('\n', stderr);
     funlockfile(stderr);
-    free(text);
 }
 
 static void set_max_response(etcd_config *created)
 {
     const char *text = settings->flags[MAX_RECV_BYTES];
-    const char *word = text;
     /* For an empty text the library would take its own default, which is not that of etcdctl. */
-    bool is_given = text && find_word(&word) > 0;
+    bool is_given = has_text(settings, MAX_RECV_BYTES);
 
     if (is_given && etcd_config_set(created, "max_response_bytes", text, ETCD_STRLEN, NULL) == ETCD_OK) return;
     /* The library refuses 0, which in etcdctl means the default. */
@@ -195,13 +179,13 @@ static void set_key_password(etcd_config *created, enum side side)
     const char *password = settings->flags[KEY_PASSWORD];
     etcd_error *error = NULL;
 
-    name_subject(side, ABOUT_KEY_PASSWORD, flag_source(settings, KEY_PASSWORD));
-    if (password) check_as(CTL_BAD_ARGUMENTS, etcd_config_set(created, "key_password", password, ETCD_STRLEN, &error), &error);
+    if (!password) return;
+    name_key_password(side, flag_source(settings, KEY_PASSWORD));
+    check_as(CTL_BAD_ARGUMENTS, etcd_config_set(created, "key_password", password, ETCD_STRLEN, &error), &error);
 }
 
 etcd_config *new_config(enum side side)
 {
-    static enum side sides[] = {SOURCE_SIDE, DESTINATION_SIDE};
     etcd_config *created = allocated(etcd_config_new());
 
     etcd_config_set_protocol(created, ETCD_PROTOCOL_V3);
@@ -210,7 +194,7 @@ etcd_config *new_config(enum side side)
     set_key_password(created, side);
     etcd_config_set_log_language(created, ETCD_LANGUAGE_ETCDC);
     if (is_on(settings, DEBUG_LOG))
-        accept_flag(settings, DEBUG_LOG, etcd_config_set_log(created, ETCD_LOG_DEBUG, print_log, &sides[side], NULL));
+        accept_flag(settings, DEBUG_LOG, etcd_config_set_log(created, ETCD_LOG_DEBUG, print_log, NULL, NULL));
     return created;
 }
 
@@ -232,12 +216,10 @@ static void set_token(const char *token)
     free(label);
 }
 
-static void name_endpoints(void)
+/* An empty flag would only hide its variable, but for an empty setting the library also wants a scheme on each endpoint. */
+static void set_if_empty(const char *name, enum flag flag)
 {
-    char *own = read_variable("ETCD_ENDPOINTS");
-
-    name_subject(SOURCE_SIDE, ABOUT_ENDPOINTS, own && !settings->flags[ENDPOINTS] ? "ETCD_ENDPOINTS" : flag_source(settings, ENDPOINTS));
-    free(own);
+    if (settings->flags[flag] && !has_text(settings, flag)) set(name, "", "Error");
 }
 
 static bool is_on_command_line(enum flag flag)
@@ -261,7 +243,9 @@ static void make_config(void)
 
     refuse_two_clusters();
     config = new_config(SOURCE_SIDE);
-    name_endpoints();
+    set_if_empty("ca_file", CACERT);
+    set_if_empty("cert_file", CERT);
+    set_if_empty("key_file", KEY);
     etcd_config_add_endpoint(config, default_endpoint);
     etcd_config_set_connect_timeout_ms(config, DIAL_TIMEOUT_MS);
     if (!settings->flags[DISCOVERY_SRV]) refuse_user_in_endpoint();

@@ -1,8 +1,6 @@
-#define _POSIX_C_SOURCE 200809L
-
 #include "command_line.h"
 
-#include "../typed.h"
+#include "../output.h"
 #include "commands.h"
 #include "errors.h"
 #include "mistakes.h"
@@ -60,15 +58,13 @@ static const char *variable_name(enum flag flag)
     return name;
 }
 
-char *read_variable(const char *name)
+const char *read_variable(const char *name)
 {
-    char *value = NULL;
-    etcd_error *error = NULL;
+    const char *value = getenv(name);
 
-    check_as(CTL_BAD_ARGUMENTS, etcd_env_variable(name, &value, &error), &error);
-    char *copy = value ? allocated(strdup(value)) : NULL;
-    etcd_string_free(value);
-    return copy;
+    if (!value || *value == '\0') return NULL;
+    if (decoration_of(value)) fail(CTL_BAD_ARGUMENTS, "%s: %s; remove that", name, decoration_of(value));
+    return value;
 }
 
 void read_environment(struct command_line *line)
@@ -79,14 +75,19 @@ void read_environment(struct command_line *line)
         if (!exact || *exact == '\0') continue;
         /* As in etcdctl, quotes are part of a password. */
         bool has_password = flag == PASSWORD || flag == KEY_PASSWORD || (flag == USER && strchr(exact, ':'));
-        line->flags[flag] = line->variables[flag] = has_password ? allocated(strdup(exact)) : read_variable(name);
+        line->flags[flag] = has_password ? exact : read_variable(name);
+        line->is_variable[flag] = true;
     }
 }
 
 void free_command_line(struct command_line *line)
 {
     free(line->joined_endpoints);
-    for (enum flag flag = ENDPOINTS; flag < FIRST_COMMAND_FLAG; flag++) free(line->variables[flag]);
+}
+
+bool has_text(const struct command_line *line, enum flag flag)
+{
+    return line->flags[flag] && *line->flags[flag] != '\0';
 }
 
 bool has_global_flags(const struct command_line *line)
@@ -98,7 +99,7 @@ bool has_global_flags(const struct command_line *line)
 
 bool is_from_variable(const struct command_line *line, enum flag flag)
 {
-    return flag < FIRST_COMMAND_FLAG && line->variables[flag];
+    return flag < FIRST_COMMAND_FLAG && line->is_variable[flag];
 }
 
 const char *flag_source(const struct command_line *line, enum flag flag)
@@ -127,13 +128,24 @@ int leading_flags(int count, char **words)
     return next;
 }
 
+/* Returns -1 if it is none of them. */
+static int index_among(const char *word, const char *const *choices)
+{
+    for (int i = 0; choices[i]; i++)
+        if (strcasecmp(choices[i], word) == 0) return i;
+    return -1;
+}
+
 bool is_on(const struct command_line *line, enum flag flag)
 {
+    /* These are the words of the library's settings. */
+    static const char *const true_words[] = {"true", "t", "1", "yes", "y", "on", NULL};
+    static const char *const false_words[] = {"false", "f", "0", "no", "n", "off", NULL};
     const char *value = line->flags[flag];
-    bool on = false;
 
-    if (value && !read_switch(value, &on)) fail(CTL_ERROR, "%s takes true or false, not '%s'", flag_source(line, flag), value);
-    return on;
+    if (!value || index_among(value, false_words) >= 0) return false;
+    if (index_among(value, true_words) >= 0) return true;
+    fail(CTL_ERROR, "%s takes true or false, not '%s'", flag_source(line, flag), escaped_copy(value));
 }
 
 bool is_off(const struct command_line *line, enum flag flag)
@@ -143,25 +155,20 @@ bool is_off(const struct command_line *line, enum flag flag)
 
 int flag_choice(const struct command_line *line, enum flag flag, const char *const *choices)
 {
-    const struct flag_description *known = &flag_descriptions[flag];
-    const char *value = line->flags[flag];
+    int index = has_text(line, flag) ? index_among(line->flags[flag], choices) : 0;
 
-    if (!value || *value == '\0') return 0;
-    size_t length = find_word(&value);
-    for (int i = 0; choices[i]; i++)
-        if (strlen(choices[i]) == length && strncasecmp(choices[i], value, length) == 0) return i;
-    fail(CTL_BAD_FEATURE, "%s cannot be '%.*s': %s", flag_source(line, flag), (int)length, value, known->help);
+    if (index >= 0) return index;
+    fail(CTL_BAD_FEATURE, "%s cannot be '%s': %s", flag_source(line, flag), escaped_copy(line->flags[flag]), flag_descriptions[flag].help);
 }
 
 int64_t parse_number(const char *text, int base, const char *what, int code)
 {
     char *end = NULL;
-    size_t length = find_word(&text);
 
     errno = 0;
     long long number = strtoll(text, &end, base);
-    if (end == text || end != text + length || errno != 0)
-        fail(code, "%s: '%.*s' is not a %s number of 64 bits", what, (int)length, text, base == 16 ? "hexadecimal" : "whole");
+    if (isspace((unsigned char)*text) || end == text || *end != '\0' || errno != 0)
+        fail(code, "%s: '%s' is not a %s number of 64 bits", what, escaped_copy(text), base == 16 ? "hexadecimal" : "whole");
     return number;
 }
 

@@ -16,9 +16,9 @@ struct word {
 };
 
 struct command_line {
-    const char *flags[FLAG_COUNT];       /* NULL = not given */
-    char *joined_endpoints;              /* owned; set if --endpoints was repeated */
-    char *variables[FIRST_COMMAND_FLAG]; /* owned; set for a flag that was taken from its variable */
+    const char *flags[FLAG_COUNT];        /* NULL = not given */
+    char *joined_endpoints;               /* owned; set if --endpoints was repeated */
+    bool is_variable[FIRST_COMMAND_FLAG]; /* whether the flag was taken from its variable */
     struct word *arguments;
     int count;
     int literal_count; /* how many of the arguments came after "--" */
@@ -31,9 +31,11 @@ struct command_line split_command_line(int count, struct word *words);
 void read_environment(struct command_line *line);
 void free_command_line(struct command_line *line);
 
-/* Returns a variable without what an env file adds, or NULL. The caller frees it. */
-char *read_variable(const char *name);
+/* Returns NULL if it is unset or empty. Refuses what an env file may have left around the value. */
+const char *read_variable(const char *name);
 
+/* Whether the flag is given and not empty. */
+bool has_text(const struct command_line *line, enum flag flag);
 bool has_global_flags(const struct command_line *line);
 bool is_from_variable(const struct command_line *line, enum flag flag);
 /* Returns "--NAME", or the variable that gave the value. It is valid until the next call. */

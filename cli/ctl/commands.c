@@ -77,8 +77,6 @@ static const struct command *find_word(const char *group, const struct word *wor
         const char *name = group ? command->subcommand : command->name;
         if ((group && strcmp(group, command->name) != 0) || strncmp(name, word->text, word->length) != 0) continue;
         if (strlen(name) == word->length) return command;
-        /* From "c" to "comp", scripts mean compaction, which is the older command and comes first. */
-        if (found && command->run == ctl_completion) continue;
         is_ambiguous |= found && (group || strcmp(found->name, name) != 0);
         found = command;
     }

@@ -31,11 +31,10 @@ bool ctl_has_command(const char *word)
 
 static int run_command(const struct command *command, struct command_line *line, bool is_named_etcdctl)
 {
-    char *api = read_variable("ETCDCTL_API");
+    const char *api = read_variable("ETCDCTL_API");
 
     /* On etcd 3.4 and 3.5, such a script means another store. */
     if (api && strcmp(api, "2") == 0) fail(CTL_ERROR, "ETCDCTL_API is 2, but these are the commands of v3; see 'etcdc --help' for v2");
-    free(api);
     accept_command(command, line);
     read_environment(line);
     choose_format(line);
@@ -45,6 +44,9 @@ static int run_command(const struct command *command, struct command_line *line,
         fail(CTL_BAD_FEATURE, "only history, 'member list' and the endpoint commands have -w table");
     if (output.format == PROTOBUF && strcmp(command->name, "endpoint") == 0)
         fail(CTL_BAD_FEATURE, "the endpoint commands have no -w protobuf");
+    /* The library would refuse it too, but scripts know these words of etcd. */
+    bool takes_name = strcmp(command->name, "user") == 0 || strcmp(command->name, "role") == 0;
+    if (takes_name && line->count > 0 && line->arguments[0].length == 0) fail(CTL_ERROR, "etcdserver: %s name is empty", command->name);
     configure_client(line);
     int code = command->run(line);
     close_client();

@@ -9,7 +9,6 @@
 
 #include <stdarg.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 static _Thread_local size_t line_number;
@@ -23,15 +22,6 @@ static const struct {
     {ETCD_API_ROLE_NOT_FOUND, "etcdserver: role name not found"},
     {ETCD_API_ROLE_NOT_GRANTED, "etcdserver: role is not granted to the user"},
     {ETCD_API_INVALID_AUTH_MANAGEMENT, "etcdserver: invalid auth management"},
-};
-
-/* The same for arguments that it refuses before any request. */
-static const struct {
-    const char *message, *words;
-} empty_arguments[] = {
-    {"key: is empty", "etcdserver: key is not provided"},
-    {"user: is empty", "etcdserver: user name is empty"},
-    {"role: is empty", "etcdserver: role name is empty"},
 };
 
 void set_input_line(size_t number, const char *input)
@@ -66,55 +56,31 @@ void tell_terminal(const char *format, ...)
 }
 
 /* A call that fails without an error had no memory for one. */
-static char *library_message(enum side side, const etcd_error *error)
+static const char *library_message(const etcd_error *error)
 {
-    return error ? reworded_error(side, error) : text_printf("there is not enough memory");
+    return error ? message_of(error) : "there is not enough memory";
 }
 
-char *etcd_words(const etcd_error *error)
+const char *etcd_words(const etcd_error *error)
 {
-    const char *said = etcd_error_api_message(error), *quoted = error ? strstr(message_of(error), "(etcdserver: ") : NULL;
+    const char *said = etcd_error_api_message(error), *cause = etcd_error_api_cause(error);
 
-    if (etcd_error_is_deadline(error)) return text_printf("context deadline exceeded");
-    if (etcd_error_is_canceled(error)) return text_printf("context canceled");
-    if (said && starts_with(said, "etcdserver: ")) return text_printf("%s", said);
-    if (said && quoted) return text_printf("%.*s", (int)strcspn(quoted + 1, ")"), quoted + 1);
+    if (etcd_error_is_deadline(error)) return "context deadline exceeded";
+    if (etcd_error_is_canceled(error)) return "context canceled";
+    if (said && starts_with(said, "etcdserver: ")) return said;
+    if (cause && starts_with(cause, "etcdserver: ")) return cause;
     for (size_t i = 0; i < sizeof foreseen_refusals / sizeof foreseen_refusals[0]; i++)
-        if (etcd_error_api_code(error) == foreseen_refusals[i].code) return text_printf("%s", foreseen_refusals[i].words);
-    for (size_t i = 0; error && i < sizeof empty_arguments / sizeof empty_arguments[0]; i++)
-        if (starts_with(message_of(error), empty_arguments[i].message)) return text_printf("%s", empty_arguments[i].words);
+        if (etcd_error_api_code(error) == foreseen_refusals[i].code) return foreseen_refusals[i].words;
     return NULL;
-}
-
-bool had_no_connection(const etcd_error *error)
-{
-    for (size_t i = 0; i < etcd_error_list_len(error); i++) {
-        etcd_status status = etcd_error_status(etcd_error_list_get(error, i));
-        if (status != ETCD_ERR_CONNECT && status != ETCD_ERR_DNS && status != ETCD_ERR_TLS && status != ETCD_ERR_IO) return false;
-    }
-    return etcd_error_status(error) == ETCD_ERR_CLUSTER && etcd_error_outcome(error) == ETCD_NOT_APPLIED;
-}
-
-static char *error_text_about(enum side side, const etcd_error *error)
-{
-    char *message = library_message(side, error);
-    char *words = etcd_words(error), *in_brackets = text_printf(" (%s)", words ? words : ""), *text = NULL;
-    const char *repeated = strstr(message, in_brackets);
-
-    /* Scripts know an unreachable cluster by those words, although there was no need to wait here. */
-    if (had_no_connection(error)) text = text_printf("%s (etcdctl would wait, and then say: context deadline exceeded)", message);
-    else if (!words || starts_with(message, words)) text = text_printf("%s", message);
-    else if (!repeated) text = text_printf("%s: %s", words, message);
-    else text = text_printf("%s: %.*s%s", words, (int)(repeated - message), message, repeated + strlen(in_brackets));
-    free(in_brackets);
-    free(words);
-    free(message);
-    return text;
 }
 
 char *error_text(const etcd_error *error)
 {
-    return error_text_about(SOURCE_SIDE, error);
+    const char *message = library_message(error), *words = etcd_words(error);
+
+    /* Scripts know an unreachable cluster by those words, although there was no need to wait here. */
+    if (had_no_connection(error)) return text_printf("%s (etcdctl would wait, and then say: context deadline exceeded)", message);
+    return words ? text_printf("%s: %s", words, message) : text_printf("%s", message);
 }
 
 static void print_line(const char *label, const char *text)
@@ -127,33 +93,23 @@ static void print_line(const char *label, const char *text)
     funlockfile(stderr);
 }
 
-void warn_about(enum side side, etcd_error *error)
+void warn(etcd_error *error)
 {
-    char *message = library_message(side, error);
-
-    print_line("Warning", message);
-    free(message);
+    print_line("Warning", library_message(error));
     etcd_error_free(error);
 }
 
-void warn(etcd_error *error)
-{
-    warn_about(SOURCE_SIDE, error);
-}
-
-static void print_hints(enum side side, const etcd_error *error)
-{
-    if (etcd_error_api_code(error) == ETCD_API_AUTH_FAILED) print_login_hint(side, error, "");
-    if (had_no_connection(error)) warn_of_unused_timeout();
-}
-
+/* The line that etcdctl would print comes first, and the library's message explains it. */
 static void report_about(enum side side, const char *label, etcd_error *error)
 {
-    char *text = error_text_about(side, error);
+    const char *words = etcd_words(error);
+    char *text = words ? NULL : error_text(error);
 
-    print_line(label, text);
+    print_line(label, words ? words : text);
     free(text);
-    print_hints(side, error);
+    if (words) print_line("Details", message_of(error));
+    print_hints(side, error, "");
+    if (had_no_connection(error)) warn_of_unused_timeout();
     etcd_error_free(error);
 }
 
@@ -174,24 +130,17 @@ void check_as(int code, etcd_status status, etcd_error **error)
     exit(code);
 }
 
-static int exit_code_of(const etcd_error *error)
+void fail_with(const char *label, etcd_error *error)
 {
-    return etcd_error_api_code(error) == ETCD_API_AUTH_FAILED ? CTL_BAD_CONNECTION : CTL_ERROR;
+    int code = etcd_error_api_code(error) == ETCD_API_AUTH_FAILED ? CTL_BAD_CONNECTION : CTL_ERROR;
+
+    report(label, error);
+    exit(code);
 }
 
 void check(etcd_status status, etcd_error **error)
 {
-    check_as(exit_code_of(*error), status, error);
-}
-
-void fail_in_batch(const char *label, const etcd_error *error, size_t count)
-{
-    char *text = error_text(error), *beginning = text_printf("; of %zu key", count), *counts = strstr(text, beginning);
-
-    if (counts) *counts = '\0';
-    print_line(label, text);
-    print_hints(SOURCE_SIDE, error);
-    exit(exit_code_of(error));
+    if (status != ETCD_OK) fail_with("Error", *error);
 }
 
 bool is_outage(etcd_status status)

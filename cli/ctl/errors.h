@@ -26,33 +26,28 @@ void tell_terminal(const char *format, ...) __attribute__((format(printf, 1, 2))
 /* Makes `fail` on this thread name that line of `input`, such as "stdin". NULL ends it. */
 void set_input_line(size_t number, const char *input);
 
-/* Returns what etcdctl prints for this error, which scripts search for, or NULL if it has no fixed text. The caller frees it. */
-char *etcd_words(const etcd_error *error);
+/* Returns what etcdctl prints for this error, which scripts search for, or NULL if it has no fixed text. It lives as long as the error. */
+const char *etcd_words(const etcd_error *error);
 
-/* Whether no endpoint let the client in: none was there, or TLS failed. */
-bool had_no_connection(const etcd_error *error);
-
-/* Returns the library's message, with etcdctl's words in it. The caller frees it. */
+/* Returns the library's message, together with etcdctl's words. The caller frees it. */
 char *error_text(const etcd_error *error);
 
 /* Prints a library error after `label`, with what is known of the write, and frees it. */
 void report(const char *label, etcd_error *error);
 
-/* The same for the destination of make-mirror, whose advice names other flags. */
+/* The same for the destination of make-mirror, which has other flags. */
 void report_destination(etcd_error *error);
 
-/* Exits for the error of a list of `count` keys that is part of a larger job. The caller says how far that job got, so this leaves out
- * the library's counts, which cover only the list. */
-_Noreturn void fail_in_batch(const char *label, const etcd_error *error, size_t count);
+/* Reports the error, and exits with CTL_ERROR, or with CTL_BAD_CONNECTION for a failed login. */
+_Noreturn void fail_with(const char *label, etcd_error *error);
 
 /* Prints and frees the error of a command that goes on. */
 void warn(etcd_error *error);
-void warn_about(enum side side, etcd_error *error);
 
 /* Unless `status` is ETCD_OK, reports `*error` and exits with `code`. */
 void check_as(int code, etcd_status status, etcd_error **error);
 
-/* The same with CTL_ERROR, or with CTL_BAD_CONNECTION for a failed login. */
+/* The same with the code of fail_with. */
 void check(etcd_status status, etcd_error **error);
 
 /* Whether the cluster could not be reached, which a long-running command waits out. */

@@ -114,10 +114,8 @@ static void send_batch(void)
     }
     writer.maybe_written = etcd_error_maybe_written_count(error);
     if (status == ETCD_ERR_CANCELED) fail(CTL_INTERRUPTED, "the import was interrupted");
-    if (status != ETCD_OK) {
-        size_t line = written < writer.count ? writer.lines[written] : writer.last_line;
-        fail_in_batch(text_printf("Error: the keys from line %zu on", line), error, writer.count);
-    }
+    if (status != ETCD_OK)
+        fail_with(text_printf("Error: the keys of lines %zu to %zu", writer.lines[0], writer.lines[writer.count - 1]), error);
     pthread_mutex_unlock(&writer.mutex);
 
     progress_add(written);

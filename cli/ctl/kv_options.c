@@ -11,6 +11,11 @@ const char *range_end_of(const struct command_line *line, int index, size_t *len
     return has_end ? line->arguments[index].text : is_open ? "\0" : NULL;
 }
 
+void refuse_empty_key(struct word key)
+{
+    if (key.length == 0) fail(CTL_ERROR, "etcdserver: key is not provided");
+}
+
 etcd_kv_get_options *range_options(const struct command_line *line)
 {
     static const char *const consistencies[] = {"l", "s", NULL};
@@ -18,6 +23,7 @@ etcd_kv_get_options *range_options(const struct command_line *line)
     size_t end_length = 0;
     const char *end = range_end_of(line, 1, &end_length);
 
+    if (end_length == 0) refuse_empty_key(line->arguments[0]);
     etcd_kv_get_options_set_range_end(options, end, end_length);
     if (flag_number(line, REV, 0) > 0) etcd_kv_get_options_set_revision(options, flag_number(line, REV, 0));
     etcd_kv_get_options_set_serializable(options, flag_choice(line, CONSISTENCY, consistencies));
@@ -58,6 +64,7 @@ etcd_kv_put_options *put_options(const struct command_line *line)
     int64_t lease = line->flags[LEASE] ? parse_number(line->flags[LEASE], 16, "--lease", CTL_BAD_ARGUMENTS) : 0;
 
     if (is_on(line, IGNORE_VALUE) && line->count > 1) fail(CTL_BAD_ARGUMENTS, "--ignore-value excludes a VALUE");
+    refuse_empty_key(line->arguments[0]);
     if (lease != 0) etcd_kv_put_options_set_lease(options, lease);
     etcd_kv_put_options_set_prev_kv(options, is_on(line, PREV_KV));
     etcd_kv_put_options_set_ignore_value(options, is_on(line, IGNORE_VALUE));
@@ -71,6 +78,7 @@ etcd_kv_delete_options *delete_options(const struct command_line *line, struct w
     size_t end_length = 0;
     const char *end = range_end_of(line, 1, &end_length);
 
+    if (end_length == 0) refuse_empty_key(line->arguments[0]);
     /* The library refuses to delete everything by an empty key, but in etcdctl that is the usual way. One zero byte is the first key. */
     *key = line->arguments[0];
     if (key->length == 0 && (is_on(line, PREFIX) || is_on(line, FROM_KEY))) {

@@ -20,4 +20,7 @@ etcd_kv_put_options *put_options(const struct command_line *line);
 /* `key` receives the key to use with them. */
 etcd_kv_delete_options *delete_options(const struct command_line *line, struct word *key);
 
+/* Exits if the key is empty. The library would refuse it too, but scripts know etcd's words for that. */
+void refuse_empty_key(struct word key);
+
 #endif

@@ -16,7 +16,7 @@ char *read_password(const char *user)
     return password ? password : password_from_stdin();
 }
 
-/* The library would not ask for a missing password, and would remove the quotes from one in a variable. */
+/* The library would not ask for a missing password. */
 void set_login(etcd_config *config, const struct command_line *line, enum flag user_flag, enum flag password_flag)
 {
     if (!line->flags[user_flag] || *line->flags[user_flag] == '\0') return;

@@ -2,7 +2,6 @@
 #define _POSIX_C_SOURCE 200809L
 
 #include "../progress.h"
-#include "../typed.h"
 #include "client.h"
 #include "commands.h"
 #include "errors.h"
@@ -37,15 +36,6 @@ struct mirror {
 
 static atomic_ulong written;
 
-static void name_destination_flags(void)
-{
-    name_subject(DESTINATION_SIDE, ABOUT_LOGIN, "--dest-user");
-    name_subject(DESTINATION_SIDE, ABOUT_CA, "--dest-cacert");
-    name_subject(DESTINATION_SIDE, ABOUT_CERTIFICATE, "--dest-cert");
-    name_subject(DESTINATION_SIDE, ABOUT_KEY, "--dest-key");
-    name_subject(DESTINATION_SIDE, ABOUT_ENDPOINTS, "DESTINATION");
-}
-
 /* No ETCDCTL_* variable is read, because the source's certificate and password must not reach another cluster. */
 static etcd_client *connect_to_destination(const struct command_line *line)
 {
@@ -56,8 +46,8 @@ static etcd_client *connect_to_destination(const struct command_line *line)
     etcd_client *destination = NULL;
     etcd_error *error = NULL;
 
-    if (names_file(flags[DEST_KEY]) && !names_file(flags[DEST_CERT])) fail(CTL_BAD_ARGUMENTS, "--dest-key needs --dest-cert");
-    name_destination_flags();
+    if (has_text(line, DEST_KEY) && !has_text(line, DEST_CERT)) fail(CTL_BAD_ARGUMENTS, "--dest-key needs --dest-cert");
+    name_destination_options("DESTINATION, --dest-user, --dest-password, --dest-cacert, --dest-cert and --dest-key");
     set_login(config, line, DEST_USER, DEST_PASSWORD);
     /* A write that times out ends the mirror, so the default is generous. */
     etcd_config_set_request_timeout_ms(config, flags[COMMAND_TIMEOUT] ? etcd_client_request_timeout_ms(client()) : WRITE_TIMEOUT_MS);
@@ -82,13 +72,13 @@ static etcd_client *connect_to_destination(const struct command_line *line)
 }
 
 /* Returns false after success. An outage is reported and waited for, and any other error ends the program. */
-static bool must_repeat(enum side side, etcd_status status, etcd_error **error)
+static bool must_repeat(etcd_status status, etcd_error **error)
 {
     if (!is_outage(status)) {
         check(status, error);
         return false;
     }
-    warn_about(side, *error);
+    warn(*error);
     *error = NULL;
     pause_ms(RETRY_PAUSE_MS);
     return true;
@@ -107,7 +97,7 @@ static void send_changes(struct mirror *mirror)
             if (mirror->revision > 0) fprintf(stderr, "To continue, run make-mirror with --rev %" PRId64 ".\n", mirror->revision);
             exit(CTL_ERROR);
         }
-        must_repeat(DESTINATION_SIDE, status, &error);
+        must_repeat(status, &error);
     }
     written += (unsigned long)mirror->operations;
     progress_add((uint64_t)mirror->operations);
@@ -146,7 +136,7 @@ static void copy_keys(struct mirror *mirror, int64_t revision)
     progress_begin("Copying", "keys", 0);
     for (;;) {
         etcd_kv_response *page = NULL;
-        if (must_repeat(SOURCE_SIDE, etcd_kv_scan_next(scan, NULL, &page, &error), &error)) continue;
+        if (must_repeat(etcd_kv_scan_next(scan, NULL, &page, &error), &error)) continue;
         if (!page) break;
         progress_set_total((uint64_t)etcd_kv_response_count(page));
         for (size_t i = 0; i < etcd_kv_response_len(page); i++) add_change(mirror, etcd_kv_response_get(page, i), true);

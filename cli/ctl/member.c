@@ -24,9 +24,8 @@ static const char *member_of(const struct command_line *line)
 
 static etcd_strings *peer_urls_of(const struct command_line *line)
 {
-    etcd_strings *urls = split_list(line->flags[PEER_URLS] ? line->flags[PEER_URLS] : "");
-    if (etcd_strings_len(urls) == 0) fail(CTL_BAD_ARGUMENTS, "--peer-urls is missing");
-    return urls;
+    if (!has_text(line, PEER_URLS)) fail(CTL_BAD_ARGUMENTS, "--peer-urls is missing");
+    return split_list(line->flags[PEER_URLS]);
 }
 
 static etcd_members *list_members(void)

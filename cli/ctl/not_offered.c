@@ -37,16 +37,13 @@ static const struct missing_command *find_missing(const char *name, const char *
 /* Without a version to follow, the command fails, and a script that relies on that may run etcdutl itself. */
 static bool follows_etcdctl(int count, const struct word *words)
 {
-    char *variable = read_variable("ETCDCTL_COMPAT");
-    const char *version = variable;
+    const char *version = read_variable("ETCDCTL_COMPAT");
 
     for (int i = 0; i < count && strcmp(words[i].text, "--") != 0; i++) {
         const char *value = NULL;
         if (find_flag(words[i].text, &value) == COMPAT) version = value || i + 1 == count ? value : words[i + 1].text;
     }
-    bool follows = version && starts_with(version, "3.");
-    free(variable);
-    return follows;
+    return version && starts_with(version, "3.");
 }
 
 /* etcdutl refuses the flags of a connection, which scripts put on every line. */

@@ -62,17 +62,19 @@ static bool decode_base64(struct buffer *text)
 static const char *finish_record(struct record *record, const struct object *object)
 {
     const bool *has = object->has;
-    /* Revisions show that a key is etcdctl's even after jq has taken it out of its response. */
-    bool is_from_get = object->is_in_response || has[FIELD_CREATE_REVISION] || has[FIELD_MOD_REVISION] || has[FIELD_VERSION];
     bool has_value = has[FIELD_VALUE] || has[FIELD_VALUE_BASE64];
 
+    /* Without its list, nothing tells whether such a key is etcdctl's base64 or somebody's text. */
+    if (!object->is_in_response && (has[FIELD_CREATE_REVISION] || has[FIELD_MOD_REVISION] || has[FIELD_VERSION]))
+        return "\"create_revision\", \"mod_revision\" and \"version\" belong in the list \"kvs\" of 'get -w json'; "
+               "keep that list, or remove them if the key and the value are text";
     if (has[FIELD_KEY] == has[FIELD_KEY_BASE64]) return "the object needs either \"key\" or \"keyBase64\"";
-    if (has[FIELD_VALUE] == has[FIELD_VALUE_BASE64] && (has_value || !is_from_get))
+    if (has[FIELD_VALUE] == has[FIELD_VALUE_BASE64] && (has_value || !object->is_in_response))
         return "the object needs either \"value\" or \"valueBase64\"";
     if (has[FIELD_KEY_BASE64] && !decode_base64(&record->key)) return "\"keyBase64\" is not valid base64";
     if (has[FIELD_VALUE_BASE64] && !decode_base64(&record->value)) return "\"valueBase64\" is not valid base64";
-    if (is_from_get && ((has[FIELD_KEY] && !decode_base64(&record->key)) || (has[FIELD_VALUE] && !decode_base64(&record->value))))
-        return "the object has the form of 'get -w json', so its key and value must be in base64";
+    if (object->is_in_response && has[FIELD_KEY] && !decode_base64(&record->key)) return "in \"kvs\", a key must be in base64";
+    if (object->is_in_response && has[FIELD_VALUE] && !decode_base64(&record->value)) return "in \"kvs\", a value must be in base64";
     if (!has_value) record->value.length = 0;
     if (!has[FIELD_LEASE]) record->has_lease = false;
     record->has_value = has_value;

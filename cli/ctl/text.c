@@ -1,8 +1,7 @@
-#define _POSIX_C_SOURCE 200809L
+#define _DEFAULT_SOURCE /* strsep is not in POSIX */
 
 #include "text.h"
 
-#include "../typed.h"
 #include "errors.h"
 
 #include <stdarg.h>
@@ -51,16 +50,10 @@ void add_string(etcd_strings *list, const char *text)
 
 etcd_strings *split_list(const char *text)
 {
-    static const char separators[] = ", \t\r\n\"'";
-    const char *comment = strstr(text, " #");
-    char *copy = allocated(strndup(text, comment ? (size_t)(comment - text) : strlen(text))), *rest = NULL;
-    const char *word = copy;
-    size_t length = find_word(&word);
-    char *items = copy + (word - copy);
+    char *copy = allocated(strdup(text)), *rest = copy;
     etcd_strings *list = etcd_strings_new();
 
-    if (items[0] == '[' && items[length - 1] == ']') items[0] = items[length - 1] = ' ';
-    for (char *item = strtok_r(items, separators, &rest); item; item = strtok_r(NULL, separators, &rest)) add_string(list, item);
+    while (rest) add_string(list, strsep(&rest, ","));
     free(copy);
     return list;
 }

@@ -11,8 +11,7 @@ bool starts_with(const char *text, const char *prefix);
 /* Returns the ending of a counted noun, as a constant. */
 const char *plural(size_t count);
 
-/* Splits URLs that have commas or spaces between them, and may have the quotes and brackets of JSON. Unlike the library, it keeps
- * their spelling, which commands print. */
+/* Splits URLs at commas. Unlike the library, it keeps their spelling, which commands print. */
 etcd_strings *split_list(const char *text);
 void add_string(etcd_strings *list, const char *text);
 

@@ -159,6 +159,7 @@ static void add_comparison(etcd_kv_txn *txn, struct input *input)
     etcd_compare compare = read_operator(input);
     struct word value = read_string(input);
     if (skip_space(input)) refuse_line("one comparison on a line");
+    refuse_empty_key(key);
 
     if (target == ETCD_KV_VALUE) {
         etcd_kv_txn_if_value(txn, key.text, key.length, compare, value.text, value.length);

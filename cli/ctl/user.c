@@ -61,6 +61,7 @@ int ctl_user_add(const struct command_line *line)
         *colon = '\0';
         password = colon + 1;
     }
+    if (*user == '\0') fail(CTL_ERROR, "etcdserver: user name is empty");
     if (!password) password = typed = read_new_password(line, user);
     char *unknown = *password == '\0' ? unknown_password() : NULL;
     check(etcd_auth_user_add(client(), NULL, user, unknown ? unknown : password, &error), &error);

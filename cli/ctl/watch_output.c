@@ -100,7 +100,7 @@ void print_cancellation(etcd_error *error)
     bool is_compacted = etcd_error_api_code(error) == ETCD_API_COMPACTED;
     /* The library names the last revision that is lost, and etcd the first that is left. */
     int64_t compact_revision = is_compacted ? (int64_t)etcd_error_api_index(error) + 1 : 0;
-    char *words = etcd_words(error);
+    const char *words = etcd_words(error);
 
     flockfile(stdout);
     fputs("watch was canceled (", stderr);
@@ -109,5 +109,4 @@ void print_cancellation(etcd_error *error)
     print_response((struct watch_response){header_if_printed(0), NULL, compact_revision, words && !is_compacted ? words : ""});
     report(etcd_error_api_code(error) != 0 ? "Error: watch is canceled by the server" : "Error", error);
     funlockfile(stdout);
-    free(words);
 }

@@ -1,6 +1,6 @@
 /* Remembers which single keys a command line has named, because each may be a stage of its own: see removals.h.
  *
- * Each has an empty v3 key beside the records. It is not a field of the record, because 0.5.0 refuses a record with more fields. */
+ * Each has an empty v3 key beside the records. */
 #ifndef ETCDC_MIGRATE_NAMED_H
 #define ETCDC_MIGRATE_NAMED_H
 

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The keys API cannot write a deeper key over v3. */
+/* A key is copied in one transaction with its directories. Each level takes three of the 128 operations that etcd allows by default. */
 enum { MAX_DEPTH = 42 };
 
 /* Resolves empty segments, "." and "..", as the library does. The result has no slash at its end. NULL if it leaves the tree. */

@@ -3,7 +3,7 @@
 #include "../ctl/text.h"
 #include "numbers.h"
 
-/* The last field is left out unless it is set, so that 0.5.0 reads the records of all other copies. */
+/* The last field is left out unless it is set. Both lengths are part of the stored format. */
 enum { USUAL_FIELDS = 4, ALL_FIELDS = 5 };
 
 char *record_prefix(const char *root, const char *source_cluster_id)

@@ -11,8 +11,7 @@ struct record {
     uint64_t name;                       /* the copy's in-order name; 0 = that of the source */
     uint64_t lasts_until;                /* the copy does not expire before this Unix time; 0 = no TTL */
 
-    /* The copy was made with --directory-ttls, or has been put on the lease of a directory. 0.5.0 would revoke that lease when it replaces
-     * the copy, and so delete the whole directory, but it refuses a record with this field. */
+    /* The copy was made with --directory-ttls, or has been put on the lease of a directory. */
     bool may_share_lease;
 };
 

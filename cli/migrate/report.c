@@ -51,7 +51,7 @@ static const struct {
                         "Some names look like in-order ones, but are of directories or were set by a\n"
                         "program, so they stay. In-order keys added over v3 may sort before them."},
     [FOUND_TOO_DEEP] = {"too deep", EXIT_REFUSED,
-                        "Not copied, with all below it. Over v3 a key has at most 42 levels, or fewer\n"
+                        "Not copied, with all below it. migrate copies at most 42 levels, or fewer\n"
                         "if etcd's --max-txn-ops is below 128. Move it up."},
     [FOUND_TOO_LARGE] = {"too large", EXIT_REFUSED, "Not copied, unless you raise etcd's --max-request-bytes (1.5 MiB by default)."},
     [FOUND_NUL] = {"NUL in a name", EXIT_REFUSED, "Not copied, because the keys API cannot address it. The name is shown up to\nthe NUL. Rename it."},

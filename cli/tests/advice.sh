@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Advice names the option or the variable that was given, on the side that has failed.
+# The lines after an error name the option or the variable that was given, on the side that has failed.
 set -euo pipefail
 # shellcheck source=cli/tests/expect.sh
 . "$(dirname "$0")/expect.sh"
@@ -17,42 +17,33 @@ for words in "user add root:right" "user grant-role root root" "auth enable"; do
     etcdc ctl $words; expect_code 0
 done
 
-# advises TEXT: and names none of the plain options besides.
-advises() {
-    expect_err_has "$1"
-    [[ ! ${err//"$1"/} =~ \ --(user|password|cacert|cert|key|endpoints)|_file|key_password|etcd_config ]] || fail "it also names ${BASH_REMATCH[0]}"
-}
 migrate() { etcdc migrate "${source[@]}" "$@"; }
+expect_login() { expect_err_has "The login is from $1."; }
 
-ETCD_PASSWORD=wrong etcdc --protocol v3 --user root get /a; advises "--user and ETCD_PASSWORD"
-ETCD_USER=root ETCD_PASSWORD=wrong etcdc --protocol v3 get /a; advises "ETCD_USER and ETCD_PASSWORD"
-ETCD_USER=root:wrong etcdc get /a; advises "ETCD_USER: takes the name alone"
-etcdc ctl --user root:wrong get a; advises "what --user got"
-etcdc ctl --user root --password wrong get a; advises "--user and --password"
-ETCDCTL_PASSWORD=wrong etcdc ctl --user root get a; advises "--user and ETCDCTL_PASSWORD"
-ETCDCTL_USER=root:wrong etcdc ctl get a; advises "what ETCDCTL_USER got"
-etcdc ctl --user root:right make-mirror "$ETCD_ENDPOINTS" --dest-user root --dest-password wrong; advises "--dest-user and --dest-password"
-migrate --to "$ETCD_ENDPOINTS"; advises "with --to-user"
-migrate --to "$ETCD_ENDPOINTS" --to-user root <<<wrong; advises "--to-user and stdin"
-migrate --to "$ETCD_ENDPOINTS" --to-user root --json <<<wrong; advises "--to-user and stdin"
+ETCD_PASSWORD=wrong etcdc --protocol v3 --user root get /a; expect_login "--user and ETCD_PASSWORD"
+ETCD_USER=root ETCD_PASSWORD=wrong etcdc --protocol v3 get /a; expect_login "ETCD_USER and ETCD_PASSWORD"
+ETCD_USER=root:wrong etcdc get /a; expect_err_has "ETCD_USER: takes the name alone"
+etcdc ctl --user root --password wrong get a; expect_login "--user and --password"
+ETCDCTL_PASSWORD=wrong etcdc ctl --user root get a; expect_login "--user and ETCDCTL_PASSWORD"
+ETCDCTL_USER=root:wrong etcdc ctl get a; expect_login ETCDCTL_USER
+etcdc ctl --user root:right user get nobody; expect_code 1
+[[ $err != *"The login"* ]] || fail "it blames the login"
+etcdc ctl --user root:right make-mirror "$ETCD_ENDPOINTS" --dest-user root --dest-password wrong; expect_login "--dest-user and --dest-password"
+migrate --to "$ETCD_ENDPOINTS"; expect_err_has --to-user
+migrate --to "$ETCD_ENDPOINTS" --to-user root <<<wrong; expect_login "--to-user and stdin"
 migrate --to "$ETCD_ENDPOINTS" --to-user root <<<'"right"'; expect_err_has "The password of --to-user has quotes"
 ETCD_PASSWORD='"unused"' migrate --user root --to "$ETCD_ENDPOINTS" --to-user root <<<wrong; expect_code 6
 [[ $err != *ETCD_PASSWORD* ]] || fail "it blames the password of the source"
 
-etcdc --endpoints "$secure" --cacert other.pem get /a; advises "given with --cacert is"
-ETCDCTL_CACERT=other.pem etcdc --endpoints "$secure" get /a; advises "given with ETCDCTL_CACERT is"
-ETCDCTL_CACERT=other.pem etcdc ctl --endpoints "$secure" get a; advises "given with ETCDCTL_CACERT is"
-etcdc --endpoints "${secure#https://}" --cacert '' get /a; advises "--cacert: is empty"
-migrate --to "$secure"; advises "with --to-cacert"
-migrate --to "$secure" --to-cacert ca.pem; advises "--to-cert and --to-key"
-etcdc ctl make-mirror "$secure" --dest-cacert other.pem; advises "given with --dest-cacert is"
+etcdc migrate --endpoints "$secure" --cacert other.pem; expect_err_has "given with --cacert is"
+[[ $err != *--to-cacert* ]] || fail "it blames the destination"
+ETCDCTL_CACERT=other.pem etcdc ctl --endpoints "$secure" get a; expect_err_has "given with ETCDCTL_CACERT is"
+migrate --to "$secure"; expect_err_has --to-cacert
+migrate --to "$secure" --to-cacert ca.pem; expect_err_has "--to-cert, --to-key"
+migrate --to ftp://127.0.0.1:1; expect_err_has "That setting is from --to."
+etcdc ctl make-mirror "$secure" --dest-cacert other.pem; expect_err_has --dest-cacert
 
-ETCD_KEY_PASSWORD=wrong etcdc "${source[@]}" --key encrypted.key get /a
-err=${err#*"--cert and --key: "}; advises "ETCD_KEY_PASSWORD is not its password"
+ETCD_KEY_PASSWORD=wrong etcdc "${source[@]}" --key encrypted.key get /a; expect_err_has "is from ETCD_KEY_PASSWORD."
 ETCDCTL_KEY_PASSWORD=wrong etcdc ctl make-mirror "$secure" --dest-cert server.pem --dest-key encrypted.key
-advises "ETCDCTL_KEY_PASSWORD is not its password"
-migrate --to "$secure" --to-cert server.pem --to-key encrypted.key; advises "as --to-key-password"
-
-# What etcd quotes of a value is no advice.
-etcdc "${source[@]}" set /a v --prev-value 'x ca_file --user y'; expect_err_has "x ca_file --user y"
-ETCD_USER=root ETCD_PASSWORD=unused etcdc "${source[@]}" set /a v --prev-value 'x --user y'; expect_err_has "x --user y"
+expect_err_has "is from ETCDCTL_KEY_PASSWORD."
+migrate --to "$secure" --to-cert server.pem --to-key encrypted.key; expect_err_has --to-key-password

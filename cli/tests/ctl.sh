@@ -21,8 +21,8 @@ etcdc ctl get a --dial-timeout 5; expect_code 1; expect_err_has "not a duration"
 etcdc ctl get a --endpoints ''; expect_code 128
 # The first endpoint is valid, so the error is about the second, and nothing is sent.
 etcdc ctl get a --endpoints no-port.invalid,bad:port; expect_code 128; expect_err_has "'bad:"
-# An abbreviation that a release has accepted keeps its meaning.
-for short in c comp; do etcdc ctl $short --help; expect_code 0; expect_out_has "compaction REVISION"; done
+# An abbreviation must fit only one command.
+etcdc ctl comp 1; expect_code 1
 etcdc ctl compl bash; expect_code 0; expect_out_has "complete "
 etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS"
 
@@ -32,12 +32,12 @@ etcdc ctl user get nobody; expect_code 1; expect_err_has "Error: etcdserver: use
 
 etcdc ctl txn <<<$'\nput a 2\nput a b c\n\n'; expect_code 128; expect_err_has "line 3 of the transaction: put takes KEY [VALUE]"
 
-# Variables are read as an env file leaves them, and a bad one is named.
-ETCDCTL_ENDPOINTS="\"$endpoints\" # ours"$'\r' ETCDCTL_WRITE_OUT=$'\'json\'\r' etcdc ctl get a; expect_code 0; expect_out_has '"count":1'
-ETCDCTL_ENDPOINTS='' ETCD_ENDPOINTS="[\"${endpoints#http://}\"]" etcdc ctl endpoint health; expect_code 0
+# A bad variable is named.
+ETCDCTL_ENDPOINTS='' ETCD_ENDPOINTS=${endpoints#http://} etcdc ctl endpoint health; expect_code 0
 [[ $out == "${endpoints#http://} is healthy"* ]] || fail "expected the endpoint as it was written"
 for case in DIAL_TIMEOUT=5/1 INSECURE_TRANSPORT=perhaps/1 HEX=perhaps/1 MAX_RECV_BYTES=many/1 WRITE_OUT=yaml/4 CACERT=none.pem/128 \
-    KEY=key.pem/128 ENDPOINTS=bad:port/128 "ENDPOINTS=ann:secret@${endpoints#http://}/128"; do
+    KEY=key.pem/128 ENDPOINTS=bad:port/128 "ENDPOINTS=ann:secret@${endpoints#http://}/128" \
+    'API="2"/128' $'USER=secret\r/128' 'USER= secret/128' $'USER=\ufeffsecret/128' 'AUTH_JWT_TOKEN=secret # ours/128'; do
     (export "ETCDCTL_${case%/*}"; etcdc ctl get a; expect_code "${case##*/}"; expect_err_has "Error: ETCDCTL_${case%%=*}"
         [[ $err != *secret* ]] || fail "the message has the password")
 done
@@ -47,25 +47,29 @@ etcdc ctl get a --discovery-srv .; expect_code 1; expect_err_has "Error: --disco
 etcdc ctl get a --discovery-srv a.invalid --discovery-srv-name b.c; expect_code 1; expect_err_has "has a dot"
 etcdc ctl get a --command-timeout 5 --endpoints bad:port; expect_code 1; expect_err_has "Error: --command-timeout"
 etcdc ctl get a --command-timeout 5s --endpoints bad:port; expect_code 128; expect_err_has "Error: --endpoints"
-etcdc ctl get a --key key.pem --dial-timeout 5; expect_code 128; expect_err_has "Error: --key"
-etcdc ctl get a --endpoints ,; expect_code 128; expect_err_has "gives no endpoint"
+etcdc ctl get a --key key.pem --dial-timeout 5; expect_code 1; expect_err_has "Error: --dial-timeout"
+etcdc ctl get a --endpoints ,; expect_code 128; expect_err_has "Error: --endpoints"
 etcdc ctl get a --cacert <(echo junk) --dial-timeout 1s; expect_code 128; expect_err_has "Error: --cacert"
-etcdc ctl get a --cacert $'ca.pem\n'; expect_code 128; expect_err_has "Error: --cacert"
 
 # The library refuses an empty name by itself, and scripts know etcd's words for that.
 etcdc ctl put '' 1; expect_code 1; expect_err_has "Error: etcdserver: key is not provided"
+etcdc ctl txn <<<$'\ndel ""\n\n'; expect_code 1; expect_err_has "etcdserver: key is not provided"
 etcdc ctl user delete ''; expect_code 1; expect_err_has "Error: etcdserver: user name is empty"
 etcdc ctl role add ''; expect_code 1; expect_err_has "Error: etcdserver: role name is empty"
 
-# Flags may have the same marks, and a switch takes the words of the library.
-ETCDCTL_INSECURE_SKIP_TLS_VERIFY=no ETCDCTL_HEX='Off,' etcdc ctl get a --print-value-only=$' YES\r'; expect_code 0; expect_out 1
-etcdc ctl get a -w $'"JSON",\r' --limit $'1\r' --max-recv-bytes '1 MiB'; expect_code 0; expect_out_has '"count":1'
+# A value is what was typed, in any letter case. A switch takes the words of the library.
+ETCDCTL_INSECURE_SKIP_TLS_VERIFY=no ETCDCTL_HEX=Off etcdc ctl get a --print-value-only=YES; expect_code 0; expect_out 1
+etcdc ctl get a -w JSON --max-recv-bytes 1MiB; expect_code 0; expect_out_has '"count":1'
+etcdc ctl del a --prefix='"true"'; expect_code 1; expect_err_has "--prefix takes true or false"
+etcdc ctl get a -w $'json\r'; expect_code 4; expect_err_has "--write-out cannot be 'json\x0d'"
+etcdc ctl get a --limit ' 1'; expect_code 1; expect_err_has "--limit: ' 1'"
 etcdc ctl get a --max-recv-bytes 1B; expect_code 1
 etcdc ctl get a --max-recv-bytes 0; expect_code 0
 etcdc ctl get a --prefix=; expect_code 1; expect_err_has "takes true or false"
-for list in "[\"$endpoints\"],"$'\r' "$endpoints # ours"; do
-    etcdc ctl endpoint health --endpoints "$list"; expect_code 0; expect_out_has "$endpoints is healthy"
+for list in "\"$endpoints\"" "$endpoints $endpoints" "$endpoints,"; do
+    etcdc ctl endpoint health --endpoints "$list"; expect_code 128; expect_err_has "Error: --endpoints"
 done
+etcdc ctl member add new --learner --peer-urls 'http://127.0.0.1:1 http://127.0.0.1:2'; expect_code 1
 for scheme in '' http://; do
     etcdc ctl endpoint health --endpoints "${scheme}[127.0.0.1]:${endpoints##*:}"; expect_code 0
 done

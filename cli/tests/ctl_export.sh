@@ -35,7 +35,7 @@ for name, data in {
     "commented": ("# ours\n" + text.replace("}\n", ",}, // one\r")).encode(),
     "array": json.dumps([json.loads(line) for line in text.splitlines()], indent=2).encode(),
     "formatted-get": json.dumps(get, indent="\t", sort_keys=True).encode(),
-    "keys-of-get": "\n".join(map(json.dumps, get["kvs"])).encode(),
+    "keys-of-get": json.dumps({"kvs": get["kvs"]}).encode(),
 }.items():
     Path("forms", name).write_bytes(data)
 END
@@ -44,8 +44,9 @@ for form in forms/*; do
     etcdc ctl import "$form"; expect_code 0; expect_out "Imported 5 keys"; expect_err ""
     out=$(bytes_of a/); expect_out "$original"
 done
-# Only the neighbouring fields tell base64 from text.
-etcdc ctl import <<<'{"key":"cnVsZQ==","value":"dGV4dA=="} {"key":"cnVsZQ==","value":"dGV4dA==","version":1}'; expect_code 0
+# Only the list tells base64 from text.
+etcdc ctl import <<<'{"key":"cfg1","value":"test","version":2}'; expect_code 3; expect_err_has "Nothing was written."
+etcdc ctl import <<<'{"key":"cnVsZQ==","value":"dGV4dA=="} {"kvs":[{"key":"cnVsZQ==","value":"dGV4dA=="}]}'; expect_code 0
 etcdc ctl get cnVsZQ== --print-value-only; expect_out dGV4dA==
 etcdc ctl get rule --print-value-only; expect_out text
 etcdc ctl import < <("$ETCDC" ctl get none -w json); expect_out "Imported 0 keys"; expect_err ""
@@ -104,6 +105,8 @@ done <<'END'
 {"key":"k","value":"\\ud83d secret"}|escape
 {"key":"k","value":"secret \xe4"}|UTF-8
 {"kvs":[{"key":"a-b!"}]}|must be in base64
+{"key":"YQ==","create_revision":2}|belong in the list "kvs"
+{"key":"YQ==","value":"","mod_revision":2}|belong in the list "kvs"
 {"kvs":[{"kvs":[]}]}|unexpected field "kvs"
 secret|expected a JSON object
 END
@@ -119,7 +122,7 @@ etcdc ctl import < <(cat long); expect_code 3; expect_err_has 'wrote 1024 keys, 
 has_count many/ 1024 || fail "the report is wrong"
 etcdc ctl import < <(numbered large 1030; printf '{"key":"large/x","value":"%01700000d"}' 0)
 expect_code 1; expect_err_has "too large"; expect_err_has 'wrote 1030 keys, up to "large/01030" on line 1030.'
-expect_err_has "from line 1031 on"; [[ $err != *"may have"* ]] || fail "the message has the counts of one batch"
+expect_err_has "the keys of lines 1025 to 1031"
 has_count large/ 1030 || fail "the report is wrong"
 mkfifo open
 exec 3<>open

@@ -46,17 +46,13 @@ for command in "" ctl; do
     etcdc $command "${encrypted[@]}" get /k; expect_err_has "--key-password"
     etcdc $command "${encrypted[@]}" --key-password '"open" sesame' get /k; expect_code 0
     ETCD_KEY_PASSWORD='"open" sesame' ETCDCTL_KEY_PASSWORD='"open" sesame' etcdc $command "${encrypted[@]}" get /k; expect_code 0
-    # An empty path or a word for false names no file, but leaves open whether a bare address uses TLS.
+    # An empty path names no file, but leaves open whether a bare address uses TLS.
     etcdc $command --cacert ca.pem --cert both.pem --key '' get /k; expect_code 0
-    etcdc $command --cacert ca.pem --cert off --key none get /k; expect_err_has "${endpoints#https://}"
     etcdc $command --cacert '' --endpoints "${endpoints#https://}" get /k; expect_err_has "write http:// or https://"
     if [ -n "$command" ]; then refused=128; else refused=2; fi
     SSL_CERT_FILE=ca.pem etcdc $command --cacert= --cert both.pem get /k; expect_code "$refused"; expect_err_has "--cacert: is empty"
-    SSL_CERT_FILE=ca.pem ETCDCTL_CACERT=none etcdc $command --cert both.pem get /k
-    expect_code "$refused"; expect_err_has "ETCDCTL_CACERT: is empty"
     SSL_CERT_FILE=ca.pem ETCDCTL_CACERT='' etcdc $command --cert both.pem get /k; expect_code 0; expect_err ""
 done
-etcdc --cacert ca.pem --cert client.pem --ke client.key get /k; expect_code 0
 
 unset ETCD_ENDPOINTS
 export ETCDCTL_ENDPOINTS=${endpoints#https://} ETCDCTL_CACERT=ca.pem
@@ -70,7 +66,7 @@ ETCDCTL_CERT=client.pem ETCDCTL_KEY=other.key etcdc --key client.key get /k; exp
 # The destination of a mirror has its own certificates. This one copies within the cluster.
 export ETCDCTL_CERT=both.pem
 etcdc ctl make-mirror "$ETCDCTL_ENDPOINTS" --dest-cacert ca.pem; expect_code 2; expect_err_has "certificate"
-etcdc ctl make-mirror "$endpoints" --dest-cacert=; expect_code 128; expect_err_has "--dest-cacert: is empty"
+etcdc ctl make-mirror "$endpoints" --dest-cacert=; expect_code 128; expect_err_has "is empty"; expect_err_has --dest-cacert
 "$ETCDC" ctl make-mirror "$ETCDCTL_ENDPOINTS" --prefix k --dest-prefix copy --dest-cacert ca.pem --dest-cert client.pem --dest-key client.key &
 pids[1]=$!
 has_copy() { [ "$("$ETCDC" ctl get copy --print-value-only)" = v ]; }

@@ -20,11 +20,8 @@ wrong "Did you mean 'health'?" HELTH
 wrong "Did you mean '--timeout'?" get /a --timout=1
 wrong "Did you mean '--json'?" get /a -json
 wrong "there is no command" "$(printf 'get%0100d' 0)"
-# These abbreviations are older than the options of migrate that begin alike.
-wrong "get has no option --recursive" get /a --r --re
-wrong "get has no option --dir" get /a --d --di
 wrong "get has no option --to" get /a --to http://127.0.0.1:1
-wrong "--protocol: is 'v4', but must be auto, v2 or v3" get /a --protocol v4
+wrong "That setting is from --protocol." get /a --protocol v4
 wrong "migrate has no option --protocol" migrate --protocol v2
 wrong "belong to a --to, which is missing" migrate --to-cacert ca.pem
 wrong "that of etcdctl is 'etcdc ctl put'" put a b --prev-kv
@@ -44,11 +41,13 @@ wrong "set has no option --recursive" set /a b --recursive
 wrong "--ttl: '0' is not a whole number from 1" set /a b --ttl 0
 wrong "--ttl: '-1' is not a whole number" set /a b --ttl -1
 wrong "--ttl: '1x' is not a whole number" set /a b --ttl 1x
+wrong "--ttl: '1\x0d' is not a whole number" set /a b --ttl $'1\r'
+wrong "--timeout: ' 5' is not a number of seconds" get /a --timeout ' 5'
+ETCD_USER='"root"' wrong "ETCD_USER: has quotes around it" get /a
 wrong "--prev-index: '18446744073709551616' is not" set /a b --prev-index 18446744073709551616
 wrong "--timeout: 'soon' is not a number of seconds" get /a --timeout soon
 wrong "--timeout: 'nan' is not a number of seconds" get /a --timeout nan
 wrong "--timeout: '5 min' is not a number of seconds" get /a --timeout '5 min'
-wrong "--cacert: ends with a carriage return" get /a --cacert $'ca.pem\r'
 wrong "--quorum and --stale exclude each other" get /a --quorum --stale
 wrong "--create and --update exclude each other" set /a b --create --update
 wrong "--create has no previous value" set /a b --create --prev-index 1
@@ -60,8 +59,7 @@ for command in get mk "rm --recursive" ls "watch --recursive" migrate "migrate -
 done
 wrong "is empty; the root is /" set "" value
 wrong "--endpoints: it is empty" get /a --endpoints ""
-wrong "'ftp://127.0.0.1:2379': the scheme must be http" get /a --endpoints ftp://127.0.0.1:2379
-wrong "endpoints have commas between" get /a --endpoints "http://a:1 http://b:1"
+wrong "That setting is from --endpoints." get /a --endpoints ftp://127.0.0.1:1
 wrong "--key belongs to a --cert" get /a --key /nowhere
 etcdc get /a --cacert /nowhere/ca.pem; expect_code 2; expect_err_has "/nowhere/ca.pem: No such file"
 

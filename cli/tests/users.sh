@@ -31,11 +31,10 @@ else:
 END
 ETCD_PASSWORD=s3cret etcdc --user root set /u v; expect_code 0
 ETCD_USER=root ETCD_PASSWORD=s3cret etcdc get /u; expect_code 0; expect_out v
-ETCD_USER=$'"root"\r' ETCD_PASSWORD=s3cret etcdc get /u; expect_code 0; expect_out v
 ETCD_USER=root ETCD_PASSWORD='"s3cret"' etcdc get /u; expect_code 6; expect_err_has "ETCD_PASSWORD has quotes around it"
 # The login of etcdctl's variables counts, unless --user or ETCD_USER gives one.
 ETCD_USER=root ETCD_PASSWORD=s3cret ETCDCTL_USER=root:wrong etcdc set /u v; expect_code 0
-ETCDCTL_USER=$'"root:s3cret"\r' etcdc set /u v; expect_code 0
+ETCDCTL_USER=root:s3cret etcdc set /u v; expect_code 0
 ETCDCTL_USER=root:wrong etcdc set /u v; expect_code 6
 ETCDCTL_USER=root:wrong ETCDCTL_PASSWORD=wrong ETCD_PASSWORD=s3cret etcdc --user root set /u v; expect_code 0
 # Without v2, the members are told to users alone.

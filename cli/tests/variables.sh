@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Which variables etcdc reads, and text as an env file leaves it.
+# Which variables etcdc reads.
 set -euo pipefail
 . "$(dirname "$0")/expect.sh"
 
@@ -10,12 +10,7 @@ other=$endpoints
 etcdc set /cluster own; expect_code 0
 etcdc --endpoints "$other" set /cluster other; expect_code 0
 
-for list in "\"$own\"" "$own," "$own $own" "'$own' # ours"$'\r' "[\"${own^^}\"]" "http://[127.0.0.1]:${own##*:}"; do
-    ETCD_ENDPOINTS=$list etcdc get /cluster; expect_code 0; expect_out own; expect_err ""
-done
-etcdc --endpoints "\"$other\","$'\r' --timeout $'"30 S"\r' get /cluster; expect_code 0; expect_out other
 ETCD_ENDPOINTS=bad:port etcdc get /cluster; expect_code 2; expect_err_has "ETCD_ENDPOINTS: "; expect_err_has "'bad:"
-etcdc watch /cluster --timeout 50ms --count $'1,\r'; expect_code 5
 
 # Where the variables may name two clusters, no command chooses one.
 export ETCDCTL_ENDPOINTS=$other
