@@ -16,16 +16,13 @@ import (
 	"example.org/etcd/etcdtest"
 )
 
-// Programs write an Error without the names of its fields, so it cannot get another.
-var _ = Error{ErrorCodeKeyNotFound, "Key not found", "/key", 1}
-
 func TestARefusalWithoutACodeKeepsAdviceAndOutcome(t *testing.T) {
 	for _, outcome := range []etcd.Outcome{etcd.NotApplied, etcd.MaybeApplied, etcd.Applied} {
 		full := &etcd.Error{Status: etcd.ErrAPI, APIMessage: "space exceeded", Message: "space exceeded at a; compact", Outcome: outcome}
 		err := new(cluster).translate(testContext(t), full)
 		var cause *etcd.Error
 		if err.(Error).Message != full.APIMessage || !strings.Contains(err.Error(), "compact") ||
-			strings.Count(err.Error(), full.APIMessage) != 1 || !errors.As(err, &cause) || cause.Outcome != outcome {
+			!errors.As(err, &cause) || cause.Outcome != outcome {
 			t.Errorf("got %v with the cause %#v", err, cause)
 		}
 	}

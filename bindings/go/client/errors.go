@@ -54,16 +54,16 @@ type Error struct {
 	Message string `json:"message"`
 	Cause   string `json:"cause"`
 	Index   uint64 `json:"index"`
+
+	cause error
 }
 
 func (e Error) Error() string {
-	cause := e.Cause
-	if e.Code == 0 {
-		// The cause is then the library's message, which begins with etcd's.
-		cause = strings.TrimPrefix(cause, e.Message+" ")
-	}
-	return fmt.Sprintf("%d: %s (%s) [%d]", e.Code, e.Message, cause, e.Index)
+	return fmt.Sprintf("%d: %s (%s) [%d]", e.Code, e.Message, e.Cause, e.Index)
 }
+
+// Unwrap lets errors.As find the *etcd.Error with the Outcome, if Code is 0, or is ErrorCodeUnauthorized over v3.
+func (e Error) Unwrap() error { return e.cause }
 
 // ClusterError says that no endpoint has completed a call.
 type ClusterError struct {

@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"errors"
-	"strings"
 	"syscall"
 	"time"
 
@@ -51,6 +50,20 @@ func (c *cluster) translate(ctx context.Context, err error) error {
 	return c.clusterError(failure)
 }
 
+// A refusal that the original knows has nothing but etcd's words, because programs compare it with ==. Where those do not help,
+// it also gets the library's advice.
+func errorFrom(failure *etcd.Error) Error {
+	e := Error{Code: int(failure.Code), Message: failure.APIMessage, Cause: failure.Cause, Index: failure.Index}
+	if e.Code == 0 || e.Code == ErrorCodeUnauthorized && failure.GRPCCode != 0 {
+		if e.Cause != "" {
+			e.Cause += ": "
+		}
+		e.Cause += failure.Message
+		e.cause = failure
+	}
+	return e
+}
+
 // The library's timer may fire before Go's, and programs compare an error with ctx.Err().
 func awaitPassedDeadline(ctx context.Context) {
 	if deadline, ok := ctx.Deadline(); ok && ctx.Done() != nil && time.Until(deadline) <= 0 {
@@ -79,13 +92,9 @@ func attemptsOf(failure *etcd.Error) []*etcd.Error {
 
 func (c *cluster) clusterError(failure *etcd.Error) *ClusterError {
 	attempts := attemptsOf(failure)
-	all := &ClusterError{Errors: make([]error, len(attempts)), cause: failure}
+	all := &ClusterError{Errors: make([]error, len(attempts)), cause: withSystemText(failure)}
 	for i, attempt := range attempts {
-		all.Errors[i] = attempt
-		var number syscall.Errno
-		if errors.As(attempt, &number) {
-			attempt.Message, failure.Message = spellAsGo(attempt.Message, number), spellAsGo(failure.Message, number)
-		}
+		all.Errors[i] = withSystemText(attempt)
 		if attempt.Status == etcd.ErrTooManyRedirects {
 			all.Errors[i] = c.redirects.exceeded
 		}
@@ -93,10 +102,15 @@ func (c *cluster) clusterError(failure *etcd.Error) *ClusterError {
 	return all
 }
 
-// Programs search for texts such as "connection refused", which the system begins with a capital.
-func spellAsGo(message string, number syscall.Errno) string {
-	text := number.Error()
-	return strings.ReplaceAll(message, strings.ToUpper(text[:1])+text[1:], text)
+// Programs search for Go's text of an errno, such as "connection refused", so that goes in front of the message.
+func withSystemText(failure *etcd.Error) *etcd.Error {
+	var number syscall.Errno
+	if !errors.As(failure, &number) {
+		return failure
+	}
+	copied := *failure
+	copied.Message = number.Error() + ": " + failure.Message
+	return &copied
 }
 
 // The original has no ClusterError for a create or delete, so a program that retries after one must not get it here either.

@@ -130,11 +130,8 @@ func TestV3AnOutageIsReportedAndLogged(t *testing.T) {
 	}
 }
 
-func TestV3SettingsAndArgumentsReachTheLibrary(t *testing.T) {
+func TestV3ArgumentsReachTheLibrary(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
-	for _, config := range []etcd.Config{{Protocol: 4}, {MaxResponseBytes: -1}, {CAPEM: []byte{}}, {CertPEM: []byte("x")}} {
-		try(etcd.New(config)).fails(t, etcd.ErrInvalidArgument)
-	}
 	try(etcd.DiscoverSRV(ctx, "example.org", "", "no address")).fails(t, etcd.ErrInvalidArgument)
 	try(client.Stats(ctx, "unknown")).fails(t, etcd.ErrInvalidArgument)
 	wantError(t, client.StartAutoSync(time.Hour), nil)

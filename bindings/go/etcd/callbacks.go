@@ -49,11 +49,12 @@ func goAfterCall(handle C.uintptr_t, call *C.etcd_call) {
 func goDial(handle C.uintptr_t, context *C.etcd_context, host *C.char, port C.int32_t, tls C.bool, protocol *C.char,
 	didTLS *C.bool, message *C.char, messageSize C.size_t) C.int64_t {
 	request := newDialRequest(C.GoString(host), int(port), bool(tls), C.GoString(protocol))
-	socket, secured, err := cgo.Handle(handle).Value().(dialer).socket(context, request)
+	dialing := cgo.Handle(handle).Value().(dialing)
+	socket, secured, err := dialing.dial.socket(context, request)
 	if err != nil {
 		text := unsafe.Slice((*byte)(unsafe.Pointer(message)), messageSize)
 		text[copy(text[:len(text)-1], err.Error())] = 0
-		return -1
+		return C.int64_t(dialing.errors.add(err))
 	}
 	*didTLS = C.bool(secured)
 	return C.int64_t(socket)

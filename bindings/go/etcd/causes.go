@@ -3,72 +3,62 @@
 package etcd
 
 import (
-	"context"
-	"net"
-	"regexp"
-	"strconv"
-	"strings"
+	"math"
 	"sync"
-	"syscall"
 )
 
-// Only text passes through the library, so the Go error behind a failure of the network is found by its text.
+const mostDialErrors = 256
 
-var systemErrorNumber = regexp.MustCompile(`\(os error (\d+)\)`)
-
-// Returns the error of the system that has failed a connection, or nil.
-func systemError(e *Error) error {
-	if e.Status != ErrConnect && e.Status != ErrIO && e.Status != ErrTLS {
-		return nil
-	}
-	match := systemErrorNumber.FindStringSubmatch(e.Message)
-	if match == nil {
-		return nil
-	}
-	number, _ := strconv.Atoi(match[1])
-	return syscall.Errno(number)
-}
-
-const (
-	mostDialErrors = 64  // So many dialers can run at once.
-	comparedBytes  = 400 // The library shortens a long text.
-)
-
-// These are the latest errors of a client's dialer, with the oldest first.
+// These are the latest errors of a client's dialer, with the oldest first. A Go error cannot pass through the library, so a
+// negative number stands for it there.
 type dialErrors struct {
 	lock   sync.Mutex
+	count  int32
 	latest []dialError
 }
 
 type dialError struct {
+	code int32
 	text string
 	err  error
 }
 
-func (d *dialErrors) recording(dial dialer) dialer {
-	return func(ctx context.Context, request DialRequest) (net.Conn, bool, error) {
-		conn, didTLS, err := dial(ctx, request)
-		// After the end of ctx, no call reports the error.
-		if err != nil && ctx.Err() == nil {
-			d.add(err)
-		}
-		return conn, didTLS, err
-	}
-}
-
-func (d *dialErrors) add(err error) {
-	text := oneLine(err.Error())
-	if len(text) > comparedBytes {
-		text = text[:comparedBytes]
-	}
+// Returns the number that stands for err. An error that repeats keeps its number, or else the dials of many goroutines would push
+// out an error before its call has ended.
+func (d *dialErrors) add(err error) int32 {
+	added := dialError{text: err.Error(), err: err}
 	d.lock.Lock()
 	defer d.lock.Unlock()
-	if d.latest = append(d.latest, dialError{text, err}); len(d.latest) > mostDialErrors {
+	for i, known := range d.latest {
+		if known.text == added.text {
+			added.code = known.code
+			d.latest = append(d.latest[:i], d.latest[i+1:]...)
+			break
+		}
+	}
+	if added.code == 0 {
+		d.count = d.count%math.MaxInt32 + 1
+		added.code = -d.count
+	}
+	if d.latest = append(d.latest, added); len(d.latest) > mostDialErrors {
 		d.latest = d.latest[1:]
 	}
+	return added.code
 }
 
-// Gives an error, and those of its endpoints, the errors of the dialer that they quote.
+// Returns the error for which a number stands, or nil if it is too old.
+func (d *dialErrors) find(code int32) error {
+	d.lock.Lock()
+	defer d.lock.Unlock()
+	for _, known := range d.latest {
+		if known.code == code {
+			return known.err
+		}
+	}
+	return nil
+}
+
+// Gives an error, and those of its endpoints, the errors of the dialer whose numbers they have.
 func (d *dialErrors) restore(err error) error {
 	e, ok := err.(*Error)
 	if !ok {
@@ -77,20 +67,11 @@ func (d *dialErrors) restore(err error) error {
 	for _, attempt := range e.Endpoints {
 		d.restore(attempt)
 	}
-	if e.Status == ErrConnect {
-		d.lock.Lock()
-		defer d.lock.Unlock()
-		message, longest := oneLine(e.Message), 1
-		for _, candidate := range d.latest {
-			if len(candidate.text) >= longest && strings.Contains(message, ": "+candidate.text) {
-				e.network, longest = candidate.err, len(candidate.text)
-			}
-		}
+	if e.systemCode < 0 {
+		e.network = d.find(e.systemCode)
 	}
 	return e
 }
-
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // Says whether the error of the network at any endpoint matches.
 func (e *Error) hasCause(matches func(error) bool) bool {

@@ -27,9 +27,7 @@ type Client struct {
 
 	description    string
 	requestTimeout time.Duration
-
-	closeTimeout          time.Duration
-	closeTimeoutIsDefault bool
+	closeTimeout   time.Duration
 
 	lock   sync.Mutex
 	closed bool
@@ -51,51 +49,48 @@ func open(config Config, fromEnv bool) (*Client, error) {
 		defer log.await(context.Background(), logPatience)
 	}
 	dials := new(dialErrors)
-	if config.Dialer != nil {
-		config.Dialer = dials.recording(config.Dialer)
-	}
 	cConfig := C.etcd_config_new()
 	if cConfig == nil {
 		return nil, statusError(ErrNoMemory)
 	}
 	defer C.etcd_config_free(cConfig)
 	if !fromEnv {
-		// Any TLS setter makes a bare host:port use https. Programs that rely on that must not fall back to plain text.
+		// Any TLS setter makes a bare host:port use https, so that a password is not sent as plain text.
 		C.etcd_config_set_insecure_skip_verify(cConfig, 0)
 	}
-	if err = config.fill(cConfig, list, log); err == nil && fromEnv {
+	if err = config.fill(cConfig, list, log, dials); err == nil && fromEnv {
 		err = fillFromEnv(cConfig)
 	}
 	if err != nil {
 		return nil, err
 	}
 	// An empty one would give the library's default, and this package has none.
-	timeout, _ := list.last("request_timeout")
-	return newClient(config, cConfig, log, dials, !timeout.isEmpty())
+	hasRequestTimeout := list.last("request_timeout") != ""
+	return newClient(config, cConfig, log, dials, hasRequestTimeout)
 }
 
 func newClient(config Config, cConfig *C.etcd_config, log *logger, dials *dialErrors, hasRequestTimeout bool) (*Client, error) {
+	var cClient *C.etcd_client
+	var cErr *C.etcd_error
+	if status := C.etcd_client_new(cConfig, &cClient, &cErr); status != C.ETCD_OK {
+		return nil, failure(status, cErr)
+	}
 	description, err := describe(cConfig, hasRequestTimeout)
 	if err != nil {
+		C.etcd_client_free(cClient)
 		return nil, err
 	}
 	queue, err := newQueue()
 	if err != nil {
+		C.etcd_client_free(cClient)
 		return nil, err
 	}
 	client := &Client{
-		queue: queue, ended: make(chan struct{}), hook: config.Hook, log: log, dials: dials, threads: newThreadLimit(),
+		c: cClient, queue: queue, ended: make(chan struct{}), hook: config.Hook, log: log, dials: dials, threads: newThreadLimit(),
 		description: description, closeTimeout: config.CloseTimeout, closer: newCloser(nil),
 	}
 	if client.closeTimeout <= 0 {
-		client.closeTimeout, client.closeTimeoutIsDefault = 5*time.Second, true
-	}
-	var cErr *C.etcd_error
-	status := C.etcd_client_new(cConfig, &client.c, &cErr)
-	if err := failure(status, cErr); err != nil {
-		queue.stop()
-		queue.free()
-		return nil, err
+		client.closeTimeout = 5 * time.Second
 	}
 	// A Duration cannot hold more, and such a limit is as good as none.
 	if ms := C.etcd_client_request_timeout_ms(client.c); hasRequestTimeout && ms <= math.MaxInt64/C.int64_t(time.Millisecond) {
@@ -159,7 +154,8 @@ func (c *Client) SetHeader(name, value string) error {
 func (c *Client) DescribeSettings() string { return c.description }
 
 // Close ends the calls in flight and the watches with ErrClosed, and frees the client. Later calls fail with ErrClosed.
-// It releases sessions, locks and registrations, and tries that for at most Config.CloseTimeout.
+// It releases sessions, locks and registrations. If the library is still at work after Config.CloseTimeout, it returns
+// ErrDeadlineExceeded, and the client is closed anyway.
 // A further Close waits for the first, and returns nil.
 func (c *Client) Close() error {
 	return c.closer.run(context.Background(), func(isFirst bool) error {
@@ -177,12 +173,6 @@ func (c *Client) close() error {
 	runtime.SetFinalizer(c, nil)
 	var cErr *C.etcd_error
 	status := C.etcd_client_close(c.c, milliseconds(c.closeTimeout), &cErr)
-	if status == C.ETCD_ERR_DEADLINE_EXCEEDED && c.closeTimeoutIsDefault {
-		// The default limits only the release, not the wait for the library's threads.
-		C.etcd_error_free(cErr)
-		cErr = nil
-		status = C.etcd_client_close(c.c, 0, &cErr)
-	}
 	// All futures end. Their callbacks run before the queue is freed, so every waiting goroutine returns.
 	c.calls.Wait()
 	c.queue.stop()

@@ -20,7 +20,7 @@ func SettingNames() []string {
 // The fields as text, and then Config.Settings.
 func (config Config) list() (settingList, error) {
 	var list settingList
-	if other, _ := config.Settings.list().last("cert_file"); config.KeyFile == "" && other.isEmpty() {
+	if config.KeyFile == "" && config.Settings.list().last("cert_file") == "" {
 		config.KeyFile = config.CertFile // Otherwise ETCDCTL_KEY would replace the key in that file.
 	}
 	// Unlike an empty CAPEM, these count as unset.
@@ -49,7 +49,7 @@ func (config Config) list() (settingList, error) {
 		return nil, err
 	}
 	list.text("selection", selection)
-	return append(list.sorted(), config.Settings.list()...), nil
+	return append(list, config.Settings.list()...), nil
 }
 
 // The text of the setting, which is empty for the default.
@@ -71,20 +71,15 @@ func (config Config) selection() (text string, err error) {
 	return text, nil
 }
 
-func (config Config) fill(c *C.etcd_config, list settingList, log *logger) error {
+func (config Config) fill(c *C.etcd_config, list settingList, log *logger, dials *dialErrors) error {
 	for _, one := range list {
 		if err := one.apply(c); err != nil {
 			return err
 		}
-		if one.isField && one.name == "username" {
-			if err := setExactUser(c, config.Username, config.Password); err != nil {
-				return err
-			}
-		}
 	}
 	var set setter
 	if config.Dialer != nil {
-		set.by("dialer", setDialer(c, config.Dialer))
+		set.by("dialer", setDialer(c, config.Dialer, dials))
 	}
 	if config.Hook != nil {
 		set.by("hook", setHook(c))
@@ -92,15 +87,6 @@ func (config Config) fill(c *C.etcd_config, list settingList, log *logger) error
 	if log != nil {
 		set.by("log level", setLog(c, config.LogLevel, log))
 	}
-	return set.err()
-}
-
-// etcd_config_set trims the name, which could make it that of another user.
-func setExactUser(c *C.etcd_config, name, password string) error {
-	var a arguments
-	defer a.free()
-	set := setter{arguments: &a}
-	set.by("username", C.etcd_config_set_credentials(c, a.text("username", name), a.text("password", password)))
 	return set.err()
 }
 
@@ -114,28 +100,24 @@ func (one setting) apply(c *C.etcd_config) error {
 	value, length := a.bytes(one.value)
 	var cErr *C.etcd_error
 	status := C.etcd_config_set(c, name, value, length, &cErr)
-	err := failure(status, cErr)
-	if refusal, ok := err.(*Error); ok && one.isField && strings.HasPrefix(refusal.Message, one.name+": ") {
-		refusal.Message = one.row().opening + strings.TrimPrefix(refusal.Message, one.name)
-	}
-	return err
+	return failure(status, cErr)
 }
 
+// It changes c, so it comes after the client has been made.
 func describe(c *C.etcd_config, hasRequestTimeout bool) (string, error) {
+	if !hasRequestTimeout {
+		// The library's default and ETCDCTL_COMMAND_TIMEOUT limit no call of this package.
+		if err := (setting{"request_timeout", "0"}).apply(c); err != nil {
+			return "", err
+		}
+	}
 	var text *C.char
 	var cErr *C.etcd_error
 	if status := C.etcd_config_describe(c, &text, &cErr); status != C.ETCD_OK {
 		return "", failure(status, cErr)
 	}
 	defer C.etcd_string_free(text)
-	lines := strings.SplitAfter(C.GoString(text), "\n")
-	for i, line := range lines {
-		// The library's default and ETCDCTL_COMMAND_TIMEOUT limit no call of this package.
-		if !hasRequestTimeout && strings.HasPrefix(line, "request_timeout = ") {
-			lines[i] = "request_timeout = 0\n"
-		}
-	}
-	return strings.Join(lines, ""), nil
+	return C.GoString(text), nil
 }
 
 // What the first of several setters refused.

@@ -27,6 +27,12 @@ func newDialRequest(host string, port int, tls bool, protocol string) DialReques
 
 type dialer func(context.Context, DialRequest) (net.Conn, bool, error)
 
+// What the library's calls of a client's dialer need.
+type dialing struct {
+	dial   dialer
+	errors *dialErrors
+}
+
 // Returns a socket for the library, which leads to the dialer's connection.
 func (dial dialer) socket(wanted *C.etcd_context, request DialRequest) (socket int64, didTLS bool, err error) {
 	conn, didTLS, err := dial.while(wanted, request)

@@ -150,6 +150,23 @@ func TestTheErrorOfADialerIsThatOfTheEndpoint(t *testing.T) {
 	}
 }
 
+func TestEachEndpointHasItsOwnErrorOfTheDialer(t *testing.T) {
+	// They differ only where the library has cut their texts off.
+	long := strings.Repeat("long ", 1000)
+	own := map[string]error{"a.invalid:1": errors.New(long + "a"), "b.invalid:1": errors.New(long + "b")}
+	for _, protocol := range []int{2, 3} {
+		config := etcd.Config{Endpoints: []string{"http://a.invalid:1", "http://b.invalid:1"}, Protocol: protocol}
+		config.Dialer = func(_ context.Context, request etcd.DialRequest) (net.Conn, bool, error) {
+			return nil, false, own[request.Address]
+		}
+		attempts := try(0, setAKey(t, clientWith(t, config))).fails(t, etcd.ErrCluster).Endpoints
+		wantEqual(t, len(attempts), 2)
+		for _, attempt := range attempts {
+			wantError(t, attempt, own[strings.TrimPrefix(attempt.Endpoint, "http://")])
+		}
+	}
+}
+
 func TestCloseEndsADialAndALateConnectionIsClosed(t *testing.T) {
 	contexts, release := make(chan context.Context, 100), make(chan struct{})
 	near, _ := net.Pipe()

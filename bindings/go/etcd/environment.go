@@ -13,15 +13,7 @@ import "context"
 // A certificate in config replaces both ETCDCTL_CERT and ETCDCTL_KEY. A Username without a Password gets ETCDCTL_PASSWORD.
 // ETCDCTL_COMMAND_TIMEOUT limits no call: only its context and Config.RequestTimeout do. It does limit each request of KV.GetMany
 // and KV.PutMany, if their context has no deadline.
-func FromEnv(config Config) (*Client, error) {
-	if config.Username != "" && config.Password == "" {
-		var err error
-		if config.Password, err = variable("ETCDCTL_PASSWORD"); err != nil {
-			return nil, err
-		}
-	}
-	return open(config, true)
-}
+func FromEnv(config Config) (*Client, error) { return open(config, true) }
 
 func fillFromEnv(c *C.etcd_config) error {
 	return discoveryThreads.run(context.Background(), "environment", func() error {
@@ -29,14 +21,4 @@ func fillFromEnv(c *C.etcd_config) error {
 		status := C.etcd_config_fill_from_env(c, nil, &cErr)
 		return failure(status, cErr)
 	})
-}
-
-func variable(name string) (string, error) {
-	var a arguments
-	defer a.free()
-	var value *C.char
-	var cErr *C.etcd_error
-	status := C.etcd_env_variable(a.copy(name), &value, &cErr)
-	defer C.etcd_string_free(value)
-	return C.GoString(value), failure(status, cErr)
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"syscall"
 )
 
 // Outcome says of a failed write whether it happened.
@@ -53,8 +54,9 @@ type Error struct {
 	// The keys of a KV.PutMany, each list in sorted order.
 	Written, MaybeWritten, NotWritten []string
 
-	also    error // another target that Is accepts
-	network error // of Config.Dialer or of the system
+	also       error // another target that Is accepts
+	network    error // of Config.Dialer or of the system
+	systemCode int32 // an errno, or the negative number of a dialer's error
 }
 
 func (e *Error) Error() string { return e.Message }
@@ -117,8 +119,11 @@ func copyError(err *C.etcd_error) *Error {
 		Transient:  bool(C.etcd_error_is_transient(err)),
 		GRPCCode:   int(C.etcd_error_grpc_code(err)),
 		Kv:         copyKeyValue(C.etcd_error_kv(err)),
+		systemCode: int32(C.etcd_error_system_code(err)),
 	}
-	e.network = systemError(e)
+	if e.systemCode > 0 {
+		e.network = syscall.Errno(e.systemCode)
+	}
 	// Over v2, these refusals have no code.
 	if C.etcd_error_is_user_not_found(err) {
 		e.also = UserNotFound

@@ -2,7 +2,6 @@ package etcd_test
 
 import (
 	"errors"
-	"strings"
 	"testing"
 
 	"example.org/etcd/etcd"
@@ -41,13 +40,6 @@ func TestAClusterErrorTellsEveryEndpoint(t *testing.T) {
 		if !errors.Is(endpoint, etcd.ErrConnect) || endpoint.Endpoint == "" || endpoint.Message == "" {
 			t.Errorf("%+v", endpoint)
 		}
-	}
-}
-
-func TestAPasswordInAnEndpointIsNotTold(t *testing.T) {
-	_, err := etcd.New(etcd.Config{Endpoints: []string{"ftp://me:secret@localhost:2379"}})
-	if err == nil || !strings.Contains(err.Error(), "localhost:2379") || strings.Contains(err.Error(), "secret") {
-		t.Errorf("%v", err)
 	}
 }
 

@@ -35,7 +35,7 @@ func TestAConfigIsPrintedWithoutSecrets(t *testing.T) {
 		Endpoints: []string{"https://bob:hush@a:1", "bob:hu://s@h@b:1", "c:1"}, Username: "bob", Password: "hush",
 		Proxy: "http://bob:hush@proxy:1", KeyPEM: []byte("hush"), Token: "hush",
 	}
-	want := "{Endpoints:[https://***@a:1 ***@b:1 c:1] Username:bob Password:*** Proxy:http://***@proxy:1 KeyPEM:*** Token:***}"
+	want := "{Endpoints:[https://***@a:1 ***@b:1 c:1] Proxy:http://***@proxy:1 Username:bob Password:*** Token:*** KeyPEM:***}"
 	wantEqual(t, fmt.Sprintf("%v|%+v|%#v", config, &config, config), want+"|"+want+"|etcd.Config"+want)
 	wantEqual(t, config.Endpoints[0], "https://bob:hush@a:1")
 }

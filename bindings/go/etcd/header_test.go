@@ -24,13 +24,13 @@ var notCalled = map[string]string{
 	"Transact runs the loop in Go":    "kv_update kv_transact kv_change_put kv_change_delete",
 	"the forms with flags do it":      "lock_acquire lock_try client_lock client_try_lock",
 	"FromEnv also takes a Config":     "client_from_env",
-	"FromEnv keeps the Config":        "config_read_env",
+	"FromEnv keeps the Config":        "config_read_env env_variable",
 	"etcd_config_set gives a reason": `config_add_endpoint config_add_ca_file config_add_ca_pem config_set_token config_set_proxy
 		config_set_request_timeout_ms config_set_connect_timeout_ms config_set_header_timeout_ms config_set_max_mirror_age_ms
 		config_set_keys_prefix config_set_v3_root config_set_selection_mode config_set_quorum_reads config_set_namespace
 		config_set_protocol config_set_refuse_isolated config_set_resend_sets config_set_new_keys_as_set config_set_wait_for_ready
 		config_set_cluster_id config_set_operation_label config_set_receipts config_set_max_response_bytes config_set_max_redirects
-		config_set_client_cert_files config_set_client_cert_pem config_set_system_roots config_set_server_name`,
+		config_set_client_cert_files config_set_client_cert_pem config_set_system_roots config_set_server_name config_set_credentials`,
 }
 
 // Finds the names of C functions, in their blocking or asynchronous form, outside comments.

@@ -14,7 +14,6 @@ type Cmp struct {
 	field    C.etcd_kv_field
 	operator string
 	operand  any
-	ofRange  bool // made by Values
 }
 
 // Value is the value of a key. For a missing key no comparison holds, not even "!=".
@@ -22,9 +21,7 @@ func Value(key string) Cmp { return Cmp{key: key, field: C.ETCD_KV_VALUE} }
 
 // Values is the value of every key that begins with prefix, or of another range after WithRange. For a range without keys no
 // comparison holds.
-func Values(prefix string) Cmp {
-	return Cmp{key: prefix, field: C.ETCD_KV_VALUE, ofRange: true}.WithPrefix()
-}
+func Values(prefix string) Cmp { return Value(prefix).WithPrefix() }
 
 // KeyVersion is the version of a key, or 0 if it is missing.
 func KeyVersion(key string) Cmp { return Cmp{key: key, field: C.ETCD_KV_VERSION} }
@@ -48,7 +45,7 @@ func Compare(field Cmp, operator string, operand any) Cmp {
 	return field
 }
 
-// WithRange demands that the comparison holds for all keys up to but excluding end. It applies to Values, but not to Value.
+// WithRange demands that the comparison holds for all keys up to but excluding end.
 func (cmp Cmp) WithRange(end string) Cmp {
 	cmp.end = end
 	return cmp
@@ -66,8 +63,6 @@ func (cmp Cmp) add(txn *C.etcd_kv_txn, a *arguments) {
 	switch {
 	case !known:
 		a.refuse(fmt.Sprintf(`Compare: unknown operator %q; use "=", "!=", "<" or ">"`, cmp.operator))
-	case ofValue && cmp.end != "" && !cmp.ofRange:
-		a.refuse("Compare: Value takes no range; use Values")
 	case ofValue && cmp.end != "" && operand.Kind() == reflect.String:
 		value, valueLen := a.bytes(operand.String())
 		C.etcd_kv_txn_if_range_value(txn, key, keyLen, a.copy(cmp.end), size(cmp.end), operator, value, valueLen)

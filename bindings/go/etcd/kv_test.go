@@ -54,7 +54,7 @@ func TestV3InvalidArgumentsChangeNothing(t *testing.T) {
 	}
 	for _, cmp := range []etcd.Cmp{
 		{}, etcd.Compare(etcd.Value("a"), ">=", "a"), etcd.Compare(etcd.Value("a"), "=", 1),
-		etcd.Compare(etcd.KeyVersion("a"), "=", nil), etcd.Compare(etcd.Value("a"), "=", "a").WithPrefix(),
+		etcd.Compare(etcd.KeyVersion("a"), "=", nil),
 	} {
 		try(kv.Txn(ctx).If(cmp).Then(put).Commit()).fails(t, etcd.ErrInvalidArgument)
 	}
@@ -95,6 +95,7 @@ func TestV3ATransactionComparesTheValuesOfARange(t *testing.T) {
 	wantEqual(t, holds(etcd.Compare(etcd.Values("a/"), "<", "a/3")), true)
 	wantEqual(t, holds(etcd.Compare(etcd.Values("a/"), "=", "a/1")), false)
 	wantEqual(t, holds(etcd.Compare(etcd.Values("a/"), "=", []byte("a/1")).WithRange("a/2")), true)
+	wantEqual(t, holds(etcd.Compare(etcd.Value("a/"), "<", "a/3").WithPrefix()), true)
 	wantEqual(t, holds(etcd.Compare(etcd.Values(""), ">", "a")), true)
 	wantEqual(t, holds(etcd.Compare(etcd.Values("c/"), "!=", "")), false)
 }

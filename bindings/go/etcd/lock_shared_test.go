@@ -3,7 +3,6 @@ package etcd_test
 import (
 	"context"
 	"testing"
-	"time"
 
 	"example.org/etcd/etcd"
 )
@@ -22,27 +21,6 @@ func TestV3ReadersHoldTogetherAlsoInOneSession(t *testing.T) {
 	wantEqual(t, string(try(client.Holder(ctx, "job")).ok(t).Value), "oldest")
 	try(client.Lock(ctx, "job", &etcd.LockOptions{NoWait: true})).fails(t, etcd.ErrLocked)
 	try(session.TryLock(ctx, "job", "")).fails(t, etcd.ErrLocked)
-}
-
-func TestV3AWriterWaitsForReadersAndHoldsBackALaterOne(t *testing.T) {
-	client, ctx := v3Client(t), testContext(t)
-	session := try(client.NewSession(ctx, 0)).ok(t)
-	readers := []*etcd.Lock{try(session.LockShared(ctx, "job", "")).ok(t), try(session.LockShared(ctx, "job", "")).ok(t)}
-	writer := make(chan attempt[*etcd.Lock], 1)
-	go func() { writer <- try(client.Lock(ctx, "job", &etcd.LockOptions{Value: "writer"})) }()
-	eventually(t, "the writer waits", func() bool { return countKeys(t, client) == 3 })
-	wantEqual(t, string(try(session.TryLockShared(ctx, "job", "")).fails(t, etcd.ErrLocked).Kv.Value), "writer")
-	later := inBackground(func() error { return try(session.LockShared(ctx, "job", "")).err })
-	eventually(t, "the later reader waits", func() bool { return countKeys(t, client) == 4 })
-	try(client.LockShared(ctx, "job", &etcd.LockOptions{NoWait: true})).fails(t, etcd.ErrLocked)
-	for _, reader := range readers {
-		wantEqual(t, len(writer), 0)
-		wantError(t, reader.Unlock(ctx), nil)
-	}
-	lock := receive(t, writer).ok(t)
-	wantEqual(t, len(later), 0)
-	wantError(t, lock.Unlock(ctx), nil)
-	wantError(t, receive(t, later), nil)
 }
 
 func TestV3TheWritesOfEachReaderAreFenced(t *testing.T) {
@@ -80,10 +58,3 @@ func TestV3TheHookNamesReadersAsItNamesWriters(t *testing.T) {
 	wantName("lock_try", try(session.TryLock(ctx, "job", "")))
 	wantName("lock_try", try(session.TryLockShared(ctx, "job", "")))
 }
-
-// A program of 0.3.0 may write the options without field names, so they cannot gain a field.
-var _ = etcd.LockOptions(struct {
-	Value  string
-	TTL    time.Duration
-	NoWait bool
-}{})

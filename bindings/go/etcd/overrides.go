@@ -34,7 +34,7 @@ func Overrides(text string, own Config) (Settings, error) {
 func (config Config) chosenNames() (names []string, err error) {
 	list, err := config.list()
 	for _, one := range list {
-		name := one.row().name
+		name := rowOf(one.name).name
 		if name != "" { // New reports an unknown name.
 			names = append(names, name)
 		}

@@ -3,10 +3,7 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import (
-	"sync"
-	"time"
-)
+import "time"
 
 // Response is the answer to a call about keys, or an event of a watch.
 type Response struct {
@@ -34,36 +31,16 @@ type Node struct {
 	TTL           time.Duration // what is left; 0: none
 	Expiration    time.Time     // by the server's clock; zero: never
 	Nodes         []*Node       // the children of a directory
+
+	ttlIsGuessed bool
 }
 
 // TTLIsGuessed tells whether TTL and Expiration are a guess. That happens only over v3: in an event, the response to a write or
 // a local get, or if the key's lease has just gone. The node then has the whole TTL of its write, or none if the client has never
 // heard that. Do not write such a TTL back, or plan a renewal by it, but read the key again.
 //
-// A copy of the node keeps the mark. It is lost if you encode the node or replace its Expiration.
-func (n *Node) TTLIsGuessed() bool {
-	return n != nil && (n.Expiration.Location() == zoneOfGuesses() || n.Expiration.Location() == zoneOfUnknowns)
-}
-
-// It marks the zero Expiration of a node whose TTL is unknown. In the local zone, that time would not stay zero when it is encoded.
-var zoneOfUnknowns = time.FixedZone("UTC", 0)
-
-var guesses struct {
-	once sync.Once
-	zone time.Location
-}
-
-// A copy of the local time zone, whose address marks an Expiration as a guess. Another field in Node, even an unexported one, would
-// break the programs that have unkeyed literals.
-func zoneOfGuesses() *time.Location {
-	guesses.once.Do(func() {
-		// Go loads the local zone at its first use, which has to come before the copy.
-		now := time.Now()
-		now.Zone()
-		guesses.zone = *now.Location()
-	})
-	return &guesses.zone
-}
+// A copy of the node keeps the mark. It is lost if you encode the node.
+func (n *Node) TTLIsGuessed() bool { return n != nil && n.ttlIsGuessed }
 
 // A copy, after which the response can be freed.
 func copyResponse(response *C.etcd_response) *Response {
@@ -92,16 +69,12 @@ func copyNode(c *C.etcd_node) *Node {
 		CreatedIndex:  uint64(C.etcd_node_created_index(c)),
 		ModifiedIndex: uint64(C.etcd_node_modified_index(c)),
 		TTL:           time.Duration(C.etcd_node_ttl(c)) * time.Second,
+		ttlIsGuessed:  bool(C.etcd_node_ttl_is_guessed(c)),
 	}
 	var seconds C.int64_t
 	var nanoseconds C.int32_t
 	if C.etcd_node_expiration(c, &seconds, &nanoseconds) {
 		node.Expiration = time.Unix(int64(seconds), int64(nanoseconds))
-		if C.etcd_node_ttl_is_guessed(c) {
-			node.Expiration = node.Expiration.In(zoneOfGuesses())
-		}
-	} else if C.etcd_node_ttl_is_guessed(c) {
-		node.Expiration = node.Expiration.In(zoneOfUnknowns)
 	}
 	for i := C.size_t(0); i < C.etcd_node_child_count(c); i++ {
 		node.Nodes = append(node.Nodes, copyNode(C.etcd_node_child(c, i)))

@@ -52,9 +52,11 @@ func (settings Settings) add(prefix string, values map[string]any) {
 
 func (settings Settings) list() (list settingList) {
 	for name, value := range settings {
-		list = append(list, setting{name: name, value: value})
+		list = append(list, setting{name, value})
 	}
-	return list.sorted()
+	// A map has no order, but "headers.NAME" must come after "headers", which could remove or replace it.
+	sort.Slice(list, func(i, j int) bool { return strings.ToLower(list[i].name) < strings.ToLower(list[j].name) })
+	return list
 }
 
 // An unknown name may be a misspelt "password", and an encoded URL may have a login, so their values are hidden too.
@@ -64,7 +66,7 @@ func (settings Settings) withoutSecrets() Settings {
 	}
 	shown := Settings{}
 	for name, value := range settings {
-		if (setting{name: name}).row().isSecret || strings.Contains(name, ".") {
+		if rowOf(name).isSecret || strings.Contains(name, ".") {
 			value = hidden
 		}
 		shown[name] = withoutLogin(value)
@@ -74,65 +76,39 @@ func (settings Settings) withoutSecrets() Settings {
 
 type settingRow struct {
 	name     string
-	opening  string // It begins a message about the setting's field.
 	isSecret bool
 }
 
-type setting struct {
-	name, value string
-	isField     bool
-}
-
-// Whether the value has nothing but what a file leaves around a word.
-func (one setting) isEmpty() bool {
-	word := strings.TrimLeft(one.value, " \t\r\n\"',\ufeff")
-	return word == "" || word[0] == '#'
-}
-
-// The place of a setting in settingRows. That of an unknown one is after the end.
-func (one setting) index() int {
-	name, _, _ := strings.Cut(strings.ToLower(strings.Trim(one.name, " \t\r\n\"',\ufeff")), ".")
+// The row of a name in any spelling that the library takes. That of an unknown one has no name.
+func rowOf(name string) settingRow {
+	name, _, _ = strings.Cut(strings.ToLower(name), ".")
 	name = strings.ReplaceAll(name, "-", "_")
-	for i, row := range settingRows {
+	for _, row := range settingRows {
 		if row.name == name {
-			return i
+			return row
 		}
-	}
-	return len(settingRows)
-}
-
-func (one setting) row() settingRow {
-	if i := one.index(); i < len(settingRows) {
-		return settingRows[i]
 	}
 	return settingRow{isSecret: true}
 }
 
+type setting struct{ name, value string }
+
 // Its methods add a field, unless that has its zero value.
 type settingList []setting
 
-// A map has no order, but the order decides: a token replaces the login before it.
-func (list settingList) sorted() settingList {
-	sort.Slice(list, func(i, j int) bool {
-		first, second := list[i].index(), list[j].index()
-		return first < second || first == second && list[i].name < list[j].name
-	})
-	return list
-}
-
-// The setting of that name which is applied last.
-func (list settingList) last(name string) (found setting, ok bool) {
+// The value that is applied last under that name, or "".
+func (list settingList) last(name string) (value string) {
 	for _, one := range list {
-		if one.row().name == name {
-			found, ok = one, true
+		if rowOf(one.name).name == name {
+			value = one.value
 		}
 	}
-	return found, ok
+	return value
 }
 
 func (list *settingList) addIf(isSet bool, name, value string) {
 	if isSet {
-		*list = append(*list, setting{name: name, value: value, isField: true})
+		*list = append(*list, setting{name, value})
 	}
 }
 
@@ -144,7 +120,7 @@ func (list *settingList) off(name string, off bool) { list.addIf(off, name, "fal
 
 // An empty slice usually comes from an empty file, so it goes by the name under which the library does not take it for unset.
 func (list *settingList) bytes(name string, data []byte) {
-	if len(bytes.TrimSpace(data)) == 0 {
+	if len(data) == 0 {
 		list.addIf(data != nil, name+".encoded", "")
 	} else {
 		list.addIf(true, name, string(data))
@@ -164,8 +140,8 @@ func (list *settingList) list(name string, entries []string) {
 }
 
 func (list *settingList) headers(name string, headers map[string]string) {
-	for header, value := range headers {
-		list.addIf(true, name+"."+header, value)
+	for _, header := range Settings(headers).list() {
+		list.addIf(true, name+"."+header.name, header.value)
 	}
 }
 

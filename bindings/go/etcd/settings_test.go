@@ -1,159 +1,103 @@
 package etcd_test
 
 import (
-	"context"
-	"net/http"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"example.org/etcd/etcd"
 )
 
-// The user name and password that the client's next call sends to a recordingServer.
-func loginOf(t *testing.T, client *etcd.Client, requests <-chan *http.Request) string {
+func wantPart(t *testing.T, text, part string) {
 	t.Helper()
-	try(client.Get(testContext(t), "/a", nil)).ok(t)
-	user, password, _ := receive(t, requests).BasicAuth()
-	return user + ":" + password
-}
-
-func clientFromEnv(t *testing.T, config etcd.Config) *etcd.Client {
-	t.Helper()
-	client := try(etcd.FromEnv(config)).ok(t)
-	t.Cleanup(func() { client.Close() })
-	return client
-}
-
-func TestSetCredentialsChangesTheLogin(t *testing.T) {
-	url, requests := recordingServer(t)
-	client := clientWith(t, etcd.Config{Endpoints: []string{url}, Protocol: 2, Username: "ann", Password: "old"})
-	wantError(t, client.SetCredentials("a:b", "new"), etcd.ErrInvalidArgument)
-	wantEqual(t, loginOf(t, client, requests), "ann:old")
-	wantError(t, client.SetCredentials("bob", "new"), nil)
-	wantEqual(t, loginOf(t, client, requests), "bob:new")
-}
-
-func TestATokenIsOneWord(t *testing.T) {
-	try(etcd.New(etcd.Config{Token: "Bearer a.b.c"})).fails(t, etcd.ErrInvalidArgument)
-}
-
-func TestAMissingOrCutValueIsRefused(t *testing.T) {
-	https := []string{"https://127.0.0.1:1"}
-	clientWith(t, etcd.Config{Endpoints: https, CAFile: ""})
-	for _, config := range []etcd.Config{
-		{Endpoints: https, Settings: etcd.Settings{"ca_file": ""}},
-		{Endpoints: https, Password: "secret"},
-		{Endpoints: []string{"http://a:1 # rack 1", "http://b:1"}},
-	} {
-		try(etcd.New(config)).fails(t, etcd.ErrInvalidArgument)
+	if !strings.Contains(text, part) {
+		t.Errorf("%q lacks %q", text, part)
 	}
 }
 
-func TestFromEnvTakesWhatTheConfigLeavesEmpty(t *testing.T) {
-	url, requests := recordingServer(t)
-	t.Setenv("ETCDCTL_ENDPOINTS", `"`+strings.TrimPrefix(url, "http://")+`" # as in an env file`)
-	t.Setenv("ETCDCTL_USER", "ann")
-	t.Setenv("ETCDCTL_PASSWORD", "variable")
-	for want, config := range map[string]etcd.Config{
-		"ann:variable": {},
-		"bob:variable": {Username: "bob"},
-		"ann:given":    {Password: "given"},
-		"bob:given":    {Username: "bob", Password: "given"},
-	} {
-		config.Protocol = 2
-		wantEqual(t, loginOf(t, clientFromEnv(t, config), requests), want)
+func certificateSettings(t *testing.T) etcd.Settings {
+	t.Helper()
+	cert, key := tempPath(t, "cert.pem"), tempPath(t, "key.pem")
+	request := strings.Fields("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test")
+	wantError(t, exec.Command("openssl", append(request, "-out", cert, "-keyout", key)...).Run(), nil)
+	made := etcd.Settings{}
+	for name, path := range map[string]string{"ca": cert, "cert": cert, "key": key} {
+		made[name+"_file"], made[name+"_pem"] = path, string(try(os.ReadFile(path)).ok(t))
 	}
-	endpoints := v3Config(t).Endpoints[:1]
-	wantEqual(t, try(clientFromEnv(t, etcd.Config{Endpoints: endpoints}).Endpoints()).ok(t), endpoints)
+	return made
 }
 
-func TestAnEndpointWithoutASchemeIsEncryptedExceptInFromEnv(t *testing.T) {
-	url, _ := silentServer(t)
-	address := strings.TrimPrefix(url, "http://")
-	config := etcd.Config{Endpoints: []string{address}}
-	wantEqual(t, try(clientWith(t, config).Endpoints()).ok(t), []string{"https://" + address})
-	wantEqual(t, try(clientFromEnv(t, config).Endpoints()).ok(t), []string{url})
-	t.Setenv("ETCDCTL_INSECURE_TRANSPORT", "false")
-	wantEqual(t, try(clientFromEnv(t, config).Endpoints()).ok(t), []string{"https://" + address})
-}
-
-func TestFromEnvNamesABadVariableUnlessTheConfigReplacesIt(t *testing.T) {
-	given := tempPath(t, "given.pem")
-	for name, config := range map[string]etcd.Config{
-		"ETCD_ENDPOINTS":                   {Endpoints: v3Config(t).Endpoints},
-		"ETCDCTL_DIAL_TIMEOUT":             {ConnectTimeout: time.Second},
-		"ETCDCTL_INSECURE_SKIP_TLS_VERIFY": {InsecureSkipVerify: true},
-		"ETCDCTL_CACERT":                   {CAFile: given},
-		"ETCDCTL_CERT":                     {CertFile: given},
-		"ETCDCTL_KEY":                      {CertFile: given},
-	} {
+func TestEveryRowTakesAGoodValueAndRefusesABadOne(t *testing.T) {
+	if _, err := os.Stat("client.go"); err != nil {
+		t.Skip("the tests run outside the source tree")
+	}
+	made := certificateSettings(t)
+	var names []string
+	for _, row := range strings.Split(string(try(os.ReadFile("../../settings.tsv")).ok(t)), "\n") {
+		if row == "" || row[0] == '#' {
+			continue
+		}
+		columns := strings.Split(row, "\t")
+		name, kind, good, bad, line := columns[0], columns[1], columns[2], columns[3], columns[4]
+		names = append(names, name)
 		t.Run(name, func(t *testing.T) {
-			t.Setenv(name, ",")
-			_, err := etcd.FromEnv(etcd.Config{})
-			wantEqual(t, err != nil && strings.HasPrefix(err.Error(), name+": "), true)
-			if config.CAFile == "" && config.CertFile == "" {
-				clientFromEnv(t, config)
-			} else {
-				wantEqual(t, strings.Contains(try(etcd.FromEnv(config)).fails(t, etcd.ErrTLS).Message, "given.pem"), true)
+			settings := etcd.Settings{"username": "app", "cert_file": made["cert_file"], "key_file": made["key_file"]}
+			if kind == "Pem" {
+				settings = etcd.Settings{"cert_pem": made["cert_pem"], "key_pem": made["key_pem"]}
 			}
+			if settings[name] = good; made[name] != "" {
+				settings[name] = made[name]
+			}
+			if described := clientWith(t, etcd.Config{Settings: settings}).DescribeSettings(); line != "-" {
+				wantPart(t, described, line+"\n")
+			}
+			settings[name] = strings.NewReplacer("NUL", "a\x00b", "LONG", strings.Repeat("x", 70000)).Replace(bad)
+			refusal := try(etcd.New(etcd.Config{Settings: settings})).fails(t, etcd.ErrInvalidArgument)
+			wantPart(t, refusal.Message, strings.TrimSuffix(name, "_pem"))
 		})
 	}
+	wantEqual(t, names, etcd.SettingNames())
 }
 
-func TestV3WaitForReadyOutlastsAnOutage(t *testing.T) {
-	var dropsLeft atomic.Int32
-	dropsLeft.Store(1000)
-	config, ctx := v3Config(t), testContext(t)
-	config.Endpoints = []string{relay(t, 0, func() bool { return dropsLeft.Add(-1) < 0 })}
-	try(clientWith(t, config).KV().Get(ctx, "a")).fails(t, etcd.ErrCluster)
-	dropsLeft.Store(1000 - dropsLeft.Load()) // as many as have made that call fail
-	config.WaitForReady = true
-	try(clientWith(t, config).KV().Get(ctx, "a")).ok(t)
-}
-
-func TestV3SelectNearestLeavesASlowEndpoint(t *testing.T) {
-	var isNearOpen atomic.Bool
-	var answered string
-	near, far := relay(t, 0, isNearOpen.Load), relay(t, 30*time.Millisecond, func() bool { return true })
-	config := v3Config(t)
-	config.Endpoints, config.SelectNearest = []string{near, far}, true
-	config.Hook = func(_ context.Context, call *etcd.Call) func() { return func() { answered = call.Endpoint } }
-	client := clientWith(t, config)
-	countKeys(t, client)
-	wantEqual(t, answered, far)
-	isNearOpen.Store(true)
-	eventually(t, "the near endpoint answers", func() bool { return countKeys(t, client) == 0 && answered == near })
-
-	config.SelectLeader = true
-	try(etcd.New(config)).fails(t, etcd.ErrInvalidArgument)
-}
-
-func TestV3SelectBalancedExcludesTheOtherSelections(t *testing.T) {
-	config := v3Config(t)
-	wantPart(t, clientWith(t, config).DescribeSettings(), "selection = random\n")
-	config.SelectBalanced = true
-	client := clientWith(t, config)
-	countKeys(t, client)
-	wantPart(t, client.DescribeSettings(), "selection = balanced\n")
-
-	for fields, config := range map[string]etcd.Config{
-		"SelectLeader and SelectNearest":   {SelectLeader: true, SelectNearest: true},
-		"SelectLeader and SelectBalanced":  {SelectLeader: true, SelectBalanced: true},
-		"SelectNearest and SelectBalanced": {SelectNearest: true, SelectBalanced: true},
+func TestJSONFillsTheSettings(t *testing.T) {
+	var config etcd.Config
+	text := `{"ConnectTimeout": 1, "Settings": {"endpoints": ["a:1", "b:2"], "connect_timeout": "3s", "resend_sets": false, "proxy": null,
+		"max_response_bytes": 10000000, "headers": {"x-key": "hush"}, "token": "hush", "username": "bob"}}`
+	wantError(t, json.Unmarshal([]byte(text), &config), nil)
+	described := clientWith(t, config).DescribeSettings()
+	for _, line := range []string{
+		"endpoints = https://a:1,https://b:2", "connect_timeout = 3s", "resend_sets = false", "max_response_bytes = 10000000",
+		"headers = x-key: ***", "token = ***", "request_timeout = 0",
 	} {
-		refusal := try(etcd.New(config)).fails(t, etcd.ErrInvalidArgument)
-		wantEqual(t, refusal.Message, "selection mode: "+fields+" exclude each other; set one of them")
+		wantPart(t, described, line+"\n")
 	}
 }
 
-func TestV3TheMetricsNameTheOperationOnRequest(t *testing.T) {
-	for _, on := range []bool{false, true} {
-		config := v3Config(t)
-		config.OperationLabel = on
-		client := clientWith(t, config)
-		countKeys(t, client)
-		wantEqual(t, strings.Contains(try(client.Metrics("")).ok(t), `operation="kv_get"`), on)
+func TestSettingsAreAppliedAfterTheFields(t *testing.T) {
+	config := etcd.Config{RequestTimeout: time.Second, Headers: map[string]string{"x-field": "1"}}
+	config.Settings = etcd.Settings{"Request-Timeout": "2s", "headers": "", "Headers.x-named": "1"}
+	described := clientWith(t, config).DescribeSettings()
+	wantPart(t, described, "request_timeout = 2s\n")
+	wantPart(t, described, "headers = x-named: ***\n")
+}
+
+func TestAnEmptyRequestTimeoutMeansNone(t *testing.T) {
+	config := etcd.Config{RequestTimeout: time.Second, Settings: etcd.Settings{"request_timeout": ""}}
+	wantPart(t, clientWith(t, config).DescribeSettings(), "request_timeout = 0\n")
+}
+
+func TestSettingsAndHeadersArePrintedWithoutSecrets(t *testing.T) {
+	config := etcd.Config{KeyPassword: "hush", Headers: map[string]string{"x-key": "hush"}, Settings: etcd.Settings{
+		"Password": "hush", "pasword": "hush", "headers.x": "hush", "key_pem": "hush", "endpoints": "a:hush@b:1", "selection": "leader",
+		"proxy.encoded": "http://a:hush%40b:1",
+	}}
+	for _, text := range []string{fmt.Sprint(config), string(try(json.Marshal(config)).ok(t))} {
+		wantPart(t, text, "leader")
+		wantEqual(t, strings.Contains(text, "hush"), false)
 	}
+	wantEqual(t, config.Headers["x-key"]+config.Settings["Password"], "hushhush")
 }

@@ -3,7 +3,6 @@ package etcd_test
 import (
 	"context"
 	"errors"
-	"strconv"
 	"sync/atomic"
 	"testing"
 
@@ -94,36 +93,5 @@ func TestV3APanicOutlastsAFailedConfirmation(t *testing.T) {
 			stm.Put("count", "0")
 			return nil
 		})).ok(t)
-	}
-}
-
-func TestV3BatchedSwapsKeepTheirOwnResults(t *testing.T) {
-	const count = 64
-	config := v3Config(t)
-	config.BatchTransactions = true
-	client, ctx := clientWith(t, config), testContext(t)
-	revisions := map[int64]bool{}
-	// Until two have shared a revision. The keys are new, so the odd ones fail.
-	for first := 0; len(revisions) == first/2; first += count {
-		var responses [count]*etcd.KVResponse
-		var results [count]<-chan error
-		for i := range results {
-			i := i
-			results[i] = inBackground(func() (err error) {
-				responses[i], err = client.KV().Put(ctx, strconv.Itoa(first+i), "new", etcd.WithPrevRev(int64(i%2)))
-				return err
-			})
-		}
-		for i := 0; i < count; i += 2 {
-			wantError(t, receive(t, results[i]), nil)
-			wantError(t, receive(t, results[i+1]), etcd.ErrCondition)
-			wantEqual(t, storedKey(t, client, strconv.Itoa(first+i)).ModRevision, responses[i].Revision)
-			revisions[responses[i].Revision] = true
-		}
-		wantEqual(t, countKeys(t, client), int64(first+count)/2)
-		// Only the later patches of older releases let them share.
-		if try(client.ServerVersion(ctx)).ok(t).Server < "3.7" {
-			break
-		}
 	}
 }

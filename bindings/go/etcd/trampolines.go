@@ -114,6 +114,6 @@ func onLog(config *C.etcd_config, level LogLevel, add func(LogLevel, string)) C.
 	return C.set_log(config, C.etcd_log_level(level), userData(add))
 }
 
-func setDialer(config *C.etcd_config, dial dialer) C.etcd_status {
-	return C.set_dialer(config, userData(dial))
+func setDialer(config *C.etcd_config, dial dialer, errors *dialErrors) C.etcd_status {
+	return C.set_dialer(config, userData(dialing{dial, errors}))
 }
