@@ -54,7 +54,6 @@
 #include <system_error>
 #include <type_traits>
 #include <utility>
-#include <variant> // unused here; programs written for 0.1.0 may rely on it
 #include <vector>
 #if __cplusplus > 201703L && __has_include(<ranges>)
 #include <ranges>
@@ -108,7 +107,6 @@ enum class language : etcd_language {
     python = ETCD_LANGUAGE_PYTHON,
     ruby = ETCD_LANGUAGE_RUBY,
     etcdc = ETCD_LANGUAGE_ETCDC,
-    python_0_6 = ETCD_LANGUAGE_PYTHON_0_6,
 };
 
 /// How a client chooses its pinned endpoint, the one that calls try first. See etcd_selection_mode.
@@ -818,6 +816,8 @@ public:
     std::uint64_t api_index() const noexcept { return etcd_error_api_index(object()); }
     /// The gRPC status code of etcd's refusal, or 0.
     std::int32_t grpc_code() const noexcept { return etcd_error_grpc_code(object()); }
+    /// The errno that failed or broke the connection to this error's endpoint, a negative number if the dialer failed, or 0.
+    std::int32_t system_code() const noexcept { return etcd_error_system_code(object()); }
     /// Whether the write was applied.
     etcd::outcome outcome() const noexcept { return etcd::outcome(etcd_error_outcome(object())); }
     /// How many keys put_many has written, from the start of its list.
@@ -856,7 +856,7 @@ private:
     bool has(etcd_status number) const noexcept { return status() == etcd::status(number); }
 };
 
-/// Prints the message of an error or error_view. It takes the base class, so that a program's own operator for the same type wins.
+/// Prints the message of an error or error_view.
 template <class Traits, class Self>
 std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& stream, const error_reader<Self>& error)
 {
@@ -2537,11 +2537,7 @@ public:
     /// Adds an endpoint or a comma-separated list of endpoints. Default: http://127.0.0.1:2379.
     config& add_endpoint(std::string_view url) &
     {
-        pass("etcd_config_add_endpoint", etcd_config_add_endpoint, url).explain("endpoints", url);
-        if (awaits_reason_ && refused().status == ETCD_ERR_INVALID_ARGUMENT) {
-            reason_ = etcd::error(detail::refusal{ETCD_ERR_INVALID_ARGUMENT, only_by_name, "etcd_config_add_endpoint"});
-        }
-        return *this;
+        return pass("etcd_config_add_endpoint", etcd_config_add_endpoint, url).explain("endpoints", url);
     }
     config&& add_endpoint(std::string_view url) && { return std::move(add_endpoint(url)); }
     /// The same for a C string. NULL, as from std::getenv, is rejected.
@@ -2717,13 +2713,6 @@ public:
         return std::move(client_cert_pem(certificate, key));
     }
 
-    /// The error for an invalid endpoint, if that was the first rejected setting.
-    const etcd::error& endpoint_error() const noexcept
-    {
-        static const etcd::error none;
-        return std::string_view(reason_.call()) == "etcd_config_add_endpoint" ? reason_ : none;
-    }
-
 private:
     friend class client;
 
@@ -2816,8 +2805,6 @@ private:
 
     static constexpr const char* has_nul = "the text holds a NUL, which cannot be passed on";
     static constexpr const char* is_empty = "the text is empty; leave the call out, or use set(name, value), which takes it for none";
-    static constexpr const char* only_by_name =
-        "endpoints: must be plain URLs with commas between them; set(\"endpoints\", ...) also takes spaces and quotes";
     static constexpr const char* endpoint_is_null =
         "endpoints: is NULL, as std::getenv returns for an unset variable; give a URL, or use client::from_env";
 
@@ -3522,7 +3509,7 @@ public:
     /// upgrade: a reader that also asks as a writer waits for itself. Default: false.
     lock_options& shared(bool on = true) &
     {
-        shared_ = on;
+        flags_ = on ? ETCD_LOCK_SHARED : 0;
         return *this;
     }
     lock_options&& shared(bool on = true) && { return std::move(shared(on)); }
@@ -3532,7 +3519,7 @@ private:
 
     std::string value_;
     std::int64_t ttl_ms_ = 0;
-    bool shared_ = false;
+    etcd_lock_flags flags_ = 0;
 };
 
 namespace detail {
@@ -5147,29 +5134,21 @@ public:
                                             value.data(), value.size(), ttl);
     }
 
-    // Locks and leaders. A writer calls the functions without flags, whose names programs may expect in error::call.
+    // Locks and leaders.
 
     /// Waits for a lock, with a session of its own. The context limits the wait; without one there is no limit.
     result<etcd::lock> lock(std::string_view name, const lock_options& options = {}, const etcd::context& context = {}) const
     {
-        if (options.shared_) {
-            return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
-                                              name.data(), name.size(), options.value_.data(), options.value_.size(),
-                                              options.ttl_ms_, ETCD_LOCK_SHARED);
-        }
-        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock), c(), context, name.data(), name.size(),
-                                          options.value_.data(), options.value_.size(), options.ttl_ms_);
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
+                                          name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                          options.ttl_ms_, options.flags_);
     }
     future<etcd::lock> lock_async(std::string_view name, const lock_options& options = {},
                                   const etcd::context& context = {}) const
     {
-        if (options.shared_) {
-            return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
-                                               name.data(), name.size(), options.value_.data(), options.value_.size(),
-                                               options.ttl_ms_, ETCD_LOCK_SHARED);
-        }
-        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_async), c(), context, name.data(),
-                                           name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
+                                           name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                           options.ttl_ms_, options.flags_);
     }
 
     /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder. A reader fails only if a
@@ -5177,24 +5156,16 @@ public:
     result<etcd::lock> try_lock(std::string_view name, const lock_options& options = {},
                                 const etcd::context& context = {}) const
     {
-        if (options.shared_) {
-            return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
-                                              name.data(), name.size(), options.value_.data(), options.value_.size(),
-                                              options.ttl_ms_, ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
-        }
-        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock), c(), context, name.data(), name.size(),
-                                          options.value_.data(), options.value_.size(), options.ttl_ms_);
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
+                                          name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                          options.ttl_ms_, options.flags_ | ETCD_LOCK_NO_WAIT);
     }
     future<etcd::lock> try_lock_async(std::string_view name, const lock_options& options = {},
                                       const etcd::context& context = {}) const
     {
-        if (options.shared_) {
-            return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
-                                               name.data(), name.size(), options.value_.data(), options.value_.size(),
-                                               options.ttl_ms_, ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
-        }
-        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock_async), c(), context, name.data(),
-                                           name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
+                                           name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                           options.ttl_ms_, options.flags_ | ETCD_LOCK_NO_WAIT);
     }
 
     /// Locks, calls `job(const etcd::lock&)`, and unlocks, also if the job throws. Fails with status::lease_lost if the
@@ -5881,8 +5852,7 @@ private:
 
 // --- The environment ---
 
-/// Reads a variable as config::from_env does, without the quotes, spaces and comment that an env file can leave in it.
-/// Gives nothing if it is unset or empty.
+/// Reads a variable as it is. Gives nothing if it is unset or empty.
 inline result<std::optional<std::string>> env_variable(std::string_view name)
 {
     char* value = nullptr;

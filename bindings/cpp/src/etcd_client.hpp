@@ -54,7 +54,6 @@
 #include <system_error>
 #include <type_traits>
 #include <utility>
-#include <variant> // unused here; programs written for 0.1.0 may rely on it
 #include <vector>
 #if __cplusplus > 201703L && __has_include(<ranges>)
 #include <ranges>

@@ -16,6 +16,8 @@ c_only+='|etcd_config_overrides'
 c_only+='|etcd_config_add_ca_(file|pem)|etcd_config_set_(\w+_ms|max_\w+|keys_prefix|v3_root|namespace|receipts|wait_for_ready)'
 c_only+='|etcd_config_set_(operation_label|system_roots|client_cert_pem|server_name|insecure_skip_verify|quorum_reads)'
 c_only+='|etcd_config_set_(refuse_isolated|resend_sets|new_keys_as_set)'
+# The forms with flags do the same.
+c_only+='|etcd_client_(try_)?lock(_async)?'
 # update and transact run their loop in C++, on an STM, so that an exception of the function passes no C frame.
 c_only+='|etcd_kv_update|etcd_kv_transact|etcd_kv_change_put|etcd_kv_change_delete'
 

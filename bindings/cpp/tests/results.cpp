@@ -3,6 +3,7 @@
 
 #include <sys/wait.h>
 
+#include <cerrno>
 #include <limits>
 #include <vector>
 
@@ -71,25 +72,6 @@ static void results_are_chained()
     CHECK_SUCCESS(failed.or_else([](const etcd::error&) { return etcd::result<void>(); }), "which or_else may forgive");
 }
 
-// As in a program from before the header had this operator.
-namespace with_own_operator {
-
-template <class Stream>
-static Stream& operator<<(Stream& stream, const etcd::error&)
-{
-    stream.put('!');
-    return stream;
-}
-
-static std::string printed(const etcd::error& error)
-{
-    std::ostringstream text;
-    text << error;
-    return text.str();
-}
-
-} // namespace with_own_operator
-
 static void errors_are_printed_and_have_a_code()
 {
     const etcd::error error(ETCD_ERR_DEADLINE_EXCEEDED, nullptr, "etcd_kv_get");
@@ -97,7 +79,6 @@ static void errors_are_printed_and_have_a_code()
     std::ostringstream text;
     text << error << '|' << etcd::error_view(error);
     CHECK_EQUAL(message + '|' + message, text.str(), "an error and its view print their message");
-    CHECK_EQUAL("!", with_own_operator::printed(error), "a program's own operator comes first");
 
     const std::error_code code = error.status();
     CHECK(code == error.code() && code == etcd::status::deadline_exceeded && code != etcd::status::canceled, "a status is a code");
@@ -162,6 +143,7 @@ static void errors_are_copied_and_share_what_they_know()
     CHECK_EQUAL(2U, copy.attempts().size(), "both endpoints were tried");
     for (const auto& attempt : copy.attempts()) {
         CHECK_EQUAL(etcd::status::connect, attempt.status(), "none could be reached");
+        CHECK_EQUAL(ECONNREFUSED, attempt.system_code(), "and the system says why");
         CHECK_EQUAL("http://127.0.0.1:", attempt.endpoint().substr(0, 17), "each attempt has its endpoint");
         CHECK(!attempt.message().empty(), "and its message");
     }

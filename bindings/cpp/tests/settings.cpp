@@ -25,35 +25,6 @@ static std::string text_of(const std::string& path)
     return text.str();
 }
 
-// The description after a line feed, or the refusal after an exclamation mark. The client makes no call.
-static std::string outcome_of(const etcd::config& config)
-{
-    const std::string reason = reason_of(config);
-    return reason.empty() ? "\n" + config.describe().value() : "!" + reason;
-}
-
-// The expected result is written as in settings.tsv.
-static void check_reading(const std::string& name, const std::string& text, const std::string& expected)
-{
-    etcd::config config;
-    config.add_endpoint("http://127.0.0.1:1");
-    if (name == "password") config.set("username", "app");
-    const std::string unchanged = outcome_of(config);
-    const std::string outcome = outcome_of(config.set(name, text));
-    const std::string what = name + " of '" + text + "' gives " + expected;
-    if (expected.front() == '!') {
-        CHECK(outcome.front() == '!' && has(outcome, expected.substr(1)), what);
-        return;
-    }
-    CHECK(expected == "-" ? outcome == unchanged : has(outcome, "\n" + expected + "\n"), what);
-
-    etcd::config again;
-    std::istringstream lines(outcome.substr(1));
-    for (std::string line; std::getline(lines, line);) again.set(line.substr(0, line.find(" = ")), line.substr(line.find(" = ") + 3));
-    CHECK(has(outcome, "***") ? has(outcome_of(again), "in place of a secret") : outcome_of(again) == outcome,
-          "its description is read back, unless it hides a secret");
-}
-
 static void every_row_takes_a_good_value_and_refuses_a_bad_one(const std::string& cert, const std::string& key)
 {
     const std::map<std::string, std::string> made{
@@ -70,9 +41,6 @@ static void every_row_takes_a_good_value_and_refuses_a_bad_one(const std::string
         std::string name, kind, good, bad, line;
         for (std::string* column : {&name, &kind, &good, &bad, &line}) std::getline(columns, *column, '\t');
         names.push_back(name);
-        for (std::string text, expected; std::getline(columns, text, '|') && std::getline(columns, expected, '\t');) {
-            check_reading(name, text, expected);
-        }
         const auto with = [&](const std::string& value) {
             etcd::config config;
             config.set("username", "app");
@@ -98,6 +66,10 @@ static void methods_give_reasons()
     for (const char* line : {"request_timeout = 1500ms", "resend_sets = false", "max_redirects = 3", "namespace = a/"}) {
         CHECK(has(config.describe().value(), line), line);
     }
+    const auto balanced = etcd::config().selection_mode(etcd::selection_mode::balanced);
+    CHECK(has(balanced.describe().value(), "selection = balanced"), "an enumeration reaches the library");
+    CHECK(has(reason_of(etcd::config().receipts({})), "is empty"), "receipts need a prefix");
+    CHECK(has(reason_of(etcd::config().token("a\n")), "token"), "a refused token is named");
     CHECK(has(reason_of(etcd::config().max_mirror_age(1s)), "from 5s to 1h"), "a range is named");
     CHECK(has(reason_of(etcd::config().credentials("a:b", "c")), "colon"), "and a colon in a user name");
     CHECK(has(reason_of(etcd::config().add_endpoint("a:1 b:2")), "commas"), "and a list without commas");

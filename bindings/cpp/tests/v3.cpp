@@ -11,7 +11,6 @@
 #include <fstream>
 #include <functional>
 #include <map>
-#include <set>
 #include <thread>
 #include <vector>
 
@@ -60,11 +59,9 @@ int main()
              an_stm_has_futures,
              combined_updates_count_exactly,
              only_confirmed_refusals_are_reported,
-             batched_swaps_keep_their_results,
              watches_start_at_a_revision,
              watch_loops_end,
              the_ttl_of_a_revoked_lease_is_guessed,
-             a_directory_expires_with_its_keys,
              watch_callbacks_get_batches,
              mirrors_read_like_maps,
              current_reads_have_every_write,
@@ -81,9 +78,6 @@ int main()
              outages_are_reported,
              responses_name_their_member,
              learners_have_several_urls,
-             writes_have_receipts_and_labels,
-             balanced_is_a_selection,
-             calls_wait_for_ready,
              a_dialer_opens_the_connections,
              a_dialer_says_why_it_fails,
              closing_ends_the_context_of_a_dialer,

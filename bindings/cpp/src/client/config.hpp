@@ -67,11 +67,7 @@ public:
     /// Adds an endpoint or a comma-separated list of endpoints. Default: http://127.0.0.1:2379.
     config& add_endpoint(std::string_view url) &
     {
-        pass("etcd_config_add_endpoint", etcd_config_add_endpoint, url).explain("endpoints", url);
-        if (awaits_reason_ && refused().status == ETCD_ERR_INVALID_ARGUMENT) {
-            reason_ = etcd::error(detail::refusal{ETCD_ERR_INVALID_ARGUMENT, only_by_name, "etcd_config_add_endpoint"});
-        }
-        return *this;
+        return pass("etcd_config_add_endpoint", etcd_config_add_endpoint, url).explain("endpoints", url);
     }
     config&& add_endpoint(std::string_view url) && { return std::move(add_endpoint(url)); }
     /// The same for a C string. NULL, as from std::getenv, is rejected.
@@ -247,13 +243,6 @@ public:
         return std::move(client_cert_pem(certificate, key));
     }
 
-    /// The error for an invalid endpoint, if that was the first rejected setting.
-    const etcd::error& endpoint_error() const noexcept
-    {
-        static const etcd::error none;
-        return std::string_view(reason_.call()) == "etcd_config_add_endpoint" ? reason_ : none;
-    }
-
 private:
     friend class client;
 
@@ -346,8 +335,6 @@ private:
 
     static constexpr const char* has_nul = "the text holds a NUL, which cannot be passed on";
     static constexpr const char* is_empty = "the text is empty; leave the call out, or use set(name, value), which takes it for none";
-    static constexpr const char* only_by_name =
-        "endpoints: must be plain URLs with commas between them; set(\"endpoints\", ...) also takes spaces and quotes";
     static constexpr const char* endpoint_is_null =
         "endpoints: is NULL, as std::getenv returns for an unset variable; give a URL, or use client::from_env";
 

@@ -1,7 +1,6 @@
 // --- The environment ---
 
-/// Reads a variable as config::from_env does, without the quotes, spaces and comment that an env file can leave in it.
-/// Gives nothing if it is unset or empty.
+/// Reads a variable as it is. Gives nothing if it is unset or empty.
 inline result<std::optional<std::string>> env_variable(std::string_view name)
 {
     char* value = nullptr;

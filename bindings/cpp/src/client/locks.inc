@@ -1,26 +1,18 @@
-    // Locks and leaders. A writer calls the functions without flags, whose names programs may expect in error::call.
+    // Locks and leaders.
 
     /// Waits for a lock, with a session of its own. The context limits the wait; without one there is no limit.
     result<etcd::lock> lock(std::string_view name, const lock_options& options = {}, const etcd::context& context = {}) const
     {
-        if (options.shared_) {
-            return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
-                                              name.data(), name.size(), options.value_.data(), options.value_.size(),
-                                              options.ttl_ms_, ETCD_LOCK_SHARED);
-        }
-        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock), c(), context, name.data(), name.size(),
-                                          options.value_.data(), options.value_.size(), options.ttl_ms_);
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
+                                          name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                          options.ttl_ms_, options.flags_);
     }
     future<etcd::lock> lock_async(std::string_view name, const lock_options& options = {},
                                   const etcd::context& context = {}) const
     {
-        if (options.shared_) {
-            return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
-                                               name.data(), name.size(), options.value_.data(), options.value_.size(),
-                                               options.ttl_ms_, ETCD_LOCK_SHARED);
-        }
-        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_async), c(), context, name.data(),
-                                           name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
+                                           name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                           options.ttl_ms_, options.flags_);
     }
 
     /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder. A reader fails only if a
@@ -28,24 +20,16 @@
     result<etcd::lock> try_lock(std::string_view name, const lock_options& options = {},
                                 const etcd::context& context = {}) const
     {
-        if (options.shared_) {
-            return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
-                                              name.data(), name.size(), options.value_.data(), options.value_.size(),
-                                              options.ttl_ms_, ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
-        }
-        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock), c(), context, name.data(), name.size(),
-                                          options.value_.data(), options.value_.size(), options.ttl_ms_);
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags), c(), context,
+                                          name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                          options.ttl_ms_, options.flags_ | ETCD_LOCK_NO_WAIT);
     }
     future<etcd::lock> try_lock_async(std::string_view name, const lock_options& options = {},
                                       const etcd::context& context = {}) const
     {
-        if (options.shared_) {
-            return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
-                                               name.data(), name.size(), options.value_.data(), options.value_.size(),
-                                               options.ttl_ms_, ETCD_LOCK_SHARED | ETCD_LOCK_NO_WAIT);
-        }
-        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock_async), c(), context, name.data(),
-                                           name.size(), options.value_.data(), options.value_.size(), options.ttl_ms_);
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock_with_flags_async), c(), context,
+                                           name.data(), name.size(), options.value_.data(), options.value_.size(),
+                                           options.ttl_ms_, options.flags_ | ETCD_LOCK_NO_WAIT);
     }
 
     /// Locks, calls `job(const etcd::lock&)`, and unlocks, also if the job throws. Fails with status::lease_lost if the

@@ -35,6 +35,8 @@ public:
     std::uint64_t api_index() const noexcept { return etcd_error_api_index(object()); }
     /// The gRPC status code of etcd's refusal, or 0.
     std::int32_t grpc_code() const noexcept { return etcd_error_grpc_code(object()); }
+    /// The errno that failed or broke the connection to this error's endpoint, a negative number if the dialer failed, or 0.
+    std::int32_t system_code() const noexcept { return etcd_error_system_code(object()); }
     /// Whether the write was applied.
     etcd::outcome outcome() const noexcept { return etcd::outcome(etcd_error_outcome(object())); }
     /// How many keys put_many has written, from the start of its list.
@@ -73,7 +75,7 @@ private:
     bool has(etcd_status number) const noexcept { return status() == etcd::status(number); }
 };
 
-/// Prints the message of an error or error_view. It takes the base class, so that a program's own operator for the same type wins.
+/// Prints the message of an error or error_view.
 template <class Traits, class Self>
 std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& stream, const error_reader<Self>& error)
 {

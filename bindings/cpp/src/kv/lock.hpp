@@ -78,7 +78,7 @@ public:
     /// upgrade: a reader that also asks as a writer waits for itself. Default: false.
     lock_options& shared(bool on = true) &
     {
-        shared_ = on;
+        flags_ = on ? ETCD_LOCK_SHARED : 0;
         return *this;
     }
     lock_options&& shared(bool on = true) && { return std::move(shared(on)); }
@@ -88,7 +88,7 @@ private:
 
     std::string value_;
     std::int64_t ttl_ms_ = 0;
-    bool shared_ = false;
+    etcd_lock_flags flags_ = 0;
 };
 
 namespace detail {

@@ -110,7 +110,6 @@ static void readers_hold_together(const etcd::client& client)
     CHECK(client.lock_holder("job").value().first_value() == "oldest", "the oldest counts as the holder");
     const auto refused = client.try_lock("job", etcd::lock_options().shared().shared(false)).error();
     CHECK_EQUAL(etcd::status::locked, refused.status(), "a writer does not get it");
-    CHECK_EQUAL("etcd_client_try_lock", refused.call(), "and its error names the function without flags");
 
     const auto kv = client.kv();
     const auto lose = [&](const etcd::lock& lock) {

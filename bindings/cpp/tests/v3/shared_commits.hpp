@@ -1,4 +1,4 @@
-// Part of v3.cpp, after updates.hpp: config::combine_updates and config::batch_transactions.
+// Part of v3.cpp, after updates.hpp: config::combine_updates.
 
 static void combined_updates_count_exactly(const etcd::client&)
 {
@@ -68,35 +68,5 @@ static void only_confirmed_refusals_are_reported(const etcd::client&)
 #endif
     is_over = true;
     for (auto& thread : threads) thread.join();
-    client.close().value();
-}
-
-static void batched_swaps_keep_their_results(const etcd::client&)
-{
-    constexpr std::size_t count = 64;
-    const auto client = etcd::client::make(config_in("batched/").batch_transactions()).value();
-    const auto kv = client.kv();
-    const auto limit = etcd::context::with_timeout(60s);
-    const auto version = client.version().value();
-    std::size_t wrong = 0;
-    std::set<std::int64_t> revisions;
-    // Until two have shared a revision. The keys are new, so the odd ones fail.
-    for (std::size_t first = 0; wrong == 0 && revisions.size() == first / 2; first += count) {
-        std::vector<etcd::future<etcd::kv_response>> swaps;
-        for (std::size_t i = 0; i < count; i++) {
-            swaps.push_back(kv.put_async(std::to_string(first + i), "new", etcd::kv_put_options().prev_revision(i % 2 ? 1 : 0)));
-        }
-        for (std::size_t i = 0; i < count; i++) {
-            const auto swapped = swaps[i].await();
-            const auto found = kv.get(std::to_string(first + i), {}, limit).value();
-            if (swapped) revisions.insert(swapped->revision());
-            const bool is_right = i % 2 ? swapped.error().status() == etcd::status::condition && found.empty()
-                                        : swapped && !found.empty() && found.front().mod_revision() == swapped->revision();
-            if (!is_right) wrong++;
-        }
-        // Only the later patches of older releases let them share.
-        if (version.server() < "3.7") break;
-    }
-    CHECK(wrong == 0, "swaps that share a request keep their own results");
     client.close().value();
 }

@@ -29,27 +29,6 @@ static void the_ttl_of_a_revoked_lease_is_guessed(const etcd::client&)
     CHECK(event.node().ttl_is_guessed(), "the reader cannot learn it any more");
 }
 
-static void a_directory_expires_with_its_keys(const etcd::client& client)
-{
-    const auto directory = check::key("expiring");
-    const auto child = directory + "/child";
-    const auto made = client.set(directory, "", etcd::set_options().dir().ttl(1h)).value();
-    CHECK(made.node().ttl() > 30min, "the directory has its TTL");
-    const auto plain = client.set(child, "plain").value();
-    CHECK(!plain.node().ttl(), "a plain child shows none");
-
-    const auto refresh = [&](std::chrono::seconds ttl) {
-        return client.set(directory, "", etcd::set_options().prev_exist(etcd::prev_exist::exist).refresh().ttl(ttl)).value();
-    };
-    const auto refreshed = refresh(1h);
-    CHECK(refreshed.node().ttl() > 30min, "a refresh keeps the TTL");
-    const auto options = etcd::watcher_options().recursive().after_index(refresh(1s).index());
-    const auto event = client.watch(directory, options).value().next(etcd::context::with_timeout(60s)).value();
-    CHECK(event.action() == etcd::action::expire, "the watcher hears of the expiry");
-    CHECK_EQUAL(directory, event.node().key(), "in an event for the directory");
-    CHECK(client.get(child).error().is_key_not_found(), "the child has gone with it");
-}
-
 static void watch_loops_end(const etcd::client& client)
 {
     const auto kv = client.kv();
