@@ -114,18 +114,13 @@ pub fn server_failure(response: &HttpResponse, target: &Target) -> Error {
         None => format!(": {}", excerpt(&response.body)),
     };
     let no_leader = is_no_leader(response.http_status, server.as_ref());
-    let (status, text) = if no_leader {
-        (
-            Status::NoLeader,
-            format!("etcd member {endpoint} has no leader (HTTP {} {reason}){detail}", response.http_status),
-        )
-    } else {
-        (
-            Status::HttpStatus,
-            format!("etcd member {endpoint} returns server error [HTTP {} {reason}]{detail}", response.http_status),
-        )
+    let status = if no_leader { Status::NoLeader } else { Status::HttpStatus };
+    let trouble = match no_leader {
+        true => format!("has no leader (HTTP {} {reason}){detail}", response.http_status),
+        false => format!("returns server error [HTTP {} {reason}]{detail}", response.http_status),
     };
-    let error = Error::new(status, text).at(&endpoint).with_http_status(response.http_status);
+    let error = Error::new(status, format!("etcd member {endpoint} {trouble}")).at(&endpoint);
+    let error = error.with_reason(&format!("etcd member {trouble}")).with_http_status(response.http_status);
     match server {
         Some(server) => error.with_server(server),
         None => error,

@@ -138,7 +138,7 @@ fn a_distant_port_for_grpc_alone_is_recognised() {
         drop(stream.write_all(&empty_settings));
         wait_for_close(&stream);
     });
-    let client = Config::new(&[server.http()]).protocol(ETCD_PROTOCOL_V2).build();
+    let client = Config::new(&[server.http()]).protocol(ETCD_PROTOCOL_V2).patient().build();
     let failure = client.create("/k", "v").expect_err("it speaks no HTTP/1.1");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
 }

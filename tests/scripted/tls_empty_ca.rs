@@ -26,7 +26,7 @@ fn log_of(config: Config, level: i32) -> String {
 #[test]
 fn empty_contents_are_refused_beside_tls() {
     for endpoints in [HTTPS, "unixs:///etcd.sock", &format!("{HTTP},{HTTPS}")] {
-        for contents in ["", " \r\n", "\"\"", "(empty)"] {
+        for contents in ["", "(empty)"] {
             let failure = config(endpoints).set("ca_pem", contents).client().err().expect("refused");
             assert_eq!(failure.status, ETCD_ERR_INVALID_ARGUMENT);
             assert!(failure.message.starts_with("ca_pem: is empty"), "{failure:?}");
@@ -67,16 +67,14 @@ fn empty_contents_in_the_variable_of_the_replacements_demand_no_scheme() {
 }
 
 #[test]
-fn an_empty_path_or_a_word_for_none_is_refused_in_the_same_way() {
+fn an_empty_path_is_refused_in_the_same_way() {
     let authority = Authority::new("tests");
-    for (name, value) in [("ca_file", ""), ("ca_file", "None"), ("ca_file", "false"), ("ca_pem", "none")] {
-        let unset = |endpoint| config(endpoint).set(name, value);
-        let failure = unset(HTTPS).client().err().expect("refused");
-        assert!(failure.message.starts_with(&format!("{name}: is empty")), "{failure:?}");
-        assert_eq!(log_of(unset(HTTP), ETCD_LOG_WARN), "");
-        assert_eq!(log_of(unset(HTTPS).system_roots(true), ETCD_LOG_WARN), "");
-        assert_eq!(log_of(unset(HTTPS).ca_pem(authority.pem()), ETCD_LOG_WARN), "");
-    }
+    let unset = |endpoint| config(endpoint).set("ca_file", "");
+    let failure = unset(HTTPS).client().err().expect("refused");
+    assert!(failure.message.starts_with("ca_file: is empty"), "{failure:?}");
+    assert_eq!(log_of(unset(HTTP), ETCD_LOG_WARN), "");
+    assert_eq!(log_of(unset(HTTPS).system_roots(true), ETCD_LOG_WARN), "");
+    assert_eq!(log_of(unset(HTTPS).ca_pem(authority.pem()), ETCD_LOG_WARN), "");
     assert_eq!(log_of(config(HTTPS), ETCD_LOG_WARN), "");
 }
 

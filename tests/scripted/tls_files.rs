@@ -3,8 +3,6 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use etcd_test_harness::Config;
 use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::client::tls::*;
@@ -13,8 +11,6 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_support::certificates::{LOCAL_NAMES, keys};
 use etcd_test_support::tls_server::{ANSWER, answer_all, read_request};
 use etcd_test_support::{Authority, RawServer, TlsFiles, wait_until};
-use rustls::pki_types::CertificateDer;
-use rustls::pki_types::pem::PemObject;
 
 use crate::log::Journal;
 

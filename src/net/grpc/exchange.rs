@@ -281,10 +281,12 @@ impl Sender<'_> {
                     413 => "the request is too large for a proxy before etcd (client_max_body_size in nginx)",
                     _ => "is a proxy before etcd?",
                 };
-                let text = format!("{origin} answered HTTP {http_status} in place of gRPC; {advice}");
+                let answered = format!("answered HTTP {http_status} in place of gRPC; {advice}");
                 let status =
                     if means_later_or_elsewhere(http_status) { Status::HttpStatus } else { Status::InvalidResponse };
-                error(status, text).with_http_status(http_status)
+                error(status, format!("{origin} {answered}"))
+                    .with_reason(&format!("it {answered}"))
+                    .with_http_status(http_status)
             }
             ConnectionError::TooLarge(head) => error(
                 Status::TooLarge,

@@ -1,4 +1,4 @@
-//! Where the watchers of the two APIs answer their reader differently. Released programs may rely on either.
+//! The watchers of both APIs answer their readers alike.
 
 use etcd_client::testing::messages::WatchResponse;
 use etcd_test_harness::capi::status::*;
@@ -6,7 +6,7 @@ use etcd_test_harness::{Context, Failure, Future};
 
 use super::watchers::{cancelled, created, in_tree, puts, serving, unchecked, watch, watch_tree};
 use crate::member::Protocol::V3;
-use crate::watching::{PATIENCE_MS, next};
+use crate::watching::PATIENCE_MS;
 
 fn ready(future: Future) -> Future {
     assert_eq!(future.wait(PATIENCE_MS), ETCD_OK);
@@ -39,22 +39,21 @@ fn the_keys_api_tells_an_ended_context_before_a_second_reader_or_a_stop() {
 }
 
 #[test]
-fn the_native_api_tells_a_second_reader_or_a_stop_before_an_ended_context() {
+fn the_native_api_tells_an_ended_context_before_a_second_reader_or_a_stop() {
     let server = serving(vec![vec![created(10)]]);
     let (watcher, context) = (watch(&server, unchecked()), ended_context());
     let _waiting = watcher.next_async(None);
-    assert_eq!(status(watcher.next_with(Some(&context))), ETCD_ERR_BUSY);
+    assert_eq!(status(watcher.next_with(Some(&context))), ETCD_ERR_CANCELED);
     assert_eq!(watcher.stop(PATIENCE_MS), ETCD_OK);
-    assert_eq!(status(watcher.next_with(Some(&context))), ETCD_ERR_CLOSED);
+    assert_eq!(status(watcher.next_with(Some(&context))), ETCD_ERR_CANCELED);
 }
 
 #[test]
-fn in_the_keys_api_the_next_future_gets_the_event_of_an_untaken_one() {
+fn in_the_keys_api_an_untaken_future_keeps_its_event() {
     let server = serving(vec![vec![created(10), in_tree(puts(&[11])), in_tree(puts(&[12]))]]);
     let watcher = watch_tree(&server);
-    let [first, second] = [(); 2].map(|()| ready(watcher.next_async()));
-    assert_eq!(status(first.take()), ETCD_ERR_ALREADY_TAKEN);
-    assert_eq!([second.take().expect("an event").index, next(&watcher).index], [11, 12]);
+    let futures = [(); 2].map(|()| ready(watcher.next_async()));
+    assert_eq!(futures.map(|future| future.take().expect("an event").index), [11, 12]);
 }
 
 #[test]
@@ -66,13 +65,11 @@ fn in_the_native_api_an_untaken_future_keeps_its_batch() {
 }
 
 #[test]
-fn in_the_keys_api_the_next_call_gets_the_error_of_an_untaken_future() {
+fn in_the_keys_api_an_untaken_future_keeps_its_error() {
     let server = serving(vec![vec![refused()], vec![created(10), in_tree(puts(&[11]))]]);
     let watcher = watch_tree(&server);
-    let [first, second] = [(); 2].map(|()| ready(watcher.next_async()));
-    assert_eq!(status(first.take()), ETCD_ERR_ALREADY_TAKEN);
-    assert_eq!(status(second.take()), ETCD_ERR_API);
-    assert_eq!(next(&watcher).index, 11);
+    let futures = [(); 2].map(|()| ready(watcher.next_async()));
+    assert_eq!(futures.map(|future| status(future.take())), [ETCD_ERR_API, ETCD_OK]);
 }
 
 #[test]

@@ -326,7 +326,6 @@ fn a_waiting_call_excludes_others_and_ends_with_the_watcher_or_its_client() {
     let future = freed.next_async(Some(&context));
     assert_eq!(freed.next_with(None).expect_err("a second call").status, ETCD_ERR_BUSY);
     drop(freed);
-    context.cancel();
     assert_eq!(future.finish_events().expect_err("freed").status, ETCD_ERR_CLOSED);
     assert_eq!(stopped.next_with(Some(&context)).expect_err("stopped").status, ETCD_ERR_CLOSED);
 
