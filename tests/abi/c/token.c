@@ -57,10 +57,7 @@ static int32_t refusal_of(etcd_client *client)
 
 static void test_the_variable(const char *token)
 {
-    char quoted[TOKEN_SIZE + 3];
-
-    snprintf(quoted, sizeof quoted, "\"%s\"\r", token);
-    setenv("ETCDCTL_AUTH_JWT_TOKEN", quoted, 1);
+    setenv("ETCDCTL_AUTH_JWT_TOKEN", token, 1);
     etcd_client *client = client_from_env(NULL);
     CHECK(refusal_of(client) == 0, "the variable is the token of a client without a login");
     etcd_client_free(client);

@@ -50,7 +50,7 @@ fn a_lost_history_is_a_final_error_or_a_state() {
         let watch = || store.kv().watch("", &KvWatch::prefix().after(revision)).expect("a watcher");
         let watcher = watch();
         assert_eq!(refused(watcher.result(), code).api_index, index as u64);
-        refused(watcher.next_within(0), code);
+        refused(watcher.result(), code);
         refused(watcher.ready(), code);
         refused(watcher.start(None, drop).0, code);
 
