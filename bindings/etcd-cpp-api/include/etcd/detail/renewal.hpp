@@ -12,7 +12,6 @@
 
 namespace etcdv3 {
 namespace detail {
-inline namespace layout_2 {
 
 class Renewal final : public Job {
 public:
@@ -25,7 +24,7 @@ public:
     Renewal(const Call& call, int ttl_seconds, int64_t id, Handler handler, Persistence persistence)
         : connection_(call.connection()), handler_(std::move(handler)), persistence_(persistence), is_new_(id == 0)
     {
-        if (handler_) Outages::listen(this);
+        if (handler_) outages_.listen();
         lease_.id = id;
         lease_.ttl_ms = int64_t{1000} * (std::max)(ttl_seconds, 1);
         if (!is_new_) return;
@@ -96,7 +95,7 @@ private:
             [&](etcd_error** error) { return etcd_lease_keep_alive(call.client(), call.context(), lease_.id, &ttl_ms, error); });
         if (may_pass(failure)) Outages::note(*connection_);
         if (failure) return failure;
-        Outages::note_intact(this);
+        outages_.note_intact();
         const std::lock_guard<std::mutex> lock(state_mutex_);
         confirmed_until_ = (std::max)(confirmed_until_, sent + Milliseconds(ttl_ms));
         return {};
@@ -125,7 +124,7 @@ private:
         {
             const std::lock_guard<std::mutex> lock(state_mutex_);
             if (is_stopped()) return;
-            const bool is_by_outage = Outages::explain_loss(this);
+            const bool is_by_outage = outages_.explain_loss();
             // etcd-cpp-apiv3 would have told the handler of the outage, and its recovery from that is the complete one.
             failure_ = exception = exception_of(is_by_outage && handler_ && !may_pass(failure) ? Outages::failure() : failure);
             stop();
@@ -159,9 +158,8 @@ private:
     /// The lease cannot expire before this time.
     Clock::time_point confirmed_until_;
     std::exception_ptr failure_;
-    Outages::Listener outages_{this, *connection_, stop_context()};
+    Outages::Listener outages_{*connection_, stop_context()};
 };
 
-} // namespace layout_2
 } // namespace detail
 } // namespace etcdv3

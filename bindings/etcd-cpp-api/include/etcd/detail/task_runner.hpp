@@ -9,7 +9,6 @@
 
 namespace etcdv3 {
 namespace detail {
-inline namespace layout_2 {
 
 class TaskRunner {
 public:
@@ -118,6 +117,5 @@ private:
     }
 };
 
-} // namespace layout_2
 } // namespace detail
 } // namespace etcdv3

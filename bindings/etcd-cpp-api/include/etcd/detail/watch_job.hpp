@@ -10,7 +10,6 @@
 
 namespace etcdv3 {
 namespace detail {
-inline namespace layout_2 {
 
 class WatchJob final : public Job {
 public:
@@ -22,13 +21,14 @@ public:
         : connection_(call.connection()), watch_(new Watch(call, range, from)), not_established_(watch_->establish(call, range, from)),
           on_response_(std::move(on_response)), has_on_end_(on_end != nullptr), on_end_(std::move(on_end))
     {
-        if (has_on_end_) Outages::listen(this);
+        if (has_on_end_) outages_.listen();
     }
 
     /// Like wait, for a program that wants to learn of the watch's end.
     void wait_for_end()
     {
-        Outages::listen(this);
+        if (is_inherited()) return;
+        outages_.listen();
         wait();
     }
 
@@ -40,7 +40,7 @@ public:
         if (has_on_end_) return false;
         has_on_end_ = on_end != nullptr;
         on_end_ = std::move(on_end);
-        if (has_on_end_) Outages::listen(this);
+        if (has_on_end_) outages_.listen();
         if (is_over_) announce_end();
         return true;
     }
@@ -73,10 +73,10 @@ private:
             if (const Failure failure = watch_->next(call, batch)) {
                 // It was stopped, or shown an outage, for which etcd-cpp-apiv3 does not call the callback.
                 if (etcd_context_status(call.context()) != c::ok) return;
-                if (failure.code == ERROR_GRPC_OUT_OF_RANGE) Outages::explain_loss(this);
+                if (failure.code == ERROR_GRPC_OUT_OF_RANGE) outages_.explain_loss();
                 return deliver_last(call, failure);
             }
-            Outages::note_intact(this);
+            outages_.note_intact();
             // Many callbacks look only at the first event, and would miss changes that arrive together after an outage.
             for (Batch& part : split_by_revision(std::move(batch))) deliver(watch_->respond(call, Failure(), std::move(part)));
         }
@@ -122,9 +122,8 @@ private:
     OnEnd on_end_;
     bool is_over_ = false;
     bool was_cancelled_ = false;
-    Outages::Listener outages_{this, *connection_, stop_context()};
+    Outages::Listener outages_{*connection_, stop_context()};
 };
 
-} // namespace layout_2
 } // namespace detail
 } // namespace etcdv3
