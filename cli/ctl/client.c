@@ -122,7 +122,7 @@ char *completed_endpoint(const char *endpoint, bool has_tls)
     const char *host_end = strrchr(endpoint, ']'), *colon = strchr(host_end ? host_end : endpoint, ':');
 
     /* The library refuses a host without a scheme or a port, for which etcdctl takes the port of the scheme. */
-    if (colon || strstr(endpoint, "://")) return allocated(strdup(endpoint));
+    if (colon || strstr(endpoint, "://") || *endpoint == '\0') return allocated(strdup(endpoint));
     return text_printf("%s://%s", has_tls ? "https" : "http", endpoint);
 }
 

@@ -53,7 +53,13 @@ etcd_strings *split_list(const char *text)
     char *copy = allocated(strdup(text)), *rest = copy;
     etcd_strings *list = etcd_strings_new();
 
-    while (rest) add_string(list, strsep(&rest, ","));
+    while (rest) {
+        char *url = strsep(&rest, ",");
+        /* The library allows spaces beside a comma. */
+        for (size_t end = strlen(url); rest && end > 0 && url[end - 1] == ' '; end--) url[end - 1] = '\0';
+        if (rest) rest += strspn(rest, " ");
+        add_string(list, url);
+    }
     free(copy);
     return list;
 }

@@ -69,6 +69,8 @@ etcdc ctl get a --prefix=; expect_code 1; expect_err_has "takes true or false"
 for list in "\"$endpoints\"" "$endpoints $endpoints" "$endpoints,"; do
     etcdc ctl endpoint health --endpoints "$list"; expect_code 128; expect_err_has "Error: --endpoints"
 done
+ETCDCTL_ENDPOINTS=$endpoints, etcdc ctl get a; expect_code 128; expect_err_has "Error: ETCDCTL_ENDPOINTS"
+etcdc ctl endpoint health --endpoints "$endpoints , $endpoints"; expect_code 0
 etcdc ctl member add new --learner --peer-urls 'http://127.0.0.1:1 http://127.0.0.1:2'; expect_code 1
 for scheme in '' http://; do
     etcdc ctl endpoint health --endpoints "${scheme}[127.0.0.1]:${endpoints##*:}"; expect_code 0
